@@ -123,13 +123,13 @@ function compareOperations(
 ): void {
   if (startIndex < stopIndex) return;
   const maintenance = resource.maintenance || node.maintenance;
-  const compared = new Set<string>();
   entries.forEach((entry, index) => {
     if (index < startIndex) return;
     if (entry.intervalMs > 0 && maintenance) planCancel(cluster, resource, { node, entry });
-    else if (isCompared(entry))
-      compareOperation(cluster, resource, node, { entry, again: compared.has(entry.key) });
-    compared.add(entry.key);
+    else if (isCompared(entry)) {
+      const first = entries.findIndex(({ key }, at) => at >= startIndex && key === entry.key);
+      compareOperation(cluster, resource, node, { entry, again: first < index });
+    }
   });
 }
 

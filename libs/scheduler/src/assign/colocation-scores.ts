@@ -12,6 +12,7 @@ import {
 } from "../model/bundle.ts";
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
+import { insertionSort } from "../model/insertion-sort.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { compareBytes, isAvailable, isRemote } from "../model/node.ts";
 import type { BundleSettings, Colocation, Node, Resource } from "../model/working-types.ts";
@@ -63,11 +64,16 @@ export function hasName(node: Node): boolean {
 }
 
 export function hasUsableNode(cluster: Cluster, table: ScoreTable): boolean {
+  return firstUsableNode(cluster, table) !== null;
+}
+
+export function firstUsableNode(cluster: Cluster, table: ScoreTable): Node | null {
   for (const index of table.listed()) {
+    if (table.get(index) < 0) continue;
     const node = cluster.nodeByIndex[index];
-    if (node !== undefined && isAvailable(node) && table.get(index) >= 0) return true;
+    if (node !== undefined && isAvailable(node)) return node;
   }
-  return false;
+  return null;
 }
 
 /**
@@ -118,7 +124,7 @@ function applyLeafPrimary(
   const before = dependent.scores.copy();
   for (const index of dependent.scores.listed()) {
     const node = cluster.nodeByIndex[index];
-    if (node === undefined) continue;
+    if (node === undefined || before.get(index) === -INFINITY) continue;
     if (place === null) {
       if (score > 0) dependent.scores.add(index, -score, 0);
     } else if (colocationValue(dependent, node, attribute) === place.value) {
@@ -283,12 +289,13 @@ export function restrictToInstances(
   colocation: Colocation,
 ): void {
   const able = clone.bundle === null ? clone.children : partsInRole(clone.bundle, colocation);
-  const allowed = new Set(able.filter((instance) => !isBlocked(instance)).map(singleAssignedNode));
-  const before = dependent.scores.copy();
-  for (const node of cluster.nodes) {
-    if (dependent.scores.has(node.index) && !allowed.has(node))
-      dependent.scores.set(node.index, -INFINITY);
+  const allowed = cluster.nodeByIndex.map(() => false);
+  for (const instance of able) {
+    const node = singleAssignedNode(instance);
+    if (node !== null && !isBlocked(instance)) allowed[node.index] = true;
   }
+  const before = dependent.scores.copy();
+  for (const index of before.listed()) if (!allowed[index]) dependent.scores.set(index, -INFINITY);
   noteDifference(dependent, before, {
     id: colocation.id,
     text: `must run with an instance of ${clone.id}`,
@@ -311,7 +318,7 @@ export function noteDifference(
   before: ScoreTable,
   { id, text }: { readonly id: string; readonly text: string },
 ): void {
-  let term: ScoreTerm = { source: "colocation", id, score: 0, text };
+  let term: ScoreTerm | undefined;
   for (const node of resource.scores.listed()) {
     const was = before.get(node),
       is = resource.scores.get(node);
@@ -319,7 +326,7 @@ export function noteDifference(
     const score = Math.abs(is) >= INFINITY ? is : is - was;
     // Reuse the `term` object to save allocations, because the score difference is usually the same
     // for all nodes.
-    if (term.score !== score) term = { ...term, score };
+    if (term?.score !== score) term = { source: "colocation", id, score, text };
     resource.terms.push({ node, term });
   }
 }
@@ -330,10 +337,10 @@ export function noteDifference(
  */
 export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | null): Node[] {
   const { placement } = cluster.options;
-  const nodes = cluster.nodes.filter((node) => table.has(node.index)),
-    scores: number[] = [];
-  for (const { index } of cluster.nodeByIndex) scores.push(table.get(index));
-  for (const node of nodes) if (!isAvailable(node)) scores[node.index] = -INFINITY;
+  const nodes = cluster.nodes.filter((node) => table.has(node.index));
+  const scores = cluster.nodeByIndex.map((node) =>
+    isAvailable(node) ? table.get(node.index) : -INFINITY,
+  );
   const compare = (a: Node, b: Node): number => {
     if (scores[a.index] !== scores[b.index]) return scores[b.index]! - scores[a.index]!;
     const room = placement === "balanced" ? compareCapacity(a.free, b.free) : 0;
@@ -348,5 +355,5 @@ export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | n
   // The capacity comparison is not transitive, so for `balanced` the initial order matters.
   return placement === "balanced"
     ? mergeSort(inHashOrder(nodes).toReversed(), compare)
-    : nodes.sort(compare);
+    : insertionSort(nodes, compare);
 }

@@ -12,8 +12,8 @@ import { INFINITY, addScores, scoreFactor } from "../model/score.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
 import {
   colocationValue,
+  firstUsableNode,
   hasName,
-  hasUsableNode,
   noteDifference,
   seesHost,
 } from "./colocation-scores.ts";
@@ -37,6 +37,27 @@ interface Merge {
   /** The weight of the merged scores: the product of the weights along the colocation chain. */
   readonly factor: number;
   readonly flags: MergeFlags;
+}
+
+/**
+ * The state of one merge while it follows the colocations. Every instance of a clone walks over all
+ * resources that depend on the clone, so a step visits few nodes and copies no table.
+ */
+interface Walk extends Pick<Merge, "target" | "flags"> {
+  readonly cluster: Cluster;
+  /** The scores so far. Each step changes them in place. */
+  readonly work: ScoreTable;
+  /** True if every unavailable node in `work` already has -INFINITY, which no step changes. */
+  readonly bansUnavailable: boolean;
+  /** The node that the last step found usable. It usually still is after the next step. */
+  usable: Node | null;
+}
+
+/** A linked list of the scores that one step replaced, so that the step can be undone. */
+interface Change {
+  readonly node: number;
+  readonly was: number;
+  readonly previous: Change | null;
 }
 
 /** The score that marks a node as unusable because of the node scores of a colocation dependent. */
@@ -82,91 +103,163 @@ export function mergePreferences(
   table: ScoreTable,
   merge: Merge,
 ): ScoreTable {
-  if (resource.merging || !cluster.preferenceBudget.enter()) return table;
-  resource.merging = true;
-  try {
-    if (resource.kind === "group") {
-      // The first member leads to the other members, and the last one to the group's dependents.
-      const [first] = resource.children;
-      return first === undefined ? table : mergePreferences(cluster, first, table, merge);
-    }
-    let work = table.copy();
-    addPreferences(cluster, resource, work, merge);
-    if (hasUsableNode(cluster, work)) work = mergeFurther(cluster, resource, work, merge);
-    else if (merge.flags.active) return table;
-    if (merge.flags.nonnegative)
-      for (const index of work.listed()) if (work.get(index) === UNUSABLE) work.set(index, 1);
-    return work;
-  } finally {
-    resource.merging = false;
-    cluster.preferenceBudget.leave();
-  }
+  const walk = startWalk(cluster, table, merge);
+  mergeResource(walk, resource, merge.colocation, merge.factor, merge.flags.active);
+  return walk.work;
 }
 
-/** Merges the node scores of the next resources in a colocation chain. Roles are ignored. */
+/** Like `mergePreferences`, but leaves out the node preferences of `resource` itself. */
 export function mergeFurther(
   cluster: Cluster,
   resource: Resource,
   table: ScoreTable,
-  { target, factor, flags }: Omit<Merge, "colocation">,
+  merge: Omit<Merge, "colocation">,
 ): ScoreTable {
-  let work = table;
-  for (const colocation of flags.thisWith ? asDependent(resource) : asPrimary(resource)) {
-    if (!flags.thisWith && !hasInfluence(colocation, colocation.primary)) continue;
-    const next = flags.thisWith ? colocation.primary : colocation.dependent;
-    work = mergePreferences(cluster, next, work, {
-      target,
-      colocation,
-      factor: scoreFactor(Math.fround(factor * colocation.score)),
-      flags: flags.active ? flags : { ...flags, active: true },
-    });
-  }
-  return work;
+  const walk = startWalk(cluster, table, merge);
+  mergeNext(walk, resource, merge.factor);
+  return walk.work;
 }
 
-function addPreferences(cluster: Cluster, source: Resource, work: ScoreTable, merge: Merge): void {
-  const { colocation, factor, flags } = merge;
-  const preferenceFor = preferenceFunction(cluster, source, merge);
-  const isCornered = factor < 0 && isAllowedOnOne(colocation.dependent);
-  for (const index of work.listed()) {
+function startWalk(
+  cluster: Cluster,
+  table: ScoreTable,
+  { target, flags }: Pick<Merge, "target" | "flags">,
+): Walk {
+  let bansUnavailable = true;
+  for (const index of table.listed()) {
     const node = cluster.nodeByIndex[index];
-    if (node === undefined) continue;
-    const preference = preferenceFor(node);
+    if (table.get(index) !== -INFINITY && node !== undefined && !isAvailable(node))
+      bansUnavailable = false;
+  }
+  return { cluster, target, flags, bansUnavailable, work: table.copy(), usable: null };
+}
+
+function mergeResource(
+  walk: Walk,
+  resource: Resource,
+  colocation: Colocation,
+  factor: number,
+  active: boolean,
+): void {
+  const { cluster, work } = walk;
+  if (resource.merging || !cluster.preferenceBudget.enter()) return;
+  resource.merging = true;
+  if (resource.kind === "group") {
+    // The first member leads to the other members, and the last one to the group's dependents.
+    const first = resource.children[0];
+    if (first !== undefined) mergeResource(walk, first, colocation, factor, active);
+  } else {
+    const change = addPreferences(walk, resource, colocation, factor);
+    if (walk.usable === null || work.get(walk.usable.index) < 0)
+      walk.usable = firstUsableNode(cluster, work);
+    const isUsable = walk.usable !== null;
+    if (isUsable) mergeNext(walk, resource, factor);
+    if (!isUsable && active) undo(work, change);
+    else if (walk.flags.nonnegative) work.replace(UNUSABLE, 1);
+  }
+  resource.merging = false;
+  cluster.preferenceBudget.leave();
+}
+
+function undo(work: ScoreTable, last: Change | null): void {
+  for (let change = last; change !== null; change = change.previous)
+    work.set(change.node, change.was);
+}
+
+/** Merges the node scores of the next resources in a colocation chain. Roles are ignored. */
+function mergeNext(walk: Walk, resource: Resource, factor: number): void {
+  const { thisWith } = walk.flags;
+  for (const colocation of thisWith ? asDependent(resource) : asPrimary(resource)) {
+    if (!thisWith && !hasInfluence(colocation, colocation.primary)) continue;
+    const next = thisWith ? colocation.primary : colocation.dependent;
+    mergeResource(
+      walk,
+      next,
+      colocation,
+      scoreFactor(Math.fround(factor * colocation.score)),
+      true,
+    );
+  }
+}
+
+/** Adds the weighted preferences of `source`, and returns the last of the changes. */
+function addPreferences(
+  walk: Walk,
+  source: Resource,
+  colocation: Colocation,
+  factor: number,
+): Change | null {
+  const { cluster, flags, work } = walk;
+  const scores = isNamedLaterMember(source, colocation)
+    ? withGroupLocations(cluster, source)
+    : source.scores;
+  const shared = mayShareValues(walk, source, colocation)
+    ? sharedPreference(walk, source, scores, colocation)
+    : null;
+  const isCornered = factor < 0 && isAllowedOnOne(colocation.dependent);
+  let change: Change | null = null;
+  for (const index of shared === null ? nodesAffected(walk, scores) : work.listed()) {
     const own = work.get(index);
-    if (own === UNUSABLE) continue;
+    const node = cluster.nodeByIndex[index];
+    if (own === UNUSABLE || own === -INFINITY || !work.has(index) || node === undefined) continue;
+    const preference = shared === null ? ownPreference(scores, node) : shared(node);
+    if (preference === 0) continue;
     // A node does not attract the primary just because an anti-colocated resource avoids it. The
     // exception is a resource that has only one node left, unless the primary is too sticky.
     const attracts = isCornered && colocation.primary.settings.stickiness < -preference;
     if (factor < 0 && preference < 0 && !attracts) continue;
     const sum = addScores(weigh(preference, factor), own);
-    if (flags.nonnegative && sum < 0 && own > 0) work.set(index, UNUSABLE);
-    else if (!(flags.nonnegative && sum < 0 && own === 0)) work.set(index, sum);
+    if (flags.nonnegative && sum < 0 && own === 0) continue;
+    work.set(index, flags.nonnegative && sum < 0 && own > 0 ? UNUSABLE : sum);
+    change = { node: index, was: own, previous: change };
   }
-}
-
-function isAllowedOnOne({ scores }: Resource): boolean {
-  return scores.listed().filter((index) => scores.get(index) >= 0).length === 1;
+  return change;
 }
 
 /**
- * Returns a function that computes the resource's preference for a node. The preference is the
- * resource's best score among the usable nodes that share the node's value of the colocation's
- * attribute. Usually no other node has that value.
+ * Returns a list that includes every node whose score can change by `ownPreference`. A score of 0
+ * changes nothing, unless the node is unavailable or missing from `scores`.
  */
-function preferenceFunction(
-  cluster: Cluster,
+function nodesAffected(
+  { cluster, work, bansUnavailable }: Walk,
+  scores: ScoreTable,
+): readonly number[] {
+  const listsAll = scores.listed().length === cluster.nodeByIndex.length;
+  return bansUnavailable && listsAll && work.listed().length > 1 ? scores.notZero() : work.listed();
+}
+
+function isAllowedOnOne({ scores }: Resource): boolean {
+  let allowed = 0;
+  for (const index of scores.listed()) if (scores.get(index) >= 0 && ++allowed > 1) return false;
+  return allowed === 1;
+}
+
+function ownPreference(scores: ScoreTable, node: Node): number {
+  return scores.has(node.index) && isAvailable(node) ? scores.get(node.index) : -INFINITY;
+}
+
+/** False in the usual case, in which each node has its own value of the colocation's attribute. */
+function mayShareValues(
+  { cluster, target }: Walk,
   source: Resource,
-  { target, colocation }: Merge,
+  { attribute }: Colocation,
+): boolean {
+  if (attribute !== "#uname" && attribute !== "#id") return true;
+  for (const node of cluster.remoteNodes)
+    if (!hasName(node) || seesHost(source, node) || seesHost(target, node)) return true;
+  return false;
+}
+
+/**
+ * Returns a function that computes the preference of `source` for a node: the best of its `scores`
+ * among the usable nodes that share the node's value of the colocation's attribute.
+ */
+function sharedPreference(
+  { cluster, target }: Walk,
+  source: Resource,
+  scores: ScoreTable,
+  { attribute }: Colocation,
 ): (node: Node) => number {
-  const { attribute } = colocation;
-  const scores = isNamedLaterMember(source, colocation)
-    ? withGroupLocations(cluster, source)
-    : source.scores;
-  const isItself = (node: Node): boolean =>
-    node.kind === "member" || (hasName(node) && !seesHost(source, node) && !seesHost(target, node));
-  if ((attribute === "#uname" || attribute === "#id") && cluster.nodes.every(isItself))
-    return (node) =>
-      scores.has(node.index) && isAvailable(node) ? scores.get(node.index) : -INFINITY;
   const best = new Map<string | undefined, number>();
   for (const index of scores.listed()) {
     const node = cluster.nodeByIndex[index];

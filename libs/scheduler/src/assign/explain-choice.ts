@@ -30,11 +30,11 @@ export function explainChoice(
   if (chosen === null) return explainNone(resource, sorted);
   const score = resource.scores.get(chosen.index);
   const usable = sorted.filter((node) => isAvailable(node) && resource.scores.get(node.index) >= 0);
+  if (usable.length === 1)
+    return `${chosen.name} is the only node it can run on${whyNotElsewhere(cluster, resource, chosen)}`;
   const rivals = usable.filter(
     (node) => node !== chosen && resource.scores.get(node.index) === score,
   );
-  if (usable.length === 1)
-    return `${chosen.name} is the only node it can run on${whyNotElsewhere(cluster, resource, chosen)}`;
   if (rivals.length === 0)
     return `${chosen.name} has the highest score, ${scoreText(score)}${whyHigher(resource, chosen, usable)}`;
   const tied = `tied at score ${scoreText(score)} with ${names(rivals)}`;

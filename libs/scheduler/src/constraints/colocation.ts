@@ -42,9 +42,16 @@ export function insertColocation(
   colocation: Colocation,
   side: ColocationSide,
 ): void {
-  const other = side === "thisWith" ? "primary" : "dependent";
-  const at = list.findIndex((one) => compareImportance(colocation[other], one[other]) <= 0);
-  list.splice(at === -1 ? list.length : at, 0, colocation);
+  const otherOf = (one: Colocation): Resource =>
+    side === "thisWith" ? one.primary : one.dependent;
+  // A binary search, because hundreds of resources may depend on one clone.
+  let low = 0;
+  for (let high = list.length; low < high;) {
+    const middle = (low + high) >> 1;
+    if (compareImportance(otherOf(colocation), otherOf(list[middle]!)) <= 0) high = middle;
+    else low = middle + 1;
+  }
+  list.splice(low, 0, colocation);
 }
 
 export function addColocation(cluster: Cluster, colocation: Colocation): void {

@@ -22,7 +22,7 @@ export function asPrimary(resource: Resource): List {
 }
 
 function effective(resource: Resource, side: ColocationSide): List {
-  let list: List = resource[side];
+  let list: List = own(resource, side);
   let group = resource.kind === "group" ? resource : null;
   for (let above = resource.parent; above !== null; above = above.parent) {
     if (above.kind === "bundle" && !takesFromBundle(resource, above)) break;
@@ -33,14 +33,19 @@ function effective(resource: Resource, side: ColocationSide): List {
         return side === "thisWith" ? joined(list, behindUnmanaged(above, resource), side) : list;
       group = above;
     }
-    list = joined(list, above[side], side);
+    list = joined(list, own(above, side), side);
   }
   if (group?.group?.colocated !== true) return list;
   for (const member of group.children) {
-    if (member === resource || !member[side].some(isExplicit)) continue;
-    list = joined(list, member[side].filter(isExplicit), side);
+    if (member === resource || !own(member, side).some(isExplicit)) continue;
+    list = joined(list, own(member, side).filter(isExplicit), side);
   }
   return list;
+}
+
+/** Names both fields, because `resource[side]` is much slower. */
+function own(resource: Resource, side: ColocationSide): List {
+  return side === "thisWith" ? resource.thisWith : resource.withThis;
 }
 
 function isExplicit({ explicit }: Colocation): boolean {

@@ -50,6 +50,8 @@ export interface Cluster {
   readonly nodes: Node[];
   /** All nodes, indexed by `Node.index`. */
   readonly nodeByIndex: Node[];
+  /** The remote and guest nodes. Filled once the whole CIB has been read. */
+  readonly remoteNodes: Node[];
   /** Top-level resources, sorted by priority, then document order, with orphans last. */
   readonly resources: Resource[];
   /** All resources, including members and instances, by `Resource.index`. */

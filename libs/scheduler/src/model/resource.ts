@@ -39,6 +39,13 @@ export function leavesOf(resource: Resource): Resource[] {
   return leaves;
 }
 
+/** Returns the primitives of all resources, in order. Much faster than `flatMap(leavesOf)`. */
+export function leavesOfAll(resources: readonly Resource[]): Resource[] {
+  const leaves: Resource[] = [];
+  for (const resource of resources) collectLeaves(resource, leaves);
+  return leaves;
+}
+
 function collectLeaves(resource: Resource, leaves: Resource[]): void {
   if (resource.bundle !== null) {
     for (const { address, container, connection, inside } of resource.bundle.replicas) {

@@ -16,6 +16,9 @@ export type Discovery = (typeof DISCOVERY)[keyof typeof DISCOVERY];
  */
 const ABSENT = -0x4000_0000;
 
+/** The lists 0 to n - 1, by n. Most tables list every node, and share one of these. */
+const ALL_INDEXES: (readonly number[] | undefined)[] = [];
+
 export class ScoreTable {
   /** Indexed by `Node.index`. Nodes beyond the end of the array are not listed. */
   #scores: number[];
@@ -24,6 +27,8 @@ export class ScoreTable {
    * changes less often than the scores.
    */
   #listed: readonly number[] | null = null;
+  /** The cached result of `notZero()`. */
+  #notZero: readonly number[] | null = null;
   /** The resource-discovery mode of each node. Null as long as every node has the mode `always`. */
   #discovery: Discovery[] | null = null;
 
@@ -45,9 +50,12 @@ export class ScoreTable {
   }
 
   set(node: number, score: number): void {
-    if (!this.has(node)) this.#listed = null;
-    while (this.#scores.length < node) this.#scores.push(ABSENT);
+    if (!this.has(node)) {
+      this.#listed = null;
+      while (this.#scores.length < node) this.#scores.push(ABSENT);
+    }
     this.#scores[node] = score | 0;
+    this.#notZero = null;
   }
 
   /**
@@ -72,17 +80,36 @@ export class ScoreTable {
   /** Returns the indexes of the listed nodes in ascending order. */
   listed(): readonly number[] {
     if (this.#listed !== null) return this.#listed;
-    const nodes: number[] = [];
-    for (let node = 0; node < this.#scores.length; node++)
-      if (this.#scores[node] !== ABSENT) nodes.push(node);
-    this.#listed = nodes;
-    return nodes;
+    const scores = this.#scores;
+    this.#listed = scores.includes(ABSENT)
+      ? indexesWhere(scores, (score) => score !== ABSENT)
+      : (ALL_INDEXES[scores.length] ??= indexesWhere(scores, () => true));
+    return this.#listed;
+  }
+
+  /** Returns the indexes of the listed nodes whose score is not 0, in ascending order. */
+  notZero(): readonly number[] {
+    return (this.#notZero ??= indexesWhere(
+      this.#scores,
+      (score) => score !== 0 && score !== ABSENT,
+    ));
+  }
+
+  /** Gives `replacement` to every node that has `score`. */
+  replace(score: number, replacement: number): void {
+    for (const node of this.listed()) if (this.#scores[node] === score) this.set(node, replacement);
   }
 
   copy(): ScoreTable {
     const other = new ScoreTable(this.#scores.slice());
-    other.#listed = this.#listed;
+    other.#listed = this.listed();
     other.#discovery = this.#discovery?.slice() ?? null;
     return other;
   }
+}
+
+function indexesWhere(scores: readonly number[], matches: (score: number) => boolean): number[] {
+  const nodes: number[] = [];
+  for (let node = 0; node < scores.length; node++) if (matches(scores[node]!)) nodes.push(node);
+  return nodes;
 }

@@ -3,7 +3,7 @@ import { readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { inNameOrder } from "../model/sort-by-name.ts";
 import type { Node, Resource } from "../model/working-types.ts";
-import { cloneOf, displayId, isActive, leavesOf } from "../model/resource.ts";
+import { cloneOf, displayId, isActive, leavesOfAll } from "../model/resource.ts";
 import type {
   ClusterState,
   FailCount,
@@ -26,7 +26,7 @@ const PENDING_NAMES: Readonly<Record<string, string>> = {
 
 export function reportState(cluster: Cluster): ClusterState {
   const shown = cluster.resources.filter((resource) => !resource.orphan || isActive(resource));
-  const leaves = shown.flatMap(leavesOf).filter(isShown);
+  const leaves = leavesOfAll(shown).filter(isShown);
   return {
     haveQuorum: cluster.haveQuorum,
     options: Object.fromEntries(inNameOrder(cluster.optionValues)),

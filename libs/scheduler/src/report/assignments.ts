@@ -3,7 +3,7 @@ import { sortNodes } from "../assign/colocation-scores.ts";
 import { excludedBecause } from "../assign/explain-choice.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Resource } from "../model/working-types.ts";
-import { leavesOf, promotionOf } from "../model/resource.ts";
+import { leavesOfAll, promotionOf } from "../model/resource.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 
 /**
@@ -14,9 +14,9 @@ export function reportAssignments(
   cluster: Cluster,
   ranked: ReadonlySet<string> | null,
 ): Assignment[] {
-  const leaves = cluster.resources
-    .flatMap(leavesOf)
-    .filter((leaf) => !leaf.orphan || leaf.runningOn.length > 0);
+  const leaves = leavesOfAll(cluster.resources).filter(
+    (leaf) => !leaf.orphan || leaf.runningOn.length > 0,
+  );
   return leaves.map((leaf) =>
     reportAssignment(
       leaf,

@@ -96,14 +96,14 @@ function withoutStuck(
  * actions.
  */
 function emissionOrder(cluster: Cluster): PlannedAction[] {
-  const ofResource = (resource: Resource): PlannedAction[] => [
-    ...resource.children.flatMap(ofResource),
-    ...resource.actions,
-  ];
-  return [
-    ...cluster.resources.flatMap(ofResource),
-    ...cluster.actions.all.filter((action) => action.resource === null),
-  ];
+  const ordered: PlannedAction[] = [];
+  const collect = (resource: Resource): void => {
+    for (const child of resource.children) collect(child);
+    for (const action of resource.actions) ordered.push(action);
+  };
+  for (const resource of cluster.resources) collect(resource);
+  for (const action of cluster.actions.all) if (action.resource === null) ordered.push(action);
+  return ordered;
 }
 
 function isEmitted(action: PlannedAction): boolean {

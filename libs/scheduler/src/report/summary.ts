@@ -5,16 +5,17 @@
 import { isMoving } from "../actions/role-changes.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
-import { currentNode, leavesOf } from "../model/resource.ts";
+import { currentNode, leavesOfAll } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import type { FencingDecision, Role, SummaryAction } from "../types.ts";
 import { causesOf } from "./action-reasons.ts";
 
 /** Lists the fence actions, newest first, as Pacemaker does. */
 export function summarizeFencing(cluster: Cluster): FencingDecision[] {
-  return cluster.actions.all.toReversed().flatMap((action): FencingDecision[] => {
+  const fencings = cluster.actions.all.filter(({ task }) => task === "stonith");
+  return fencings.toReversed().flatMap((action): FencingDecision[] => {
     const operation = action.extraMeta?.get("stonith_action");
-    if (action.task !== "stonith" || action.optional || action.node === null) return [];
+    if (action.optional || action.node === null) return [];
     if (operation === "on" && action.reason === null) return [];
     const { name: node, connection, fenceCause } = action.node;
     const reason = action.reason ?? "node is unclean";
@@ -25,7 +26,7 @@ export function summarizeFencing(cluster: Cluster): FencingDecision[] {
 }
 
 export function summarizeActions(cluster: Cluster): SummaryAction[] {
-  return cluster.resources.flatMap(leavesOf).flatMap((resource) => summarize(cluster, resource));
+  return leavesOfAll(cluster.resources).flatMap((resource) => summarize(cluster, resource));
 }
 
 interface Situation {

@@ -2,7 +2,7 @@
 import type { Capacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { inNameOrder } from "../model/sort-by-name.ts";
-import { leavesOf } from "../model/resource.ts";
+import { leavesOfAll } from "../model/resource.ts";
 import type { Amounts, UtilizationReport } from "../types.ts";
 
 /**
@@ -12,7 +12,7 @@ import type { Amounts, UtilizationReport } from "../types.ts";
 export function watchUtilization(cluster: Cluster): () => UtilizationReport {
   const offers = cluster.nodes.map((node) => ({ node, amounts: amountsOf(node.free) }));
   return () => {
-    const leaves = cluster.resources.flatMap(leavesOf);
+    const leaves = leavesOfAll(cluster.resources);
     if (
       offers.every(({ node }) => node.free.size === 0) &&
       leaves.every(({ utilization }) => utilization.size === 0)

@@ -4,6 +4,7 @@ import { fenceAction } from "../../actions/fence-action.ts";
 import { ActionTable } from "../../model/action-table.ts";
 import type { Cluster } from "../../model/cluster.ts";
 import { plainContext } from "../../model/cluster.ts";
+import { isRemote } from "../../model/node.ts";
 import { KnownStates } from "../../model/per-node-resource-states.ts";
 import { PreferenceBudget } from "../../model/colocation-traversal-limit.ts";
 import { IdIndex } from "../attribute-sets.ts";
@@ -51,6 +52,7 @@ export function readCluster(cib: Cib, nowMs: number): KnownState {
       resource.historyName = null;
   }
   readHealth(cluster);
+  cluster.remoteNodes.push(...cluster.nodes.filter(isRemote));
   return { cluster, histories };
 }
 
@@ -84,6 +86,7 @@ function emptyCluster(root: XmlElement, nowMs: number): Cluster {
     haveQuorum,
     ...nodes,
     plainFailCounts: hasPlainFailCounts(root),
+    remoteNodes: [],
     resources: [],
     allResources: [],
     byId: new Map(),
