@@ -39,3 +39,9 @@ test("the whole command gives the same results as its interpreter", async () => 
     expect(await runners.command(real), real.text).toMatchObject({ exit, change });
   }
 });
+
+test("--force after -- forces nothing", async () => {
+  const run = (text: string) => runners.interpreter({ ...cases[0]!, text });
+  expect(await run("--force -- property set unheard-of=1")).toMatchObject({ exit: 0 });
+  expect(await run("-- property set unheard-of=1 --force")).toMatchObject({ exit: 1, change: [] });
+});

@@ -22,7 +22,7 @@ export type PcsRequest =
 
 export function readPcsLine(args: readonly string[]): Result<PcsRequest, Refusal> {
   return orRefusal(() => {
-    const { words, options } = splitOptions(args);
+    const { words, options, hasLateForce } = splitOptions(args);
     const length = words.findIndex((word, at) => !wordsAfter(words.slice(0, at)).includes(word));
     const path = length < 0 ? words : words.slice(0, length);
     const rest = words.slice(path.length);
@@ -33,7 +33,7 @@ export function readPcsLine(args: readonly string[]): Result<PcsRequest, Refusal
     const name = path.join(" ");
     const command = COMMANDS.get(name) ?? refuseUnknown(path, rest[0]);
     if (typeof command === "string") refuse("usage", `pcs ${name} is not supported: ${command}`);
-    const line = { name, command, words: rest, options };
+    const line = { name, command, words: rest, options, hasLateForce };
     const [least = 0, most = Infinity] = command.count ?? [];
     if (most === 0 && rest.length > 0 && wordsAfter(path).length > 0) refuseUnknown(path, rest[0]);
     checkOptions(line);
@@ -87,6 +87,8 @@ export function planPcsStep(
     const call = new Call(line, root, world);
     const { replacedBy } = line.command;
     if (replacedBy !== undefined) call.older(`\`${line.name}\``, `\`${replacedBy}\``);
+    if (line.hasLateForce)
+      call.older("`--force` after `--`, where it forces nothing", "it before `--`");
     const plan = step(call);
     const edited = plan.kind === "edit" ? call.draft.toRoot() : root;
     if (equalElements(edited, root)) return { plan, root, warnings: call.warnings };

@@ -10,6 +10,8 @@ export interface SplitLine {
   readonly words: readonly string[];
   /** The value of each option, or "" if it has none. */
   readonly options: ReadonlyMap<string, string>;
+  /** True if `--force` follows `--`. Up to 0.10.7, pcs accepts it there but forces nothing. */
+  readonly hasLateForce: boolean;
 }
 
 export function splitOptions(args: readonly string[]): SplitLine {
@@ -17,9 +19,11 @@ export function splitOptions(args: readonly string[]): SplitLine {
   const options = new Map<string, string>();
   const rest = [...args];
   let hasEnded = false;
+  let hasLateForce = false;
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (word === "--" && !hasEnded) hasEnded = true;
     else if (word === "-" || !word.startsWith("-") || NEGATIVE_NUMBER.test(word)) words.push(word);
+    else if (hasEnded && word === "--force") hasLateForce = true;
     else if (hasEnded) refuse("usage", `${word} follows --, but no argument may begin with -`);
     else {
       const [name, value] = readOption(word, rest);
@@ -27,7 +31,7 @@ export function splitOptions(args: readonly string[]): SplitLine {
       options.set(name, value);
     }
   }
-  return { words, options };
+  return { words, options, hasLateForce };
 }
 
 /** Takes the option's value from `rest` if it is a separate argument. */
