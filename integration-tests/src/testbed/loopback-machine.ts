@@ -63,12 +63,11 @@ export function loopbackMachine(place: TestNode, options: MachineEnvironment): M
     holdings() {
       const { virtualAddresses } = options.layout;
       return {
-        addresses: virtualAddresses.filter(
-          (address) =>
-            lockOwner(join(addressBook(options.layout), `address-${address}`)) === place.name,
+        addresses: virtualAddresses.filter((address) =>
+          holdsLock(place, join(addressBook(options.layout), `address-${address}`)),
         ),
         mounts: virtualAddresses.flatMap((_, group) =>
-          lockOwner(`${directoryDisk(options.layout, group)}.mounted`) === place.name
+          holdsLock(place, `${directoryDisk(options.layout, group)}.mounted`)
             ? [mountPoint(options.layout, group)]
             : [],
         ),
@@ -77,17 +76,13 @@ export function loopbackMachine(place: TestNode, options: MachineEnvironment): M
   };
 }
 
-/**
- * Returns the node that holds a lock of the demo's agents (deploy/ocf/lib/held-lock.sh), or null if
- * the lock is free.
- */
-function lockOwner(file: string): string | null {
+/** True if the node holds a lock of the demo's agents (deploy/ocf/lib/held-lock.sh). */
+function holdsLock({ name }: TestNode, file: string): boolean {
   try {
     const [owner = "", pid = ""] = readFileSync(file, "latin1").trim().split(" ");
-    return readFileSync(`/proc/${pid}/cmdline`, "latin1").startsWith("sleep")
-      ? (owner.split("/")[0] ?? null)
-      : null;
+    if (owner.split("/")[0] !== name) return false;
+    return readFileSync(`/proc/${pid}/cmdline`, "latin1").startsWith("sleep");
   } catch {
-    return null;
+    return false;
   }
 }
