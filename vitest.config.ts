@@ -5,6 +5,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { SlowFirstSequencer } from "./scripts/test/slow-first-sequencer.mjs";
 import { DOCS_TESTS, UNIT_TESTS } from "./scripts/test/test-files.mjs";
 
 const root = import.meta.dirname;
@@ -38,6 +39,8 @@ export default defineConfig({
   test: {
     // Many tests wait for programs that they have started
     maxWorkers: 2 * availableParallelism(),
+    sequence: { sequencer: SlowFirstSequencer },
+    globalSetup: [join(root, "integration-tests", "peers", "program-file.ts")],
     projects: [
       { test: { ...native, name: "unit", include: UNIT_TESTS, exclude: MOCKING } },
       { test: { ...native, name: "docs", include: DOCS_TESTS } },

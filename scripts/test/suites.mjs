@@ -30,6 +30,14 @@ const YEAR_SEED = "950599";
 const SHORT_NOTIFY_RUN = ["--events", "200", "--seconds", "35", "--optional"];
 /** Selects, by name, the tests of node-loss.test.ts that `npm test -- quick` runs. */
 const FIRST_FAILOVER = "a crashed node is fenced";
+/** The number of simulation seeds in `npm test`. The suite `more-simulation` runs as many more. */
+const SEEDS = 150;
+/** The unit tests that run more seeds or random cases if QUORATE_TEST_ALL_SEEDS is 1. */
+const SEEDED_TESTS = [
+  "libs/sim/src/scenario.test.ts",
+  "libs/sim/src/unfencing.test.ts",
+  "services/quorate/src/access/roles.property.test.ts",
+];
 
 /** @type {Suite[]} */
 const FAST = [
@@ -46,7 +54,8 @@ const FAST = [
     command: () => ["vitest", "run", "--project", "docs", "--reporter=dot"],
     count: countVitest,
   },
-  unit([]),
+  // See integration-tests/peers/program-file.ts
+  { ...unit([]), env: { QUORATE_TEST_BUNDLED: "1" } },
   {
     ...clusters("clusters", "failover, quorum and recovery on loopback", 140, [
       "node-loss",
@@ -56,7 +65,7 @@ const FAST = [
     // Use a long dead time, so that a busy machine does not get a healthy node fenced
     env: { QUORATE_TEST_KIND: "loopback", QUORATE_TEST_DEAD_TIME_MS: "3000" },
   },
-  { ...simulation(300), startsWith: "clusters" },
+  { ...simulation(SEEDS), startsWith: "clusters" },
 ];
 
 /** @type {Suite[]} */
@@ -86,6 +95,20 @@ const ANSIBLE = machines("ansible", "the Ansible role", 280, ["systemd/ansible"]
 
 /** @type {Suite[]} */
 const SYSTEM = [
+  {
+    name: "all-seeds",
+    summary: "seeded unit tests, with all their seeds",
+    seconds: null,
+    files: SEEDED_TESTS,
+    command: () => ["vitest", "run", "--project", "unit", ...SEEDED_TESTS],
+    env: { QUORATE_TEST_ALL_SEEDS: "1" },
+    count: countVitest,
+  },
+  {
+    ...simulation(SEEDS, { start: SEEDS + 1 }),
+    name: "more-simulation",
+    summary: `${SEEDS} more seeds of simulated clusters`,
+  },
   clusters("failures", "lost nodes, lost quorum, hung disks", 290, [
     "detours",
     "hangs",
@@ -228,13 +251,13 @@ export function unit(filters) {
 }
 
 /** @param {number} seeds @returns {Suite} */
-function simulation(seeds) {
+function simulation(seeds, { start = 1 } = {}) {
   return {
     name: "simulation",
     summary: `${seeds} seeds of simulated clusters`,
     tier: "test",
     seconds: 80,
-    command: () => program("libs/sim/run.ts", "--seeds", String(seeds)),
+    command: () => program("libs/sim/run.ts", "--seeds", String(seeds), "--start", String(start)),
     count: countSeeds,
   };
 }

@@ -1,6 +1,7 @@
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
 import { projectDir } from "../setup.mjs";
+import { SLOW_TESTS } from "./slow-first-sequencer.mjs";
 import { GROUPS, SUITES, filesOf } from "./suites.mjs";
 
 const NOT_SOURCES = ["**/node_modules", "**/dist", "**/gen"];
@@ -16,6 +17,10 @@ test("every test file belongs to a suite", () => {
 test("every pattern of a suite matches a file", () => {
   const patterns = SUITES.flatMap(({ files = [] }) => files);
   expect(patterns.filter((pattern) => filesOf({ files: [pattern] }).length === 0)).toEqual([]);
+});
+
+test("every file that is listed as slow exists", () => {
+  expect(filesOf({ files: SLOW_TESTS })).toEqual(SLOW_TESTS.toSorted());
 });
 
 test("the step names of version 0.3.0 still select something", () => {

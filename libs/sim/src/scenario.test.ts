@@ -2,8 +2,11 @@ import { expect, test } from "vitest";
 import { runScenario } from "./scenario.ts";
 import { PROFILES } from "./faults/profile.ts";
 
+/** `npm test` needs only a few of these seeds, because its simulation suite draws every profile. */
+const SEEDS = process.env["QUORATE_TEST_ALL_SEEDS"] === "1" ? 2 * PROFILES.length : 3;
+
 test.each(
-  Array.from({ length: 2 * PROFILES.length }, (_, index) => ({
+  Array.from({ length: SEEDS }, (_, index) => ({
     seed: 1_000 + index,
     profile: PROFILES[index % PROFILES.length]!,
   })),

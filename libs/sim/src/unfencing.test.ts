@@ -25,7 +25,13 @@ test("unfences each node once per boot, and starts all resources", () => {
   expect([running(), lettings(world)]).toEqual([6, ["n1", "n2", "n2", "n3"]]);
 });
 
-test.each(PROFILES.map((profile, index) => ({ seed: 2_000 + index, profile })))(
+/** `npm test` runs only the profiles in which nodes boot, join or are fenced most often. */
+const MAIN_PROFILES = new Set(["power", "fence", "churn", "late", "members", "watchdog"]);
+const RUNS = PROFILES.map((profile, index) => ({ seed: 2_000 + index, profile })).filter(
+  ({ profile }) => process.env["QUORATE_TEST_ALL_SEEDS"] === "1" || MAIN_PROFILES.has(profile),
+);
+
+test.each(RUNS)(
   "seed $seed, $profile: nothing starts before unfencing, and the cluster converges",
   ({ seed, profile }) => {
     expect(runScenario({ seed, profile, unfencing: true }).violation).toBeNull();

@@ -51,6 +51,7 @@ import {
   findNatsServer,
   startNatsServer,
 } from "../../../integration-tests/peers/nats-server.ts";
+import { programFile } from "../../../integration-tests/peers/program-file.ts";
 
 /**
  * A test agent that starts a daemon in its own session and logs its calls. The action named by
@@ -187,7 +188,7 @@ class Node {
   }
 
   #spawn(): ChildProcess {
-    const main = join(import.meta.dirname, "main.ts");
+    const main = programFile(join(import.meta.dirname, "main.ts"));
     const child = spawn(
       process.execPath,
       ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", main],

@@ -32,6 +32,7 @@ import {
   findNatsServer,
   startNatsServer,
 } from "../../../integration-tests/peers/nats-server.ts";
+import { programFile } from "../../../integration-tests/peers/program-file.ts";
 import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 
 /** A dead time far above the default, so that a process that waits for a CPU is not suspected. */
@@ -102,7 +103,7 @@ class Node {
   }
 
   launch(): void {
-    const main = join(import.meta.dirname, "main.ts");
+    const main = programFile(join(import.meta.dirname, "main.ts"));
     this.#child = spawn(
       process.execPath,
       ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", main],
@@ -351,7 +352,7 @@ describe("five nodes", () => {
     const { session } = nodes[0]!.last()!;
     const second = spawn(
       process.execPath,
-      ["--conditions=@quorate/source", join(import.meta.dirname, "main.ts")],
+      ["--conditions=@quorate/source", programFile(join(import.meta.dirname, "main.ts"))],
       {
         env: {
           PATH: process.env["PATH"],

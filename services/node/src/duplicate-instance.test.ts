@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { lockService, parseConfig, silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { programFile } from "../../../integration-tests/peers/program-file.ts";
 
 let dir: string;
 beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), "quorate-second-"))));
@@ -19,7 +20,7 @@ interface Ended {
 }
 
 function runProgram(name: string, file: string): Promise<Ended> {
-  const main = join(import.meta.dirname, "../..", name, "src/main.ts");
+  const main = programFile(join(import.meta.dirname, "../..", name, "src/main.ts"));
   const child = spawn(process.execPath, ["--conditions=@quorate/source", main], {
     env: {
       PATH: process.env["PATH"],

@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readConfigProblems } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { programFile } from "../../../integration-tests/peers/program-file.ts";
 
 const SERVICES = [
   "membership",
@@ -51,7 +52,7 @@ interface Started {
 
 function start(service: Service, text: string): Started {
   writeFileSync(join(dir, "q.yaml"), text);
-  const main = join(import.meta.dirname, "..", "..", service, "src", "main.ts");
+  const main = programFile(join(import.meta.dirname, "..", "..", service, "src", "main.ts"));
   const child = spawn(process.execPath, ["--conditions=@quorate/source", main], {
     env: {
       PATH: process.env["PATH"],

@@ -25,6 +25,7 @@ import {
   type Sample,
   startPrometheus,
 } from "../../../integration-tests/peers/prometheus.ts";
+import { programFile } from "../../../integration-tests/peers/program-file.ts";
 
 const WAIT = { timeout: 120_000, interval: 100 };
 const SECRET = "only-the-fence-device-knows";
@@ -107,7 +108,7 @@ async function startNode(): Promise<ChildProcess> {
     metrics: { listen: `127.0.0.1:${metricsPort}` },
   };
   writeFileSync(join(dir, "quorate.yaml"), JSON.stringify(config));
-  const main = join(import.meta.dirname, "main.ts");
+  const main = programFile(join(import.meta.dirname, "main.ts"));
   return run(process.execPath, ["--conditions=@quorate/source", main], {
     NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
     QUORATE_CONFIG: join(dir, "quorate.yaml"),

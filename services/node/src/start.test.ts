@@ -8,6 +8,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { programFile } from "../../../integration-tests/peers/program-file.ts";
 
 const SERVICES = [
   "membership",
@@ -50,7 +51,7 @@ interface Ended {
 function start(service: Service, text: string | null): Ended {
   const file = join(dir, "quorate.yaml");
   if (text !== null) writeFileSync(file, text);
-  const main = join(import.meta.dirname, "..", "..", service, "src", "main.ts");
+  const main = programFile(join(import.meta.dirname, "..", "..", service, "src", "main.ts"));
   const options = ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", main];
   const env = {
     PATH: process.env["PATH"] ?? "",

@@ -31,6 +31,7 @@ import {
   findNatsServer,
   startNatsServer,
 } from "../../../../integration-tests/peers/nats-server.ts";
+import { programFile } from "../../../../integration-tests/peers/program-file.ts";
 import { createLocalServices } from "./local-services.ts";
 import { startProxyHeartbeats } from "./proxy-heartbeats.ts";
 
@@ -41,7 +42,7 @@ const NAMES = ["n1", "n2", "n3"];
  */
 const DEAD_MS = 3_000;
 const WITHIN_MS = 60_000;
-const MAIN = join(import.meta.dirname, "../../../membership/src/main.ts");
+const MAIN = programFile(join(import.meta.dirname, "../../../membership/src/main.ts"));
 
 let root: string;
 let nats: NatsServerHandle;

@@ -18,6 +18,7 @@ import {
   findNatsServer,
   startNatsServer,
 } from "../../../../integration-tests/peers/nats-server.ts";
+import { programFile } from "../../../../integration-tests/peers/program-file.ts";
 
 const MOUNT = ["--mount", "--propagation", "private"];
 const canMount = process.getuid?.() === 0 && spawnSync("unshare", [...MOUNT, "true"]).status === 0;
@@ -55,7 +56,7 @@ beforeAll(async () => {
       paths: { data: join(dir, "data"), run: join(dir, "run"), keyFile: join(dir, "key") },
     }),
   );
-  const main = join(import.meta.dirname, "../../../node/src/main.ts");
+  const main = programFile(join(import.meta.dirname, "../../../node/src/main.ts"));
   const script = `mount -t tmpfs -o size=160m none '${dir}/data' && exec '${process.execPath}' --conditions=@quorate/source '${main}'`;
   const env = {
     PATH: process.env["PATH"],

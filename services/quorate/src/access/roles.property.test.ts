@@ -23,8 +23,9 @@ import {
 } from "../../../../integration-tests/peers/access-control-cluster.ts";
 
 const SEED = Number(process.env["QUORATE_ROLES_SEED"] ?? 41);
-const CHANGES = Number(process.env["QUORATE_ROLES_CHANGES"] ?? 200);
-const LIMIT_MS = CHANGES * 3_000;
+const CHANGES_DEFAULT = process.env["QUORATE_TEST_ALL_SEEDS"] === "1" ? 200 : 50;
+const CHANGES = Number(process.env["QUORATE_ROLES_CHANGES"] ?? CHANGES_DEFAULT);
+const LIMIT_MS = Math.max(CHANGES, 200) * 3_000;
 
 let cluster;
 beforeAll(async () => {
