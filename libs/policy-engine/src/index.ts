@@ -8,6 +8,7 @@ export type { RecoveryPlan } from "./consensus/recovery.ts";
 export { staleStoreText } from "./consensus/stale-store.ts";
 export { listWarning } from "./consensus/voters.ts";
 export { DcFencing } from "./dc/fencing/dc-fencing.ts";
+export { FailureDates } from "./dc/transition/failure-dates.ts";
 export { DeviceRetries } from "./dc/fencing/device-retries.ts";
 export { GatewayProbes } from "./dc/fencing/gateway-probes.ts";
 export { PowerChecks } from "./dc/fencing/query-suspect-power-state.ts";

@@ -25,6 +25,7 @@ import {
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import type { PauseAllowances } from "../liveness/pause-allowances.ts";
 import { DeviceRetries } from "./fencing/device-retries.ts";
+import { FailureDates } from "./transition/failure-dates.ts";
 import type { LocalDistrust } from "./fencing/fence-operation.ts";
 import { GatewayProbes } from "./fencing/gateway-probes.ts";
 import type { RecentChecks } from "./fencing/query-suspect-power-state.ts";
@@ -72,6 +73,7 @@ interface Leading {
   readonly suspectMembers: SuspectMembers;
   readonly probes: GatewayProbes;
   readonly deviceRetries: DeviceRetries;
+  readonly failureDates: FailureDates;
   viewProposedAtMs: number | null;
 }
 
@@ -189,6 +191,7 @@ export class Dc {
       }),
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
+      failureDates: new FailureDates(),
       planner: new Planner({ session, emit, nextToken: () => ++this.#token }),
       transfer: new LeadershipTransfer({ session, replica, rules: this.#config, emit }),
       dampening: new AttributeDampening(),
@@ -230,6 +233,7 @@ export class Dc {
     for (const command of leading.deviceRetries.tick(time))
       this.#emit({ kind: "propose", command });
     leading.planner.tick(time);
+    if (leading.failureDates.isClockSetBack(time)) leading.planner.want("the clock was set back");
     const [settled] = leading.dampening.settled(time.nowMs);
     if (settled !== undefined) this.#want(`attribute ${settled} changed`);
     const proposedAtMs = leading.viewProposedAtMs ?? time.nowMs;
@@ -417,8 +421,9 @@ export class Dc {
     if (isViewChanging) return;
     if (this.#transitions.running || !planner.isDue(time) || !this.#mayDecide(leading)) return;
     const transition = this.#transitions.nextTransition;
+    const input = leading.dampening.asBefore(this.#transitions.schedulerInput(time));
     const cib = withoutPrivateAttributes(
-      leading.dampening.asBefore(this.#transitions.schedulerInput(time)),
+      leading.failureDates.corrected(input, this.#replica.nodes.keys(), time),
     );
     planner.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
   }

@@ -10,6 +10,7 @@ import {
   DeviceChecker,
   DeviceRetries,
   ExpectedPauses,
+  FailureDates,
   GatewayProbes,
   LeaseQuorum,
   NetworkSync,
@@ -63,6 +64,7 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
   "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
   "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),
+  "future-failure-stays": () => replace(FailureDates, "corrected", () => (cib) => cib),
   "lease-needs-leader": () => replace(LeaseQuorum, "request", () => () => {}),
   "lease-without-majority": () =>
     replace(LeaseQuorum, "request", () => (_request, ports) => ports.onGranted()),

@@ -73,6 +73,7 @@ export type Mutation =
   | "stale-suspicion-counts"
   | "suspicion-outlives-restart"
   | "unclaimed-node-ignored"
+  | "future-failure-stays"
   | "device-not-retried"
   | "lease-ignores-tolerance"
   | "lease-outlasts-notice"
@@ -299,6 +300,11 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "unclaimed-node-ignored": {
     fault: "a new DC starts what the previous one may have sent to a paused node",
     profile: "pauses",
+  },
+  "future-failure-stays": {
+    fault: "a failure that was dated by a wrong clock does not expire",
+    profile: "clocks",
+    twoNodes: true,
   },
   "device-not-retried": {
     fault: "a fence device that failed stays banned",

@@ -145,6 +145,7 @@ const FOUND = [
     seed: 9,
     want: /^invariant 2: g\d-ip runs on n\d and on n\d/,
   },
+  { mutation: "future-failure-stays", seed: 435001073, want: /^invariant 7: .* runs on 0 nodes/ },
   {
     mutation: "device-not-retried",
     seed: 36,
