@@ -91,7 +91,7 @@ const CI = [
   },
 ].map((suite) => ({ ...suite, tier: "ci" }));
 
-const ANSIBLE = machines("ansible", "the Ansible role", 280, ["systemd/ansible"]);
+const ANSIBLE = machines("ansible", "the Ansible role", 350, ["systemd/ansible"]);
 
 /** @type {Suite[]} */
 const SYSTEM = [

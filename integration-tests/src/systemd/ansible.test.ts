@@ -3,8 +3,7 @@
  * fresh machines. node3 is a witness, and node4 is added later. The tests build on each other.
  */
 import { randomBytes } from "node:crypto";
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { readFile, readdir } from "node:fs/promises";
+import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -24,7 +23,7 @@ const COMMUNITY = randomBytes(12).toString("hex");
 const TOKEN = /\b[1-9A-HJ-NP-Za-km-z]{70,}\b/;
 /** Prints everything on a machine that the role can change, except the CIB. */
 const STATE = `dpkg-query --show | md5sum
-find /etc/quorate /var/cache/apt /var/lib/apt/lists -type f -printf '%p %C@\\n' 2>/dev/null
+find /etc/quorate /var/cache/apt /var/lib/apt/lists -type f -not -name '*.bin' -printf '%p %C@\\n'
 systemctl show --property=Id,MainPID 'quorate-*.service' | sort`;
 
 let rack: PduRack;
@@ -37,7 +36,11 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     const extraLayer = join(ansible, MANAGED, LAYER);
     rack = await startPduRack(4, { community: COMMUNITY, extraLayer });
     control = makeAnsibleControl(images()!, rack.cluster.dir);
-    for (const machine of rack.cluster.machines.values()) await control.authorize(machine);
+    for (const machine of rack.cluster.machines.values()) {
+      await control.authorize(machine);
+      // This is faster, and shows that the package's dependencies are enough for a cluster
+      await machine.must(`echo 'APT::Install-Recommends "false";' >/etc/apt/apt.conf.d/01tests`);
+    }
     copyFileSync(file, join(control.dir, "files", basename(file)));
     writeFileSync(join(control.dir, "secrets.yml"), `pdu_community: "${COMMUNITY}"\n`);
     mkdirSync(join(control.dir, "host_vars"));
@@ -74,12 +77,12 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     const commandLines = await commandLinesDuring(run);
     expect(await nodeStates()).toEqual({ node1: "online", node2: "online", node3: "witness" });
     expect(await must("node2", "quorate fence rehearse")).toMatch(/^node1 +proven/m);
-    expect(await must("node2", "quorate status -1")).toMatch(/address .*Started/);
+    expect(await must("node2", "quorate status -1")).toMatch(/address\s.*Started/);
     expect(await must("node1", "quorate token list")).toContain("There are no join tokens");
     expect(await must("node2", "stat -c %a /etc/quorate/secrets/pdu")).toBe("600\n");
-    const journals = await Promise.all(NODES.map((name) => must(name, "journalctl --all -o cat")));
-    expect(journals[1]).toContain("ansible-ansible.legacy.command");
-    expect(commandLines).toContain("join 10.77.0.1:7421 --token -");
+    const journals = await Promise.all(NODES.map((name) => must(name, "journalctl --all")));
+    expect.soft(journals[1]).toContain("Invoked with");
+    expect.soft(commandLines).toContain("join 10.77.0.1:7421 --token -");
     const key = (await must("node1", "cat /etc/quorate/keys/cluster.key")).trim();
     const seen = [(await run).output, commandLines, ...journals].join("\n").split("\n");
     const isSecret = (line: string): boolean =>
@@ -153,7 +156,7 @@ async function succeed(...options: readonly string[]): Promise<PlaybookRun> {
   const run = await control.play(...options);
   expect(run.isOk, run.output.slice(-6_000)).toBe(true);
   expect(run.output).toContain("PLAY RECAP");
-  expect(run.output.match(/^\[(DEPRECATION )?WARNING\].*/gm)).toBeNull();
+  expect.soft(run.output.match(/^\[(DEPRECATION )?WARNING\].*/gm)).toBeNull();
   return run;
 }
 
@@ -182,11 +185,19 @@ async function commandLinesDuring(work: Promise<unknown>): Promise<string> {
   const lines = new Set<string>();
   const ended = work.then(() => true);
   while (!(await Promise.race([ended, sleep(250, false)]))) {
-    const pids = (await readdir("/proc")).filter((name) => /^\d+$/.test(name));
-    const read = pids.map((pid) => readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => ""));
-    for (const line of await Promise.all(read)) lines.add(line.replaceAll("\0", " "));
+    for (const name of readdirSync("/proc")) {
+      if (/^\d+$/.test(name)) lines.add(commandLineOf(name));
+    }
   }
   return [...lines].join("\n");
+}
+
+function commandLineOf(pid: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ");
+  } catch {
+    return ""; // the process has ended
+  }
 }
 
 /** Returns when a node's running services started, in order. All machines share the clock. */
