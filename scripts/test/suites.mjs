@@ -159,7 +159,7 @@ const SYSTEM = [
   },
   ANSIBLE,
   onDebian13(ANSIBLE),
-  onDebian13(machines("debian-package", "the Debian package", 190, ["systemd/debian-package"])),
+  onDebian13(machines("debian-package", "the Debian package", 240, ["systemd/debian-package"])),
   machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),
