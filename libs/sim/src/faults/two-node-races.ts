@@ -16,6 +16,7 @@ const OUTAGE_STEP_MS = 250;
 const STAGGER_MS = 5_000;
 /** A node needs this long to notice that a device has wrongly reported its peer as off. */
 const CONTRADICTION_MS = 3_000;
+const WRITE_MS = 100;
 
 /** Lets a call to an unreachable device outlast the race delay, as the default timeout does. */
 export function withLongFenceTimeout(cib: string): string {
@@ -101,7 +102,8 @@ class TwoNodeRaces {
       winner.disk.fencing.ledger.some(({ reply }) => reply?.outcome === "succeeded");
     script.await("no device reports off", RECOVERY_MS, hasResult);
     if (isNoticed) script.await("the report counts", RECOVERY_MS, () => phase() !== "fencing");
-    else script.run(CONTRADICTION_MS / 2, () => {});
+    // The phase changes just before the finding is written to disk, so allow for that write
+    script.run(isNoticed ? WRITE_MS : CONTRADICTION_MS / 2, () => {});
     world.note(`the policy-engine of ${winner.name} restarts`);
     winner.services.kill("policy-engine");
     winner.services.start("policy-engine");
