@@ -372,14 +372,14 @@ describe("recurring monitors", () => {
       want: "* spawn3 | kill3 ok(3) | * spawn4 | * report(3: 4=0) | report(3: 4=0)",
     },
     {
-      name: "are removed from the schedule and the history by cancel",
-      script: "3:cancel:a:1000 at(2000) claim(1.2)",
-      want: "* ok(3) | * claimed(start-a=0)",
+      name: "are removed from the schedule, the history and the CIB by cancel",
+      script: "3:cancel:a:1000 ack(3) at(2000) claim(1.2)",
+      want: "* ok(3) report(3: 2=cancelled) | ok(3) | * claimed(start-a=0)",
     },
     {
-      name: "are killed by cancel without a report",
-      script: "at(1000) 3:cancel:a:1000 3=0 at(9000)",
-      want: "* spawn3 | kill3 * ok(3)",
+      name: "are killed by cancel without a report of the killed run",
+      script: "at(1000) 3:cancel:a:1000 ack(3) 3=0 at(9000)",
+      want: "* spawn3 | kill3 * ok(3) report(3: 2=cancelled) | ok(3)",
     },
     {
       name: "are reported as cancelled if cancelled before the first run",

@@ -9,7 +9,7 @@
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
-import { History, changesState, isTask } from "./history.ts";
+import { CANCELLED_BY_DC, History, changesState, isTask } from "./history.ts";
 import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { ReportWindow } from "./unacknowledged-results.ts";
@@ -243,8 +243,7 @@ class Core implements ExecutorCore {
     this.#gate.take();
     if (request.kind === "execute")
       this.#submit(request.operation, time.nowMs + request.budgetMs, time);
-    if (request.kind === "cancel")
-      this.#cancel((operation) => operationKey(operation) === operationKey(request), time);
+    if (request.kind === "cancel") this.#cancelForDc(request, time);
     if (request.kind === "forget") this.#forget(request.resource, time);
     return this.#accepted();
   }
@@ -352,6 +351,17 @@ class Core implements ExecutorCore {
     const { transitionKey, resource } = result.operation;
     if (!this.#reports.has(transitionKey, resource)) this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
+  }
+
+  /**
+   * Reports the cancellation, which removes the operation from the CIB. The scheduler would
+   * otherwise take it for active, and not start it again, for example after maintenance mode.
+   */
+  #cancelForDc(which: Pick<Operation, "resource" | "task" | "intervalMs">, time: Time): void {
+    const last = this.#history.last(which);
+    this.#cancel((operation) => operationKey(operation) === operationKey(which), time);
+    if (last === null || which.intervalMs === 0) return;
+    this.#reports.add({ ...last, status: "cancelled", rc: 1, exitReason: CANCELLED_BY_DC });
   }
 
   /** Cancels matching recurring operations, whether scheduled, queued or running. */

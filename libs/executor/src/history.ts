@@ -20,6 +20,9 @@ const STATE_CHANGES: ReadonlySet<string> = new Set([
 const STATELESS: ReadonlySet<string> = new Set(["notify", "meta-data", "validate-all"]);
 const MIGRATIONS: ReadonlySet<string> = new Set(["migrate_to", "migrate_from"]);
 
+/** The exit reason of a recurring operation that a transition has cancelled. */
+export const CANCELLED_BY_DC = "cancelled by the DC";
+
 export function changesState(task: string): boolean {
   return STATE_CHANGES.has(task);
 }

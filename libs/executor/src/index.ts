@@ -11,7 +11,7 @@ export type {
   SpawnRequest,
 } from "./executor-loop.ts";
 export { isDefinite, isFailure } from "./failure.ts";
-export { changesState } from "./history.ts";
+export { CANCELLED_BY_DC, changesState } from "./history.ts";
 export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";
 export { recordedAuthority } from "./store-records.ts";
 export type {

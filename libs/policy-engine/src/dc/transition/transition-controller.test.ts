@@ -1,4 +1,5 @@
-import { parseCib } from "@quorate/cib";
+import { emptyCib, parseCib } from "@quorate/cib";
+import { CANCELLED_BY_DC, type OperationResult } from "@quorate/executor";
 import { expect, test } from "vitest";
 import type { DecisionInBrief } from "../../io/effects.ts";
 import { createReplica } from "@quorate/replica";
@@ -54,4 +55,24 @@ test("a monitor that the executor has delayed is sent again by the next decision
   transitions.onTaken(tags[0]!, TIME);
   transitions.start({ decision, trigger: "", term: 1 }, TIME);
   expect(tags).toEqual(["1/0", "2/0"]);
+});
+
+test("a cancellation that is committed after its transition causes a new decision", () => {
+  const wanted: string[] = [];
+  const transitions = new TransitionController({
+    node: "a",
+    session: "s",
+    nodeActionLimit: 9,
+    replica: createReplica(["a"], emptyCib()),
+    ports: {
+      emit: () => {},
+      want: (why) => void wanted.push(why),
+      command: () => {},
+      leave: () => {},
+    },
+  });
+  const operation = { resource: "r", task: "monitor", intervalMs: 1_000, targetRc: 0, meta: {} };
+  const result = { operation, status: "cancelled", rc: 1, exitReason: CANCELLED_BY_DC };
+  transitions.onResult("a", result as OperationResult, TIME);
+  expect(wanted).toEqual([expect.stringMatching(/ on a was cancelled$/)]);
 });

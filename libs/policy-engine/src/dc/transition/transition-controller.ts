@@ -5,6 +5,7 @@
 import type { Cib } from "@quorate/cib";
 import type { Authority, NodeName, SessionId, Time } from "@quorate/core";
 import {
+  CANCELLED_BY_DC,
   type Operation,
   type OperationResult,
   changesState,
@@ -256,11 +257,23 @@ export class TransitionController {
     }
     if (this.#run?.onResult(result, time) === true) return;
     const one = this.#takeLeftover(node, result);
-    if (one === null)
-      return result.status === "cancelled" ? undefined : want(`${what} returned a late result`);
+    if (one === null && result.status === "cancelled") {
+      // A decision that was made meanwhile took the monitor for active, and may need it again
+      const isUnforeseen =
+        result.exitReason === CANCELLED_BY_DC && !this.#isCancelling(node, result);
+      return isUnforeseen ? want(`${what} was cancelled`) : undefined;
+    }
+    if (one === null) return want(`${what} returned a late result`);
     if (!changesState(one.operation.task)) return;
     if (this.#asked && result.status !== "cancelled") this.#ended.push(one);
     else want(`${what} ended`);
+  }
+
+  /** True if the running transition cancels a recurring operation of this resource on the node. */
+  #isCancelling(node: NodeName, { operation }: OperationResult): boolean {
+    return (this.#run?.graph.actions ?? []).some(
+      (one) => one.task === "cancel" && one.node === node && one.resource === operation.resource,
+    );
   }
 
   #takeLeftover(node: NodeName, { operation }: OperationResult): OpenOperation | null {
