@@ -75,7 +75,7 @@ if [ "$mode" = divert ]; then
     exit 64
   fi
   if grep -Eq ' (@|/run/)(lrmd|crmd)@*$' /proc/self/net/unix; then
-    echo "Pacemaker is running and needs its tools. First run: systemctl mask --now pacemaker" >&2
+    echo "Pacemaker is running and needs its tools. First run: systemctl stop pacemaker && systemctl mask pacemaker" >&2
     exit 107
   fi
   mkdir -p "${fencer%/*}" "${old_cib%/*}"

@@ -8,7 +8,7 @@ pcs 0.12 and crmsh 5.0 of Debian 13 work on a Quorate cluster when they call [Qu
 Pacemaker's. \`quorate pcs\` and \`quorate crm\` need none of this.
 
 \`\`\`
-systemctl mask --now pacemaker
+systemctl stop pacemaker && systemctl mask pacemaker
 /usr/lib/quorate/deploy/crm-tools/install.sh --divert
 \`\`\`
 

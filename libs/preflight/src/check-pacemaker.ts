@@ -21,7 +21,7 @@ export function checkPacemaker(input: PreflightInput): readonly PreflightRow[] {
 export function pacemakerFault(facts: PacemakerFacts | null): PacemakerFault | null {
   if (facts?.isRunning === true) {
     const text = "Pacemaker is running, so Quorate starts and stops no resource on this node";
-    return { level: "error", text, remedy: "systemctl mask --now pacemaker" };
+    return { level: "error", text, remedy: "systemctl stop pacemaker && systemctl mask pacemaker" };
   }
   if (facts?.isEnabled !== true) return null;
   const text = "Pacemaker is enabled: after the next boot it would stop the resources on this node";

@@ -29,7 +29,7 @@ export interface YieldOptions {
   readonly nowMs: () => number;
 }
 
-const WHY = "Pacemaker is running on this node (systemctl mask --now pacemaker)";
+const WHY = "Pacemaker is running on this node (systemctl stop pacemaker, then mask it)";
 /**
  * How long "no Pacemaker" is believed, so that a failover reads /proc once. The opposite is never
  * cached: an operation right after Pacemaker has stopped must run.

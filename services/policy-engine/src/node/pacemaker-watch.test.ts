@@ -34,7 +34,7 @@ test("a Pacemaker on the node is a problem until it is masked, and is polled rar
   facts = { isRunning: true, isEnabled: true };
   expect(await after(30)).toEqual([
     "pacemaker critical n1: Pacemaker is running, so Quorate starts and stops no resource on " +
-      "this node. Run `systemctl mask --now pacemaker` there",
+      "this node. Run `systemctl stop pacemaker && systemctl mask pacemaker` there",
   ]);
   facts = { isRunning: false, isEnabled: true };
   expect(await after(2)).toEqual([expect.stringMatching(/^pacemaker warning .* is enabled/)]);
