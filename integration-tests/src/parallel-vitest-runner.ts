@@ -60,6 +60,11 @@ export function needsAnsible(file: string): boolean {
   return file === "src/systemd/ansible.test.ts";
 }
 
+/** True if the file needs the real Pacemaker. */
+export function needsPacemaker(file: string): boolean {
+  return file.startsWith("src/systemd/takeover/");
+}
+
 /** True if the file needs libfaketime. */
 export function hasClockJumps(file: string): boolean {
   return CLOCK_JUMPS.test(file);

@@ -20,6 +20,7 @@ import {
   hasClockJumps,
   needsAnsible,
   needsDebianPackage,
+  needsPacemaker,
   needsSystemdMachines,
   needsServers,
   makeLanes,
@@ -128,6 +129,7 @@ function makeMachineImages(files: readonly string[]): void {
     withAnsible: files.some(needsAnsible),
     withNpmPackage: !files.every(needsDebianPackage),
     withServers: files.some(needsServers),
+    withPacemaker: files.some(needsPacemaker),
     withDebianPackage: files.some(needsDebianPackage),
     withFaketime: files.some(hasClockJumps),
   });

@@ -25,6 +25,7 @@ const ENTRIES = {
   "fencing-gateway": "services/fencing-gateway/src/main.ts",
   notifier: "services/notifier/src/main.ts",
   "power-command": "services/fencing-gateway/src/power/power-main.ts",
+  "fence-status": "services/fencing-gateway/src/status-main.ts",
   "module-thread": "services/notifier/src/programs/module-thread.ts",
   watchdog: "services/watchdog/src/main.ts",
   "service-worker": "services/node/src/service-worker.ts",

@@ -160,6 +160,10 @@ const SYSTEM = [
   ANSIBLE,
   onDebian13(ANSIBLE),
   onDebian13(machines("debian-package", "the Debian package", 240, ["systemd/debian-package"])),
+  {
+    ...machines("takeover", "from a running Pacemaker 3, and back", 600, ["systemd/takeover/*"]),
+    env: { QUORATE_TEST_DEBIAN: "13" },
+  },
   machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),

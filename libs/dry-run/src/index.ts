@@ -2,3 +2,13 @@ export { describeEffect } from "./change-effect.ts";
 export type { DescribedEffect } from "./change-effect.ts";
 export { addChange } from "./dry-run-option.ts";
 export { inMemoryCluster } from "./in-memory-cluster.ts";
+export {
+  actionText,
+  actionsOfDecision,
+  actionsOfPacemakerGraph,
+  actionsUntilStable,
+  activeResources,
+  disruptions,
+  extraActions,
+} from "./planned-actions.ts";
+export type { PlannedAction } from "./planned-actions.ts";

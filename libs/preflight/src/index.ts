@@ -44,3 +44,14 @@ export type {
 export type { PreflightCheck, PreflightLevel, PreflightRow } from "./report-row.ts";
 export { preventsFailover, twoNodeGapText, twoNodeGaps } from "./two-node-gaps.ts";
 export type { TwoNodeGap } from "./two-node-gaps.ts";
+export {
+  MAINTENANCE,
+  handBackDocuments,
+  hasSameConfiguration,
+  propertyPairs,
+  readPacemakerCib,
+  travellingAttributes,
+  withoutMaintenance,
+} from "./takeover/handover-cib.ts";
+export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
+export type { Obstacle } from "./takeover/handover-obstacles.ts";

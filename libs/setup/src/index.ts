@@ -24,3 +24,27 @@ export { plainFiles, secureFiles } from "./setup-files.ts";
 export type { SecretPurpose, SetupFile } from "./setup-files.ts";
 export { readSbdConfig } from "./sbd-config.ts";
 export type { OldSbd } from "./sbd-config.ts";
+export {
+  TAKEOVER_STEPS,
+  UNDO_STEPS,
+  attributesToCopy,
+  beginTakeover,
+  beginUndo,
+  hasReached,
+  mustStartOver,
+  newestJournal,
+  nextStep,
+  parseJournal,
+  startOver,
+  stepsOf,
+} from "./takeover-journal.ts";
+export type {
+  Journal,
+  JournalNode,
+  JournalStep,
+  Snapshot,
+  TakeoverStep,
+  TransientAttribute,
+  UndoStep,
+  UnitState,
+} from "./takeover-journal.ts";

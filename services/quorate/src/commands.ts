@@ -37,6 +37,7 @@ import { addReportCommand } from "./report/report.ts";
 import { addResourceCommands } from "./resources/resource.ts";
 import { addSbdCommands } from "./sbd/sbd.ts";
 import { addStatusCommand } from "./status/status.ts";
+import { addTakeoverCommands } from "./takeover/takeover.ts";
 import { addUserCommands } from "./access/user.ts";
 import { addWaitCommands } from "./status/wait.ts";
 import { addWhyCommand } from "./status/why.ts";
@@ -81,6 +82,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addPreflightCommand(program, cli);
   addPvfs2Commands(program, cli);
   addImportCommand(program, cli);
+  addTakeoverCommands(program, cli);
   addDemoCommand(program, cli);
   addCrmCommand(program);
   addCompletionCommands(program, cli);

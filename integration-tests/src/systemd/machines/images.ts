@@ -19,6 +19,7 @@ const PROGRAM = join(import.meta.dirname, "make-images.ts");
 const ANSIBLE = join(import.meta.dirname, "ansible-images.ts");
 const DEBIAN = join(import.meta.dirname, "debian-images.ts");
 const SERVERS = join(import.meta.dirname, "server-packages.ts");
+const PACEMAKER = join(import.meta.dirname, "pacemaker-packages.ts");
 const FAKETIME = join(import.meta.dirname, "faketime.ts");
 const LINTIAN = join(import.meta.dirname, "lintian.ts");
 
@@ -32,6 +33,8 @@ export interface Images {
   readonly debian: string;
   /** A layer on top of the image `debian`, with databases and file servers. */
   readonly servers: string;
+  /** A layer on top of the image `debian`, with Pacemaker, pcs, Redis and SSH. */
+  readonly pacemaker: string;
   /** A layer on top of the image `bare`, with lintian. */
   readonly lintian: string;
   /** A layer on top of the image `bare`, with libfaketime. */
@@ -60,6 +63,7 @@ function imagesFor(tarball: string, debianPackage: string): Images {
     ansible: join(cacheDir, `${prefix}-ansible-${hashOf(DEBIAN, ANSIBLE)}`),
     debian: join(cacheDir, `${prefix}-cluster-${recipe}`),
     servers: join(cacheDir, `${prefix}-servers-${hashOf(DEBIAN, SERVERS)}`),
+    pacemaker: join(cacheDir, `${prefix}-pacemaker-${hashOf(DEBIAN, PACEMAKER)}`),
     lintian: join(cacheDir, `${prefix}-lintian-${hashOf(DEBIAN, LINTIAN)}`),
     faketime: join(cacheDir, `${prefix}-faketime-${hashOf(DEBIAN, FAKETIME)}`),
     installed: join(installation.cacheDir, "machines", release.suite, `${version}.tar`),
@@ -93,6 +97,8 @@ export interface ImageOptions {
   readonly withNpmPackage: boolean;
   /** Whether tests need databases and file servers. */
   readonly withServers: boolean;
+  /** Whether tests need the real Pacemaker. */
+  readonly withPacemaker: boolean;
   /** Whether the Debian package is tested. */
   readonly withDebianPackage: boolean;
   /** Whether tests change the wall clock of a machine. */
@@ -110,6 +116,7 @@ export function makeImages(options: ImageOptions): void {
     withAnsible: options.withAnsible,
     images: made,
     withServers,
+    withPacemaker: options.withPacemaker,
     withLintian: withDebianPackage,
     withFaketime,
   };

@@ -9,6 +9,7 @@ import { run, typeInto } from "./image-shell.ts";
 import type { Images } from "./images.ts";
 import { installLintian } from "./lintian.ts";
 import { LAYER, mountWritableRoot } from "./overlay.ts";
+import { installPacemaker } from "./pacemaker-packages.ts";
 import { installServers } from "./server-packages.ts";
 
 interface Options {
@@ -17,6 +18,7 @@ interface Options {
   readonly withAnsible: boolean;
   readonly images: Images;
   readonly withServers: boolean;
+  readonly withPacemaker: boolean;
   readonly withLintian: boolean;
   readonly withFaketime: boolean;
 }
@@ -36,7 +38,7 @@ if (withFaketime) {
     installFaketime(images.bare, place),
   );
 }
-if (tarball !== "" || withServers) {
+if (tarball !== "" || withServers || options.withPacemaker) {
   await once(images.debian, `a ${debian} with the packages for a cluster`, (root) =>
     installPackages(images.bare, root),
   );
@@ -44,6 +46,11 @@ if (tarball !== "" || withServers) {
 if (withServers) {
   await once(images.servers, "a layer with databases and file servers", (place) =>
     installServers(images.debian, place),
+  );
+}
+if (options.withPacemaker) {
+  await once(images.pacemaker, "a layer with Pacemaker", (place) =>
+    installPacemaker(images.debian, place),
   );
 }
 if (tarball !== "") {

@@ -4,6 +4,7 @@ import { access } from "node:fs/promises";
 import { createServer, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import { DEFAULT_PORTS } from "@quorate/core";
 import type { Platform } from "@quorate/preflight";
 import { type Machine, localMachine } from "../import/local-machine.ts";
 import type { OwnAddress } from "./node-identity.ts";
@@ -43,7 +44,7 @@ export interface BusPorts {
 const BUS = "/usr/sbin/nats-server";
 /** The directories where `quorate install` and the Debian package put the systemd units. */
 const UNIT_DIRECTORIES = ["/etc/systemd/system", "/usr/lib/systemd/system"];
-const DISTRIBUTION_BUS = "nats-server.service";
+export const DISTRIBUTION_BUS = "nats-server.service";
 /**
  * How many times to check whether a port is free. A server that was just stopped may hold its port
  * for a moment.
@@ -87,6 +88,23 @@ async function addressTowards(address: string): Promise<string | null> {
 }
 
 async function obstacles(ports: BusPorts): Promise<readonly string[]> {
+  const missing = await missingPrerequisites();
+  if (missing.length > 0) return missing;
+  const inUse = await stopDistributionBus();
+  return inUse === null ? takenPorts(ports) : [inUse];
+}
+
+/** Like `obstacles`, but leaves Debian's default nats-server running. */
+export async function foreseenObstacles(ports: BusPorts): Promise<readonly string[]> {
+  const missing = await missingPrerequisites();
+  if (missing.length > 0) return missing;
+  if (!(await isActive(DISTRIBUTION_BUS))) return takenPorts(ports);
+  const inUse = await distributionBusUse();
+  const tcp = ports.tcp.filter((port) => port !== DEFAULT_PORTS.nats);
+  return inUse === null ? takenPorts({ ...ports, tcp }) : [inUse];
+}
+
+async function missingPrerequisites(): Promise<readonly string[]> {
   if (process.getuid?.() !== 0) return ["this command must be run as root"];
   const found: string[] = [];
   if (!(await isThere("/run/systemd/system"))) {
@@ -98,9 +116,10 @@ async function obstacles(ports: BusPorts): Promise<readonly string[]> {
     found.push("the systemd units are not installed: run `quorate install` first");
   }
   if (!(await isThere(BUS))) found.push(`${BUS} is missing: apt install nats-server`);
-  if (found.length > 0) return found;
-  const inUse = await stopDistributionBus();
-  if (inUse !== null) return [inUse];
+  return found;
+}
+
+async function takenPorts(ports: BusPorts): Promise<readonly string[]> {
   const taken = [
     ...(await Promise.all(ports.tcp.map(tcpObstacle))),
     ...(await Promise.all(ports.udp.map(udpObstacle))),
@@ -113,17 +132,22 @@ async function obstacles(ports: BusPorts): Promise<readonly string[]> {
  * returns null. If that server has clients, leaves the server running and returns an error message
  * instead.
  */
-async function stopDistributionBus(): Promise<string | null> {
+export async function stopDistributionBus(): Promise<string | null> {
   const { code } = await systemctl("is-enabled", "--quiet", DISTRIBUTION_BUS);
   const { code: isActive } = await systemctl("is-active", "--quiet", DISTRIBUTION_BUS);
   if (code !== 0 && isActive !== 0) return null;
+  const inUse = await distributionBusUse();
+  if (inUse === null) await systemctl("disable", "--now", DISTRIBUTION_BUS);
+  return inUse;
+}
+
+async function distributionBusUse(): Promise<string | null> {
   const { stdout } = await run("ss", ["-Hntp", "state", "established"]);
   const clients = stdout.split("\n").filter((line) => line.includes('("nats-server",')).length;
   if (clients > 0) {
     const advice = "move it to other ports and another unit, or stop it";
     return `${DISTRIBUTION_BUS} uses the cluster's ports and has ${clients} connections: ${advice}`;
   }
-  await systemctl("disable", "--now", DISTRIBUTION_BUS);
   return null;
 }
 
