@@ -198,6 +198,7 @@ describe.runIf(HAS_MACHINES)("coming from Pacemaker", { timeout: STEP_MS }, () =
   });
 
   test("beside a Pacemaker that is started again, the executor starts nothing", async () => {
+    const switched = rack.power.commands.length;
     await must("systemctl unmask pacemaker corosync && systemctl start pacemaker");
     const status = (): Promise<string> => must("quorate status");
     await expect.poll(status, POLL).toContain("Pacemaker is running");
@@ -207,7 +208,7 @@ quorate resource enable late`);
     await expect.poll(status, POLL).toMatch(/late\s.*Started node[23]/);
     expect(await status()).toMatch(/late.* on node1 [^]*Pacemaker is running on this node/);
     expect((await run("ls /run/quorate/agents/Dummy-late.state")).code).not.toBe(0);
-    expect(rack.power.commands).toHaveLength(1);
+    expect(rack.power.commands).toHaveLength(switched);
   });
 });
 
