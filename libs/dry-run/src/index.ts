@@ -10,5 +10,6 @@ export {
   activeResources,
   disruptions,
   extraActions,
+  withoutPastFailures,
 } from "./planned-actions.ts";
 export type { PlannedAction } from "./planned-actions.ts";

@@ -8,18 +8,20 @@ import {
   activeResources,
   disruptions,
   extraActions,
+  withoutPastFailures,
 } from "./planned-actions.ts";
 
 const DEVICE = `<primitive id="power" class="stonith" type="fence_x"/>`;
 const WEB = `<primitive id="web" class="ocf" provider="heartbeat" type="Dummy">
   <operations><op id="m" name="monitor" interval="10s"/></operations></primitive>`;
 
-function cibWith(resources: string): Cib {
+function cibWith(resources: string, history = ""): Cib {
   const loaded = parseCib(`<cib validate-with="pacemaker-3.9" have-quorum="1" dc-uuid="1"
     admin_epoch="0" epoch="1" num_updates="0">
     <configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes>
     <resources>${DEVICE}${resources}</resources><constraints/></configuration><status>
-    <node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"/>
+    <node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member">
+    <lrm id="1"><lrm_resources>${history}</lrm_resources></lrm></node_state>
     </status></cib>`);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.error));
   return loaded.value.cib;
@@ -38,6 +40,18 @@ test("active resources do not include fence devices", () => {
   const { after } = simulateGraph(before, schedule(before, 0), 0);
   expect([activeResources(before, 0), activeResources(after, 0)]).toEqual([[], ["web on n1"]]);
   expect(actionsUntilStable(after, 0)).toEqual([]);
+});
+
+test("a resource that only a failure keeps stopped would start after a handover", () => {
+  const operation = (id, task, callId, rc) =>
+    `<lrm_rsc_op id="web_${id}" operation="${task}" operation_key="web_${task}_0" interval="0"
+      call-id="${callId}" rc-code="${rc}" op-status="0" transition-key="1:1:0:x"/>`;
+  const history = `<lrm_resource id="web" class="ocf" provider="heartbeat" type="Dummy">
+    ${operation("last_failure_0", "start", 1, 6)}${operation("last_0", "stop", 2, 0)}</lrm_resource>`;
+  const cib = cibWith(WEB, history);
+  expect(disruptions(actionsUntilStable(cib, 0))).toEqual([]);
+  const handedOver = withoutPastFailures(cib, 0);
+  expect(disruptions(actionsUntilStable(handedOver, 0))).toEqual(["start web on n1"]);
 });
 
 test("Pacemaker's graph is read in the same terms, and compared as a multiset", () => {

@@ -1,5 +1,13 @@
 /** Describes the transitions of Quorate and of Pacemaker in one comparable form. Pure. */
-import { type Cib, type XmlElement, attribute, child, children } from "@quorate/cib";
+import {
+  type Cib,
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  makeCib,
+  withSection,
+} from "@quorate/cib";
 import { type Decision, readState, schedule, simulateGraph } from "@quorate/scheduler";
 
 export interface PlannedAction {
@@ -97,6 +105,27 @@ export function activeResources(cib: Cib, nowMs: number): readonly string[] {
     .flatMap(({ configId, role, runningOn }) =>
       runningOn.map((node) => `${configId}${role === "Promoted" ? " (Promoted)" : ""} on ${node}`),
     );
+}
+
+/**
+ * Returns the CIB without the history of resources on nodes where they have failed and are stopped.
+ * A new cluster manager has only its own probes, so such a failure no longer keeps them stopped.
+ */
+export function withoutPastFailures(cib: Cib, nowMs: number): Cib {
+  const { failedOperations, resources } = readState(cib, nowMs);
+  const keyOf = (resource: string, node: string): string => `${withoutInstance(resource)} ${node}`;
+  const past = new Set(failedOperations.map(({ resource, node }) => keyOf(resource, node)));
+  for (const { configId, runningOn } of resources)
+    for (const node of runningOn) past.delete(keyOf(configId, node));
+  const strip = (element: XmlElement, node: string): XmlElement => {
+    const isPast = (one: XmlElement): boolean =>
+      one.name === "lrm_resource" && past.has(keyOf(attribute(one, "id") ?? "", node));
+    const kept = element.children.filter((one) => !isPast(one));
+    return { ...element, children: kept.map((one) => strip(one, attribute(one, "uname") ?? node)) };
+  };
+  const status = child(cib.root, "status");
+  if (status === null || past.size === 0) return cib;
+  return makeCib(withSection(cib.root, strip(status, "")));
 }
 
 function taskOf(task: string, key: string): string {

@@ -123,6 +123,18 @@ describe.runIf(HAS_MACHINES)("coming from Pacemaker", { timeout: STEP_MS }, () =
     }),
   );
 
+  test("after a return to Pacemaker by hand, the takeover does not continue", () =>
+    undisturbed(async () => {
+      await interrupt("quorate takeover", "start-quorate", "state");
+      await onEach("systemctl unmask pacemaker corosync");
+      expect((await run("quorate takeover")).stderr).toContain("the saved CIB may be outdated");
+      await onEach("systemctl start pacemaker");
+      expect((await run("quorate takeover")).stderr).toContain("was not undone");
+      await expect.poll(async () => (await run("crmadmin -D -q")).code, POLL).toBe(0);
+      await must("quorate takeover undo");
+      await expectPacemakerAsBefore();
+    }));
+
   test("a takeover that is killed in every step continues to its end", () =>
     undisturbed(async () => {
       const before = await attributes("cibadmin");

@@ -4,7 +4,7 @@ import { type Cib, isTrue, serializeCib, withoutPlaces } from "@quorate/cib";
 import { checkText } from "@quorate/cli";
 import type { PreflightFinding } from "@quorate/client";
 import { DEFAULT_PORTS } from "@quorate/core";
-import { disruptions } from "@quorate/dry-run";
+import { disruptions, withoutPastFailures } from "@quorate/dry-run";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import {
   type NodeReport,
@@ -116,13 +116,21 @@ async function planRow(
   live: LiveCib,
   maintenance: string | null,
 ): Promise<PreflightFinding> {
-  const changes = shortList(disruptions(await quorateOf(handover).plan(live, "managed")));
+  const changesOf = async (cib: Cib): Promise<readonly string[]> =>
+    shortList(disruptions(await quorateOf(handover).plan({ ...live, cib }, "managed")));
+  const atOnce = await changesOf(live.cib);
+  const changes =
+    atOnce.length > 0 ? atOnce : await changesOf(withoutPastFailures(live.cib, handover.nowMs()));
   const row = { check: ESSENTIAL, node: null, remedy: null };
   if (changes.length === 0) {
     return { ...row, level: "ok", text: "Quorate would leave every resource where it is" };
   }
   const text = `Quorate would ${changes.join(", ")}`;
   if (isTrue(maintenance)) return { ...row, level: "warning", text: `after maintenance, ${text}` };
+  if (atOnce.length === 0) {
+    const remedy = "clean up the failed resources in Pacemaker, or disable them";
+    return refusal(null, `failed operations are not taken over, so ${text}`, remedy);
+  }
   return refusal(null, text, "wait until Pacemaker is idle; see crm_simulate --live-check --run");
 }
 

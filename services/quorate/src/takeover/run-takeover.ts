@@ -21,12 +21,16 @@ import type { Handover } from "./handover.ts";
 import { runSteps } from "./run-steps.ts";
 import { absentNodes, isInMaintenance, maintenanceValue, unsafe } from "./shared-steps.ts";
 import { requireNoPacemaker, takeoverSteps } from "./takeover-steps.ts";
-import { acceptedDocument, isManagedBy, undoSteps } from "./undo-steps.ts";
+import { acceptedDocument, isManagedBy, isReconfigured, undoSteps } from "./undo-steps.ts";
 
 const LEVELS = ["error", "warning", "ok"];
+const BACK_BY_HAND =
+  "Pacemaker runs the cluster again, but the last takeover was not undone.\n" +
+  "Run `quorate takeover undo`, which leaves Pacemaker running, then begin again";
 
 export async function check(cli: Cli, handover: Handover, replay: number): Promise<number> {
   const journal = await connect(handover);
+  if (await isBackByHand(handover, journal)) throw unsafe(BACK_BY_HAND);
   if (isUnderWay(journal) && hasReached(journal, "stop-pacemaker")) {
     const next = journal.step === null ? "" : `. To continue: ${commandOf(journal)}`;
     throw new CommandFailure(EXIT.exists, `it is too late to check: Pacemaker was stopped${next}`);
@@ -70,6 +74,7 @@ export async function takeOver(cli: Cli, handover: Handover, isForced: boolean):
   if (isUnderWay(journal) && journal.direction === "undo") {
     throw unsafe("an undo is not finished. To continue it: quorate takeover undo");
   }
+  if (await isBackByHand(handover, journal)) throw unsafe(BACK_BY_HAND);
   const isEverywhere = (await handover.states()).every((state) => state.pacemaker);
   if (!isUnderWay(journal) || mustStartOver(journal, isEverywhere)) {
     handover.say("Checking the cluster");
@@ -125,8 +130,17 @@ async function prepareUndo(handover: Handover, found: Journal): Promise<Journal>
     const isEverywhere = (await handover.states()).every((state) => state.pacemaker);
     return isEverywhere ? { ...found, snapshot: null } : found;
   }
-  const isManaged = (await handover.onAll((node) => isManagedBy(handover, node))).includes(true);
-  const journal: Journal = isManaged ? { ...found, reached: "release-quorate" } : found;
+  if (await isBackByHand(handover, found)) {
+    const maintenance = maintenanceValue((await pacemakerOf(handover).read()).cib);
+    const kept = found.step === null || maintenance === null ? { maintenance } : {};
+    return { ...found, ...kept, reached: "start-quorate", snapshot: null };
+  }
+  const isInUse = await handover.onAll(
+    async (node) => (await isManagedBy(handover, node)) || isReconfigured(handover, node, found),
+  );
+  const journal: Journal = isInUse.includes(true)
+    ? { ...found, reached: "release-quorate" }
+    : found;
   if (!hasReached(journal, "copy-to-quorate")) return journal;
   handover.say("Checking that Pacemaker accepts the configuration");
   await requireNoPacemaker(handover);
@@ -138,6 +152,12 @@ async function prepareUndo(handover: Handover, found: Journal): Promise<Journal>
   await acceptedDocument(handover, cib, journal);
   const isOurHold = found.step !== null && isInMaintenance(cib);
   return isOurHold ? journal : { ...journal, maintenance: maintenanceValue(cib) };
+}
+
+/** True if an administrator has replaced Quorate with Pacemaker on all nodes, without an undo. */
+async function isBackByHand(handover: Handover, journal: Journal | null): Promise<boolean> {
+  if (journal?.direction !== "takeover" || !hasReached(journal, "start-quorate")) return false;
+  return (await handover.states()).every(({ pacemaker, quorate }) => pacemaker && !quorate);
 }
 
 /** Connects to the nodes of the takeover in progress, or else to those of Pacemaker's cluster. */

@@ -57,6 +57,11 @@ export function takeoverSteps(handover: Handover): Readonly<Record<TakeoverStep,
       title: "Starting Quorate and probing the resources",
       async run() {
         await requireNoPacemaker(handover);
+        const unmasked = (await handover.states()).find((state) => !state.isPacemakerMasked);
+        if (unmasked !== undefined) {
+          const why = `Pacemaker was unmasked on ${unmasked.name}, so the saved CIB may be outdated`;
+          throw unsafe(`${why}. ${START_AGAIN}`);
+        }
         await handover.onAll((node) => node.call("startQuorate"));
         await awaitIdle(handover, quorate);
       },
@@ -80,5 +85,8 @@ export async function requireNoPacemaker(handover: Handover): Promise<void> {
   const running = (await handover.states()).filter((state) => state.pacemaker);
   if (running.length === 0) return;
   const names = running.map(({ name }) => name).join(", ");
-  throw unsafe(`Pacemaker has been started again on ${names}: stop it there`);
+  throw unsafe(
+    `Pacemaker has been started again on ${names}. Put it into maintenance mode, so that it ` +
+      "leaves the resources running, then stop it there, and only then mask it",
+  );
 }

@@ -1,5 +1,5 @@
 /** The steps from Quorate back to Pacemaker. */
-import { type Cib, type XmlElement, attribute, child } from "@quorate/cib";
+import { type Cib, type XmlElement, attribute, child, equalElements } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { handBackDocuments, preflightNeeds, undoObstacles } from "@quorate/preflight";
 import { type Journal, type UndoStep, hasReached } from "@quorate/setup";
@@ -99,6 +99,25 @@ export async function isManagedBy(handover: Handover, node: NodeSession): Promis
 }
 
 /**
+ * True if Quorate on this node has other resources or constraints than Pacemaker had, so that
+ * Pacemaker's own CIB is out of date.
+ */
+export async function isReconfigured(
+  handover: Handover,
+  node: NodeSession,
+  { original }: Journal,
+): Promise<boolean> {
+  if (original === null || !(await node.call("state")).quorate) return false;
+  const live = await quorateOf(handover).read(node).catch(nullIfNodeFailure);
+  if (live === null || sectionOf(live.cib, "resources").length === 0) return false;
+  const before = await pacemakerOf(handover).parse(original);
+  return ["resources", "constraints"].some((name) => {
+    const [now, then] = [sectionOf(live.cib, name), sectionOf(before, name)];
+    return now.length !== then.length || now.some((one, at) => !equalElements(one, then[at]!));
+  });
+}
+
+/**
  * Converts Quorate's CIB into a document that the Pacemaker of every node accepts. Changes nothing.
  * @throws CommandFailure if Pacemaker could not run this cluster
  */
@@ -112,6 +131,7 @@ export async function acceptedDocument(
     ...undoObstacles(cib, await pacemakerOf(handover).major()).map(
       ({ text, remedy }) => `${text}: ${remedy}`,
     ),
+    ...(await armedWatchdogs(handover)),
     ...changedMembers(handover, cib),
     ...(await missingFiles(handover, cib)),
   ];
@@ -129,6 +149,13 @@ export async function acceptedDocument(
     }
   }
   throw new CommandFailure(EXIT.badData, `Pacemaker does not accept the CIB. ${refusal}`);
+}
+
+async function armedWatchdogs(handover: Handover): Promise<readonly string[]> {
+  const remedy = "run `quorate node stop` there, disable quorate-watchdog and start the node again";
+  return (await handover.states())
+    .filter(({ watchdog }) => watchdog)
+    .map(({ name }) => `the watchdog of ${name} is armed: ${remedy}`);
 }
 
 function changedMembers({ nodes }: Handover, cib: Cib): readonly string[] {

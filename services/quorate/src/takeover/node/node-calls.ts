@@ -20,12 +20,10 @@ import { replayDecisions } from "./replay-decisions.ts";
 import { missingForPacemaker, ownName, readPowerStates, surveyNode } from "./survey-node.ts";
 import * as services from "./swap-services.ts";
 
-export interface NodeState {
+export interface NodeState extends services.ManagerStates {
   readonly version: string;
   readonly bootId: string;
   readonly wallMs: number;
-  readonly pacemaker: boolean;
-  readonly quorate: boolean;
 }
 
 export interface TriedImport extends Pick<ImportReport, "notes" | "twoNodeSteps"> {

@@ -22,6 +22,7 @@ export const MASKED_UNITS: readonly string[] = [
   PACEMAKER,
   "pcsd.service",
 ];
+const WATCHDOG = "quorate-watchdog";
 const RUNTIME_UNITS = "/run/systemd/system";
 const NO_LEAVE = `${RUNTIME_UNITS}/quorate-leave.service.d/takeover.conf`;
 /** `HA_RSCTMP` under Pacemaker and under Quorate. */
@@ -48,12 +49,23 @@ export async function unitFacts(names: readonly string[]): Promise<readonly Unit
   });
 }
 
-export async function runningManagers(): Promise<{ pacemaker: boolean; quorate: boolean }> {
-  const units = await unitFacts([PACEMAKER, "quorate-policy-engine", "quorate-node"]);
+export interface ManagerStates {
+  readonly pacemaker: boolean;
+  readonly isPacemakerMasked: boolean;
+  readonly quorate: boolean;
+  /** True if `quorate-watchdog` runs. It arms the device whatever the CIB says. */
+  readonly watchdog: boolean;
+}
+
+export async function runningManagers(): Promise<ManagerStates> {
+  const quorate = ["quorate-policy-engine", "quorate-node"];
+  const units = await unitFacts([PACEMAKER, WATCHDOG, ...quorate]);
   const active = units.filter(({ isActive }) => isActive).map(({ name }) => name);
   return {
     pacemaker: active.includes(PACEMAKER) || isPacemakerRunning(),
-    quorate: active.some((name) => name !== PACEMAKER),
+    isPacemakerMasked: units.some(({ name, isMasked }) => name === PACEMAKER && isMasked),
+    quorate: active.some((name) => quorate.includes(name)),
+    watchdog: active.includes(WATCHDOG),
   };
 }
 
@@ -105,6 +117,9 @@ export async function startQuorate(): Promise<void> {
 
 /** Skips the clean leave, which would wait for resources that are meant to keep running. */
 export async function stopQuorate(): Promise<void> {
+  if ((await runningManagers()).watchdog) {
+    throw new Error(`${WATCHDOG} is running, so stopping Quorate here would reset the machine`);
+  }
   await mkdir(dirname(NO_LEAVE), { recursive: true });
   await writeFile(NO_LEAVE, "[Service]\nExecStop=\n");
   try {
@@ -115,7 +130,7 @@ export async function stopQuorate(): Promise<void> {
     await rm(NO_LEAVE);
     await systemctl("daemon-reload");
   }
-  await systemctl("disable", ...unitsOf({ witness: false }), "quorate-node", "quorate-watchdog");
+  await systemctl("disable", ...unitsOf({ witness: false }), "quorate-node", WATCHDOG);
   await shareAgentState();
 }
 
