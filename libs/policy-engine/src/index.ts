@@ -148,6 +148,7 @@ export { RACE_DELAY_MS, raceDelayMs } from "./two-node/fence-race.ts";
 export { PeerVote } from "./two-node/peer-vote.ts";
 export { DeviceWatch } from "./two-node/device-watch.ts";
 export { DistrustedDevices } from "./two-node/distrusted-devices.ts";
+export { PeerFencing } from "./two-node/peer-fencing.ts";
 export { PeerWait } from "./two-node/peer-wait.ts";
 export { SoleVoterStart } from "./two-node/sole-voter-start.ts";
 export { Takeover } from "./two-node/takeover.ts";

@@ -12,7 +12,11 @@ import {
   takeoverPlan,
 } from "@quorate/fencing-gateway";
 import type { Command, Replica } from "@quorate/replica";
-import { type DcFencingContext, FenceOperation } from "../dc/fencing/fence-operation.ts";
+import {
+  type DcFencingContext,
+  FenceOperation,
+  type TargetStatus,
+} from "../dc/fencing/fence-operation.ts";
 import { GatewaySelection } from "../dc/fencing/gateway-selection.ts";
 import { withoutUnwatchedSbd } from "../dc/fencing/sbd-fencing.ts";
 import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
@@ -85,14 +89,15 @@ export class PeerFencing {
     return this.#operation.awaitsOnlySbd;
   }
 
-  tick(time: Time): void {
-    this.#perform(this.#operation.tick(this.#context, "sameBoot", time));
+  /** Once the target has rebooted, no further request is sent. */
+  tick(target: TargetStatus, time: Time): void {
+    this.#perform(this.#operation.tick(this.#context, target, time));
   }
 
-  onReply(reply: FenceReply, time: Time): void {
+  onReply(reply: FenceReply, target: TargetStatus, time: Time): void {
     if (!this.#operation.awaits(reply.fenceId)) return;
     const { authority } = this.#context;
-    this.#perform(this.#operation.onReply(reply, { authority, target: "sameBoot" }, time));
+    this.#perform(this.#operation.onReply(reply, { authority, target }, time));
   }
 
   #perform(effects: readonly DcEffect[]): void {

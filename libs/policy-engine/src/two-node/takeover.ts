@@ -8,6 +8,7 @@ import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { LogPosition } from "@quorate/raft";
 import { type Command, hasFenceIntent } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
+import type { TargetStatus } from "../dc/fencing/fence-operation.ts";
 import { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import { StaleReports } from "../dc/view/stale-reports.ts";
 import type { Suspect } from "../liveness/pause-allowances.ts";
@@ -118,7 +119,8 @@ export class Takeover {
   }
 
   onFenceReply(reply: FenceReply, time: Time): void {
-    if (this.#phase.kind === "fencing") this.#phase.fencing.onReply(reply, time);
+    const phase = this.#phase;
+    if (phase.kind === "fencing") phase.fencing.onReply(reply, this.#statusOf(phase, time), time);
     const off = this.#devices.onReply(reply, time.nowMs);
     if (off !== null) this.#wait.end(off.episode, `powered off according to ${off.devices}`);
   }
@@ -216,10 +218,14 @@ export class Takeover {
 
   #awaitResult(phase: Extract<Phase, { kind: "fencing" }>, time: Time): void {
     const { loss, fencing } = phase;
-    fencing.tick(time);
+    fencing.tick(this.#statusOf(phase, time), time);
     const { started, ended } = fencing;
     if (ended === null) return this.#abandonIfRebooted(phase, time);
-    if (ended.outcome !== "succeeded") return this.#fail(loss.peer, ended.detail);
+    if (ended.outcome !== "succeeded") {
+      if (this.#statusOf(phase, time) === "sameBoot") return this.#fail(loss.peer, ended.detail);
+      this.#context.out.log("info", "the peer has rebooted: fencing ends", { node: loss.peer });
+      return this.#backOff(ended.detail);
+    }
     if (!this.#isHeard(started)) {
       this.#phase = { kind: "fenced", loss, proof: [started, this.#withFailures(ended)] };
       return;
@@ -236,15 +242,22 @@ export class Takeover {
   }
 
   /** An SBD wait can outlast the peer's reboot. The two nodes then elect a leader as usual. */
-  #abandonIfRebooted(phase: Extract<Phase, { kind: "fencing" }>, { nowMs }: Time): void {
-    const { stores, out } = this.#context;
-    const { fencing, heardBootId } = phase;
+  #abandonIfRebooted(phase: Extract<Phase, { kind: "fencing" }>, time: Time): void {
+    if (!phase.fencing.awaitsOnlySbd || this.#statusOf(phase, time) === "sameBoot") return;
+    const node = phase.loss.peer;
+    this.#context.out.log("info", "the peer has rebooted: no longer waiting for SBD", { node });
+    this.#phase = { kind: "idle" };
+  }
+
+  /** A new boot counts only with the peer's known store, because it could be another machine. */
+  #statusOf(
+    { fencing, heardBootId }: Extract<Phase, { kind: "fencing" }>,
+    { nowMs }: Time,
+  ): TargetStatus {
     const { target, bootId } = fencing.started;
     const seen = this.#seen(target);
     const isNew = seen?.state === "alive" && ![bootId, heardBootId].includes(seen.bootId);
-    if (!isNew || !fencing.awaitsOnlySbd || stores.of(target, nowMs) !== "known") return;
-    out.log("info", "the peer has rebooted: no longer waiting for SBD", { node: target });
-    this.#phase = { kind: "idle" };
+    return isNew && this.#context.stores.of(target, nowMs) === "known" ? "rebooted" : "sameBoot";
   }
 
   #seen(peer: NodeName): PeerReport | undefined {
@@ -264,11 +277,15 @@ export class Takeover {
   }
 
   #fail(peer: NodeName, detail: string): void {
+    this.#backOff(detail);
+    this.#logFailure(peer, detail);
+  }
+
+  #backOff(detail: string): void {
     const count = this.#failure?.count ?? 0;
     this.#failure = { count: count + 1, detail };
     this.#phase = { kind: "idle" };
     this.#wait.restartDelay(RETRY_PAUSES_MS[Math.min(count, RETRY_PAUSES_MS.length - 1)]!);
-    this.#logFailure(peer, detail);
   }
 
   #logFailure(peer: NodeName, detail: string): void {

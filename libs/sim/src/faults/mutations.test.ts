@@ -243,6 +243,7 @@ const FOUND = [
   { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "rebooted-peer-fenced", seed: 435009274, want: /^invariant 8: .* had been healthy/ },
 ] as const;
 
 test("every mutation has a seed here", () => {

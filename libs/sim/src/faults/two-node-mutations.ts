@@ -4,6 +4,7 @@ import {
   DistrustedDevices,
   Engine,
   LeaseQuorum,
+  PeerFencing,
   PeerVote,
   PeerWait,
   RaftDriver,
@@ -37,7 +38,8 @@ export type TwoNodeMutation =
   | "old-answer-counts"
   | "no-time-to-retry"
   | "old-result-counts"
-  | "distrust-not-stored";
+  | "distrust-not-stored"
+  | "rebooted-peer-fenced";
 
 interface TwoNodeFault {
   readonly fault: string;
@@ -222,6 +224,20 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     profile: "takeover",
     twoNodes: true,
     patch: keepDistrustInMemory,
+  },
+  "rebooted-peer-fenced": {
+    fault: "the next fencing level is tried although the peer has rebooted",
+    profile: "fence",
+    twoNodes: true,
+    patch: () =>
+      replace(
+        PeerFencing,
+        "onReply",
+        (onReply) =>
+          function (this: PeerFencing, reply, _target, time) {
+            onReply.call(this, reply, "sameBoot", time);
+          },
+      ),
   },
 };
 
