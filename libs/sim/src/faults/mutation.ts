@@ -10,7 +10,8 @@ import { TWO_NODE_FAULTS, type TwoNodeMutation } from "./two-node-mutations.ts";
 
 interface Fault {
   readonly fault: string;
-  readonly profile: Profile;
+  /** Null if each seed draws its own profile. */
+  readonly profile: Profile | null;
   readonly fencing?: FencingOptions;
   /** True if the bug shows only in a cluster of two. */
   readonly twoNodes?: true;

@@ -43,7 +43,7 @@ export type TwoNodeMutation =
 
 interface TwoNodeFault {
   readonly fault: string;
-  readonly profile: Profile;
+  readonly profile: Profile | null;
   readonly fencing?: FencingOptions;
   readonly twoNodes: true;
   readonly patch: () => Undo;
@@ -227,7 +227,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
   },
   "rebooted-peer-fenced": {
     fault: "the next fencing level is tried although the peer has rebooted",
-    profile: "fence",
+    profile: null,
     twoNodes: true,
     patch: () =>
       replace(
