@@ -12,6 +12,8 @@ import { RECOVERY_MS, SETTLE_MS, TwoNodeScript } from "./two-node-script.ts";
 
 const OUTAGE_MS = { least: 2_000, more: 80_000 };
 const OUTAGE_STEP_MS = 250;
+/** A shorter outage can fall between two status queries. Either node may then win the race. */
+const NOTICED_OUTAGE_MS = 9_000;
 /** The ports of a switch return up to this long after the fence devices. */
 const STAGGER_MS = 5_000;
 /** A node needs this long to notice that a device has wrongly reported its peer as off. */
@@ -60,12 +62,14 @@ class TwoNodeRaces {
     const keeps = script.keepsRunning(winner);
     this.#cutLink();
     // The devices may still answer the first status queries
-    script.run(prng.below(2) * prng.below(world.pauseToleranceMs + 1), keeps);
+    const workingMs = prng.below(2) * prng.below(world.pauseToleranceMs + 1);
+    script.run(workingMs, keeps);
     const fault = (["stall", "unreachable", "login"] as const)[prng.below(3)]!;
     world.note(`the fence devices fail: ${fault}`);
     if (fault === "stall") world.power.stall();
     else for (const { id } of world.power.plan.devices) world.power.fail(id, fault);
-    const endMs = world.queue.nowMs + OUTAGE_MS.least + prng.below(OUTAGE_MS.more);
+    const drawnMs = OUTAGE_MS.least + prng.below(OUTAGE_MS.more);
+    const endMs = world.queue.nowMs + Math.max(drawnMs, workingMs > 0 ? NOTICED_OUTAGE_MS : 0);
     // The worst moment for their return is while the wrong node is fencing
     while (world.queue.nowMs < endMs && loser.engine?.twoNodes?.phase !== "fencing")
       script.run(OUTAGE_STEP_MS, keeps);
