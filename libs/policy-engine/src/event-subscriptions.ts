@@ -10,6 +10,8 @@ type OnEvents = (events: readonly ClusterEvent[]) => void;
 export class Outbox {
   readonly #replica: Pick<Replica, "outbox">;
   readonly #followers = new Set<OnEvents>();
+  /** The batches that the replica already holds, but that wait for a disk write. */
+  #withheld: (readonly ClusterEvent[])[] = [];
 
   constructor(replica: Pick<Replica, "outbox">) {
     this.#replica = replica;
@@ -17,7 +19,20 @@ export class Outbox {
 
   /** Returns the stored events after the given position, in order. */
   after(place: { readonly index: LogIndex; readonly ordinal: number }): readonly ClusterEvent[] {
-    return this.#replica.outbox.filter((event) => compareEvents(event, place as ClusterEvent) > 0);
+    const [end] = this.#withheld.flat();
+    return this.#replica.outbox.filter(
+      (event) =>
+        compareEvents(event, place as ClusterEvent) > 0 &&
+        (end === undefined || compareEvents(event, end) < 0),
+    );
+  }
+
+  /**
+   * Hides the events until they are published. A sole voter applies entries before they are
+   * durable, so a crash could still take them back.
+   */
+  withhold(events: readonly ClusterEvent[]): void {
+    this.#withheld.push(events);
   }
 
   /** Calls `onEvents` for all future events. Returns a function that unsubscribes. */
@@ -27,6 +42,7 @@ export class Outbox {
   }
 
   publish(events: readonly ClusterEvent[]): void {
+    this.#withheld = this.#withheld.filter((batch) => batch !== events);
     for (const follower of this.#followers) follower(events);
   }
 }

@@ -75,6 +75,23 @@ test("replayed events reach subscribers but are not logged as new", () => {
   expect(story).toEqual(["event 8", "3 published"]);
 });
 
+test("a new subscriber gets no event before its entry is on disk", () => {
+  const [old, fresh] = [7, 8].map((index) => ({ index, ordinal: 0, type: "node.up", message: "" }));
+  const effects = [{ kind: "persist" }, { kind: "events", events: [fresh] }];
+  const replica = { outbox: [old, fresh] };
+  const engine = { step: () => effects.splice(0), pending: false, replica } as unknown as Engine;
+  let finishWrite: (failure: unknown) => void = () => {};
+  const loop = new PolicyLoop({ engine, tickMs: 50, restoredIndex: 7 }, {
+    timers: { nowMs: () => 0, wallMs: () => 0, after: never, every: never },
+    log: { info: () => {} },
+    store: { save: (_: unknown, written: typeof finishWrite) => void (finishWrite = written) },
+  } as unknown as PolicyPorts);
+  loop.post({ kind: "tick" });
+  expect(loop.outbox.after({ index: 0, ordinal: 0 })).toEqual([old]);
+  finishWrite(null);
+  expect(loop.outbox.after({ index: 0, ordinal: 0 })).toEqual([old, fresh]);
+});
+
 test("the loop survives a write that stalls for an hour, and keeps the newest report", () => {
   const steps: (readonly EngineInput[])[] = [];
   const step = (inputs: readonly EngineInput[]) => {

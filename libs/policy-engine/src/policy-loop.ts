@@ -124,7 +124,12 @@ export class PolicyLoop {
     const { timers } = ports;
     this.#diskWait = new DiskWait(timers);
     this.#loop = new CoreLoop({
-      step: (inputs) => stepper.step(inputs, { nowMs: timers.nowMs(), wallMs: timers.wallMs() }),
+      step: (inputs) => {
+        const effects = stepper.step(inputs, { nowMs: timers.nowMs(), wallMs: timers.wallMs() });
+        for (const effect of effects)
+          if (effect.kind === "events") this.outbox.withhold(effect.events);
+        return effects;
+      },
       isPending: () => stepper.pending,
       persist: (effect, written) => ports.store.save(effect, this.#diskWait.track(written)),
       perform: (effect) => this.#perform(effect),
