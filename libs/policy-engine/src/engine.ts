@@ -499,7 +499,10 @@ export class Engine {
   #promoteLearners(time: Time): void {
     if (!this.#isMemberListSettled) return;
     const node = this.electorate.learners.find(
-      (name) => this.#consensus.isUpToDate(name) && this.#twoNode.mayPromote(name),
+      (name) =>
+        this.#consensus.isUpToDate(name) &&
+        !this.#stores.hasSwitchedStores(name) &&
+        this.#twoNode.mayPromote(name),
     );
     if (node === undefined) return;
     const requestId = `promote-${node}-${this.replica.applied}`;

@@ -49,6 +49,12 @@ export class PeerStores {
     return (this.#seenAtMs.known.get(node) ?? Number.NEGATIVE_INFINITY) > sinceMs;
   }
 
+  /** True if the node's newest packet came from a store that the cluster does not know. */
+  hasSwitchedStores(node: NodeName): boolean {
+    const atMs = this.#seenAtMs.other.get(node);
+    return atMs !== undefined && !this.hasSentSince(node, atMs);
+  }
+
   /**
    * Returns which store the node uses, or null if no packet has arrived from the node's current
    * boot. A copied store is recognisable only at first and then looks like the original, so one

@@ -8,6 +8,7 @@ import {
   type Command,
   type NodeCondition,
   hasCaughtUpMark,
+  hasFenceIntent,
 } from "@quorate/replica";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import type { TwoNodeContext } from "./context.ts";
@@ -45,14 +46,16 @@ export class PeerVote {
 
   /**
    * True if the learner may get its vote. The sole voter must be marked first, or it could not take
-   * over if the learner failed right after the promotion.
+   * over if the learner failed right after the promotion. A sole voter with a fence intent gets no
+   * mark, and needs a second voter to hand over to.
    */
   mayPromote(learner: NodeName): boolean {
     const { replica, observations } = this.#context;
     const { report } = observations;
     const isMember = replica.nodes.get(learner)?.condition === "member";
-    const isMarked = report !== null && hasCaughtUpMark(replica, report);
-    return isMember && isMarked && !isAskedToLeave(replica.cib, learner);
+    const isReady =
+      report !== null && (hasCaughtUpMark(replica, report) || hasFenceIntent(replica, report));
+    return isMember && isReady && !isAskedToLeave(replica.cib, learner);
   }
 
   #markIfDue(node: NodeName, { nowMs, wallMs: atMs }: Time): Command | null {
