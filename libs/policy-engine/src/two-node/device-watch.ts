@@ -45,6 +45,8 @@ interface Step extends DeviceQuery {
     readonly tookMs: number;
     readonly offBy: string | null;
   } | null;
+  /** The longest time that an answer has taken. */
+  slowestMs: number;
   /** The error of the last query, if it failed. */
   error: string | null;
 }
@@ -80,6 +82,7 @@ export class DeviceWatch {
    */
   readonly #stuckMs = new Map<string, number>();
   #count = 0;
+  #hasStalled = false;
 
   /** `name` must be unique to this policy-engine. */
   constructor(name: string) {
@@ -138,6 +141,16 @@ export class DeviceWatch {
     this.#watch = { episode, plan, levels, pending: null };
   }
 
+  /**
+   * Returns true, once, after an answer that took far longer than all earlier ones. The peer's
+   * command may have been held up just as long, and is only now being executed.
+   */
+  takeStall(): boolean {
+    const hasStalled = this.#hasStalled;
+    this.#hasStalled = false;
+    return hasStalled;
+  }
+
   /** Discards all answers, also those that have yet to arrive. */
   stop(): void {
     this.#watch = null;
@@ -189,6 +202,9 @@ export class DeviceWatch {
       return null;
     }
     const offBy = reply.powered === false ? (reply.device ?? "its fence device") : null;
+    // The threshold doubles each time, so that an erratic device cannot delay the fencing forever
+    this.#hasStalled ||= step.answer !== null && reply.elapsedMs > 2 * step.slowestMs + LEAD_MS;
+    step.slowestMs = Math.max(step.slowestMs, reply.elapsedMs);
     // Use the gateway's measurement, because the reply may have waited while this process paused
     step.answer = { atMs: sentAtMs + reply.elapsedMs, tookMs: reply.elapsedMs, offBy };
     step.error = null;
@@ -261,7 +277,8 @@ export class DeviceWatch {
 
 function newStep(query: DeviceQuery): Step {
   const key = query.devices.map(({ id }) => id).join(" ");
-  return { ...query, key, queries: 0, dueAtMs: Number.MIN_SAFE_INTEGER, answer: null, error: null };
+  const unasked = { queries: 0, slowestMs: 0, answer: null, error: null };
+  return { ...query, key, dueAtMs: Number.MIN_SAFE_INTEGER, ...unasked };
 }
 
 function isAnswering(level: readonly Step[]): boolean {

@@ -168,7 +168,8 @@ export class Takeover {
     if (hasIntent && this.#failure === null) wait.endSilence("it was being fenced");
     devices.follow({ node: peer, episode: wait.episode }, plan, this.#logEnd.state);
     const yields = role.yields && !wait.isEnded;
-    if (yields && !devices.isAnswering) wait.holdDelay();
+    const hasStalled = devices.takeStall();
+    if (yields && (hasStalled || !devices.isAnswering)) wait.holdDelay();
     const suspect = wait.suspect(peer, raceDelayMs(role, devices.setback), nowMs);
     this.#suspect = suspect;
     this.#noteOutage(peer, yields && wait.isPeerOverdue ? devices.failure : null);

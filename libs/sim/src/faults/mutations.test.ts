@@ -240,6 +240,11 @@ const FOUND = [
   { mutation: "mark-not-cleared", seed: 1, want: /^invariant 12: n\d should survive/ },
   { mutation: "delay-runs-in-outage", seed: 18, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-answer-counts", seed: 18, want: /^invariant 12: n\d should survive/ },
+  {
+    mutation: "stalled-answer-counts",
+    seed: 435_058_188,
+    want: /^invariant 12: n\d should survive/,
+  },
   { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },

@@ -36,6 +36,7 @@ export type TwoNodeMutation =
   | "mark-not-cleared"
   | "delay-runs-in-outage"
   | "old-answer-counts"
+  | "stalled-answer-counts"
   | "no-time-to-retry"
   | "old-result-counts"
   | "distrust-not-stored"
@@ -197,6 +198,12 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     profile: "takeover",
     twoNodes: true,
     patch: () => replace(DeviceWatch, "isCurrent", () => () => true),
+  },
+  "stalled-answer-counts": {
+    fault: "the node with less at stake fences as soon as a stalled device has answered",
+    profile: null,
+    twoNodes: true,
+    patch: () => replace(DeviceWatch, "takeStall", () => () => false),
   },
   "no-time-to-retry": {
     fault: "after an outage of the devices, the peer gets no time to end its stuck attempt",
