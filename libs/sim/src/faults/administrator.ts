@@ -123,6 +123,8 @@ export class Administrator {
     this.#begin(`replaces the disk of ${node.name}`);
     node.unplugged = true;
     node.powerOff();
+    // A learner that has just caught up may still get its vote
+    yield SILENT_MS;
     const until = this.#world.queue.nowMs + VOUCHED_AFTER_MS;
     const isSpare = (): boolean =>
       isSoleVoter(other.disk) && other.name === this.#world.checker.lists.voters.join();
@@ -173,7 +175,8 @@ export class Administrator {
 
   #vouchFor({ name: target }: SimNode): void {
     const by = "the administrator";
-    this.#send(`confirm that ${target} is off`, { kind: "fenceConfirmed", target, by });
+    const other = this.#shuffled().find(({ name }) => name !== target);
+    this.#send(`confirm that ${target} is off`, { kind: "fenceConfirmed", target, by }, other);
   }
 
   /** Reboots a node cleanly: the node leaves the cluster first. */
@@ -295,7 +298,7 @@ export class Administrator {
    * and its Raft term. Otherwise a rollback of this node's disk might go undetected
    * (docs/adr/0025-old-stores.md).
    */
-  #isCovered({ name, disk }: SimNode): boolean {
+  #isCovered({ name, disk, engine }: SimNode): boolean {
     const { lastIndex, term } = disk.log;
     const { length } = this.#world.names;
     const holders = this.#shuffled().filter(
@@ -303,6 +306,8 @@ export class Administrator {
         other.name !== name && other.disk.log.lastIndex >= lastIndex && other.disk.log.term >= term,
     );
     if (length > 2) return holders.length * 2 > length;
+    // A sole voter's write in progress is committed if it still reaches the disk
+    if ((engine?.replica.applied ?? 0) > lastIndex) return false;
     // After a takeover, the logs of two nodes can differ at the same index
     const lastTerm = disk.log.entry(lastIndex)?.term;
     return holders.some((other) => other.disk.log.entry(lastIndex)?.term === lastTerm);
@@ -392,11 +397,10 @@ export class Administrator {
   }
 
   /**
-   * Sends the command through a random node. The returned function returns true once an answer has
+   * Sends the command, by default through a random node. The returned function returns true once an answer has
    * arrived or can no longer arrive.
    */
-  #send(what: string, command: Order): () => boolean {
-    const asked = this.#anyNode();
+  #send(what: string, command: Order, asked: SimNode = this.#anyNode()): () => boolean {
     const { engineSession } = asked;
     const requestId = `order-${this.#world.nextNumber()}`;
     const { wallMs } = asked.time();
