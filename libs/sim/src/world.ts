@@ -422,6 +422,7 @@ export class World implements Environment {
     const { engine, engineSession, clock } = this.nodes.get(from)!;
     if (engine !== null) this.survivors.asked(request, engine.replica);
     this.takeovers?.asked(from, request);
+    this.checker.asked(from, request);
     this.tolerance.queries.asked(engineSession ?? from, request, this.queue.nowMs);
     let answered = false;
     const answer = (reply: FenceReply | null): void => {

@@ -15,6 +15,7 @@ import {
   compareAuthority,
 } from "@quorate/core";
 import type { ExecutorRequest, Operation } from "@quorate/executor";
+import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Machine } from "../machine.ts";
 import { decode } from "../world/codec.ts";
@@ -82,6 +83,8 @@ export class Checker {
    * clocks may be wrong.
    */
   readonly #proposedAtMs = new Map<string, number>();
+  /** Each node's last fencing without quorum. A takeover is decided when that begins. */
+  readonly #takeovers = new Map<NodeName, { readonly id: string; readonly atMs: number }>();
   readonly #decidedAtMs = new Map<number, number>();
   readonly #states = new Map<number, Readonly<Record<string, string>>>();
   readonly #events = new Map<string, string>();
@@ -202,9 +205,18 @@ export class Checker {
     this.#votes.set(key, to);
   }
 
+  /** Called for each request to a fencing-gateway. */
+  asked(from: NodeName, { fenceId }: FenceRequest): void {
+    const id = /^takeover\.[^.]+\.\d+/.exec(fenceId)?.[0];
+    if (id !== undefined && this.#takeovers.get(from)?.id !== id)
+      this.#takeovers.set(from, { id, atMs: this.#now() });
+  }
+
   /** Called when a leader proposes the command. */
-  proposed(command: Command): void {
-    if (command.kind === "view") this.#proposedAtMs.set(JSON.stringify(command), this.#now());
+  proposed(command: Command, { name, engine }: Machine): void {
+    if (command.kind !== "view") return;
+    const takeover = engine?.raftStatus.role === "leader" ? undefined : this.#takeovers.get(name);
+    this.#proposedAtMs.set(JSON.stringify(command), takeover?.atMs ?? this.#now());
   }
 
   /**

@@ -8,6 +8,7 @@ import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
 import type { FenceDevices } from "../world/fence-devices.ts";
 import type { MemberLists } from "./member-lists.ts";
+import type { SbdSurvival } from "./sbd-survival.ts";
 import { Violation } from "./violation.ts";
 
 const SAMPLE_MS = 100;
@@ -28,6 +29,7 @@ interface Observed {
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
   readonly checker: { readonly lists: MemberLists };
+  readonly sbd: { readonly survival: SbdSurvival } | null;
 }
 
 interface Loss {
@@ -129,6 +131,8 @@ export class Health {
       (name) => (this.#faultyAtMs.get(name) ?? 0) > atMs - AFTERMATH_MS,
     );
     if (isDisturbed || power.isFaulty || nodes.get(node)!.powered) return false;
+    // SBD cannot fence a node that has never watched its mailboxes
+    if (this.#world.sbd?.survival.isProtected(node) === false) return false;
     if (queue.nowMs - atMs <= FENCE_START_MS) return true;
     throw new Violation(`invariant 9: ${node} was lost, and not fenced for ${FENCE_START_MS} ms`);
   }

@@ -12,6 +12,7 @@ import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
 import type { FenceDevices } from "../world/fence-devices.ts";
 import type { MemberLists } from "./member-lists.ts";
+import type { SbdSurvival } from "./sbd-survival.ts";
 
 /**
  * Peers overestimate a node's silence by up to this much, because they measure from the last
@@ -41,6 +42,7 @@ export interface Observed {
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
   readonly checker: { readonly lists: MemberLists };
+  readonly sbd: { readonly survival: SbdSurvival } | null;
 }
 
 export interface Silence {
@@ -205,6 +207,8 @@ export class Silences {
     if (node.hasDaemonFault || !network.isCalm || disk.slowMs > 0 || disk.isFull) return true;
     const record = this.newest?.nodes.get(name);
     if (record?.condition !== "member" || record.bootId !== bootId) return true;
+    // The fencing for an earlier fault, such as a failed stop, waits for the node's SBD mailboxes
+    if (this.#world.sbd?.survival.isProtected(name) === false) return true;
     return power.shownOffAtMs(name) >= this.#sampledAtMs;
   }
 
@@ -216,7 +220,8 @@ export class Silences {
       return true;
     const isHeard = (other: NodeName): boolean => {
       const isMember = engine?.replica.nodes.get(other)?.condition === "member";
-      return isMember && this.#sendsHeartbeats(nodes.get(other)!);
+      const sender = nodes.get(other)!;
+      return isMember && knows(sender, name) && this.#sendsHeartbeats(sender);
     };
     return 2 * voters.filter(isHeard).length <= voters.length;
   }
@@ -242,4 +247,10 @@ export class Silences {
     this.#tolerances.set(configuration, value);
     return value;
   }
+}
+
+/** False if `peer` was added while the node's policy-engine was down, and gets no heartbeats. */
+function knows({ disk: { log } }: Machine, peer: NodeName): boolean {
+  const { names = null, learners = [] } = log.roster ?? {};
+  return names === null || names.includes(peer) || learners.includes(peer);
 }

@@ -285,7 +285,7 @@ export class PolicyEngine {
     return {
       encode: (command) => {
         world.heard.proposed(node.name, command, this.running.replica);
-        world.checker.proposed(command);
+        world.checker.proposed(command, node);
         world.tolerance.proposed(command);
         return codec.encode(command);
       },

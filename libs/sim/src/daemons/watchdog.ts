@@ -15,8 +15,8 @@ import type { Environment } from "../environment.ts";
 import { Process } from "./process.ts";
 
 const LEASE_MS = 3_000;
-const TIMEOUT_MS = 1_000;
-const FIRST_NOTICE_MS = resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS });
+export const WATCHDOG_TIMEOUT_MS = 1_000;
+const FIRST_NOTICE_MS = resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: WATCHDOG_TIMEOUT_MS });
 /** A device may fire this much later than its timeout, because its timer is coarse. */
 const LATE_MS_MAX = 500;
 
@@ -56,7 +56,7 @@ export class Watchdog {
     const sbd = disks && ports && { sbd: { node, bootId, paths: disks.pathsOf(node), ...ports } };
     const session = `watchdog-${this.#world.nextNumber()}`;
     const loop = new WatchdogLoop(
-      { leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS },
+      { leaseMs: LEASE_MS, timeoutMs: WATCHDOG_TIMEOUT_MS },
       {
         timers: process.timers(() => this.#node.time(), prng),
         log: this.#node.log,
@@ -64,7 +64,7 @@ export class Watchdog {
         device: {
           arm: (_timeoutMs, onArmed) => {
             this.#countAnew();
-            onArmed(null, TIMEOUT_MS);
+            onArmed(null, WATCHDOG_TIMEOUT_MS);
           },
           pet: () => this.#pet(),
           disarm: () => void (this.#resetsAtMs = null),
@@ -92,7 +92,7 @@ export class Watchdog {
     if (process === null || prng.below(1_000) >= this.#world.heldUp) return this.#countAnew();
     process.suspend();
     const { bootId } = this.#node;
-    queue.after(prng.below(2 * TIMEOUT_MS), () => {
+    queue.after(prng.below(2 * WATCHDOG_TIMEOUT_MS), () => {
       if (process.isAlive && this.#node.bootId === bootId) this.#countAnew();
       process.resume();
     });
@@ -100,7 +100,7 @@ export class Watchdog {
 
   #countAnew(): void {
     const { queue, prng } = this.#world;
-    const resetsAtMs = queue.nowMs + TIMEOUT_MS + prng.below(LATE_MS_MAX);
+    const resetsAtMs = queue.nowMs + WATCHDOG_TIMEOUT_MS + prng.below(LATE_MS_MAX);
     this.#resetsAtMs = resetsAtMs;
     queue.after(resetsAtMs - queue.nowMs, () => {
       if (this.#resetsAtMs === resetsAtMs) this.#world.resetByWatchdog(this.#node.name);
@@ -161,6 +161,6 @@ export class Watchdog {
     const isSpoilt = this.#world.mutated("watchdog-counted-early");
     return announcedMs === null || !isSpoilt
       ? announcedMs
-      : resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS });
+      : resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: WATCHDOG_TIMEOUT_MS });
   }
 }

@@ -1,5 +1,6 @@
 /** Breaks the paths to the SBD disks, mostly while a node must be fenced through them. */
 import { type NodeName, Prng } from "@quorate/core";
+import { WATCHDOG_TIMEOUT_MS } from "../daemons/watchdog.ts";
 import type { World } from "../world.ts";
 import { PATH_FAULTS, type PathFault, type SbdDisks } from "../world/sbd-disks.ts";
 
@@ -152,7 +153,10 @@ class SbdFaults {
     if (this.#hasEnded || watchdog === null || watchdog.process === null) return;
     this.#world.note(`the watchdog service of ${name} is stopped`);
     watchdog.crash();
-    this.#world.queue.after(drawDownMs(), () => {
+    const downMs = drawDownMs();
+    // Nothing feeds the device meanwhile, so it resets even a healthy node
+    if (downMs >= WATCHDOG_TIMEOUT_MS) this.#world.expectFencing(name);
+    this.#world.queue.after(downMs, () => {
       if (node.up && watchdog.process === null) watchdog.start();
     });
   }
