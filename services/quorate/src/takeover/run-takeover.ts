@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { type Cli, CommandFailure, EXIT, columnsOf } from "@quorate/cli";
 import type { PreflightFinding } from "@quorate/client";
+import { travellingAttributes } from "@quorate/preflight";
 import { hasColours } from "@quorate/status-view";
 import {
   type Journal,
@@ -131,9 +132,11 @@ async function prepareUndo(handover: Handover, found: Journal): Promise<Journal>
     return isEverywhere ? { ...found, snapshot: null } : found;
   }
   if (await isBackByHand(handover, found)) {
-    const maintenance = maintenanceValue((await pacemakerOf(handover).read()).cib);
-    const kept = found.step === null || maintenance === null ? { maintenance } : {};
-    return { ...found, ...kept, reached: "start-quorate", snapshot: null };
+    const live = await pacemakerOf(handover).read();
+    const maintenance = maintenanceValue(live.cib);
+    if (found.step === null || maintenance === null)
+      return { ...found, maintenance, reached: "start-quorate", snapshot: null };
+    return { ...found, reached: "start-quorate", snapshot: lostAttributes(found, live) };
   }
   const isInUse = await handover.onAll(
     async (node) => (await isManagedBy(handover, node)) || isReconfigured(handover, node, found),
@@ -152,6 +155,16 @@ async function prepareUndo(handover: Handover, found: Journal): Promise<Journal>
   await acceptedDocument(handover, cib, journal);
   const isOurHold = found.step !== null && isInMaintenance(cib);
   return isOurHold ? journal : { ...journal, maintenance: maintenanceValue(cib) };
+}
+
+/** Returns a snapshot of the saved attributes that Pacemaker has lost in its restart. */
+function lostAttributes({ snapshot }: Journal, { xml, cib }: LiveCib): Journal["snapshot"] {
+  if (snapshot === null) return null;
+  const present = travellingAttributes(cib);
+  const attributes = snapshot.attributes.filter(
+    (saved) => !present.some(({ node, name }) => node === saved.node && name === saved.name),
+  );
+  return { ...snapshot, cib: xml, attributes };
 }
 
 /** True if an administrator has replaced Quorate with Pacemaker on all nodes, without an undo. */
