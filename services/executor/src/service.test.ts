@@ -469,7 +469,7 @@ describe("an executor process with real agents", () => {
     expect(await node.result()).toMatchObject({
       status: "timeout",
       rc: 1,
-      exitReason: "stop timed out after 150 ms",
+      exitReason: expect.stringMatching(/^stop timed out after 150 ms(; hung |$)/),
     });
     expect(
       await node.execute("monitor", { agent: { class: "ocf", provider: "test", type: "Absent" } }),

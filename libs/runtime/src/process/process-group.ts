@@ -1,8 +1,11 @@
 /** Inspects processes and process groups through /proc. */
 import { readFileSync, readdirSync } from "node:fs";
 
-interface ProcessStat {
+export interface ProcessStat {
+  /** The program's name, cut to 15 bytes. */
+  readonly name: string;
   readonly state: string;
+  readonly parent: number;
   readonly group: number;
   readonly session: number;
   /** Clock ticks since boot. Together with the pid it identifies a process uniquely. */
@@ -10,7 +13,7 @@ interface ProcessStat {
 }
 
 /** Parses the fields after the command name, which may contain spaces and parentheses (proc(5)). */
-function readStat(pid: number | string): ProcessStat | null {
+export function readStat(pid: number | string): ProcessStat | null {
   let text: string;
   try {
     text = readFileSync(`/proc/${pid}/stat`, "latin1");
@@ -18,7 +21,7 @@ function readStat(pid: number | string): ProcessStat | null {
     return null; // gone
   }
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  const [state, , group, session] = fields;
+  const [state, parent, group, session] = fields;
   const startTime = fields[19];
   if (
     state === undefined ||
@@ -27,7 +30,9 @@ function readStat(pid: number | string): ProcessStat | null {
     startTime === undefined
   )
     return null;
-  return { state, group: Number(group), session: Number(session), startTime };
+  const name = text.slice(text.indexOf("(") + 1, text.lastIndexOf(")"));
+  const ids = { parent: Number(parent), group: Number(group), session: Number(session) };
+  return { name, state, ...ids, startTime };
 }
 
 /**

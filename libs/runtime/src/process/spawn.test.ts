@@ -23,6 +23,15 @@ const shell = (script: string, more: Partial<RunOptions> = {}, run = runProcess)
   run({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000, ...more });
 
 test.each([
+  { name: "never ends", inspect: () => new Promise<never>(() => {}) },
+  { name: "fails", inspect: () => Promise.reject(new Error("no /proc")) },
+])("a process that has timed out is killed although its inspection $name", async ({ inspect }) => {
+  const result = await shell("sleep 600", { timeoutMs: 50, inspect }).result;
+  expect(result).toMatchObject({ timedOut: true, signal: "SIGKILL" });
+  expect(result.evidence).toBeUndefined();
+});
+
+test.each([
   {
     name: "input",
     script: "cat",

@@ -7,6 +7,7 @@ import { reasonOf } from "@quorate/core";
 import { deferred } from "../deferred.ts";
 import { TimeLimit } from "../time-limit.ts";
 import { groupAlive, killGroup } from "./process-group.ts";
+import type { HangEvidence } from "./process-tree.ts";
 
 export interface RunOptions {
   readonly command: string;
@@ -20,6 +21,11 @@ export interface RunOptions {
    * against `timeoutMs`. See `TimeLimit`.
    */
   readonly excludesPauses?: boolean;
+  /**
+   * Inspects the process group after a timeout, before it is killed. The kill waits for at most
+   * `INSPECT_MS`.
+   */
+  readonly inspect?: (group: number) => Promise<HangEvidence>;
   /** Number of trailing characters kept per stream. Default: `OUTPUT_LENGTH_MAX`. */
   readonly outputLimit?: number;
   /**
@@ -41,6 +47,8 @@ export interface RunResult {
    * or all of its work.
    */
   readonly timedOut: boolean;
+  /** The result of `inspect`, if there is one. */
+  readonly evidence?: HangEvidence;
   readonly stdout: string;
   readonly stderr: string;
   readonly elapsedMs: number;
@@ -102,6 +110,7 @@ export const OUTPUT_LENGTH_MAX = 65_536;
  */
 const DRAIN_ROUNDS = 2;
 const GROUP_GONE_MS = 5_000;
+const INSPECT_MS = 500;
 
 /** Returns the handle for a command that could not be started. */
 export function neverStarted(error: unknown, startedAt: number): RunningProcess {
@@ -127,9 +136,11 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
   const stdout = keepTail(child.stdout, options.outputLimit ?? OUTPUT_LENGTH_MAX);
   const stderr = keepTail(child.stderr, options.outputLimit ?? OUTPUT_LENGTH_MAX);
   const { promise: lateStderr, resolve: endLate } = deferred<string>();
+  let inspection: Promise<HangEvidence | null> | null = null;
   const cancelLimit = startLimit(options, () => {
     timedOut = true;
-    kill();
+    if (options.inspect === undefined || child.pid() === 0) return kill();
+    inspection = inspectBriefly(options.inspect, child.pid()).finally(kill);
   });
   if (options.signal?.aborted === true) kill();
   options.signal?.addEventListener("abort", kill);
@@ -138,6 +149,8 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
     // A process in uninterruptible sleep does not exit, even on SIGKILL.
     const { code, signal, spawnError = null } = await Promise.race([child.exited, unkillable]);
     cancelLimit();
+    // Even if the process has exited meanwhile, the rest of its group is still to be killed
+    const evidence = await inspection;
     options.signal?.removeEventListener("abort", kill);
     for (let round = 0; round < DRAIN_ROUNDS; round += 1) await nextRound();
     if (killTimer !== null && (code !== null || signal !== null)) await groupGone(child.pid());
@@ -146,6 +159,7 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
       code,
       signal,
       timedOut,
+      ...(evidence === null ? {} : { evidence }),
       stdout: stdout.text(),
       stderr: stderr.text(),
       elapsedMs: performance.now() - startedAt,
@@ -165,6 +179,22 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
     lateStderr,
     kill,
   };
+}
+
+/** Returns null if the inspection fails or takes too long. */
+async function inspectBriefly(
+  inspect: NonNullable<RunOptions["inspect"]>,
+  group: number,
+): Promise<HangEvidence | null> {
+  const { promise: tooLate, resolve } = deferred<null>();
+  const timer = setTimeout(resolve, INSPECT_MS, null);
+  try {
+    return await Promise.race([inspect(group), tooLate]);
+  } catch {
+    return null;
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /** Starts the timeout, and returns a function that cancels it. */

@@ -131,7 +131,11 @@ describe("class ocf", () => {
       name: "reports a timeout",
       text: "sleep 60",
       timeoutMs: 100,
-      want: { status: "timeout", rc: 1, exitReason: "monitor timed out after 100 ms" },
+      want: {
+        status: "timeout",
+        rc: 1,
+        exitReason: expect.stringMatching(/^monitor timed out after 100 ms(; hung |$)/),
+      },
     },
     {
       name: "ignores stderr if the operation did not fail",
@@ -180,7 +184,9 @@ describe("class ocf", () => {
     vi.advanceTimersByTime(400);
     expect(await outcome).toMatchObject({
       status: "timeout",
-      exitReason: "monitor timed out after 400 ms; last output: waiting for the lock",
+      exitReason: expect.stringMatching(
+        /^monitor timed out after 400 ms; hung .*; last output: waiting for the lock$/,
+      ),
     });
   });
 });

@@ -48,7 +48,8 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
     run(request, { onSpawned, onEnded, onGone }): RunningAgent {
       const run = runAgent(request);
       void run.pid.then((pid) => void (pid !== null && onSpawned(pid, processStartTime(pid))));
-      void run.ended.then(({ outcome, lingeringGroup, stderr = "" }) => {
+      void run.ended.then(({ outcome, lingeringGroup, stderr = "", hang = [] }) => {
+        logHang(log, request, hang);
         logStderr(log, request, { outcome, stderr }, "agent stderr");
         void run.lateStderr?.then((late) => {
           logStderr(log, request, { outcome, stderr: late }, "agent stderr after exit");
@@ -79,6 +80,13 @@ function logLeftover(log: Logger, { operation, callId, pid }: ReapRequest): void
     { resource, task, callId, pid },
     "an agent was still running when the previous executor exited",
   );
+}
+
+function logHang(log: Logger, request: SpawnRequest, processes: readonly string[]): void {
+  if (processes.length === 0) return;
+  const { callId, operation } = request;
+  const { resource, task } = operation;
+  log.warn({ resource, task, callId, processes }, "agent processes at the timeout");
 }
 
 /**

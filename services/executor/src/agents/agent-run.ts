@@ -8,6 +8,7 @@ import {
 } from "@quorate/executor";
 import { OCF_EXIT, exitReason, agentErrorText } from "@quorate/ocf";
 import { type RunResult, type RunningProcess, groupAlive } from "@quorate/runtime";
+import { hangReport, hangSummary } from "./describe-hang.ts";
 import { type Missing, whatIsMissing } from "./missing-agent.ts";
 import { readableStderr } from "./redact.ts";
 
@@ -19,6 +20,8 @@ export interface Ended {
   readonly lingeringGroup: number | null;
   /** What the agent wrote to stderr, without secrets. */
   readonly stderr?: string;
+  /** After a timeout: the agent's processes and the machine's load, without secrets. */
+  readonly hang?: readonly string[];
   /** Set if the outcome is caused by a missing agent or dependency (see missing-agent.ts). */
   readonly missing?: Missing | null;
 }
@@ -104,6 +107,7 @@ export function processRun(
     lingeringGroup:
       result.timedOut && process.pid > 0 && groupAlive(process.pid) ? process.pid : null,
     stderr: readable(result.stderr),
+    hang: result.evidence === undefined ? [] : hangReport(result.evidence, operation.parameters),
     missing: operation.task === "stop" && !request.active ? null : whatIsMissing(result),
   }));
   const lateStderr = process.lateStderr.then(readable);
@@ -120,12 +124,16 @@ export function outcomeOf(
   const stderr = readableStderr(result.stderr, operation.parameters);
   const said = agentErrorText(stderr);
   const last = said === "" ? "" : `; last output: ${said}`;
-  if (result.timedOut)
+  if (result.timedOut) {
+    const { evidence } = result;
+    const summary = evidence === undefined ? "" : hangSummary(evidence, operation.parameters);
+    const where = summary === "" ? "" : `; ${summary}`;
     return {
       status: "timeout",
       rc: OCF_EXIT.error,
-      exitReason: `${operation.task} timed out after ${operation.timeoutMs} ms${last}`,
+      exitReason: `${operation.task} timed out after ${operation.timeoutMs} ms${where}${last}`,
     };
+  }
   if (result.code === null)
     return {
       status: "error",

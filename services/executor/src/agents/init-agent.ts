@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { RunOutcome } from "@quorate/executor";
 import { AGENT_PATH, OCF_EXIT, ocfCodeOfLsb } from "@quorate/ocf";
 import { type AgentRunner, notInstalled, processRun, settled } from "./agent-run.ts";
+import { captureHang } from "./capture-hang.ts";
 import { runMarker } from "./reap-leftover-agents.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
 import { createSystemdRunner } from "./systemd-agent.ts";
@@ -60,6 +61,7 @@ export function createInitRunners({
       args: [action],
       env,
       timeoutMs: operation.timeoutMs,
+      inspect: captureHang,
       cwd: "/",
     });
     return processRun(process, request, (code) => ocfCodeOfLsb(action, code));

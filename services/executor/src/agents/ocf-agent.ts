@@ -13,6 +13,7 @@ import {
 } from "@quorate/runtime";
 import { type AgentHelpers, NO_HELPERS } from "../tools/send-arp-fallback.ts";
 import { type AgentRunner, notInstalled, processRun } from "./agent-run.ts";
+import { captureHang } from "./capture-hang.ts";
 import { runMarker } from "./reap-leftover-agents.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
 import { createPrivateValueHider } from "./redact-private-parameters.ts";
@@ -75,6 +76,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
       args: [task],
       env,
       timeoutMs,
+      inspect: captureHang,
       lateMs: LATE_MS,
       cwd: "/",
     };

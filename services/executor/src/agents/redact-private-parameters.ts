@@ -6,7 +6,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { privateParameterNames } from "@quorate/ocf";
 import type { RunResult, RunningProcess } from "@quorate/runtime";
-import { LENGTH_MIN, withoutSecrets } from "./redact.ts";
+import { LENGTH_MIN, redact, withoutSecrets } from "./redact.ts";
 
 export interface AgentOutput {
   /** Path of the agent. */
@@ -16,7 +16,7 @@ export interface AgentOutput {
   readonly askMetaData: () => Promise<RunResult>;
 }
 
-/** Wraps a running agent so that its stderr has no private values. */
+/** Wraps a running agent so that its stderr and its command lines have no private values. */
 export type HidePrivateValues = (process: RunningProcess, agent: AgentOutput) => RunningProcess;
 
 interface KnownAgent {
@@ -62,13 +62,34 @@ export function createPrivateValueHider(): HidePrivateValues {
     return agent.names ?? new Set(Object.keys(parameters));
   }
 
-  async function hide(stderr: string, agent: AgentOutput, succeeded: boolean): Promise<string> {
-    const { parameters } = agent;
+  async function namesToHide(
+    texts: readonly string[],
+    agent: AgentOutput,
+    succeeded: boolean,
+  ): Promise<ReadonlySet<string>> {
     const isShown = (value: string): boolean =>
-      value.length >= LENGTH_MIN && stderr.includes(value);
-    if (!Object.values(parameters).some(isShown)) return stderr;
-    const names = await privateNames(agent, succeeded);
-    return names.size === 0 ? stderr : withoutSecrets(stderr, parameters, names);
+      value.length >= LENGTH_MIN && texts.some((text) => text.includes(value));
+    return Object.values(agent.parameters).some(isShown) ? privateNames(agent, succeeded) : NONE;
+  }
+
+  async function hideInLateStderr(stderr: string, agent: AgentOutput): Promise<string> {
+    const names = await namesToHide([stderr], agent, true);
+    return names.size === 0 ? stderr : withoutSecrets(stderr, agent.parameters, names);
+  }
+
+  async function hideInResult(result: RunResult, agent: AgentOutput): Promise<RunResult> {
+    const { evidence } = result;
+    const commands = evidence?.processes.map(({ command }) => command) ?? [];
+    const names = await namesToHide([result.stderr, ...commands], agent, result.code === 0);
+    if (names.size === 0) return result;
+    const { parameters } = agent;
+    const stderr = withoutSecrets(result.stderr, parameters, names);
+    if (evidence === undefined) return { ...result, stderr };
+    const processes = evidence.processes.map((one) => ({
+      ...one,
+      command: redact(one.command, parameters, names),
+    }));
+    return { ...result, stderr, evidence: { ...evidence, processes } };
   }
 
   return (process, agent) => ({
@@ -77,10 +98,7 @@ export function createPrivateValueHider(): HidePrivateValues {
     },
     started: process.started,
     kill: () => process.kill(),
-    result: process.result.then(async (result) => ({
-      ...result,
-      stderr: await hide(result.stderr, agent, result.code === 0),
-    })),
-    lateStderr: process.lateStderr.then((stderr) => hide(stderr, agent, true)),
+    result: process.result.then((result) => hideInResult(result, agent)),
+    lateStderr: process.lateStderr.then((stderr) => hideInLateStderr(stderr, agent)),
   });
 }
