@@ -24,7 +24,7 @@ import { startStrictClients } from "./strict-clients.ts";
 const SECTIONS = sectionsOf("docs/coming-from-pacemaker.md").filter(
   ({ steps }) => steps.length > 0,
 );
-/** Each step, with the call in it that reaches only two of the three nodes. */
+/** Each step, with the call in it that does not reach one of the three nodes. */
 const TAKEOVER_CUTS = [
   ["hold-pacemaker", "pacemakerCib"],
   ["save-pacemaker", "state"],

@@ -1,8 +1,10 @@
 /** The steps from Pacemaker to Quorate. */
-import { serializeCib } from "@quorate/cib";
+import { attribute, serializeCib } from "@quorate/cib";
 import type { TakeoverStep } from "@quorate/setup";
+import { cibNodes } from "../import/initial-cib.ts";
 import { pacemakerOf, quorateOf } from "./cluster-managers.ts";
 import type { Handover } from "./handover.ts";
+import type { NodeSession } from "./node-session.ts";
 import type { Step } from "./run-steps.ts";
 import {
   awaitIdle,
@@ -49,7 +51,8 @@ export function takeoverSteps(handover: Handover): Readonly<Record<TakeoverStep,
           if (!(await node.call("state")).pacemaker) return;
           await requireUnchanged(pacemaker, node, { saved, advice: START_AGAIN });
         });
-        await handover.onAll((node) => node.call("stopPacemaker"));
+        // If all nodes stop at once, one may wait for a DC that has already gone
+        for (const node of await withDcLast(handover)) await node.call("stopPacemaker");
         await handover.onAll((node) => node.call("maskOldStack"));
       },
     },
@@ -89,4 +92,14 @@ export async function requireNoPacemaker(handover: Handover): Promise<void> {
     `Pacemaker has been started again on ${names}. Put it into maintenance mode, so that it ` +
       "leaves the resources running, then stop it there, and only then mask it",
   );
+}
+
+/** Returns all nodes, with Pacemaker's DC at the end, so that stopping them causes no election. */
+async function withDcLast(handover: Handover): Promise<readonly NodeSession[]> {
+  const states = await handover.states();
+  const running = handover.nodes.find((_, at) => states[at]!.pacemaker);
+  if (running === undefined) return handover.nodes;
+  const { cib } = await pacemakerOf(handover).read(running);
+  const dc = cibNodes(cib).find(({ id }) => id === attribute(cib.root, "dc-uuid"))?.name;
+  return handover.nodes.toSorted((a, b) => Number(a.name === dc) - Number(b.name === dc));
 }
