@@ -83,7 +83,7 @@ export class Checker {
    * clocks may be wrong.
    */
   readonly #proposedAtMs = new Map<string, number>();
-  /** Each node's last fencing without quorum. A takeover is decided when that begins. */
+  /** When each node began its last fencing without quorum. */
   readonly #takeovers = new Map<NodeName, { readonly id: string; readonly atMs: number }>();
   readonly #decidedAtMs = new Map<number, number>();
   readonly #states = new Map<number, Readonly<Record<string, string>>>();
@@ -215,7 +215,10 @@ export class Checker {
   /** Called when a leader proposes the command. */
   proposed(command: Command, { name, engine }: Machine): void {
     if (command.kind !== "view") return;
-    const takeover = engine?.raftStatus.role === "leader" ? undefined : this.#takeovers.get(name);
+    // A peer that has rebooted with a stale store may be another machine, so the takeover goes on
+    const isTakeover = engine?.raftStatus.role !== "leader";
+    const isPeerStale = this.#nodes().some((peer) => (peer.engine?.staleStoreWhy ?? "") !== "");
+    const takeover = isTakeover && isPeerStale ? this.#takeovers.get(name) : undefined;
     this.#proposedAtMs.set(JSON.stringify(command), takeover?.atMs ?? this.#now());
   }
 
