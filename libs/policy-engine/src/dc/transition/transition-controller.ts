@@ -2,7 +2,7 @@
  * Owns the current transition, the operations still running from earlier transitions, and the
  * fencings. A new transition does not wait for those earlier operations: see adopt-running-operations.ts.
  */
-import type { Cib } from "@quorate/cib";
+import { type Cib, clusterValue } from "@quorate/cib";
 import type { Authority, NodeName, SessionId, Time } from "@quorate/core";
 import {
   CANCELLED_BY_DC,
@@ -243,6 +243,7 @@ export class TransitionController {
 
   /** Handles a committed result: continues the transition, or requests a new decision. */
   onResult(node: NodeName, result: OperationResult, time: Time): void {
+    const { replica } = this.#options;
     const { want } = this.#options.ports;
     const what = `${textOf(result.operation)} on ${node}`;
     // The graph assumed that every probe finds the expected state
@@ -264,6 +265,9 @@ export class TransitionController {
       return isUnforeseen ? want(`${what} was cancelled`) : undefined;
     }
     if (one === null) return want(`${what} returned a late result`);
+    // The decision did not know of this monitor yet, so it could not cancel it
+    if (one.operation.intervalMs > 0 && clusterValue(replica.cib, "maintenance-mode"))
+      return want(`${what} began in maintenance mode`);
     if (!changesState(one.operation.task)) return;
     if (this.#asked && result.status !== "cancelled") this.#ended.push(one);
     else want(`${what} ended`);
