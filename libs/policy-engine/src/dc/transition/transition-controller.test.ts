@@ -76,3 +76,33 @@ test("a cancellation that is committed after its transition causes a new decisio
   transitions.onResult("a", result as OperationResult, TIME);
   expect(wanted).toEqual([expect.stringMatching(/ on a was cancelled$/)]);
 });
+
+test.each([
+  { maintenance: true, decisions: 1 },
+  { maintenance: false, decisions: 0 },
+])(
+  "a leftover monitor causes $decisions decisions if maintenance-mode is $maintenance",
+  ({ maintenance, decisions }) => {
+    const option = `<nvpair id="m" name="maintenance-mode" value="${maintenance}"/>`;
+    const parsed = parseCib(
+      `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+      <crm_config><cluster_property_set id="o">${option}</cluster_property_set></crm_config>
+      <nodes/><resources/><constraints/></configuration><status/></cib>`,
+    );
+    if (!parsed.ok) throw new Error("the test CIB is invalid");
+    const wanted: string[] = [];
+    const ignore = () => {};
+    const transitions = new TransitionController({
+      node: "a",
+      session: "s",
+      nodeActionLimit: 9,
+      replica: createReplica(["a"], parsed.value.cib),
+      ports: { emit: ignore, want: (why) => void wanted.push(why), command: ignore, leave: ignore },
+    });
+    const operation = { resource: "r", task: "monitor", intervalMs: 1_000, targetRc: 0, meta: {} };
+    const result = { operation, status: "done", rc: 0, exitReason: "" } as OperationResult;
+    transitions.onFound("a", [result.operation]);
+    transitions.onResult("a", result, TIME);
+    expect(wanted).toHaveLength(decisions);
+  },
+);
