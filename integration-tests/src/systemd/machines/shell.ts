@@ -31,7 +31,10 @@ export function runInside(pid: number, command: string, limitMs: number): Promis
   }
   return new Promise((resolve) => {
     child.once("error", ({ message }) => resolve({ code: 127, stdout: "", stderr: message }));
-    // Do not wait for `close`: background processes may keep the pipes open
-    child.once("exit", (code) => setImmediate(() => resolve({ code: code ?? 137, ...output })));
+    // Do not wait for `close`: background processes may keep the pipes open. The exit can be
+    // reported before the pipes are polled, so the event loop needs one more whole turn
+    child.once("exit", (code) =>
+      setImmediate(() => setImmediate(() => resolve({ code: code ?? 137, ...output }))),
+    );
   });
 }
