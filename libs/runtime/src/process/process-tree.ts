@@ -16,7 +16,7 @@ export interface TreeProcess {
   readonly command: string;
 }
 
-/** What a command and the machine were doing when the command timed out. */
+/** A snapshot of a command's processes and of the machine's load, taken at its timeout. */
 export interface HangEvidence {
   /** Each process is followed by its descendants. */
   readonly processes: readonly TreeProcess[];

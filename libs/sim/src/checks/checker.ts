@@ -215,7 +215,8 @@ export class Checker {
   /** Called when a leader proposes the command. */
   proposed(command: Command, { name, engine }: Machine): void {
     if (command.kind !== "view") return;
-    // A peer that has rebooted with a stale store may be another machine, so the takeover goes on
+    // A takeover continues if the peer reboots with a stale store, which could be another machine.
+    // Judge it by the time at which its fencing began
     const isTakeover = engine?.raftStatus.role !== "leader";
     const isPeerStale = this.#nodes().some((peer) => (peer.engine?.staleStoreWhy ?? "") !== "");
     const takeover = isTakeover && isPeerStale ? this.#takeovers.get(name) : undefined;

@@ -397,8 +397,8 @@ export class Administrator {
   }
 
   /**
-   * Sends the command, by default through a random node. The returned function returns true once an answer has
-   * arrived or can no longer arrive.
+   * Sends the command, by default through a random node. The returned function returns true once
+   * an answer has arrived or can no longer arrive.
    */
   #send(what: string, command: Order, asked: SimNode = this.#anyNode()): () => boolean {
     const { engineSession } = asked;

@@ -61,7 +61,8 @@ mount -i -c -t fuse -o ${options} none $DIR; cat $DIR/x; true'`;
 
 test("masks secrets in command lines", async () => {
   const script = `if [ $1 = meta-data ]; then
-  echo '<resource-agent><parameters><parameter name="pin" private="1"/></parameters></resource-agent>'
+  echo '<resource-agent><parameters><parameter name="pin" private="1"/>'
+  echo '</parameters></resource-agent>'
   exit
 fi
 sh -c 'sleep 60; true' -p$OCF_RESKEY_passwd $OCF_RESKEY_pin --password=from-a-file; true`;

@@ -265,7 +265,7 @@ export class TransitionController {
       return isUnforeseen ? want(`${what} was cancelled`) : undefined;
     }
     if (one === null) return want(`${what} returned a late result`);
-    // The decision did not know of this monitor yet, so it could not cancel it
+    // The scheduler cancels monitors in maintenance mode, but only those that have a result
     if (one.operation.intervalMs > 0 && clusterValue(replica.cib, "maintenance-mode"))
       return want(`${what} began in maintenance mode`);
     if (!changesState(one.operation.task)) return;
