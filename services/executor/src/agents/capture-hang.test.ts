@@ -61,12 +61,12 @@ mount -i -c -t fuse -o ${options} none $DIR; cat $DIR/x; true'`;
 
 test("masks secrets in command lines", async () => {
   const script = `if [ $1 = meta-data ]; then
-  echo '<resource-agent><parameters><parameter name="pin" private="1"/>'
+  echo '<resource-agent><parameters><parameter name="animal" private="1"/>'
   echo '</parameters></resource-agent>'
   exit
 fi
-sh -c 'sleep 60; true' -p$OCF_RESKEY_passwd $OCF_RESKEY_pin --password=from-a-file; true`;
-  const ended = await timeOut(script, "sleep", { passwd: "hunter-22", pin: "zebra-4711" });
+sh -c 'sleep 60; true' -p$OCF_RESKEY_passwd $OCF_RESKEY_animal --password=from-a-file; true`;
+  const ended = await timeOut(script, "sleep", { passwd: "hunter-22", animal: "zebra-4711" });
   expect(ended.hang?.[1]).toContain("-p[redacted] [redacted] --password=********");
   expect(JSON.stringify(ended)).not.toMatch(/hunter|zebra|from-a-file/);
 });
