@@ -191,6 +191,11 @@ export class PauseAllowances {
     return this.#toleranceLeftMs(silentMs) > 0 || this.expectedPauses.leftMs(node, this.#nowMs) > 0;
   }
 
+  /** True if the peer has not been reachable since quorum returned, and still has time left. */
+  awaitsReturn(node: NodeName): boolean {
+    return (this.#comebackLeftMs(node) ?? 0) > 0;
+  }
+
   /**
    * The time left until this node applies `no-quorum-policy`, or 0 if the node has quorum. The time
    * is measured in the same way as the majority measures this node's silence, so that the node

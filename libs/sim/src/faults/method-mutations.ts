@@ -39,6 +39,7 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
           original.call(this, { ...report, peers });
         },
     ),
+  "start-in-outage-counts": () => replace(PauseAllowances, "awaitsReturn", () => () => false),
   "disk-wait-is-hang": () => replace(PauseAllowances, "isWaitingForDisk", () => () => false),
   "announcement-ignored": () => replace(ExpectedPauses, "refresh", () => () => {}),
   "power-not-checked": () => replace(PowerChecks, "advance", () => () => []),

@@ -62,6 +62,7 @@ export type Mutation =
   | "tolerance-never-ends"
   | "quorum-not-awaited"
   | "outage-suspicion-counts"
+  | "start-in-outage-counts"
   | "disk-wait-is-hang"
   | "announcement-ignored"
   | "power-not-checked"
@@ -251,6 +252,10 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   },
   "outage-suspicion-counts": {
     fault: "suspicions from a total outage count once quorum is back",
+    profile: "outage",
+  },
+  "start-in-outage-counts": {
+    fault: "a DC that started during an outage does not wait for unseen members",
     profile: "outage",
   },
   "disk-wait-is-hang": {

@@ -105,6 +105,11 @@ const FOUND = [
     seed: 14,
     want: /^invariant 10: n\d is declared lost .* after a total outage/,
   },
+  {
+    mutation: "start-in-outage-counts",
+    seed: 399020744,
+    want: /^invariant 10: n\d is declared lost \(not seen within .* after a total outage/,
+  },
   { mutation: "disk-wait-is-hang", seed: 16, want: /^invariant 10: .* after a disk stall/ },
   { mutation: "announcement-ignored", seed: 4, want: /^invariant 10: .* after an announced pause/ },
   {

@@ -494,8 +494,24 @@ test.each([
       endedBy: () => endedBy,
       toleratesExecutor: () => false,
       toleratesSilence: (_: string, silentMs: number) => silentMs < 90_000,
+      awaitsReturn: () => false,
     };
     const peers = [peer({ state: "pending", bootId: null })];
     expect(verdict({ peers, nowMs, allowances })).toBe(want);
   },
 );
+
+test.each([
+  { endedBy: null, want: "awaited" },
+  { endedBy: "powered off", want: UNSEEN },
+])("just after quorum returned, an unseen member ($endedBy) is $want", ({ endedBy, want }) => {
+  const allowances = {
+    suspect: () => null,
+    endedBy: () => endedBy,
+    toleratesExecutor: () => false,
+    toleratesSilence: () => false,
+    awaitsReturn: () => true,
+  };
+  const peers = [peer({ state: "pending", bootId: null })];
+  expect(verdict({ peers, nowMs: 600_000, allowances })).toBe(want);
+});

@@ -69,7 +69,7 @@ export interface ViewInput {
    */
   readonly allowances?: Pick<
     PauseAllowances,
-    "suspect" | "endedBy" | "toleratesExecutor" | "toleratesSilence"
+    "suspect" | "endedBy" | "toleratesExecutor" | "toleratesSilence" | "awaitsReturn"
   >;
   readonly rules: ViewRules;
 }
@@ -298,6 +298,8 @@ function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefi
   // A member may have been paused since before this process started
   const mayBePaused = condition === "member" && allowances?.endedBy(node) === null;
   if (mayBePaused && allowances.toleratesSilence(node, nowMs - sinceMs)) return { kind: "awaited" };
+  // This process may have started during a network outage, when it could not have seen the member
+  if (mayBePaused && allowances.awaitsReturn(node)) return { kind: "awaited" };
   return lost(
     node,
     `not seen within ${rules.initialDeadTimeMs} ms of the start (initial-dead-time)`,
