@@ -76,6 +76,8 @@ export function refusalOf(
     return null;
   const { root } = cib;
   const { resource = "", node = null, name = "", value = null } = call.subject;
+  if (right === "readAll")
+    return mayReadAll(cib, caller) ? null : `${user.name} may not read the whole configuration`;
   if (right === "observe") {
     return seesAll(root, accessMap(root, permissions))
       ? null
@@ -109,6 +111,14 @@ export function refusalOf(
 export function isRestricted(cib: Cib, caller: Caller): boolean {
   if (caller.kind === "local" || caller.kind === "node") return false;
   return caller.kind === "stranger" || !isAdministrator(cib, permissionsOf(cib, caller.user));
+}
+
+/** True if the caller may read every element, including elements that no longer exist. */
+export function mayReadAll(cib: Cib, caller: Caller): boolean {
+  if (caller.kind !== "user") return caller.kind !== "stranger";
+  const permissions = permissionsOf(cib, caller.user);
+  if (permissions.some(({ kind }) => kind === "deny")) return false;
+  return mayRead(accessBelow(accessMap(cib.root, permissions), cib.root, "none"));
 }
 
 /** Returns the CIB as the caller may read it. Only administrators see secrets. */

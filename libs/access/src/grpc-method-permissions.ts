@@ -7,6 +7,11 @@ export type CallRight =
   | "anyone"
   /** Needs any permission in the CIB. The response contains only what the user may read. */
   | "readCib"
+  /**
+   * Needs read access to the whole CIB, without any deny rule. Used for responses that cannot be
+   * filtered by element. Secrets are masked.
+   */
+  | "readAll"
   /** Needs write access to everything that the call changes. */
   | "changeCib"
   /** Needs read access to all nodes, all resources and the status. */
@@ -29,7 +34,18 @@ export type CallRight =
 
 const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
   "cib.v1.CibService": { Query: "readCib", Apply: "changeCib", Verify: "readCib" },
-  "events.v1.EventService": { Follow: "observe", CommitCursor: "administer", Cursors: "observe" },
+  "cib.v1.HistoryService": {
+    ListVersions: "readAll",
+    GetVersion: "readAll",
+    DiffVersions: "readAll",
+    Revert: "readAll", // the change itself is checked like any other
+  },
+  "events.v1.EventService": {
+    Follow: "observe",
+    ListEvents: "observe",
+    CommitCursor: "administer",
+    Cursors: "observe",
+  },
   "policy.v1.PolicyService": {
     Status: "observe",
     Why: "observe",
@@ -45,6 +61,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     ListDecisions: "observe",
     GetDecision: "administer", // a decision holds its input CIB, including passwords
   },
+  "policy.v1.InspectService": { ResourceLog: "readAll" },
   "policy.v1.OperateService": {
     MoveResource: "changeCib",
     ClearMoves: "changeCib",
@@ -82,7 +99,11 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     Seed: "local",
     Leave: "local",
   },
-  "executor.v1.ExecutorService": { Submit: "local", WatchResults: "local" },
+  "executor.v1.ExecutorService": {
+    Submit: "local",
+    WatchResults: "local",
+    ListOperations: "local",
+  },
   "fencing.v1.FencingGatewayService": { Fence: "local" },
   "notifier.v1.NotifierService": { Status: "local" },
 };

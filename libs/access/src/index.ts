@@ -1,5 +1,5 @@
 export { admitChange, mayHaveMask } from "./admit-change.ts";
-export { hiddenFrom, isRestricted, readableCib, refusalOf } from "./authorize.ts";
+export { hiddenFrom, isRestricted, mayReadAll, readableCib, refusalOf } from "./authorize.ts";
 export type { CallSubject, Caller } from "./authorize.ts";
 export { listedCalls, rightOf } from "./grpc-method-permissions.ts";
 export type { CallRight } from "./grpc-method-permissions.ts";

@@ -132,3 +132,8 @@ function withConfiguration(root: XmlElement, configuration: XmlElement): XmlElem
   const rest = root.children.filter((section) => section.name !== "configuration");
   return { ...root, children: [configuration, ...rest] };
 }
+
+/** Formats the version of the configuration, which status changes do not affect: `0.42`. */
+export function epochText({ adminEpoch, epoch }: CibVersion): string {
+  return `${adminEpoch}.${epoch}`;
+}

@@ -10,6 +10,7 @@ export {
   FEATURE_SET,
   compareVersions,
   emptyCib,
+  epochText,
   formatVersion,
   loadCib,
   makeCib,
@@ -190,3 +191,8 @@ export {
 } from "./watchdog-attribute.ts";
 export type { WatchdogNotice, WatchdogWait } from "./watchdog-attribute.ts";
 export { failCountAfter } from "./fail-count.ts";
+export { changedPart } from "./history/changed-part.ts";
+export type { DocumentPair } from "./history/changed-part.ts";
+export { configChangeText, configChanges } from "./history/config-changes.ts";
+export type { ConfigChange } from "./history/config-changes.ts";
+export { replaceOperation, revertedDocument } from "./history/revert.ts";

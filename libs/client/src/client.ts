@@ -11,6 +11,8 @@ import {
   CibServiceClient,
   DocumentServiceClient,
   EventServiceClient,
+  HistoryServiceClient,
+  InspectServiceClient,
   KeyServiceClient,
   type KeyProgress,
   LoginServiceClient,
@@ -45,6 +47,9 @@ import {
 } from "@quorate/wire";
 import { type CallLimits, DEFAULT_LIMITS_MS } from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
+import { type HistoryCalls, historyCalls } from "./history-calls.ts";
+import { type InspectCalls, inspectCalls } from "./inspect-calls.ts";
+import { type EventPage, type ListEventsRequest, listEvents } from "./list-events.ts";
 import { type LoginCalls, loginCalls } from "./login-calls.ts";
 import { type NotifyCalls, notifyCalls } from "./notify-calls.ts";
 import { type OperateCalls, operateCalls } from "./resource-and-node-calls.ts";
@@ -120,7 +125,8 @@ export interface FencingProof {
   readonly detail: string;
 }
 
-export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, OperateCalls {
+export interface QuorateClient
+  extends DocumentCalls, HistoryCalls, InspectCalls, LoginCalls, NotifyCalls, OperateCalls {
   status(): Promise<ClusterStatus>;
   /**
    * Explains why a resource runs where it does, or does not run. Returns lines of text, with the
@@ -210,6 +216,8 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
    * input CIB, including secrets, and a summary of the result.
    */
   getDecision(id: number): Promise<{ decision: KeptDecision; document: Uint8Array }>;
+  /** Returns a page of the retained events, newest first. */
+  listEvents(request?: ListEventsRequest): Promise<EventPage>;
   followEvents(options: FollowOptions): EventStream;
   /** Ends all streams. Calls in progress fail with QUORATE_DISCONNECTED. */
   close(): void;
@@ -243,8 +251,12 @@ export interface Alarm {
 export function connectClient(options: ClientOptions): QuorateClient {
   const limits = { ...DEFAULT_LIMITS_MS, ...options.limitsMs };
   const { address, tls, proof } = options;
-  const open = <C>(Client: RpcClientConstructor<C>): C =>
-    createRpcClient(Client, address, tls, proof);
+  const opened: { close(): void }[] = [];
+  const open = <C extends { close(): void }>(Client: RpcClientConstructor<C>): C => {
+    const client = createRpcClient(Client, address, tls, proof);
+    opened.push(client);
+    return client;
+  };
   const policy = open(PolicyServiceClient);
   const recovery = open(RecoveryServiceClient);
   const keys = open(KeyServiceClient);
@@ -262,12 +274,15 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...recoveryCalls(recovery, limits),
     ...keyCalls(keys, limits),
     ...documentCalls(documents, limits),
+    ...historyCalls(open(HistoryServiceClient), limits),
+    ...inspectCalls(open(InspectServiceClient), limits),
     ...loginCalls(login, limits),
     ...notifyCalls(notify, limits),
     ...operateCalls(operate, limits),
     async preflight() {
       return preflightReportFromProto(await unaryCall(preflight, "preflight", {}, limits.fence));
     },
+    listEvents: (request = {}) => listEvents(events, limits, request),
     followEvents(follow) {
       const stream = followEvents((request) => events.follow(request), follow);
       streams.add(stream);
@@ -276,8 +291,7 @@ export function connectClient(options: ClientOptions): QuorateClient {
     },
     close() {
       for (const stream of streams) stream.close();
-      const own = [policy, cib, recovery, keys, preflight, documents, login, notify, operate];
-      for (const client of [...own, events]) client.close();
+      for (const client of opened) client.close();
     },
   };
 }
@@ -289,11 +303,14 @@ type PolicyCalls = Omit<
   | "cibApply"
   | "cibVerify"
   | "followEvents"
+  | "listEvents"
   | "close"
   | "preflight"
   | "rotateKeys"
   | keyof RecoveryCalls
   | keyof DocumentCalls
+  | keyof HistoryCalls
+  | keyof InspectCalls
   | keyof LoginCalls
   | keyof NotifyCalls
   | keyof OperateCalls

@@ -26,8 +26,11 @@ export interface EventPosition {
 }
 
 export interface FollowOptions {
-  /** Start after this event. By default, start with the oldest retained event. */
-  readonly from?: EventPosition;
+  /**
+   * Start after this event, or with "now" after the newest one. By default, start with the oldest
+   * retained event.
+   */
+  readonly from?: EventPosition | "now";
   /**
    * If true, the stream keeps waiting for new events. Otherwise it ends after the newest existing
    * event.
@@ -49,6 +52,7 @@ export interface EventStream {
   readonly ended: Promise<void>;
 }
 
+const START: EventPosition = { index: 0, ordinal: 0 };
 const RETRY_FIRST_MS = 200;
 const RETRY_MAX_MS = 5_000;
 
@@ -60,7 +64,7 @@ export function followEvents(open: OpenStream, options: FollowOptions): EventStr
   const ended = new Promise<void>((resolve) => {
     finish = resolve;
   });
-  let last: EventPosition = options.from ?? { index: 0, ordinal: 0 };
+  let last: EventPosition | "now" = options.from ?? START;
   let retryMs = RETRY_FIRST_MS;
   let cancel = (): void => {};
 
@@ -74,9 +78,16 @@ export function followEvents(open: OpenStream, options: FollowOptions): EventStr
     options.onError(error, willRetry);
   };
   const start = (): void => {
-    const stream = open({ fromIndex: last.index, fromOrdinal: last.ordinal, live: options.live });
-    cancel = readEvents(stream, {
+    const { index: fromIndex, ordinal: fromOrdinal } = last === "now" ? START : last;
+    const now = last === "now" ? { fromNow: true } : {};
+    cancel = readEvents(open({ fromIndex, fromOrdinal, ...now, live: options.live }), {
+      start: (position) => void (last = position),
       event(event, isGap) {
+        if (last === "now") {
+          cancel();
+          const message = "follow events: the node runs a version that cannot start from now";
+          return broken(new QuorateError("QUORATE_WIRE_INVALID", message));
+        }
         if (!isAfter(event, last)) return;
         if (isGap) options.onGap?.(event);
         last = { index: event.index, ordinal: event.ordinal };
@@ -104,6 +115,7 @@ export function followEvents(open: OpenStream, options: FollowOptions): EventStr
 }
 
 interface EventReader {
+  start(position: EventPosition): void;
   event(event: ClusterEvent, isGap: boolean): void;
   end(): void;
   broken(error: QuorateError): void;
@@ -126,6 +138,7 @@ function readEvents(
   };
   stream.on("data", (message: FollowResponseProto) => {
     if (over) return;
+    if (message.start) return reader.start(message.start);
     const event = readEvent(message);
     if (event.ok) reader.event(event.value, message.gap === true);
     else broken(event.error);

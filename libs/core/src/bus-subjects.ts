@@ -24,6 +24,8 @@ export interface BusSubjects {
    * prefix, because older NATS configurations would not permit a new prefix.
    */
   preflight(node: NodeName): string;
+  /** Carries requests for information that only the node has. Nested like `preflight`. */
+  query(node: NodeName): string;
   /** Commands from the DC to the node's executor. */
   executor(node: NodeName): string;
   /** Operation results, sent to the DC on the given node. */
@@ -52,6 +54,7 @@ export function busSubjects(cluster: string): BusSubjects {
     raft: (node) => below("raft", node),
     keys: (node) => below("raft", node, "keys"),
     preflight: (node) => below("raft", node, "preflight"),
+    query: (node) => below("raft", node, "query"),
     executor: (node) => below("executor", node),
     policy: (node) => below("policy", node),
     fencing: (node) => below("fencing", node),

@@ -176,11 +176,12 @@ export const EVENT_CATALOGUE = {
     facts: {
       name: "the attribute's name",
       value: "the new value; empty if the attribute was deleted",
+      oldValue: "the previous value; empty if there was none",
     },
     example: {
       node: "node2",
       message: "pingd of node2 is 0",
-      data: { name: "pingd", value: "0" },
+      data: { name: "pingd", value: "0", oldValue: "100" },
     },
   },
   "node.store-old": {
@@ -596,19 +597,26 @@ export const EVENT_CATALOGUE = {
       version: "the new CIB version: admin_epoch.epoch.num_updates",
       section: "the section that was changed",
       by: "the user",
+      changes:
+        "the old and new values, with secrets masked; absent if the version is not in `quorate cib history`, or the reader may not read the whole CIB",
     },
     example: {
-      message: "root changed resources (modify); the CIB is now 0.42.0",
-      data: { version: "0.42.0", section: "resources", by: "root" },
+      message: "root changed the CIB to version 0.42.0: primitive db: config /a -> /b",
+      data: {
+        version: "0.42.0",
+        section: "resources",
+        by: "root",
+        changes: "primitive db: config /a -> /b",
+      },
     },
   },
   "cluster.document-changed": {
     severity: "info",
     meaning: "The node addresses or the list of authorized users changed.",
-    facts: { document: "`network` or `users`", by: "the user" },
+    facts: { document: "`network` or `users`", by: "the user", changes: "what changed" },
     example: {
-      message: 'root changed the document "network" of the cluster',
-      data: { document: "network", by: "root" },
+      message: 'root changed the document "users" of the cluster: user ada: added',
+      data: { document: "users", by: "root", changes: "user ada: added" },
     },
   },
   "cluster.recovered": {
@@ -763,8 +771,12 @@ export const EVENT_CATALOGUE = {
   "notifier.silences-changed": {
     severity: "info",
     meaning: "A silence was added or removed. Not sent to any recipient.",
-    facts: { by: "the user" },
-    example: { message: "root changed the notification silences", data: { by: "root" } },
+    facts: { by: "the user", changes: "the recipients, and when each silence ends" },
+    example: {
+      message:
+        "root changed the notification silences: silence of ops: added (until 2026-12-21T15:00:00Z)",
+      data: { by: "root", changes: "silence of ops: added (until 2026-12-21T15:00:00Z)" },
+    },
   },
   "notifier.recipient-ended": {
     severity: "error",
@@ -854,12 +866,14 @@ export const EVENT_CATALOGUE = {
 
 export type EventType = keyof typeof EVENT_CATALOGUE;
 
-/**
- * The `data` of an event type: exactly the fields that the catalogue lists for it under `facts`.
- */
+type FactName<T extends EventType> = keyof (typeof EVENT_CATALOGUE)[T]["facts"];
+/** Events have these facts only from feature level 5 on. */
+type OptionalFact = "changes" | "oldValue";
+
+/** The `data` of an event type: the fields that the catalogue lists for it under `facts`. */
 export type EventFacts<T extends EventType> = {
-  readonly [Name in keyof (typeof EVENT_CATALOGUE)[T]["facts"]]: string;
-};
+  readonly [Name in Exclude<FactName<T>, OptionalFact>]: string;
+} & { readonly [Name in Extract<FactName<T>, OptionalFact>]?: string };
 
 /** Returns all catalogue entries as [type, description] pairs. */
 export function eventKinds(): readonly (readonly [string, EventKind])[] {

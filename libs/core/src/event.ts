@@ -76,6 +76,6 @@ export function eventPosition({ index, ordinal }: EventPosition): string {
 }
 
 /** Compares events by their position in the log. */
-export function compareEvents(a: ClusterEvent, b: ClusterEvent): number {
+export function compareEvents(a: EventPosition, b: EventPosition): number {
   return a.index - b.index || a.ordinal - b.ordinal;
 }

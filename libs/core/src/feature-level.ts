@@ -14,7 +14,7 @@
  * 5. The event for a stop without quorum carries its reason and the time of the stop. A lost node
  *    that returns with its resources running ends their failover. A node's record lists the history
  *    that cleanups removed. The event for a view counts only voters. One of two nodes can give up
- *    its vote, or lose it by being fenced.
+ *    its vote, or lose it by being fenced. The history of the configuration is kept.
  */
 
 /**
@@ -42,3 +42,6 @@ export const LEASE_QUORUM_LEVEL = 5;
 /** From this feature level on, every node understands a watchdog notice that names SBD devices. */
 export const SBD_LEVEL = 5;
 export const TWO_NODE_LEVEL = 5;
+export const CIB_HISTORY_LEVEL = 5;
+/** From this feature level on, events for changed documents and attributes say what changed. */
+export const CHANGE_DETAILS_LEVEL = 5;

@@ -42,6 +42,8 @@ export { WakeTimer } from "./wake-timer.ts";
 export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./io-interfaces.ts";
 export { editDistance } from "./edit-distance.ts";
 export {
+  CHANGE_DETAILS_LEVEL,
+  CIB_HISTORY_LEVEL,
   CLEANED_HISTORY_LEVEL,
   DOCUMENTS_LEVEL,
   STALE_STORE_LEVEL,

@@ -17,6 +17,17 @@ interface DryRunOptions {
   readonly outputAs?: OutputAs;
 }
 
+/** What a command adds to the output of its dry run. */
+export interface Preview {
+  /** Lines to print before and after the effect on resources. */
+  readonly before: readonly string[];
+  readonly after: readonly string[];
+  /** The same for `--output-as json`. */
+  readonly facts: object;
+}
+
+const NO_PREVIEW: Preview = { before: [], after: [], facts: {} };
+
 /**
  * Registers the function `change` as the command's action and adds `--dry-run`. The function must
  * use only the `cli` argument that it receives, or a dry run would change the real cluster.
@@ -25,6 +36,7 @@ export function addChange<Args extends readonly unknown[]>(
   cli: Cli,
   command: Command,
   change: (cli: Cli, ...args: Args) => Promise<number>,
+  preview: (cli: Cli, ...args: NoInfer<Args>) => Promise<Preview> = async () => NO_PREVIEW,
 ): void {
   withChangeFormat(cli, command)
     .option("--dry-run", "show what the cluster would do, without changing anything")
@@ -33,7 +45,9 @@ export function addChange<Args extends readonly unknown[]>(
         const { dryRun = false, outputAs = "text" } = command.opts<DryRunOptions>();
         const work = (on: Cli): Promise<number> => change(on, ...args);
         if (!dryRun) return reportChange(cli, outputAs, work);
-        return withJsonFailure(cli, outputAs, () => tryChange(cli, outputAs, work));
+        return withJsonFailure(cli, outputAs, async () =>
+          tryChange(cli, outputAs, work, await preview(cli, ...args)),
+        );
       }),
     );
 }
@@ -42,6 +56,7 @@ async function tryChange(
   cli: Cli,
   outputAs: OutputAs,
   change: (cli: Cli) => Promise<number>,
+  preview: Preview,
 ): Promise<number> {
   const real = await cli.client();
   const before = await fetchCib(real);
@@ -52,9 +67,12 @@ async function tryChange(
   const exit = await change({ ...cli, ...silent, client: async () => tried.client });
   if (exit !== EXIT.ok) return exit;
   const { effect, lines: changes } = describeEffect(before, tried, nowMs);
-  if (outputAs === "json") cli.printJson({ changes, ...effect });
-  else if (changes.length === 0)
-    cli.printText("nothing would change: all resources stay where they are");
-  else for (const line of changes) cli.printLine(line);
+  if (outputAs === "json") {
+    cli.printJson({ changes, ...effect, ...preview.facts });
+    return EXIT.ok;
+  }
+  const lead = preview.before.length === 0 ? "nothing would change: " : "";
+  const effects = changes.length === 0 ? [`${lead}all resources stay where they are`] : changes;
+  for (const line of [...preview.before, ...effects, ...preview.after]) cli.printLine(line);
   return EXIT.ok;
 }

@@ -9,11 +9,21 @@ import {
   liveErrors,
   pauseToleranceErrors,
   makeCib,
+  epochText,
+  parseXml,
+  replaceOperation,
+  revertedDocument,
   serializeCib,
   withAttribute,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
+import {
+  type Command,
+  type Replica,
+  applyCommand,
+  createReplica,
+  isSameEpoch,
+} from "@quorate/replica";
 import { fenceRequest, orderedAction, whyNotFenced } from "@quorate/policy-engine";
 import { QuorateError, type QuorateErrorCode } from "@quorate/core";
 import {
@@ -78,6 +88,16 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
       refuseUnsupported(replica.cib, operation);
       apply((about) => ({ kind: "cib", ...about, by, operation }));
       return { version: replica.cib.version };
+    },
+    async cibRevert({ version, expected = start.version, by }) {
+      if (!isSameEpoch(expected, start.version)) {
+        const message = `the configuration has version ${epochText(start.version)} now`;
+        throw new QuorateError("QUORATE_CIB_STALE", message);
+      }
+      const earlier = parseXml(await real.cibVersion(version));
+      if (!earlier.ok) throw new QuorateError("QUORATE_WIRE_INVALID", "the node sent invalid XML");
+      const operation = replaceOperation(revertedDocument(replica.cib, earlier.value));
+      return { ...(await client.cibApply(operation, by)), changes: [] };
     },
     async setAttribute(setting) {
       apply((about) => ({ kind: "attribute", ...about, ...setting }));
@@ -158,7 +178,7 @@ function afterReprobe(cib: Cib, known: readonly ResourceState[], nowMs: number):
   }, cib);
 }
 
-type Changing = "cibApply" | "cibQuery" | "cleanup" | "fenceNode" | "setAttribute";
+type Changing = "cibApply" | "cibQuery" | "cibRevert" | "cleanup" | "fenceNode" | "setAttribute";
 
 /**
  * Returns client methods that forward read-only calls to the real cluster and reject all other
@@ -172,6 +192,11 @@ function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
     status: () => real.status(),
     why: (request) => real.why(request),
     cibVerify: (xml) => real.cibVerify(xml),
+    cibHistory: (request) => real.cibHistory(request),
+    cibVersion: (version) => real.cibVersion(version),
+    cibDiff: (request) => real.cibDiff(request),
+    resourceLog: (request) => real.resourceLog(request),
+    listEvents: (request) => real.listEvents(request),
     fenceHistory: (request) => real.fenceHistory(request),
     listDecisions: (request) => real.listDecisions(request),
     getDecision: (id) => real.getDecision(id),

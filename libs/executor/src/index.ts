@@ -23,3 +23,5 @@ export type {
   OperationResult,
   RefusalReason,
 } from "./types.ts";
+export { OperationLog, newestRecords, recordSize } from "./operation-log.ts";
+export type { OperationQuery, OperationRecord } from "./operation-log.ts";

@@ -39,3 +39,5 @@ export { ActiveWatch } from "./active-notifier-watch.ts";
 export type { ActivePorts } from "./active-notifier-watch.ts";
 export { DeliveryLoop } from "./delivery-loop.ts";
 export type { DeliveryPorts, OutboxPort } from "./delivery-loop.ts";
+export { matchesQuery } from "./event-query.ts";
+export type { EventQuery } from "./event-query.ts";

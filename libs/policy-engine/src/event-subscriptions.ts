@@ -22,8 +22,7 @@ export class Outbox {
     const [end] = this.#withheld.flat();
     return this.#replica.outbox.filter(
       (event) =>
-        compareEvents(event, place as ClusterEvent) > 0 &&
-        (end === undefined || compareEvents(event, end) < 0),
+        compareEvents(event, place) > 0 && (end === undefined || compareEvents(event, end) < 0),
     );
   }
 

@@ -7,9 +7,11 @@ import { type ClusterEvent, maskValue } from "@quorate/core";
  */
 export function maskedEvent(event: ClusterEvent): ClusterEvent {
   if (event.type !== "node.attribute-changed") return event;
-  const { name = "", value = "" } = event.data;
-  const { text } = maskValue(name, value);
-  if (value === "" || text === value) return event;
-  const message = `${name} of ${event.node} is ${text}`;
-  return { ...event, message, data: { ...event.data, value: text } };
+  const { name = "", value = "", oldValue } = event.data;
+  const mask = (text: string): string => (text === "" ? "" : maskValue(name, text).text);
+  const old = oldValue === undefined ? {} : { oldValue: mask(oldValue) };
+  const data = { ...event.data, value: mask(value), ...old };
+  const message =
+    data.value === value ? event.message : `${name} of ${event.node} is ${data.value}`;
+  return { ...event, message, data };
 }

@@ -58,3 +58,10 @@ export {
   withTransientAttributes,
 } from "./state/status-section.ts";
 export { REACHED, UNREACHED } from "./state/unreachable-nodes.ts";
+export {
+  CIB_REVISIONS_MAX,
+  configurationAt,
+  isSameEpoch,
+  revisionsOf,
+} from "./state/cib-history.ts";
+export type { CibRevision, RevisionContents } from "./state/cib-history.ts";

@@ -1,8 +1,14 @@
 /**
- * The executor's gRPC API for local services: submit a request and watch results. Source:
+ * The executor's gRPC API for local services: submit a request, watch results, list operations. Source:
  * proto/quorate/executor/v1/executor_service.proto.
  */
-import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/executor";
+import type {
+  ExecutorReply,
+  ExecutorRequest,
+  OperationQuery,
+  OperationRecord,
+  OperationResult,
+} from "@quorate/executor";
 import {
   type Logger,
   type RpcService,
@@ -17,6 +23,7 @@ import {
   type WatchResultsResponseProto,
   executorReplyToProto,
   executorRequestFromProto,
+  operationRecordToProto,
   operationResultToProto,
 } from "@quorate/wire";
 
@@ -34,9 +41,11 @@ export interface ExecutorRpc {
 export function createExecutorService({
   log,
   request,
+  operations,
 }: {
   log: Logger;
   request: (request: ExecutorRequest, answer: (reply: ExecutorReply) => void) => void;
+  operations: (query: OperationQuery) => readonly OperationRecord[];
 }): ExecutorRpc {
   const watchers = new Set<RpcStream<WatchResultsResponseProto>>();
   return {
@@ -46,6 +55,10 @@ export function createExecutorService({
         const reply = await new Promise<ExecutorReply>((resolve) => request(decoded, resolve));
         return { reply: executorReplyToProto(reply) };
       }, log),
+      listOperations: rpcHandler(
+        (query: OperationQuery) => ({ records: operations(query).map(operationRecordToProto) }),
+        log,
+      ),
       watchResults: rpcStreamHandler<WatchResultsRequestProto, WatchResultsResponseProto>(
         (_message, stream) => {
           watchers.add(stream);

@@ -40,6 +40,8 @@ import { createFenceDeviceRunner } from "./agents/fence-device-agent.ts";
 import { BOOTED_MARK, createInitRunners } from "./agents/init-agent.ts";
 import { followMembership } from "./membership-link.ts";
 import { createOcfRunner } from "./agents/ocf-agent.ts";
+import { openOperationRecorder } from "./agents/record-operations.ts";
+import { retryTimedOutMonitors } from "./agents/retry-timed-out-monitor.ts";
 import { stopAsStarted } from "./agents/stop-with-start-parameters.ts";
 import { serveToolCalls } from "./tools/tool-calls.ts";
 import { UnitOverrides, knownUnits } from "./agents/unit-overrides.ts";
@@ -121,6 +123,8 @@ async function startExecutor({
   bus.onStatus(({ connected }) => noteBus(connected));
   noteBus(bus.connected());
 
+  const file = join(config.paths.data, "failed-operations.json");
+  const recorder = await openOperationRecorder({ node: config.node, file, clock, log });
   const session = randomBytes(8).toString("hex");
   const core = createExecutorCore({
     node: config.node,
@@ -139,7 +143,7 @@ async function startExecutor({
     absences: knownAgents(store),
     mayBegin,
   });
-  const yielding = yieldToPacemaker(retrying, {
+  const yielding = yieldToPacemaker(retryTimedOutMonitors(recorder.wrap(retrying), log), {
     isPacemakerRunning,
     hasQuorum: (operation) => mayBegin({ ...operation, task: "start" }),
     nowMs: () => clock.nowMs(),
@@ -148,6 +152,7 @@ async function startExecutor({
   const service = createExecutorService({
     log,
     request: (request, answer) => host.loop.request(request, "local", answer),
+    operations: (query) => recorder.list(query),
   });
   const subjects = busSubjects(config.cluster);
   const host: ExecutorHost = hostExecutor({

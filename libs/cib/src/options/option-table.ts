@@ -182,6 +182,7 @@ export const OPERATION = {
     older: ["nothing", "migrate"],
   },
   "record-pending": { kind: "boolean", defaultValue: true },
+  "retry-on-timeout": { kind: "boolean", defaultValue: false },
   role: {
     kind: ["Stopped", "Started", "Promoted", "Unpromoted", "Master", "Slave"],
     defaultValue: null,

@@ -18,8 +18,11 @@ const READING: ReadonlySet<string> = new Set([
   "budget",
   "cib query",
   "cib verify",
+  "cib history",
+  "cib diff",
   "node list",
   "resource list",
+  "resource log",
   "fence history",
   "events",
   "why",
@@ -51,6 +54,8 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
         ? "Correct the errors above, then try again."
         : "Nothing was changed. Correct the errors above, then try again.";
     case "QUORATE_CIB_STALE":
+      if (attempt.command === "cib revert")
+        return "Nothing was changed. See `quorate cib history`, and preview the revert again with --dry-run.";
       if (attempt.command === "restore")
         return "Nothing was changed: somebody else changed the configuration just now. Try again.";
       return "Nothing was changed. Fetch the current CIB (`quorate cib query`), reapply your change and try again, or use --force.";
@@ -101,6 +106,9 @@ function notFoundAdvice(command: string): string {
   switch (command) {
     case "cib query":
       return "A section exists only after something was added to it. Omit --section to print the whole CIB.";
+    case "cib diff":
+    case "cib revert":
+      return "`quorate cib history` lists the versions.";
     case "cib modify":
       return "Nothing was changed. `quorate cib query` shows what exists; --allow-create adds missing elements.";
     case "configure":

@@ -4,7 +4,7 @@
  * content. Each update names the version that it replaces, so concurrent updates cannot overwrite
  * each other.
  */
-import { DOCUMENTS_LEVEL, type LogIndex } from "@quorate/core";
+import { CHANGE_DETAILS_LEVEL, DOCUMENTS_LEVEL, type LogIndex } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
@@ -29,18 +29,22 @@ export function applyDocument(replica: Replica, index: LogIndex, command: Change
   if (error !== null) return { events: [], error };
   if (replica.documents.get(name)?.text === text) return { events: [], error: null };
   replica.documents.set(name, { version: index, text });
-  return { events: eventsOf(command), error: null };
+  return { events: eventsOf(replica, command), error: null };
 }
 
-function eventsOf({ name, by, atMs }: ChangeDocument): readonly EventDraft[] {
+function eventsOf({ featureLevel }: Replica, command: ChangeDocument): readonly EventDraft[] {
+  const { name, by, atMs } = command;
   // no event, because notifiers update this document automatically
   if (name === "recipients") return [];
+  const changes = featureLevel < CHANGE_DETAILS_LEVEL ? undefined : command.changes;
+  const [details, suffix] = changes === undefined ? [{}, ""] : [{ changes }, `: ${changes}`];
   if (name === "silences") {
-    const message = `${by} changed the notification silences`;
-    return [draft("notifier.silences-changed", "info", atMs, message, { data: { by } })];
+    const message = `${by} changed the notification silences${suffix}`;
+    const about = { data: { by, ...details } };
+    return [draft("notifier.silences-changed", "info", atMs, message, about)];
   }
-  const message = `${by} changed the document "${name}" of the cluster`;
-  const about = { data: { document: name, by } };
+  const message = `${by} changed the document "${name}" of the cluster${suffix}`;
+  const about = { data: { document: name, by, ...details } };
   return [draft("cluster.document-changed", "info", atMs, message, about)];
 }
 

@@ -318,7 +318,7 @@ export function setTransientAttribute(
   });
   applyFenceRequest(replica, command);
   return {
-    events: previous === command.value ? [] : attributeEvents(replica, command),
+    events: previous === command.value ? [] : attributeEvents(replica, command, previous),
     error: null,
   };
 }

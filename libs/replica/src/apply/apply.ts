@@ -9,6 +9,7 @@ import { applyCleanup, applyResults, setTransientAttribute } from "./apply-resul
 import { applyMembers } from "./apply-members.ts";
 import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition.ts";
 import { applyJoined, applyView } from "./apply-view.ts";
+import { recordRevision } from "../state/cib-history.ts";
 import type { Command, CommandOutcome } from "../state/command.ts";
 import { applyLetters, keepDeadLetter } from "../events/dead-letters.ts";
 import { applyDocument } from "./apply-documents.ts";
@@ -28,7 +29,13 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   const requestId = "requestId" in command ? command.requestId : null;
   if (requestId !== null && replica.requests.has(requestId))
     return { index, error: replica.requests.get(requestId)!, events: [] };
+  const { cib, lastChange } = replica;
   const { events: drafts, error } = dispatch(replica, index, command);
+  // The history begins after the initial CIB
+  if (lastChange.atMs !== 0 && replica.cib !== cib && "atMs" in command) {
+    const by = "by" in command ? command.by : "the cluster";
+    recordRevision(replica, cib, { index, atMs: command.atMs, by });
+  }
   // Remember each request's outcome, so that a duplicate gets the same answer. The exception is a
   // rejected initial CIB, which may be fixed and proposed again.
   if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))

@@ -3,7 +3,7 @@
  * selects that attribute.
  */
 import { type XmlElement, attribute, child, children } from "@quorate/cib";
-import { DOCUMENTS_LEVEL } from "@quorate/core";
+import { CHANGE_DETAILS_LEVEL, DOCUMENTS_LEVEL } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import type { Replica } from "../state/replica.ts";
@@ -14,6 +14,7 @@ const INTERNAL = "#";
 export function attributeEvents(
   { cib, featureLevel }: Replica,
   { node, name, value, atMs }: Extract<Command, { kind: "attribute" }>,
+  previous: string | null,
 ): EventDraft[] {
   // older versions raise no such event, and all replicas must stay equal
   if (featureLevel < DOCUMENTS_LEVEL || name.startsWith(INTERNAL)) return [];
@@ -22,7 +23,8 @@ export function attributeEvents(
   if (alerts === null || !children(alerts, "alert").some((one) => asksFor(one, name))) return [];
   const message =
     value === null ? `attribute ${name} of ${node} was removed` : `${name} of ${node} is ${value}`;
-  const data = { name, value: value ?? "" };
+  const details = featureLevel < CHANGE_DETAILS_LEVEL ? {} : { oldValue: previous ?? "" };
+  const data = { name, value: value ?? "", ...details };
   return [draft("node.attribute-changed", "info", atMs, message, { node, data })];
 }
 

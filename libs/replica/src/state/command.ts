@@ -211,6 +211,8 @@ export type Command =
       readonly expected: LogIndex;
       readonly text: string;
       readonly by: string;
+      /** A description of what changes, for the event. */
+      readonly changes?: string;
     }
   /** Redelivers or discards events whose delivery was abandoned: see dead-letters.ts. */
   | {

@@ -15,6 +15,7 @@ import {
   type WallMs,
 } from "@quorate/core";
 import type { FenceAction } from "@quorate/fencing-gateway";
+import type { CibRevision } from "./cib-history.ts";
 import type { CommandOutcome, FenceOrder, ResourceReason, ViewMember } from "./command.ts";
 import type { EventDraft } from "./event-draft.ts";
 import type { Roster } from "./member-list.ts";
@@ -177,6 +178,8 @@ export interface Replica {
    */
   roster: Roster | null;
   cib: Cib;
+  /** The changes of the configuration, oldest first: see cib-history.ts. */
+  readonly cibHistory: CibRevision[];
   view: View;
   readonly nodes: Map<NodeName, NodeRecord>;
   readonly fences: FenceRecord[];
@@ -218,6 +221,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     founding: null,
     roster: null,
     cib,
+    cibHistory: [],
     view: { id: 0, dc: null, members: [], atMs: 0 },
     nodes: new Map(),
     fences: [],

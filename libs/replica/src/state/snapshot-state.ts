@@ -3,12 +3,10 @@
  * log produce the same data. The format must stay readable: later versions may add fields, and must
  * accept older snapshots.
  */
-import { type XmlElement, makeCib } from "@quorate/cib";
+import { makeCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import type { Replica } from "./replica.ts";
-
-/** An XML element as its name, attributes and children. */
-type Tree = readonly [string, Readonly<Record<string, string>>, readonly Tree[]];
+import { type Tree, elementOf, treeOf } from "./tree-patch.ts";
 
 type Entries<M> = M extends ReadonlyMap<infer K, infer V> ? readonly (readonly [K, V])[] : never;
 type Kept =
@@ -35,6 +33,8 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly documents?: Entries<Replica["documents"]>;
   readonly incidents?: Entries<Replica["incidents"]>;
   readonly deadLetters?: Replica["deadLetters"];
+  /** Absent before feature level 5. */
+  readonly cibHistory?: Replica["cibHistory"];
 };
 
 const FORMAT = 1;
@@ -45,7 +45,7 @@ const FORMAT = 1;
  */
 export function stateOf(replica: Replica): ReplicaState {
   const { applied, featureLevel, roster, view, fences, outbox, transition, lastChange } = replica;
-  const { founding, deadLetters } = replica;
+  const { founding, deadLetters, cibHistory } = replica;
   return {
     format: FORMAT,
     applied,
@@ -66,6 +66,7 @@ export function stateOf(replica: Replica): ReplicaState {
     documents: [...replica.documents],
     incidents: [...replica.incidents],
     ...(deadLetters.length === 0 ? {} : { deadLetters }),
+    ...(cibHistory.length === 0 ? {} : { cibHistory }),
     transition,
     lastChange,
     requests: [...replica.requests],
@@ -95,6 +96,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
   });
   replica.fences.splice(0, Infinity, ...state.fences);
   replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));
+  replica.cibHistory.splice(0, Infinity, ...(state.cibHistory ?? []));
   replica.outbox.length = 0;
   // the events are too many for `push(...state.outbox)`
   for (const event of state.outbox) replica.outbox.push(event);
@@ -118,15 +120,6 @@ function refill<K, V>(map: Map<K, V>, entries: readonly (readonly [K, V])[]): vo
 function reset<T>(set: Set<T>, values: readonly T[]): void {
   set.clear();
   for (const value of values) set.add(value);
-}
-
-/** Converts an XML element to its snapshot form, without the positions in the original XML text. */
-function treeOf({ name, attributes, children }: XmlElement): Tree {
-  return [name, attributes, children.map(treeOf)];
-}
-
-function elementOf([name, attributes, children]: Tree): XmlElement {
-  return { name, attributes, children: children.map(elementOf), place: null };
 }
 
 /**

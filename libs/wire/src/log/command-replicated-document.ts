@@ -9,13 +9,14 @@ type ChangeDocument = Extract<Command, { kind: "document" }>;
 const at = fieldsOf("DocumentChanged");
 
 export function documentToProto(command: ChangeDocument): DocumentChangedProto {
-  const { requestId, name, expected, text: content, by } = command;
+  const { requestId, name, expected, text: content, by, changes = "" } = command;
   return {
     requestId: text(requestId, at("request_id")),
     name: text(name, at("name")),
     expected: count(expected, at("expected")),
     text: content,
     by,
+    changes,
   };
 }
 
@@ -28,5 +29,6 @@ export function documentFromProto(proto: DocumentChangedProto, atMs: WallMs): Ch
     expected: proto.expected,
     text: proto.text,
     by: proto.by,
+    ...(proto.changes === "" ? {} : { changes: proto.changes }),
   };
 }

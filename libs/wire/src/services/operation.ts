@@ -26,7 +26,7 @@ const inAgent = fieldsOf("AgentName");
 const inOperation = fieldsOf("Operation");
 const inResult = fieldsOf("OperationResult");
 
-const statuses: EnumTable<OperationResult["status"], OperationStatusProto> = enumTable({
+export const statuses: EnumTable<OperationResult["status"], OperationStatusProto> = enumTable({
   done: OperationStatusProto.DONE,
   timeout: OperationStatusProto.TIMEOUT,
   error: OperationStatusProto.ERROR,

@@ -18,7 +18,8 @@ export interface Ended {
   readonly outcome: RunOutcome;
   /** The id of the agent's process group if it is still alive after being killed. Normally null. */
   readonly lingeringGroup: number | null;
-  /** What the agent wrote to stderr, without secrets. */
+  /** What the agent wrote to stdout and stderr, without secrets. */
+  readonly stdout?: string;
   readonly stderr?: string;
   /** After a timeout: the agent's processes and the machine's load, without secrets. */
   readonly hang?: readonly string[];
@@ -106,6 +107,7 @@ export function processRun(
     outcome: outcome(result),
     lingeringGroup:
       result.timedOut && process.pid > 0 && groupAlive(process.pid) ? process.pid : null,
+    stdout: readable(result.stdout),
     stderr: readable(result.stderr),
     hang: result.evidence === undefined ? [] : hangReport(result.evidence, operation.parameters),
     missing: operation.task === "stop" && !request.active ? null : whatIsMissing(result),

@@ -16,7 +16,7 @@ export interface AgentOutput {
   readonly askMetaData: () => Promise<RunResult>;
 }
 
-/** Wraps a running agent so that its stderr and its command lines have no private values. */
+/** Wraps a running agent so that its output and its command lines have no private values. */
 export type HidePrivateValues = (process: RunningProcess, agent: AgentOutput) => RunningProcess;
 
 interface KnownAgent {
@@ -80,16 +80,21 @@ export function createPrivateValueHider(): HidePrivateValues {
   async function hideInResult(result: RunResult, agent: AgentOutput): Promise<RunResult> {
     const { evidence } = result;
     const commands = evidence?.processes.map(({ command }) => command) ?? [];
-    const names = await namesToHide([result.stderr, ...commands], agent, result.code === 0);
+    const names = await namesToHide(
+      [result.stdout, result.stderr, ...commands],
+      agent,
+      result.code === 0,
+    );
     if (names.size === 0) return result;
     const { parameters } = agent;
+    const stdout = withoutSecrets(result.stdout, parameters, names);
     const stderr = withoutSecrets(result.stderr, parameters, names);
-    if (evidence === undefined) return { ...result, stderr };
+    if (evidence === undefined) return { ...result, stdout, stderr };
     const processes = evidence.processes.map((one) => ({
       ...one,
       command: redact(one.command, parameters, names),
     }));
-    return { ...result, stderr, evidence: { ...evidence, processes } };
+    return { ...result, stdout, stderr, evidence: { ...evidence, processes } };
   }
 
   return (process, agent) => ({

@@ -3,7 +3,7 @@ import { type Caller, admitChange, isRestricted, mayHaveMask } from "@quorate/ac
 import type { CibOperation } from "@quorate/cib";
 import { type Engine, admitCibOperation, asReadNow } from "@quorate/policy-engine";
 import { QuorateError, isQuorateError } from "@quorate/core";
-import type { Clock } from "@quorate/runtime";
+import type { Clock, Logger } from "@quorate/runtime";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import type { Requests } from "./submit-to-log.ts";
@@ -19,6 +19,7 @@ export interface CibChangerParts {
   readonly requests: Pick<Requests, "submit" | "ask">;
   readonly disk: Pick<DiskWatch, "demandRoom">;
   readonly clock: Clock;
+  readonly log: Logger;
   /**
    * Looks up the parameters that agents mark as private. If absent, every resource parameter counts
    * as private.
@@ -33,7 +34,7 @@ export type ChangeCib = (
 ) => Promise<void>;
 
 export function createCibChanger(parts: CibChangerParts): ChangeCib {
-  const { engine, requests, disk, clock, agentSecrets = UNKNOWN_AGENTS } = parts;
+  const { engine, requests, disk, clock, log, agentSecrets = UNKNOWN_AGENTS } = parts;
   const { replica } = engine;
 
   function prepare(operation: CibOperation): CibOperation {
@@ -57,7 +58,7 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
     return admitted.value;
   }
 
-  return async (asked, { by, caller }) => {
+  const change: ChangeCib = async (asked, { by, caller }) => {
     disk.demandRoom();
     const operation = await admit(asked, caller);
     if (operation === null) return;
@@ -77,6 +78,23 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
         if (!isStale || tries === TRIES_MAX || asReadNow(prepared, replica.cib) === prepared)
           throw error;
       }
+    }
+  };
+
+  return async (asked, who) => {
+    try {
+      await change(asked, who);
+    } catch (error) {
+      if (isQuorateError(error)) {
+        const { section, kind } = asked;
+        // Other messages may quote the submitted XML, and with it a secret
+        const reason = error.code === "QUORATE_FORBIDDEN" ? { reason: error.message } : {};
+        log.warn(
+          { by: who.by, section, kind, code: error.code, ...reason },
+          "CIB change not accepted",
+        );
+      }
+      throw error;
     }
   };
 }

@@ -3,7 +3,7 @@ import { type Caller, isRestricted, readableCib } from "@quorate/access";
 import { child, parseCib, serializeXml } from "@quorate/cib";
 import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
-import { type Logger, rpcHandler } from "@quorate/runtime";
+import { rpcHandler } from "@quorate/runtime";
 import {
   type ApplyRequestProto,
   type CibServiceServer,
@@ -21,7 +21,6 @@ export interface CibServiceOptions extends CibChangerParts {
   readonly engine: Engine;
   /** Identifies the caller. If absent, every caller may read and change everything. */
   readonly callerOf?: (call: object) => Caller;
-  readonly log: Logger;
 }
 
 const LOCAL: Caller = { kind: "local" };

@@ -1,19 +1,26 @@
 /**
- * EventService: streams events from the outbox, and stores each recipient's cursor (its delivery
- * position).
+ * EventService: lists and streams events from the outbox, and stores each recipient's cursor (its
+ * delivery position).
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { mayReadAll } from "@quorate/access";
+import { matchesQuery } from "@quorate/notifier";
 import type { Engine, Outbox } from "@quorate/policy-engine";
 import { hasGapAfter } from "@quorate/replica";
-import { type ClusterEvent, QuorateError } from "@quorate/core";
-import { type Logger, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
+import { type ClusterEvent, QuorateError, compareEvents } from "@quorate/core";
+import { type Logger, type RpcStream, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
 import {
   type CommitCursorRequestProto,
   type EventServiceServer,
   type FollowRequestProto,
   type FollowResponseProto,
+  type ListEventsRequestProto,
+  type ListEventsResponseProto,
   clusterEventToProto,
+  eventSeverityFromProto,
 } from "@quorate/wire";
+import type { AddChanges } from "../history/change-events.ts";
+import type { CallerOf } from "../listeners/access-guard.ts";
 import { publishedEvent } from "./prepare-event-for-clients.ts";
 import type { Requests } from "./submit-to-log.ts";
 
@@ -21,6 +28,10 @@ export interface EventServiceOptions {
   readonly engine: Engine;
   readonly requests: Requests;
   readonly outbox: Outbox;
+  /** Default: events are sent as they are stored. */
+  readonly addChanges?: AddChanges;
+  /** Identifies the caller. If absent, every caller may read everything. */
+  readonly callerOf?: CallerOf;
   readonly log: Logger;
 }
 
@@ -34,46 +45,79 @@ const BACKLOG_MAX = 50_000;
  * heartbeats.
  */
 const AT_ONCE = 250;
+const PAGE = { usual: 100, max: 1_000 };
+const START = { index: 0, ordinal: 0 };
 
-export function createEventService({
-  engine,
-  requests,
-  outbox,
-  log,
-}: EventServiceOptions): EventServiceServer {
+export function createEventService(options: EventServiceOptions): EventServiceServer {
+  const { engine, requests, outbox, addChanges, callerOf, log } = options;
+  const { replica } = engine;
+
+  async function forReader(
+    events: readonly ClusterEvent[],
+    call: object,
+  ): Promise<ReturnType<typeof clusterEventToProto>[]> {
+    const seesValues = callerOf === undefined || mayReadAll(replica.cib, callerOf(call));
+    const full = seesValues && addChanges !== undefined ? await addChanges(events) : events;
+    return full.map((event) => clusterEventToProto(publishedEvent(event, replica.founding)));
+  }
+
+  async function follow(
+    { fromIndex, fromOrdinal, fromNow, live }: FollowRequestProto,
+    stream: RpcStream<FollowResponseProto>,
+    call: object,
+  ): Promise<void> {
+    const asked = { index: fromIndex, ordinal: fromOrdinal };
+    const { index, ordinal } = fromNow ? (outbox.after(START).at(-1) ?? START) : asked;
+    if (fromNow) stream.send({ event: null, start: { index, ordinal } });
+    let gap = hasGapAfter(replica.outbox, { index, ordinal });
+    let isOver = false;
+    let wake = (): void => {};
+    // Read the stored events and subscribe in the same turn, so that no event is missed in between
+    const queue = [...outbox.after({ index, ordinal })];
+    const unsubscribe = outbox.follow((events) => {
+      if (live) for (const event of events) queue.push(event);
+      if (queue.length > BACKLOG_MAX)
+        stream.fail(new QuorateError("QUORATE_OVERLOADED", "the reader of the events is too slow"));
+      wake();
+    });
+    stream.onClose(() => {
+      isOver = true;
+      unsubscribe();
+      wake();
+    });
+    const isOpen = (): boolean => !isOver && (live || queue.length > 0);
+    while (isOpen()) {
+      if (queue.length === 0) await new Promise<void>((resolve) => (wake = resolve));
+      for (const event of await forReader(queue.splice(0, AT_ONCE), call)) {
+        stream.send(gap ? { event, gap } : { event });
+        gap = false;
+      }
+      if (queue.length > 0) await Promise.all([nextTurn(), stream.drained()]);
+    }
+    stream.end();
+  }
+
+  async function listEvents(
+    { limit, page, severityMin, ...filter }: ListEventsRequestProto,
+    call: object,
+  ): Promise<ListEventsResponseProto> {
+    const query = {
+      ...filter,
+      severityMin: severityMin ? eventSeverityFromProto(severityMin) : null,
+    };
+    const isOnPage = (event: ClusterEvent): boolean => !page || compareEvents(event, page) < 0;
+    const found = outbox
+      .after(START)
+      .filter((event) => isOnPage(event) && matchesQuery(event, query));
+    const listed = found.slice(-Math.min(limit || PAGE.usual, PAGE.max)).toReversed();
+    const last = listed.length < found.length ? listed.at(-1) : undefined;
+    const nextPage = last && { index: last.index, ordinal: last.ordinal };
+    return { events: await forReader(listed, call), nextPage };
+  }
+
   return {
-    follow: rpcStreamHandler<FollowRequestProto, FollowResponseProto>(
-      async ({ fromIndex, fromOrdinal, live }, stream) => {
-        let isOver = false;
-        stream.onClose(() => {
-          isOver = true;
-        });
-        const from = { index: fromIndex, ordinal: fromOrdinal };
-        let gap = hasGapAfter(engine.replica.outbox, from);
-        const send = (events: readonly ClusterEvent[]): void => {
-          const { founding } = engine.replica;
-          for (const one of events) {
-            const event = clusterEventToProto(publishedEvent(one, founding));
-            stream.send(gap ? { event, gap } : { event });
-            gap = false;
-          }
-        };
-        let past = outbox.after(from);
-        while (past.length > AT_ONCE) {
-          send(past.slice(0, AT_ONCE));
-          const last = past[AT_ONCE - 1]!;
-          await Promise.all([nextTurn(), stream.drained()]);
-          if (isOver) return;
-          past = outbox.after(last);
-        }
-        // Send the remaining stored events and subscribe in the same event loop turn, so that no
-        // event is missed in between
-        send(past);
-        if (!live) stream.end();
-        else stream.onClose(outbox.follow(send));
-      },
-      { log, backlogMax: BACKLOG_MAX },
-    ),
+    follow: rpcStreamHandler(follow, { log, backlogMax: BACKLOG_MAX }),
+    listEvents: rpcHandler(listEvents, log),
     commitCursor: rpcHandler(async ({ cursor }: CommitCursorRequestProto) => {
       if (cursor === undefined || cursor === null)
         throw new QuorateError("QUORATE_WIRE_INVALID", "CommitCursorRequest.cursor is missing");
@@ -87,7 +131,7 @@ export function createEventService({
     }, log),
     cursors: rpcHandler(
       () => ({
-        cursors: [...engine.replica.cursors].map(([recipient, place]) => ({ recipient, ...place })),
+        cursors: [...replica.cursors].map(([recipient, place]) => ({ recipient, ...place })),
       }),
       log,
     ),

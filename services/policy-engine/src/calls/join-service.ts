@@ -38,6 +38,7 @@ import {
 } from "@quorate/wire";
 import type { Preflight } from "../node/preflight.ts";
 import { createJoinTokenGuard } from "./join-token-guard.ts";
+import { submitDocument } from "./document-changes.ts";
 import type { Requests } from "./submit-to-log.ts";
 
 export interface JoinParts {
@@ -139,8 +140,7 @@ export function createJoinService(parts: JoinParts): {
       if (text === networkText(present)) return text;
       const by = `\`quorate join\` on ${entrant.node}`;
       const change = { name: DOCUMENT, expected: version, text, by };
-      const atMs = clock.wallMs();
-      await requests.submit((requestId) => ({ kind: "document", atMs, requestId, ...change }));
+      await submitDocument({ engine, requests, clock }, change);
       return text;
     });
   }

@@ -27,6 +27,7 @@ import {
   type ProveOwnerResponseProto,
 } from "@quorate/wire";
 import type { OwnerProof } from "../listeners/local-user-auth.ts";
+import { submitDocument } from "./document-changes.ts";
 import type { Requests } from "./submit-to-log.ts";
 
 export interface LoginParts {
@@ -112,8 +113,7 @@ export function createLoginService(parts: LoginParts, way: LoginMethods): RpcSer
       }
       const text = usersText(withUserKey(present.users, user, key));
       const change = { name: USERS_DOCUMENT, expected: present.version, text, by: user };
-      const atMs = clock.wallMs();
-      await requests.submit((requestId) => ({ kind: "document", atMs, requestId, ...change }));
+      await submitDocument({ engine, requests, clock }, change);
     });
     log.info({ user, from: key.from }, "user logged in");
     return { user, cluster, addresses: [...addresses()] };

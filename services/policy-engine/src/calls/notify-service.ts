@@ -44,6 +44,7 @@ import {
 } from "@quorate/wire";
 import { publishedEvent } from "./prepare-event-for-clients.ts";
 import { notifyTest } from "./test-notification-call.ts";
+import { submitDocument } from "./document-changes.ts";
 import type { Requests } from "./submit-to-log.ts";
 
 export interface NotifyServiceParts {
@@ -173,8 +174,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
         throw new QuorateError("QUORATE_USAGE", message);
       }
       const document = { name: SILENCES_DOCUMENT, expected, text: silencesText(changed), by };
-      const atMs = clock.wallMs();
-      await requests.submit((requestId) => ({ kind: "document", atMs, requestId, ...document }));
+      await submitDocument({ engine, requests, clock }, document);
     });
   }
 

@@ -2,8 +2,7 @@
  * DocumentService: reads and writes the replicated documents other than the CIB, such as the user
  * list.
  */
-import type { Engine } from "@quorate/policy-engine";
-import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";
+import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type DocumentServiceServer,
   DocumentServiceService,
@@ -12,12 +11,9 @@ import {
   type PutDocumentRequestProto,
   type PutDocumentResponseProto,
 } from "@quorate/wire";
-import type { Requests } from "./submit-to-log.ts";
+import { type DocumentWriterParts, submitDocument } from "./document-changes.ts";
 
-export interface DocumentServiceParts {
-  readonly engine: Pick<Engine, "replica">;
-  readonly requests: Pick<Requests, "submit">;
-  readonly clock: Pick<Clock, "wallMs">;
+export interface DocumentServiceParts extends DocumentWriterParts {
   readonly log: Logger;
 }
 
@@ -25,7 +21,7 @@ export function createDocumentService(parts: DocumentServiceParts): {
   readonly definition: typeof DocumentServiceService;
   readonly implementation: DocumentServiceServer;
 } {
-  const { engine, requests, clock, log } = parts;
+  const { engine, log } = parts;
 
   function get({ name }: GetDocumentRequestProto): GetDocumentResponseProto {
     const kept = engine.replica.documents.get(name);
@@ -33,8 +29,7 @@ export function createDocumentService(parts: DocumentServiceParts): {
   }
 
   async function put(request: PutDocumentRequestProto): Promise<PutDocumentResponseProto> {
-    const atMs = clock.wallMs();
-    await requests.submit((requestId) => ({ kind: "document", atMs, requestId, ...request }));
+    await submitDocument(parts, request);
     return { version: engine.replica.documents.get(request.name)?.version ?? 0 };
   }
 

@@ -12,7 +12,7 @@ import {
 } from "@quorate/cib";
 import type { Engine } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
-import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";
+import { type Clock, rpcHandler } from "@quorate/runtime";
 import { moveSubject } from "@quorate/scheduler";
 import {
   type ClearMovesRequestProto,
@@ -31,7 +31,6 @@ export interface OperateServiceParts extends CibChangerParts {
   /** Identifies the caller. If absent, every caller may change everything. */
   readonly callerOf?: (call: object) => Caller;
   readonly clock: Clock;
-  readonly log: Logger;
 }
 
 const HOUR_MS = 3_600_000;

@@ -18,6 +18,8 @@ import {
 } from "@quorate/runtime";
 import {
   ExecutorServiceClient,
+  type ListOperationsRequestProto,
+  type ListOperationsResponseProto,
   MembershipServiceClient,
   type WatchResponseProto,
   type WatchResultsResponseProto,
@@ -31,11 +33,14 @@ export interface LocalServices {
   start(): void;
   seed(members: readonly NodeName[]): void;
   executeLocal(operation: Operation): void;
+  /** Asks the executor for its recent agent runs. */
+  listOperations(query: ListOperationsRequestProto): Promise<ListOperationsResponseProto>;
   close(): void;
 }
 
 const RETRY_MS = 100;
 const CALL_TIMEOUT_MS = 1_000;
+const LIST_TIMEOUT_MS = 3_000;
 const PROGRESS_MS = 500;
 
 export interface LocalServicesOptions {
@@ -150,6 +155,7 @@ export function createLocalServices({
           CALL_TIMEOUT_MS,
         ),
       ),
+    listOperations: (query) => unaryCall(executor, "listOperations", query, LIST_TIMEOUT_MS),
     close() {
       proxy.stop();
       for (const close of closers) close();

@@ -33,6 +33,10 @@ import { createRecoveryService } from "../calls/recovery-service.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { closedAddressText } from "../status/status-warnings.ts";
 import { createWatchdogService } from "../calls/watchdog-service.ts";
+import { createChangeEvents } from "../history/change-events.ts";
+import { createHistoryService } from "../history/history-service.ts";
+import { createInspectService } from "../inspect/inspect-service.ts";
+import type { NodeQueries } from "../bus/node-queries.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import type { StartedTasks } from "./start-tasks.ts";
@@ -46,26 +50,30 @@ export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "rin
   readonly decisions: Awaited<ReturnType<typeof openDecisionStore>>;
   readonly preflight: Preflight;
   readonly keys: KeyExchange;
+  readonly queries: NodeQueries;
   readonly askGateway: FenceTestParts["askGateway"];
 }
 
 export async function serveApi(options: StartOptions, given: ApiParts): Promise<void> {
   const { config, clock, log, shutdown } = options;
-  const { loop, requests, decisions, preflight, keys, askGateway: ask } = given;
+  const { loop, requests, decisions, preflight, keys, queries, askGateway: ask } = given;
   const { tasks, disk, status, bus, ring } = given;
   const { node } = config;
   const { engine, outbox } = loop;
   const parts = { config, engine, requests, outbox, decisions, clock, log };
   const agentSecrets = createAgentSecrets(config, runProcess);
+  const addChanges = createChangeEvents(engine.replica, agentSecrets);
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
     const changing = { engine, requests, disk, clock, agentSecrets, log, ...who };
     const policyService = createPolicyService({ ...parts, ...who, status, askGateway: ask });
-    const events = createEventService({ engine, requests, outbox, log });
+    const events = createEventService({ engine, requests, outbox, addChanges, log, ...who });
     return [
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
       createOperateService(changing),
+      createHistoryService(changing),
+      createInspectService({ engine, queries, log }),
       { definition: EventServiceService, implementation: events },
     ];
   };

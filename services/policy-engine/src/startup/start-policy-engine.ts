@@ -7,6 +7,7 @@ import { type Bus, createReadiness, every } from "@quorate/runtime";
 import { openDecisionStore } from "../store/decision-store.ts";
 import { createFallbackRoutes } from "../bus/fallback-routes.ts";
 import { createKeyExchange } from "../bus/key-exchange.ts";
+import { createNodeQueries } from "../bus/node-queries.ts";
 import { listedNodes } from "../node/live-config.ts";
 import { askGateway } from "../bus/peer-requests.ts";
 import { type Preflight, createPreflight } from "../node/preflight.ts";
@@ -65,6 +66,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
       post,
       answerKeys: (payload) => keys.answer(payload),
       answerPreflight: (payload) => preflight.answer(payload),
+      answerQuery: (payload) => queries.answer(payload),
       log,
     });
   const fallbackRoutes = createFallbackRoutes({ config, log, clock, bus, listen: hear });
@@ -94,6 +96,16 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     onReport: (report) => fallbackRoutes.onReport(report),
     onStatus,
   });
+  const queries = createNodeQueries({
+    node: config.node,
+    answerLocally: async ({ value }) => ({
+      $case: "operations",
+      value: await localServices.listOperations(value),
+    }),
+    fallbackRoutes,
+    subjects,
+    log,
+  });
   hear(bus);
   loop.start();
   const timers = [every(READINESS_MS, onStatus), warmUpWhenIdle(engine, scheduler, clock)];
@@ -114,7 +126,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   });
   const shared = { ...connection, loop, askGateway: ask };
   const started = startTasks(options, shared);
-  await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys });
+  await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys, queries });
   const metricsListener = await metrics?.open(started.status);
   shutdown.on("metrics listener", () => metricsListener?.close());
   shutdown.on("leadership", () => resign({ engine, post }));

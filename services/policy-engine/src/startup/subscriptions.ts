@@ -4,6 +4,7 @@ import { busSubjects, reasonOf } from "@quorate/core";
 import type { Bus, Logger, QuorateConfig } from "@quorate/runtime";
 import { decodeExecutorReport } from "@quorate/wire";
 import type { KeyExchange } from "../bus/key-exchange.ts";
+import type { NodeQueries } from "../bus/node-queries.ts";
 import { readPeerPacket } from "../bus/peer-packet.ts";
 import type { Preflight } from "../node/preflight.ts";
 
@@ -14,6 +15,7 @@ export function listen({
   post,
   answerKeys,
   answerPreflight,
+  answerQuery,
   log,
 }: {
   config: QuorateConfig;
@@ -21,6 +23,7 @@ export function listen({
   post: (input: EngineInput) => void;
   answerKeys: KeyExchange["answer"];
   answerPreflight: Preflight["answer"];
+  answerQuery: NodeQueries["answer"];
   log: Logger;
 }): void {
   const subjects = busSubjects(config.cluster);
@@ -30,15 +33,16 @@ export function listen({
   bus.subscribe(subjects.policy(config.node), (payload) =>
     post({ kind: "executorReport", report: decodeExecutorReport(payload) }),
   );
-  bus.subscribe(subjects.keys(config.node), (payload, { reply }) => {
-    const refuse = (error: unknown): void =>
-      log.warn({ why: reasonOf(error) }, "cannot answer a key request");
-    answerKeys(payload).then((answer) => reply?.(answer), refuse);
-  });
-  bus.subscribe(subjects.preflight(config.node), (payload, { reply }) => {
-    const refuse = (error: unknown): void =>
-      log.warn({ why: reasonOf(error) }, "cannot answer a preflight request");
-    answerPreflight(payload).then((answer) => reply?.(answer), refuse);
-  });
+  const serve = (subject: string, answer: NodeQueries["answer"], what: string): void =>
+    void bus.subscribe(subject, (payload, { reply }) => {
+      const refuse = (error: unknown): void =>
+        log.warn({ why: reasonOf(error) }, `cannot answer ${what}`);
+      answer(payload)
+        .then((bytes) => reply?.(bytes))
+        .catch(refuse);
+    });
+  serve(subjects.keys(config.node), answerKeys, "a key request");
+  serve(subjects.preflight(config.node), answerPreflight, "a preflight request");
+  serve(subjects.query(config.node), answerQuery, "a query");
   log.debug({ node: config.node }, "listening");
 }

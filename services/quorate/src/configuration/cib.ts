@@ -6,6 +6,7 @@ import { countText, issueLine } from "@quorate/terminal";
 import { checkCib, checkRunningCib, sendChange } from "@quorate/service-pacemaker-tools";
 import type { CibOperation, CibSection } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { addCibHistoryCommands } from "./cib-history.ts";
 import { agentHint } from "./suggest-faster-agents.ts";
 
 const SECTIONS: readonly CibSection[] = [
@@ -59,6 +60,7 @@ export function addCibCommands(program: Command, cli: Cli): void {
       ),
     );
   addChangeCommands(cib, cli);
+  addCibHistoryCommands(cib, cli);
 }
 
 function sectionOption(): Option {

@@ -5,7 +5,7 @@ import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, addChangeAction, fetchCib } from "@quorate/cli";
 import type { QuorateConfig } from "@quorate/runtime";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { readSince } from "../status/event-filter.ts";
+import { readSince } from "../status/parse-since.ts";
 import { writeArchive } from "./archive.ts";
 import { type CibMasker, createCibMasker } from "./cib-masker.ts";
 import { clusterParts } from "./collect-cluster-data.ts";

@@ -13,6 +13,7 @@ import {
   addGroupCommands,
   addUpdateCommands,
 } from "./resource-create.ts";
+import { addLogCommand } from "./resource-log.ts";
 import { addMoveCommands, noResource } from "./resource-move.ts";
 
 export function addResourceCommands(program: Command, cli: Cli): void {
@@ -40,6 +41,7 @@ export function addResourceCommands(program: Command, cli: Cli): void {
     .option("--node <node>", "on this node only");
   addChange(cli, cleanup, cleanUp);
   addMoveCommands(resource, cli);
+  addLogCommand(resource, cli);
   withOutputAs(
     resource.command("list").description("list resources with their states and nodes"),
   ).action(

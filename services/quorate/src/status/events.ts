@@ -10,8 +10,9 @@ import {
   alarmTypeError,
 } from "@quorate/core";
 import type { EventPosition, QuorateClient } from "@quorate/client";
+import { matchesQuery } from "@quorate/notifier";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { isWanted, readSince } from "./event-filter.ts";
+import { readSince } from "./parse-since.ts";
 
 const TYPE_HELP =
   "event type, such as storage.disk-full; " +
@@ -35,6 +36,8 @@ export function addEventCommands(program: Command, cli: Cli): void {
     )
     .option("--type <types...>", "only these event types: node.lost, 'fencing.*'")
     .option("--node <node>", "only events about this node")
+    .option("--resource <resource>", "only events about this resource, group or clone")
+    .option("--incident <id>", "only the events of one failover, given the id of its first event")
     .action(cli.action((options: EventOptions) => printEvents(cli, options)));
   const alarm = program
     .command("alarm")
@@ -74,6 +77,8 @@ interface EventOptions {
   readonly since?: number;
   readonly type?: readonly string[];
   readonly node?: string;
+  readonly resource?: string;
+  readonly incident?: string;
   readonly outputAs: OutputAs;
 }
 
@@ -96,14 +101,14 @@ async function printEvents(
 ): Promise<number> {
   const client = await cli.client();
   const lineOf = outputAs === "json" ? await cloudEventLine(client) : eventLine;
-  const { since = null, type: types = [], node = null } = wanted;
-  const filter = { sinceMs: since, types, node };
+  const { since = null, type: types = [], ...about } = wanted;
+  const filter = { sinceMs: since, types, ...about };
   let failure: Error | null = null;
   const stream = client.followEvents({
     live: follow,
     ...(from === undefined ? {} : { from }),
     onEvent: (event) => {
-      if (isWanted(event, filter)) cli.print(lineOf(event));
+      if (matchesQuery(event, filter)) cli.print(lineOf(event));
     },
     onGap(next) {
       const since = `before ${eventPosition(next)}`;

@@ -1,28 +1,5 @@
-/** Filters the events that `quorate events` prints. */
+/** Parses the `--since` option of `quorate events`. */
 import { parseDuration } from "@quorate/cli";
-import type { ClusterEvent } from "@quorate/core";
-import { matchesPattern } from "@quorate/notifier";
-
-export interface EventFilter {
-  /** The earliest event time to print, or null for no limit. */
-  readonly sinceMs: number | null;
-  /**
-   * The event type patterns to print, where `*` matches any text (as in the `match` setting of a
-   * notification recipient). An empty list matches all types.
-   */
-  readonly types: readonly string[];
-  /** If not null, only events about this node are printed. */
-  readonly node: string | null;
-}
-
-export function isWanted(event: ClusterEvent, { sinceMs, types, node }: EventFilter): boolean {
-  if (sinceMs !== null && event.atMs < sinceMs) return false;
-  if (node !== null && event.node?.toLowerCase() !== node.toLowerCase()) return false;
-  return (
-    types.length === 0 ||
-    types.some((pattern) => matchesPattern(pattern.toLowerCase(), event.type.toLowerCase()))
-  );
-}
 
 /**
  * Parses the value of `--since` and returns a timestamp. The value is either a duration before
