@@ -104,6 +104,14 @@ export function refusalOf(
   return `only administrators may do this, and ${user.name} is not one`;
 }
 
+/** True unless the caller's role rules out the call, whatever its arguments are. */
+export function mayEverCall(path: string, caller: Caller, cib: Cib): boolean {
+  const right = rightOf(path);
+  if (caller.kind !== "user" || !["changeCib", "cleanUp", "setAttribute"].includes(right))
+    return refusalOf({ path, subject: {} }, caller, cib) === null;
+  return permissionsOf(cib, caller.user).some(({ kind }) => kind === "write");
+}
+
 /**
  * True if the caller is not an administrator, and so may neither read secrets nor write the whole
  * CIB.

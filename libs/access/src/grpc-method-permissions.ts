@@ -59,14 +59,32 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     ChangeNode: "administer",
     FinishUpgrade: "administer",
     ListDecisions: "observe",
-    GetDecision: "administer", // a decision holds its input CIB, including passwords
+    GetDecision: "readAll",
   },
-  "policy.v1.InspectService": { ResourceLog: "readAll" },
+  "policy.v1.InspectService": {
+    WatchStatus: "observe",
+    Readiness: "readAll",
+    Budget: "readAll",
+    Simulate: "readAll",
+    Explain: "readAll",
+    ListAgents: "readCib",
+    DescribeAgent: "readCib",
+    ResourceLog: "readAll",
+  },
+  "policy.v1.UserService": {
+    WhoAmI: "readCib",
+    ListUsers: "readAll",
+    PutUser: "administer",
+    RemoveUser: "administer",
+  },
   "policy.v1.OperateService": {
     MoveResource: "changeCib",
     ClearMoves: "changeCib",
     EnableResource: "changeCib",
     StandbyNode: "changeCib",
+    SetMaintenance: "changeCib",
+    CreateResource: "readAll", // the change itself is checked like any other
+    UpdateResource: "readAll",
   },
   "policy.v1.DocumentService": { GetDocument: "observe", PutDocument: "administer" },
   "policy.v1.NotifyService": {

@@ -1,9 +1,16 @@
 export { admitChange, mayHaveMask } from "./admit-change.ts";
-export { hiddenFrom, isRestricted, mayReadAll, readableCib, refusalOf } from "./authorize.ts";
+export {
+  hiddenFrom,
+  isRestricted,
+  mayEverCall,
+  mayReadAll,
+  readableCib,
+  refusalOf,
+} from "./authorize.ts";
 export type { CallSubject, Caller } from "./authorize.ts";
 export { listedCalls, rightOf } from "./grpc-method-permissions.ts";
 export type { CallRight } from "./grpc-method-permissions.ts";
-export { isAclEnabled } from "./permissions.ts";
+export { isAclEnabled, rolesOf } from "./permissions.ts";
 export type { User } from "./permissions.ts";
 export type { BuiltInRole } from "./built-in-roles.ts";
 export {
@@ -15,3 +22,5 @@ export {
   withUserKey,
 } from "./user-list.ts";
 export type { KnownUser, UserKey, UserList } from "./user-list.ts";
+export { groupsWithAccess, listUsers, putUser, removeUser } from "./manage-users.ts";
+export type { UserStore } from "./manage-users.ts";

@@ -44,6 +44,15 @@ export function permissionsOf(cib: Cib, user: User): readonly Permission[] {
   ]);
 }
 
+/** Returns the roles that the user has directly or through a group. */
+export function rolesOf({ root }: Cib, user: User): readonly string[] {
+  const entries = child(child(root, "configuration") ?? root, "acls")?.children ?? [];
+  const roles = entries
+    .filter((entry) => isAbout(entry, user))
+    .flatMap((entry) => children(entry, "role"));
+  return [...new Set(roles.map((role) => attribute(role, "id") ?? ""))];
+}
+
 function isAbout(entry: XmlElement, { name, groups }: User): boolean {
   const called = attribute(entry, "name") ?? attribute(entry, "id") ?? "";
   if (entry.name === "acl_target") return called === name;

@@ -4,8 +4,8 @@
 import { readFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import type { AgentPlaces } from "@quorate/machine/agents";
-import type { CliEnvironment } from "@quorate/cli";
+import { type AgentPlaces, agentPlacesOf } from "@quorate/machine/agents";
+import type { AgentEnvironment } from "./remote-agents.ts";
 
 const OCF_ROOT = "/usr/lib/ocf";
 
@@ -17,9 +17,10 @@ const DEFAULTS: AgentPlaces = {
 };
 
 /** Caches the agent directories, so that the node's configuration is read only once per command. */
-const read = new WeakMap<CliEnvironment, Promise<AgentPlaces>>();
+const read = new WeakMap<AgentEnvironment, Promise<AgentPlaces>>();
 
-export function agentDirectoriesOf(environment: CliEnvironment): Promise<AgentPlaces> {
+export function agentDirectoriesOf(environment: AgentEnvironment): Promise<AgentPlaces> {
+  if (environment.agentPlaces !== undefined) return Promise.resolve(environment.agentPlaces);
   const known = read.get(environment) ?? readPlaces(environment);
   read.set(environment, known);
   return known;
@@ -31,7 +32,7 @@ const CONFIG_FILE = "/etc/quorate/quorate.yaml";
  * Reads the agent directories from the configuration file that QUORATE_CONFIG names, or else from
  * the default file. Returns the default directories if the file is missing.
  */
-async function readPlaces({ env, agentDirectories }: CliEnvironment): Promise<AgentPlaces> {
+async function readPlaces({ env, agentDirectories }: AgentEnvironment): Promise<AgentPlaces> {
   const { QUORATE_CONFIG: named = "" } = env;
   const file = named === "" ? CONFIG_FILE : named;
   const text = await readFile(file, "utf8").catch(() => "");
@@ -49,7 +50,7 @@ function usualPlaces(text: string): AgentPlaces {
   return node === undefined ? DEFAULTS : { ...DEFAULTS, host: { ...DEFAULTS.host, node } };
 }
 
-async function configuredPlaces(file: string, env: CliEnvironment["env"]): Promise<AgentPlaces> {
+async function configuredPlaces(file: string, env: AgentEnvironment["env"]): Promise<AgentPlaces> {
   const { loadConfig } = await import("@quorate/runtime");
   // Nodes that share a configuration file set their name and paths in QUORATE_NODE and
   // QUORATE_PATHS_*. Other QUORATE_ variables may be meant for the CLI, so the configuration parser
@@ -59,13 +60,7 @@ async function configuredPlaces(file: string, env: CliEnvironment["env"]): Promi
       name.startsWith("QUORATE_PATHS_") || (name === "QUORATE_NODE" && !value.startsWith("/")),
   );
   try {
-    const { node, paths } = loadConfig({ file, env: Object.fromEntries(own) });
-    return {
-      host: { node, ocfRoot: paths.ocfRoot, stateDirectory: join(paths.run, "agents") },
-      resourceAgents: paths.ocfAgents,
-      fenceAgents: paths.fenceAgents,
-      environmentFile: paths.agentEnvironment,
-    };
+    return agentPlacesOf(loadConfig({ file, env: Object.fromEntries(own) }));
   } catch {
     return DEFAULTS; // commands that need the file report the error
   }

@@ -13,7 +13,7 @@ import {
 } from "@quorate/cib";
 import { managerParameters, builtInDeviceParameters } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
-import type { CliEnvironment } from "@quorate/cli";
+import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 import { askFenceAgents, similarFenceAgent } from "./fence-agents.ts";
 import { similarService } from "./init-scripts.ts";
 import { type OcfAnswer, askOcfAgents } from "./ocf-agents.ts";
@@ -39,7 +39,7 @@ export interface AskedAgents {
 
 /** Queries the agents of the given primitives and templates. Skips elements that name no agent. */
 export async function askAgents(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   resources: readonly XmlElement[],
 ): Promise<AskedAgents> {
   const definitions = resources.filter((one) => attribute(one, "type") !== null);
@@ -66,13 +66,15 @@ export async function askAgents(
 }
 
 async function factsAbout(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   definition: XmlElement,
   answer: OcfAnswer | undefined,
 ): Promise<AgentFacts | null> {
   const type = attribute(definition, "type") ?? "";
   const standard = attribute(definition, "class") ?? "";
-  const isAsking = environment.agentDirectories?.length !== 0;
+  // Only this machine's files are searched for similar names
+  const isAsking =
+    environment.agentDirectories?.length !== 0 && (await remoteAgentsOf(environment)) === null;
   switch (standard) {
     case "ocf":
       if (answer === undefined) return null;

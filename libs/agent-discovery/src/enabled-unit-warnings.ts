@@ -6,14 +6,16 @@ import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { enabledUnits } from "@quorate/machine/agents";
 import type { CliEnvironment } from "@quorate/cli";
+import { remoteAgentsOf } from "./remote-agents.ts";
 
 /** Returns the warnings for `resources`, which are primitives and templates of the CIB `root`. */
 export async function enabledUnitWarnings(
-  { agentDirectories, etcDirectory }: CliEnvironment,
+  environment: CliEnvironment,
   root: XmlElement,
   resources: readonly XmlElement[],
 ): Promise<readonly Issue[]> {
-  if (agentDirectories?.length === 0) return [];
+  const { agentDirectories, etcDirectory } = environment;
+  if (agentDirectories?.length === 0 || (await remoteAgentsOf(environment)) !== null) return [];
   const issues: Issue[] = [];
   for (const resource of resources.filter(({ name }) => name === "primitive")) {
     const [definition = resource] = definitionsOf(root, [resource]);

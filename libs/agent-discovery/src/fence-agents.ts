@@ -7,7 +7,7 @@ import { similarName } from "@quorate/cib";
 import { type AgentPlaces, fenceEnvironment, findExecutable } from "@quorate/machine/agents";
 import { type AgentMetaData, parseMetaData } from "@quorate/ocf";
 import { runProcess } from "@quorate/runtime/agents";
-import type { CliEnvironment } from "@quorate/cli";
+import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 
 const PREFIX = "fence_";
@@ -17,14 +17,14 @@ const TIMEOUT_MS = 10_000;
 const AGENTS_MAX = 16;
 
 /** Metadata cache for the current command, keyed by agent name. */
-const cache = new WeakMap<CliEnvironment, Map<string, Promise<AgentMetaData | null>>>();
+const cache = new WeakMap<AgentEnvironment, Map<string, Promise<AgentMetaData | null>>>();
 
 /**
  * Returns metadata by agent name, omitting agents that are not installed or return invalid
  * metadata.
  */
 export async function askFenceAgents(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   names: readonly string[],
 ): Promise<ReadonlyMap<string, AgentMetaData>> {
   const agents = [...new Set(names)]
@@ -33,10 +33,13 @@ export async function askFenceAgents(
   if (agents.length === 0) return new Map();
   const known = cache.get(environment) ?? new Map<string, Promise<AgentMetaData | null>>();
   cache.set(environment, known);
-  const places = await agentDirectoriesOf(environment);
+  const [places, remote] = [
+    await agentDirectoriesOf(environment),
+    await remoteAgentsOf(environment),
+  ];
   const answers = await Promise.all(
     agents.map(async (agent) => {
-      const answer = known.get(agent) ?? ask(agent, places);
+      const answer = known.get(agent) ?? remote?.describe(`stonith:${agent}`) ?? ask(agent, places);
       known.set(agent, answer);
       return [agent, await answer] as const;
     }),
@@ -65,7 +68,7 @@ async function ask(agent: string, places: AgentPlaces): Promise<AgentMetaData | 
  * nothing is similar.
  */
 export async function similarFenceAgent(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   agent: string,
 ): Promise<string | null> {
   if (!FENCE_AGENT_NAME.test(agent)) return null;

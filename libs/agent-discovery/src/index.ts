@@ -15,3 +15,4 @@ export { agentsMissingHere } from "./missing-agents.ts";
 export { programWarnings, programsMissingHere } from "./required-programs.ts";
 export { enabledUnitWarnings } from "./enabled-unit-warnings.ts";
 export { refusals } from "./validate-parameters.ts";
+export { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";

@@ -3,6 +3,7 @@
  */
 import { readdir } from "node:fs/promises";
 import { similarName } from "@quorate/cib";
+import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 
 export interface InitDirectories {
   readonly units: readonly string[];
@@ -41,6 +42,28 @@ export async function findService(
     ...(standard === "lsb" ? [] : await unitNames(units)),
     ...(standard === "systemd" ? [] : await filesIn(scripts)),
   ];
+  return serviceAmong(found, type);
+}
+
+/** Like `findService`, on the machine that the command talks to. */
+export async function findServiceIn(
+  environment: AgentEnvironment,
+  standard: string,
+  type: string,
+): Promise<FoundService> {
+  const remote = await remoteAgentsOf(environment);
+  if (remote === null) return findService(standard, type);
+  const classes = standard === "service" ? ["systemd", "lsb"] : [standard];
+  const names = (await Promise.all(classes.map((one) => remote.list(one)))).flat();
+  const found = serviceAmong(
+    names.map((name) => name.slice(name.indexOf(":") + 1)),
+    type,
+  );
+  // The node lists only plain services, not templates or other kinds of unit
+  return /[@.]/.test(type.replace(/\.service$/, "")) ? { isHere: true, similar: null } : found;
+}
+
+function serviceAmong(found: readonly string[], type: string): FoundService {
   // `getty@tty1` is an instance of the template `getty@`.
   const own = type.replace(/\.service$/, "").replace(/@.+$/, "@");
   const isHere = found.includes(own);

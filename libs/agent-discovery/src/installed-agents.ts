@@ -8,9 +8,9 @@ import { makeElement, similarName } from "@quorate/cib";
 import type { XmlElement } from "@quorate/cib";
 import { BUILT_IN_DEVICES } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
-import type { CliEnvironment } from "@quorate/cli";
+import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 import { FENCE_AGENT_NAME, askFenceAgents } from "./fence-agents.ts";
-import { INIT_DIRECTORIES, filesIn, findService, serviceNames } from "./init-scripts.ts";
+import { INIT_DIRECTORIES, filesIn, findServiceIn, serviceNames } from "./init-scripts.ts";
 import { askOcfAgents, namesIn } from "./ocf-agents.ts";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 
@@ -31,9 +31,11 @@ const USUAL_PROVIDERS: readonly string[] = ["heartbeat", "pacemaker"];
 
 /** Returns the full names of the installed agents of one class. */
 export async function installedAgents(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   standard: AgentClass,
 ): Promise<readonly string[]> {
+  const remote = await remoteAgentsOf(environment);
+  if (remote !== null) return remote.list(standard);
   const { resourceAgents, fenceAgents } = await agentDirectoriesOf(environment);
   const types = async (): Promise<readonly string[]> => {
     switch (standard) {
@@ -96,14 +98,15 @@ export type FoundAgent =
  * `fence_ipmilan`. A name without a class is searched for in `classes`.
  */
 export async function findAgent(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   given: string,
   classes: readonly AgentClass[] = SHORT_CLASSES,
 ): Promise<FoundAgent> {
   const parts = given.split(":").filter((part) => part !== "");
   const [first = "", second] = parts;
   const ofSystem = SYSTEM_CLASSES.find((standard) => standard === first.toLowerCase());
-  if (ofSystem !== undefined && second !== undefined) return foundService(ofSystem, second);
+  if (ofSystem !== undefined && second !== undefined)
+    return foundService(environment, ofSystem, second);
   const named = AGENT_CLASSES.find((standard) => standard === first.toLowerCase());
   const searched = parts.length > 1 && named !== undefined ? [named] : classes;
   const lists = await Promise.all(searched.map((one) => installedAgents(environment, one)));
@@ -122,8 +125,12 @@ export async function findAgent(
   return { kind: "absent", similar: all.find((name) => typeOf(name) === similar) ?? null };
 }
 
-async function foundService(standard: string, type: string): Promise<FoundAgent> {
-  const { isHere, similar } = await findService(standard, type);
+async function foundService(
+  environment: AgentEnvironment,
+  standard: string,
+  type: string,
+): Promise<FoundAgent> {
+  const { isHere, similar } = await findServiceIn(environment, standard, type);
   if (isHere) return { kind: "found", name: `${standard}:${type}` };
   return { kind: "absent", similar: similar === null ? null : `${standard}:${similar}` };
 }
@@ -143,7 +150,7 @@ function fitting(
  * respond, or has no metadata (a systemd unit, for example).
  */
 export async function metaDataOf(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   name: string,
 ): Promise<AgentMetaData | null> {
   const definition = definitionOf(name);

@@ -13,7 +13,7 @@ import {
 } from "@quorate/machine/agents";
 import { type AgentMetaData, type CandidateName, parseMetaData } from "@quorate/ocf";
 import { type RunResult, runProcess } from "@quorate/runtime/agents";
-import type { CliEnvironment } from "@quorate/cli";
+import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 
 /**
@@ -32,11 +32,11 @@ export interface OcfAnswer {
 }
 
 /** Metadata cache for the current command, keyed by agent name. */
-const cache = new WeakMap<CliEnvironment, Map<string, Promise<OcfAnswer>>>();
+const cache = new WeakMap<AgentEnvironment, Map<string, Promise<OcfAnswer>>>();
 
 /** Queries the OCF agents used by `definitions`. Returns the answers by agent name. */
 export async function askOcfAgents(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   definitions: readonly XmlElement[],
 ): Promise<ReadonlyMap<string, OcfAnswer>> {
   const isAsking = environment.agentDirectories?.length !== 0;
@@ -45,11 +45,17 @@ export async function askOcfAgents(
   const byName = new Map(asked.map((one) => [agentName(one), one]));
   const known = cache.get(environment) ?? new Map<string, Promise<OcfAnswer>>();
   cache.set(environment, known);
-  const places = await agentDirectoriesOf(environment);
+  const [places, remote] = [
+    await agentDirectoriesOf(environment),
+    await remoteAgentsOf(environment),
+  ];
   return new Map(
     await Promise.all(
       [...byName].slice(0, AGENTS_MAX).map(async ([name, definition]) => {
-        const answer = known.get(name) ?? ask(definition, places);
+        const answer =
+          known.get(name) ??
+          remote?.describe(name).then((metaData) => ({ metaData, similar: null })) ??
+          ask(definition, places);
         known.set(name, answer);
         return [name, await answer] as const;
       }),
@@ -83,10 +89,11 @@ interface AgentTask {
  * agent is not installed.
  */
 export async function runOcfAgent(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   definition: XmlElement,
   task: AgentTask,
 ): Promise<RunResult | null> {
+  if ((await remoteAgentsOf(environment)) !== null) return null;
   return runAgent(definition, await agentDirectoriesOf(environment), task);
 }
 

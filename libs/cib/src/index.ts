@@ -112,7 +112,7 @@ export {
   pauseToleranceText,
 } from "./options/pause-tolerance.ts";
 export { OPTIONS_WITHOUT_EFFECT } from "./options/obsolete-options.ts";
-export { addPropertyOperation } from "./options/add-property.ts";
+export { addPropertyOperation, setPropertyOperation } from "./options/add-property.ts";
 export { PREFER_TAG, parsePreferredTag } from "./options/preferred-node-tag.ts";
 export type { PreferredTag } from "./options/preferred-node-tag.ts";
 export { SECRET_MASK, isSecretName } from "@quorate/core";

@@ -22,6 +22,7 @@ import {
   type PreflightReport,
   PreflightServiceClient,
   RecoveryServiceClient,
+  UserServiceClient,
   cibOperationToProto,
   cibSectionToProto,
   cibVersionFromProto,
@@ -53,6 +54,8 @@ import { type EventPage, type ListEventsRequest, listEvents } from "./list-event
 import { type LoginCalls, loginCalls } from "./login-calls.ts";
 import { type NotifyCalls, notifyCalls } from "./notify-calls.ts";
 import { type OperateCalls, operateCalls } from "./resource-and-node-calls.ts";
+import { type UserCalls, userCalls } from "./user-calls.ts";
+import { type WatchOptions, watchStatus } from "./watch-status.ts";
 import { followEvents, type EventStream, type FollowOptions } from "./follow-events.ts";
 
 export interface ClientOptions {
@@ -126,8 +129,16 @@ export interface FencingProof {
 }
 
 export interface QuorateClient
-  extends DocumentCalls, HistoryCalls, InspectCalls, LoginCalls, NotifyCalls, OperateCalls {
+  extends
+    DocumentCalls,
+    HistoryCalls,
+    InspectCalls,
+    UserCalls,
+    LoginCalls,
+    NotifyCalls,
+    OperateCalls {
   status(): Promise<ClusterStatus>;
+  watchStatus(options: WatchOptions): EventStream;
   /**
    * Explains why a resource runs where it does, or does not run. Returns lines of text, with the
    * most direct cause first, and the same explanation as JSON if available.
@@ -213,7 +224,7 @@ export interface QuorateClient
   }): Promise<{ decisions: readonly KeptDecision[]; node: NodeName; dc: NodeName | null }>;
   /**
    * Returns one scheduler decision. `document` is the zlib-compressed JSON `{ cib, outline }`: the
-   * input CIB, including secrets, and a summary of the result.
+   * input CIB and a summary of the result. Only administrators see secrets.
    */
   getDecision(id: number): Promise<{ decision: KeptDecision; document: Uint8Array }>;
   /** Returns a page of the retained events, newest first. */
@@ -267,7 +278,13 @@ export function connectClient(options: ClientOptions): QuorateClient {
   const login = open(LoginServiceClient);
   const notify = open(NotifyServiceClient);
   const operate = open(OperateServiceClient);
+  const inspect = open(InspectServiceClient);
   const streams = new Set<EventStream>();
+  const track = (stream: EventStream): EventStream => {
+    streams.add(stream);
+    void stream.ended.then(() => streams.delete(stream));
+    return stream;
+  };
   return {
     ...policyCalls(policy, limits),
     ...cibCalls(cib, limits),
@@ -275,7 +292,8 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...keyCalls(keys, limits),
     ...documentCalls(documents, limits),
     ...historyCalls(open(HistoryServiceClient), limits),
-    ...inspectCalls(open(InspectServiceClient), limits),
+    ...inspectCalls(inspect, limits),
+    ...userCalls(open(UserServiceClient), limits),
     ...loginCalls(login, limits),
     ...notifyCalls(notify, limits),
     ...operateCalls(operate, limits),
@@ -283,12 +301,8 @@ export function connectClient(options: ClientOptions): QuorateClient {
       return preflightReportFromProto(await unaryCall(preflight, "preflight", {}, limits.fence));
     },
     listEvents: (request = {}) => listEvents(events, limits, request),
-    followEvents(follow) {
-      const stream = followEvents((request) => events.follow(request), follow);
-      streams.add(stream);
-      void stream.ended.then(() => streams.delete(stream));
-      return stream;
-    },
+    followEvents: (follow) => track(followEvents((request) => events.follow(request), follow)),
+    watchStatus: (watch) => track(watchStatus(inspect, watch)),
     close() {
       for (const stream of streams) stream.close();
       for (const client of opened) client.close();
@@ -304,6 +318,7 @@ type PolicyCalls = Omit<
   | "cibVerify"
   | "followEvents"
   | "listEvents"
+  | "watchStatus"
   | "close"
   | "preflight"
   | "rotateKeys"
@@ -311,6 +326,7 @@ type PolicyCalls = Omit<
   | keyof DocumentCalls
   | keyof HistoryCalls
   | keyof InspectCalls
+  | keyof UserCalls
   | keyof LoginCalls
   | keyof NotifyCalls
   | keyof OperateCalls

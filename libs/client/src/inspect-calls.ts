@@ -1,14 +1,32 @@
 /** Questions about the cluster. No call changes anything, and all work without quorum. */
 import type { NodeName, ResourceId } from "@quorate/core";
+import type { AgentMetaData } from "@quorate/ocf";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type InspectServiceClient,
   type OperationRecord,
+  type Readiness,
+  cibOperationToProto,
+  cibVersionFromProto,
   operationRecordFromProto,
+  readinessFromProto,
 } from "@quorate/wire";
 import type { CallLimits } from "./call-limits.ts";
+import type { Budget, Explanation, SimulateRequest, Simulation } from "./what-if-types.ts";
 
 export interface InspectCalls {
+  /** Simulates the loss of each node, and says whether a failover would work right now. */
+  readiness(): Promise<Readiness>;
+  /** Adds up the timeouts of a failover. */
+  budget(): Promise<Budget>;
+  /** Says what the cluster would do after hypothetical changes and events. */
+  simulate(request?: SimulateRequest): Promise<Simulation>;
+  /** Explains a resource's current placement, and what would change it. */
+  explain(request: { resource: ResourceId; node?: NodeName }): Promise<Explanation>;
+  /** Lists the answering node's agents of a class: ocf (default), stonith, systemd or lsb. */
+  listAgents(standard?: string): Promise<{ node: NodeName; agents: readonly string[] }>;
+  /** Takes a full name. Resolves with null for an agent without metadata, such as a systemd unit. */
+  describeAgent(agent: string): Promise<AgentMetaData | null>;
   /** Collects a resource's recent operations from all nodes, with the agents' output. */
   resourceLog(request: ResourceLogRequest): Promise<ResourceLog>;
 }
@@ -29,8 +47,29 @@ export interface ResourceLog {
   readonly silentNodes: readonly NodeName[];
 }
 
+/** The scheduler runs many times for one answer, at a low priority. */
+const ANALYSIS_MS = 120_000;
+
 export function inspectCalls(client: InspectServiceClient, limits: CallLimits): InspectCalls {
+  const analysisMs = Math.max(limits.change, ANALYSIS_MS);
+  // The casts only narrow `undefined` away: the decoder sets every absent field to null
   return {
+    readiness: async () => readinessFromProto(await unaryCall(client, "readiness", {}, analysisMs)),
+    budget: async () => (await unaryCall(client, "budget", {}, analysisMs)) as Budget,
+    async simulate({ changes = [], failedNodes = [], stoppedNodes = [], startedNodes = [] } = {}) {
+      const operations = changes.map((change) => cibOperationToProto(change));
+      const request = { changes: operations, failedNodes, stoppedNodes, startedNodes };
+      const answer = await unaryCall(client, "simulate", request, analysisMs);
+      return { ...answer, version: cibVersionFromProto(answer.version) } as Simulation;
+    },
+    explain: async (request) =>
+      (await unaryCall(client, "explain", request, analysisMs)) as Explanation,
+    listAgents: (standard = "ocf") =>
+      unaryCall(client, "listAgents", { class: standard }, limits.read),
+    async describeAgent(agent) {
+      const { metadata } = await unaryCall(client, "describeAgent", { agent }, limits.change);
+      return metadata as AgentMetaData | null;
+    },
     async resourceLog({ resource, node = null, limit = 0, failuresOnly = false }) {
       const request = { resource, node, limit, failuresOnly };
       const { records, silentNodes } = await unaryCall(

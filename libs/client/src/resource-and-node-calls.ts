@@ -20,6 +20,42 @@ export interface OperateCalls {
   enableResource(request: EnableRequest): Promise<{ version: CibVersion }>;
   /** Turns standby on or off. A standby node runs no resources, but keeps its vote. */
   standbyNode(request: StandbyRequest): Promise<{ version: CibVersion }>;
+  /** Turns maintenance on or off: for a node, for a resource, or with neither for the cluster. */
+  setMaintenance(request: MaintenanceRequest): Promise<{ version: CibVersion }>;
+  /** Creates a primitive, with the operations that its agent recommends. */
+  createResource(request: CreateResourceRequest): Promise<ResourceChanged>;
+  /** Sets parameters and meta-attributes. An empty value removes one. */
+  updateResource(request: UpdateResourceRequest): Promise<ResourceChanged>;
+}
+
+type Settings = Readonly<Record<string, string>>;
+
+export interface MaintenanceRequest {
+  readonly node?: NodeName;
+  readonly resource?: ResourceId;
+  readonly maintenance: boolean;
+  readonly by: string;
+}
+
+export interface UpdateResourceRequest {
+  readonly resource: ResourceId;
+  readonly parameters?: Settings;
+  readonly meta?: Settings;
+  readonly by: string;
+}
+
+export interface CreateResourceRequest extends UpdateResourceRequest {
+  /** A full name, such as `ocf:heartbeat:IPaddr2`. */
+  readonly agent: string;
+  readonly operations?: readonly { readonly name: string; readonly options?: Settings }[];
+  /** The group to append the primitive to. It is created if needed. */
+  readonly group?: ResourceId;
+}
+
+export interface ResourceChanged {
+  readonly version: CibVersion;
+  /** For example a parameter that the agent does not know. */
+  readonly warnings: readonly string[];
 }
 
 export interface MoveRequest {
@@ -57,9 +93,42 @@ export function operateCalls(client: OperateServiceClient, limits: CallLimits): 
       const { version } = await unaryCall(client, "enableResource", request, limits.change);
       return { version: cibVersionFromProto(version) };
     },
+    async setMaintenance(request) {
+      const { version } = await unaryCall(client, "setMaintenance", request, limits.change);
+      return { version: cibVersionFromProto(version) };
+    },
+    async createResource({ parameters, meta, operations = [], ...rest }) {
+      const request = {
+        ...rest,
+        parameters: mapOf(parameters),
+        meta: mapOf(meta),
+        operations: operations.map(({ name, options }) => ({ name, options: mapOf(options) })),
+      };
+      const { version, warnings } = await unaryCall(
+        client,
+        "createResource",
+        request,
+        limits.change,
+      );
+      return { version: cibVersionFromProto(version), warnings };
+    },
+    async updateResource({ parameters, meta, ...rest }) {
+      const request = { ...rest, parameters: mapOf(parameters), meta: mapOf(meta) };
+      const { version, warnings } = await unaryCall(
+        client,
+        "updateResource",
+        request,
+        limits.change,
+      );
+      return { version: cibVersionFromProto(version), warnings };
+    },
     async standbyNode(request) {
       const { version } = await unaryCall(client, "standbyNode", request, limits.change);
       return { version: cibVersionFromProto(version) };
     },
   };
+}
+
+function mapOf(settings: Settings = {}): Map<string, string> {
+  return new Map(Object.entries(settings));
 }

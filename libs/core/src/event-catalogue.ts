@@ -598,7 +598,7 @@ export const EVENT_CATALOGUE = {
       section: "the section that was changed",
       by: "the user",
       changes:
-        "the old and new values, with secrets masked; absent if the version is not in `quorate cib history`, or the reader may not read the whole CIB",
+        "the old and new values, with secrets masked; absent if another change was committed at the same moment (see `quorate cib history`), or if the reader may not read the whole CIB",
     },
     example: {
       message: "root changed the CIB to version 0.42.0: primitive db: config /a -> /b",

@@ -43,5 +43,5 @@ export const LEASE_QUORUM_LEVEL = 5;
 export const SBD_LEVEL = 5;
 export const TWO_NODE_LEVEL = 5;
 export const CIB_HISTORY_LEVEL = 5;
-/** From this feature level on, events for changed documents and attributes say what changed. */
+/** From this feature level on, the events of changes carry the old and new values. */
 export const CHANGE_DETAILS_LEVEL = 5;

@@ -25,6 +25,8 @@ export interface DescribedEffect {
   readonly effect: Effect;
   /** The effect of the change as lines of text. Empty if no resource would be affected. */
   readonly lines: readonly string[];
+  /** The CIB once the cluster has acted on the change. */
+  readonly after: Cib;
 }
 
 /**
@@ -38,7 +40,7 @@ export function describeEffect(
 ): DescribedEffect {
   const { decisions, cib } = tried.finish();
   const effect = effectOf(schedule(before, nowMs, "acted"), decisions);
-  return { effect, lines: [...linesOf(effect), ...keptLines(before, cib, nowMs)] };
+  return { effect, after: cib, lines: [...linesOf(effect), ...keptLines(before, cib, nowMs)] };
 }
 
 /**

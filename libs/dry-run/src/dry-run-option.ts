@@ -9,8 +9,10 @@ import {
   withJsonFailure,
   withChangeFormat,
 } from "@quorate/cli";
+import { visibleLine } from "@quorate/terminal";
 import { describeEffect } from "./change-effect.ts";
 import { inMemoryCluster } from "./in-memory-cluster.ts";
+import { readinessWarnings } from "./readiness-warnings.ts";
 
 interface DryRunOptions {
   readonly dryRun?: boolean;
@@ -66,13 +68,20 @@ async function tryChange(
   const silent = { print: say, printText: say, printLine: say, printJson: say };
   const exit = await change({ ...cli, ...silent, client: async () => tried.client });
   if (exit !== EXIT.ok) return exit;
-  const { effect, lines: changes } = describeEffect(before, tried, nowMs);
+  const { effect, lines: changes, after } = describeEffect(before, tried, nowMs);
+  const warnings = readinessWarnings(before, after, nowMs);
   if (outputAs === "json") {
-    cli.printJson({ changes, ...effect, ...preview.facts });
+    cli.printJson({
+      changes,
+      ...effect,
+      ...preview.facts,
+      ...(warnings.length === 0 ? {} : { warnings }),
+    });
     return EXIT.ok;
   }
   const lead = preview.before.length === 0 ? "nothing would change: " : "";
   const effects = changes.length === 0 ? [`${lead}all resources stay where they are`] : changes;
   for (const line of [...preview.before, ...effects, ...preview.after]) cli.printLine(line);
+  for (const text of warnings) cli.environment.writeError(`warning: ${visibleLine(text)}\n`);
   return EXIT.ok;
 }

@@ -10,6 +10,7 @@ import {
   agentCandidates,
   operationEnvironment,
 } from "@quorate/ocf";
+import type { QuorateConfig } from "@quorate/runtime";
 import { readAgentEnvironment, withAgentEnvironment } from "@quorate/runtime/agents";
 
 export { enabledUnits } from "./enabled-units.ts";
@@ -20,6 +21,16 @@ export interface AgentPlaces {
   readonly fenceAgents: readonly string[];
   /** Path of the file with environment variables for all agents. */
   readonly environmentFile: string;
+}
+
+/** Returns the places that a node's configuration names. */
+export function agentPlacesOf({ node, paths }: Pick<QuorateConfig, "node" | "paths">): AgentPlaces {
+  return {
+    host: { node, ocfRoot: paths.ocfRoot, stateDirectory: join(paths.run, "agents") },
+    resourceAgents: paths.ocfAgents,
+    fenceAgents: paths.fenceAgents,
+    environmentFile: paths.agentEnvironment,
+  };
 }
 
 /**

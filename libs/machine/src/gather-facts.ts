@@ -3,10 +3,10 @@
  * nothing, needs no running cluster, and finishes within `GATHER_MS` plus a few seconds.
  */
 import { hostname, uptime } from "node:os";
-import { join } from "node:path";
 import { FEATURE_LEVEL } from "@quorate/core";
 import type { NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/preflight";
 import { type QuorateConfig, freeDiskBytes } from "@quorate/runtime";
+import { agentPlacesOf } from "./agents.ts";
 import { addressFacts, interfaceFacts } from "./inspect-ip-addresses.ts";
 import {
   agentFacts,
@@ -44,13 +44,7 @@ export interface FactsOptions {
 export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
   const { node, version, needs, paths, run, peers } = options;
   const inspector = createInspector(run, GATHER_MS);
-  const host = { node, ocfRoot: paths.ocfRoot, stateDirectory: join(paths.run, "agents") };
-  const places = {
-    host,
-    resourceAgents: paths.ocfAgents,
-    fenceAgents: paths.fenceAgents,
-    environmentFile: paths.agentEnvironment,
-  };
+  const places = agentPlacesOf({ node, paths });
   const names = needs.nodes.map(({ name }) => name);
   const [interfaces, platform] = await Promise.all([interfaceFacts(), detectPlatform(run)]);
   const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents] = await Promise.all([

@@ -1,11 +1,10 @@
 /** Queries the agents on this machine for the parameters that they mark as private. */
 import { stat } from "node:fs/promises";
-import { join } from "node:path";
 import { type CandidateName, privateParameterNames } from "@quorate/ocf";
 import type { QuorateConfig } from "@quorate/runtime";
 import {
   AGENT_FILE,
-  type AgentPlaces,
+  agentPlacesOf,
   fenceEnvironment,
   findExecutable,
   findOcfAgent,
@@ -63,12 +62,7 @@ export function createPrivateParameterReader(
   options: PrivateParameterOptions,
 ): ReadPrivateParameters {
   const { node, paths, run, isBuiltIn } = options;
-  const places: AgentPlaces = {
-    host: { node, ocfRoot: paths.ocfRoot, stateDirectory: join(paths.run, "agents") },
-    resourceAgents: paths.ocfAgents,
-    fenceAgents: paths.fenceAgents,
-    environmentFile: paths.agentEnvironment,
-  };
+  const places = agentPlacesOf({ node, paths });
   const answers = new Map<string, Answer>();
 
   async function namesOf(agent: AgentDefinition, inspector: Inspector): Promise<PrivateNames> {

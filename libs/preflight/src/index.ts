@@ -55,3 +55,5 @@ export {
 } from "./takeover/handover-cib.ts";
 export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
 export type { Obstacle } from "./takeover/handover-obstacles.ts";
+export { targetGaps, targetNeeds } from "./target-gaps.ts";
+export type { MissingParts, TargetGap, TargetNeeds } from "./target-gaps.ts";

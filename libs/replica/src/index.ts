@@ -65,3 +65,5 @@ export {
   revisionsOf,
 } from "./state/cib-history.ts";
 export type { CibRevision, RevisionContents } from "./state/cib-history.ts";
+export { elementOf, treeOf } from "./state/tree-patch.ts";
+export type { Tree } from "./state/tree-patch.ts";

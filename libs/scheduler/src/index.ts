@@ -32,3 +32,8 @@ export { didYouMean } from "./why/did-you-mean.ts";
 export { explanationLines } from "./why/format-explanation.ts";
 export { compareOutlines, outlineOf } from "./decision-as-text.ts";
 export type { DecisionOutline, OutlineDifference } from "./decision-as-text.ts";
+export { asFreshCluster, fullNodes } from "./fresh-cluster.ts";
+export { NO_INJECTION, inject, modificationText } from "./inject-events.ts";
+export type { Injection, Modification, OperationSpec } from "./inject-events.ts";
+export { explainOutage, nodesOf, placementsOf, simulateLoss } from "./node-loss.ts";
+export type { Exclusion, Move, Outage, Placements } from "./node-loss.ts";

@@ -43,9 +43,13 @@ export function readState(cib: Cib, nowMs: number): ClusterState {
  *
  * @param nowMs Wall-clock time, used for date rules and failure timeouts.
  * @param ranked Selects the resources that get a list of candidate nodes. `acted` selects only the
- *   resources that have actions, which in a large cluster are very few.
+ *   resources that have actions, which in a large cluster are very few. `none` selects none.
  */
-export function schedule(cib: Cib, nowMs: number, ranked: "all" | "acted" = "all"): Decision {
+export function schedule(
+  cib: Cib,
+  nowMs: number,
+  ranked: "all" | "acted" | "none" = "all",
+): Decision {
   const { cluster, histories } = readCluster(cib, nowMs);
   const state = reportState(cluster);
 
@@ -79,7 +83,9 @@ export function schedule(cib: Cib, nowMs: number, ranked: "all" | "acted" = "all
     state,
     assignments: reportAssignments(
       cluster,
-      ranked === "all" ? null : new Set(actions.map(({ resource }) => resource)),
+      ranked === "all"
+        ? null
+        : new Set(ranked === "none" ? [] : actions.map(({ resource }) => resource)),
     ),
     utilization: utilization(),
     fencing: summarizeFencing(cluster),

@@ -1,5 +1,4 @@
 export { checkCib, checkRunningCib } from "./check/check-cib.ts";
-export { asFreshCluster, fullNodes } from "./check/cib-with-all-nodes-online.ts";
 export { schedulerWarnings } from "./check/scheduler-warnings.ts";
 export { sendChange } from "./check/send-change.ts";
 export { cibFileClient } from "./cib-file/cib-file-client.ts";

@@ -31,6 +31,7 @@ import { addNotifyCommands } from "./notify/notify.ts";
 import { addPreflightCommand } from "./nodes/preflight.ts";
 import { addPvfs2Commands } from "./pvfs2/pvfs2.ts";
 import { addKeysCommand } from "./bootstrap/keys-rotate.ts";
+import { addReadinessCommand } from "./failover-time/readiness.ts";
 import { addRecoverCommand } from "./backup/recover.ts";
 import { addCloneCommand, addGroupCommands } from "./resources/resource-create.ts";
 import { addReportCommand } from "./report/report.ts";
@@ -76,6 +77,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addWaitCommands(program, cli);
   addWhyCommand(program, cli);
   addBudgetCommand(program, cli);
+  addReadinessCommand(program, cli);
   addSimulateCommand(program, cli);
   addHistoryCommand(program, cli);
   addReportCommand(program, cli);

@@ -13,6 +13,7 @@ export const STANDALONE_COMMANDS: Readonly<Record<string, () => Promise<AddComma
   cib: async () => (await import("./configuration/cib.ts")).addCibCommands,
   events: async () => (await import("./status/events.ts")).addEventCommands,
   node: async () => (await import("./nodes/node.ts")).addNodeCommands,
+  readiness: async () => (await import("./failover-time/readiness.ts")).addReadinessCommand,
   resource: async () => (await import("./resources/resource.ts")).addResourceCommands,
   simulate: async () => (await import("./status/simulate.ts")).addSimulateCommand,
   status: async () => (await import("./status/status.ts")).addStatusCommand,

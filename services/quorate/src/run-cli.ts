@@ -39,7 +39,14 @@ export async function runCli(
   // Always escape control characters on standard error, because that output is meant for people and
   // not for scripts
   const writeError = (text: string): void => given.writeError(visibleText(text));
-  const environment = { ...given, ...connectionOf(args, given), writeError };
+  const remoteClient: CliEnvironment["remoteClient"] = async () =>
+    (await cli.address()).startsWith("unix:") ? null : cli.client();
+  const environment: CliEnvironment = {
+    ...given,
+    ...connectionOf(args, given),
+    writeError,
+    remoteClient,
+  };
   const program = new Command("quorate");
   const cli = createCli(environment, () => program.opts<{ connect?: string }>().connect);
   program

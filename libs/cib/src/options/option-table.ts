@@ -134,6 +134,7 @@ export const META = {
   container: { kind: "text", defaultValue: null },
   "container-attribute-target": { kind: "text", defaultValue: null },
   critical: { kind: "boolean", defaultValue: true },
+  "expect-failover": { kind: "boolean", defaultValue: true },
   "failure-timeout": { kind: "time", defaultValue: 0 },
   "globally-unique": { kind: "boolean", defaultValue: false },
   interleave: { kind: "boolean", defaultValue: false },

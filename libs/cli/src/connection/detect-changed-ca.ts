@@ -3,9 +3,9 @@
  * cannot help in that case.
  */
 import { connect } from "node:tls";
-import { type ClusterContext, readContexts } from "./context-file.ts";
+import { readContexts } from "./context-file.ts";
 import type { EnvironmentVariables } from "../environment/variables.ts";
-import { findContext, hostAndPort } from "./find-context.ts";
+import { type ClusterContext, findContext, hostAndPort } from "@quorate/client/contexts";
 
 const ANSWER_MS = 3_000;
 /**

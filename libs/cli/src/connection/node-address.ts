@@ -2,8 +2,7 @@
 import type { QuorateClient } from "@quorate/client";
 import { isSameNode, parseNetwork } from "@quorate/core";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
-import type { ClusterContext } from "./context-file.ts";
-import { withPort } from "./find-context.ts";
+import { type ClusterContext, withPort } from "@quorate/client/contexts";
 
 export interface NodeSearch {
   readonly context: Pick<ClusterContext, "cluster" | "addresses">;

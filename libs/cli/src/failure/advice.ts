@@ -16,6 +16,7 @@ const READING: ReadonlySet<string> = new Set([
   "status",
   "backup",
   "budget",
+  "readiness",
   "cib query",
   "cib verify",
   "cib history",
@@ -117,6 +118,9 @@ function notFoundAdvice(command: string): string {
     case "cib replace":
     case "cib delete":
       return "Nothing was changed. `quorate cib query` shows what exists.";
+    case "user add":
+    case "user remove":
+      return "Nothing was changed. See `quorate user list`.";
     case "notify test":
     case "notify retry":
     case "notify silence":

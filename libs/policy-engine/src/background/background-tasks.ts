@@ -5,6 +5,7 @@ import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
 import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
+import { type EvaluateReadiness, ReadinessWatch } from "./readiness-watch.ts";
 import type { TaskContext } from "./task-context.ts";
 
 export interface BackgroundPorts {
@@ -12,6 +13,8 @@ export interface BackgroundPorts {
   readonly findOwnProblems: () => readonly Finding[];
   readonly deviceChecks: DeviceCheckPorts;
   readonly networkFile: NetworkFilePorts;
+  /** If absent, the readiness is never evaluated. */
+  readonly evaluateReadiness?: EvaluateReadiness;
 }
 
 const TICK_MS = 1_000;
@@ -20,13 +23,21 @@ const NETWORK_TICK_MS = 250;
 export class BackgroundTasks {
   readonly attributes: AttributeWriter;
   readonly problems: ProblemReporter;
+  readonly readiness: ReadinessWatch;
   readonly #cancelTimers: readonly (() => void)[];
 
   constructor(context: TaskContext, ports: BackgroundPorts) {
     const { timers } = context;
     this.attributes = new AttributeWriter(context);
-    this.problems = new ProblemReporter(context, this.attributes, ports.findOwnProblems);
+    this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
+    this.problems = new ProblemReporter(
+      context,
+      this.attributes,
+      ports.findOwnProblems,
+      () => this.readiness.findings,
+    );
     const tasks = [
+      this.readiness,
       this.problems,
       new NearMissReporter(context),
       new DeviceChecker(context, ports.deviceChecks),

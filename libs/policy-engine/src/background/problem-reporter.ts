@@ -18,6 +18,7 @@ import {
 import { ProblemDebounce, isMomentary } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
+import { NO_FAILOVER } from "./readiness-watch.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
@@ -42,6 +43,8 @@ export class ProblemReporter {
   readonly #context: TaskContext;
   readonly #attributes: AttributeWriter;
   readonly #findOwn: () => readonly Finding[];
+  /** Returns null until this DC has evaluated the readiness. */
+  readonly #findUnready: () => readonly Finding[] | null;
   readonly #ownDebounce: ProblemDebounce;
   #own: readonly Problem[] = [];
   /**
@@ -62,10 +65,12 @@ export class ProblemReporter {
     context: TaskContext,
     attributes: AttributeWriter,
     findOwn: () => readonly Finding[],
+    findUnready: () => readonly Finding[] | null = () => [],
   ) {
     this.#context = context;
     this.#attributes = attributes;
     this.#findOwn = findOwn;
+    this.#findUnready = findUnready;
     this.#wasDcAtMs = context.timers.nowMs();
     this.#ownDebounce = new ProblemDebounce(OWN_TIMES, [], this.#wasDcAtMs);
   }
@@ -110,6 +115,7 @@ export class ProblemReporter {
       ...this.#momentary.values(),
       ...schedulerFindings,
       ...clusterFindings(replica),
+      ...(this.#findUnready() ?? dc.announced.filter(({ kind }) => kind === NO_FAILOVER)),
     ];
     this.#momentary.clear();
     const problems = dc.debounce.update(found, time, maskedProblems(replica, found, time.wallMs));

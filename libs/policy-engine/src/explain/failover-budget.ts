@@ -216,3 +216,18 @@ function inOrder({ actions }: Graph): readonly Action[] {
   }
   return ready;
 }
+
+/** Returns how long the graph takes if every operation, except monitors, uses its whole timeout. */
+export function longestPathMs(graph: Graph): number {
+  const endsMs = new Map<ActionId, number>();
+  let longestMs = 0;
+  for (const action of inOrder(graph)) {
+    const counts =
+      action.kind === "rsc" && action.intervalMs === 0 && action.agent?.class !== "stonith";
+    const startMs = action.after.reduce((latest, id) => Math.max(latest, endsMs.get(id) ?? 0), 0);
+    const endMs = startMs + (counts ? action.timeoutMs + startDelayMs(action) : 0);
+    endsMs.set(action.id, endMs);
+    longestMs = Math.max(longestMs, endMs);
+  }
+  return longestMs;
+}

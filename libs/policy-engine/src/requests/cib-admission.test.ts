@@ -8,8 +8,8 @@ test("a document of Pacemaker 3 is proposed in the schema that every version rea
   const xml = serializeCib(STATE.cib).replace("pacemaker-3.9", "pacemaker-4.0");
   const admitted = admitCibOperation(STATE, { kind: "replace", section: "all", xml, force: false });
   if (!admitted.ok) throw new Error(admitted.error.join("\n"));
-  expect(admitted.value.xml).toContain('validate-with="pacemaker-3.9"');
-  const applied = applyLoggedOperation(STATE.cib, admitted.value);
+  expect(admitted.value.operation.xml).toContain('validate-with="pacemaker-3.9"');
+  const applied = applyLoggedOperation(STATE.cib, admitted.value.operation);
   expect(applied.ok && clusterOption(applied.value, "concurrent-fencing")).toBe("true");
 });
 

@@ -23,6 +23,12 @@ import { asReadNow, configurationText } from "./full-cib-replacement.ts";
 
 type State = Pick<Replica, "cib" | "featureLevel">;
 
+export interface AdmittedOperation {
+  readonly operation: CibOperation;
+  /** The CIB after the operation, or null if this replica would refuse it. */
+  readonly result: Cib | null;
+}
+
 /**
  * Returns the operation to submit, or one error line for each problem that the operation would add
  * to the CIB. Problems that the CIB already has do not block the operation.
@@ -30,18 +36,18 @@ type State = Pick<Replica, "cib" | "featureLevel">;
 export function admitCibOperation(
   state: State,
   requested: CibOperation,
-): Result<CibOperation, readonly string[]> {
+): Result<AdmittedOperation, readonly string[]> {
   const converted = inStoredSchema(requested);
   if (!converted.ok) return { ok: false, error: converted.error.issues.map(lineOf) };
   const operation = asReadNow(converted.value, state.cib);
   const changed = applyOperation(state.cib, operation);
-  if (!changed.ok) return { ok: true, value: operation };
+  if (!changed.ok) return { ok: true, value: { operation, result: null } };
   const problems = problemsOf(changed.value, state);
   const existing = new Set(problems.length === 0 ? [] : problemsOf(state.cib, state));
   const added = problems.filter((line) => !existing.has(line));
   return added.length > 0
     ? { ok: false, error: added }
-    : { ok: true, value: withoutStatus(operation) };
+    : { ok: true, value: { operation: withoutStatus(operation), result: changed.value } };
 }
 
 function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly string[] {

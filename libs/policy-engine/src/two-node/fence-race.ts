@@ -21,9 +21,8 @@ import {
   nodeState,
   resourceIndex,
 } from "@quorate/replica";
+import { RACE_DELAY_MS } from "../state-queries/two-node-mode.ts";
 
-/** The head start of the node with more at stake. Power switches and BMCs act within seconds. */
-export const RACE_DELAY_MS = 10_000;
 /**
  * The pauses after consecutive failed fencings. The last value repeats, and is short because the
  * node that yields must allow for it.

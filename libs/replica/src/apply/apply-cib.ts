@@ -2,7 +2,8 @@
  * Applies configuration changes. Each change is checked against the schema, is atomic, and has the
  * same result on every replica.
  */
-import { type Cib, applyLoggedOperation, child, withChild } from "@quorate/cib";
+import { type Cib, applyLoggedOperation, child, epochText, withChild } from "@quorate/cib";
+import { CHANGE_DETAILS_LEVEL } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
@@ -37,6 +38,11 @@ export function applyCibCommand(
     );
     return { events: [], error: { code: changed.error.code, message: issues.join("\n") } };
   }
+  const { description } = command;
+  const isDescribed =
+    replica.featureLevel >= CHANGE_DETAILS_LEVEL &&
+    description?.base === epochText(replica.cib.version);
+  const details = isDescribed ? { changes: description.changes } : {};
   replica.cib = withConfiguredNodes(keepStatus(changed.value, replica.cib), [
     ...replica.nodes.keys(),
   ]);
@@ -47,7 +53,7 @@ export function applyCibCommand(
   return {
     events: [
       draft("cib.changed", "info", command.atMs, message, {
-        data: { version, section: command.operation.section, by: command.by },
+        data: { version, section: command.operation.section, by: command.by, ...details },
       }),
     ],
     error: null,

@@ -98,6 +98,8 @@ export type Command =
       readonly requestId: string;
       readonly by: string;
       readonly operation: CibOperation;
+      /** The old and new values for the event, if the change is applied to the version `base`. */
+      readonly description?: { readonly base: string; readonly changes: string };
     }
   | {
       readonly kind: "fenceStarted";

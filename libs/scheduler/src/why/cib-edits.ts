@@ -141,6 +141,14 @@ export function withConstraint(constraint: XmlElement): Edit {
     );
 }
 
+/** Adds constraints whose ids are known to be new. */
+export function withConstraints(added: readonly XmlElement[]): Edit {
+  return (cib) =>
+    editSection(cib, ["configuration", "constraints"], (all) =>
+      withChildren(all, [...all.children, ...added]),
+    );
+}
+
 /**
  * Sets the score of a constraint. If the constraint has no `score` attribute, sets the score of its
  * rule instead.

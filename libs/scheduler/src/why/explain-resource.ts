@@ -34,6 +34,8 @@ export interface WhyQuestion {
    * the search.
    */
   readonly trialsMax?: number;
+  /** A node that is assumed to be lost. It is neither named as an obstacle nor part of a fix. */
+  readonly lostNode?: string;
 }
 
 export interface ResourceExplanation {
@@ -81,9 +83,10 @@ export interface ResourceExplanation {
 export function explainResource(
   cib: Cib,
   nowMs: number,
-  { resource, node, trialsMax }: WhyQuestion,
+  { resource, node, trialsMax, lostNode }: WhyQuestion,
 ): Result<ResourceExplanation, string> {
-  const decision = schedule(cib, nowMs);
+  const scheduled = schedule(cib, nowMs);
+  const decision = lostNode === undefined ? scheduled : withoutNode(scheduled, lostNode);
   const { state } = decision;
   const nodes = state.nodes.map(({ name }) => name);
   if (node !== null && !nodes.includes(node))
@@ -145,6 +148,18 @@ function answerOf(
   if (answer !== "there" || !promotable) return { context, answer };
   const promotion = { ...asked, promoted: true };
   return { context: promotion, answer: answerTo(promotion) };
+}
+
+function withoutNode(decision: Decision, lost: string): Decision {
+  const { state, assignments } = decision;
+  return {
+    ...decision,
+    state: { ...state, nodes: state.nodes.filter(({ name }) => name !== lost) },
+    assignments: assignments.map((one) => ({
+      ...one,
+      candidates: one.candidates.filter(({ node }) => node !== lost),
+    })),
+  };
 }
 
 function noInstanceText({ state }: Decision, { id, instance, primitives }: Relations): string {

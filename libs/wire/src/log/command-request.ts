@@ -46,6 +46,7 @@ export function cibToProto(command: CibChange): CibChangeProto {
     requestId: text(command.requestId, inCib("request_id")),
     by: command.by,
     operation: cibOperationToProto(command.operation),
+    description: command.description,
   };
 }
 
@@ -57,6 +58,7 @@ export function cibFromProto(proto: CibChangeProto, atMs: WallMs): CibChange {
     requestId,
     by: proto.by,
     operation: cibOperationFromProto(proto.operation),
+    ...(proto.description ? { description: proto.description } : {}),
   };
 }
 

@@ -4,8 +4,7 @@
  */
 import { type Cib, child, children } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { FENCING_DISABLED_WARNING, schedule } from "@quorate/scheduler";
-import { asFreshCluster } from "./cib-with-all-nodes-online.ts";
+import { FENCING_DISABLED_WARNING, schedule, asFreshCluster } from "@quorate/scheduler";
 
 /** Runs the scheduler with rules evaluated at `nowMs`. The warnings carry no document position. */
 export function schedulerWarnings(cib: Cib, nowMs: number): Issue[] {

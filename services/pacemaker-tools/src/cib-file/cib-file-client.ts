@@ -97,6 +97,22 @@ export function cibFileClient(file: string, environment: CliEnvironment): Quorat
     clearMoves: needsCluster,
     enableResource: needsCluster,
     standbyNode: needsCluster,
+    readiness: needsCluster,
+    budget: needsCluster,
+    simulate: needsCluster,
+    explain: needsCluster,
+    listAgents: needsCluster,
+    describeAgent: needsCluster,
+    whoAmI: needsCluster,
+    listUsers: needsCluster,
+    putUser: needsCluster,
+    removeUser: needsCluster,
+    setMaintenance: needsCluster,
+    createResource: needsCluster,
+    updateResource: needsCluster,
+    watchStatus: () => {
+      throw clusterNeeded();
+    },
     followEvents: () => {
       throw clusterNeeded();
     },

@@ -1,16 +1,5 @@
 /** Parses crm_simulate's operation syntax, `RESOURCE_TASK_INTERVAL@NODE=RC`. Pure. */
-
-export interface OperationSpec {
-  /** The operation as the user typed it. */
-  readonly text: string;
-  /** The resource id, optionally with a clone instance number. */
-  readonly resource: string;
-  readonly task: string;
-  readonly intervalMs: number;
-  readonly node: string;
-  /** OCF exit code. */
-  readonly rc: number;
-}
+import type { OperationSpec } from "@quorate/scheduler";
 
 const FORM = /^(.+)_([a-z][a-z-]*)_(\d+)@([^=]+)=(\d+)$/;
 /**

@@ -1,16 +1,17 @@
 /** Renders a simulation as text, with the sections and wording of crm_simulate. Pure. */
 import { scoreText } from "@quorate/cib";
 import { alarmLine, bullet, section, textOfLines } from "@quorate/terminal";
-import type {
-  Amounts,
-  Candidate,
-  ClusterState,
-  Decision,
-  FencingDecision,
-  SummaryAction,
+import {
+  type Amounts,
+  type Candidate,
+  type ClusterState,
+  type Decision,
+  type FencingDecision,
+  type SummaryAction,
+  type Modification,
+  modificationText,
 } from "@quorate/scheduler";
 import { readExecutedLine } from "./parse-executed-action.ts";
-import { type Modification, modificationText } from "./inject.ts";
 import { type StateOptions, stateLines } from "./state-lines.ts";
 
 export interface SimulationReport {

@@ -1,11 +1,17 @@
 /** Renders a simulation in the format of `crm_simulate --output-as=xml`. Pure. */
 import { type XmlElement, makeElement, scoreText, serializeXml } from "@quorate/cib";
 import type { ResourceView } from "@quorate/status-view";
-import type { Amounts, ClusterState, Decision, NodeState, SummaryAction } from "@quorate/scheduler";
+import {
+  type Amounts,
+  type ClusterState,
+  type Decision,
+  type NodeState,
+  type SummaryAction,
+  type Modification,
+} from "@quorate/scheduler";
 import { ocfExitName } from "@quorate/ocf";
 import { API_VERSION } from "../pacemaker-result.ts";
 import { readExecutedLine } from "./parse-executed-action.ts";
-import type { Modification } from "./inject.ts";
 import type { SimulationOptions, SimulationReport } from "./render-simulation.ts";
 import { shownAttributes } from "./state-lines.ts";
 import { resourceViews } from "./state-view.ts";

@@ -24,14 +24,21 @@ import {
 } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { maskValue } from "@quorate/core";
-import { type PretendedResult, readState, schedule, simulateGraph } from "@quorate/scheduler";
+import {
+  type Injection,
+  type OperationSpec,
+  type PretendedResult,
+  inject,
+  readState,
+  schedule,
+  simulateGraph,
+} from "@quorate/scheduler";
 import type { Graph } from "@quorate/transition";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { graphDot } from "./graph-dot.ts";
 import { graphSvg } from "./graph-svg.ts";
 import { graphXml } from "./graph-xml.ts";
-import { type Injection, inject } from "./inject.ts";
-import { type OperationSpec, parseOperationSpec } from "./op-spec.ts";
+import { parseOperationSpec } from "./op-spec.ts";
 import { type SimulationReport, renderSimulation } from "./render-simulation.ts";
 import { simulationXml } from "./render-xml.ts";
 import { addReplacedOptions } from "./unsupported-options.ts";

@@ -4,10 +4,16 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { type Cib, attribute, checkCib, child, children, parseCib } from "@quorate/cib";
-import { type SummaryAction, schedule, simulateGraph } from "@quorate/scheduler";
+import {
+  type SummaryAction,
+  schedule,
+  simulateGraph,
+  type Injection,
+  NO_INJECTION,
+  inject,
+} from "@quorate/scheduler";
 import { describe, expect, test } from "vitest";
 import { simulateCib } from "./simulate-command.ts";
-import { type Injection, NO_INJECTION, inject } from "./inject.ts";
 import { type SimulationReport, actionLines, renderSimulation } from "./render-simulation.ts";
 
 const REFERENCE = new URL("../../../../../shared/reference/cib/", import.meta.url);

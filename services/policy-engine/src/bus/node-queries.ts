@@ -16,7 +16,7 @@ export type NodeAnswer = NonNullable<NodeAnswerProto["kind"]>;
 
 export interface NodeQueries {
   /** Resolves with null if the node does not answer in time, or runs an older version. */
-  ask(node: NodeName, query: NodeQuery): Promise<NodeAnswer | null>;
+  ask(node: NodeName, query: NodeQuery, timeoutMs?: number): Promise<NodeAnswer | null>;
   /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
@@ -34,20 +34,26 @@ const TIMEOUT_MS = 4_000;
 export function createNodeQueries(parts: NodeQueryParts): NodeQueries {
   const { answerLocally, fallbackRoutes, subjects, log } = parts;
 
-  async function askPeer(node: NodeName, kind: NodeQuery): Promise<NodeAnswer | null> {
+  async function askPeer(
+    node: NodeName,
+    kind: NodeQuery,
+    timeoutMs: number,
+  ): Promise<NodeAnswer | null> {
     const bus = fallbackRoutes.busTo(node);
-    const reply = await bus.request(subjects.query(node), encodeNodeQuery({ kind }), TIMEOUT_MS);
+    const reply = await bus.request(subjects.query(node), encodeNodeQuery({ kind }), timeoutMs);
     return decodeNodeAnswer(reply).kind ?? null;
   }
 
-  const ask: NodeQueries["ask"] = (node, query) =>
-    (node === parts.node ? answerLocally(query) : askPeer(node, query)).catch((error: unknown) => {
-      log.debug(
-        { node, query: query.$case, why: reasonOf(error) },
-        "a node did not answer a query",
-      );
-      return null;
-    });
+  const ask: NodeQueries["ask"] = (node, query, timeoutMs = TIMEOUT_MS) =>
+    (node === parts.node ? answerLocally(query) : askPeer(node, query, timeoutMs)).catch(
+      (error: unknown) => {
+        log.debug(
+          { node, query: query.$case, why: reasonOf(error) },
+          "a node did not answer a query",
+        );
+        return null;
+      },
+    );
 
   return {
     ask,

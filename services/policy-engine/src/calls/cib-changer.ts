@@ -1,12 +1,16 @@
 /** Authorizes and validates a client's CIB change, then submits it to the log. */
 import { type Caller, admitChange, isRestricted, mayHaveMask } from "@quorate/access";
-import type { CibOperation } from "@quorate/cib";
+import { type CibOperation, epochText } from "@quorate/cib";
 import { type Engine, admitCibOperation, asReadNow } from "@quorate/policy-engine";
-import { QuorateError, isQuorateError } from "@quorate/core";
+import { CHANGE_DETAILS_LEVEL, QuorateError, isQuorateError } from "@quorate/core";
+import type { Command } from "@quorate/replica";
 import type { Clock, Logger } from "@quorate/runtime";
+import { describeChange } from "../history/describe-change.ts";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import type { Requests } from "./submit-to-log.ts";
+
+type CibCommand = Extract<Command, { kind: "cib" }>;
 
 /**
  * The maximum number of attempts at a CIB replace. A replace is retried if the status section
@@ -37,10 +41,18 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
   const { engine, requests, disk, clock, log, agentSecrets = UNKNOWN_AGENTS } = parts;
   const { replica } = engine;
 
-  function prepare(operation: CibOperation): CibOperation {
-    const admitted = admitCibOperation(replica, operation);
+  async function prepare(
+    asked: CibOperation,
+  ): Promise<Pick<CibCommand, "operation" | "description">> {
+    const { cib, featureLevel } = replica;
+    const admitted = admitCibOperation(replica, asked);
     if (!admitted.ok) throw new QuorateError("QUORATE_CIB_INVALID", admitted.error.join("\n"));
-    return admitted.value;
+    const { operation, result } = admitted.value;
+    if (result === null || featureLevel < CHANGE_DETAILS_LEVEL) return { operation };
+    const changes = await describeChange(cib, result, agentSecrets);
+    return changes === ""
+      ? { operation }
+      : { operation, description: { base: epochText(cib.version), changes } };
   }
 
   /** Returns the operation to submit, or null if it would change nothing. */
@@ -63,19 +75,23 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
     const operation = await admit(asked, caller);
     if (operation === null) return;
     for (let tries = 1; ; tries += 1) {
-      const prepared = prepare(operation);
+      const prepared = await prepare(operation);
       try {
         await requests.submit((requestId) => ({
           kind: "cib",
           atMs: clock.wallMs(),
           requestId,
           by,
-          operation: prepared,
+          ...prepared,
         }));
         return;
       } catch (error) {
         const isStale = isQuorateError(error) && error.code === "QUORATE_CIB_STALE";
-        if (!isStale || tries === TRIES_MAX || asReadNow(prepared, replica.cib) === prepared)
+        if (
+          !isStale ||
+          tries === TRIES_MAX ||
+          asReadNow(prepared.operation, replica.cib) === prepared.operation
+        )
           throw error;
       }
     }

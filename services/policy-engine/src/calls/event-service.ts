@@ -19,7 +19,6 @@ import {
   clusterEventToProto,
   eventSeverityFromProto,
 } from "@quorate/wire";
-import type { AddChanges } from "../history/change-events.ts";
 import type { CallerOf } from "../listeners/access-guard.ts";
 import { publishedEvent } from "./prepare-event-for-clients.ts";
 import type { Requests } from "./submit-to-log.ts";
@@ -28,8 +27,6 @@ export interface EventServiceOptions {
   readonly engine: Engine;
   readonly requests: Requests;
   readonly outbox: Outbox;
-  /** Default: events are sent as they are stored. */
-  readonly addChanges?: AddChanges;
   /** Identifies the caller. If absent, every caller may read everything. */
   readonly callerOf?: CallerOf;
   readonly log: Logger;
@@ -49,16 +46,20 @@ const PAGE = { usual: 100, max: 1_000 };
 const START = { index: 0, ordinal: 0 };
 
 export function createEventService(options: EventServiceOptions): EventServiceServer {
-  const { engine, requests, outbox, addChanges, callerOf, log } = options;
+  const { engine, requests, outbox, callerOf, log } = options;
   const { replica } = engine;
 
-  async function forReader(
+  function forReader(
     events: readonly ClusterEvent[],
     call: object,
-  ): Promise<ReturnType<typeof clusterEventToProto>[]> {
-    const seesValues = callerOf === undefined || mayReadAll(replica.cib, callerOf(call));
-    const full = seesValues && addChanges !== undefined ? await addChanges(events) : events;
-    return full.map((event) => clusterEventToProto(publishedEvent(event, replica.founding)));
+  ): ListEventsResponseProto["events"] {
+    const hasValues = events.some(
+      ({ type, original }) => (original?.type ?? type) === "cib.changed",
+    );
+    const seesValues =
+      hasValues && (callerOf === undefined || mayReadAll(replica.cib, callerOf(call)));
+    const audience = { founding: replica.founding, seesValues };
+    return events.map((event) => clusterEventToProto(publishedEvent(event, audience)));
   }
 
   async function follow(
@@ -66,41 +67,40 @@ export function createEventService(options: EventServiceOptions): EventServiceSe
     stream: RpcStream<FollowResponseProto>,
     call: object,
   ): Promise<void> {
-    const asked = { index: fromIndex, ordinal: fromOrdinal };
-    const { index, ordinal } = fromNow ? (outbox.after(START).at(-1) ?? START) : asked;
-    if (fromNow) stream.send({ event: null, start: { index, ordinal } });
-    let gap = hasGapAfter(replica.outbox, { index, ordinal });
     let isOver = false;
-    let wake = (): void => {};
-    // Read the stored events and subscribe in the same turn, so that no event is missed in between
-    const queue = [...outbox.after({ index, ordinal })];
-    const unsubscribe = outbox.follow((events) => {
-      if (live) for (const event of events) queue.push(event);
-      if (queue.length > BACKLOG_MAX)
-        stream.fail(new QuorateError("QUORATE_OVERLOADED", "the reader of the events is too slow"));
-      wake();
-    });
     stream.onClose(() => {
       isOver = true;
-      unsubscribe();
-      wake();
     });
-    const isOpen = (): boolean => !isOver && (live || queue.length > 0);
-    while (isOpen()) {
-      if (queue.length === 0) await new Promise<void>((resolve) => (wake = resolve));
-      for (const event of await forReader(queue.splice(0, AT_ONCE), call)) {
+    const asked = { index: fromIndex, ordinal: fromOrdinal };
+    const { index, ordinal } = fromNow ? (outbox.after(START).at(-1) ?? START) : asked;
+    const from = { index, ordinal };
+    if (fromNow) stream.send({ event: null, start: from });
+    let gap = hasGapAfter(replica.outbox, from);
+    const send = (events: readonly ClusterEvent[]): void => {
+      for (const event of forReader(events, call)) {
         stream.send(gap ? { event, gap } : { event });
         gap = false;
       }
-      if (queue.length > 0) await Promise.all([nextTurn(), stream.drained()]);
+    };
+    let past = outbox.after(from);
+    while (past.length > AT_ONCE) {
+      send(past.slice(0, AT_ONCE));
+      const last = past[AT_ONCE - 1]!;
+      await Promise.all([nextTurn(), stream.drained()]);
+      if (isOver) return;
+      past = outbox.after(last);
     }
-    stream.end();
+    // Send the remaining stored events and subscribe in the same event loop turn, so that no event
+    // is missed in between
+    send(past);
+    if (!live) stream.end();
+    else stream.onClose(outbox.follow(send));
   }
 
-  async function listEvents(
+  function listEvents(
     { limit, page, severityMin, ...filter }: ListEventsRequestProto,
     call: object,
-  ): Promise<ListEventsResponseProto> {
+  ): ListEventsResponseProto {
     const query = {
       ...filter,
       severityMin: severityMin ? eventSeverityFromProto(severityMin) : null,
@@ -112,7 +112,7 @@ export function createEventService(options: EventServiceOptions): EventServiceSe
     const listed = found.slice(-Math.min(limit || PAGE.usual, PAGE.max)).toReversed();
     const last = listed.length < found.length ? listed.at(-1) : undefined;
     const nextPage = last && { index: last.index, ordinal: last.ordinal };
-    return { events: await forReader(listed, call), nextPage };
+    return { events: forReader(listed, call), nextPage };
   }
 
   return {

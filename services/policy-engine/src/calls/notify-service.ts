@@ -76,7 +76,10 @@ export function createNotifyService(parts: NotifyServiceParts): {
   function listLetters(): ListDeadLettersResponseProto {
     const { deadLetters, founding } = engine.replica;
     const letters = deadLetters.map((letter) =>
-      deadLetterToProto({ ...letter, event: publishedEvent(letter.event, founding) }),
+      deadLetterToProto({
+        ...letter,
+        event: publishedEvent(letter.event, { founding, seesValues: false }),
+      }),
     );
     return { letters };
   }

@@ -1,6 +1,6 @@
 /** PolicyService: status queries and admin commands. Reads use the local replica. */
 import { randomUUID } from "node:crypto";
-import { type Caller, hiddenFrom, isRestricted } from "@quorate/access";
+import type { Caller } from "@quorate/access";
 import { isMasked } from "@quorate/cib";
 import { type Engine, type Outbox, explain } from "@quorate/policy-engine";
 import { FEATURE_LEVEL, QuorateError, SECRET_MASK } from "@quorate/core";
@@ -8,7 +8,6 @@ import { type Clock, type Logger, type QuorateConfig, rpcHandler } from "@quorat
 import {
   type ChangeNodeRequestProto,
   type CleanupRequestProto,
-  type ClusterStatus,
   type ConfirmFenceRequestProto,
   type FenceHistoryRequestProto,
   type FinishUpgradeRequestProto,
@@ -22,10 +21,11 @@ import {
 import { alarmCall } from "./raise-custom-event.ts";
 import { decisionCalls } from "./decision-calls.ts";
 import type { DecisionStore } from "../store/decision-store.ts";
+import type { AgentSecrets } from "../node/agent-secrets.ts";
 import { fenceCall } from "./fence-call.ts";
 import { type FenceTestParts, fenceTestCall } from "./fence-test-call.ts";
 import type { Requests } from "./submit-to-log.ts";
-import { maskedStatus } from "../status/redact-status-secrets.ts";
+import { statusFor } from "../status/redact-status-secrets.ts";
 import type { StatusReader } from "../status/status-reader.ts";
 import { fenceRecord } from "../status/status-view.ts";
 
@@ -36,6 +36,7 @@ export interface PolicyServiceOptions {
   readonly outbox: Outbox;
   readonly decisions: DecisionStore;
   readonly status: StatusReader;
+  readonly agentSecrets: AgentSecrets;
   readonly askGateway: FenceTestParts["askGateway"];
   /** Identifies the caller. If absent, every caller is an administrator. */
   readonly callerOf?: (call: object) => Caller;
@@ -57,17 +58,14 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
     return { lines: [...explained.value.lines], json: JSON.stringify(explained.value.facts) };
   }
 
-  function statusFor(call: object): ClusterStatus {
-    const caller = options.callerOf?.(call);
-    const { cib } = engine.replica;
-    if (caller === undefined || !isRestricted(cib, caller)) return status();
-    return maskedStatus(status(), cib, hiddenFrom(cib, caller));
-  }
+  const callerOf = (call: object): Caller => options.callerOf?.(call) ?? { kind: "local" };
 
   return {
     status: rpcHandler(
       ({ brief }, call: object) => ({
-        status: clusterStatusToProto(brief === true ? status.brief() : statusFor(call)),
+        status: clusterStatusToProto(
+          brief === true ? status.brief() : statusFor(status(), engine.replica.cib, callerOf(call)),
+        ),
       }),
       log,
     ),
@@ -141,6 +139,13 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       return { featureLevel: engine.replica.featureLevel };
     }, log),
     raiseAlarm: rpcHandler(alarmCall({ cluster: config.cluster, engine, requests, clock }), log),
-    ...decisionCalls({ engine, decisions, node: config.node, log }),
+    ...decisionCalls({
+      callerOf,
+      agentSecrets: options.agentSecrets,
+      engine,
+      decisions,
+      node: config.node,
+      log,
+    }),
   };
 }

@@ -2,15 +2,35 @@
 import type { ClusterEvent } from "@quorate/core";
 import { maskedEvent } from "@quorate/policy-engine";
 
-/**
- * Masks the event's secrets and adds `founding`, a value chosen at the cluster's bootstrap that
- * makes event ids unique across clusters. The value is added here because it is stored once per
- * cluster, not in each event.
- */
-export function publishedEvent(stored: ClusterEvent, founding: string | null): ClusterEvent {
-  const event = maskedEvent(stored);
-  if (founding === null) return event;
-  const { original } = event;
-  const again = original === undefined ? {} : { original: { ...original, founding } };
-  return { ...event, founding, ...again };
+export interface Audience {
+  /** A value chosen at the cluster's bootstrap, which makes event ids unique across clusters. */
+  readonly founding: string | null;
+  /** False for a reader whose role hides parts of the CIB. */
+  readonly seesValues: boolean;
+}
+
+const SUMMARY_LENGTH_MAX = 200;
+
+/** Masks the event's secrets, and adds `founding`, which is stored once and not in each event. */
+export function publishedEvent(stored: ClusterEvent, audience: Audience): ClusterEvent {
+  const { founding, seesValues } = audience;
+  const event = withChanges(maskedEvent(stored), seesValues);
+  const again =
+    event.original === undefined ? {} : { original: publishedEvent(event.original, audience) };
+  return { ...event, ...(founding === null ? {} : { founding }), ...again };
+}
+
+/** Adds the values of a CIB change to the message, or removes them from the event. */
+function withChanges(event: ClusterEvent, seesValues: boolean): ClusterEvent {
+  if (event.type !== "cib.changed") return event;
+  const { changes, ...data } = event.data;
+  if (changes === undefined || !seesValues) return { ...event, data };
+  const isShort = changes.length <= SUMMARY_LENGTH_MAX;
+  const summary = isShort
+    ? changes
+    : `${changes.slice(0, changes.lastIndexOf(" ", SUMMARY_LENGTH_MAX))} ...`;
+  return {
+    ...event,
+    message: `${data["by"]} changed the CIB to version ${data["version"]}: ${summary}`,
+  };
 }

@@ -8,11 +8,12 @@ import {
   findResource,
   hasTransientAttribute,
   moveOperations,
+  metaOperation,
   nodeOperation,
+  setPropertyOperation,
 } from "@quorate/cib";
-import type { Engine } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
-import { type Clock, rpcHandler } from "@quorate/runtime";
+import { rpcHandler } from "@quorate/runtime";
 import { moveSubject } from "@quorate/scheduler";
 import {
   type ClearMovesRequestProto,
@@ -21,17 +22,12 @@ import {
   type MoveResourceResponseProto,
   type OperateServiceServer,
   OperateServiceService,
+  type SetMaintenanceRequestProto,
   type StandbyNodeRequestProto,
   cibVersionToProto,
 } from "@quorate/wire";
-import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
-
-export interface OperateServiceParts extends CibChangerParts {
-  readonly engine: Pick<Engine, "replica">;
-  /** Identifies the caller. If absent, every caller may change everything. */
-  readonly callerOf?: (call: object) => Caller;
-  readonly clock: Clock;
-}
+import { createCibChanger } from "./cib-changer.ts";
+import { type DefinitionParts, definitionCalls } from "./resource-definition-calls.ts";
 
 const HOUR_MS = 3_600_000;
 /** Dates in a CIB have four-digit years. */
@@ -41,7 +37,7 @@ const SET_ATTRIBUTE = "/quorate.policy.v1.PolicyService/SetAttribute";
 
 type Version = ReturnType<typeof cibVersionToProto>;
 
-export function createOperateService(parts: OperateServiceParts): {
+export function createOperateService(parts: DefinitionParts): {
   readonly definition: typeof OperateServiceService;
   readonly implementation: OperateServiceServer;
 } {
@@ -113,16 +109,40 @@ export function createOperateService(parts: OperateServiceParts): {
     return change([operation], { by, caller: callerOf(call) });
   }
 
-  async function standbyNode(
+  function standbyNode(
     { node, standby, by }: StandbyNodeRequestProto,
     call: object,
   ): Promise<{ version: Version }> {
-    const cib = await latest();
-    const [name, caller] = ["standby", callerOf(call)];
-    const operation = nodeOperation(cib.root, { node, name, value: standby ? "on" : "off" });
+    return setNodeMode({ node, name: "standby", value: standby ? "on" : "off", by }, call);
+  }
+
+  async function setMaintenance(
+    { node, resource, maintenance, by }: SetMaintenanceRequestProto,
+    call: object,
+  ): Promise<{ version: Version }> {
+    const value = String(maintenance);
+    if (node === "" || resource === "" || (node && resource))
+      throw new QuorateError(
+        "QUORATE_USAGE",
+        "name a node, a resource, or neither for the whole cluster",
+      );
+    if (node) return setNodeMode({ node, name: "maintenance", value, by }, call);
+    const { root } = await latest();
+    const operation = resource
+      ? metaOperation(root, { resource, name: "maintenance", value })
+      : setPropertyOperation(root, { name: "maintenance-mode", value });
+    if (operation === null) throw noResource(resource ?? "");
+    return change([operation], { by, caller: callerOf(call) });
+  }
+
+  async function setNodeMode(
+    { node, name, value, by }: Readonly<Record<"node" | "name" | "value" | "by", string>>,
+    call: object,
+  ): Promise<{ version: Version }> {
+    const [cib, caller] = [await latest(), callerOf(call)];
+    const operation = nodeOperation(cib.root, { node, name, value });
     if (operation === null) throw noNode(node);
-    // A transient standby attribute would override the permanent attribute, so the transient
-    // attribute is removed
+    // A transient attribute would override the permanent one, so it is removed
     const isHidden = hasTransientAttribute(cib.root, node, name);
     const subject = { node, name };
     const refused = isHidden ? refusalOf({ path: SET_ATTRIBUTE, subject }, caller, cib) : null;
@@ -140,6 +160,8 @@ export function createOperateService(parts: OperateServiceParts): {
     clearMoves: rpcHandler(clearMoves, log),
     enableResource: rpcHandler(enableResource, log),
     standbyNode: rpcHandler(standbyNode, log),
+    setMaintenance: rpcHandler(setMaintenance, log),
+    ...definitionCalls(parts),
   };
   return { definition: OperateServiceService, implementation };
 }

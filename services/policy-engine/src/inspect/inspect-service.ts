@@ -1,24 +1,55 @@
 /** InspectService: answers questions about the cluster, and changes nothing. */
+import { type Caller, refusalOf } from "@quorate/access";
+import { QuorateError } from "@quorate/core";
 import type { Engine } from "@quorate/policy-engine";
-import { type Logger, type RpcService, rpcHandler } from "@quorate/runtime";
+import { type RpcService, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
 import {
+  type ClusterStatus,
   type InspectServiceServer,
   InspectServiceService,
   type ResourceLogRequestProto,
+  readinessToProto,
 } from "@quorate/wire";
+import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
+import { statusFor } from "../status/redact-status-secrets.ts";
+import { agentCalls } from "./agent-calls.ts";
 import { resourceLog } from "./resource-log.ts";
+import { watchStatus } from "./watch-status.ts";
+import { type WhatIfParts, whatIfCalls } from "./what-if-calls.ts";
 
-export interface InspectServiceParts {
-  readonly engine: Pick<Engine, "replica">;
+export interface InspectServiceParts extends WhatIfParts {
+  readonly engine: Engine;
   readonly queries: Pick<NodeQueries, "ask">;
-  readonly log: Logger;
+  readonly checkReadiness: CheckReadiness;
+  readonly status: () => ClusterStatus;
 }
 
+const WATCH = { path: InspectServiceService.watchStatus.path, subject: {} };
+const LOCAL: Caller = { kind: "local" };
+
 export function createInspectService(parts: InspectServiceParts): RpcService {
-  const { engine, queries, log } = parts;
+  const { engine, queries, checkReadiness, status, callerOf = () => LOCAL, log } = parts;
   const { replica } = engine;
+
+  /** A stream may outlive the caller's role, so the right is checked for every message. */
+  function watched(call: object): ClusterStatus {
+    const refused = refusalOf(WATCH, callerOf(call), replica.cib);
+    if (refused !== null) throw new QuorateError("QUORATE_FORBIDDEN", refused);
+    return statusFor(status(), replica.cib, callerOf(call));
+  }
+
   const implementation: InspectServiceServer = {
+    ...whatIfCalls(parts),
+    ...agentCalls(parts),
+    watchStatus: rpcStreamHandler(
+      (_, stream, call) => watchStatus(engine, () => watched(call), stream),
+      { log },
+    ),
+    readiness: rpcHandler(
+      async () => readinessToProto(await checkReadiness({ thorough: true })),
+      log,
+    ),
     resourceLog: rpcHandler(
       (request: ResourceLogRequestProto) => resourceLog({ replica, queries }, request),
       log,

@@ -2,7 +2,7 @@
 import { clusterValue } from "@quorate/cib";
 import { type Engine, lastDeviceCheck } from "@quorate/policy-engine";
 import { type Clock, type Logger, type QuorateConfig, programVersion } from "@quorate/runtime";
-import type { ClusterStatus } from "@quorate/wire";
+import type { ClusterStatus, Readiness } from "@quorate/wire";
 import { Histogram, Registry } from "prom-client";
 import { recipientReports } from "../calls/notify-service.ts";
 import { type CommitTimesOptions, type Measured, withCommitTimes } from "./commit-times.ts";
@@ -10,7 +10,7 @@ import type { MetricFamily } from "./metric-family.ts";
 import { type MetricsListener, openMetricsListener } from "./metrics-listener.ts";
 import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { pacemakerMetrics } from "./pacemaker-metrics.ts";
-import { quorateMetrics } from "./quorate-metrics.ts";
+import { quorateMetrics, readinessMetrics } from "./quorate-metrics.ts";
 import { type ResourceCounts, createResourceCounter } from "./resource-counts.ts";
 import { serviceMetrics } from "./service-cpu-and-memory.ts";
 import { writeMetrics } from "./write-metrics.ts";
@@ -18,7 +18,7 @@ import { writeMetrics } from "./write-metrics.ts";
 export interface NodeMetrics {
   /** Wrappers for the engine and the store that measure commit latency. */
   readonly measured: Measured;
-  open(status: () => ClusterStatus): Promise<MetricsListener>;
+  open(status: () => ClusterStatus, readiness: () => Readiness | null): Promise<MetricsListener>;
 }
 
 export interface NodeMetricsOptions extends Pick<CommitTimesOptions, "save"> {
@@ -53,7 +53,7 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
       clock,
       observe: (seconds) => commits.observe(seconds),
     }),
-    open: (status) =>
+    open: (status, readiness) =>
       openMetricsListener({
         address,
         log,
@@ -65,6 +65,7 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
               wallMs: clock.wallMs(),
               resourceCounts: countResources(engine.replica.outbox),
             }),
+            ...readinessMetrics(readiness()),
             ...(await serviceMetrics(config)),
           ];
           return (await writeMetrics(families)) + (await registry.metrics());

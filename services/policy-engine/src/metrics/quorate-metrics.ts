@@ -4,7 +4,7 @@ import type { RecipientReport } from "@quorate/notifier";
 import type { DeviceCheckRecord } from "@quorate/fencing-gateway";
 import type { PeerReport } from "@quorate/membership";
 import { configuredId } from "@quorate/replica";
-import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
+import type { ClusterStatus, Readiness, ResourceStatus } from "@quorate/wire";
 import { type MetricFamily, counter, gauge } from "./metric-family.ts";
 import type { ResourceCounts } from "./resource-counts.ts";
 
@@ -49,6 +49,17 @@ export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
     ...fencingMetrics(source),
     ...twoNodeMetrics(status),
     ...deliveryMetrics(source),
+  ];
+}
+
+/** `readiness` is null except on the DC. */
+export function readinessMetrics(readiness: Readiness | null): readonly MetricFamily[] {
+  return [
+    gauge(
+      "quorate_failover_ready",
+      "Whether the cluster would survive the loss of the node; only on the DC",
+      (readiness?.nodes ?? []).map(({ node, verdict }) => [{ node }, verdict === "yes"]),
+    ),
   ];
 }
 

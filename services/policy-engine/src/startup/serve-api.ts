@@ -33,10 +33,12 @@ import { createRecoveryService } from "../calls/recovery-service.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { closedAddressText } from "../status/status-warnings.ts";
 import { createWatchdogService } from "../calls/watchdog-service.ts";
-import { createChangeEvents } from "../history/change-events.ts";
 import { createHistoryService } from "../history/history-service.ts";
 import { createInspectService } from "../inspect/inspect-service.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
+import type { Analyst } from "../analysis/analyst.ts";
+import type { CheckReadiness } from "../analysis/check-readiness.ts";
+import { createUserService } from "../calls/user-service.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import type { StartedTasks } from "./start-tasks.ts";
@@ -51,29 +53,36 @@ export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "rin
   readonly preflight: Preflight;
   readonly keys: KeyExchange;
   readonly queries: NodeQueries;
+  readonly analyst: Analyst;
+  readonly checkReadiness: CheckReadiness;
   readonly askGateway: FenceTestParts["askGateway"];
 }
 
 export async function serveApi(options: StartOptions, given: ApiParts): Promise<void> {
   const { config, clock, log, shutdown } = options;
   const { loop, requests, decisions, preflight, keys, queries, askGateway: ask } = given;
-  const { tasks, disk, status, bus, ring } = given;
+  const { tasks, disk, status, bus, ring, analyst, checkReadiness } = given;
   const { node } = config;
   const { engine, outbox } = loop;
   const parts = { config, engine, requests, outbox, decisions, clock, log };
   const agentSecrets = createAgentSecrets(config, runProcess);
-  const addChanges = createChangeEvents(engine.replica, agentSecrets);
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
-    const changing = { engine, requests, disk, clock, agentSecrets, log, ...who };
-    const policyService = createPolicyService({ ...parts, ...who, status, askGateway: ask });
-    const events = createEventService({ engine, requests, outbox, addChanges, log, ...who });
+    const changing = { config, engine, requests, disk, clock, agentSecrets, log, ...who };
+    const policyService = createPolicyService({
+      ...parts,
+      ...who,
+      agentSecrets,
+      status,
+      askGateway: ask,
+    });
+    const events = createEventService({ engine, requests, outbox, log, ...who });
     return [
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
       createOperateService(changing),
       createHistoryService(changing),
-      createInspectService({ engine, queries, log }),
+      createInspectService({ ...changing, queries, status, analyst, checkReadiness }),
       { definition: EventServiceService, implementation: events },
     ];
   };
@@ -109,6 +118,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       ...(config.rpc.tls === undefined ? {} : { tls: config.rpc.tls }),
     });
   const documents = createDocumentService(parts);
+  const users = { ...parts, disk, agentSecrets };
   const alerts = createNotifyService(parts);
   const machines = createPreflightService({ preflight, log });
   const addresses = (): readonly string[] => controlAddresses({ config, engine });
@@ -117,7 +127,13 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     config,
     engine,
     control,
-    services: (callerOf) => [...servicesFor(callerOf), documents, alerts, machines],
+    services: (callerOf) => [
+      ...servicesFor(callerOf),
+      createUserService({ ...users, callerOf }),
+      documents,
+      alerts,
+      machines,
+    ],
     publicServices: [createJoinService({ config, engine, requests, ring, preflight, clock, log })],
     login,
     clock,
@@ -126,6 +142,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   shutdown.on("control listeners", () => listeners.close(CLOSE_DEADLINE_MS));
   const local = await serve(serviceAddress(config.paths.run, "policy-engine"), [
     ...services,
+    createUserService(users),
     recovery,
     watchdog,
     createKeyService({ keys, log }),

@@ -22,6 +22,7 @@ const CLOSE_STEPS = [
   "network file",
   "local services",
   "fallback routes",
+  "analysis",
   "scheduler",
   "decision store",
   "bus connection",

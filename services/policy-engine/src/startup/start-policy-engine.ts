@@ -4,6 +4,8 @@ import { join } from "node:path";
 import type { EngineInput, Engine } from "@quorate/policy-engine";
 import { busSubjects } from "@quorate/core";
 import { type Bus, createReadiness, every } from "@quorate/runtime";
+import { createAnalyst } from "../analysis/analyst.ts";
+import { createReadinessCheck, ownMissingParts } from "../analysis/check-readiness.ts";
 import { openDecisionStore } from "../store/decision-store.ts";
 import { createFallbackRoutes } from "../bus/fallback-routes.ts";
 import { createKeyExchange } from "../bus/key-exchange.ts";
@@ -98,10 +100,10 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   });
   const queries = createNodeQueries({
     node: config.node,
-    answerLocally: async ({ value }) => ({
-      $case: "operations",
-      value: await localServices.listOperations(value),
-    }),
+    answerLocally: async ({ $case, value }) =>
+      $case === "operations"
+        ? { $case, value: await localServices.listOperations(value) }
+        : { $case, value: await ownMissingParts(value, options) },
     fallbackRoutes,
     subjects,
     log,
@@ -124,10 +126,16 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     log,
     askFenceDevices: () => checkAllDevices({ engine, askGateway: ask, newId: randomUUID }, null),
   });
-  const shared = { ...connection, loop, askGateway: ask };
+  const analyst = createAnalyst(clock);
+  shutdown.on("analysis", () => analyst.close());
+  const checkReadiness = createReadinessCheck({ config, live, engine, queries, analyst });
+  const shared = { ...connection, loop, askGateway: ask, queries, analyst, checkReadiness };
   const started = startTasks(options, shared);
-  await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys, queries });
-  const metricsListener = await metrics?.open(started.status);
+  await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys });
+  const metricsListener = await metrics?.open(
+    started.status,
+    () => started.tasks.readiness.readiness,
+  );
   shutdown.on("metrics listener", () => metricsListener?.close());
   shutdown.on("leadership", () => resign({ engine, post }));
   readiness.set("rpc", true, "");

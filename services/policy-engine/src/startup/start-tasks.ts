@@ -3,6 +3,8 @@ import { randomUUID } from "node:crypto";
 import { type DiskStall, BackgroundTasks, PolicyLoop, diskStalls } from "@quorate/policy-engine";
 import { readConfigProblems, systemTimers, witnessesOf, runProcess } from "@quorate/runtime";
 import { detectPlatform, inspectPacemaker } from "@quorate/machine";
+import { reasonOf } from "@quorate/core";
+import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createDiskWatch } from "../store/disk-watch.ts";
 import { configNotes } from "../node/config-notices-for-status.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
@@ -17,6 +19,7 @@ import type { NetworkFilePorts } from "@quorate/policy-engine";
 
 export interface TaskParts extends Pick<BusConnection, "busConfig" | "busState"> {
   readonly loop: PolicyLoop;
+  readonly checkReadiness: CheckReadiness;
   readonly askGateway: FenceTestParts["askGateway"];
 }
 
@@ -66,6 +69,11 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
         askGateway: (gateway, request, onReply) => void ask(gateway, request).then(onReply),
       },
       networkFile: networkFile(options),
+      evaluateReadiness: (onDone) =>
+        void parts.checkReadiness({ thorough: false }).then(onDone, (error: unknown) => {
+          log.warn({ why: reasonOf(error) }, "cannot evaluate the failover readiness");
+          onDone(null);
+        }),
     },
   );
   shutdown.on("background tasks", () => tasks.stop());

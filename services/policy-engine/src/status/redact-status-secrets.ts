@@ -1,4 +1,5 @@
 /** The status for readers who may not see secrets. */
+import { type Caller, hiddenFrom, isRestricted } from "@quorate/access";
 import { type Cib, type XmlElement, nodeAttributeMasker } from "@quorate/cib";
 import type { ClusterStatus } from "@quorate/wire";
 
@@ -17,4 +18,9 @@ export function maskedStatus(
     attributes: mask(node.name, node.attributes),
   }));
   return { ...status, nodes };
+}
+
+/** Returns the status as the caller may see it. */
+export function statusFor(status: ClusterStatus, cib: Cib, caller: Caller): ClusterStatus {
+  return isRestricted(cib, caller) ? maskedStatus(status, cib, hiddenFrom(cib, caller)) : status;
 }

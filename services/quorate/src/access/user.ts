@@ -2,23 +2,15 @@
 import { randomBytes } from "node:crypto";
 import {
   USERS_DOCUMENT,
-  type UserList,
+  type UserStore,
+  groupsWithAccess,
   isAclEnabled,
-  parseUsers,
+  listUsers,
+  putUser,
+  removeUser,
   userNameProblem,
-  usersText,
 } from "@quorate/access";
-import {
-  BUILT_IN_ROLES,
-  type XmlElement,
-  attribute,
-  child,
-  children,
-  freeId,
-  makeElement,
-  serializeXml,
-} from "@quorate/cib";
-import type { QuorateClient } from "@quorate/client";
+import { BUILT_IN_ROLES } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
@@ -31,7 +23,6 @@ import {
   withOutputAs,
   parseDuration,
 } from "@quorate/cli";
-import { retryStale } from "@quorate/core";
 import { type Command, InvalidArgumentError } from "commander";
 
 const VALID_MINUTES = 60;
@@ -56,6 +47,9 @@ export function addUserCommands(program: Command, cli: Cli): void {
   withOutputAs(user.command("list").description("list users with their roles and keys")).action(
     cli.action(({ outputAs }: { outputAs: OutputAs }) => list(cli, outputAs)),
   );
+  withOutputAs(user.command("whoami").description("show your own name and role")).action(
+    cli.action(({ outputAs }: { outputAs: OutputAs }) => whoAmI(cli, outputAs)),
+  );
   const removal = user
     .command("remove <name>")
     .description("revoke all of a user's access immediately");
@@ -70,17 +64,10 @@ interface AddOptions {
 async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise<number> {
   const problem = userNameProblem(name);
   if (problem !== null) throw new CommandFailure(EXIT.usage, problem);
-  const client = await cli.client();
-  const { user: by } = cli.environment;
-  const acls = aclsOf((await fetchCib(client)).root);
-  const roles = role === undefined ? currentRoles(acls, name) : [role];
-  if (role !== undefined) requireRole(acls, role);
-  await changeUsers(client, by, (users) =>
-    Object.hasOwn(users, name)
-      ? users
-      : { ...users, [name]: { id: randomBytes(ID_BYTES).toString("hex"), certificates: [] } },
-  );
-  if (role !== undefined) await giveRole(cli, client, { name, role });
+  const [client, store] = [await cli.client(), await storeOf(cli)];
+  const roles = role === undefined ? await currentRoles(store, name) : [role];
+  if (await putUser(store, { name, role: role ?? null }))
+    cli.printText("Set the cluster property enable-acl=true, so roles are now enforced.");
   const { token, addresses } = await client.invite({ user: name, validSeconds: valid * 60 });
   cli.printText(`${name} has the role ${roles.join(", ")}.`);
   cli.note({ user: name, roles });
@@ -103,79 +90,45 @@ async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise
  * Returns the user's current roles.
  * @throws CommandFailure if the user has no role yet, in which case `--role` is required.
  */
-function currentRoles(acls: XmlElement, name: string): readonly string[] {
-  const target = targetOf(acls, name);
-  const roles = target === null ? [] : rolesOf(target);
+async function currentRoles(store: UserStore, name: string): Promise<readonly string[]> {
+  const roles = (await listUsers(store)).find((user) => user.name === name)?.roles ?? [];
   if (roles.length > 0) return roles;
   const message = `${name} has no role yet: add --role with one of ${BUILT_IN_ROLES.join(", ")}`;
   throw new CommandFailure(EXIT.usage, message);
 }
 
-function requireRole(acls: XmlElement, role: string): void {
-  const isKnown =
-    BUILT_IN_ROLES.some((ready) => ready === role) ||
-    children(acls, "acl_role").some((one) => attribute(one, "id") === role);
-  if (!isKnown) {
-    throw new CommandFailure(
-      EXIT.notFound,
-      `there is no role ${role}: use ${BUILT_IN_ROLES.join(", ")}, ` +
-        "or define it in the CIB's acls section",
-    );
-  }
-}
-
-async function giveRole(
-  cli: Cli,
-  client: QuorateClient,
-  { name, role }: { name: string; role: string },
-): Promise<void> {
-  const cib = await fetchCib(client);
+/** Works on the CIB and the document, because nodes before 0.4.0 have no UserService. */
+async function storeOf(cli: Cli): Promise<UserStore> {
+  const client = await cli.client();
   const { user: by } = cli.environment;
-  const acls = aclsOf(cib.root);
-  const present = targetOf(acls, name);
-  const id = present === null ? freeId(cib.root, name) : (attribute(present, "id") ?? name);
-  const named = present?.attributes ?? (id === name ? { id } : { id, name });
-  const target = makeElement("acl_target", named, [makeElement("role", { id: role })]);
-  const xml = serializeXml(target);
-  await client.cibApply(
-    present === null
-      ? { kind: "create", section: "acls", xml, parentId: null }
-      : { kind: "replace", section: "acls", xml, force: false },
-    by,
-  );
-  if (isAclEnabled(cib)) return;
-  await client.cibApply(enableAclOperation(cib.root), by);
-  cli.printText("Set the cluster property enable-acl=true, so roles are now enforced.");
+  return {
+    readCib: () => fetchCib(client),
+    changeCib: (operation) => client.cibApply(operation, by),
+    readUsers: () => client.getDocument(USERS_DOCUMENT),
+    writeUsers: (change) => client.putDocument({ name: USERS_DOCUMENT, ...change, by }),
+    newId: () => randomBytes(ID_BYTES).toString("hex"),
+  };
 }
 
-function enableAclOperation(root: XmlElement): Parameters<QuorateClient["cibApply"]>[0] {
-  const options =
-    child(child(root, "configuration") ?? root, "crm_config") ?? makeElement("crm_config");
-  const sets = children(options, "cluster_property_set");
-  const set = sets.find((one) => attribute(one, "id") === "cib-bootstrap-options") ?? sets[0];
-  const pair = set?.children.find((one) => attribute(one, "name") === "enable-acl");
-  const setId = (set && attribute(set, "id")) ?? freeId(root, "cib-bootstrap-options");
-  const id = (pair && attribute(pair, "id")) ?? freeId(root, `${setId}-enable-acl`);
-  const changed = makeElement("nvpair", { id, name: "enable-acl", value: "true" });
-  const xml = serializeXml(makeElement("cluster_property_set", { id: setId }, [changed]));
-  return { kind: "modify", section: "crm_config", xml, allowCreate: true };
+async function whoAmI(cli: Cli, outputAs: OutputAs): Promise<number> {
+  const identity = await (await cli.client()).whoAmI();
+  const { user, roles } = identity;
+  if (outputAs === "json") cli.printJson(identity);
+  else if (user === null) cli.printText("You are an administrator of this node, with full access.");
+  else
+    cli.printLine(
+      `You are ${user}, with the role ${roles.join(", ") || "of a node's administrator"}.`,
+    );
+  return EXIT.ok;
 }
 
 async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
-  const client = await cli.client();
-  const [cib, { users }] = [await fetchCib(client), await readUsers(client)];
-  const targets = children(aclsOf(cib.root), "acl_target");
-  const names = new Set([...targets.map(nameOfTarget), ...Object.keys(users)]);
-  const rows = [...names].toSorted().map((name) => {
-    const target = targets.find((one) => nameOfTarget(one) === name);
-    const roles = target === undefined ? [] : rolesOf(target);
-    const keys = users[name]?.certificates ?? [];
-    return {
-      name,
-      roles,
-      keys: keys.map(({ from, addedAt }) => ({ from, addedAt: new Date(addedAt).toISOString() })),
-    };
-  });
+  const store = await storeOf(cli);
+  const rows = (await listUsers(store)).map(({ name, roles, keys }) => ({
+    name,
+    roles,
+    keys: keys.map(({ from, addedAtMs }) => ({ from, addedAt: new Date(addedAtMs).toISOString() })),
+  }));
   if (outputAs === "json") {
     cli.printJson(rows);
     return EXIT.ok;
@@ -189,7 +142,7 @@ async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
     const from = keys.length === 0 ? "" : `  from ${machinesOf(keys)}`;
     cli.printLine(`${name.padEnd(width)}  ${roles.join(", ") || "no role"}${from}`);
   }
-  if (rows.length > 0 && !isAclEnabled(cib))
+  if (rows.length > 0 && !isAclEnabled(await store.readCib()))
     cli.printText(
       "These roles are not enforced, because the cluster property enable-acl is not true.",
     );
@@ -206,27 +159,10 @@ async function remove(cli: Cli, name: string): Promise<number> {
       "run this on a node, or ask another administrator";
     throw new CommandFailure(EXIT.usage, message);
   }
-  const client = await cli.client();
-  const { user: by } = cli.environment;
-  const { users } = await readUsers(client);
-  const { root } = await fetchCib(client);
-  const acls = aclsOf(root);
-  const targets = children(acls, "acl_target").filter((one) => nameOfTarget(one) === name);
-  if (targets.length === 0 && !Object.hasOwn(users, name)) {
-    throw new CommandFailure(EXIT.notFound, `there is no user ${name}. See \`quorate user list\`.`);
-  }
-  // Remove the keys first, so that the user is locked out before anything else changes
-  await changeUsers(client, by, (present) =>
-    Object.hasOwn(present, name)
-      ? Object.fromEntries(Object.entries(present).filter(([one]) => one !== name))
-      : present,
-  );
-  for (const target of targets) {
-    const xml = serializeXml(makeElement("acl_target", { id: attribute(target, "id") ?? "" }));
-    await client.cibApply({ kind: "delete", section: "acls", xml }, by);
-  }
+  const store = await storeOf(cli);
+  await removeUser(store, name);
   cli.printText(`Removed and disconnected ${name}.`);
-  const groups = children(acls, "acl_group").map(nameOfTarget);
+  const groups = groupsWithAccess(await store.readCib());
   if (groups.length > 0) {
     cli.printText(
       `Members of these Unix groups still have access on the nodes: ${groups.join(", ")}.`,
@@ -241,44 +177,6 @@ async function remove(cli: Cli, name: string): Promise<number> {
  */
 function machinesOf(keys: readonly { readonly from: string }[]): string {
   return [...new Set(keys.map(({ from }) => from))].join(", ");
-}
-
-function rolesOf(target: XmlElement): readonly string[] {
-  return children(target, "role").map((one) => attribute(one, "id") ?? "");
-}
-
-function aclsOf(root: XmlElement): XmlElement {
-  return child(child(root, "configuration") ?? root, "acls") ?? makeElement("acls");
-}
-
-function nameOfTarget(target: XmlElement): string {
-  return attribute(target, "name") ?? attribute(target, "id") ?? "";
-}
-
-function targetOf(acls: XmlElement, name: string): XmlElement | null {
-  return children(acls, "acl_target").find((target) => nameOfTarget(target) === name) ?? null;
-}
-
-async function readUsers(
-  client: QuorateClient,
-): Promise<{ readonly version: number; readonly users: UserList }> {
-  const document = await client.getDocument(USERS_DOCUMENT);
-  const parsed = parseUsers(document?.text ?? null);
-  if (!parsed.ok) throw new CommandFailure(EXIT.badData, parsed.error);
-  return { version: document?.version ?? 0, users: parsed.value };
-}
-
-function changeUsers(
-  client: QuorateClient,
-  by: string,
-  change: (users: UserList) => UserList,
-): Promise<void> {
-  return retryStale(async () => {
-    const { version: expected, users } = await readUsers(client);
-    const changed = change(users);
-    if (changed === users) return;
-    await client.putDocument({ name: USERS_DOCUMENT, expected, text: usersText(changed), by });
-  });
 }
 
 function parseMinutes(text: string): number {

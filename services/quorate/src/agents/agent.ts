@@ -1,10 +1,11 @@
-/** `quorate agent`: lists the agents installed on this machine and shows their metadata. */
+/** `quorate agent`: lists the agents of the node that the command talks to, with their metadata. */
 import {
   AGENT_CLASSES,
   type AgentClass,
   findAgent,
   installedAgents,
   metaDataOf,
+  remoteAgentsOf,
 } from "@quorate/agent-discovery";
 import {
   type Cli,
@@ -65,7 +66,8 @@ async function listAgents(cli: Cli, given: string, outputAs: OutputAs): Promise<
   }
   const all = await installedAgents(cli.environment, standard);
   const names = all.filter((name) => name.startsWith(`${standard}:${provider && `${provider}:`}`));
-  if (names.length === 0) throw new CommandFailure(EXIT.notFound, noneText(given, standard, all));
+  if (names.length === 0)
+    throw new CommandFailure(EXIT.notFound, noneText(given, standard, all, await machineName(cli)));
   const width = Math.max(...names.map((name) => name.length));
   const listed: { readonly name: string; readonly description: string }[] = [];
   for await (const [name, metaData] of fetchMetaData(cli, names)) {
@@ -84,13 +86,18 @@ function ownText(name: string): string {
   return isOwn ? "Built into Quorate: see docs/fence-devices.md" : "";
 }
 
-function noneText(given: string, standard: AgentClass, all: readonly string[]): string {
+function noneText(
+  given: string,
+  standard: AgentClass,
+  all: readonly string[],
+  machine: string,
+): string {
   const providers = [...new Set(all.map((name) => name.split(":")[1]))].join(", ");
   const others = standard === "ocf" && all.length > 0 ? `; providers: ${providers}` : "";
   const install = standard === "ocf" ? "resource-agents" : "fence-agents";
   return others === "" && standard !== "systemd" && standard !== "lsb"
-    ? `no ${given} agents are installed on this machine; on Debian: apt install ${install}`
-    : `no ${given} agents are installed on this machine${others}`;
+    ? `no ${given} agents are installed on ${machine}; on Debian: apt install ${install}`
+    : `no ${given} agents are installed on ${machine}${others}`;
 }
 
 /** Fetches the agents' metadata concurrently, and yields the results in the order of `names`. */
@@ -154,11 +161,11 @@ function exampleLines(
  * @throws CommandFailure if no agent or several agents match.
  */
 export async function agentNamed(
-  { environment }: Cli,
+  cli: Cli,
   given: string,
   classes?: readonly AgentClass[],
 ): Promise<string> {
-  const found = await findAgent(environment, given, classes);
+  const found = await findAgent(cli.environment, given, classes);
   switch (found.kind) {
     case "found":
       return found.name;
@@ -173,8 +180,12 @@ export async function agentNamed(
         /^(?:systemd|lsb):/.exec(given)?.[0].slice(0, -1) ?? classes?.join(" ") ?? "";
       const command = `quorate agent list ${standard === "ocf" ? "" : standard}`.trimEnd();
       const list = `See \`${command}\``;
-      const message = `this machine has no agent ${given}${guess === "" ? `. ${list}` : guess}`;
+      const message = `${await machineName(cli)} has no agent ${given}${guess === "" ? `. ${list}` : guess}`;
       throw new CommandFailure(EXIT.notFound, message);
     }
   }
+}
+
+async function machineName({ environment }: Cli): Promise<string> {
+  return (await remoteAgentsOf(environment))?.node ?? "this machine";
 }

@@ -12,6 +12,9 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
+// The first lookup of an agent's private parameters may take too long on a busy machine
+beforeAll(async () => void (await cluster.cib("observer")));
+
 async function setPair(id: string, value: string): Promise<string> {
   const xml = `<nvpair id="${id}" value="${value}"/>`;
   const operation = { kind: "modify", section: "resources", xml, allowCreate: false } as const;

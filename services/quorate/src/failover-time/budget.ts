@@ -2,7 +2,7 @@
  * `quorate budget`: shows the worst-case failover time, any conflicting timeouts, and the duration
  * of the last failover.
  */
-import { type Cib, attribute, child, clusterValue, descendants } from "@quorate/cib";
+import type { Cib } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
@@ -13,17 +13,9 @@ import {
   withOutputAs,
 } from "@quorate/cli";
 import { alarmLine, localTimeText } from "@quorate/terminal";
-import {
-  type FailoverBudget,
-  type NoticeSettings,
-  RACE_DELAY_MS,
-  failoverBudget,
-} from "@quorate/policy-engine";
+import { type FailoverBudget, type NoticeSettings, budgetOf } from "@quorate/policy-engine";
 import type { ClusterEvent } from "@quorate/core";
-import { allFenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
 import { twoNodeGapText } from "@quorate/preflight";
-import { schedule } from "@quorate/scheduler";
-import { asFreshCluster, fullNodes } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
 import { type MeasuredFailover, renderBudget } from "./render-budget.ts";
 
@@ -72,46 +64,6 @@ async function printBudget(
 
 async function readGiven(cli: Cli, file: string): Promise<Cib> {
   return (await readCibFile(cli, file)).cib;
-}
-
-/** Without `isTwoNode`, the CIB decides whether two-node mode is on. */
-export function budgetOf(
-  cib: Cib,
-  settings: NoticeSettings & { readonly isTwoNode?: boolean },
-  nowMs: number,
-): FailoverBudget {
-  const nodes = nodesOf(cib);
-  const isTwoNode = settings.isTwoNode ?? (nodes.length === 2 && clusterValue(cib, "two-node"));
-  const mode = isTwoNode ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
-  const { graph } = schedule(asFreshCluster(cib, nowMs, nodes), nowMs);
-  return failoverBudget({ cib, nodes, graph, settings, ...mode });
-}
-
-/**
- * Returns the cluster's node names. A CIB that no cluster has used yet may list no nodes; the names
- * are then taken from fence devices or constraints.
- */
-function nodesOf(cib: Cib): readonly string[] {
-  const listed = fullNodes(cib);
-  if (listed.length > 0) return listed;
-  const options = allFenceDevices(cib.root).map((device) => readDeviceOptions(device));
-  const fed = options.flatMap(({ hostMap, hostList }) => [...hostMap.keys(), ...hostList]);
-  return [...new Set(fed.length > 0 ? fed : preferredNodes(cib))];
-}
-
-/**
- * Returns the nodes named in location constraints. In a Heartbeat 2 CIB, these constraints may be
- * the only place where nodes are named.
- */
-function preferredNodes({ root }: Cib): readonly string[] {
-  const constraints = child(child(root, "configuration") ?? root, "constraints");
-  return [...descendants(constraints ?? root)].flatMap((element) => {
-    if (element.name === "rsc_location") return attribute(element, "node") ?? [];
-    const isName = element.name === "expression" && attribute(element, "attribute") === "#uname";
-    return isName && attribute(element, "operation") === "eq"
-      ? (attribute(element, "value") ?? [])
-      : [];
-  });
 }
 
 const DEFAULT_SETTINGS: NoticeSettings = {

@@ -2,7 +2,8 @@
 import type { Cib } from "@quorate/cib";
 import type { Cli } from "@quorate/cli";
 import { type FailoverTime, clusterParts } from "@quorate/pvfs2";
-import { budgetOf, noticeSettings } from "./budget.ts";
+import { budgetOf } from "@quorate/policy-engine";
+import { noticeSettings } from "./budget.ts";
 
 /** Returns null if no server can fail over. */
 export async function longestFailover(cli: Cli, cib: Cib): Promise<FailoverTime | null> {

@@ -18,8 +18,13 @@ import {
   withSection,
 } from "@quorate/cib";
 import { type Result, err, ok } from "@quorate/core";
-import { didYouMean, injectOperation } from "@quorate/scheduler";
-import type { OperationSpec } from "./op-spec.ts";
+import { type PretendedResult, injectOperation } from "./inject-operation.ts";
+import { didYouMean } from "./why/did-you-mean.ts";
+
+export interface OperationSpec extends PretendedResult {
+  /** The operation as the user typed it. */
+  readonly text: string;
+}
 
 export interface Injection {
   /** Whether the cluster has quorum, or null to keep the value in the CIB. */

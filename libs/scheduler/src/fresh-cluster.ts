@@ -9,7 +9,7 @@ import {
   makeElement,
   withSection,
 } from "@quorate/cib";
-import { NO_INJECTION, inject } from "../simulate/inject.ts";
+import { NO_INJECTION, inject } from "./inject-events.ts";
 
 export function asFreshCluster(
   cib: Cib,

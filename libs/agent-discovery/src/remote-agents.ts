@@ -1,0 +1,53 @@
+/** When the command talks to another machine, the agents that count are those of the cluster. */
+import type { CliEnvironment } from "@quorate/cli";
+import { isQuorateError } from "@quorate/core";
+import type { AgentPlaces } from "@quorate/machine/agents";
+import type { AgentMetaData } from "@quorate/ocf";
+
+/** The part of a command's environment that says where the agents are. */
+export interface AgentEnvironment extends Pick<
+  CliEnvironment,
+  "env" | "agentDirectories" | "remoteClient"
+> {
+  /** Default: the places in this machine's configuration file. */
+  readonly agentPlaces?: AgentPlaces;
+}
+
+export interface RemoteAgents {
+  /** The node that answers. */
+  readonly node: string;
+  list(standard: string): Promise<readonly string[]>;
+  /** Resolves with null if the agent is not installed, or has no metadata. */
+  describe(agent: string): Promise<AgentMetaData | null>;
+}
+
+const cache = new WeakMap<AgentEnvironment, Promise<RemoteAgents | null>>();
+
+/**
+ * Resolves with null if the command talks to this machine. Also null if the node does not answer,
+ * because commands on files must work without a cluster, and older nodes cannot list their agents.
+ */
+export function remoteAgentsOf(environment: AgentEnvironment): Promise<RemoteAgents | null> {
+  const found = cache.get(environment) ?? connect(environment).catch(() => null);
+  cache.set(environment, found);
+  return found;
+}
+
+async function connect({
+  agentDirectories,
+  remoteClient,
+}: AgentEnvironment): Promise<RemoteAgents | null> {
+  const client = agentDirectories === undefined ? await remoteClient?.() : null;
+  if (!client) return null;
+  const { node, agents: ocf } = await client.listAgents("ocf");
+  return {
+    node,
+    list: async (standard) =>
+      standard === "ocf" ? ocf : (await client.listAgents(standard)).agents,
+    describe: (agent) =>
+      client.describeAgent(agent).catch((error: unknown) => {
+        if (isQuorateError(error) && error.code === "QUORATE_NOT_FOUND") return null;
+        throw error;
+      }),
+  };
+}

@@ -1,0 +1,76 @@
+import { emptyCib } from "@quorate/cib";
+import { applyCommand, createReplica } from "@quorate/replica";
+import { expect, test } from "vitest";
+import type { Obstacle, Readiness } from "../explain/readiness-report.ts";
+import { fakeTaskContext } from "../testbed/fake-task-context.ts";
+import { ReadinessWatch } from "./readiness-watch.ts";
+
+function bench(node = "n1") {
+  const replica = createReplica(["n1", "n2"], emptyCib());
+  const members = [{ node: "n1", bootId: "b" }];
+  applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "n1", members, gone: [] });
+  const clock = { nowMs: 0 };
+  const state = { evaluations: 0, kind: null as Obstacle["kind"] | null, fails: false };
+  const watch = new ReadinessWatch(fakeTaskContext({ node, replica, clock }), (onDone) => {
+    state.evaluations += 1;
+    const obstacles =
+      state.kind === null
+        ? []
+        : [{ kind: state.kind, resources: ["web"], cause: "a ban", remedy: "" }];
+    onDone(state.fails ? null : ({ nodes: [{ node: "n1", obstacles }] } as unknown as Readiness));
+  });
+  const change = (): void => void (replica.cib = { ...replica.cib });
+  const run = (seconds: number, each = (): void => {}): void => {
+    for (let second = 0; second < seconds; second += 1) {
+      clock.nowMs += 1_000;
+      each();
+      watch.tick();
+    }
+  };
+  return { watch, state, change, run };
+}
+
+test("the DC evaluates once after a change, and never while nothing changes", () => {
+  const { state, change, run } = bench();
+  run(3_600);
+  expect(state.evaluations).toBe(1);
+  run(5, change);
+  run(3_600);
+  expect(state.evaluations).toBe(2);
+});
+
+test("another node never evaluates", () => {
+  const { state, run } = bench("n2");
+  run(600);
+  expect(state.evaluations).toBe(0);
+});
+
+test("a cluster that never settles is evaluated every two minutes", () => {
+  const { state, change, run } = bench();
+  run(250, change);
+  expect(state.evaluations).toBe(2);
+});
+
+test("a failed evaluation is repeated, and leaves the readiness unknown", () => {
+  const { watch, state, run } = bench();
+  state.fails = true;
+  run(200);
+  expect([state.evaluations, watch.findings]).toEqual([2, null]);
+});
+
+test("a placement obstacle is a problem, which ends soon after the fix", () => {
+  const { watch, state, change, run } = bench();
+  state.kind = "placement";
+  run(40);
+  expect(watch.findings).toMatchObject([
+    {
+      kind: "no-failover",
+      node: "n1",
+      text: expect.stringContaining("web would stay down: a ban"),
+    },
+  ]);
+  state.kind = "quorum";
+  change();
+  run(3);
+  expect(watch.findings).toEqual([]);
+});

@@ -1,0 +1,89 @@
+/** The questions that need the scheduler. They run in analysis-thread.ts. */
+import { type Cib, type CibOperation, applyOperation } from "@quorate/cib";
+import { QuorateError } from "@quorate/core";
+import {
+  type FailoverBudget,
+  type NoticeSettings,
+  type Readiness,
+  type ReadinessInput,
+  budgetOf,
+  evaluateReadiness,
+} from "@quorate/policy-engine";
+import {
+  type MissingParts,
+  type TargetNeeds,
+  preflightNeeds,
+  targetGaps,
+  targetNeeds,
+} from "@quorate/preflight";
+import {
+  type Decision,
+  type Injection,
+  NO_INJECTION,
+  type ResourceExplanation,
+  type WhyQuestion,
+  explainResource,
+  explanationLines,
+  inject,
+  schedule,
+} from "@quorate/scheduler";
+
+export interface ReadinessJob extends Pick<ReadinessInput, "settings" | "votes"> {
+  /** Null for a node that did not answer. */
+  readonly missing: ReadonlyMap<string, MissingParts | null>;
+}
+
+export interface SimulateJob extends Pick<Injection, "nodeFail" | "nodeDown" | "nodeUp"> {
+  readonly changes: readonly CibOperation[];
+}
+
+export interface Jobs {
+  needs(cib: Cib, nowMs: number, input: null): TargetNeeds;
+  readiness(cib: Cib, nowMs: number, input: ReadinessJob): Readiness;
+  budget(
+    cib: Cib,
+    nowMs: number,
+    input: NoticeSettings & { readonly isTwoNode: boolean },
+  ): FailoverBudget;
+  simulate(
+    cib: Cib,
+    nowMs: number,
+    input: SimulateJob,
+  ): Pick<Decision, "fencing" | "actions" | "assignments" | "warnings">;
+  explain(
+    cib: Cib,
+    nowMs: number,
+    input: WhyQuestion,
+  ): ResourceExplanation & { readonly lines: readonly string[] };
+}
+
+export const JOBS: Jobs = {
+  needs: (cib) => targetNeeds(preflightNeeds(cib, [])),
+  readiness(cib, nowMs, { missing, ...input }) {
+    const needs = preflightNeeds(cib, []);
+    const lacks = [...missing].flatMap(([node, parts]) =>
+      parts === null ? [] : targetGaps(needs, node, parts),
+    );
+    const unchecked = [...missing.keys()].filter((node) => missing.get(node) === null);
+    return evaluateReadiness({ cib, nowMs, lacks, unchecked, ...input });
+  },
+  budget: (cib, nowMs, settings) => budgetOf(cib, settings, nowMs),
+  simulate(cib, nowMs, { changes, ...events }) {
+    const injected = inject(changes.reduce(changed, cib), { ...NO_INJECTION, ...events }, nowMs);
+    if (!injected.ok) throw new QuorateError("QUORATE_NOT_FOUND", injected.error);
+    const { fencing, actions, assignments, warnings } = schedule(injected.value.cib, nowMs, "none");
+    return { fencing, actions, assignments, warnings };
+  },
+  explain(cib, nowMs, question) {
+    const explained = explainResource(cib, nowMs, question);
+    if (!explained.ok) throw new QuorateError("QUORATE_NOT_FOUND", explained.error);
+    return { ...explained.value, lines: explanationLines(explained.value) };
+  },
+};
+
+function changed(cib: Cib, operation: CibOperation): Cib {
+  const result = applyOperation(cib, operation);
+  if (result.ok) return result.value;
+  const lines = result.error.issues.map(({ path, message }) => `${path}: ${message}`);
+  throw new QuorateError(result.error.code, lines.join("\n"));
+}

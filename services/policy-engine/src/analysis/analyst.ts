@@ -1,0 +1,107 @@
+/** Runs jobs in analysis-thread.ts, one at a time. The thread exists only while there is work. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type Cib, type XmlElement, child, makeElement, withSection } from "@quorate/cib";
+import { QuorateError } from "@quorate/core";
+import { treeOf } from "@quorate/replica";
+import { type Clock, type WorkerHandle, startWorker } from "@quorate/runtime";
+import type { Jobs } from "./analysis-jobs.ts";
+import type { AnalysisReply, AnalysisRequest } from "./analysis-thread.ts";
+
+export interface Analyst {
+  /** @throws QuorateError QUORATE_OVERLOADED, QUORATE_TIMEOUT, or the job's own error */
+  run<Job extends keyof Jobs>(
+    job: Job,
+    cib: Cib,
+    input: Parameters<Jobs[Job]>[2],
+  ): Promise<ReturnType<Jobs[Job]>>;
+  close(): Promise<void>;
+}
+
+const WAITING_MAX = 8;
+const JOB_TIMEOUT_MS = 100_000;
+/** Long enough to serve a series of questions, such as those of a monitoring check. */
+const IDLE_MS = 10_000;
+const YOUNG_MB = 192;
+const THREAD_URL = new URL(
+  `./analysis-thread${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`,
+  import.meta.url,
+);
+
+export function createAnalyst(clock: Pick<Clock, "wallMs">): Analyst {
+  let thread: WorkerHandle<AnalysisRequest> | null = null;
+  let sent: XmlElement | null = null;
+  let onReply: (reply: AnalysisReply | Error) => void = () => {};
+  /** Ends the thread when a job takes too long, or when no job follows. */
+  let timer: NodeJS.Timeout | undefined;
+  let queue: Promise<unknown> = Promise.resolve();
+  let waiting = 0;
+  let isClosed = false;
+
+  async function stop(why: Error): Promise<void> {
+    const stopped = thread;
+    [thread, sent] = [null, null];
+    clearTimeout(timer);
+    onReply(why);
+    await stopped?.terminate();
+  }
+
+  function stopAfter(delayMs: number): void {
+    clearTimeout(timer);
+    const why = new QuorateError("QUORATE_TIMEOUT", `the analysis took more than ${delayMs} ms`);
+    timer = setTimeout(() => void stop(why), delayMs).unref();
+  }
+
+  /** Sends the CIB in pieces, because copying a large one at once would hold up the policy loop. */
+  async function send(to: WorkerHandle<AnalysisRequest>, root: XmlElement): Promise<void> {
+    sent = root;
+    to.post({
+      kind: "cib",
+      json: JSON.stringify(treeOf(withSection(root, makeElement("status")))),
+    });
+    for (const part of child(root, "status")?.children ?? []) {
+      await nextTurn();
+      to.post({ kind: "status", json: JSON.stringify(treeOf(part)) });
+    }
+  }
+
+  async function perform(job: keyof Jobs, { root }: Cib, input: unknown): Promise<unknown> {
+    if (isClosed) throw shutdownError();
+    const replied = new Promise<AnalysisReply | Error>((resolve) => (onReply = resolve));
+    const worker = (thread ??= startWorker<AnalysisRequest, AnalysisReply>({
+      url: THREAD_URL,
+      name: "analysis",
+      data: null,
+      youngMb: YOUNG_MB,
+      onMessage: (reply) => onReply(reply),
+      onExit: ({ code, error }) =>
+        void stop(error ?? new Error(`the analysis thread exited with code ${code}`)),
+    }));
+    stopAfter(JOB_TIMEOUT_MS);
+    if (sent !== root) await send(worker, root);
+    worker.post({ kind: "job", job, nowMs: clock.wallMs(), input });
+    const reply = await replied;
+    if (reply instanceof Error) throw reply;
+    stopAfter(IDLE_MS);
+    if ("code" in reply) throw new QuorateError(reply.code, reply.message);
+    return reply.output;
+  }
+
+  return {
+    async run<Job extends keyof Jobs>(job: Job, cib: Cib, input: unknown) {
+      if (waiting >= WAITING_MAX)
+        throw new QuorateError("QUORATE_OVERLOADED", `${WAITING_MAX} analyses are waiting already`);
+      waiting += 1;
+      const result = queue.then(() => perform(job, cib, input));
+      queue = result.catch(() => null).then(() => (waiting -= 1));
+      return (await result) as ReturnType<Jobs[Job]>;
+    },
+    close() {
+      isClosed = true;
+      return stop(shutdownError());
+    },
+  };
+}
+
+function shutdownError(): QuorateError {
+  return new QuorateError("QUORATE_DISCONNECTED", "the policy-engine is shutting down");
+}

@@ -1,0 +1,77 @@
+/** The InspectService calls that run the scheduler: Budget, Simulate and Explain. */
+import { type Caller, isRestricted, readableCib } from "@quorate/access";
+import { type Cib, makeCib } from "@quorate/cib";
+import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
+import { type Logger, type QuorateConfig, detectionTimers, rpcHandler } from "@quorate/runtime";
+import {
+  type ExplainRequestProto,
+  type InspectServiceServer,
+  type SimulateRequestProto,
+  cibOperationFromProto,
+  cibVersionToProto,
+} from "@quorate/wire";
+import type { Analyst } from "../analysis/analyst.ts";
+import type { CallerOf } from "../listeners/access-guard.ts";
+import type { AgentSecrets } from "../node/agent-secrets.ts";
+
+export interface WhatIfParts {
+  readonly config: QuorateConfig;
+  readonly engine: Pick<Engine, "replica" | "twoNodes">;
+  readonly analyst: Pick<Analyst, "run">;
+  readonly agentSecrets: AgentSecrets;
+  /** Identifies the caller. If absent, every caller is an administrator. */
+  readonly callerOf?: CallerOf;
+  readonly log: Logger;
+}
+
+const LOCAL: Caller = { kind: "local" };
+
+export function whatIfCalls(
+  parts: WhatIfParts,
+): Pick<InspectServiceServer, "budget" | "simulate" | "explain"> {
+  const { config, engine, analyst, agentSecrets, callerOf = () => LOCAL, log } = parts;
+
+  /** A hypothetical rule could otherwise be used to guess a secret. */
+  async function cibFor(call: object): Promise<Cib> {
+    const [cib, caller] = [withoutPrivateAttributes(engine.replica.cib), callerOf(call)];
+    if (!isRestricted(cib, caller)) return cib;
+    return makeCib(readableCib(cib, caller, await agentSecrets(cib.root)).root!);
+  }
+
+  return {
+    budget: rpcHandler(async () => {
+      const settings = { ...detectionTimers(config), isTwoNode: engine.twoNodes !== null };
+      const budget = await analyst.run(
+        "budget",
+        withoutPrivateAttributes(engine.replica.cib),
+        settings,
+      );
+      return {
+        noticeMs: budget.noticeMs,
+        fencing: (budget.fencing ?? []).map(({ node, steps, maxMs }) => ({
+          node,
+          devices: steps.flatMap(({ devices }) => devices),
+          maxMs,
+        })),
+        resources: budget.groups.map(({ id, starts, maxMs }) => ({ resource: id, starts, maxMs })),
+        warnings: budget.warnings.map(({ message }) => message),
+      };
+    }, log),
+    simulate: rpcHandler(async (request: SimulateRequestProto, call: object) => {
+      const cib = await cibFor(call);
+      const { fencing, ...decision } = await analyst.run("simulate", cib, {
+        changes: request.changes.map((change) => cibOperationFromProto(change)),
+        nodeFail: request.failedNodes,
+        nodeDown: request.stoppedNodes,
+        nodeUp: request.startedNodes,
+      });
+      const planned = fencing.map(({ node, op, reason }) => ({ node, action: op, reason }));
+      return { ...decision, version: cibVersionToProto(cib.version), fencing: planned };
+    }, log),
+    explain: rpcHandler(async ({ resource, node = null }: ExplainRequestProto, call: object) => {
+      const found = await analyst.run("explain", await cibFor(call), { resource, node });
+      const { found: alternatives = [], together: combination = [] } = found.change ?? {};
+      return { ...found, isAboutPromotion: found.promoted, alternatives, combination };
+    }, log),
+  };
+}
