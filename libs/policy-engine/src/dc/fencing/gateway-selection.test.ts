@@ -43,3 +43,14 @@ test("if the device runs nowhere, a node that is banned from it is asked last", 
   });
   expect(asked.join("")).toBe("bca");
 });
+
+test("a gateway that joins after many failures does not get all further attempts", () => {
+  const gateways = new GatewaySelection();
+  const attempt = (members: NodeName[]): NodeName => {
+    const gateway = gateways.choose({ replica, target, devices, node: "a", members, busy: [] })!;
+    gateways.failed(target, devices, gateway);
+    return gateway;
+  };
+  for (let count = 0; count < 6; count += 1) attempt(["b"]);
+  expect([1, 2, 3, 4].map(() => attempt(["a", "b"])).join("")).toBe("aaba");
+});

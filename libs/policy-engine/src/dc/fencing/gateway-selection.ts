@@ -52,8 +52,8 @@ export class GatewaySelection {
     const allowed = devices.flatMap(({ id }) => nodesAllowedFor(replica.cib.root, id, able));
     const ranked = [...new Set([...first, ...free, ...nearest, ...allowed, ...able])];
     const failures = this.#failures.get(target)?.get(nameOf(devices)) ?? [];
-    const count = (gateway: NodeName): number => failures.filter((one) => one === gateway).length;
-    return ranked.toSorted((one, other) => count(one) - count(other))[0] ?? null;
+    const tried = triedInThisRound(failures, able);
+    return ranked.find((gateway) => !tried.has(gateway)) ?? null;
   }
 
   failed(target: NodeName, devices: readonly FenceDevice[], gateway: NodeName): void {
@@ -80,6 +80,22 @@ export class GatewaySelection {
     this.#failures.clear();
     this.#inherited.clear();
   }
+}
+
+/**
+ * A round ends when every gateway has failed in it. Earlier rounds do not count, or a node that has
+ * just joined would get all attempts until it had failed as often as the others.
+ */
+function triedInThisRound(
+  failures: readonly NodeName[],
+  gateways: readonly NodeName[],
+): ReadonlySet<NodeName> {
+  const tried = new Set<NodeName>();
+  for (const gateway of failures) {
+    tried.add(gateway);
+    if (gateways.every((one) => tried.has(one))) tried.clear();
+  }
+  return tried;
 }
 
 function nameOf(devices: readonly FenceDevice[]): string {
