@@ -14,7 +14,8 @@
  * 5. The event for a stop without quorum carries its reason and the time of the stop. A lost node
  *    that returns with its resources running ends their failover. A node's record lists the history
  *    that cleanups removed. The event for a view counts only voters. One of two nodes can give up
- *    its vote, or lose it by being fenced. The history of the configuration is kept.
+ *    its vote, or lose it by being fenced. The history of the configuration is kept, and a failed
+ *    monitor stays in the operation history after the stop.
  */
 
 /**
@@ -45,3 +46,5 @@ export const TWO_NODE_LEVEL = 5;
 export const CIB_HISTORY_LEVEL = 5;
 /** From this feature level on, the events of changes carry the old and new values. */
 export const CHANGE_DETAILS_LEVEL = 5;
+/** From this feature level on, a failed monitor stays in the history until it is cleaned up. */
+export const MONITOR_FAILURE_LEVEL = 5;

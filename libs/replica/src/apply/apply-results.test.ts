@@ -1,12 +1,12 @@
-import { parseCib } from "@quorate/cib";
+import { parseCib, serializeCib } from "@quorate/cib";
 import type { NodeName, SessionId } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import { expect, test } from "vitest";
 import { applyCommand } from "./apply.ts";
 import { createReplica } from "../state/replica.ts";
 
-/** Returns the event data for a failed monitor at this feature level. */
-function factsAt(featureLevel: number): Readonly<Record<string, string>> | undefined {
+/** `report` applies the result of a monitor, or of another operation, and returns the events. */
+function clusterAt(featureLevel: number) {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config/><nodes/><resources><primitive id="r" class="ocf" provider="x" type="y"/></resources>
     <constraints/></configuration><status/></cib>`);
@@ -27,10 +27,20 @@ function factsAt(featureLevel: number): Readonly<Record<string, string>> | undef
     meta: {},
   };
   const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 31, queueMs: 0 };
-  const outcome = { status: "done", rc: 7, exitReason: "gone" } as const;
-  const results = [{ operation, callId: 1, ...outcome, ...times }];
-  const about = { node, session, atMs: 5, reportSequence: 1 };
-  const { events } = applyCommand(replica, 1, { kind: "results", ...about, results });
+  let callId = 0;
+  const report = (other: Partial<Operation>, rc: number) => {
+    callId += 1;
+    const outcome = { status: "done", rc, exitReason: rc === 0 ? "" : "gone" } as const;
+    const results = [{ operation: { ...operation, ...other }, callId, ...outcome, ...times }];
+    const about = { node, session, atMs: 5, reportSequence: callId };
+    return applyCommand(replica, callId, { kind: "results", ...about, results }).events;
+  };
+  return { replica, report };
+}
+
+/** Returns the event data for a failed monitor at this feature level. */
+function factsAt(featureLevel: number): Readonly<Record<string, string>> | undefined {
+  const events = clusterAt(featureLevel).report({}, 7);
   return events.find(({ type }) => type === "resource.failed")?.data;
 }
 
@@ -44,4 +54,14 @@ test("a failure event includes the expected code and the duration from feature l
   };
   expect(factsAt(3)).toEqual(known);
   expect(factsAt(4)).toEqual({ ...known, targetRc: "8", execMs: "31" });
+});
+
+test.each([
+  { featureLevel: 4, isKept: false },
+  { featureLevel: 5, isKept: true },
+])("a failed monitor outlasts the stop at level $featureLevel: $isKept", (row) => {
+  const { replica, report } = clusterAt(row.featureLevel);
+  report({}, 7);
+  report({ task: "stop", intervalMs: 0, targetRc: 0 }, 0);
+  expect(serializeCib(replica.cib).includes('exit-reason="gone"')).toBe(row.isKept);
 });

@@ -7,6 +7,7 @@ import {
   DOCUMENTS_LEVEL,
   type EventFacts,
   type NodeName,
+  MONITOR_FAILURE_LEVEL,
   OUTAGE_EVENTS_LEVEL,
   type ResourceId,
   type WallMs,
@@ -18,7 +19,12 @@ import { withCleanupMarks } from "../state/cleaned-history.ts";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import { applyFenceRequest } from "../state/fence-request.ts";
-import { dropRecurring, isStateless, recordResult } from "../state/operation-history.ts";
+import {
+  dropRecurring,
+  isStateless,
+  recordResult,
+  withFailedMonitor,
+} from "../state/operation-history.ts";
 import type { Applied, Displaced, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
 import { isOrderedWithoutQuorum } from "../state/no-quorum-operations.ts";
@@ -79,8 +85,11 @@ function applyResult(
       ? [failureEvent(replica, node, result, { severity: "warning", atMs })]
       : [];
   }
+  const keepsFailure = replica.featureLevel >= MONITOR_FAILURE_LEVEL;
   replica.cib = changeNodeState(replica.cib, node, (state) =>
-    changeResourceHistory(state, resource, (history) => recordResult(history, result)),
+    changeResourceHistory(state, resource, (history) =>
+      withFailedMonitor(recordResult(history, result), keepsFailure ? history : null),
+    ),
   );
   noteResult(replica, result, { node, atMs, failed: isFailure(result) });
   if (isFailure(result)) return [countFailure(replica, node, result, atMs)];

@@ -6,6 +6,7 @@ import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import {
   type LogIndex,
   type NodeName,
+  MONITOR_FAILURE_LEVEL,
   OUTAGE_EVENTS_LEVEL,
   VIEW_VOTES_LEVEL,
   type WallMs,
@@ -16,7 +17,7 @@ import { withoutCleanedResults } from "../state/cleaned-history.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import { withoutFenceRequest } from "../state/fence-request.ts";
-import { recordResult } from "../state/operation-history.ts";
+import { recordResult, withFailedMonitor } from "../state/operation-history.ts";
 import { absentFrom } from "../state/inactive-on-lost-node.ts";
 import {
   type Applied,
@@ -104,9 +105,18 @@ export function applyJoined(
     nodeState(replica.cib, node) ?? { name: "", attributes: {}, children: [], place: null },
     "crmd",
   );
-  replica.cib = changeNodeState(replica.cib, node, (state) =>
-    setNodeStatus(withHistory(state, historyElements(current.history)), "member"),
-  );
+  // An executor forgets a resource's monitors when it stops the resource, so their failures are
+  // carried over from this boot's history
+  const keepsFailures = replica.featureLevel >= MONITOR_FAILURE_LEVEL && record.session !== null;
+  replica.cib = changeNodeState(replica.cib, node, (state) => {
+    const known = new Map(
+      (keepsFailures ? historyOf(state) : []).map((one) => [attribute(one, "id"), one]),
+    );
+    const history = historyElements(current.history).map((one) =>
+      withFailedMonitor(one, known.get(attribute(one, "id")) ?? null),
+    );
+    return setNodeStatus(withHistory(state, history), "member");
+  });
   if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
   if (crmdBefore === "online") return { events: [], error: null };
   return {
