@@ -21,6 +21,10 @@ publishes each one on the bus as \`quorate.CLUSTER.events.TYPE\`, in CloudEvents
 `;
 const NAMES = `
 - \`id\` is never reused and is the same in every delivery, so a recipient can drop duplicates by it.
+- Related events form an **incident**: a lost node with its fencing and failovers, or a failed resource with its
+  recovery. Each has the id of the incident's first event in \`correlationid\` (\`incident\` in gRPC and the client
+  library), and \`quorate events --incident ID\` lists them. An incident ends when the node rejoins or the resource runs
+  again, or after an hour.
 - The client library uses short names for the same event: its \`type\` is \`${EXAMPLE}\`, and its \`data\` is the
   \`facts\` object shown here.
 - \`quorate alarm\` raises \`resource.alarm\`, or a type of your own.

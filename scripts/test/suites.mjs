@@ -144,6 +144,11 @@ const SYSTEM = [
     "programs",
     "tool-calls",
   ]),
+  clusters("on-call", "history, hangs, readiness, remote commands", 300, [
+    "on-call",
+    "readiness",
+    "remote-commands",
+  ]),
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 60, ["debian-servers/*"]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),

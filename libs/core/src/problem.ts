@@ -9,6 +9,9 @@ export const PROBLEM_SEVERITIES = ["warning", "critical"] as const;
 /** `critical` means that a service is down or at immediate risk. */
 export type ProblemSeverity = (typeof PROBLEM_SEVERITIES)[number];
 
+/** The kind of the warning that a resource would stay down after the loss of a node. */
+export const NO_FAILOVER = "no-failover";
+
 /** A fault that a check currently observes. */
 export interface Finding {
   /** Machine-readable, for example `disk` or `resource-stopped`. */

@@ -6,6 +6,7 @@ import { type Decision, schedule } from "@quorate/scheduler";
 import { placeOfMove } from "@quorate/status-view";
 import { localMomentText } from "@quorate/terminal";
 import type { InMemoryCluster } from "./in-memory-cluster.ts";
+import { readinessWarnings } from "./readiness-warnings.ts";
 import {
   type FencingStep,
   type Step,
@@ -25,8 +26,8 @@ export interface DescribedEffect {
   readonly effect: Effect;
   /** The effect of the change as lines of text. Empty if no resource would be affected. */
   readonly lines: readonly string[];
-  /** The CIB once the cluster has acted on the change. */
-  readonly after: Cib;
+  /** One for each node whose failover the change would break. */
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -40,7 +41,8 @@ export function describeEffect(
 ): DescribedEffect {
   const { decisions, cib } = tried.finish();
   const effect = effectOf(schedule(before, nowMs, "acted"), decisions);
-  return { effect, after: cib, lines: [...linesOf(effect), ...keptLines(before, cib, nowMs)] };
+  const lines = [...linesOf(effect), ...keptLines(before, cib, nowMs)];
+  return { effect, lines, warnings: readinessWarnings(before, cib, nowMs) };
 }
 
 /**

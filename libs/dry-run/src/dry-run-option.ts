@@ -12,7 +12,6 @@ import {
 import { visibleLine } from "@quorate/terminal";
 import { describeEffect } from "./change-effect.ts";
 import { inMemoryCluster } from "./in-memory-cluster.ts";
-import { readinessWarnings } from "./readiness-warnings.ts";
 
 interface DryRunOptions {
   readonly dryRun?: boolean;
@@ -68,8 +67,7 @@ async function tryChange(
   const silent = { print: say, printText: say, printLine: say, printJson: say };
   const exit = await change({ ...cli, ...silent, client: async () => tried.client });
   if (exit !== EXIT.ok) return exit;
-  const { effect, lines: changes, after } = describeEffect(before, tried, nowMs);
-  const warnings = readinessWarnings(before, after, nowMs);
+  const { effect, lines: changes, warnings } = describeEffect(before, tried, nowMs);
   if (outputAs === "json") {
     cli.printJson({
       changes,

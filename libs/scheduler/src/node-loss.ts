@@ -49,7 +49,10 @@ export interface LossOutcome {
 const EXCLUSION_ID = "what-if-exclusion";
 const STARTING: ReadonlySet<string> = new Set(["Start", "Move", "Recover", "Restart", "Migrate"]);
 
-export function placementsOf({ state, assignments, actions }: Decision): Placements {
+export function placementsOf(
+  { state, assignments, actions }: Decision,
+  lost: NodeName | null = null,
+): Placements {
   const blocked = actions.filter((action) => action.blocked);
   const unstarted = new Set(
     blocked.filter(({ task }) => STARTING.has(task)).map(({ resource }) => resource),
@@ -67,7 +70,7 @@ export function placementsOf({ state, assignments, actions }: Decision): Placeme
     const promotedOn = new Set<NodeName>();
     for (const id of leavesOf(tree)) {
       const { to = null, role = "Stopped" } = assigned.get(id) ?? {};
-      if (to === null || role === "Stopped" || skipped.has(id)) continue;
+      if (to === null || to === lost || role === "Stopped" || skipped.has(id)) continue;
       primitives.set(plainId(id), [...(primitives.get(plainId(id)) ?? []), to]);
       if (role === "Promoted" && !unpromoted.has(id)) promotedOn.add(to);
     }
@@ -81,9 +84,11 @@ export interface Loss {
   /** The placements without the loss. */
   readonly before: Placements;
   readonly exclusions: readonly Exclusion[];
+  /** If false, the outcome is that after an administrator has confirmed that the node is off. */
+  readonly canBeFenced: boolean;
 }
 
-/** Assumes that the fencing succeeds, and that the other nodes keep their quorum. */
+/** In `start`, the node is already marked as lost. Assumes that the others keep their quorum. */
 export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome {
   const bans = loss.exclusions.flatMap(({ node, resources }, at) =>
     resources.map((rsc) =>
@@ -95,12 +100,13 @@ export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome
       }),
     ),
   );
-  const lost = withQuorum(withNodeDown(loss.node)(start));
-  const cib = bans.length === 0 ? lost : withConstraints(bans)(lost);
-  const decision = schedule(cib, nowMs, "none");
+  const lost = withQuorum(bans.length === 0 ? start : withConstraints(bans)(start));
+  const cib = withNodeDown(loss.node)(lost);
+  // The cluster places the resources before it fences, and the order of placement depends on that
+  const decision = schedule(loss.canBeFenced ? lost : cib, nowMs, "none");
   const moves: Move[] = [];
   const outages: Outage[] = [];
-  for (const [resource, is] of placementsOf(decision)) {
+  for (const [resource, is] of placementsOf(decision, loss.node)) {
     const was = loss.before.get(resource);
     if (was === undefined) continue;
     const primitives = [...was.primitives.keys()].filter((id) => !is.primitives.has(id));

@@ -2,7 +2,13 @@
  * Maintains the list of problems (store-problems-in-attributes.ts). Each node records its own problems, and
  * the DC raises an event when any problem of the cluster begins or ends.
  */
-import { type Finding, type MonotonicMs, type Problem, problemKey } from "@quorate/core";
+import {
+  type Finding,
+  type MonotonicMs,
+  NO_FAILOVER,
+  type Problem,
+  problemKey,
+} from "@quorate/core";
 import { transientAttribute } from "@quorate/replica";
 import { clusterFindings } from "../problems/cluster-findings.ts";
 import { maskedProblems } from "../problems/superseded-problems.ts";
@@ -18,7 +24,6 @@ import {
 import { ProblemDebounce, isMomentary } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
-import { NO_FAILOVER } from "./readiness-watch.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };

@@ -3,14 +3,13 @@
  * turns a "no" into problems. While nothing changes, a tick only compares a few references.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
-import type { Finding, MonotonicMs } from "@quorate/core";
+import { type Finding, type MonotonicMs, NO_FAILOVER } from "@quorate/core";
 import { type Readiness, namesText } from "../explain/readiness-report.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
 
 /** Evaluates the readiness outside the policy loop. Passes null if that failed. */
 export type EvaluateReadiness = (onDone: (readiness: Readiness | null) => void) => void;
 
-export const NO_FAILOVER = "no-failover";
 /** Long enough that an administrator's series of commands causes one evaluation. */
 const SETTLE_MS = 30_000;
 /** While there is a problem, its end should show soon after the fix. */

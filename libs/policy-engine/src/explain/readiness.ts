@@ -5,6 +5,7 @@
 import { type Cib, effectiveMeta, parseBoolean } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { WATCHDOG_DEVICE } from "@quorate/fencing-gateway";
+import { asLost, changeNodeState } from "@quorate/replica";
 import { type Placements, nodesOf, placementsOf, schedule, simulateLoss } from "@quorate/scheduler";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
@@ -83,12 +84,18 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
       obstacles: [],
     } as const;
     if (!online.includes(node)) return nothing;
-    const outcome = simulateLoss(cib, nowMs, { node, before, exclusions: lacks });
+    const fencing = fencingBlocker(node, input.cib, budget);
+    const lost = changeNodeState(cib, node, (state) => asLost(state, "it is assumed to be lost"));
+    const outcome = simulateLoss(lost, nowMs, {
+      node,
+      before,
+      exclusions: lacks,
+      canBeFenced: fencing === null,
+    });
     const { moves } = outcome;
     const outages = outcome.outages.filter(({ resource }) => isExpected(resource));
     const staysDown = outages.map(({ resource }) => resource);
     const obstacles = explainer.explain({ lost: node, cib: outcome.cib, outages });
-    const fencing = fencingBlocker(node, input.cib, budget);
     const waiting = moves
       .map(({ resource }) => resource)
       .filter((resource) => nodesOf(before.get(resource)!).has(node));

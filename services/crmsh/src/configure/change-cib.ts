@@ -118,9 +118,15 @@ async function printPlan(
 ): Promise<number> {
   const predicted =
     plan.changes.length === 0 ? null : await predictEffect(cli, target, { present, plan });
+  const warnings = predicted?.warnings ?? [];
   if (outputAs === "json") {
     const effect = predicted?.effect ?? { fencing: [], actions: [], dropped: [] };
-    cli.printJson({ configuration: plan.changes, changes: predicted?.lines ?? [], ...effect });
+    cli.printJson({
+      configuration: plan.changes,
+      changes: predicted?.lines ?? [],
+      ...effect,
+      ...(warnings.length === 0 ? {} : { warnings }),
+    });
     return EXIT.ok;
   }
   for (const line of plan.changes) cli.printLine(`  * ${line}`);
@@ -129,6 +135,7 @@ async function printPlan(
     cli.print(predicted.lines.length === 0 ? none : "What the cluster would do:");
     for (const line of predicted.lines) cli.printLine(`  * ${line}`);
   }
+  for (const text of warnings) cli.environment.writeError(`${visibleLine(`warning: ${text}`)}\n`);
   const isNothing = plan.changes.length === 0;
   cli.print(isNothing ? "No changes needed" : "Dry run: nothing was changed");
   return EXIT.ok;

@@ -1,6 +1,6 @@
 /** Implements `crm_mon -s`: a one-line status with a Nagios exit code. Pure. */
 import { visibleLine } from "@quorate/terminal";
-import type { Problem } from "@quorate/core";
+import { NO_FAILOVER, type Problem } from "@quorate/core";
 import { type NodeStatus, isParticipating } from "@quorate/wire";
 import { plural } from "./text.ts";
 import type { MonNode, MonView } from "./view.ts";
@@ -32,7 +32,8 @@ export function simpleStatus(view: SimpleSource): SimpleStatus {
   const offline = nodes
     .filter(({ name, online }) => !online && !participating.has(name))
     .map(({ name }) => `offline node: ${name}`);
-  const known = live?.problems ?? [];
+  // A resource may be pinned to one node on purpose, and existing checks must stay green for it
+  const known = (live?.problems ?? []).filter(({ kind }) => kind !== NO_FAILOVER);
   const critical = known.filter(({ severity }) => severity === "critical");
   const warnings = [
     ...(dc === null ? ["No DC"] : []),

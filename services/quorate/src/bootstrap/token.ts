@@ -51,12 +51,25 @@ async function create(cli: Cli, { hours, once = false }: CreateOptions): Promise
   if (!(count > 0 && count <= HOURS_MAX)) {
     throw new CommandFailure(EXIT.usage, `--hours: expected 1 to ${HOURS_MAX}, got ${hours}`);
   }
+  await refuseOnWorkstation(cli);
   const { id, command, until, expiresAt } = await joinCommand(cli, { hours: count, once });
   cli.note({ id, command, expiresAt, once });
   cli.print(command);
   const validity = `The token is valid ${once ? "for one use, " : ""}until ${until}`;
   cli.environment.writeError(`${validity}. To revoke it: quorate token revoke ${id}\n`);
   return EXIT.ok;
+}
+
+/** A token gives access to the cluster key, which a remote user must not obtain. */
+async function refuseOnWorkstation(cli: Cli): Promise<void> {
+  const { configFileOf, exists } = await import("@quorate/runtime");
+  if (await exists(configFileOf(cli.environment.env))) return;
+  const address = await cli.address();
+  if (address.startsWith("unix:")) return;
+  throw new CommandFailure(
+    EXIT.usage,
+    `run this on one of the nodes: ${address} is a remote connection`,
+  );
 }
 
 async function list(cli: Cli, outputAs: OutputAs): Promise<number> {

@@ -69,6 +69,12 @@ test.each<{ name: string; change: Partial<ClusterStatus>; code: number; out: Reg
     out: /^CLUSTER CRIT: disk\/a=1 full\\u001b\[2J \| [^|\n]*problems=1[^|\n]*\n$/,
   },
   {
+    name: "stays OK for a resource that is pinned to one node",
+    change: { problems: [{ ...problem, kind: "no-failover", severity: "warning", text: "db" }] },
+    code: 0,
+    out: /^CLUSTER OK/,
+  },
+  {
     name: "reports CRIT without quorum",
     change: { haveQuorum: false, dc: null },
     code: 2,

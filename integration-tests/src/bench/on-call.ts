@@ -1,0 +1,124 @@
+/**
+ * `npm run bench:on-call`: times `quorate readiness` for 16 nodes and 1,000 resources, and
+ * `quorate cib history` over 1,000 versions. The peer for the first is one `crm_simulate` per node.
+ */
+import { execFile, spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { parseCib } from "@quorate/cib";
+import { createAnalyst } from "../../../services/policy-engine/src/analysis/analyst.ts";
+import { startSingleNodeCluster } from "../../peers/single-node-cluster.ts";
+import { installation } from "../testbed/installation.ts";
+import { LARGE_CIB_NOW_MS, largeCib } from "./large-cib.ts";
+import { median } from "./median.ts";
+
+const execFileAsync = promisify(execFile);
+const RUNS = 5;
+const NODES = 16;
+const VERSIONS = 1_000;
+const XML = largeCib({ nodes: NODES, resources: 1_000, scenario: "steady" });
+const NAMES = Array.from({ length: NODES }, (_, at) => `node${String(at + 1).padStart(3, "0")}`);
+
+async function report(what: string, run: () => unknown, runs = RUNS): Promise<void> {
+  const seconds: number[] = [];
+  while (seconds.length < runs) {
+    const startMs = performance.now();
+    await run();
+    seconds.push((performance.now() - startMs) / 1_000);
+  }
+  const range = `${Math.min(...seconds).toFixed(2)} to ${Math.max(...seconds).toFixed(2)}`;
+  process.stdout.write(`${what.padEnd(52)}${median(seconds).toFixed(2)} s (${range})\n`);
+}
+
+function run(command: string, args: readonly string[]): string {
+  const { status, stdout, stderr } = spawnSync(command, args, {
+    encoding: "utf8",
+    maxBuffer: 2 ** 28,
+  });
+  if (status !== 0) throw new Error(`${command} failed: ${stderr}`);
+  return stdout;
+}
+
+/** Runs both jobs of a readiness check in the policy-engine's own thread. No node is queried. */
+async function benchReadiness(): Promise<void> {
+  const parsed = parseCib(XML);
+  if (!parsed.ok) throw new Error("the benchmark's CIB is invalid");
+  const input = {
+    settings: { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 },
+    votes: { voters: NAMES, present: NAMES, mayTakeOver: false, twoNodeGaps: [] },
+    missing: new Map(),
+  };
+  const evaluate = async (analyst: ReturnType<typeof createAnalyst>): Promise<void> => {
+    const { cib } = parsed.value;
+    const changed = { ...cib, root: { ...cib.root } };
+    await analyst.run("needs", changed, null);
+    const { verdict, nodes } = await analyst.run("readiness", changed, input);
+    if (verdict !== "yes" || nodes.some(({ moves }) => moves.length === 0))
+      throw new Error(`unexpected readiness: ${JSON.stringify(nodes[0])}`);
+  };
+  const clock = { wallMs: () => LARGE_CIB_NOW_MS };
+  await report("readiness, 16 x 1,000, in a new thread", async () => {
+    const analyst = createAnalyst(clock);
+    await evaluate(analyst).finally(() => analyst.close());
+  });
+  const running = createAnalyst(clock);
+  await evaluate(running);
+  await report("readiness, 16 x 1,000, in a running thread", () => evaluate(running));
+  await running.close();
+}
+
+async function benchPeer(): Promise<void> {
+  if (spawnSync("crm_simulate", ["--version"]).status !== 0)
+    return void process.stdout.write("crm_simulate is not installed, so there is no peer\n");
+  const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
+  const file = join(folder, "cib.xml");
+  writeFileSync(file, XML);
+  const each = (): unknown =>
+    NAMES.map((node) => run("crm_simulate", ["-x", file, "-R", "-Q", "-f", node]));
+  await report("crm_simulate --node-fail, once for each node", each, 1).finally(() =>
+    rmSync(folder, { recursive: true }),
+  );
+}
+
+async function benchHistory(): Promise<void> {
+  const cib = largeCib({ nodes: 1, resources: 1_000, scenario: "fresh" })
+    .replaceAll("node001", "n1")
+    .replace("fence_dummy", "apc-pdu-snmp");
+  const node = await startSingleNodeCluster({ cluster: "bench", cib });
+  try {
+    for (let at = 0; at < VERSIONS; at += 1) {
+      const xml = `<op id="r${at % 250}-0-m" timeout="${21 + at}s"/>`;
+      await node.client.cibApply(
+        { kind: "modify", section: "resources", xml, allowCreate: false },
+        "bench",
+      );
+    }
+    const list = async (): Promise<void> => {
+      const { revisions } = await node.client.cibHistory();
+      if (revisions.length !== VERSIONS)
+        throw new Error(`${revisions.length} versions were listed`);
+    };
+    await report("ListVersions, 1,000 versions of 1,000 resources", list);
+    const args = [
+      installation.program("quorate"),
+      "--connect",
+      join(node.folder, "policy-engine.sock"),
+      "cib",
+      "history",
+      "-n",
+      "0",
+    ];
+    await report("quorate cib history -n 0, with the start of Node.js", () =>
+      execFileAsync(process.execPath, args),
+    );
+  } finally {
+    await node.stop();
+  }
+}
+
+process.stdout.write(`Median of ${RUNS} runs, with their range\n`);
+await benchReadiness();
+await benchPeer();
+await benchHistory();
