@@ -14,7 +14,8 @@ import {
 const VICTIM = "node3";
 const OTHERS = ["node1", "node2"];
 const METRICS_PORT = 9_664;
-const wait = { timeout: 1.5 * STEP_TIMEOUT_MS, interval: 500 };
+// Each of two nodes waits a minute for a missing agent to return
+const wait = { timeout: 3 * STEP_TIMEOUT_MS, interval: 500 };
 
 let cluster: TestCluster;
 let agent: ScriptedAgent;
@@ -141,7 +142,7 @@ test("a fail count at its threshold", async () => {
   );
 });
 
-test.runIf(KIND === "namespaces")("a missing agent", async () => {
+test.runIf(KIND === "namespaces")("a missing agent", { timeout: 8 * STEP_TIMEOUT_MS }, async () => {
   const onOthers = async (command: string): Promise<void> => {
     for (const node of OTHERS) expect((await cluster.machine(node).run(command)).code).toBe(0);
   };

@@ -144,7 +144,7 @@ const SYSTEM = [
     "programs",
     "tool-calls",
   ]),
-  clusters("on-call", "history, hangs, readiness, remote commands", 300, [
+  clusters("on-call", "history, hangs, readiness, remote commands", 540, [
     "on-call",
     "readiness",
     "remote-commands",

@@ -321,7 +321,12 @@ test("each call is allowed for the expected roles", () => {
     "CibService Query: observer operator administrator node
     CibService Apply: observer operator administrator node
     CibService Verify: observer operator administrator node
+    HistoryService ListVersions: observer operator administrator node
+    HistoryService GetVersion: observer operator administrator node
+    HistoryService DiffVersions: observer operator administrator node
+    HistoryService Revert: observer operator administrator node
     EventService Follow: observer operator administrator node
+    EventService ListEvents: observer operator administrator node
     EventService CommitCursor: administrator node
     EventService Cursors: observer operator administrator node
     PolicyService Status: observer operator administrator node
@@ -336,11 +341,26 @@ test("each call is allowed for the expected roles", () => {
     PolicyService ChangeNode: administrator node
     PolicyService FinishUpgrade: administrator node
     PolicyService ListDecisions: observer operator administrator node
-    PolicyService GetDecision: administrator node
+    PolicyService GetDecision: observer operator administrator node
+    InspectService WatchStatus: observer operator administrator node
+    InspectService Readiness: observer operator administrator node
+    InspectService Budget: observer operator administrator node
+    InspectService Simulate: observer operator administrator node
+    InspectService Explain: observer operator administrator node
+    InspectService ListAgents: observer operator administrator node
+    InspectService DescribeAgent: observer operator administrator node
+    InspectService ResourceLog: observer operator administrator node
+    UserService WhoAmI: observer operator administrator node
+    UserService ListUsers: observer operator administrator node
+    UserService PutUser: administrator node
+    UserService RemoveUser: administrator node
     OperateService MoveResource: observer operator administrator node
     OperateService ClearMoves: observer operator administrator node
     OperateService EnableResource: observer operator administrator node
     OperateService StandbyNode: observer operator administrator node
+    OperateService SetMaintenance: observer operator administrator node
+    OperateService CreateResource: observer operator administrator node
+    OperateService UpdateResource: observer operator administrator node
     DocumentService GetDocument: observer operator administrator node
     DocumentService PutDocument: administrator node
     NotifyService ListRecipients: observer operator administrator node
@@ -368,6 +388,7 @@ test("each call is allowed for the expected roles", () => {
     MembershipService Leave: -
     ExecutorService Submit: -
     ExecutorService WatchResults: -
+    ExecutorService ListOperations: -
     FencingGatewayService Fence: -
     NotifierService Status: -"
   `);

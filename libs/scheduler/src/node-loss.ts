@@ -103,7 +103,10 @@ export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome
   const lost = withQuorum(bans.length === 0 ? start : withConstraints(bans)(start));
   const cib = withNodeDown(loss.node)(lost);
   // The cluster places the resources before it fences, and the order of placement depends on that
-  const decision = schedule(loss.canBeFenced ? lost : cib, nowMs, "none");
+  const first = loss.canBeFenced ? schedule(lost, nowMs, "none") : null;
+  // The resources of a node in maintenance are left alone until the decision after the fencing
+  const isDeferred = first?.state.nodes.some((one) => one.name === loss.node && one.maintenance);
+  const decision = first === null || isDeferred ? schedule(cib, nowMs, "none") : first;
   const moves: Move[] = [];
   const outages: Outage[] = [];
   for (const [resource, is] of placementsOf(decision, loss.node)) {

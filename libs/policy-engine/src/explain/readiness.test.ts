@@ -1,4 +1,4 @@
-import { type Cib, parseCib } from "@quorate/cib";
+import { type Cib, applyOperation, parseCib } from "@quorate/cib";
 import { DEVICE_CHECK_ATTRIBUTE, formatDeviceCheck } from "@quorate/fencing-gateway";
 import { schedule, simulateGraph } from "@quorate/scheduler";
 import { expect, test } from "vitest";
@@ -191,6 +191,19 @@ function withMaintenance(): Cib {
 test("a resource skips a node that lacks its agent", () => {
   expect(lossOfN1({}, { lacks: [lack("n2")] }).moves).toMatchObject([{ to: ["n3"] }]);
   expect(lossOfN1({}, { lacks: [lack("n3")] }).moves).toMatchObject([{ to: ["n2"] }]);
+});
+
+test("the resources of a node in maintenance fail over once it is fenced", () => {
+  const xml = `<node id="n1">${pairs("instance_attributes", "m", { maintenance: "true" })}</node>`;
+  const changed = applyOperation(running({}), {
+    kind: "modify",
+    section: "nodes",
+    xml,
+    allowCreate: false,
+  });
+  if (!changed.ok) throw new Error(JSON.stringify(changed.error));
+  const cib = changed.value;
+  expect(lossOfN1({}, { cib })).toMatchObject({ verdict: "yes", moves: [{ resource: "web" }] });
 });
 
 test("another instance of a promotable clone is promoted", () => {

@@ -466,8 +466,12 @@ interface Tried {
   readonly line: string;
   readonly given?: Given;
   readonly want: string;
+  readonly warning?: string;
 }
 
+const lastNodeWarning = (state: string): string =>
+  "warning: after this change, server0 would stay down if node3 failed: ip0 cannot run on any " +
+  `node (node1: it is ${state}; node2: location constraint not2)\n`;
 const NOTHING = "nothing would change: all resources stay where they are\n";
 const MOVES = "would stop server0 on node1, start it on node3\n";
 
@@ -516,11 +520,13 @@ describe("--dry-run", () => {
       line: "node standby node1",
       given: { constraints: AVOIDS_2 },
       want: `would stop pdu on node1, start it on node2\n${MOVES}`,
+      warning: lastNodeWarning("in standby"),
     },
     {
       line: "node standby node1 --for-reboot yes",
       given: { constraints: AVOIDS_2 },
       want: `would stop pdu on node1, start it on node2\n${MOVES}`,
+      warning: lastNodeWarning("in standby"),
     },
     { line: "node online node3", given: { node3: STANDBY }, want: NOTHING },
     { line: "node maintenance node1", want: NOTHING },
@@ -528,6 +534,7 @@ describe("--dry-run", () => {
       line: "fence node1",
       given: { constraints: AVOIDS_2 },
       want: "would fence node1 (off and on again)\nwould start pdu on node2\nwould start server0 on node3\n",
+      warning: lastNodeWarning("offline"),
     },
     {
       line: "fence node3",
@@ -556,11 +563,11 @@ describe("--dry-run", () => {
       line: `cib replace --section constraints --xml-text <constraints><rsc_location~id="x"~rsc="mail"~node="node3"~score="INFINITY"/></constraints>`,
       want: "would stop mail on node2, start it on node3\n",
     },
-  ])("$line", async ({ line, given = {}, want }) => {
+  ])("$line", async ({ line, given = {}, want, warning = "" }) => {
     begin(given);
     const before = serializeCib(cib);
     const args = [...line.split(" "), "--dry-run"].map((word) => word.replaceAll("~", " "));
-    expect([await runCli(args, environment, "1"), errors]).toStrictEqual([0, ""]);
+    expect([await runCli(args, environment, "1"), errors]).toStrictEqual([0, warning]);
     expect(out).toBe(want);
     expect([calls, serializeCib(cib)]).toStrictEqual([[], before]);
   });
