@@ -1,16 +1,18 @@
 /**
  * `npm run bench:on-call`: times `quorate readiness` for 16 nodes and 1,000 resources, and
- * `quorate cib history` over 1,000 versions. The peer for the first is one `crm_simulate` per node.
+ * `quorate cib history` over 1,000 versions. The peer for the first is one `crm_simulate` per node;
+ * `--no-peer` skips it.
  */
 import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { parseCib } from "@quorate/cib";
 import { createAnalyst } from "../../../services/policy-engine/src/analysis/analyst.ts";
 import { startSingleNodeCluster } from "../../peers/single-node-cluster.ts";
-import { installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { LARGE_CIB_NOW_MS, largeCib } from "./large-cib.ts";
 import { median } from "./median.ts";
 
@@ -58,12 +60,16 @@ async function benchReadiness(): Promise<void> {
     if (verdict !== "yes" || nodes.some(({ moves }) => moves.length === 0))
       throw new Error(`unexpected readiness: ${JSON.stringify(nodes[0])}`);
   };
+  const thread = new URL(
+    "analysis-thread.js",
+    pathToFileURL(installation.program("policy-engine")),
+  );
   const clock = { wallMs: () => LARGE_CIB_NOW_MS };
   await report("readiness, 16 x 1,000, in a new thread", async () => {
-    const analyst = createAnalyst(clock);
+    const analyst = createAnalyst(clock, thread);
     await evaluate(analyst).finally(() => analyst.close());
   });
-  const running = createAnalyst(clock);
+  const running = createAnalyst(clock, thread);
   await evaluate(running);
   await report("readiness, 16 x 1,000, in a running thread", () => evaluate(running));
   await running.close();
@@ -101,24 +107,21 @@ async function benchHistory(): Promise<void> {
         throw new Error(`${revisions.length} versions were listed`);
     };
     await report("ListVersions, 1,000 versions of 1,000 resources", list);
-    const args = [
-      installation.program("quorate"),
-      "--connect",
-      join(node.folder, "policy-engine.sock"),
-      "cib",
-      "history",
-      "-n",
-      "0",
-    ];
+    const command = join(dirname(installation.program("quorate")), "..", "bin", "quorate");
+    const env = { ...process.env, QUORATE_SOCKET: join(node.folder, "policy-engine.sock") };
     await report("quorate cib history -n 0, with the start of Node.js", () =>
-      execFileAsync(process.execPath, args),
+      execFileAsync(command, ["cib", "history", "-n", "0"], { env }),
+    );
+    await report("quorate cib history -n 1, for comparison", () =>
+      execFileAsync(command, ["cib", "history", "-n", "1"], { env }),
     );
   } finally {
     await node.stop();
   }
 }
 
+bundlePrograms();
 process.stdout.write(`Median of ${RUNS} runs, with their range\n`);
 await benchReadiness();
-await benchPeer();
+if (!process.argv.includes("--no-peer")) await benchPeer();
 await benchHistory();

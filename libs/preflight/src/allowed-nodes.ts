@@ -32,8 +32,8 @@ export function mayRunOn({ onlyOn, notOn }: AllowedNodes, node: string): boolean
 export function allowedNodesOf(cib: Cib, ids: readonly string[]): AllowedNodes {
   const configuration = child(cib.root, "configuration");
   const constraints = configuration === null ? null : child(configuration, "constraints");
-  const all = constraints === null ? [] : children(constraints, "rsc_location");
-  const own = all.filter((one) => isAbout(one, ids));
+  const byResource = constraints === null ? null : locationsByResource(constraints);
+  const own = [...new Set(ids.flatMap((id) => byResource?.get(id) ?? []))];
   const scores = own.flatMap(nodeScoresOf);
   const notOn = scores.flatMap(({ node, isOther, score }) => {
     return score <= -INFINITY_SCORE && !isOther ? [node] : [];
@@ -49,13 +49,23 @@ export function allowedNodesOf(cib: Cib, ids: readonly string[]): AllowedNodes {
   return { onlyOn: wanted.map(({ node }) => node), notOn };
 }
 
-function isAbout(constraint: XmlElement, ids: readonly string[]): boolean {
+const indexes = new WeakMap<XmlElement, ReadonlyMap<string, readonly XmlElement[]>>();
+
+function locationsByResource(constraints: XmlElement): ReadonlyMap<string, readonly XmlElement[]> {
+  const known = indexes.get(constraints);
+  if (known !== undefined) return known;
+  const index = new Map<string, XmlElement[]>();
+  for (const constraint of children(constraints, "rsc_location"))
+    for (const id of resourcesOf(constraint)) index.set(id, [...(index.get(id) ?? []), constraint]);
+  indexes.set(constraints, index);
+  return index;
+}
+
+function resourcesOf(constraint: XmlElement): readonly string[] {
   const sets = children(constraint, "resource_set").flatMap((set) => children(set, "resource_ref"));
-  const named = [
-    attribute(constraint, "rsc"),
-    ...sets.map((reference) => attribute(reference, "id")),
-  ];
-  return named.some((id) => id !== null && ids.includes(id));
+  return [attribute(constraint, "rsc"), ...sets.map((one) => attribute(one, "id"))].filter(
+    (id) => id !== null,
+  );
 }
 
 interface NodeScore {

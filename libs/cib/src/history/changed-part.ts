@@ -54,11 +54,16 @@ function changedEntries(before: XmlElement, after: XmlElement): DocumentPair {
     next.slice(head, next.length - tail),
   );
   if (differing.size === 0 && head < shortest) return { before, after };
-  const reduce = (section: XmlElement): XmlElement =>
-    withChildren(
+  const reduce = (section: XmlElement): XmlElement => {
+    const kept = new Set([...differing, ...entriesAffectingMasking(section)]);
+    const entries = section.children;
+    const candidates =
+      kept.size > differing.size ? entries : entries.slice(head, entries.length - tail);
+    return withChildren(
       section,
-      section.children.filter((entry) => differing.has(entry) || affectsMasking(entry)),
+      candidates.filter((entry) => kept.has(entry)),
     );
+  };
   return { before: reduce(before), after: reduce(after) };
 }
 

@@ -27,7 +27,7 @@ const THREAD_URL = new URL(
   import.meta.url,
 );
 
-export function createAnalyst(clock: Pick<Clock, "wallMs">): Analyst {
+export function createAnalyst(clock: Pick<Clock, "wallMs">, url: URL = THREAD_URL): Analyst {
   let thread: WorkerHandle<AnalysisRequest> | null = null;
   let sent: XmlElement | null = null;
   let onReply: (reply: AnalysisReply | Error) => void = () => {};
@@ -68,7 +68,7 @@ export function createAnalyst(clock: Pick<Clock, "wallMs">): Analyst {
     if (isClosed) throw shutdownError();
     const replied = new Promise<AnalysisReply | Error>((resolve) => (onReply = resolve));
     const worker = (thread ??= startWorker<AnalysisRequest, AnalysisReply>({
-      url: THREAD_URL,
+      url,
       name: "analysis",
       data: null,
       youngMb: YOUNG_MB,

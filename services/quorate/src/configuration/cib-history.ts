@@ -3,7 +3,7 @@ import { type CibVersion, configChangeText, epochText, formatVersion } from "@qu
 import { type Cli, EXIT, type OutputAs, parseNumber, withOutputAs } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
 import { type Preview, addChange } from "@quorate/dry-run";
-import { localTimeText } from "@quorate/terminal";
+import { localTimeText, visibleLine } from "@quorate/terminal";
 import type { Revision } from "@quorate/wire";
 import { type Command, InvalidArgumentError } from "commander";
 
@@ -63,16 +63,21 @@ async function list(cli: Cli, { count, outputAs }: ListOptions): Promise<number>
     });
     return EXIT.ok;
   }
-  for (const { version, atMs, by, changes, omitted } of revisions) {
-    cli.printLine(`${epochText(version)}  ${localTimeText(atMs)}  ${by}`);
-    for (const change of changes) cli.printLine(`  ${configChangeText(change)}`);
-    if (omitted > 0) cli.printLine(`  and ${omitted} more: see \`quorate cib diff\``);
-  }
+  if (revisions.length > 0)
+    cli.printText(revisions.flatMap(revisionLines).map(visibleLine).join("\n"));
   if (!isRecording) cli.printText("The cluster keeps a history after `quorate upgrade finish`.");
   else if (hasMore) cli.printText("There are older changes: list all with --count 0.");
   else if (revisions.length === 0)
     cli.printText(`No change is recorded yet. The current version is ${epochText(current)}.`);
   return EXIT.ok;
+}
+
+function revisionLines({ version, atMs, by, changes, omitted }: Revision): string[] {
+  return [
+    `${epochText(version)}  ${localTimeText(atMs)}  ${by}`,
+    ...changes.map((change) => `  ${configChangeText(change)}`),
+    ...(omitted > 0 ? [`  and ${omitted} more: see \`quorate cib diff\``] : []),
+  ];
 }
 
 function revisionJson({ version, previous, ...rest }: Revision): object {
