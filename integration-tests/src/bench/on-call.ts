@@ -10,6 +10,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { parseCib } from "@quorate/cib";
+import { withoutNegativeProbes } from "@quorate/scheduler";
 import { createAnalyst } from "../../../services/policy-engine/src/analysis/analyst.ts";
 import { startSingleNodeCluster } from "../../peers/single-node-cluster.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
@@ -53,10 +54,9 @@ async function benchReadiness(): Promise<void> {
     missing: new Map(),
   };
   const evaluate = async (analyst: ReturnType<typeof createAnalyst>): Promise<void> => {
-    const { cib } = parsed.value;
-    const changed = { ...cib, root: { ...cib.root } };
-    await analyst.run("needs", changed, null);
-    const { verdict, nodes } = await analyst.run("readiness", changed, input);
+    const cib = withoutNegativeProbes(parsed.value.cib);
+    await analyst.run("needs", cib, null);
+    const { verdict, nodes } = await analyst.run("readiness", cib, input);
     if (verdict !== "yes" || nodes.some(({ moves }) => moves.length === 0))
       throw new Error(`unexpected readiness: ${JSON.stringify(nodes[0])}`);
   };

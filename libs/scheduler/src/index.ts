@@ -37,3 +37,4 @@ export { NO_INJECTION, inject, modificationText } from "./inject-events.ts";
 export type { Injection, Modification, OperationSpec } from "./inject-events.ts";
 export { explainOutage, nodesOf, placementsOf, simulateLoss } from "./node-loss.ts";
 export type { Exclusion, Move, Outage, Placements } from "./node-loss.ts";
+export { withoutNegativeProbes } from "./without-probes.ts";

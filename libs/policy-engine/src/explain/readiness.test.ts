@@ -1,6 +1,6 @@
-import { type Cib, applyOperation, parseCib } from "@quorate/cib";
+import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
 import { DEVICE_CHECK_ATTRIBUTE, formatDeviceCheck } from "@quorate/fencing-gateway";
-import { schedule, simulateGraph } from "@quorate/scheduler";
+import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import { budgetOf } from "./configured-budget.ts";
 import { type ReadinessInput, evaluateReadiness } from "./readiness.ts";
@@ -187,6 +187,15 @@ function withMaintenance(): Cib {
     ),
   );
 }
+
+test("dropping the probes that found nothing does not change the answer", () => {
+  const setup = { resources: `${primitive("web")}<clone id="c">${primitive("ping")}</clone>` };
+  const historiesOfWeb = (cib: Cib) => serializeCib(cib).match(/<lrm_resource id="web"/g);
+  const cib = withoutNegativeProbes(running(setup));
+  expect(historiesOfWeb(running(setup))).toHaveLength(3);
+  expect(historiesOfWeb(cib)).toHaveLength(1);
+  expect(lossOfN1({}, { cib })).toStrictEqual(lossOfN1(setup));
+});
 
 test("a resource skips a node that lacks its agent", () => {
   expect(lossOfN1({}, { lacks: [lack("n2")] }).moves).toMatchObject([{ to: ["n3"] }]);

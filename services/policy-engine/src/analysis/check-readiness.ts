@@ -10,6 +10,7 @@ import {
   detectionTimers,
   witnessesOf,
 } from "@quorate/runtime";
+import { withoutNegativeProbes } from "@quorate/scheduler";
 import type { NodeQueries } from "../bus/node-queries.ts";
 import type { LiveConfig } from "../node/live-config.ts";
 import { twoNodesStatus } from "../status/two-nodes-status.ts";
@@ -36,7 +37,8 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
   let next: Promise<Readiness> | null = null;
 
   async function check(thorough: boolean): Promise<Readiness> {
-    const { cib, view } = engine.replica;
+    const { view } = engine.replica;
+    const cib = withoutNegativeProbes(engine.replica.cib);
     const votes = votesOf(parts);
     const value = { needs: JSON.stringify(await analyst.run("needs", cib, null)), thorough };
     const ask = async (node: NodeName): Promise<[NodeName, MissingParts | null]> => {
