@@ -46,5 +46,5 @@ export const TWO_NODE_LEVEL = 5;
 export const CIB_HISTORY_LEVEL = 5;
 /** From this feature level on, the events of changes carry the old and new values. */
 export const CHANGE_DETAILS_LEVEL = 5;
-/** From this feature level on, a failed monitor stays in the history until it is cleaned up. */
+/** From this feature level on, a failed monitor stays in the history as long as its fail count. */
 export const MONITOR_FAILURE_LEVEL = 5;

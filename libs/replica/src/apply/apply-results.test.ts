@@ -3,7 +3,9 @@ import type { NodeName, SessionId } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import { expect, test } from "vitest";
 import { applyCommand } from "./apply.ts";
+import type { Command } from "../state/command.ts";
 import { createReplica } from "../state/replica.ts";
+import { changeNodeState, setNodeStatus } from "../state/status-section.ts";
 
 /** `report` applies the result of a monitor, or of another operation, and returns the events. */
 function clusterAt(featureLevel: number) {
@@ -27,6 +29,7 @@ function clusterAt(featureLevel: number) {
     meta: {},
   };
   const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 31, queueMs: 0 };
+  replica.cib = changeNodeState(replica.cib, node, (state) => setNodeStatus(state, "member"));
   let callId = 0;
   const report = (other: Partial<Operation>, rc: number) => {
     callId += 1;
@@ -35,7 +38,16 @@ function clusterAt(featureLevel: number) {
     const about = { node, session, atMs: 5, reportSequence: callId };
     return applyCommand(replica, callId, { kind: "results", ...about, results }).events;
   };
-  return { replica, report };
+  const apply = (command: object) => {
+    callId += 1;
+    return applyCommand(replica, callId, {
+      atMs: 5,
+      requestId: `r${callId}`,
+      ...command,
+    } as Command);
+  };
+  const hasFailure = () => serializeCib(replica.cib).includes("r_last_failure_0");
+  return { replica, report, apply, hasFailure };
 }
 
 /** Returns the event data for a failed monitor at this feature level. */
@@ -60,8 +72,43 @@ test.each([
   { featureLevel: 4, isKept: false },
   { featureLevel: 5, isKept: true },
 ])("a failed monitor outlasts the stop at level $featureLevel: $isKept", (row) => {
-  const { replica, report } = clusterAt(row.featureLevel);
+  const { hasFailure, report } = clusterAt(row.featureLevel);
   report({}, 7);
   report({ task: "stop", intervalMs: 0, targetRc: 0 }, 0);
-  expect(serializeCib(replica.cib).includes('exit-reason="gone"')).toBe(row.isKept);
+  expect(hasFailure()).toBe(row.isKept);
+});
+
+const once = (task: string) => ({ task, intervalMs: 0, targetRc: 0 });
+const LEAVE = {
+  kind: "view",
+  dc: "b",
+  members: [],
+  gone: [{ node: "a", how: "left", reason: "" }],
+};
+const CLEAR = { kind: "attribute", node: "a", name: "fail-count-r#monitor_10000", value: null };
+
+test.each<{ name: string; end: (cluster: ReturnType<typeof clusterAt>) => unknown }>([
+  { name: "its fail count is cleared", end: ({ apply }) => apply(CLEAR) },
+  { name: "a demote replaces the recovery", end: ({ report }) => report(once("demote"), 0) },
+  { name: "a reload replaces the recovery", end: ({ report }) => report(once("reload"), 0) },
+  {
+    name: "the node leaves",
+    end: ({ apply }) => apply(LEAVE),
+  },
+])("a failed monitor is dropped when $name", ({ end }) => {
+  const cluster = clusterAt(5);
+  cluster.report({}, 7);
+  for (const task of ["demote", "stop", "start", "promote"]) cluster.report(once(task), 0);
+  expect(cluster.hasFailure()).toBe(true);
+  end(cluster);
+  expect(cluster.hasFailure()).toBe(false);
+});
+
+test("a failed monitor whose fail count was cleared early ends with the stop", () => {
+  const { apply, report, hasFailure } = clusterAt(5);
+  report({}, 7);
+  apply(CLEAR);
+  expect(hasFailure()).toBe(true);
+  report(once("stop"), 0);
+  expect(hasFailure()).toBe(false);
 });

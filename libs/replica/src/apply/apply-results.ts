@@ -18,13 +18,13 @@ import { attributeEvents } from "../events/attribute-events.ts";
 import { withCleanupMarks } from "../state/cleaned-history.ts";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
-import { applyFenceRequest } from "../state/fence-request.ts";
 import {
-  dropRecurring,
-  isStateless,
-  recordResult,
+  hasFailCount,
   withFailedMonitor,
-} from "../state/operation-history.ts";
+  withoutRecoveredFailures,
+} from "../state/failed-monitors.ts";
+import { applyFenceRequest } from "../state/fence-request.ts";
+import { dropRecurring, isStateless, recordResult } from "../state/operation-history.ts";
 import type { Applied, Displaced, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
 import { isOrderedWithoutQuorum } from "../state/no-quorum-operations.ts";
@@ -88,7 +88,10 @@ function applyResult(
   const keepsFailure = replica.featureLevel >= MONITOR_FAILURE_LEVEL;
   replica.cib = changeNodeState(replica.cib, node, (state) =>
     changeResourceHistory(state, resource, (history) =>
-      withFailedMonitor(recordResult(history, result), keepsFailure ? history : null),
+      withFailedMonitor(
+        recordResult(history, result),
+        keepsFailure && hasFailCount(state, resource) ? history : null,
+      ),
     ),
   );
   noteResult(replica, result, { node, atMs, failed: isFailure(result) });
@@ -323,7 +326,10 @@ export function setTransientAttribute(
     const values = new Map(transientAttributes(before));
     if (command.value === null) values.delete(command.name);
     else values.set(command.name, command.value);
-    return withTransientAttributes(before, values);
+    const after = withTransientAttributes(before, values);
+    return replica.featureLevel >= MONITOR_FAILURE_LEVEL && command.name.startsWith("fail-count-")
+      ? withoutRecoveredFailures(after, (resource) => hasFailCount(after, resource))
+      : after;
   });
   applyFenceRequest(replica, command);
   return {

@@ -16,8 +16,13 @@ import { activeOn, isActive } from "../state/resource-activity.ts";
 import { withoutCleanedResults } from "../state/cleaned-history.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
+import {
+  hasFailCount,
+  withFailedMonitor,
+  withoutRecoveredFailures,
+} from "../state/failed-monitors.ts";
 import { withoutFenceRequest } from "../state/fence-request.ts";
-import { recordResult, withFailedMonitor } from "../state/operation-history.ts";
+import { recordResult } from "../state/operation-history.ts";
 import { absentFrom } from "../state/inactive-on-lost-node.ts";
 import {
   type Applied,
@@ -115,7 +120,10 @@ export function applyJoined(
     const history = historyElements(current.history).map((one) =>
       withFailedMonitor(one, known.get(attribute(one, "id")) ?? null),
     );
-    return setNodeStatus(withHistory(state, history), "member");
+    const joined = setNodeStatus(withHistory(state, history), "member");
+    return keepsFailures
+      ? withoutRecoveredFailures(joined, (resource) => hasFailCount(joined, resource))
+      : joined;
   });
   if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
   if (crmdBefore === "online") return { events: [], error: null };
@@ -202,6 +210,9 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
   const stand = (state: XmlElement): XmlElement =>
     how === "lost" ? asLost(state, reason) : setNodeStatus(state, "down");
   replica.cib = changeNodeState(replica.cib, node, stand);
+  // The scheduler does not let the failures of an offline node expire
+  if (replica.featureLevel >= MONITOR_FAILURE_LEVEL)
+    replica.cib = changeNodeState(replica.cib, node, (state) => withoutRecoveredFailures(state));
   if (how === "left")
     return [
       draft("node.left", "info", atMs, `${node} left the cluster cleanly`, {

@@ -84,23 +84,6 @@ export function recordResult(resource: XmlElement | null, result: OperationResul
   return { ...base, children: [...entries.values()] };
 }
 
-/**
- * Returns `after` with the failed monitor of `before`, unless `after` has a failure of its own or no
- * later operation. A stop must not erase that failure: `on-fail=stop` and `on-fail=standby` depend
- * on it, and the status shows its reason.
- */
-export function withFailedMonitor(after: XmlElement, before: XmlElement | null): XmlElement {
-  const isLastFailure = (entry: XmlElement): boolean =>
-    attribute(entry, "id") === `${attribute(after, "id")}_last_failure_0`;
-  const callIdOf = (entry: XmlElement): number => Number(attribute(entry, "call-id"));
-  const failure = before?.children.find(isLastFailure);
-  if (failure === undefined || attribute(failure, "interval") === "0") return after;
-  const isFollowed = after.children.some((entry) => callIdOf(entry) > callIdOf(failure));
-  return isFollowed && !after.children.some(isLastFailure)
-    ? { ...after, children: [...after.children, failure] }
-    : after;
-}
-
 function isMigration({ operation }: OperationResult): boolean {
   return operation.task === "migrate_to" || operation.task === "migrate_from";
 }
