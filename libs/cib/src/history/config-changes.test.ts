@@ -104,3 +104,17 @@ test.each([
 ])("describes $name", ({ before, after, want }) => {
   expect(changes(before, after)).toBe(want);
 });
+
+test("a value is masked if its name comes from an entry that did not change", () => {
+  const withValue = (value: string): string =>
+    resources(
+      db("password", "x"),
+      primitive(
+        "app",
+        `<instance_attributes id="a"><nvpair id-ref="p" value="${value}"/></instance_attributes>`,
+      ),
+    );
+  const text = changes(withValue("secret-1"), withValue("secret-2"));
+  expect(text).toContain("primitive app");
+  expect(text).not.toContain("secret-");
+});

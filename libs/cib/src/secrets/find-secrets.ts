@@ -41,7 +41,8 @@ export function findSecretUses(root: XmlElement, privateOf: PrivateParameters): 
   for (const element of descendants(root)) {
     if (element.name !== "nvpair" || attribute(element, "id-ref") === null) continue;
     const { name, holder } = pairOf(element, resolve);
-    if (isSecretName(name)) mark(holder, { isPrivate: true });
+    // A pair whose target is not in the document has no known name
+    if (isSecretName(name) || name === "") mark(holder, { isPrivate: true });
     if (/hook/i.test(name)) mark(holder, { isWebhook: true });
   }
 

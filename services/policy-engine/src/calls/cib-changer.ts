@@ -43,12 +43,13 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
 
   async function prepare(
     asked: CibOperation,
+    { describes }: { readonly describes: boolean },
   ): Promise<Pick<CibCommand, "operation" | "description">> {
     const { cib, featureLevel } = replica;
     const admitted = admitCibOperation(replica, asked);
     if (!admitted.ok) throw new QuorateError("QUORATE_CIB_INVALID", admitted.error.join("\n"));
     const { operation, result } = admitted.value;
-    if (result === null || featureLevel < CHANGE_DETAILS_LEVEL) return { operation };
+    if (!describes || result === null || featureLevel < CHANGE_DETAILS_LEVEL) return { operation };
     const changes = await describeChange(cib, result, agentSecrets);
     return changes === ""
       ? { operation }
@@ -72,10 +73,16 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
 
   const change: ChangeCib = async (asked, { by, caller }) => {
     disk.demandRoom();
-    const operation = await admit(asked, caller);
-    if (operation === null) return;
-    for (let tries = 1; ; tries += 1) {
-      const prepared = await prepare(operation);
+    let operation = await admit(asked, caller);
+    for (let tries = 1; operation !== null; tries += 1) {
+      const epoch = epochText(replica.cib.version);
+      let prepared = await prepare(operation, { describes: true });
+      if (epochText(replica.cib.version) !== epoch) {
+        // Describing may wait for agents. Rights and secrets may have changed meanwhile
+        operation = await admit(asked, caller);
+        if (operation === null) return;
+        prepared = await prepare(operation, { describes: false });
+      }
       try {
         await requests.submit((requestId) => ({
           kind: "cib",

@@ -72,7 +72,7 @@ test.each<{ name: string; change: Partial<ClusterStatus>; code: number; out: Reg
     name: "stays OK for a resource that is pinned to one node",
     change: { problems: [{ ...problem, kind: "no-failover", severity: "warning", text: "db" }] },
     code: 0,
-    out: /^CLUSTER OK/,
+    out: /^CLUSTER OK.* problems=0/,
   },
   {
     name: "reports CRIT without quorum",

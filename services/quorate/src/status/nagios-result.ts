@@ -1,6 +1,7 @@
 /**
  * Computes the `quorate check` result: the `crm_mon -s` verdict plus Nagios performance data. Pure.
  */
+import { NO_FAILOVER } from "@quorate/core";
 import { countResources } from "@quorate/status-view";
 import { type SimpleStatus, simpleStatus } from "@quorate/service-pacemaker-tools";
 import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quorate/wire";
@@ -34,7 +35,7 @@ function measuredValues(status: ClusterStatus): readonly string[] {
     of("nodes_online", nodes.filter(isParticipating).length, nodes.length),
     of("votes", votes.present, votes.expected),
     of("resources_running", leaves.filter((leaf) => leaf.nodes.length > 0).length, leaves.length),
-    `problems=${problems.length};;;0`,
+    `problems=${problems.filter(({ kind }) => kind !== NO_FAILOVER).length};;;0`,
     `failed_operations=${failedOperations.length};;;0`,
     `fencing_pending=${pendingFencing.length};;;0`,
   ];
