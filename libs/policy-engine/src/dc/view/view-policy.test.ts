@@ -446,6 +446,14 @@ test.each([
   expect(verdict({ replica, peers, nowMs: 100_000, leadingSinceMs, reachableSinceMs })).toBe(want);
 });
 
+// Seed 399065912: the DC's membership service died after its first report
+test("a node that was not ready in an old report is still awaited", () => {
+  const peers = [peer({ bootId: "b2", progress: null })];
+  const given = { replica: known({}, false), peers, nowMs: 100_000 };
+  expect(verdict({ ...given, reportedAtMs: 1_000 })).toBe("awaited");
+  expect(verdict({ ...given, reportedAtMs: 99_000 })).toMatch(/^lost: it sent heartbeats/);
+});
+
 describe("a lost node that returns with a new boot id", () => {
   const lostNode = (): Replica => known({ condition: "lost" }, false);
   test.each<{ name: string; store: "known" | "other" | null; want: string }>([

@@ -249,8 +249,9 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
   const condition = replica.nodes.get(peer.node)!.condition;
   if (condition !== "pending" && condition !== "member") return { kind: "out" };
   const reachableSinceMs = input.reachableSinceMs?.(peer.node) ?? Number.NEGATIVE_INFINITY;
-  const isLate = nowMs - Math.min(reachableSinceMs, leadingSinceMs) < limitMs;
-  return isStarting || isLate
+  // Only a report from after the deadline shows that the node has missed it
+  const sinceMs = Math.max(startedAtMs, Math.min(reachableSinceMs, leadingSinceMs));
+  return (input.reportedAtMs ?? nowMs) - sinceMs < limitMs
     ? { kind: "awaited" }
     : lost(
         peer.node,
