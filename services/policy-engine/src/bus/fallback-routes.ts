@@ -33,6 +33,7 @@ export interface FallbackRoutesOptions {
   readonly bus: Bus;
   /** Subscribes to this node's subjects on the given connection. */
   readonly listen: (bus: Bus) => void;
+  readonly connectBus?: typeof connectServiceBus;
 }
 
 interface FallbackRoute {
@@ -40,10 +41,16 @@ interface FallbackRoute {
   /** Null until the connection is established. */
   ready: Bus | null;
   neededAtMs: number;
+  /** The number of requests that await their answer on this route. */
+  pending: number;
+  isDraining: boolean;
 }
 
 const NATS_LINK = "nats";
-/** A fallback route is closed after the normal route has worked for this long. */
+/**
+ * A fallback route takes no more requests after the normal route has worked for this long. It is
+ * closed once its requests are answered.
+ */
 const KEPT_MS = 10_000;
 
 /**
@@ -58,7 +65,7 @@ export function unroutedNodes({ peers }: MembershipReport): readonly NodeName[] 
 }
 
 export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRoutes {
-  const { log, clock, bus, listen } = options;
+  const { log, clock, bus, listen, connectBus = connectServiceBus } = options;
   let { config } = options;
   const fallbackRoutes = new Map<NodeName, FallbackRoute>();
 
@@ -67,7 +74,13 @@ export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRo
       { node, server },
       "node is alive but unreachable over the bus; connecting to its nats-server directly",
     );
-    const route: FallbackRoute = { bus: connect(server), ready: null, neededAtMs: clock.nowMs() };
+    const route: FallbackRoute = {
+      bus: connect(server),
+      ready: null,
+      neededAtMs: clock.nowMs(),
+      pending: 0,
+      isDraining: false,
+    };
     void route.bus.then((made) => {
       route.ready = made;
       if (made !== null) listen(made);
@@ -78,7 +91,7 @@ export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRo
   async function connect(server: string): Promise<Bus | null> {
     try {
       const nats = { ...config.nats, servers: [server] };
-      return await connectServiceBus({
+      return await connectBus({
         service: "policy-engine",
         config: { ...config, nats },
         log,
@@ -99,14 +112,22 @@ export function createFallbackRoutes(options: FallbackRoutesOptions): FallbackRo
         else if (server !== null) fallbackRoutes.set(node, open(node, server));
       }
       for (const [node, route] of fallbackRoutes) {
-        if (nowMs - route.neededAtMs < KEPT_MS) continue;
+        route.isDraining = nowMs - route.neededAtMs >= KEPT_MS;
+        if (!route.isDraining || route.pending > 0) continue;
         fallbackRoutes.delete(node);
         void closeRoute(route);
       }
     },
     busTo(node) {
-      const way = fallbackRoutes.get(node)?.ready;
-      return way?.connected() === true ? way : bus;
+      const route = fallbackRoutes.get(node);
+      const way = route?.ready;
+      if (route === undefined || route.isDraining || way?.connected() !== true) return bus;
+      return {
+        request(subject, payload, timeoutMs) {
+          route.pending += 1;
+          return way.request(subject, payload, timeoutMs).finally(() => (route.pending -= 1));
+        },
+      };
     },
     useNetwork(changed) {
       config = changed;
