@@ -18,7 +18,7 @@ interface DryRunOptions {
   readonly outputAs?: OutputAs;
 }
 
-/** What a command adds to the output of its dry run. */
+/** Additional output of a command's dry run. */
 export interface Preview {
   /** Lines to print before and after the effect on resources. */
   readonly before: readonly string[];

@@ -13,7 +13,7 @@ export interface OperationRecord extends Pick<OperationResult, "status" | "rc" |
   readonly isFailure: boolean;
   readonly stdout: string;
   readonly stderr: string;
-  /** After a timeout: one line for each of the agent's processes, and one for the machine's load. */
+  /** After a timeout: one line per process of the agent, and one for the machine's load. */
   readonly evidence: readonly string[];
 }
 

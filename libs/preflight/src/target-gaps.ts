@@ -2,7 +2,7 @@
 import type { AgentFacts } from "./node-facts.ts";
 import type { AgentNeed, PreflightNeeds, ResourceNeed } from "./resource-needs.ts";
 
-/** What each node is asked for, with every agent and device listed once. */
+/** The agents and devices to check on each node, without duplicates. */
 export interface TargetNeeds {
   readonly agents: readonly AgentNeed[];
   readonly devices: readonly string[];

@@ -1,5 +1,5 @@
 /**
- * The executor's gRPC API for local services: submit a request, watch results, list operations. Source:
+ * The executor's local gRPC API: submit a request, watch results, list operations. Source:
  * proto/quorate/executor/v1/executor_service.proto.
  */
 import type {

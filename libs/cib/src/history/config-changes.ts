@@ -5,7 +5,7 @@ import type { DocumentPair } from "./changed-part.ts";
 
 export interface ConfigChange {
   readonly kind: "added" | "removed" | "changed";
-  /** What was changed, such as `primitive db`, `node n1` or `property`. */
+  /** The changed object, such as `primitive db`, `node n1` or `property`. */
   readonly subject: string;
   /** The setting, such as `config` or `meta target-role`. Empty unless the kind is `changed`. */
   readonly setting: string;

@@ -2,7 +2,7 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Move } from "@quorate/scheduler";
 
-/** `unknown`: nothing speaks against it, but a node that would take resources could not be checked. */
+/** `unknown`: no obstacle was found, but a target node could not be checked. */
 export type Verdict = "yes" | "no" | "unknown";
 
 export interface Readiness {
@@ -13,7 +13,7 @@ export interface Readiness {
   readonly warnings: readonly string[];
 }
 
-/** What would happen if one node lost its power. */
+/** The predicted outcome of a power loss on one node. */
 export interface NodeReadiness {
   readonly node: NodeName;
   readonly verdict: Verdict;

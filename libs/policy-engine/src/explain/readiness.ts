@@ -44,7 +44,7 @@ export interface Votes {
   readonly present: readonly NodeName[];
   /** True if both nodes vote in two-node mode, so either may continue after fencing the other. */
   readonly mayTakeOver: boolean;
-  /** What keeps one of two nodes from continuing alone. */
+  /** The reasons why one of two nodes could not continue alone. */
   readonly twoNodeGaps: readonly { readonly text: string; readonly remedy: string }[];
 }
 

@@ -32,7 +32,7 @@ export function hasFailCount(state: XmlElement, resource: string | null): boolea
   );
 }
 
-/** Removes a node's failed monitors that were recovered from, except those that `isKept` selects. */
+/** Removes a node's recovered monitor failures, except those that `isKept` selects. */
 export function withoutRecoveredFailures(
   state: XmlElement,
   isKept: (resource: string | null) => boolean = () => false,

@@ -18,7 +18,7 @@ export interface Ended {
   readonly outcome: RunOutcome;
   /** The id of the agent's process group if it is still alive after being killed. Normally null. */
   readonly lingeringGroup: number | null;
-  /** What the agent wrote to stdout and stderr, without secrets. */
+  /** The agent's stdout and stderr, with secrets masked. */
   readonly stdout?: string;
   readonly stderr?: string;
   /** After a timeout: the agent's processes and the machine's load, without secrets. */

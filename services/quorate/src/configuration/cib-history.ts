@@ -1,4 +1,4 @@
-/** `quorate cib history`, `diff` and `revert`: what changed in the configuration, and undoing it. */
+/** `quorate cib history`, `diff` and `revert`: list, compare and undo configuration changes. */
 import { type CibVersion, configChangeText, epochText, formatVersion } from "@quorate/cib";
 import { type Cli, EXIT, type OutputAs, parseNumber, withOutputAs } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
