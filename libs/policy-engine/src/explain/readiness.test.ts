@@ -241,3 +241,15 @@ test("one of two nodes continues alone unless its fencing has a gap", () => {
     { remedy: "Add a PDU" },
   ]);
 });
+
+test("a credential in a rule is masked in the cause", () => {
+  const expression =
+    '<expression id="e" attribute="dsn" operation="ne" value="pg://app:s3cret@db"/>';
+  const constraints = `<rsc_location id="l" rsc="web"><rule id="r" score="-INFINITY">${expression}</rule></rsc_location>`;
+  const { obstacles } = lossOfN1({
+    constraints,
+    attributes: { n1: { dsn: "pg://app:s3cret@db" } },
+  });
+  expect(obstacles[0]?.cause).toContain("pg://app:********@db");
+  expect(JSON.stringify(obstacles)).not.toContain("s3cret");
+});

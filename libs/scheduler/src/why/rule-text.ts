@@ -2,7 +2,7 @@
  * Adds the text of the rule wherever a message mentions a rule-based location constraint, because
  * the constraint id alone says little. Pure.
  */
-import { type XmlElement, attribute } from "@quorate/cib";
+import { type XmlElement, attribute, maskSecrets } from "@quorate/cib";
 import type { Assignment } from "../types.ts";
 import type { ConstraintLink } from "./related-resources.ts";
 
@@ -59,7 +59,9 @@ export function annotateRules(
 function ruleText(rule: XmlElement): string {
   const parts = rule.children.flatMap((expression) => {
     if (expression.name === "rule") return [`(${ruleText(expression)})`];
-    return expression.name === "date_expression" ? dateText(expression) : valueText(expression);
+    return expression.name === "date_expression"
+      ? dateText(expression)
+      : valueText(maskSecrets(expression));
   });
   return parts.join(attribute(rule, "boolean-op")?.toLowerCase() === "or" ? " or " : " and ");
 }
