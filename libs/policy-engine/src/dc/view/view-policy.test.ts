@@ -523,3 +523,8 @@ test.each([
   const peers = [peer({ state: "pending", bootId: null })];
   expect(verdict({ peers, nowMs: 600_000, allowances })).toBe(want);
 });
+
+test("the reported silence includes the time since membership's report", () => {
+  const given = { peers: [peer(SILENT)], nowMs: 5_000, reportedAtMs: 4_700 };
+  expect(verdict(given)).toBe("lost: silent on nats for 912 ms; suspected by a, c");
+});

@@ -327,8 +327,14 @@ function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Ve
   const isReportOld = nowMs - reportedAtMs > REPORT_AGE_MS_MAX;
   if (isMember && (isReportOld || input.hasSentSinceReport?.(peer.node) === true)) return meanwhile;
   const endedBy = allowances?.endedBy(peer.node) ?? null;
-  const reason = `${silence(input, peer)}${endedBy === null ? "" : `; ${endedBy}`}`;
-  const times = peer.links.flatMap(({ silentMs }) => silentMs ?? []);
+  // Membership reports a suspect's return at once, so the silence has continued since its report
+  const ageMs = peer.state === "suspected" && !isReportOld ? nowMs - reportedAtMs : 0;
+  const links = peer.links.map((link) => ({
+    ...link,
+    silentMs: link.silentMs === null ? null : link.silentMs + ageMs,
+  }));
+  const reason = `${silence(input, { ...peer, links })}${endedBy === null ? "" : `; ${endedBy}`}`;
+  const times = links.flatMap(({ silentMs }) => silentMs ?? []);
   // older versions would not store `silentMs`
   const isKnown = times.length > 0 && input.replica.featureLevel >= DOCUMENTS_LEVEL;
   const more = isKnown ? { silentMs: Math.round(Math.min(...times)) } : {};
