@@ -36,7 +36,8 @@ export type Caller =
   | { readonly kind: "local" }
   /** A node that presented a certificate from the cluster's certificate authority. */
   | { readonly kind: "node" }
-  | { readonly kind: "user"; readonly user: User }
+  /** `loginId` is present if the user calls through a session of the web console. */
+  | { readonly kind: "user"; readonly user: User; readonly loginId?: string }
   /** An unauthenticated client. */
   | { readonly kind: "stranger" };
 
@@ -121,6 +122,12 @@ export function isRestricted(cib: Cib, caller: Caller): boolean {
   return caller.kind === "stranger" || !isAdministrator(cib, permissionsOf(cib, caller.user));
 }
 
+/** True for administrators, except in the web console, which masks secrets for everyone. */
+export function seesSecrets(cib: Cib, caller: Caller): boolean {
+  const isSession = caller.kind === "user" && caller.loginId !== undefined;
+  return !isSession && !isRestricted(cib, caller);
+}
+
 /** True if the caller may read every element, including elements that no longer exist. */
 export function mayReadAll(cib: Cib, caller: Caller): boolean {
   if (caller.kind !== "user") return caller.kind !== "stranger";
@@ -135,7 +142,7 @@ export function readableCib(
   caller: Caller,
   privateParameters: PrivateParameters,
 ): ReadableCib {
-  if (!isRestricted(cib, caller)) return { root: cib.root, isPartial: false };
+  if (seesSecrets(cib, caller)) return { root: cib.root, isPartial: false };
   return readablePart(cib.root, accessMapOf(cib, caller), privateParameters);
 }
 

@@ -86,6 +86,13 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     CreateResource: "readAll", // the change itself is checked like any other
     UpdateResource: "readAll",
   },
+  // The action itself is checked like the call that would perform it directly
+  "policy.v1.ActionService": { PreviewAction: "readAll", ApplyAction: "readAll" },
+  "policy.v1.SessionService": {
+    CreateTicket: "observe",
+    OpenSession: "anyone",
+    CloseSessions: "readCib",
+  },
   "policy.v1.DocumentService": { GetDocument: "observe", PutDocument: "administer" },
   "policy.v1.NotifyService": {
     ListRecipients: "observe",

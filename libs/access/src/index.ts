@@ -6,6 +6,7 @@ export {
   mayReadAll,
   readableCib,
   refusalOf,
+  seesSecrets,
 } from "./authorize.ts";
 export type { CallSubject, Caller } from "./authorize.ts";
 export { listedCalls, rightOf } from "./grpc-method-permissions.ts";
@@ -24,3 +25,11 @@ export {
 export type { KnownUser, UserKey, UserList } from "./user-list.ts";
 export { groupsWithAccess, listUsers, putUser, removeUser } from "./manage-users.ts";
 export type { UserStore } from "./manage-users.ts";
+export {
+  SESSIONS_DOCUMENT,
+  TICKET_MS,
+  parseLogins,
+  withLogin,
+  withSession,
+} from "./console-sessions.ts";
+export type { Login } from "./console-sessions.ts";

@@ -13,3 +13,8 @@ export interface CallLimits {
 }
 
 export const DEFAULT_LIMITS_MS: CallLimits = { read: 5_000, change: 15_000, fence: 1_800_000 };
+
+/** The limit of calls for which the scheduler runs many times, at a low priority. */
+export function analysisLimitMs({ change }: CallLimits): number {
+  return Math.max(change, 120_000);
+}

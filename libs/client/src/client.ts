@@ -8,6 +8,7 @@
 import type { ClusterEvent, EventSeverity, Issue, NodeName, ResourceId } from "@quorate/core";
 import { type RpcClientConstructor, createRpcClient, unaryCall } from "@quorate/runtime/rpc";
 import {
+  ActionServiceClient,
   CibServiceClient,
   DocumentServiceClient,
   EventServiceClient,
@@ -22,6 +23,7 @@ import {
   type PreflightReport,
   PreflightServiceClient,
   RecoveryServiceClient,
+  SessionServiceClient,
   UserServiceClient,
   cibOperationToProto,
   cibSectionToProto,
@@ -46,6 +48,7 @@ import {
   type KeptDecision,
   memberChangeToProto,
 } from "@quorate/wire";
+import { type ActionCalls, actionCalls } from "./action-calls.ts";
 import { type CallLimits, DEFAULT_LIMITS_MS } from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
 import { type HistoryCalls, historyCalls } from "./history-calls.ts";
@@ -54,6 +57,7 @@ import { type EventPage, type ListEventsRequest, listEvents } from "./list-event
 import { type LoginCalls, loginCalls } from "./login-calls.ts";
 import { type NotifyCalls, notifyCalls } from "./notify-calls.ts";
 import { type OperateCalls, operateCalls } from "./resource-and-node-calls.ts";
+import { type SessionCalls, sessionCalls } from "./session-calls.ts";
 import { type UserCalls, userCalls } from "./user-calls.ts";
 import { type WatchOptions, watchStatus } from "./watch-status.ts";
 import { followEvents, type EventStream, type FollowOptions } from "./follow-events.ts";
@@ -130,6 +134,8 @@ export interface FencingProof {
 
 export interface QuorateClient
   extends
+    ActionCalls,
+    SessionCalls,
     DocumentCalls,
     HistoryCalls,
     InspectCalls,
@@ -294,6 +300,8 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...historyCalls(open(HistoryServiceClient), limits),
     ...inspectCalls(inspect, limits),
     ...userCalls(open(UserServiceClient), limits),
+    ...actionCalls(open(ActionServiceClient), limits),
+    ...sessionCalls(open(SessionServiceClient), limits),
     ...loginCalls(login, limits),
     ...notifyCalls(notify, limits),
     ...operateCalls(operate, limits),
@@ -323,6 +331,8 @@ type PolicyCalls = Omit<
   | "preflight"
   | "rotateKeys"
   | keyof RecoveryCalls
+  | keyof ActionCalls
+  | keyof SessionCalls
   | keyof DocumentCalls
   | keyof HistoryCalls
   | keyof InspectCalls

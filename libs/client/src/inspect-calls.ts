@@ -11,7 +11,7 @@ import {
   operationRecordFromProto,
   readinessFromProto,
 } from "@quorate/wire";
-import type { CallLimits } from "./call-limits.ts";
+import { type CallLimits, analysisLimitMs } from "./call-limits.ts";
 import type { Budget, Explanation, SimulateRequest, Simulation } from "./what-if-types.ts";
 
 export interface InspectCalls {
@@ -47,11 +47,8 @@ export interface ResourceLog {
   readonly silentNodes: readonly NodeName[];
 }
 
-/** The scheduler runs many times for one answer, at a low priority. */
-const ANALYSIS_MS = 120_000;
-
 export function inspectCalls(client: InspectServiceClient, limits: CallLimits): InspectCalls {
-  const analysisMs = Math.max(limits.change, ANALYSIS_MS);
+  const analysisMs = analysisLimitMs(limits);
   // The casts only narrow `undefined` away: the decoder sets every absent field to null
   return {
     readiness: async () => readinessFromProto(await unaryCall(client, "readiness", {}, analysisMs)),

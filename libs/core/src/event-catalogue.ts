@@ -612,8 +612,12 @@ export const EVENT_CATALOGUE = {
   },
   "cluster.document-changed": {
     severity: "info",
-    meaning: "The node addresses or the list of authorized users changed.",
-    facts: { document: "`network` or `users`", by: "the user", changes: "what changed" },
+    meaning: "The node addresses, the users, or the web console's addresses or logins changed.",
+    facts: {
+      document: "`network`, `users`, `consoles` or `sessions`",
+      by: "the user",
+      changes: "what changed",
+    },
     example: {
       message: 'root changed the document "users" of the cluster: user ada: added',
       data: { document: "users", by: "root", changes: "user ada: added" },

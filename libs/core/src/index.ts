@@ -95,3 +95,4 @@ export type { SinkAnswer, SinkCall, SinkModule } from "./sink-module.ts";
 export { DISK_STALL_MS, DiskWait } from "./disk-stall-tracker.ts";
 export { SECRET_MASK, isSecretName, maskValue, parameterSecrets } from "./secrets.ts";
 export type { MaskedValue, ValueContext } from "./secrets.ts";
+export { CONSOLES_DOCUMENT, isConsoleUrl, parseConsoleUrls } from "./console-urls.ts";

@@ -8,33 +8,19 @@ import {
   compareVersions,
   liveErrors,
   pauseToleranceErrors,
-  makeCib,
   epochText,
   parseXml,
   replaceOperation,
   revertedDocument,
   serializeCib,
-  withAttribute,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import {
-  type Command,
-  type Replica,
-  applyCommand,
-  createReplica,
-  isSameEpoch,
-} from "@quorate/replica";
-import { fenceRequest, orderedAction, whyNotFenced } from "@quorate/policy-engine";
-import { QuorateError, type QuorateErrorCode } from "@quorate/core";
-import {
-  type Decision,
-  type ResourceState,
-  injectOperation,
-  readState,
-  schedule,
-  simulateGraph,
-} from "@quorate/scheduler";
+import { isSameEpoch } from "@quorate/replica";
+import { fenceRequest, whyNotFenced } from "@quorate/policy-engine";
+import { QuorateError } from "@quorate/core";
+import type { Decision } from "@quorate/scheduler";
 import { CommandFailure, EXIT } from "@quorate/cli";
+import { simulatedReplica } from "./simulated-replica.ts";
 
 export interface InMemoryCluster {
   readonly client: QuorateClient;
@@ -44,39 +30,8 @@ export interface InMemoryCluster {
   finish(this: void): { readonly decisions: readonly Decision[]; readonly cib: Cib };
 }
 
-/**
- * The fields that all state machine commands have. The request id prevents a command from being
- * applied twice.
- */
-interface CommandHeader {
-  readonly atMs: number;
-  readonly requestId: string;
-}
-
 export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number): InMemoryCluster {
-  const replica = replicaOf(start, nowMs);
-  const decisions: Decision[] = [];
-  let index = 0;
-  const apply = (commandOf: (about: CommandHeader) => Command): void => {
-    index += 1;
-    const command = commandOf({ atMs: nowMs, requestId: `dry-run/${index}` });
-    const { error } = applyCommand(replica, index, command);
-    if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
-  };
-  /**
-   * Runs the scheduler and simulates its transition. As in a real cluster, several changes in a row
-   * cause only one transition.
-   */
-  const settle = (): void => {
-    if (index === 0) return;
-    const decision = schedule(replica.cib, nowMs, "acted");
-    const fencing = decision.fencing.map((one) => {
-      const op = orderedAction(replica, one.node, one.op);
-      return op === "off" || op === "reboot" ? { ...one, op } : one;
-    });
-    decisions.push({ ...decision, fencing });
-    replica.cib = simulateGraph(replica.cib, decision, nowMs).after;
-  };
+  const { replica, decisions, apply, settle } = simulatedReplica(start, nowMs);
   const client: QuorateClient = {
     ...readingCalls(real),
     async cibQuery() {
@@ -103,9 +58,7 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
       apply((about) => ({ kind: "attribute", ...about, ...setting }));
     },
     async cleanup({ resource, node = null, by }) {
-      const known = readState(replica.cib, nowMs).resources;
       apply((about) => ({ kind: "cleanup", ...about, resource, node, by }));
-      replica.cib = afterReprobe(replica.cib, known, nowMs);
     },
     async fenceNode({ node, action, by }) {
       if (action !== "off" && action !== "reboot") {
@@ -128,24 +81,6 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
 }
 
 /**
- * Builds the state machine's state from `cib`, with each node in the state that `cib` records.
- * Resets `num_updates` to 0. Otherwise a CIB that the user read earlier could be rejected as stale
- * merely because the status section has changed since.
- */
-function replicaOf(cib: Cib, nowMs: number): Replica {
-  const { nodes } = readState(cib, nowMs);
-  const names = nodes.map(({ name }) => name);
-  const replica = createReplica(names, makeCib(withAttribute(cib.root, "num_updates", "0")));
-  for (const { name, online, pending, unclean } of nodes) {
-    const condition = unclean ? "lost" : online || pending ? "member" : "left";
-    replica.nodes.set(name, { ...replica.nodes.get(name)!, condition });
-  }
-  // Without a `lastChange`, the replica would still be waiting for its initial CIB.
-  replica.lastChange = { atMs: Math.max(1, nowMs), by: "" };
-  return replica;
-}
-
-/**
  * Rejects an operation that adds a feature that a live cluster does not support. Unsupported
  * features that the CIB already contains are tolerated.
  */
@@ -159,23 +94,6 @@ function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation
   const existing = new Set(linesOf(cib));
   const problems = linesOf(changed.value).filter((line) => !existing.has(line));
   if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));
-}
-
-/**
- * Simulates the probes that follow a resource cleanup: each node finds that its resources are still
- * running.
- */
-function afterReprobe(cib: Cib, known: readonly ResourceState[], nowMs: number): Cib {
-  const now = new Map(readState(cib, nowMs).resources.map((one) => [one.id, one.runningOn]));
-  const forgotten = known.flatMap(({ id, role, runningOn }) =>
-    runningOn
-      .filter((node) => now.get(id)?.includes(node) !== true)
-      .map((node) => ({ resource: id, node, rc: role === "Promoted" ? 8 : 0 })),
-  );
-  return forgotten.reduce((before, found) => {
-    const injected = injectOperation(before, { ...found, task: "monitor", intervalMs: 0 }, nowMs);
-    return injected.ok ? injected.value.cib : before;
-  }, cib);
 }
 
 type Changing = "cibApply" | "cibQuery" | "cibRevert" | "cleanup" | "fenceNode" | "setAttribute";
@@ -237,6 +155,11 @@ function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
     setMaintenance: refuse,
     createResource: refuse,
     updateResource: refuse,
+    previewAction: refuse,
+    applyAction: refuse,
+    createTicket: refuse,
+    openSession: refuse,
+    closeSessions: refuse,
     close() {},
   };
 }

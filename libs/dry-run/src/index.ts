@@ -14,3 +14,6 @@ export {
   withoutPastFailures,
 } from "./planned-actions.ts";
 export type { PlannedAction } from "./planned-actions.ts";
+export { readinessWarnings } from "./readiness-warnings.ts";
+export { simulatedReplica } from "./simulated-replica.ts";
+export { describeSteps } from "./transition-steps.ts";

@@ -22,6 +22,15 @@ export interface Step {
 
 export type FencingStep = Pick<FencingDecision, "node" | "op" | "reason">;
 
+/** Describes a decision's fencing, then each of its steps. */
+export function describeSteps(decision: Decision): readonly { task: string; text: string }[] {
+  const fenced = new Set(decision.fencing.map(({ node }) => node));
+  return [
+    ...decision.fencing.map((one) => ({ task: "Fence", text: fencingText(one) })),
+    ...stepsOf(decision).map((step) => ({ task: step.task, text: stepTexts([step], fenced)[0]! })),
+  ];
+}
+
 /** Returns the steps in CIB order, with orphaned resources last. */
 export function stepsOf({ actions, state }: Pick<Decision, "actions" | "state">): readonly Step[] {
   const active = new Set(

@@ -50,6 +50,11 @@ export function tokenKey(key: string): Buffer {
   return derive(key, "tokens", SECRET_BYTES);
 }
 
+/** Derives the key from which the web console's own CA is derived. */
+export function consoleKey(key: string): string {
+  return derive(key, "console", SECRET_BYTES).toString("hex");
+}
+
 /** Derives the CA's ECDSA P-256 key, which is the same on every node with this cluster key. */
 export function authorityKey(clusterKey: string): KeyObject {
   const seed = derive(clusterKey, "certificate authority", SCALAR_SEED_BYTES).toString("hex");

@@ -24,6 +24,8 @@ export interface TlsFilesOptions {
   /** The node's addresses and host names, in addition to its node name and localhost. */
   readonly addresses: readonly string[];
   readonly now: Date;
+  /** The start of a new certificate's validity. Defaults to a fixed date in the past. */
+  readonly validFrom?: Date;
 }
 
 const DAY_MS = 86_400_000;
@@ -91,7 +93,7 @@ async function renewNode(file: string, options: TlsFilesOptions): Promise<boolea
   const { certificate, key } = await issueCertificate(authority, {
     name: node,
     hosts,
-    notBefore: new Date(VALID_FROM_MS),
+    notBefore: options.validFrom ?? new Date(VALID_FROM_MS),
     notAfter: new Date(
       Math.max(Math.max(now.getTime(), VALID_FROM_MS) + VALIDITY_MS, presentUntilMs),
     ),

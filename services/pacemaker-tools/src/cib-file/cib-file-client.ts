@@ -110,6 +110,11 @@ export function cibFileClient(file: string, environment: CliEnvironment): Quorat
     setMaintenance: needsCluster,
     createResource: needsCluster,
     updateResource: needsCluster,
+    previewAction: needsCluster,
+    applyAction: needsCluster,
+    createTicket: needsCluster,
+    openSession: needsCluster,
+    closeSessions: needsCluster,
     watchStatus: () => {
       throw clusterNeeded();
     },

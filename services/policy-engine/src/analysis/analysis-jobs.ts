@@ -1,5 +1,5 @@
 /** The questions that need the scheduler. They run in analysis-thread.ts. */
-import { type Cib, type CibOperation, applyOperation } from "@quorate/cib";
+import type { Cib, CibOperation } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import {
   type FailoverBudget,
@@ -27,6 +27,8 @@ import {
   inject,
   schedule,
 } from "@quorate/scheduler";
+import { changedCib } from "../actions/changed-cib.ts";
+import { type Prediction, type PredictionJob, predictAction } from "../actions/predict-action.ts";
 
 export interface ReadinessJob extends Pick<ReadinessInput, "settings" | "votes"> {
   /** Null for a node that did not answer. */
@@ -38,6 +40,7 @@ export interface SimulateJob extends Pick<Injection, "nodeFail" | "nodeDown" | "
 }
 
 export interface Jobs {
+  predict(cib: Cib, nowMs: number, input: PredictionJob): Prediction;
   needs(cib: Cib, nowMs: number, input: null): TargetNeeds;
   readiness(cib: Cib, nowMs: number, input: ReadinessJob): Readiness;
   budget(
@@ -58,6 +61,7 @@ export interface Jobs {
 }
 
 export const JOBS: Jobs = {
+  predict: predictAction,
   needs: (cib) => targetNeeds(preflightNeeds(cib, [])),
   readiness(cib, nowMs, { missing, ...input }) {
     const needs = preflightNeeds(cib, []);
@@ -69,7 +73,7 @@ export const JOBS: Jobs = {
   },
   budget: (cib, nowMs, settings) => budgetOf(cib, settings, nowMs),
   simulate(cib, nowMs, { changes, ...events }) {
-    const injected = inject(changes.reduce(changed, cib), { ...NO_INJECTION, ...events }, nowMs);
+    const injected = inject(changes.reduce(changedCib, cib), { ...NO_INJECTION, ...events }, nowMs);
     if (!injected.ok) throw new QuorateError("QUORATE_NOT_FOUND", injected.error);
     const { fencing, actions, assignments, warnings } = schedule(injected.value.cib, nowMs, "none");
     return { fencing, actions, assignments, warnings };
@@ -80,10 +84,3 @@ export const JOBS: Jobs = {
     return { ...explained.value, lines: explanationLines(explained.value) };
   },
 };
-
-function changed(cib: Cib, operation: CibOperation): Cib {
-  const result = applyOperation(cib, operation);
-  if (result.ok) return result.value;
-  const lines = result.error.issues.map(({ path, message }) => `${path}: ${message}`);
-  throw new QuorateError(result.error.code, lines.join("\n"));
-}

@@ -1,5 +1,5 @@
 /** CibService: reads the CIB from the local replica, writes through the log, and validates XML. */
-import { type Caller, isRestricted, readableCib } from "@quorate/access";
+import { type Caller, seesSecrets, readableCib } from "@quorate/access";
 import { child, parseCib, serializeXml } from "@quorate/cib";
 import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
@@ -43,7 +43,7 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
     if (request.latest) await requests.ask((requestId) => ({ kind: "read", requestId }));
     const section = cibSectionFromProto(request.section);
     const caller = callerOf(call);
-    const askAgents = isRestricted(replica.cib, caller) ? agentSecrets : UNKNOWN_AGENTS;
+    const askAgents = seesSecrets(replica.cib, caller) ? UNKNOWN_AGENTS : agentSecrets;
     const privateParameters = await askAgents(replica.cib.root);
     const cib = withoutPrivateAttributes(replica.cib);
     const { root, isPartial } = readableCib(cib, caller, privateParameters);

@@ -1,7 +1,7 @@
 /** The PolicyService calls for the decision history. Documents are returned compressed. */
 import { promisify } from "node:util";
 import { deflate, inflate } from "node:zlib";
-import { isRestricted } from "@quorate/access";
+import { seesSecrets } from "@quorate/access";
 import { maskSecrets, parseXml, serializeXml } from "@quorate/cib";
 import type { Engine } from "@quorate/policy-engine";
 import { type NodeName, QuorateError } from "@quorate/core";
@@ -41,8 +41,8 @@ export function decisionCalls({
     }, log),
     getDecision: rpcHandler(async ({ id }: GetDecisionRequestProto, call: object) => {
       const stored = await decisions.read(id);
-      const seesSecrets = !isRestricted(engine.replica.cib, callerOf(call));
-      const document = seesSecrets ? stored : await masked(stored, agentSecrets);
+      const isUnmasked = seesSecrets(engine.replica.cib, callerOf(call));
+      const document = isUnmasked ? stored : await masked(stored, agentSecrets);
       const decision = decisions.list().find((one) => one.id === id);
       if (decision === undefined)
         throw new QuorateError(

@@ -1,6 +1,6 @@
 /** Submits a change of a replicated document, with a description of the change for its event. */
-import { USERS_DOCUMENT, parseUsers } from "@quorate/access";
-import { parseNetwork } from "@quorate/core";
+import { SESSIONS_DOCUMENT, USERS_DOCUMENT, parseLogins, parseUsers } from "@quorate/access";
+import { CONSOLES_DOCUMENT, parseConsoleUrls, parseNetwork } from "@quorate/core";
 import { SILENCES_DOCUMENT, inForce, parseSilences } from "@quorate/notifier";
 import type { Engine } from "@quorate/policy-engine";
 import type { Clock } from "@quorate/runtime";
@@ -47,6 +47,8 @@ export async function submitDocument(
 function entriesOf(document: string, text: string | null, nowMs: number): Entries {
   if (text === null) return new Map();
   if (document === USERS_DOCUMENT) return userEntries(text);
+  if (document === SESSIONS_DOCUMENT) return loginEntries(text, nowMs);
+  if (document === CONSOLES_DOCUMENT) return parseConsoleUrls(text);
   if (document === SILENCES_DOCUMENT) return silenceEntries(text, nowMs);
   return document === "network" ? networkEntries(text) : new Map();
 }
@@ -60,6 +62,17 @@ function userEntries(text: string): Entries {
         ({ key, from }) => [`key ${key.slice(0, 8)} of ${name}`, `from ${from}`] as const,
       ),
     ]),
+  );
+}
+
+function loginEntries(text: string, nowMs: number): Entries {
+  return new Map(
+    parseLogins(text)
+      .filter(({ expiresAtMs }) => nowMs < expiresAtMs)
+      .map(({ id, user, sessions }) => [
+        `console login ${id.slice(0, 8)} of ${user.name}`,
+        sessions.length === 0 ? "unused link" : `session ${sessions.length}`,
+      ]),
   );
 }
 

@@ -3,6 +3,7 @@ import {
   type ConfigChange,
   type DocumentPair,
   type XmlElement,
+  changedPart,
   configChanges,
   makeElement,
   maskSecrets,
@@ -17,6 +18,15 @@ export interface Comparison {
 }
 
 export type Compare = (pair: DocumentPair) => Comparison;
+
+/** Compares two `<configuration>` elements. If `agentSecrets` is null, nothing is masked. */
+export async function compareConfigurations(
+  { from, to }: { readonly from: XmlElement; readonly to: XmlElement },
+  agentSecrets: AgentSecrets | null,
+): Promise<Comparison> {
+  const pair = changedPart(from, to);
+  return (await prepareComparison([pair], agentSecrets))(pair);
+}
 
 /**
  * Returns a function that compares any of `pairs`, after asking their agents which parameters are

@@ -1,19 +1,15 @@
 /** HistoryService: lists, compares and restores past versions of the configuration. */
-import { type Caller, isRestricted } from "@quorate/access";
+import { type Caller, seesSecrets } from "@quorate/access";
 import {
   type CibVersion,
-  type XmlElement,
-  changedPart,
   child,
   epochText,
   makeElement,
-  maskSecrets,
   replaceOperation,
-  revertedDocument,
   serializeXml,
 } from "@quorate/cib";
 import { CIB_HISTORY_LEVEL, QuorateError } from "@quorate/core";
-import { configurationAt, isSameEpoch } from "@quorate/replica";
+import { isSameEpoch } from "@quorate/replica";
 import { type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type DiffVersionsRequestProto,
@@ -33,7 +29,8 @@ import {
 import { type CibChangerParts, createCibChanger } from "../calls/cib-changer.ts";
 import type { CallerOf } from "../listeners/access-guard.ts";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
-import { type Comparison, prepareComparison } from "./compare-versions.ts";
+import { compareConfigurations } from "./compare-versions.ts";
+import { configurationOf, masked, planRevert } from "./plan-revert.ts";
 import { describeRevisions } from "./read-revisions.ts";
 
 export interface HistoryServiceParts extends CibChangerParts {
@@ -51,7 +48,7 @@ export function createHistoryService(parts: HistoryServiceParts): RpcService {
   const { replica } = engine;
   const changeCib = createCibChanger(parts);
   const secretsFor = (call: object): AgentSecrets | null =>
-    isRestricted(replica.cib, callerOf(call)) ? agentSecrets : null;
+    seesSecrets(replica.cib, callerOf(call)) ? null : agentSecrets;
 
   async function listVersions(
     { limit, page }: ListVersionsRequestProto,
@@ -75,32 +72,12 @@ export function createHistoryService(parts: HistoryServiceParts): RpcService {
     return { revisions, nextPage, current, isRecording: replica.featureLevel >= CIB_HISTORY_LEVEL };
   }
 
-  /** @throws QuorateError QUORATE_NOT_FOUND */
-  function configurationOf(version: CibVersion): XmlElement {
-    const found = configurationAt(replica, version);
-    if (found !== null) return found;
-    const oldest = replica.cibHistory[0]?.previous ?? replica.cib.version;
-    const range = `${epochText(oldest)} to ${epochText(replica.cib.version)}`;
-    const message = `the history has no version ${epochText(version)}; it has the versions ${range}`;
-    throw new QuorateError("QUORATE_NOT_FOUND", message);
-  }
-
-  async function masked(root: XmlElement, call: object): Promise<XmlElement> {
-    const lookUp = secretsFor(call);
-    return lookUp === null ? root : maskSecrets(root, { privateParameters: await lookUp(root) });
-  }
-
-  async function compare(from: XmlElement, to: XmlElement, call: object): Promise<Comparison> {
-    const pair = changedPart(from, to);
-    return (await prepareComparison([pair], secretsFor(call)))(pair);
-  }
-
   async function getVersion(
     request: GetVersionRequestProto,
     call: object,
   ): Promise<{ xml: string }> {
-    const configuration = configurationOf(cibVersionFromProto(request.version));
-    const root = await masked(makeElement("cib", {}, [configuration]), call);
+    const configuration = configurationOf(replica, cibVersionFromProto(request.version));
+    const root = await masked(makeElement("cib", {}, [configuration]), secretsFor(call));
     return { xml: serializeXml(child(root, "configuration")!, { indent: true }) };
   }
 
@@ -109,8 +86,9 @@ export function createHistoryService(parts: HistoryServiceParts): RpcService {
     call: object,
   ): Promise<DiffVersionsResponseProto> {
     const to = request.to ? cibVersionFromProto(request.to) : replica.cib.version;
-    const from = configurationOf(cibVersionFromProto(request.from));
-    const { changes, shown } = await compare(from, configurationOf(to), call);
+    const from = configurationOf(replica, cibVersionFromProto(request.from));
+    const versions = { from, to: configurationOf(replica, to) };
+    const { changes, shown } = await compareConfigurations(versions, secretsFor(call));
     return {
       to: cibVersionToProto(to),
       changes: changes.map(configChangeToProto),
@@ -124,16 +102,9 @@ export function createHistoryService(parts: HistoryServiceParts): RpcService {
     await requests.ask((requestId) => ({ kind: "read", requestId }));
     const { cib } = replica;
     if (request.expected) requireCurrent(cibVersionFromProto(request.expected), cib.version);
-    const document = revertedDocument(cib, configurationOf(version));
-    const restored = child(document, "configuration")!;
-    const { changes } = await compare(configurationOf(cib.version), restored, call);
-    // The change is submitted as the caller sees it, and a mask stands for the current value
-    if (changes.some(({ isMasked }) => isMasked)) {
-      const message = "this revert changes a secret, which only administrators may do";
-      throw new QuorateError("QUORATE_FORBIDDEN", message);
-    }
+    const { document, changes } = await planRevert(replica, version, secretsFor(call));
     const who = { by: request.by, caller: callerOf(call) };
-    if (changes.length > 0) await changeCib(replaceOperation(await masked(document, call)), who);
+    if (changes.length > 0) await changeCib(replaceOperation(document), who);
     return {
       version: cibVersionToProto(replica.cib.version),
       changes: changes.map(configChangeToProto),

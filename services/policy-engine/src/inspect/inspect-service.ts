@@ -15,7 +15,7 @@ import type { NodeQueries } from "../bus/node-queries.ts";
 import { statusFor } from "../status/redact-status-secrets.ts";
 import { agentCalls } from "./agent-calls.ts";
 import { resourceLog } from "./resource-log.ts";
-import { watchStatus } from "./watch-status.ts";
+import { createStatusWatch } from "./watch-status.ts";
 import { type WhatIfParts, whatIfCalls } from "./what-if-calls.ts";
 
 export interface InspectServiceParts extends WhatIfParts {
@@ -31,19 +31,20 @@ const LOCAL: Caller = { kind: "local" };
 export function createInspectService(parts: InspectServiceParts): RpcService {
   const { engine, queries, checkReadiness, status, callerOf = () => LOCAL, log } = parts;
   const { replica } = engine;
+  const watchStatus = createStatusWatch(engine, status);
 
   /** A stream may outlive the caller's role, so the right is checked for every message. */
-  function watched(call: object): ClusterStatus {
+  function watched(current: ClusterStatus, call: object): ClusterStatus {
     const refused = refusalOf(WATCH, callerOf(call), replica.cib);
     if (refused !== null) throw new QuorateError("QUORATE_FORBIDDEN", refused);
-    return statusFor(status(), replica.cib, callerOf(call));
+    return statusFor(current, replica.cib, callerOf(call));
   }
 
   const implementation: InspectServiceServer = {
     ...whatIfCalls(parts),
     ...agentCalls(parts),
     watchStatus: rpcStreamHandler(
-      (_, stream, call) => watchStatus(engine, () => watched(call), stream),
+      (_, stream, call) => watchStatus(stream, (current) => watched(current, call)),
       { log },
     ),
     readiness: rpcHandler(

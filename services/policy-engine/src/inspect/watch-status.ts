@@ -13,28 +13,60 @@ type Watched = Pick<Engine, "replica" | "report" | "raftStatus">;
 const POLL_MS = 250;
 /** Ages and local warnings change without a log entry. */
 const REPEAT_MS = 5_000;
-/** Building the status of a large cluster takes at most a tenth of the time. */
+/** Building the status takes at most a tenth of the time, and so does sending it to all clients. */
 const REST_FACTOR = 9;
 
-export async function watchStatus(
-  engine: Watched,
-  status: () => ClusterStatus,
+interface Snapshot {
+  readonly status: ClusterStatus;
+  readonly key: string;
+  readonly atMs: number;
+  readonly costMs: number;
+}
+
+/** `forCaller` masks the status, or throws if the caller may no longer read it. */
+export type WatchStatus = (
   stream: RpcStream<WatchStatusResponseProto>,
-): Promise<void> {
-  let isOpen = true;
-  stream.onClose(() => (isOpen = false));
-  const mayContinue = (): boolean => isOpen;
-  let sent = { key: "", atMs: Number.NEGATIVE_INFINITY };
-  while (mayContinue()) {
+  forCaller: (status: ClusterStatus) => ClusterStatus,
+) => Promise<void>;
+
+/** All clients share one status, so that many open consoles do not slow down the policy loop. */
+export function createStatusWatch(engine: Watched, read: () => ClusterStatus): WatchStatus {
+  let shared: Snapshot | null = null;
+  let clients = 0;
+
+  function latest({ mayLag }: { readonly mayLag: boolean }): Snapshot {
     const [key, atMs] = [changeKey(engine), performance.now()];
-    if (key !== sent.key || atMs - sent.atMs >= REPEAT_MS - POLL_MS) {
-      stream.send({ status: clusterStatusToProto(status()) });
-      sent = { key, atMs };
+    if (shared !== null) {
+      const ageMs = atMs - shared.atMs;
+      const isCurrent = key === shared.key && ageMs < REPEAT_MS - 2 * POLL_MS;
+      if (isCurrent || (mayLag && ageMs < (REST_FACTOR + 1) * shared.costMs)) return shared;
     }
-    const restMs = Math.max(POLL_MS, REST_FACTOR * (performance.now() - atMs));
-    // A slow reader skips states instead of collecting a backlog
-    await Promise.all([sleep(restMs, undefined, { ref: false }), stream.drained()]);
+    shared = { status: read(), key, atMs, costMs: performance.now() - atMs };
+    return shared;
   }
+
+  return async (stream, forCaller) => {
+    let isOpen = true;
+    stream.onClose(() => (isOpen = false));
+    const mayContinue = (): boolean => isOpen;
+    let sent: Snapshot | null = null;
+    clients += 1;
+    try {
+      while (mayContinue()) {
+        const snapshot = latest({ mayLag: sent !== null });
+        const startMs = performance.now();
+        if (snapshot !== sent)
+          stream.send({ status: clusterStatusToProto(forCaller(snapshot.status)) });
+        sent = snapshot;
+        const restMs = Math.max(POLL_MS, REST_FACTOR * clients * (performance.now() - startMs));
+        // A slow reader skips states instead of collecting a backlog
+        await Promise.all([sleep(restMs, undefined, { ref: false }), stream.drained()]);
+      }
+    } finally {
+      clients -= 1;
+      if (clients === 0) shared = null;
+    }
+  };
 }
 
 function changeKey({ replica, report, raftStatus }: Watched): string {

@@ -1,5 +1,5 @@
 /** The InspectService calls that run the scheduler: Budget, Simulate and Explain. */
-import { type Caller, isRestricted, readableCib } from "@quorate/access";
+import { type Caller, seesSecrets, readableCib } from "@quorate/access";
 import { type Cib, makeCib } from "@quorate/cib";
 import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
 import { type Logger, type QuorateConfig, detectionTimers, rpcHandler } from "@quorate/runtime";
@@ -34,7 +34,7 @@ export function whatIfCalls(
   /** A hypothetical rule could otherwise be used to guess a secret. */
   async function cibFor(call: object): Promise<Cib> {
     const [cib, caller] = [withoutPrivateAttributes(engine.replica.cib), callerOf(call)];
-    if (!isRestricted(cib, caller)) return cib;
+    if (seesSecrets(cib, caller)) return cib;
     return makeCib(readableCib(cib, caller, await agentSecrets(cib.root)).root!);
   }
 

@@ -25,6 +25,7 @@ import {
 import { type CallerOf, createAccessGuard } from "./access-guard.ts";
 import { keepControlPort } from "./control-port.ts";
 import { type LoginParts, createLoginService } from "../calls/login-service.ts";
+import type { LoginStore } from "../sessions/login-store.ts";
 import { createOwnerProof } from "./local-user-auth.ts";
 
 export interface ControlListeners {
@@ -46,6 +47,7 @@ export interface ControlListenersOptions {
    */
   readonly publicServices: readonly RpcService[];
   readonly login: LoginParts;
+  readonly logins: Pick<LoginStore, "callerOf" | "revision">;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -59,21 +61,24 @@ const RECHECK_MS = 250;
 export async function openControlListeners(
   options: ControlListenersOptions,
 ): Promise<ControlListeners> {
-  const { config, engine, control, services, publicServices, login, clock, log } = options;
+  const { config, engine, control, services, publicServices, login, logins, clock, log } = options;
   const guard = createAccessGuard({ engine, log });
   const proofs = createOwnerProof({ place: PROOF_PLACE, clock });
   const local = await serveRpc({
     addresses: [`unix:${join(config.paths.run, "control.sock")}`],
     services: [...services(guard.callerOf), createLoginService(login, { proofs })],
-    guard: (call) => {
-      const user = call.proof === null ? null : proofs.userOf(call.proof);
-      guard.check(call, user === null ? UNAUTHENTICATED : { kind: "user", user }, config.node);
-    },
+    guard: (call) => guard.check(call, callerWithProof(call.proof), config.node),
     mode: EVERYBODY,
     log,
   });
   const files = tlsFilesOf(config.paths);
   const port = control === null ? null : await keepControlPort({ files, open: openPort, log });
+
+  function callerWithProof(proof: string | null): Caller {
+    if (proof === null) return UNAUTHENTICATED;
+    const user = proofs.userOf(proof);
+    return user === null ? (logins.callerOf(proof) ?? UNAUTHENTICATED) : { kind: "user", user };
+  }
 
   function openPort(): Promise<TlsRpcServer> {
     const certificates = new WeakMap<object, PeerCertificate>();
@@ -102,7 +107,8 @@ export async function openControlListeners(
   const source = (): readonly unknown[] => {
     const { cib, documents } = engine.replica;
     const members = membersOf(engine).join(" ");
-    return [child(cib.root, "configuration"), documents.get(USERS_DOCUMENT)?.version, members];
+    const users = documents.get(USERS_DOCUMENT)?.version;
+    return [child(cib.root, "configuration"), users, members, logins.revision()];
   };
   let seen = source();
   const stop = every(RECHECK_MS, () => {

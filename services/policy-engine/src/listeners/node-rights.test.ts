@@ -57,6 +57,7 @@ test("the open connections of a node end when it is removed", async () => {
   const electorate = { voters: ["n1"], learners: ["n2"] };
   const replica = { cib: { root: { children: [] } }, documents: new Map() };
   const listeners = await openControlListeners({
+    logins: { callerOf: () => null, revision: () => "" },
     config: { node: "n1", paths: { data, run: data } },
     engine: { replica, electorate },
     control: "127.0.0.1:0",

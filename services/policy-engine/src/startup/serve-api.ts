@@ -39,6 +39,9 @@ import type { NodeQueries } from "../bus/node-queries.ts";
 import type { Analyst } from "../analysis/analyst.ts";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createUserService } from "../calls/user-service.ts";
+import { createActionService } from "../actions/action-service.ts";
+import { createLoginStore } from "../sessions/login-store.ts";
+import { createSessionService } from "../sessions/session-service.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import type { StartedTasks } from "./start-tasks.ts";
@@ -81,6 +84,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
       createOperateService(changing),
+      createActionService({ ...changing, analyst }),
       createHistoryService(changing),
       createInspectService({ ...changing, queries, status, analyst, checkReadiness }),
       { definition: EventServiceService, implementation: events },
@@ -123,6 +127,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const machines = createPreflightService({ preflight, log });
   const addresses = (): readonly string[] => controlAddresses({ config, engine });
   const login = { cluster: config.cluster, engine, requests, ring, addresses, clock, log };
+  const logins = createLoginStore({ engine, requests, ring, clock });
   const listeners = await openControlListeners({
     config,
     engine,
@@ -130,12 +135,14 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     services: (callerOf) => [
       ...servicesFor(callerOf),
       createUserService({ ...users, callerOf }),
+      createSessionService({ ...parts, logins, callerOf }),
       documents,
       alerts,
       machines,
     ],
     publicServices: [createJoinService({ config, engine, requests, ring, preflight, clock, log })],
     login,
+    logins,
     clock,
     log,
   });
@@ -143,6 +150,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const local = await serve(serviceAddress(config.paths.run, "policy-engine"), [
     ...services,
     createUserService(users),
+    createSessionService({ ...parts, logins }),
     recovery,
     watchdog,
     createKeyService({ keys, log }),

@@ -1,5 +1,5 @@
 /** The status for readers who may not see secrets. */
-import { type Caller, hiddenFrom, isRestricted } from "@quorate/access";
+import { type Caller, hiddenFrom, seesSecrets } from "@quorate/access";
 import { type Cib, type XmlElement, nodeAttributeMasker } from "@quorate/cib";
 import type { ClusterStatus } from "@quorate/wire";
 
@@ -22,5 +22,5 @@ export function maskedStatus(
 
 /** Returns the status as the caller may see it. */
 export function statusFor(status: ClusterStatus, cib: Cib, caller: Caller): ClusterStatus {
-  return isRestricted(cib, caller) ? maskedStatus(status, cib, hiddenFrom(cib, caller)) : status;
+  return seesSecrets(cib, caller) ? status : maskedStatus(status, cib, hiddenFrom(cib, caller));
 }

@@ -1,0 +1,95 @@
+/** Applies commands to a copy of the state machine, and simulates their transitions. Pure. */
+import { type Cib, makeCib, withAttribute } from "@quorate/cib";
+import { QuorateError, type QuorateErrorCode } from "@quorate/core";
+import { orderedAction } from "@quorate/policy-engine";
+import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
+import {
+  type Decision,
+  type ResourceState,
+  injectOperation,
+  readState,
+  schedule,
+  simulateGraph,
+} from "@quorate/scheduler";
+
+export interface SimulatedReplica {
+  readonly replica: Replica;
+  /** The scheduler's decisions so far. */
+  readonly decisions: readonly Decision[];
+  /** @throws QuorateError if the state machine rejects the command */
+  apply(this: void, commandOf: (about: CommandHeader) => Command): void;
+  /**
+   * Runs the scheduler and simulates its transition. As in a real cluster, several changes in a row
+   * cause only one transition.
+   */
+  settle(this: void): void;
+}
+
+/**
+ * The fields that all state machine commands have. The request id prevents a command from being
+ * applied twice.
+ */
+interface CommandHeader {
+  readonly atMs: number;
+  readonly requestId: string;
+}
+
+export function simulatedReplica(start: Cib, nowMs: number): SimulatedReplica {
+  const replica = replicaOf(start, nowMs);
+  const decisions: Decision[] = [];
+  let index = 0;
+  const apply = (commandOf: (about: CommandHeader) => Command): void => {
+    index += 1;
+    const command = commandOf({ atMs: nowMs, requestId: `dry-run/${index}` });
+    const known = command.kind === "cleanup" ? readState(replica.cib, nowMs).resources : null;
+    const { error } = applyCommand(replica, index, command);
+    if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
+    if (known !== null) replica.cib = afterReprobe(replica.cib, known, nowMs);
+  };
+  const settle = (): void => {
+    if (index === 0) return;
+    const decision = schedule(replica.cib, nowMs, "acted");
+    const fencing = decision.fencing.map((one) => {
+      const op = orderedAction(replica, one.node, one.op);
+      return op === "off" || op === "reboot" ? { ...one, op } : one;
+    });
+    decisions.push({ ...decision, fencing });
+    replica.cib = simulateGraph(replica.cib, decision, nowMs).after;
+  };
+  return { replica, decisions, apply, settle };
+}
+
+/**
+ * Builds the state machine's state from `cib`, with each node in the state that `cib` records.
+ * Resets `num_updates` to 0. Otherwise a CIB that the user read earlier could be rejected as stale
+ * merely because the status section has changed since.
+ */
+function replicaOf(cib: Cib, nowMs: number): Replica {
+  const { nodes } = readState(cib, nowMs);
+  const names = nodes.map(({ name }) => name);
+  const replica = createReplica(names, makeCib(withAttribute(cib.root, "num_updates", "0")));
+  for (const { name, online, pending, unclean } of nodes) {
+    const condition = unclean ? "lost" : online || pending ? "member" : "left";
+    replica.nodes.set(name, { ...replica.nodes.get(name)!, condition });
+  }
+  // Without a `lastChange`, the replica would still be waiting for its initial CIB.
+  replica.lastChange = { atMs: Math.max(1, nowMs), by: "" };
+  return replica;
+}
+
+/**
+ * Simulates the probes that follow a resource cleanup: each node finds that its resources are still
+ * running.
+ */
+function afterReprobe(cib: Cib, known: readonly ResourceState[], nowMs: number): Cib {
+  const now = new Map(readState(cib, nowMs).resources.map((one) => [one.id, one.runningOn]));
+  const forgotten = known.flatMap(({ id, role, runningOn }) =>
+    runningOn
+      .filter((node) => now.get(id)?.includes(node) !== true)
+      .map((node) => ({ resource: id, node, rc: role === "Promoted" ? 8 : 0 })),
+  );
+  return forgotten.reduce((before, found) => {
+    const injected = injectOperation(before, { ...found, task: "monitor", intervalMs: 0 }, nowMs);
+    return injected.ok ? injected.value.cib : before;
+  }, cib);
+}

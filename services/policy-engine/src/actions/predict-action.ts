@@ -1,0 +1,29 @@
+/** Predicts what the cluster would do after an action. Pure; runs in the analysis thread. */
+import type { Cib, CibOperation } from "@quorate/cib";
+import { describeSteps, readinessWarnings, simulatedReplica } from "@quorate/dry-run";
+import { type StatusChange, statusCommand } from "./status-changes.ts";
+
+export interface PredictionJob {
+  readonly operation: CibOperation | null;
+  readonly status: StatusChange | null;
+  /** The readiness check runs the scheduler once for each node. */
+  readonly checksReadiness: boolean;
+}
+
+export interface Prediction {
+  readonly steps: readonly { readonly task: string; readonly text: string }[];
+  readonly warnings: readonly string[];
+}
+
+export function predictAction(cib: Cib, nowMs: number, job: PredictionJob): Prediction {
+  const { operation, status, checksReadiness } = job;
+  const { replica, decisions, apply, settle } = simulatedReplica(cib, nowMs);
+  const by = "preview";
+  if (operation !== null) apply((header) => ({ kind: "cib", ...header, by, operation }));
+  if (status !== null) apply((header) => statusCommand(status, { ...header, by }));
+  settle();
+  return {
+    steps: decisions.flatMap(describeSteps),
+    warnings: checksReadiness ? readinessWarnings(cib, replica.cib, nowMs) : [],
+  };
+}

@@ -1,0 +1,51 @@
+/** Finds past versions of the configuration, and computes the document that restores one. */
+import {
+  type CibVersion,
+  type ConfigChange,
+  type XmlElement,
+  child,
+  epochText,
+  maskSecrets,
+  revertedDocument,
+} from "@quorate/cib";
+import { QuorateError } from "@quorate/core";
+import { type Replica, configurationAt } from "@quorate/replica";
+import type { AgentSecrets } from "../node/agent-secrets.ts";
+import { compareConfigurations } from "./compare-versions.ts";
+
+/** `agentSecrets` is null if the caller may change secrets. */
+export async function planRevert(
+  replica: Replica,
+  version: CibVersion,
+  agentSecrets: AgentSecrets | null,
+): Promise<{ readonly document: XmlElement; readonly changes: readonly ConfigChange[] }> {
+  const { cib } = replica;
+  const document = revertedDocument(cib, configurationOf(replica, version));
+  const [from, to] = [configurationOf(replica, cib.version), child(document, "configuration")!];
+  const { changes } = await compareConfigurations({ from, to }, agentSecrets);
+  // The change is submitted as the caller sees it, and a mask stands for the current value
+  if (changes.some(({ isMasked }) => isMasked)) {
+    const message = "this revert changes a secret, which only administrators may do";
+    throw new QuorateError("QUORATE_FORBIDDEN", message);
+  }
+  return { document: await masked(document, agentSecrets), changes };
+}
+
+/** @throws QuorateError QUORATE_NOT_FOUND */
+export function configurationOf(replica: Replica, version: CibVersion): XmlElement {
+  const found = configurationAt(replica, version);
+  if (found !== null) return found;
+  const oldest = replica.cibHistory[0]?.previous ?? replica.cib.version;
+  const range = `${epochText(oldest)} to ${epochText(replica.cib.version)}`;
+  const message = `the history has no version ${epochText(version)}; it has the versions ${range}`;
+  throw new QuorateError("QUORATE_NOT_FOUND", message);
+}
+
+/** Masks the document's secrets, unless `agentSecrets` is null. */
+export async function masked(
+  root: XmlElement,
+  agentSecrets: AgentSecrets | null,
+): Promise<XmlElement> {
+  if (agentSecrets === null) return root;
+  return maskSecrets(root, { privateParameters: await agentSecrets(root) });
+}
