@@ -29,6 +29,8 @@ export interface CommandResult {
 export interface RoleCluster {
   /** The working directory of the commands. */
   readonly folder: string;
+  /** The directory with the node's sockets and quorate.yaml. */
+  readonly nodeFolder: string;
   /** Everything that the policy-engine has logged, at level `trace`. */
   readonly log: () => string;
   client(user: RoleName): QuorateClient;
@@ -123,6 +125,7 @@ export async function startRoleCluster(): Promise<RoleCluster> {
   const client = (user: RoleName): QuorateClient => clients.get(user)!;
   return {
     folder,
+    nodeFolder: node.folder,
     log: () => logged,
     client,
     async run(user, ...args) {
@@ -131,6 +134,7 @@ export async function startRoleCluster(): Promise<RoleCluster> {
       const environment = fakeCliEnvironment({
         env: { QUORATE_SOCKET: node.controlPort, QUORATE_CONFIG: join(folder, "none.yaml") },
         cwd: folder,
+        agentDirectories: [agents],
         write,
         writeError: write,
         connect: async () => ({ ...client(user), close: () => {} }),

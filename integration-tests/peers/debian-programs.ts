@@ -10,7 +10,15 @@ import { unpackDebianPackage } from "./debian-package.ts";
 const CACHE = join(import.meta.dirname, "..", "..", ".cache", "debian");
 const INSTALLED = ["/usr/sbin", "/usr/bin", "/usr/lib/stonith/plugins"];
 /** The directories in which packages install programs, relative to the root. */
-const PLACES = ["usr/sbin", "usr/bin", "sbin", "bin", "usr/lib/stonith/plugins/external"];
+const PLACES = [
+  "usr/sbin",
+  "usr/bin",
+  "sbin",
+  "bin",
+  "usr/lib/stonith/plugins/external",
+  // Last, because it replaces the wrapper in usr/bin, which works only if Chromium is installed
+  "usr/lib/chromium",
+];
 /** The subdirectory of an unpacked package that holds a wrapper script for each program. */
 const STARTERS = "run";
 const MISSING_MS = 600_000;

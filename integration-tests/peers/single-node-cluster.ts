@@ -26,7 +26,7 @@ import { createPolicyEngine } from "../../services/policy-engine/src/service.ts"
 import { freePorts } from "./free-ports.ts";
 
 export interface SingleNodeCluster {
-  /** The directory with the node's sockets, key (`key`) and data (`data`). */
+  /** The directory with the node's sockets, quorate.yaml, key (`key`) and data (`data`). */
   readonly folder: string;
   /** `127.0.0.1:PORT`. */
   readonly controlPort: string;
@@ -64,6 +64,7 @@ export async function startSingleNodeCluster(options: {
     rpc: { listen: controlPort },
     policyEngine: { tickMs: 10, initialCib: join(folder, "cib.xml") },
   });
+  writeFileSync(join(folder, "quorate.yaml"), text);
   const config = parseConfig({ file: "quorate.yaml", text, env: {} });
   const ring = await readKeyRing(paths);
   await writeTlsFiles({ paths, ring, cluster, node: NODE, addresses: [], now: new Date() });

@@ -13,7 +13,7 @@ import { type Workstation, logInAs } from "./testbed/workstation.ts";
 
 /** These commands work on files, disks or services of the machine on which they run. */
 const LOCAL =
-  /^(?:config |context |init|join|login|install|upgrade$|upgrade restart|import|takeover|pvfs2 |sbd |demo|completion|__complete)/;
+  /^(?:config |console (?:en|dis)able|context |init|join|login|install|upgrade$|upgrade restart|import|takeover|pvfs2 |sbd |demo|completion|__complete)/;
 
 const TAG = (id: string): string => `<tag id="t"><obj_ref id="${id}"/></tag>`;
 /**
@@ -109,6 +109,8 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   "node stop node2",
   "node start node2",
   "wait node node2",
+  { line: "console login", refusal: /no reachable node has a console/ },
+  "console logout",
   { line: "node add node9", refusal: /found no policy-engine with an empty store on node9/ },
   { line: "node remove node9", refusal: /node9 does not belong to the cluster/ },
   { line: "node replace node2", refusal: /node2 is responding with its known store/ },

@@ -14,6 +14,7 @@ import { basename, join } from "node:path";
 import { findDebianProgram } from "../peers/debian-programs.ts";
 import { findNatsServer } from "../peers/nats-server.ts";
 import { cleanUpAfter } from "./clean-up.ts";
+import { findChromium } from "./console/find-chromium.ts";
 import { makeContainerImages } from "./containers/make-images.ts";
 import { fetchDebianServers } from "./debian-servers/packages.ts";
 import {
@@ -97,6 +98,7 @@ async function runTests(): Promise<number> {
   }
   const ofMachines = files.filter(needsSystemdMachines);
   if (kind === "namespaces" && ofMachines.length > 0) makeMachineImages(ofMachines);
+  if (files.some((file) => file.includes("console/"))) await findChromium();
   if (files.some((file) => file.includes("debian-servers/"))) await fetchDebianServers();
   if (kind === "namespaces" && files.some((file) => file.includes("sbd/"))) {
     await findDebianProgram({ package: "sbd", name: "sbd" });

@@ -3,9 +3,10 @@
 // that form, because bundled programs start twice as fast. All entry points are bundled in a single
 // build, so that there is only one copy of each module, including QuorateError.
 import { rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
+import { build as buildPages } from "vite";
 import { bundleDeclarations } from "./declarations.mjs";
 import { directImports } from "./direct-imports.mjs";
 import { licenceTexts } from "./licences.mjs";
@@ -28,6 +29,8 @@ const ENTRIES = {
   "fence-status": "services/fencing-gateway/src/status-main.ts",
   "module-thread": "services/notifier/src/programs/module-thread.ts",
   watchdog: "services/watchdog/src/main.ts",
+  console: "services/console/src/main.ts",
+  "console-launch": "services/console/src/console-launch.ts",
   "service-worker": "services/node/src/service-worker.ts",
   "worker-thread": "services/membership/src/worker-thread.ts",
   "scheduler-thread": "services/policy-engine/src/scheduler/scheduler-thread.ts",
@@ -62,7 +65,16 @@ const { output } = await bundle.write({
 });
 await bundle.close();
 
-const modules = output.flatMap((file) => (file.type === "chunk" ? file.moduleIds : []));
+const pages = await buildPages({
+  configFile: join(projectDir, "services/console/vite.config.js"),
+  configLoader: "native",
+  logLevel: "warn",
+  build: { outDir: resolve(dist, "console-pages") },
+});
+
+const modules = [...output, ...pages.output].flatMap((file) =>
+  file.type === "chunk" ? file.moduleIds : [],
+);
 writeFileSync(join(dist, "LICENCES.txt"), licenceTexts(modules));
 writeFileSync(
   join(dist, "client.d.ts"),

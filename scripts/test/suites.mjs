@@ -41,7 +41,7 @@ const SEEDED_TESTS = [
 
 /** @type {Suite[]} */
 const FAST = [
-  check("types", "the type checker, on the source", 7, "tsc --project tsconfig.check.json"),
+  check("types", "the type checker, on the source", 7, "npm run --silent typecheck"),
   check("lint", "lint and format of all code", 10, "npm run --silent lint"),
   check("contracts", "the Protobuf contracts", 1, "buf lint"),
   check("licences", "licences of the dependencies", 1, "node scripts/licences.mjs --check"),
@@ -149,6 +149,7 @@ const SYSTEM = [
     "readiness",
     "remote-commands",
   ]),
+  clusters("console", "the web console in Chromium", 240, ["console/*"]),
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 60, ["debian-servers/*"]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),

@@ -17,12 +17,15 @@ import { clusterCib } from "../testbed/cluster-cib.ts";
 import { type Cluster, makeNetwork, makeTestbed } from "../testbed/cluster.ts";
 import { installation } from "../testbed/installation.ts";
 import { type Layout, makeLayout } from "../testbed/cluster-addresses-and-paths.ts";
+import { switchPower } from "../testbed/switch-power.ts";
+import { startDemoConsole } from "./demo-console.ts";
 import { type SeenEvent, failoverMs, failoverSteps, renderSteps } from "./failover-report.ts";
 import { startStorageClient } from "./storage-client.ts";
 
 const values = readToolOptions({
   kind: { type: "string", default: "loopback" },
   keep: { type: "boolean", default: false },
+  console: { type: "boolean", default: false },
   "keep-files": { type: "boolean", default: false },
   times: { type: "string" },
   verbose: { type: "boolean", default: false },
@@ -35,8 +38,6 @@ const VICTIM = "node2";
 const GROUP = "server1";
 /** The default that `quorate init` writes in a container. */
 const PAUSE_TOLERANCE = "10s";
-/** The SNMP command of an APC PDU that switches an outlet off. */
-const OUTLET_OFF = 2;
 const SECRET = "demo-webhook-secret";
 /**
  * The timeout for one step, generous enough for busy machines. Steps end as soon as they are done,
@@ -85,6 +86,7 @@ async function main(): Promise<void> {
   await makeNetwork(layout, kind);
   const sinks = await startSinks(layout);
   const cluster = await bringUp({ layout, natsServer, sinks });
+  if (values.console) return keepRunning(cluster, await startDemoConsole(cluster, cleanups));
   const facts = await failOver(cluster);
   await showDeliveries(sinks, facts.crashedMs);
   if (values.keep) await keepRunning(cluster);
@@ -210,11 +212,7 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
     `${VICTIM} loses its power now${dc === VICTIM ? " (it is the DC: an election is part of the failover)" : ""}.`,
   );
   const crashedMs = Date.now();
-  // Cut the power at the PDU, so that the PDU reports the node as off. Otherwise the DC would wait
-  // for the whole `pause-tolerance` before fencing.
-  const outlet = cluster.layout.nodes.findIndex(({ name }) => name === VICTIM) + 1;
-  await cluster.pdu.command(outlet, OUTLET_OFF);
-  if (cluster.pdu.state()[outlet] !== false) throw new Error(`the PDU did not cut ${VICTIM} off`);
+  await switchPower(cluster, VICTIM, false);
   const done = (): boolean =>
     events.some(
       ({ event, seenMs }) =>
@@ -295,11 +293,15 @@ async function showStatus(cluster: Cluster, node: string): Promise<void> {
   process.stdout.write(`\n$ quorate status -1\n${stdout}`);
 }
 
-async function keepRunning(cluster: Cluster): Promise<void> {
+async function keepRunning(cluster: Cluster, consoleLink?: string): Promise<void> {
   const socket = join(cluster.machine("node1").place.dir, "run", "policy-engine.sock");
   process.stdout.write(
     `\nThe cluster goes on running; Ctrl-C ends it and removes everything. In another shell:\n  ${installation.command} --connect unix:${socket} status --watch\n  ${installation.command} --connect unix:${socket} events --follow\nLogs: ${cluster.layout.dir}/node*/log\n`,
   );
+  if (consoleLink !== undefined)
+    process.stdout.write(
+      `\nOpen the console, and press "Cut power" on a node:\n  ${consoleLink}\n`,
+    );
   await new Promise(() => {}); // wait for a signal
 }
 

@@ -13,7 +13,9 @@ const NEEDED_FOR_NAMESPACES = ["unshare", "nsenter", "ip", "losetup", "mkfs.ext4
 
 const args = process.argv.slice(2);
 bundlePrograms();
-const namespaces = await prepare(process.getuid?.() === 0 && !args.includes("--no-root"));
+// A browser could not reach a console inside the private network of the namespaces
+const needsLoopback = args.includes("--no-root") || args.includes("--console");
+const namespaces = await prepare(process.getuid?.() === 0 && !needsLoopback);
 const program = [
   process.execPath,
   ...process.execArgv,

@@ -98,6 +98,28 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
     expect(cluster.fencings()).toEqual([]);
   });
 
+  test("has a console that runs without root, and only where it is enabled", async () => {
+    const state = "systemctl show --property=ActiveState --value quorate-console";
+    expect(await must("node3", state)).toBe("inactive\n");
+    for (const name of ["node2", "node3"]) await must(name, "quorate console enable");
+    await must("node2", "quorate console disable");
+    expect(await must("node2", state)).toBe("inactive\n");
+    const [, url, ticket] = /(https:\S+)#\/login\/(\S+)/.exec(
+      await must("node1", "quorate console login"),
+    )!;
+    const request = {
+      method: "POST",
+      headers: { "x-quorate-console": "1" },
+      body: JSON.stringify({ ticket }),
+    };
+    const script = `console.log((await fetch("${url}api/login", ${JSON.stringify(request)})).status)`;
+    const trust = "NODE_EXTRA_CA_CERTS=/var/lib/quorate/console/tls/ca.pem";
+    const node = "/usr/lib/quorate/node_modules/node-linux-*/bin/node";
+    expect(await must("node2", `${trust} ${node} -e '${script}'`)).toBe("200\n");
+    const pid = "$(systemctl show --property=MainPID --value quorate-console)";
+    expect(await must("node3", `grep Uid /proc/${pid}/status`)).toMatch(/^Uid:(\t65534){4}$/m);
+  });
+
   test("is upgraded one node at a time, and nothing stops", async () => {
     const start = cluster.events.mark();
     const newer = repackAs(file, NEWER, cluster.dir);

@@ -12,6 +12,7 @@ import { addCheckCommand } from "./status/nagios-check.ts";
 import { addCibCommands } from "./configuration/cib.ts";
 import { addCompletionCommands } from "./completion/completion.ts";
 import { addConfigCommands } from "./configuration/config.ts";
+import { addConsoleCommands } from "./console/console.ts";
 import { addContextCommands } from "./access/login-and-cluster-contexts.ts";
 import { addConfigureCommand } from "./configuration/configure.ts";
 import { addConstraintCommands, addPropertyCommands } from "./resources/constraint.ts";
@@ -71,6 +72,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addKeysCommand(program, cli);
   addUserCommands(program, cli);
   addContextCommands(program, cli);
+  addConsoleCommands(program, cli);
   addRecoverCommand(program, cli);
   addEventCommands(program, cli);
   addNotifyCommands(program, cli);

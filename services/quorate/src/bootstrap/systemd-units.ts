@@ -23,6 +23,7 @@ export const SERVICES: readonly string[] = [
   "notifier",
   "watchdog",
   "node",
+  "console",
 ];
 const SYSTEMCTL_MS = 90_000;
 

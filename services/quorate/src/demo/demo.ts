@@ -13,11 +13,18 @@ import type { Command } from "commander";
  */
 const DEMO_PATHS = ["./demo.js", "../../../scripts/demo.mjs", "../../../../scripts/demo.mjs"];
 
+interface DemoOptions {
+  readonly keep?: boolean;
+  readonly console?: boolean;
+  readonly root: boolean;
+}
+
 export function addDemoCommand(program: Command, cli: Cli): void {
   program
     .command("demo")
     .description("demonstrate a failover: run five nodes on this machine and power one off")
     .option("--keep", "leave the cluster running afterwards, until Ctrl-C")
+    .option("--console", "print a link to the web console, where you cut the power yourself")
     .option(
       "--no-root",
       "run the nodes as processes on 127.0.0.0/8 instead of in namespaces, even as root",
@@ -26,14 +33,10 @@ export function addDemoCommand(program: Command, cli: Cli): void {
       "after",
       "\nThe demo takes about 30 seconds, needs no configuration, and cleans up after\nitself.",
     )
-    .action(
-      cli.action((options: { keep?: boolean; root: boolean }) =>
-        Promise.resolve(becomeDemo(options)),
-      ),
-    );
+    .action(cli.action((options: DemoOptions) => Promise.resolve(becomeDemo(options))));
 }
 
-function becomeDemo({ keep = false, root }: { keep?: boolean; root: boolean }): number {
+function becomeDemo({ keep = false, console = false, root }: DemoOptions): number {
   const file = DEMO_PATHS.map((place) => fileURLToPath(new URL(place, import.meta.url))).find(
     (place) => existsSync(place),
   );
@@ -45,7 +48,13 @@ function becomeDemo({ keep = false, root }: { keep?: boolean; root: boolean }): 
   if (process.execve === undefined) throw new CommandFailure(EXIT.error, "the demo needs Linux");
   return process.execve(
     process.execPath,
-    [process.execPath, file, ...(keep ? ["--keep"] : []), ...(root ? [] : ["--no-root"])],
+    [
+      process.execPath,
+      file,
+      ...(keep ? ["--keep"] : []),
+      ...(console ? ["--console"] : []),
+      ...(root ? [] : ["--no-root"]),
+    ],
     process.env,
   );
 }

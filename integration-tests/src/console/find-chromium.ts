@@ -1,0 +1,6 @@
+import { findDebianProgram } from "../../peers/debian-programs.ts";
+
+/** Unpacks Debian's package if Chromium is not installed. Returns null if that fails too. */
+export function findChromium(): Promise<string | null> {
+  return findDebianProgram({ package: "chromium", name: "chromium" });
+}

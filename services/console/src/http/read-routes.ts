@@ -1,0 +1,61 @@
+/** The routes that read the cluster. */
+import type { ListEventsRequest, QuorateClient } from "@quorate/client";
+import { EVENT_SEVERITIES } from "@quorate/core";
+import { Hono } from "hono/tiny";
+import * as z from "zod/mini";
+import { listIncidents, readIncident } from "../incident-reader.ts";
+import { definitionOf } from "../model/resource-definition.ts";
+import type { Reads } from "../model/responses.ts";
+import { checked } from "./request-guards.ts";
+import type { SessionEnv } from "./session-routes.ts";
+
+const NAME = z.string().check(z.minLength(1), z.maxLength(255));
+/** An event's position in the log. */
+const POSITION = z.string().check(z.regex(/^\d{1,15}\.\d{1,9}$/));
+const NOTHING = z.object({});
+const RESOURCE = z.object({ resource: NAME });
+const EVENT_FILTER = z.object({
+  type: z.optional(z.string().check(z.regex(/^[\w.-]{1,64}\*?$/))),
+  node: z.optional(NAME),
+  resource: z.optional(NAME),
+  severityMin: z.optional(z.enum(EVENT_SEVERITIES)),
+  before: z.optional(POSITION),
+});
+const LIMIT = z.object({ limit: z.coerce.number().check(z.int(), z.gte(1), z.lte(1_000)) });
+const OPERATIONS_MAX = 40;
+
+export function readRoutes(): Hono<SessionEnv> {
+  const routes = new Hono<SessionEnv>();
+  function add<Name extends keyof Reads, Query>(
+    name: Name,
+    schema: z.ZodMiniType<Query>,
+    read: (client: QuorateClient, query: Query) => Promise<Reads[Name]>,
+  ): void {
+    routes.get(`/${name}`, async (c) =>
+      c.json<object | null>(await read(c.var.client, checked(c.req.query(), schema))),
+    );
+  }
+  add("readiness", NOTHING, (client) => client.readiness());
+  add("budget", NOTHING, (client) => client.budget());
+  add("incidents", NOTHING, listIncidents);
+  add("incident", z.object({ id: POSITION }), (client, { id }) => readIncident(client, id));
+  add("why", RESOURCE, async (client, query) => (await client.why(query)).lines);
+  add("placement", RESOURCE, (client, query) => client.explain(query));
+  add("operations", RESOURCE, (client, { resource }) =>
+    client.resourceLog({ resource, limit: OPERATIONS_MAX }),
+  );
+  add("definition", RESOURCE, async (client, { resource }) =>
+    definitionOf((await client.cibQuery("configuration")).xml, resource),
+  );
+  add("agents", z.object({ standard: NAME }), (client, { standard }) =>
+    client.listAgents(standard),
+  );
+  add("agent", z.object({ name: NAME }), (client, { name }) => client.describeAgent(name));
+  add("events", EVENT_FILTER, (client, { type, before, ...filter }) => {
+    const [index, ordinal] = before?.split(".").map(Number) ?? [];
+    const page = before === undefined ? undefined : { index, ordinal };
+    return client.listEvents({ ...filter, page, types: type ? [type] : [] } as ListEventsRequest);
+  });
+  add("versions", LIMIT, (client, query) => client.cibHistory(query));
+  return routes;
+}

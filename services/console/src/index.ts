@@ -1,0 +1,3 @@
+export { startConsole } from "./service.ts";
+export type { ConsoleOptions, RunningConsole } from "./service.ts";
+export type { PowerSwitch } from "./http/demo-routes.ts";

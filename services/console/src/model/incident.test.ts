@@ -1,0 +1,83 @@
+import { expect, test } from "vitest";
+import { budgetUse } from "./budget-use.ts";
+import { incidentEvents, summarize } from "./incident.ts";
+import { timelineOf } from "./timeline.ts";
+
+/** Each row is `TIME TYPE NODE RESOURCE` and the facts. A `*` marks events of the incident. */
+function eventsOf(rows: [string, object?][]) {
+  return rows.map(([line, data = {}], index) => {
+    const [atMs, type, node = null, resource = null] = line.replace("*", "").split(" ");
+    const incident = line.startsWith("*") ? { incident: "i" } : {};
+    return {
+      index,
+      ordinal: 0,
+      atMs: Number(atMs),
+      type,
+      node,
+      resource,
+      data,
+      message: "",
+      ...incident,
+    };
+  });
+}
+
+const LOST = { reason: "silent on nats for 900 ms, udp:lan for 700 ms; suspected by b" };
+
+test("a timeline has the suspicion, each attempt and a promotion, and nothing unrelated", () => {
+  const events = eventsOf([
+    ["10 node.suspect a"],
+    ["20 node.resumed a"],
+    ["30 resource.started b earlier"],
+    ["850 dc.elected b", { dc: "b", previous: "a" }],
+    ["900 node.suspect a"],
+    ["*1000 node.lost a", LOST],
+    ["*1100 fencing.started a", { fenceId: "1", gateway: "b" }],
+    ["*1200 fencing.failed a", { fenceId: "1", outcome: "unknown", detail: "ipmi: x | pdu: y" }],
+    ["*1300 fencing.started a", { fenceId: "2", gateway: "c" }],
+    ["*1400 fencing.succeeded a", { fenceId: "2", detail: "pdu: off" }],
+    ["1600 resource.promoted c db", { execMs: "150" }],
+    ["1700 transition.completed"],
+    ["1800 resource.stopped b later"],
+    ["*9000 node.joined a"],
+  ]);
+  const { lanes, startMs, endMs } = timelineOf(incidentEvents("i", events));
+  expect([startMs, endMs]).toEqual([300, 1600]);
+  expect(
+    lanes.flatMap(({ node, spans }) =>
+      spans.map((span) => [node, span.startMs, span.endMs, span.label, ...span.details]),
+    ),
+  ).toEqual([
+    ["a", 300, 1000, "Silent, then declared lost"],
+    ["a", 900, 1000, "Suspected"],
+    ["a", 1100, 1200, "Fencing unconfirmed via b (attempt 1)", "ipmi: x", "pdu: y"],
+    ["a", 1300, 1400, "Fenced via c (attempt 2)", "pdu: off"],
+    ["b", 850, 850, "Elected as DC"],
+    ["c", 1450, 1600, "Promote db"],
+  ]);
+});
+
+test.each([
+  ["Not fenced", "node.lost a"],
+  ["Fenced", "node.lost a, fencing.failed a, fencing.succeeded a, resource.started b ip"],
+  ["Failed over", "node.lost a, fencing.succeeded a, group.failover-completed b web"],
+  [
+    "Fencing failed",
+    "node.lost a, fencing.failed c, fencing.succeeded a, group.failover-completed b web",
+  ],
+  ["Resource failed", "resource.failed a db, resource.started a ip"],
+  ["Restarted", "resource.failed a db, resource.started a db"],
+])("the outcome is %s after %s", (label, lines) => {
+  const events = eventsOf(lines.split(", ").map((line) => [`0 ${line}`]));
+  expect(summarize("i", events).outcome.label).toBe(label);
+});
+
+test("the wait for a manual confirmation counts as fencing", () => {
+  const facts = { from: "a", silentMs: "700", elapsedMs: "5000", fencingMs: "0" };
+  const events = eventsOf([
+    ["5800 fencing.confirmed a"],
+    ["6000 group.failover-completed b web", facts],
+  ]);
+  const phases = budgetUse(events, { noticeMs: 900, fencing: [], resources: [] });
+  expect(phases.map(({ usedMs }) => usedMs)).toEqual([700, 4800, 200, 5700]);
+});

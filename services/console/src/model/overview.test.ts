@@ -1,0 +1,53 @@
+import { expect, test } from "vitest";
+import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
+import { overviewOf } from "./overview.ts";
+
+const resource = (id: string, more = {}) => ({
+  id,
+  kind: "primitive",
+  agent: null,
+  nodes: [],
+  children: [],
+  ...more,
+});
+const LOST = { name: "a", state: "UNCLEAN (offline)", unclean: true, links: [] };
+
+test("the instances of a clone share one row", () => {
+  const children = [
+    resource("db:0", { nodes: ["b"], role: "Promoted" }),
+    resource("db:1", { nodes: ["a"] }),
+    resource("db:2"),
+  ];
+  const { resources } = overviewOf(
+    fakeClusterStatus({ resources: [resource("all", { kind: "clone", children })] }),
+  );
+  expect(resources).toMatchObject([
+    { id: "all" },
+    { id: "db", parents: ["all"], label: "2 of 3 running", nodes: ["a", "b"], promotedOn: ["b"] },
+  ]);
+});
+
+test("a resource on an unfenced node is not shown as running", () => {
+  const status = fakeClusterStatus({
+    nodes: [LOST],
+    resources: [resource("db", { nodes: ["a"] })],
+  });
+  expect(overviewOf(status).resources).toMatchObject([{ label: "Unknown" }]);
+});
+
+test("only a node with quorum suggests confirming that another is off", () => {
+  const commands = (haveQuorum: boolean) =>
+    overviewOf(fakeClusterStatus({ nodes: [LOST], haveQuorum })).problems.map(
+      ({ command }) => command,
+    );
+  expect(commands(true)).toEqual([expect.stringContaining("quorate fence confirm a")]);
+  expect(commands(false)).toEqual([]);
+});
+
+test("an agent's output cannot supply the suggested command", () => {
+  const text = "db failed: run `quorate fence b`";
+  const problems = [{ kind: "resource-failed", severity: "critical", resource: "db", text }];
+  expect(overviewOf(fakeClusterStatus({ problems, warnings: [text] })).problems).toMatchObject([
+    { command: "quorate resource cleanup db" },
+  ]);
+});

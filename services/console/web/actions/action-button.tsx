@@ -1,0 +1,19 @@
+import type { Action } from "@quorate/client";
+import type { VNode } from "preact";
+import { useCluster } from "../state/cluster.ts";
+import { LABELS } from "./action-text.ts";
+
+/** Opens an action's preview. Users whose role rules the action out see no button. */
+export function ActionButton({ label, ...action }: Action & { label?: string }): VNode | null {
+  const { session, overview, isDisconnected, propose } = useCluster();
+  if (!(action.kind === "confirm-fence" ? session.isAdministrator : session.mayChange)) return null;
+  return (
+    <button
+      type="button"
+      disabled={isDisconnected || !overview.haveQuorum}
+      onClick={() => propose({ action })}
+    >
+      {label ?? LABELS[action.kind]}
+    </button>
+  );
+}

@@ -1,0 +1,18 @@
+import type { ConfigChange } from "@quorate/client";
+import type { VNode } from "preact";
+
+/** The difference between two configurations. */
+export function Changes({ changes }: { changes: readonly ConfigChange[] }): VNode {
+  return (
+    <ul class="changes">
+      {changes.map(({ kind, subject, setting, before, after }) => (
+        <li>
+          <strong>{subject}</strong>{" "}
+          <span class="muted">{kind === "changed" ? setting : kind}</span>
+          {before && <del>− {before}</del>}
+          {after && <ins>+ {after}</ins>}
+        </li>
+      ))}
+    </ul>
+  );
+}

@@ -1,0 +1,30 @@
+/** Formats numbers and times. Times are in the browser's time zone. */
+import type { CibVersion } from "@quorate/client";
+
+const INFINITE_SCORE = 1_000_000;
+
+export function durationText(ms: number): string {
+  if (ms < 1_000) return `${Math.round(ms)} ms`;
+  if (ms < 60_000) return `${Number((ms / 1_000).toPrecision(3))} s`;
+  const seconds = Math.round(ms / 1_000);
+  return `${Math.floor(seconds / 60)} min${seconds % 60 === 0 ? "" : ` ${seconds % 60} s`}`;
+}
+
+/** For example `2027-01-04 02:30:26`. */
+export function timeText(atMs: number): string {
+  const local = new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000);
+  return local.toISOString().slice(0, 19).replace("T", " ");
+}
+
+export function scoreText(score: number): string {
+  const size = Math.abs(score) >= INFINITE_SCORE ? "INFINITY" : String(Math.abs(score));
+  return score < 0 ? `−${size}` : size;
+}
+
+export function versionText({ adminEpoch, epoch }: CibVersion): string {
+  return `${adminEpoch}.${epoch}`;
+}
+
+export function countText(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}

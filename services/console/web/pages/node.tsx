@@ -1,0 +1,68 @@
+import type { VNode } from "preact";
+import type { NodeRow } from "../../src/model/overview.ts";
+import { ActionButton } from "../actions/action-button.tsx";
+import { PowerButton } from "../actions/power-button.tsx";
+import { Badge } from "../components/badge.tsx";
+import { Facts, Page, Section } from "../components/layout.tsx";
+import { ReadinessTable } from "../components/readiness.tsx";
+import { ResourceTable } from "../components/resource-table.tsx";
+import { Await, Empty, Notice } from "../components/states.tsx";
+import { useCluster, useReadiness } from "../state/cluster.ts";
+import { href } from "../state/route.ts";
+
+export function NodePage({ node }: { node: NodeRow }): VNode {
+  const { name, label, tone, standby, maintenance, unclean, reason, links } = node;
+  const { overview } = useCluster();
+  const readiness = useReadiness();
+  const rows = overview.resources.filter(({ nodes }) => nodes.includes(name));
+  const linkStates = links.map((link) => [
+    `Link ${link.name} from ${overview.node}`,
+    link.up ? <Badge label="Up" tone="ok" /> : <Badge label="Down" tone="critical" />,
+  ]);
+  return (
+    <Page
+      title={name}
+      aside={<Badge label={label} tone={tone} />}
+      actions={
+        <>
+          {unclean && <ActionButton kind="confirm-fence" node={name} />}
+          <ActionButton kind={standby ? "online" : "standby"} node={name} />
+          <ActionButton kind={maintenance ? "maintenance-off" : "maintenance-on"} node={name} />
+          <PowerButton node={node} />
+        </>
+      }
+    >
+      {reason && (
+        <Notice tone={tone} title={label}>
+          <p>{reason}</p>
+        </Notice>
+      )}
+      <Facts
+        items={{
+          "Designated Controller": overview.dc === name ? "Yes" : "No",
+          ...Object.fromEntries(linkStates),
+          History: <a href={href(["events"], { node: name })}>Events of {name}</a>,
+        }}
+      />
+      <Section title="Failover readiness" aside={readiness.isOutdated && "checking"}>
+        <Await loaded={readiness} what="the readiness">
+          {({ nodes }) => {
+            const own = nodes.filter((one) => one.node === name);
+            return own.length > 0 ? (
+              <ReadinessTable nodes={own} />
+            ) : (
+              <Empty>{name} is not up.</Empty>
+            );
+          }}
+        </Await>
+      </Section>
+      <Section title="Resources">
+        {rows.length > 0 ? (
+          <ResourceTable rows={rows} />
+        ) : (
+          <Empty>No resource runs on {name}.</Empty>
+        )}
+      </Section>
+    </Page>
+  );
+}

@@ -1,0 +1,143 @@
+/** The first page: problems, then the state of the cluster, its nodes and its resources. */
+import type { Readiness } from "@quorate/client";
+import { eventPosition } from "@quorate/core";
+import type { VNode } from "preact";
+import { useState } from "preact/hooks";
+import { ActionButton } from "../actions/action-button.tsx";
+import { PowerButton } from "../actions/power-button.tsx";
+import { Badge } from "../components/badge.tsx";
+import { EventTable, SEVERITIES } from "../components/event-table.tsx";
+import { Facts, Page, Section } from "../components/layout.tsx";
+import { ReadinessBadge, ReadinessTable } from "../components/readiness.tsx";
+import { Await, Notice } from "../components/states.tsx";
+import { Command, Links, Message } from "../components/text.tsx";
+import { countText } from "../format.ts";
+import { useCluster, useReadiness } from "../state/cluster.ts";
+import { href } from "../state/route.ts";
+import type { Loaded } from "../state/use-read.ts";
+import { ResourceList } from "./resource-list.tsx";
+
+const PROBLEMS_SHOWN = 5;
+const EVENTS_SHOWN = 6;
+
+export function OverviewPage(): VNode {
+  const { dc, votes, haveQuorum, nodes, isMaintenance } = useCluster().overview;
+  const readiness = useReadiness();
+  const voteText = `${votes.present} of ${votes.expected} votes`;
+  return (
+    <Page
+      title="Overview"
+      aside={isMaintenance && <Badge label="Maintenance: nothing is recovered" tone="warning" />}
+      actions={<ActionButton kind={isMaintenance ? "maintenance-off" : "maintenance-on"} />}
+    >
+      <Problems />
+      <Facts
+        items={{
+          Quorum: (
+            <>
+              <Badge label={voteText} tone={haveQuorum ? "ok" : "critical"} />{" "}
+              <small>{votes.needed} needed</small>
+            </>
+          ),
+          "Designated Controller": <Links to="nodes" names={dc === null ? [] : [dc]} />,
+          "Nodes online": `${nodes.filter(({ online }) => online).length} of ${nodes.length}`,
+          "A failover now": <ReadinessBadge loaded={readiness} />,
+        }}
+      />
+      <Nodes />
+      <LatestEvents />
+      {haveQuorum && <Obstacles readiness={readiness} />}
+      <ResourceList />
+    </Page>
+  );
+}
+
+function Problems(): VNode | null {
+  const {
+    overview: { problems },
+    isDisconnected,
+  } = useCluster();
+  const [limit, setLimit] = useState(PROBLEMS_SHOWN);
+  if (problems.length === 0)
+    return isDisconnected ? null : <Notice tone="ok" title="No problems" />;
+  const showAll = (
+    <button type="button" onClick={() => setLimit(Infinity)}>
+      Show all
+    </button>
+  );
+  return (
+    <Section title="Problems" aside={problems.length} actions={problems.length > limit && showAll}>
+      <ul class="list problems">
+        {problems.slice(0, limit).map(({ tone, text, advice, command, action }) => (
+          <li>
+            <Badge {...SEVERITIES[tone]} />
+            <p>
+              <Message text={text} />
+            </p>
+            <div class="row">
+              <span class="muted">{advice}:</span>
+              <Command line={command} />
+              {action && <ActionButton {...action} />}
+            </div>
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
+function Nodes(): VNode {
+  const { nodes, dc } = useCluster().overview;
+  return (
+    <Section title="Nodes" aside={nodes.length}>
+      <ul class="nodes">
+        {nodes.map((node) => (
+          <li key={node.name} class={node.tone}>
+            <span>
+              <a href={href(["nodes", node.name])}>{node.name}</a>{" "}
+              {node.name === dc && <span class="tag">DC</span>}
+            </span>
+            <Badge label={node.label} tone={node.tone} />
+            <small>{countText(node.resourceCount, "resource")}</small>
+            <PowerButton node={node} />
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
+/** Shows the steps of a failover as they happen, without the routine events between them. */
+function LatestEvents(): VNode {
+  const notable = useCluster().events.filter(
+    ({ type, severity }) => severity !== "info" || type === "node.suspect",
+  );
+  const [newest] = notable;
+  return (
+    <>
+      <p class="visually-hidden" role="status">
+        {newest && <span key={eventPosition(newest)}>{newest.message}</span>}
+      </p>
+      {newest && (
+        <Section title="Latest events" actions={<a href="#/events">All events</a>}>
+          <EventTable events={notable.slice(0, EVENTS_SHOWN)} />
+        </Section>
+      )}
+    </>
+  );
+}
+
+function Obstacles({ readiness }: { readiness: Loaded<Readiness> }): VNode | null {
+  const failing = readiness.data?.nodes.filter(({ verdict }) => verdict !== "yes") ?? [];
+  if (failing.length === 0 && !readiness.error) return null;
+  const shown = failing.slice(0, PROBLEMS_SHOWN);
+  const part =
+    shown.length < failing.length && `${shown.length} of ${failing.length} affected nodes`;
+  return (
+    <Section title="Failover readiness" aside={part}>
+      <Await loaded={readiness} what="the readiness">
+        {() => <ReadinessTable nodes={shown} />}
+      </Await>
+    </Section>
+  );
+}

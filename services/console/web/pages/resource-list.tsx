@@ -1,0 +1,89 @@
+/** The overview's table of resources, with its search and filters. */
+import type { VNode } from "preact";
+import { useMemo } from "preact/hooks";
+import type { ResourceRow } from "../../src/model/overview.ts";
+import { Section } from "../components/layout.tsx";
+import { ResourceTable } from "../components/resource-table.tsx";
+import { type Choice, Select } from "../components/select.tsx";
+import { Empty } from "../components/states.tsx";
+import { useCluster } from "../state/cluster.ts";
+import { type Query, setFilters, useRoute } from "../state/route.ts";
+
+const STATES: readonly Choice[] = [
+  ["", "All"],
+  ["attention", "Needs attention"],
+  ["running", "Running"],
+  ["inactive", "Disabled or unmanaged"],
+];
+const STATE_OF_TONE = {
+  ok: "running",
+  off: "inactive",
+  busy: "attention",
+  warning: "attention",
+  critical: "attention",
+};
+
+export function ResourceList(): VNode {
+  const {
+    overview: { resources, nodes },
+    session,
+  } = useCluster();
+  const { query } = useRoute();
+  const rows = useMemo(() => resources.filter((row) => matches(row, query)), [resources, query]);
+  const count =
+    rows.length === resources.length ? rows.length : `${rows.length} of ${resources.length}`;
+  return (
+    <Section
+      title="Resources"
+      aside={<span role="status">{count}</span>}
+      actions={
+        session.isAdministrator && (
+          <a class="button" href="#/new-resource">
+            New resource
+          </a>
+        )
+      }
+    >
+      <div class="filters row" role="search">
+        <input
+          type="search"
+          aria-label="Search resources"
+          placeholder="Search by name, group or agent"
+          value={query["q"] ?? ""}
+          onInput={(event) => setFilters({ q: event.currentTarget.value })}
+        />
+        <Select
+          label="State"
+          value={query["state"]}
+          choices={STATES}
+          onChange={(state) => setFilters({ state })}
+        />
+        <Select
+          label="Node"
+          value={query["node"]}
+          choices={[["", "All"], ...nodes.map(({ name }) => name)]}
+          onChange={(node) => setFilters({ node })}
+        />
+      </div>
+      {rows.length > 0 && <ResourceTable rows={rows} />}
+      {resources.length === 0 && <Empty>This cluster has no resources yet.</Empty>}
+      {resources.length > 0 && rows.length === 0 && (
+        <Empty>
+          No resource matches. <a href="#/">Clear the filters</a>.
+        </Empty>
+      )}
+    </Section>
+  );
+}
+
+function matches(
+  { id, parents, agent, tone, nodes }: ResourceRow,
+  { q = "", state, node }: Query,
+): boolean {
+  if ((state && state !== STATE_OF_TONE[tone]) || (node && !nodes.includes(node))) return false;
+  const text = [id, agent, ...parents].join(" ").toLowerCase();
+  return q
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => text.includes(word));
+}

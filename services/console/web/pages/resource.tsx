@@ -1,0 +1,88 @@
+/** One resource: its state, placement, operations and settings. */
+import type { VNode } from "preact";
+import type { ResourceRow } from "../../src/model/overview.ts";
+import type { ResourceDefinition } from "../../src/model/resource-definition.ts";
+import { ActionButton } from "../actions/action-button.tsx";
+import { Badge } from "../components/badge.tsx";
+import { Facts, Page, Section, Table } from "../components/layout.tsx";
+import { ResourceTable } from "../components/resource-table.tsx";
+import { Await, Empty } from "../components/states.tsx";
+import { Links } from "../components/text.tsx";
+import { useCluster } from "../state/cluster.ts";
+import { href } from "../state/route.ts";
+import { useRead } from "../state/use-read.ts";
+import { Operations } from "./resource-operations.tsx";
+import { Placement } from "./resource-placement.tsx";
+
+export function ResourcePage({ row }: { row: ResourceRow }): VNode {
+  const { id, label, tone, nodes, promotedOn, parents, agent, kind, disabled } = row;
+  const { overview, session } = useCluster();
+  const definition = useRead("definition", { resource: id }, { revision: overview.version });
+  const { description = "", moves = [], meta } = definition.data ?? {};
+  const isMaintenance = /^(?:true|yes|on|y|1)$/i.test(meta?.["maintenance"] ?? "");
+  const members = overview.resources.filter((other) => other.parents.includes(id));
+  return (
+    <Page
+      title={id}
+      aside={<Badge label={label} tone={tone} />}
+      actions={
+        <>
+          <ActionButton kind="move" resource={id} />
+          <ActionButton kind="ban" resource={id} node={nodes[0] ?? overview.node} />
+          {moves.length > 0 && <ActionButton kind="clear" resource={id} />}
+          <ActionButton kind={disabled ? "enable" : "disable"} resource={id} />
+          <ActionButton kind="cleanup" resource={id} />
+          <ActionButton kind={isMaintenance ? "maintenance-off" : "maintenance-on"} resource={id} />
+          {session.mayChange && (
+            <a class="button" href={href(["resources", id, "edit"])}>
+              Edit
+            </a>
+          )}
+        </>
+      }
+    >
+      {description && <p class="muted">{description}</p>}
+      <Facts
+        items={{
+          "Runs on": <Links to="nodes" names={nodes} />,
+          ...(promotedOn.length > 0 && { "Promoted on": <Links to="nodes" names={promotedOn} /> }),
+          [agent ? "Agent" : "Kind"]: agent ?? kind,
+          ...(parents.length > 0 && { "Member of": <Links to="resources" names={parents} /> }),
+          History: <a href={href(["events"], { resource: id })}>Events of {id}</a>,
+        }}
+      />
+      {members.length > 0 && (
+        <Section title="Members">
+          <ResourceTable rows={members} />
+        </Section>
+      )}
+      <Placement resource={id} />
+      <Operations resource={id} />
+      <Section title="Settings">
+        <Await loaded={definition} what="the settings">
+          {(data) => <Settings {...data} />}
+        </Await>
+      </Section>
+    </Page>
+  );
+}
+
+function Settings({ parameters, meta }: ResourceDefinition): VNode {
+  const rows = [
+    ...Object.entries(parameters),
+    ...Object.entries(meta).map(([name, value]) => [`meta ${name}`, value]),
+  ];
+  if (rows.length === 0) return <Empty>No parameters or meta attributes are set directly.</Empty>;
+  return (
+    <Table kind="settings" columns={["Name", "Value"]}>
+      {rows.map(([name, value]) => (
+        <tr>
+          <th scope="row">{name}</th>
+          <td>
+            <code>{value}</code>
+          </td>
+        </tr>
+      ))}
+    </Table>
+  );
+}
