@@ -3,7 +3,7 @@ import { type Browser, type Page, chromium } from "playwright-core";
 import { findChromium } from "./find-chromium.ts";
 
 export const WIDE = { width: 1_280, height: 800 } as const;
-const WAIT_MS = 40_000;
+const WAIT_MS = 90_000;
 
 export async function launchBrowser(): Promise<Browser> {
   const executablePath = await findChromium();

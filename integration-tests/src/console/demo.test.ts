@@ -33,6 +33,7 @@ test("the demo prints a link to a console in which a button cuts the power", asy
   await page.getByRole("button", { name: "Cut power: node1" }).click();
   await page.getByText("Live from node2").waitFor();
   await page.getByRole("row", { name: /server0_daemon Running node5/ }).waitFor();
+  await page.getByRole("link", { name: "Timeline" }).first().waitFor();
   faults.push(...(await reviewView(page, "demo")));
   await page.getByRole("button", { name: "Power on: node1" }).click();
   await page.getByText("5 of 5 votes").waitFor();

@@ -14,7 +14,7 @@ import { href, useRoute } from "./state/route.ts";
 import { useRead } from "./state/use-read.ts";
 
 const TABS = { "": "Overview", incidents: "Incidents", events: "Events", changes: "Changes" };
-const TOAST_MS = 6_000;
+const TOAST_MS = 4_000;
 
 export function Shell(props: {
   session: SessionInfo;

@@ -1,6 +1,6 @@
 /** The first page: problems, then the state of the cluster, its nodes and its resources. */
-import type { Readiness } from "@quorate/client";
-import { eventPosition } from "@quorate/core";
+import type { ClusterEvent, Readiness } from "@quorate/client";
+import { compareEvents, eventPosition } from "@quorate/core";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { ActionButton } from "../actions/action-button.tsx";
@@ -12,13 +12,14 @@ import { ReadinessBadge, ReadinessTable } from "../components/readiness.tsx";
 import { Await, Notice } from "../components/states.tsx";
 import { Command, Links, Message } from "../components/text.tsx";
 import { countText } from "../format.ts";
-import { useCluster, useReadiness } from "../state/cluster.ts";
+import { useCluster, useEventRevision, useReadiness } from "../state/cluster.ts";
 import { href } from "../state/route.ts";
-import type { Loaded } from "../state/use-read.ts";
+import { type Loaded, useRead } from "../state/use-read.ts";
 import { ResourceList } from "./resource-list.tsx";
 
 const PROBLEMS_SHOWN = 5;
 const EVENTS_SHOWN = 6;
+const DAY_MS = 86_400_000;
 
 export function OverviewPage(): VNode {
   const { dc, votes, haveQuorum, nodes, isMaintenance } = useCluster().overview;
@@ -107,18 +108,29 @@ function Nodes(): VNode {
   );
 }
 
-/** Shows the steps of a failover as they happen, without the routine events between them. */
+/** Shows the last day's warnings, and the steps of a failover as they happen. */
 function LatestEvents(): VNode {
-  const notable = useCluster().events.filter(
-    ({ type, severity }) => severity !== "info" || type === "node.suspect",
+  const { events, overview } = useCluster();
+  const isNotable = ({ type, severity }: ClusterEvent): boolean =>
+    severity !== "info" || type === "node.suspect";
+  const stored = useRead(
+    "events",
+    { severityMin: "warning" },
+    { revision: useEventRevision(isNotable), restMs: 5_000 },
   );
-  const [newest] = notable;
+  const recent = [...events.filter(isNotable), ...(stored.data?.events ?? [])].filter(
+    ({ atMs }) => atMs > overview.atMs - DAY_MS,
+  );
+  const notable = [
+    ...new Map(recent.map((event) => [eventPosition(event), event])).values(),
+  ].toSorted((a, b) => compareEvents(b, a));
+  const newest = events.find(isNotable);
   return (
     <>
       <p class="visually-hidden" role="status">
         {newest && <span key={eventPosition(newest)}>{newest.message}</span>}
       </p>
-      {newest && (
+      {notable.length > 0 && (
         <Section title="Latest events" actions={<a href="#/events">All events</a>}>
           <EventTable events={notable.slice(0, EVENTS_SHOWN)} />
         </Section>

@@ -27,6 +27,8 @@ interface Slot<T> {
   isBusy: boolean;
 }
 
+const RETRY_MS = 1_000;
+
 export function useRead<Name extends keyof Reads>(
   name: Name,
   query: Query = {},
@@ -50,7 +52,9 @@ export function useRead<Name extends keyof Reads>(
         (data) => update({ revision, result: { data } }),
         (error: ApiError) => update({ revision, result: { ...slot.result, error } }),
       )
-      .then(() => setTimeout(() => update({ isBusy: false }), restMs));
+      .then(() =>
+        setTimeout(() => update({ isBusy: false }), slot.result.error ? RETRY_MS : restMs),
+      );
   });
   return {
     ...slot.result,

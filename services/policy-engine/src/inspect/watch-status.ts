@@ -39,7 +39,7 @@ export function createStatusWatch(engine: Watched, read: () => ClusterStatus): W
     if (shared !== null) {
       const ageMs = atMs - shared.atMs;
       const isCurrent = key === shared.key && ageMs < REPEAT_MS - 2 * POLL_MS;
-      if (isCurrent || (mayLag && ageMs < (REST_FACTOR + 1) * shared.costMs)) return shared;
+      if (isCurrent || (mayLag && ageMs < shared.costMs + restAfter(shared.costMs))) return shared;
     }
     shared = { status: read(), key, atMs, costMs: performance.now() - atMs };
     return shared;
@@ -58,7 +58,7 @@ export function createStatusWatch(engine: Watched, read: () => ClusterStatus): W
         if (snapshot !== sent)
           stream.send({ status: clusterStatusToProto(forCaller(snapshot.status)) });
         sent = snapshot;
-        const restMs = Math.max(POLL_MS, REST_FACTOR * clients * (performance.now() - startMs));
+        const restMs = Math.max(POLL_MS, restAfter(clients * (performance.now() - startMs)));
         // A slow reader skips states instead of collecting a backlog
         await Promise.all([sleep(restMs, undefined, { ref: false }), stream.drained()]);
       }
@@ -67,6 +67,11 @@ export function createStatusWatch(engine: Watched, read: () => ClusterStatus): W
       if (clients === 0) shared = null;
     }
   };
+}
+
+/** The upper limit also keeps a pause of the machine from counting as work. */
+function restAfter(workMs: number): number {
+  return Math.min(REST_FACTOR * workMs, REPEAT_MS);
 }
 
 function changeKey({ replica, report, raftStatus }: Watched): string {

@@ -161,6 +161,11 @@ test("each call is allowed only for the expected callers", async () => {
     OperateService SetMaintenance: observer, operator, administrator, node
     OperateService CreateResource: observer, operator, administrator, node
     OperateService UpdateResource: observer, operator, administrator, node
+    ActionService PreviewAction: observer, operator, administrator, node
+    ActionService ApplyAction: observer, operator, administrator, node
+    SessionService CreateTicket: observer, operator, administrator, node
+    SessionService OpenSession: -
+    SessionService CloseSessions: observer, operator, administrator, node
     DocumentService GetDocument: observer, operator, administrator, node
     DocumentService PutDocument: administrator, node
     NotifyService ListRecipients: observer, operator, administrator, node
