@@ -54,13 +54,13 @@ export async function listUsers(
 }
 
 /**
- * Creates the user if needed. Unless `role` is null, it replaces the user's roles. Returns true if
- * that also set the cluster property `enable-acl`.
+ * Creates the user if needed. Unless `role` is null, it replaces the user's roles. That also sets
+ * the cluster property `enable-acl`.
  */
 export async function putUser(
   store: UserStore,
   { name, role }: { readonly name: string; readonly role: string | null },
-): Promise<boolean> {
+): Promise<void> {
   const problem = userNameProblem(name);
   if (problem !== null) throw new QuorateError("QUORATE_USAGE", problem);
   const cib = await store.readCib();
@@ -71,11 +71,10 @@ export async function putUser(
       ? users
       : { ...users, [name]: { id: store.newId(), certificates: [] } },
   );
-  if (role === null) return false;
+  if (role === null) return;
   await store.changeCib(roleOperation(cib, name, role));
-  if (isAclEnabled(cib)) return false;
+  if (isAclEnabled(cib)) return;
   await store.changeCib(setPropertyOperation(cib.root, { name: "enable-acl", value: "true" }));
-  return true;
 }
 
 /** @throws QuorateError QUORATE_NOT_FOUND */

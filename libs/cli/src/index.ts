@@ -15,6 +15,7 @@ export { fetchDecision, fetchTransition } from "./cib/fetch-scheduler-decision.t
 export type { FetchedDecision } from "./cib/fetch-scheduler-decision.ts";
 export { createCli, withOutputAs } from "./cli.ts";
 export type { Cli, CliRun, OutputAs } from "./cli.ts";
+export { callOrFallback } from "./connection/call-or-fallback.ts";
 export { connectTo } from "./connection/connect.ts";
 export { readContexts, writeContexts } from "./connection/context-file.ts";
 export { type ContextList, findContext, withPort } from "@quorate/client/contexts";

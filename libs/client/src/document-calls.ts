@@ -1,4 +1,5 @@
 /** Reads and writes the named text documents that the cluster replicates beside the CIB. */
+import { isUnknownCall } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import type { DocumentServiceClient } from "@quorate/wire";
 import type { CallLimits } from "./call-limits.ts";
@@ -25,9 +26,6 @@ export interface DocumentChange {
   readonly by: string;
 }
 
-/** A gRPC status code. */
-const UNIMPLEMENTED = 12;
-
 export function documentCalls(client: DocumentServiceClient, limits: CallLimits): DocumentCalls {
   return {
     async getDocument(name) {
@@ -35,7 +33,7 @@ export function documentCalls(client: DocumentServiceClient, limits: CallLimits)
         const { version, text } = await unaryCall(client, "getDocument", { name }, limits.read);
         return version === 0 ? null : { version, text };
       } catch (error) {
-        if (isUnknownCall(error)) return null;
+        if (isUnknownCall(error)) return null; // nodes before 0.3.0 have no documents
         throw error;
       }
     },
@@ -43,10 +41,4 @@ export function documentCalls(client: DocumentServiceClient, limits: CallLimits)
       return (await unaryCall(client, "putDocument", request, limits.change)).version;
     },
   };
-}
-
-/** True if the policy-engine predates 0.3.0, and so has no document service. */
-function isUnknownCall(error: unknown): boolean {
-  const { cause } = error as Error;
-  return cause instanceof Error && "code" in cause && cause.code === UNIMPLEMENTED;
 }

@@ -12,17 +12,23 @@ import {
   readinessFromProto,
 } from "@quorate/wire";
 import { type CallLimits, analysisLimitMs } from "./call-limits.ts";
-import type { Budget, Explanation, SimulateRequest, Simulation } from "./what-if-types.ts";
+import type {
+  Budget,
+  Explanation,
+  JsonOption,
+  SimulateRequest,
+  Simulation,
+} from "./what-if-types.ts";
 
 export interface InspectCalls {
   /** Simulates the loss of each node, and says whether a failover would work right now. */
   readiness(): Promise<Readiness>;
   /** Adds up the timeouts of a failover. */
-  budget(): Promise<Budget>;
+  budget(request?: JsonOption): Promise<Budget>;
   /** Says what the cluster would do after hypothetical changes and events. */
   simulate(request?: SimulateRequest): Promise<Simulation>;
   /** Explains a resource's current placement, and what would change it. */
-  explain(request: { resource: ResourceId; node?: NodeName }): Promise<Explanation>;
+  explain(request: { resource: ResourceId; node?: NodeName } & JsonOption): Promise<Explanation>;
   /** Lists the answering node's agents of a class: ocf (default), stonith, systemd or lsb. */
   listAgents(standard?: string): Promise<{ node: NodeName; agents: readonly string[] }>;
   /** Takes a full name. Null means that the agent has no metadata, as for a systemd unit. */
@@ -52,15 +58,22 @@ export function inspectCalls(client: InspectServiceClient, limits: CallLimits): 
   // The casts only narrow `undefined` away: the decoder sets every absent field to null
   return {
     readiness: async () => readinessFromProto(await unaryCall(client, "readiness", {}, analysisMs)),
-    budget: async () => (await unaryCall(client, "budget", {}, analysisMs)) as Budget,
-    async simulate({ changes = [], failedNodes = [], stoppedNodes = [], startedNodes = [] } = {}) {
+    budget: async ({ withJson = false } = {}) =>
+      (await unaryCall(client, "budget", { withJson }, analysisMs)) as Budget,
+    async simulate({
+      changes = [],
+      failedNodes = [],
+      stoppedNodes = [],
+      startedNodes = [],
+      withJson = false,
+    } = {}) {
       const operations = changes.map((change) => cibOperationToProto(change));
-      const request = { changes: operations, failedNodes, stoppedNodes, startedNodes };
+      const request = { changes: operations, failedNodes, stoppedNodes, startedNodes, withJson };
       const answer = await unaryCall(client, "simulate", request, analysisMs);
       return { ...answer, version: cibVersionFromProto(answer.version) } as Simulation;
     },
-    explain: async (request) =>
-      (await unaryCall(client, "explain", request, analysisMs)) as Explanation,
+    explain: async ({ withJson = false, ...request }) =>
+      (await unaryCall(client, "explain", { ...request, withJson }, analysisMs)) as Explanation,
     listAgents: (standard = "ocf") =>
       unaryCall(client, "listAgents", { class: standard }, limits.read),
     async describeAgent(agent) {

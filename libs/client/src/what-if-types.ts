@@ -2,15 +2,25 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { CibOperation, CibVersion } from "@quorate/wire";
 
+export interface JsonOption {
+  /** If true, the result's `json` has all the details that the corresponding command prints. */
+  readonly withJson?: boolean;
+}
+
+interface WithJson {
+  /** Null unless `withJson` was set. */
+  readonly json: string | null;
+}
+
 /** The changes are applied first, in order. */
-export interface SimulateRequest {
+export interface SimulateRequest extends JsonOption {
   readonly changes?: readonly CibOperation[];
   readonly failedNodes?: readonly NodeName[];
   readonly stoppedNodes?: readonly NodeName[];
   readonly startedNodes?: readonly NodeName[];
 }
 
-export interface Simulation {
+export interface Simulation extends WithJson {
   /** The version on which the simulation is based. */
   readonly version: CibVersion;
   readonly fencing: readonly {
@@ -55,7 +65,7 @@ export interface Candidate {
   readonly excluded: string | null;
 }
 
-export interface Explanation {
+export interface Explanation extends WithJson {
   readonly answer: "there" | "coming" | "no";
   readonly isAboutPromotion: boolean;
   /** Root cause first. */
@@ -75,7 +85,7 @@ export interface Suggestion {
 }
 
 /** The times of a failover if every step takes its whole timeout. */
-export interface Budget {
+export interface Budget extends WithJson {
   readonly noticeMs: number;
   readonly fencing: readonly {
     readonly node: NodeName;

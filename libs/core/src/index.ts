@@ -60,7 +60,7 @@ export {
   TWO_NODE_LEVEL,
   VIEW_VOTES_LEVEL,
 } from "./feature-level.ts";
-export { QUORATE_ERRORS, QuorateError, isQuorateError, reasonOf } from "./errors.ts";
+export { QUORATE_ERRORS, QuorateError, isQuorateError, isUnknownCall, reasonOf } from "./errors.ts";
 export type { QuorateErrorCode } from "./errors.ts";
 export { EVENT_CATALOGUE, eventKinds } from "./event-catalogue.ts";
 export type { EventExample, EventFacts, EventKind, EventType } from "./event-catalogue.ts";

@@ -116,7 +116,7 @@ function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
     resourceLog: (request) => real.resourceLog(request),
     listEvents: (request) => real.listEvents(request),
     readiness: () => real.readiness(),
-    budget: () => real.budget(),
+    budget: (request) => real.budget(request),
     simulate: (request) => real.simulate(request),
     explain: (request) => real.explain(request),
     listAgents: (standard) => real.listAgents(standard),

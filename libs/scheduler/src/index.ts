@@ -38,3 +38,5 @@ export type { Injection, Modification, OperationSpec } from "./inject-events.ts"
 export { explainOutage, nodesOf, placementsOf, simulateLoss } from "./node-loss.ts";
 export type { Exclusion, Move, Outage, Placements } from "./node-loss.ts";
 export { withoutNegativeProbes } from "./without-probes.ts";
+export { simulateCib } from "./simulation-report.ts";
+export type { Execution, SimulationReport } from "./simulation-report.ts";

@@ -20,6 +20,7 @@ import { outlineOf, schedule } from "@quorate/scheduler";
 import type { ClusterStatus, FenceRecord, KeptDecision } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
+import { OLDER_NODE } from "../../../integration-tests/peers/older-node.ts";
 import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
 import { runCli } from "./run-cli.ts";
 
@@ -134,6 +135,7 @@ let proofs: readonly FencingProof[];
 let fenceDone: { readonly action?: "off" | "reboot" };
 
 const client: QuorateClient = {
+  ...OLDER_NODE,
   status: async () => {
     const status = statusNow;
     afterStatus.shift()?.();

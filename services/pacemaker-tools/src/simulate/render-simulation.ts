@@ -4,41 +4,15 @@ import { alarmLine, bullet, section, textOfLines } from "@quorate/terminal";
 import {
   type Amounts,
   type Candidate,
-  type ClusterState,
   type Decision,
   type FencingDecision,
   type SummaryAction,
-  type Modification,
   modificationText,
+  type Execution,
+  type SimulationReport,
 } from "@quorate/scheduler";
 import { readExecutedLine } from "./parse-executed-action.ts";
 import { type StateOptions, stateLines } from "./state-lines.ts";
-
-export interface SimulationReport {
-  /** The cluster state before any modification. */
-  readonly before: ClusterState;
-  /** The hypothetical changes that were injected. */
-  readonly modifications: readonly Modification[];
-  /** The scheduler's decision for the modified CIB. */
-  readonly decision: Decision;
-  /**
-   * The result of simulating the transition. Null if `--run` was given, which only computes the
-   * transition.
-   */
-  readonly execution: Execution | null;
-}
-
-export interface Execution {
-  /** The executed actions as `simulateGraph` reports them, such as `rsc start node`. */
-  readonly executed: readonly string[];
-  /** The operation that failed because of `--op-fail`, if any. */
-  readonly failure: {
-    readonly operation: string;
-    readonly rc: number;
-    readonly modifications: readonly Modification[];
-  } | null;
-  readonly after: ClusterState;
-}
 
 export interface SimulationOptions extends StateOptions {
   /** If true, every score and its components are shown. */

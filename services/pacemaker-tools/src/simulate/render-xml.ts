@@ -8,11 +8,12 @@ import {
   type NodeState,
   type SummaryAction,
   type Modification,
+  type SimulationReport,
 } from "@quorate/scheduler";
 import { ocfExitName } from "@quorate/ocf";
 import { API_VERSION } from "../pacemaker-result.ts";
 import { readExecutedLine } from "./parse-executed-action.ts";
-import type { SimulationOptions, SimulationReport } from "./render-simulation.ts";
+import type { SimulationOptions } from "./render-simulation.ts";
 import { shownAttributes } from "./state-lines.ts";
 import { resourceViews } from "./state-view.ts";
 

@@ -1,6 +1,6 @@
 /**
- * Implements `quorate simulate`, which shows what the cluster would do. The scheduler runs in this
- * process.
+ * Implements `quorate simulate`, which shows what the cluster would do. A node answers the usual
+ * questions about the live cluster. For files and the other options, the scheduler runs here.
  */
 import {
   type Cib,
@@ -15,6 +15,7 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
+  callOrFallback,
   fetchCib,
   fetchTransition,
   parseNumber,
@@ -27,11 +28,9 @@ import { maskValue } from "@quorate/core";
 import {
   type Injection,
   type OperationSpec,
-  type PretendedResult,
+  type SimulationReport,
   inject,
-  readState,
-  schedule,
-  simulateGraph,
+  simulateCib,
 } from "@quorate/scheduler";
 import type { Graph } from "@quorate/transition";
 import { type Command, InvalidArgumentError, Option } from "commander";
@@ -39,7 +38,7 @@ import { graphDot } from "./graph-dot.ts";
 import { graphSvg } from "./graph-svg.ts";
 import { graphXml } from "./graph-xml.ts";
 import { parseOperationSpec } from "./op-spec.ts";
-import { type SimulationReport, renderSimulation } from "./render-simulation.ts";
+import { renderSimulation } from "./render-simulation.ts";
 import { simulationXml } from "./render-xml.ts";
 import { addReplacedOptions } from "./unsupported-options.ts";
 
@@ -68,6 +67,19 @@ interface Options extends Omit<Injection, "quorum"> {
   readonly saveSvg?: string;
   readonly outputAs: "text" | "json" | "xml";
 }
+
+const CALL_OPTIONS: ReadonlySet<string> = new Set<keyof Options>([
+  "liveCheck",
+  "simulate",
+  "nodeFail",
+  "nodeDown",
+  "nodeUp",
+  "showAttrs",
+  "showFailcounts",
+  "reasons",
+  "quiet",
+  "outputAs",
+]);
 
 export function addSimulateCommand(program: Command, cli: Cli): void {
   const list = (flags: string, text: string): Option =>
@@ -177,17 +189,21 @@ async function simulate(cli: Cli, given: Options): Promise<number> {
   // would be misleading.
   for (const { message } of runtimeWarnings(injected.value.cib.root))
     cli.environment.writeError(`quorate: ${message}\n`);
-  const ranked =
-    options.showScores === true || options.scores === true || options.outputAs === "json"
-      ? "all"
-      : "acted";
-  const { report, after } = simulateCib(cib, injected.value, {
-    nowMs,
-    failures: options.opFail,
-    run: options.run === true,
-    ranked,
-  });
-  await saveFiles(cli, options, { input: injected.value.cib, after, report });
+  const isScored =
+    options.showScores === true || options.scores === true || options.outputAs === "json";
+  const simulateHere = async (): Promise<SimulationReport> => {
+    const { report, after } = simulateCib(cib, injected.value, {
+      nowMs,
+      failures: options.opFail,
+      run: options.run === true,
+      ranked: isScored ? "all" : "acted",
+    });
+    await saveFiles(cli, options, { input: injected.value.cib, after, report });
+    return report;
+  };
+  const report = await (!isScored && fitsCall(options)
+    ? callOrFallback(() => simulateOnNode(cli, options), simulateHere)
+    : simulateHere());
   show(cli, options, { report, cib: injected.value.cib });
   const missed =
     report.execution === null
@@ -196,6 +212,25 @@ async function simulate(cli: Cli, given: Options): Promise<number> {
   for (const { text } of missed)
     cli.environment.writeError(`quorate: --op-fail had no effect: ${text} was not executed\n`);
   return EXIT.ok;
+}
+
+/** True if the Simulate call supports all options that were given. */
+function fitsCall(options: Options): boolean {
+  return Object.entries(options).every(
+    ([name, value]) => CALL_OPTIONS.has(name) || (Array.isArray(value) && value.length === 0),
+  );
+}
+
+async function simulateOnNode(cli: Cli, options: Options): Promise<SimulationReport> {
+  const { nodeFail: failedNodes, nodeDown: stoppedNodes, nodeUp: startedNodes } = options;
+  const client = await cli.client();
+  const { json } = await client.simulate({
+    failedNodes,
+    stoppedNodes,
+    startedNodes,
+    withJson: true,
+  });
+  return JSON.parse(json!) as SimulationReport;
 }
 
 /**
@@ -262,69 +297,6 @@ async function readInput(
   if (transition === undefined) return { cib: await fetchCib(client), atMs: null };
   const { cib, decision } = await fetchTransition(client, transition);
   return { cib, atMs: decision.atMs };
-}
-
-interface SimulateCibOptions {
-  readonly nowMs: number;
-  readonly failures?: readonly OperationSpec[];
-  /** If true, the transition is computed but its execution is not simulated. */
-  readonly run?: boolean;
-  /**
-   * Whether the scheduler ranks the candidate nodes for all resources ("all"), or only for
-   * resources that have actions ("acted").
-   */
-  readonly ranked?: "all" | "acted";
-}
-
-/**
- * Runs the scheduler and simulates the transition. Returns the report and the resulting CIB
- * (`after`). If the `run` option is true, the transition is not simulated, and `after` is the
- * scheduler's input. Pure.
- */
-export function simulateCib(
-  cib: Cib,
-  injected: { readonly cib: Cib; readonly modifications: SimulationReport["modifications"] },
-  { nowMs, failures = [], run = false, ranked = "all" }: SimulateCibOptions,
-): { readonly report: SimulationReport; readonly after: Cib } {
-  const decision = schedule(injected.cib, nowMs, ranked);
-  const common = {
-    before: injected.cib.root === cib.root ? decision.state : readState(cib, nowMs),
-    modifications: injected.modifications,
-    decision,
-  };
-  if (run) return { report: { ...common, execution: null }, after: injected.cib };
-  const { executed, after, failure } = simulateGraph(injected.cib, decision, nowMs, failures);
-  const failed =
-    failure === null
-      ? null
-      : {
-          operation: specOf(failures, failure.action),
-          rc: failure.rc,
-          modifications: failure.attributes.map((one) => ({ kind: "attribute" as const, ...one })),
-        };
-  return {
-    report: { ...common, execution: { executed, failure: failed, after: readState(after, nowMs) } },
-    after,
-  };
-}
-
-/** Returns the user's `--op-fail` argument that matches the failed action. */
-function specOf(
-  failures: readonly OperationSpec[],
-  action: {
-    readonly task: string;
-    readonly node: string | null;
-    readonly intervalMs: number;
-    readonly resource: string | null;
-    readonly key: string;
-  },
-): string {
-  const same = ({ task, node, intervalMs, resource }: PretendedResult): boolean =>
-    task === action.task &&
-    node === action.node &&
-    intervalMs === action.intervalMs &&
-    (action.key.startsWith(`${resource}_`) || action.resource === resource.replace(/:\d+$/, ""));
-  return failures.find(same)?.text ?? action.key;
 }
 
 interface Outcome {

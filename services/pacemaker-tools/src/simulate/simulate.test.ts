@@ -11,10 +11,11 @@ import {
   type Injection,
   NO_INJECTION,
   inject,
+  type SimulationReport,
+  simulateCib,
 } from "@quorate/scheduler";
 import { describe, expect, test } from "vitest";
-import { simulateCib } from "./simulate-command.ts";
-import { type SimulationReport, actionLines, renderSimulation } from "./render-simulation.ts";
+import { actionLines, renderSimulation } from "./render-simulation.ts";
 
 const REFERENCE = new URL("../../../../../shared/reference/cib/", import.meta.url);
 const NOW_MS = Date.UTC(2026, 0, 1);

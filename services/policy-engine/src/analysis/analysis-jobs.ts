@@ -26,6 +26,7 @@ import {
   explanationLines,
   inject,
   schedule,
+  simulateCib,
 } from "@quorate/scheduler";
 import { changedCib } from "../actions/changed-cib.ts";
 import { type Prediction, type PredictionJob, predictAction } from "../actions/predict-action.ts";
@@ -37,6 +38,7 @@ export interface ReadinessJob extends Pick<ReadinessInput, "settings" | "votes">
 
 export interface SimulateJob extends Pick<Injection, "nodeFail" | "nodeDown" | "nodeUp"> {
   readonly changes: readonly CibOperation[];
+  readonly withJson?: boolean;
 }
 
 export interface Jobs {
@@ -52,7 +54,9 @@ export interface Jobs {
     cib: Cib,
     nowMs: number,
     input: SimulateJob,
-  ): Pick<Decision, "fencing" | "actions" | "assignments" | "warnings">;
+  ): Pick<Decision, "fencing" | "actions" | "assignments" | "warnings"> & {
+    readonly json: string | null;
+  };
   explain(
     cib: Cib,
     nowMs: number,
@@ -72,11 +76,15 @@ export const JOBS: Jobs = {
     return evaluateReadiness({ cib, nowMs, lacks, unchecked, ...input });
   },
   budget: (cib, nowMs, settings) => budgetOf(cib, settings, nowMs),
-  simulate(cib, nowMs, { changes, ...events }) {
+  simulate(cib, nowMs, { changes, withJson = false, ...events }) {
     const injected = inject(changes.reduce(changedCib, cib), { ...NO_INJECTION, ...events }, nowMs);
     if (!injected.ok) throw new QuorateError("QUORATE_NOT_FOUND", injected.error);
-    const { fencing, actions, assignments, warnings } = schedule(injected.value.cib, nowMs, "none");
-    return { fencing, actions, assignments, warnings };
+    const report = withJson
+      ? simulateCib(cib, injected.value, { nowMs, ranked: "acted" }).report
+      : null;
+    const { fencing, actions, assignments, warnings } =
+      report?.decision ?? schedule(injected.value.cib, nowMs, "none");
+    return { fencing, actions, assignments, warnings, json: report && JSON.stringify(report) };
   },
   explain(cib, nowMs, question) {
     const explained = explainResource(cib, nowMs, question);

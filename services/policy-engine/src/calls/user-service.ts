@@ -67,7 +67,7 @@ export function createUserService(parts: UserServiceParts): RpcService {
       log,
     ),
     putUser: rpcHandler(async ({ name, role, by }: PutUserRequestProto, call: object) => {
-      await putUser(storeFor(by, call), { name, role });
+      await putUser(storeFor(by, call), { name, role: role || null });
       return {};
     }, log),
     removeUser: rpcHandler(async ({ name, by }: RemoveUserRequestProto, call: object) => {

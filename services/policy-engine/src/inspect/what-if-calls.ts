@@ -39,7 +39,7 @@ export function whatIfCalls(
   }
 
   return {
-    budget: rpcHandler(async () => {
+    budget: rpcHandler(async ({ withJson }: { withJson: boolean }) => {
       const settings = { ...detectionTimers(config), isTwoNode: engine.twoNodes !== null };
       const budget = await analyst.run(
         "budget",
@@ -55,6 +55,7 @@ export function whatIfCalls(
         })),
         resources: budget.groups.map(({ id, starts, maxMs }) => ({ resource: id, starts, maxMs })),
         warnings: budget.warnings.map(({ message }) => message),
+        json: withJson ? JSON.stringify(budget) : null,
       };
     }, log),
     simulate: rpcHandler(async (request: SimulateRequestProto, call: object) => {
@@ -64,14 +65,29 @@ export function whatIfCalls(
         nodeFail: request.failedNodes,
         nodeDown: request.stoppedNodes,
         nodeUp: request.startedNodes,
+        withJson: request.withJson,
       });
       const planned = fencing.map(({ node, op, reason }) => ({ node, action: op, reason }));
       return { ...decision, version: cibVersionToProto(cib.version), fencing: planned };
     }, log),
-    explain: rpcHandler(async ({ resource, node = null }: ExplainRequestProto, call: object) => {
-      const found = await analyst.run("explain", await cibFor(call), { resource, node });
-      const { found: alternatives = [], together: combination = [] } = found.change ?? {};
-      return { ...found, isAboutPromotion: found.promoted, alternatives, combination };
-    }, log),
+    explain: rpcHandler(
+      async ({ resource, node = null, withJson }: ExplainRequestProto, call: object) => {
+        const { lines, ...found } = await analyst.run("explain", await cibFor(call), {
+          resource,
+          node,
+        });
+        const { found: alternatives = [], together: combination = [] } = found.change ?? {};
+        const json = withJson ? JSON.stringify(found) : null;
+        return {
+          ...found,
+          lines,
+          json,
+          isAboutPromotion: found.promoted,
+          alternatives,
+          combination,
+        };
+      },
+      log,
+    ),
   };
 }

@@ -17,6 +17,7 @@ import {
   EXIT,
   type OutputAs,
   addChangeAction,
+  callOrFallback,
   fetchCib,
   findContext,
   readContexts,
@@ -65,8 +66,13 @@ async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise
   const problem = userNameProblem(name);
   if (problem !== null) throw new CommandFailure(EXIT.usage, problem);
   const [client, store] = [await cli.client(), await storeOf(cli)];
-  const roles = role === undefined ? await currentRoles(store, name) : [role];
-  if (await putUser(store, { name, role: role ?? null }))
+  const roles = role === undefined ? await currentRoles(cli, name) : [role];
+  const enablesAcl = role !== undefined && !isAclEnabled(await store.readCib());
+  await callOrFallback(
+    () => client.putUser({ name, role: role ?? "", by: cli.environment.user }),
+    () => putUser(store, { name, role: role ?? null }),
+  );
+  if (enablesAcl)
     cli.printText("Set the cluster property enable-acl=true, so roles are now enforced.");
   const { token, addresses } = await client.invite({ user: name, validSeconds: valid * 60 });
   cli.printText(`${name} has the role ${roles.join(", ")}.`);
@@ -90,14 +96,22 @@ async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise
  * Returns the user's current roles.
  * @throws CommandFailure if the user has no role yet, in which case `--role` is required.
  */
-async function currentRoles(store: UserStore, name: string): Promise<readonly string[]> {
-  const roles = (await listUsers(store)).find((user) => user.name === name)?.roles ?? [];
+async function currentRoles(cli: Cli, name: string): Promise<readonly string[]> {
+  const roles = (await usersOf(cli)).find((user) => user.name === name)?.roles ?? [];
   if (roles.length > 0) return roles;
   const message = `${name} has no role yet: add --role with one of ${BUILT_IN_ROLES.join(", ")}`;
   throw new CommandFailure(EXIT.usage, message);
 }
 
-/** Works on the CIB and the document, because nodes before 0.4.0 have no UserService. */
+async function usersOf(cli: Cli): ReturnType<typeof listUsers> {
+  const [client, store] = [await cli.client(), await storeOf(cli)];
+  return callOrFallback(
+    () => client.listUsers(),
+    () => listUsers(store),
+  );
+}
+
+/** Direct access to the CIB and the document, for nodes without a UserService. */
 async function storeOf(cli: Cli): Promise<UserStore> {
   const client = await cli.client();
   const { user: by } = cli.environment;
@@ -124,7 +138,7 @@ async function whoAmI(cli: Cli, outputAs: OutputAs): Promise<number> {
 
 async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
   const store = await storeOf(cli);
-  const rows = (await listUsers(store)).map(({ name, roles, keys }) => ({
+  const rows = (await usersOf(cli)).map(({ name, roles, keys }) => ({
     name,
     roles,
     keys: keys.map(({ from, addedAtMs }) => ({ from, addedAt: new Date(addedAtMs).toISOString() })),
@@ -159,8 +173,11 @@ async function remove(cli: Cli, name: string): Promise<number> {
       "run this on a node, or ask another administrator";
     throw new CommandFailure(EXIT.usage, message);
   }
-  const store = await storeOf(cli);
-  await removeUser(store, name);
+  const [client, store] = [await cli.client(), await storeOf(cli)];
+  await callOrFallback(
+    () => client.removeUser({ name, by: cli.environment.user }),
+    () => removeUser(store, name),
+  );
   cli.printText(`Removed and disconnected ${name}.`);
   const groups = groupsWithAccess(await store.readCib());
   if (groups.length > 0) {

@@ -3,6 +3,7 @@ import type { QuorateClient } from "@quorate/client";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { OLDER_NODE } from "../../../../integration-tests/peers/older-node.ts";
 import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import { twoNodesAdvice } from "../bootstrap/two-nodes-advice.ts";
 import { runCli } from "../run-cli.ts";
@@ -25,6 +26,7 @@ beforeEach(() => {
 });
 
 const client = {
+  ...OLDER_NODE,
   async status() {
     const answer = answers.length > 1 ? answers.shift()! : answers[0]!;
     calls.push(answer.twoNodes?.phase ?? "none");

@@ -3,6 +3,7 @@ import type { FollowOptions, QuorateClient } from "@quorate/client";
 import type { ClusterStatus } from "@quorate/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { OLDER_NODE } from "../../../../integration-tests/peers/older-node.ts";
 import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import { runCli } from "../run-cli.ts";
 
@@ -40,6 +41,7 @@ let timers: ClusterStatus["timers"];
 
 /** A cluster that has failed over twice. */
 const client: Pick<QuorateClient, "status" | "cibQuery" | "followEvents" | "close"> = {
+  ...OLDER_NODE,
   status: async () => fakeClusterStatus(timers === undefined ? {} : { timers }),
   async cibQuery() {
     const parsed = parseCib(CIB);

@@ -2,12 +2,12 @@
  * `quorate budget`: shows the worst-case failover time, any conflicting timeouts, and the duration
  * of the last failover.
  */
-import type { Cib } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
   EXIT,
   type OutputAs,
+  callOrFallback,
   fetchCib,
   readCibFile,
   withOutputAs,
@@ -17,6 +17,7 @@ import { type FailoverBudget, type NoticeSettings, budgetOf } from "@quorate/pol
 import type { ClusterEvent } from "@quorate/core";
 import { twoNodeGapText } from "@quorate/preflight";
 import type { Command } from "commander";
+import { storedEvents } from "../status/stored-events.ts";
 import { type MeasuredFailover, renderBudget } from "./render-budget.ts";
 
 interface Options {
@@ -43,12 +44,11 @@ async function printBudget(
   group: string | undefined,
   { file, outputAs }: Options,
 ): Promise<number> {
-  const cib = file === undefined ? await fetchCib(await cli.client()) : await readGiven(cli, file);
-  const settings = file === undefined ? await runningSettings(cli) : await noticeSettings(cli);
   const status = file === undefined ? await (await cli.client()).status() : null;
   const { phase = "off", gaps = [] } = status?.twoNodes ?? {};
-  const mode = status === null ? {} : { isTwoNode: phase !== "off" };
-  const all = budgetOf(cib, { ...settings, ...mode }, cli.environment.wallMs());
+  const all = await (file === undefined
+    ? liveBudget(cli, { isTwoNode: phase !== "off" })
+    : fileBudget(cli, file));
   const groups = all.groups.filter(({ id }) => group === undefined || id === group);
   if (group !== undefined && groups.length === 0) {
     const advice = "group members fail over with their group, and clone instances do not fail over";
@@ -62,8 +62,20 @@ async function printBudget(
   return EXIT.ok;
 }
 
-async function readGiven(cli: Cli, file: string): Promise<Cib> {
-  return (await readCibFile(cli, file)).cib;
+async function liveBudget(cli: Cli, mode: { isTwoNode: boolean }): Promise<FailoverBudget> {
+  const client = await cli.client();
+  return callOrFallback(
+    async () => JSON.parse((await client.budget({ withJson: true })).json!) as FailoverBudget,
+    async () => {
+      const [cib, settings] = [await fetchCib(client), await runningSettings(cli)];
+      return budgetOf(cib, { ...settings, ...mode }, cli.environment.wallMs());
+    },
+  );
+}
+
+async function fileBudget(cli: Cli, file: string): Promise<FailoverBudget> {
+  const { cib } = await readCibFile(cli, file);
+  return budgetOf(cib, await noticeSettings(cli), cli.environment.wallMs());
 }
 
 const DEFAULT_SETTINGS: NoticeSettings = {
@@ -112,24 +124,15 @@ async function configuredSettings(cli: Cli): Promise<NoticeSettings | null> {
  */
 async function lastFailovers(cli: Cli): Promise<ReadonlyMap<string, MeasuredFailover>> {
   const last = new Map<string, MeasuredFailover>();
-  let failure: Error | null = null;
-  const stream = (await cli.client()).followEvents({
-    live: false,
-    onEvent: (event) => {
-      const measured = readFailover(event);
-      if (measured !== null && event.resource !== null) last.set(event.resource, measured);
-    },
-    onError(error, willRetry) {
-      if (!willRetry) failure = error;
-    },
-  });
-  await stream.ended;
-  if (failure !== null) throw failure as Error;
+  const filter = { types: ["group.failover-completed"] };
+  for (const event of await storedEvents(await cli.client(), filter)) {
+    const measured = readFailover(event);
+    if (measured !== null && event.resource !== null) last.set(event.resource, measured);
+  }
   return last;
 }
 
-function readFailover({ type, data, atMs }: ClusterEvent): MeasuredFailover | null {
-  if (type !== "group.failover-completed") return null;
+function readFailover({ data, atMs }: ClusterEvent): MeasuredFailover | null {
   const { from = "", to = "", elapsedMs = "" } = data;
   return /^\d+$/.test(elapsedMs) ? { from, to, elapsedMs: Number(elapsedMs), atMs } : null;
 }

@@ -13,6 +13,7 @@ import type { EventPosition, QuorateClient } from "@quorate/client";
 import { matchesQuery } from "@quorate/notifier";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readSince } from "./parse-since.ts";
+import { storedEvents } from "./stored-events.ts";
 
 const TYPE_HELP =
   "event type, such as storage.disk-full; " +
@@ -101,8 +102,13 @@ async function printEvents(
 ): Promise<number> {
   const client = await cli.client();
   const lineOf = outputAs === "json" ? await cloudEventLine(client) : eventLine;
-  const { since = null, type: types = [], ...about } = wanted;
-  const filter = { sinceMs: since, types, ...about };
+  const { since = 0, type: types = [], ...about } = wanted;
+  const filter = { sinceMs: Math.max(0, Math.ceil(since)), types, ...about };
+  // Only the stream can resume after an event, and report that some have expired since
+  if (!follow && from === undefined) {
+    for (const event of await storedEvents(client, filter)) cli.print(lineOf(event));
+    return EXIT.ok;
+  }
   let failure: Error | null = null;
   const stream = client.followEvents({
     live: follow,

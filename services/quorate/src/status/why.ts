@@ -1,8 +1,6 @@
 /**
- * `quorate why RESOURCE`: explains a resource's placement. To find out what would change the
- * placement, the command runs the scheduler once for each hypothetical change. These runs happen in
- * this process, so they never block a cluster service. Past events come from the cluster's history
- * of scheduler decisions.
+ * `quorate why RESOURCE`: explains a resource's placement, and what would change it. A node answers
+ * for the live cluster. For a file, a past transition or `--trials`, the scheduler runs here.
  */
 import type { Cib } from "@quorate/cib";
 import {
@@ -10,6 +8,7 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
+  callOrFallback,
   fetchCib,
   fetchTransition,
   parseNumber,
@@ -19,7 +18,7 @@ import {
 } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { isQuorateError } from "@quorate/core";
-import { explainResource, explanationLines } from "@quorate/scheduler";
+import { type ResourceExplanation, explainResource, explanationLines } from "@quorate/scheduler";
 import { type Command, InvalidArgumentError, Option } from "commander";
 
 interface Options {
@@ -56,65 +55,55 @@ export function addWhyCommand(program: Command, cli: Cli): void {
     .action(cli.action((resource: string, options: Options) => why(cli, resource, options)));
 }
 
-async function why(
-  cli: Cli,
-  resource: string,
-  { node, xmlFile, transition, trials, outputAs }: Options,
-): Promise<number> {
-  if (xmlFile !== undefined && transition !== undefined)
+async function why(cli: Cli, resource: string, options: Options): Promise<number> {
+  if (options.xmlFile !== undefined && options.transition !== undefined)
     throw new CommandFailure(EXIT.usage, "--xml-file and --transition are mutually exclusive");
-  const subject = { resource, ...(node === undefined ? {} : { node }) };
-  const { cib, nowMs, history } = await readAnswer(cli, subject, { xmlFile, transition });
-  const explained = explainResource(cib, nowMs, {
-    resource,
-    node: node ?? null,
-    ...(trials === undefined ? {} : { trialsMax: trials }),
-  });
-  if (!explained.ok) throw new CommandFailure(EXIT.notFound, explained.error);
-  if (outputAs === "json") {
-    cli.printJson({ ...explained.value, history: history?.json ?? null });
+  const { explanation, history } = await readAnswer(cli, resource, options);
+  if (options.outputAs === "json") {
+    cli.printJson({ ...explanation, history: history?.json ?? null });
     return EXIT.ok;
   }
   const happened =
     history === null || history.lines.length === 0
       ? []
       : ["  What happened:", ...history.lines.map((line) => `  ${line}`)];
-  for (const line of [...explanationLines(explained.value), ...happened]) cli.printLine(line);
+  for (const line of [...explanationLines(explanation), ...happened]) cli.printLine(line);
   return EXIT.ok;
 }
 
 interface Answer {
-  readonly cib: Cib;
-  readonly nowMs: number;
+  readonly explanation: ResourceExplanation;
   /** The past scheduler decisions about the resource, or null if there are none. */
   readonly history: { readonly lines: readonly string[]; readonly json: unknown } | null;
 }
 
-async function readAnswer(
-  cli: Cli,
-  subject: { readonly resource: string; readonly node?: string },
-  { xmlFile, transition }: Pick<Options, "transition" | "xmlFile">,
-): Promise<Answer> {
+async function readAnswer(cli: Cli, resource: string, options: Options): Promise<Answer> {
+  const { node, xmlFile, transition, trials } = options;
+  const explain = (cib: Cib, nowMs = cli.environment.wallMs()): ResourceExplanation => {
+    const limit = trials === undefined ? {} : { trialsMax: trials };
+    const explained = explainResource(cib, nowMs, { resource, node: node ?? null, ...limit });
+    if (!explained.ok) throw new CommandFailure(EXIT.notFound, explained.error);
+    return explained.value;
+  };
   if (xmlFile !== undefined) {
     const { cib, atMs } = await readCibFile(cli, xmlFile);
     if (atMs !== null) printEvaluationTime(cli, atMs);
-    return { cib, nowMs: atMs ?? cli.environment.wallMs(), history: null };
+    return { explanation: explain(cib, atMs ?? undefined), history: null };
   }
-  if (transition === undefined) return queryCluster(cli, subject);
-  const { cib, decision } = await fetchTransition(await cli.client(), transition);
-  const lines = [
-    `  It was decided at ${localTimeText(decision.atMs)}, because ${decision.trigger}.`,
-  ];
-  return { cib, nowMs: decision.atMs, history: { lines, json: decision } };
-}
-
-async function queryCluster(
-  cli: Cli,
-  subject: { readonly resource: string; readonly node?: string },
-): Promise<Answer> {
   const client = await cli.client();
-  const cib = await fetchCib(client);
-  return { cib, nowMs: cli.environment.wallMs(), history: await readHistory(client, subject) };
+  if (transition !== undefined) {
+    const { cib, decision } = await fetchTransition(client, transition);
+    const lines = [
+      `  It was decided at ${localTimeText(decision.atMs)}, because ${decision.trigger}.`,
+    ];
+    return { explanation: explain(cib, decision.atMs), history: { lines, json: decision } };
+  }
+  const subject = { resource, ...(node === undefined ? {} : { node }) };
+  const here = async (): Promise<ResourceExplanation> => explain(await fetchCib(client));
+  const onNode = async (): Promise<ResourceExplanation> =>
+    JSON.parse((await client.explain({ ...subject, withJson: true })).json!);
+  const explanation = await (trials === undefined ? callOrFallback(onNode, here) : here());
+  return { explanation, history: await readHistory(client, subject) };
 }
 
 /**
