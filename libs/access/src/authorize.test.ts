@@ -361,6 +361,11 @@ test("each call is allowed for the expected roles", () => {
     OperateService SetMaintenance: observer operator administrator node
     OperateService CreateResource: observer operator administrator node
     OperateService UpdateResource: observer operator administrator node
+    ActionService PreviewAction: observer operator administrator node
+    ActionService ApplyAction: observer operator administrator node
+    SessionService CreateTicket: observer operator administrator node
+    SessionService OpenSession: stranger nobody observer operator administrator node
+    SessionService CloseSessions: observer operator administrator node
     DocumentService GetDocument: observer operator administrator node
     DocumentService PutDocument: administrator node
     NotifyService ListRecipients: observer operator administrator node

@@ -80,7 +80,7 @@ export function refusalOf(
   if (right === "readAll")
     return mayReadAll(cib, caller) ? null : `${user.name} may not read the whole configuration`;
   if (right === "observe") {
-    return seesAll(root, accessMap(root, permissions))
+    return mayReadAll(cib, caller) || seesAll(root, accessMap(root, permissions))
       ? null
       : `${user.name} may not read all nodes, resources and states`;
   }
@@ -133,7 +133,7 @@ export function mayReadAll(cib: Cib, caller: Caller): boolean {
   if (caller.kind !== "user") return caller.kind !== "stranger";
   const permissions = permissionsOf(cib, caller.user);
   if (permissions.some(({ kind }) => kind === "deny")) return false;
-  return mayRead(accessBelow(accessMap(cib.root, permissions), cib.root, "none"));
+  return permissions.some((permission) => coversRoot(cib.root, permission));
 }
 
 /** Returns the CIB as the caller may read it. Only administrators see secrets. */
@@ -148,6 +148,7 @@ export function readableCib(
 
 /** Returns the CIB elements that a non-administrator may not read. */
 export function hiddenFrom(cib: Cib, caller: Caller): ReadonlySet<XmlElement> {
+  if (caller.kind === "user" && mayReadAll(cib, caller)) return new Set();
   return unreadableElements(cib.root, accessMapOf(cib, caller));
 }
 
@@ -188,10 +189,15 @@ export function refusalOfEffects(
 /** True if the permissions allow writing every element of the CIB and include no deny rule. */
 function isAdministrator({ root }: Cib, permissions: readonly Permission[]): boolean {
   if (permissions.some(({ kind }) => kind === "deny")) return false;
-  const map = accessMap(root, permissions);
-  if (map.own(root) !== "write") return false;
+  if (!permissions.some((one) => one.kind === "write" && coversRoot(root, one))) return false;
   if (permissions.every(({ kind }) => kind === "write")) return true;
+  const map = accessMap(root, permissions);
   return [...descendants(root)].every((element) => map.own(element) !== "read");
+}
+
+/** A permission with `accepts` is about single settings, so its costly XPath is not evaluated. */
+function coversRoot(root: XmlElement, permission: Permission): boolean {
+  return permission.accepts === undefined && accessMap(root, [permission]).own(root) !== null;
 }
 
 function withoutRights(cib: Cib, { name }: User): string {

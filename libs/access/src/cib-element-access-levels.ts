@@ -41,7 +41,7 @@ export function accessMap(
 ): AccessMap {
   const kinds = new Map<XmlElement, PermissionKind>();
   for (const { kind, xpath, accepts } of permissions) {
-    const found = matches(root, xpath);
+    const found = cachedMatches(root, xpath);
     // A deny rule with an invalid XPath denies everything, because we cannot know which elements it
     // was meant to protect
     if (found === null && kind === "deny") return { own: () => "deny" };
@@ -61,6 +61,15 @@ export function accessBelow(map: AccessMap, element: XmlElement, above: Access):
 
 export function mayRead(access: Access): boolean {
   return access === "read" || access === "write";
+}
+
+/** One call checks the same permissions several times, and documents are immutable. */
+const cache = new WeakMap<XmlElement, Map<string, readonly XmlElement[] | null>>();
+
+function cachedMatches(root: XmlElement, xpath: string): readonly XmlElement[] | null {
+  const known = cache.get(root) ?? new Map<string, readonly XmlElement[] | null>();
+  if (!known.has(xpath)) cache.set(root, known.set(xpath, matches(root, xpath)));
+  return known.get(xpath) ?? null;
 }
 
 /** Returns null if the XPath is invalid or unsupported. */

@@ -26,8 +26,15 @@ export function findByXpath(root: XmlElement, text: string): readonly XpathMatch
   while (reader.take("|")) paths.push(readPath(reader));
   reader.expectEnd();
   const top: XpathMatch = { element: root, parent: null };
-  const found = new Set(paths.flatMap((path) => walk(path, top)).map(({ element }) => element));
-  return below(top).filter(({ element }) => found.has(element));
+  return inDocumentOrder(top, new Set(paths.flatMap((path) => walk(path, top))));
+}
+
+/** Visits only the ancestors of the matches, because a large CIB has 100,000 elements. */
+function inDocumentOrder(top: XpathMatch, found: ReadonlySet<XpathMatch>): readonly XpathMatch[] {
+  const ancestors = new Set<XpathMatch>();
+  for (const match of found)
+    for (let above = match.parent; above !== null; above = above.parent) ancestors.add(above);
+  return below(top, (match) => ancestors.has(match)).filter((match) => found.has(match));
 }
 
 /**
@@ -293,7 +300,14 @@ function childrenOf(match: XpathMatch): readonly XpathMatch[] {
   return made;
 }
 
-/** Returns the match and all its descendants. */
-function below(match: XpathMatch): XpathMatch[] {
-  return [match, ...childrenOf(match).flatMap(below)];
+/** Returns the match and its descendants, except those of a match that `enters` rejects. */
+function below(top: XpathMatch, enters?: (match: XpathMatch) => boolean): XpathMatch[] {
+  const all: XpathMatch[] = [];
+  const visit = (match: XpathMatch): void => {
+    all.push(match);
+    if (match.element.children.length > 0 && enters?.(match) !== false)
+      childrenOf(match).forEach(visit);
+  };
+  visit(top);
+  return all;
 }

@@ -1,6 +1,6 @@
 /** CibService: reads the CIB from the local replica, writes through the log, and validates XML. */
-import { type Caller, seesSecrets, readableCib } from "@quorate/access";
-import { child, parseCib, serializeXml } from "@quorate/cib";
+import { type Caller, mayReadAll, seesSecrets, readableCib } from "@quorate/access";
+import { child, withoutChild, parseCib, serializeXml } from "@quorate/cib";
 import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import { rpcHandler } from "@quorate/runtime";
@@ -45,7 +45,10 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
     const caller = callerOf(call);
     const askAgents = seesSecrets(replica.cib, caller) ? UNKNOWN_AGENTS : agentSecrets;
     const privateParameters = await askAgents(replica.cib.root);
-    const cib = withoutPrivateAttributes(replica.cib);
+    const whole = withoutPrivateAttributes(replica.cib);
+    // Masking the status of a large cluster takes a tenth of a second
+    const needsStatus = section === "all" || section === "status" || !mayReadAll(whole, caller);
+    const cib = needsStatus ? whole : { ...whole, root: withoutChild(whole.root, "status", null) };
     const { root, isPartial } = readableCib(cib, caller, privateParameters);
     if (root === null)
       throw new QuorateError("QUORATE_FORBIDDEN", "your role may not read any part of the CIB");
