@@ -1,11 +1,13 @@
 /** The web console in Chromium, on a cluster of five nodes. The tests build on each other. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { connectToCluster } from "@quorate/client";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { type ScriptedAgent, installScriptedAgent } from "../testbed/scripted-agent.ts";
 import { switchPower } from "../testbed/switch-power.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "../testbed/test-cluster.ts";
+import { logInAs } from "../testbed/workstation.ts";
 import { launchBrowser, newPage } from "./browser.ts";
 import { type ConsoleProcess, startConsoleProcess } from "./console-process.ts";
 import { startPrefixProxy } from "./prefix-proxy.ts";
@@ -222,6 +224,21 @@ test("a resource is created and edited in a form, and the edit is reverted", asy
   await apply();
   const { xml } = await cluster.client("node1").cibQuery("resources");
   for (const value of ["/a", LICENCE]) expect(xml).toContain(`value="${value}"`);
+});
+
+test("an operator's preview does not predict a restart of resources with secrets", async () => {
+  const { home } = await logInAs(cluster, "olga", "operator");
+  vi.stubEnv("XDG_CONFIG_HOME", join(home, ".config"));
+  const client = await connectToCluster().finally(() => vi.unstubAllEnvs());
+  const steps = async () =>
+    (await client.previewAction({ kind: "disable", resource: "server0" })).steps.map(
+      ({ text }) => text,
+    );
+  try {
+    await expect.poll(steps, wait).toEqual(["stop server0 on node1"]);
+  } finally {
+    client.close();
+  }
 });
 
 test("a hang shows its evidence, and markup from users and agents stays text", async () => {

@@ -22,7 +22,7 @@ import type {
 
 export interface InspectCalls {
   /** Simulates the loss of each node, and says whether a failover would work right now. */
-  readiness(): Promise<Readiness>;
+  readiness(request?: { readonly quick?: boolean }): Promise<Readiness>;
   /** Adds up the timeouts of a failover. */
   budget(request?: JsonOption): Promise<Budget>;
   /** Says what the cluster would do after hypothetical changes and events. */
@@ -57,7 +57,8 @@ export function inspectCalls(client: InspectServiceClient, limits: CallLimits): 
   const analysisMs = analysisLimitMs(limits);
   // The casts only narrow `undefined` away: the decoder sets every absent field to null
   return {
-    readiness: async () => readinessFromProto(await unaryCall(client, "readiness", {}, analysisMs)),
+    readiness: async ({ quick = false } = {}) =>
+      readinessFromProto(await unaryCall(client, "readiness", { quick }, analysisMs)),
     budget: async ({ withJson = false } = {}) =>
       (await unaryCall(client, "budget", { withJson }, analysisMs)) as Budget,
     async simulate({

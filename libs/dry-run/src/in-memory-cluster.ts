@@ -115,7 +115,7 @@ function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
     cibDiff: (request) => real.cibDiff(request),
     resourceLog: (request) => real.resourceLog(request),
     listEvents: (request) => real.listEvents(request),
-    readiness: () => real.readiness(),
+    readiness: (request) => real.readiness(request),
     budget: (request) => real.budget(request),
     simulate: (request) => real.simulate(request),
     explain: (request) => real.explain(request),

@@ -10,6 +10,7 @@ import type { Launch } from "./console-launch.ts";
 import { startConsole } from "./service.ts";
 
 const LAUNCH_MS = 60_000;
+const WEEK_MS = 7 * 86_400_000;
 /** The user nobody and its group. */
 const NOBODY = 65_534;
 
@@ -27,6 +28,8 @@ async function start(): Promise<void> {
     process.setgid!(NOBODY);
     process.setuid!(NOBODY);
   }
+  // systemd starts the console again, which reloads its certificate and renews it if that is due
+  if (process.env["NOTIFY_SOCKET"]) setTimeout(() => process.exit(0), WEEK_MS);
   log.info({ url: settings.url }, "the console is listening");
 }
 

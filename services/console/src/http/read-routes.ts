@@ -35,7 +35,7 @@ export function readRoutes(): Hono<SessionEnv> {
       c.json<object | null>(await read(c.var.client, checked(c.req.query(), schema))),
     );
   }
-  add("readiness", NOTHING, (client) => client.readiness());
+  add("readiness", NOTHING, (client) => client.readiness({ quick: true }));
   add("budget", NOTHING, (client) => client.budget());
   add("incidents", NOTHING, listIncidents);
   add("incident", z.object({ id: POSITION }), (client, { id }) => readIncident(client, id));

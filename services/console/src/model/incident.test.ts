@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { budgetUse } from "./budget-use.ts";
-import { incidentEvents, summarize } from "./incident.ts";
+import { incidentEvents, withLongIncidents } from "./incident-events.ts";
+import { summarize } from "./incident.ts";
 import { timelineOf } from "./timeline.ts";
 
 /** Each row is `TIME TYPE NODE RESOURCE` and the facts. A `*` marks events of the incident. */
@@ -36,6 +37,7 @@ test("a timeline has the suspicion, each attempt and a promotion, and nothing un
     ["*1200 fencing.failed a", { fenceId: "1", outcome: "unknown", detail: "ipmi: x | pdu: y" }],
     ["*1300 fencing.started a", { fenceId: "2", gateway: "c" }],
     ["*1400 fencing.succeeded a", { fenceId: "2", detail: "pdu: off" }],
+    ["1410 transition.completed"],
     ["1600 resource.promoted c db", { execMs: "150" }],
     ["1700 transition.completed"],
     ["1800 resource.stopped b later"],
@@ -65,10 +67,14 @@ test.each([
     "Fencing failed",
     "node.lost a, fencing.failed c, fencing.succeeded a, group.failover-completed b web",
   ],
-  ["Resource failed", "resource.failed a db, resource.started a ip"],
+  ["Rejoined", "node.lost a, node.joined a"],
+  ["Promoted", "node.lost a, fencing.succeeded a, resource.promoted b db"],
+  ["Restarted", "resource.failed a db, resource.failed b db, resource.started c db"],
+  ["No recovery recorded", "resource.failed a db, resource.failed b db, resource.started a db"],
+  ["No recovery recorded", "resource.failed a db, resource.started a ip"],
   ["Restarted", "resource.failed a db, resource.started a db"],
 ])("the outcome is %s after %s", (label, lines) => {
-  const events = eventsOf(lines.split(", ").map((line) => [`0 ${line}`]));
+  const events = eventsOf(lines.split(", ").map((line) => [`*0 ${line}`]));
   expect(summarize("i", events).outcome.label).toBe(label);
 });
 
@@ -80,4 +86,22 @@ test("the wait for a manual confirmation counts as fencing", () => {
   ]);
   const phases = budgetUse(events, { noticeMs: 900, fencing: [], resources: [] });
   expect(phases.map(({ usedMs }) => usedMs)).toEqual([700, 4800, 200, 5700]);
+});
+
+test("a confirmation on the next morning belongs to the loss", () => {
+  const events = eventsOf([
+    ["*0 node.lost a"],
+    ["*5 fencing.failed a"],
+    ["30000000 fencing.confirmed a"],
+    ["30000100 resource.started b ip"],
+    ["30000100 group.failover-completed b web", { from: "a" }],
+  ]);
+  const found = incidentEvents("i", withLongIncidents(events));
+  expect(found).toHaveLength(5);
+  expect(summarize("i", found).outcome.label).toBe("Failed over");
+});
+
+test("the takeover of one of two nodes has a silence", () => {
+  const events = eventsOf([["*9000 node.lost a", { reason: "no heartbeat reached b for 3.2 s" }]]);
+  expect(timelineOf(events).startMs).toBe(5800);
 });

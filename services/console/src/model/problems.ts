@@ -56,7 +56,7 @@ function nodeProblem({ name, online, pending, unclean }: NodeStatus): ProblemRow
   }
   if (online || pending) return null;
   const command = shellLine(["quorate", "node", "start", name]);
-  const advice = "Power it on. If it was stopped on purpose";
+  const advice = "Power it on, or start Quorate on it with";
   return { tone: "warning", text: `${name} is offline`, advice, command };
 }
 
@@ -75,7 +75,7 @@ function remedyOf({ kind, resource }: Problem, { failCounts }: ClusterStatus): R
 
 /** The status's own warnings name their command in their text, if there is one. */
 function warningRow(text: string, { haveQuorum }: ClusterStatus): ProblemRow {
-  const named = /`((?:quorate|systemctl) [\w =.-]+)`/.exec(text)?.[1];
+  const named = /(?:`|run: )((?:quorate|systemctl) [\w =.-]+)(?:`|$)/.exec(text)?.[1];
   const fallback = haveQuorum ? PREFLIGHT : (["Show the links", "quorate network show"] as const);
   const [advice, command] = named === undefined ? fallback : ["Command", named];
   return { tone: haveQuorum ? "warning" : "critical", text, advice, command };

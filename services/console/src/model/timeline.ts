@@ -45,12 +45,22 @@ export function timelineOf(events: readonly ClusterEvent[]): Timeline {
 }
 
 /**
- * Returns the time of a lost node's last heartbeat on any link, or the time of the loss if the node
- * was not silent. Only the event's reason has it: "silent on udp:lan for 648 ms, ...".
+ * Returns the time of a lost node's last heartbeat, or the time of the loss if it was not silent.
+ * Until a failover has completed, only the reason of the loss has the duration.
  */
-export function silentSinceMs({ atMs, data }: ClusterEvent): number {
-  const links = /silent on ([^;]*)/.exec(data["reason"] ?? "")?.[1] ?? "";
-  const silences = [...links.matchAll(/ for (\d+) ms/g)].map(([, ms]) => Number(ms));
+export function silentSinceMs(loss: ClusterEvent, all: readonly ClusterEvent[]): number {
+  const {
+    atMs,
+    node,
+    incident,
+    data: { reason = "" },
+  } = loss;
+  const failover = all.find((one) => one.incident === incident && one.data["from"] === node);
+  if (failover?.data["silentMs"]) return atMs - Number(failover.data["silentMs"]);
+  const links = /(?:silent on|no heartbeat reached) [^;]*/.exec(reason)?.[0] ?? "";
+  const silences = [...links.matchAll(/ for ([\d.]+) (m?s)/g)].map(
+    ([, amount, unit]) => Number(amount) * (unit === "s" ? 1_000 : 1),
+  );
   return silences.length === 0 ? atMs : atMs - Math.min(...silences);
 }
 
@@ -63,7 +73,7 @@ function spanOf(event: ClusterEvent, all: readonly ClusterEvent[]): Span | null 
     return { ...span, kind: operation[0], label: `${operation[1]} ${resource}` };
   switch (type) {
     case "node.lost": {
-      const sinceMs = silentSinceMs(event);
+      const sinceMs = silentSinceMs(event, all);
       const label = sinceMs < atMs ? "Silent, then declared lost" : "Declared lost";
       return { ...span, kind: "silence", label, startMs: sinceMs };
     }

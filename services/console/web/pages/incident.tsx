@@ -14,7 +14,7 @@ import { useRead } from "../state/use-read.ts";
 export function IncidentPage(props: { id: string }): VNode {
   // Alerts quote the id with the cluster's suffix
   const [id] = props.id.split("-");
-  const loaded = useRead("incident", { id }, { revision: useEventRevision() });
+  const loaded = useRead("incident", { id }, { revision: useEventRevision(), restMs: 500 });
   const summary = loaded.data?.summary;
   return (
     <Page

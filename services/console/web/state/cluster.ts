@@ -52,7 +52,8 @@ export function useStateRevision(): string {
   }, [overview, connections]);
 }
 
-/** A readiness check involves every node, so it is repeated at most every five seconds. */
+/** The check involves every node. It is repeated after changes, and every five minutes. */
 export function useReadiness(): Loaded<Readiness> {
-  return useRead("readiness", {}, { revision: useStateRevision(), restMs: 5_000 });
+  const period = Math.floor(useCluster().overview.atMs / (5 * 60_000));
+  return useRead("readiness", {}, { revision: `${period} ${useStateRevision()}`, restMs: 5_000 });
 }

@@ -3,7 +3,7 @@
  * The configuration is submitted as a whole with its version, so that the log itself rejects it
  * after a concurrent change.
  */
-import { createHash } from "node:crypto";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Caller, admitChange, isRestricted, readableCib } from "@quorate/access";
 import {
   type Cib,
@@ -27,10 +27,12 @@ import {
   configChangeToProto,
 } from "@quorate/wire";
 import type { Analyst } from "../analysis/analyst.ts";
+import { createSerialQueue } from "../analysis/serial-queue.ts";
 import { createCibChanger } from "../calls/cib-changer.ts";
 import type { DefinitionParts } from "../calls/resource-definition-calls.ts";
 import { compareConfigurations } from "../history/compare-versions.ts";
 import type { AgentSecrets } from "../node/agent-secrets.ts";
+import { fingerprintOf, requireFresh } from "./fingerprint.ts";
 import { planAction } from "./plan-action.ts";
 import type { Prediction } from "./predict-action.ts";
 import { type StatusChange, authorizeStatusChange, statusCommand } from "./status-changes.ts";
@@ -41,28 +43,40 @@ export interface ActionParts extends DefinitionParts {
 }
 
 interface Preview extends Prediction {
-  readonly fingerprint: string;
+  /** Everything that must still be the same when the action is applied. */
+  readonly basis: unknown;
   readonly changes: readonly ConfigChange[];
   readonly operation: CibOperation | null;
   readonly status: StatusChange | null;
 }
 
 const LOCAL: Caller = { kind: "local" };
+const PROBE_WARNING =
+  "This assumes that the new probe finds the resource where it is recorded as active. " +
+  "If it has stopped, the cluster starts it, and restarts the resources that depend on it";
 
 export function createActionService(parts: ActionParts): RpcService {
   const { config, engine, requests, analyst, agentSecrets, clock, log } = parts;
   const { callerOf = () => LOCAL } = parts;
   const { replica } = engine;
   const changeCib = createCibChanger(parts);
+  // Planning and access checks run beside the policy loop, so they must not pile up
+  const inTurn = createSerialQueue("previews");
 
-  /** Makes the checks of a real change, so that a preview does not promise a forbidden one. */
-  async function admit(cib: Cib, asked: CibOperation, caller: Caller): Promise<void> {
+  /** Makes the checks of a real change, and returns the operation with its secrets unmasked. */
+  async function admit(
+    cib: Cib,
+    asked: CibOperation,
+    caller: Caller,
+  ): Promise<CibOperation | null> {
+    await nextTurn();
     const privateParameters = await agentSecrets(cib.root);
     const operation = asReadNow(asked, cib);
     const allowed = admitChange({ cib, operation, caller, privateParameters });
     if (!allowed.ok) throw new QuorateError(allowed.error.code, allowed.error.message);
     const valid = allowed.value && admitCibOperation(replica, allowed.value);
     if (valid?.ok === false) throw new QuorateError("QUORATE_CIB_INVALID", valid.error.join("\n"));
+    return allowed.value;
   }
 
   async function preview(
@@ -79,36 +93,44 @@ export function createActionService(parts: ActionParts): RpcService {
     const [from, to] = [child(cib.root, "configuration")!, child(document, "configuration")!];
     const { changes } = await compareConfigurations({ from, to }, agentSecrets);
     const operation = changes.length === 0 ? null : replaceOperation(document);
-    if (operation !== null) await admit(real, operation, caller);
+    const admitted = operation && (await admit(real, operation, caller));
     if (status !== null) authorizeStatusChange(status, caller, real);
-    const predicted = await analyst.run("predict", cib, { operation, status, checksReadiness });
-    // A confirmation applies to one boot. If the node has rebooted, someone must check it again
+    // Masked digests predict needless restarts. But if the caller replaces a secret that they may
+    // not read, the real prediction would reveal whether they have guessed it
+    const isGuess = masks !== null && changes.some(({ isMasked }) => isMasked);
+    const job = { operation: isGuess ? operation : admitted, status, checksReadiness };
+    const predicted = await analyst.run("predict", isGuess ? cib : real, job);
+    // A confirmation applies to one loss of the node, not to a later one
     const target = status?.kind === "fenceConfirmed" ? replica.nodes.get(status.target) : null;
-    const basis = [action, epochText(cib.version), predicted.steps, target?.bootId];
+    const caveats = status?.kind === "cleanup" ? [PROBE_WARNING] : [];
     return {
-      fingerprint: fingerprintOf(basis),
+      basis: [
+        action,
+        epochText(cib.version),
+        predicted.steps,
+        target?.bootId,
+        target && replica.view.id,
+      ],
       changes,
       operation,
       status,
       steps: predicted.steps,
-      warnings: [...warnings, ...predicted.warnings],
+      warnings: [...warnings, ...caveats, ...predicted.warnings],
     };
   }
 
   const implementation: ActionServiceServer = {
     previewAction: rpcHandler(async ({ action }: PreviewActionRequestProto, call: object) => {
       const options = { caller: callerOf(call), checksReadiness: true };
-      const { fingerprint, changes, steps, warnings } = await preview(action, options);
+      const { basis, changes, steps, warnings } = await inTurn(() => preview(action, options));
+      const fingerprint = fingerprintOf(basis, clock.wallMs());
       return { fingerprint, changes: changes.map(configChangeToProto), steps, warnings };
     }, log),
     applyAction: rpcHandler(async (request: ApplyActionRequestProto, call: object) => {
       const [caller, { action, by }] = [callerOf(call), request];
       const options = { caller, checksReadiness: false };
-      const { fingerprint, operation, status } = await preview(action, options);
-      if (fingerprint !== request.fingerprint) {
-        const message = "the cluster has changed since the preview, so nothing was done";
-        throw new QuorateError("QUORATE_CIB_STALE", message);
-      }
+      const { basis, operation, status } = await inTurn(() => preview(action, options));
+      requireFresh(request.fingerprint, basis, clock.wallMs());
       if (operation !== null) await changeCib(operation, { by, caller });
       const atMs = clock.wallMs();
       if (status !== null)
@@ -117,12 +139,4 @@ export function createActionService(parts: ActionParts): RpcService {
     }, log),
   };
   return { definition: ActionServiceService, implementation };
-}
-
-function fingerprintOf(basis: unknown): string {
-  // Protobuf does not define the order of a map's entries
-  const json = JSON.stringify(basis, (_key, value: unknown) =>
-    value instanceof Map ? [...value].toSorted(([a], [b]) => (a < b ? -1 : 1)) : value,
-  );
-  return createHash("sha256").update(json).digest("base64url");
 }

@@ -6,6 +6,7 @@ import { treeOf } from "@quorate/replica";
 import { type Clock, type WorkerHandle, startWorker } from "@quorate/runtime";
 import type { Jobs } from "./analysis-jobs.ts";
 import type { AnalysisReply, AnalysisRequest } from "./analysis-thread.ts";
+import { createSerialQueue } from "./serial-queue.ts";
 
 export interface Analyst {
   /** @throws QuorateError QUORATE_OVERLOADED, QUORATE_TIMEOUT, or the job's own error */
@@ -17,7 +18,6 @@ export interface Analyst {
   close(): Promise<void>;
 }
 
-const WAITING_MAX = 8;
 const JOB_TIMEOUT_MS = 100_000;
 /** Long enough to serve a series of questions, such as those of a monitoring check. */
 const IDLE_MS = 10_000;
@@ -33,8 +33,7 @@ export function createAnalyst(clock: Pick<Clock, "wallMs">, url: URL = THREAD_UR
   let onReply: (reply: AnalysisReply | Error) => void = () => {};
   /** Ends the thread when a job takes too long, or when no job follows. */
   let timer: NodeJS.Timeout | undefined;
-  let queue: Promise<unknown> = Promise.resolve();
-  let waiting = 0;
+  const inTurn = createSerialQueue("analyses");
   let isClosed = false;
 
   async function stop(why: Error): Promise<void> {
@@ -88,12 +87,7 @@ export function createAnalyst(clock: Pick<Clock, "wallMs">, url: URL = THREAD_UR
 
   return {
     async run<Job extends keyof Jobs>(job: Job, cib: Cib, input: unknown) {
-      if (waiting >= WAITING_MAX)
-        throw new QuorateError("QUORATE_OVERLOADED", `${WAITING_MAX} analyses are waiting already`);
-      waiting += 1;
-      const result = queue.then(() => perform(job, cib, input));
-      queue = result.catch(() => null).then(() => (waiting -= 1));
-      return (await result) as ReturnType<Jobs[Job]>;
+      return (await inTurn(() => perform(job, cib, input))) as ReturnType<Jobs[Job]>;
     },
     close() {
       isClosed = true;

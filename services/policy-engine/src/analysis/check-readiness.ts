@@ -32,9 +32,6 @@ const ANSWER_TIMEOUT_MS = 15_000;
 
 export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
   const { config, engine, queries, analyst } = parts;
-  /** Callers who arrive while a check runs share the next one, which sees their changes. */
-  let running: Promise<unknown> = Promise.resolve();
-  let next: Promise<Readiness> | null = null;
 
   async function check(thorough: boolean): Promise<Readiness> {
     const { view } = engine.replica;
@@ -52,10 +49,17 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
     return analyst.run("readiness", cib, { settings: detectionTimers(config), votes, missing });
   }
 
-  return ({ thorough }) => {
-    if (!thorough) return check(false);
+  const [quick, full] = [shared(() => check(false)), shared(() => check(true))];
+  return ({ thorough }) => (thorough ? full() : quick());
+}
+
+/** Callers who arrive while a check runs share the next one, which sees their changes. */
+function shared(check: () => Promise<Readiness>): () => Promise<Readiness> {
+  let running: Promise<unknown> = Promise.resolve();
+  let next: Promise<Readiness> | null = null;
+  return () => {
     next ??= running.then(() => {
-      const result = check(true);
+      const result = check();
       [running, next] = [result.catch(() => null), null];
       return result;
     });

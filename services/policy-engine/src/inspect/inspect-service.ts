@@ -48,7 +48,8 @@ export function createInspectService(parts: InspectServiceParts): RpcService {
       { log },
     ),
     readiness: rpcHandler(
-      async () => readinessToProto(await checkReadiness({ thorough: true })),
+      async ({ quick }: { quick: boolean }) =>
+        readinessToProto(await checkReadiness({ thorough: !quick })),
       log,
     ),
     resourceLog: rpcHandler(

@@ -1,5 +1,5 @@
 /** The InspectService calls that run the scheduler: Budget, Simulate and Explain. */
-import { type Caller, seesSecrets, readableCib } from "@quorate/access";
+import { type Caller, isRestricted, readableCib } from "@quorate/access";
 import { type Cib, makeCib } from "@quorate/cib";
 import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
 import { type Logger, type QuorateConfig, detectionTimers, rpcHandler } from "@quorate/runtime";
@@ -30,12 +30,18 @@ export function whatIfCalls(
   parts: WhatIfParts,
 ): Pick<InspectServiceServer, "budget" | "simulate" | "explain"> {
   const { config, engine, analyst, agentSecrets, callerOf = () => LOCAL, log } = parts;
+  /** These calls need the right to read the whole CIB, so all callers share one masked copy. */
+  const masked = new WeakMap<Cib, Cib>();
 
   /** A hypothetical rule could otherwise be used to guess a secret. */
   async function cibFor(call: object): Promise<Cib> {
-    const [cib, caller] = [withoutPrivateAttributes(engine.replica.cib), callerOf(call)];
-    if (seesSecrets(cib, caller)) return cib;
-    return makeCib(readableCib(cib, caller, await agentSecrets(cib.root)).root!);
+    const source = engine.replica.cib;
+    const [cib, caller] = [withoutPrivateAttributes(source), callerOf(call)];
+    if (!isRestricted(cib, caller)) return cib;
+    const privateParameters = await agentSecrets(cib.root);
+    const known = masked.get(source) ?? makeCib(readableCib(cib, caller, privateParameters).root!);
+    masked.set(source, known);
+    return known;
   }
 
   return {

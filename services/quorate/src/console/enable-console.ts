@@ -34,8 +34,7 @@ export async function enableConsole(cli: Cli, options: EnableOptions): Promise<n
   cli.note({ url: settings.url, fingerprint, caFile });
   cli.printText(`The console of ${config.node} is enabled at ${settings.url}`);
   if (caFile !== null && fingerprint !== null) {
-    cli.printText(`Browsers trust it once you import ${caFile}.`);
-    cli.printText("Or compare the certificate's SHA-256 fingerprint with the browser's:");
+    cli.printText("Your browser will warn about its certificate. The SHA-256 fingerprint must be:");
     cli.print(`  ${fingerprint.replaceAll(":", "").toLowerCase()}`);
   }
   cli.printText("Enable it on the other nodes too, then run: quorate console login");

@@ -1,0 +1,83 @@
+/** Finds the events of an incident, including those that the cluster does not tag. Pure. */
+import type { ClusterEvent } from "@quorate/client";
+import { compareEvents } from "@quorate/core";
+import { OPERATION_TYPES, silentSinceMs } from "./timeline.ts";
+
+/** The events that this file needs. */
+export const INCIDENT_TYPES: readonly string[] = [
+  "node.*",
+  "dc.elected",
+  "fencing.*",
+  "resource.*",
+  "group.*",
+  "transition.completed",
+  "cib.changed",
+];
+
+/** A replica may have to catch up, or its agent to raise its score, before it is promoted. */
+const AFTERMATH_MS = 5 * 60_000;
+const FENCING = /^fencing\.(?:started|failed|succeeded|confirmed)$/;
+
+/**
+ * The cluster closes an incident after an hour. This gives later fencing attempts, and the failover
+ * that follows them, the incident of the node's loss. `all` is in log order.
+ */
+export function withLongIncidents(all: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  const lost = new Map<string | null, string | undefined>();
+  return all.map((event) => {
+    const { type, node, data } = event;
+    if (type === "node.lost") lost.set(node, event.incident);
+    const isFollowUp = FENCING.test(type) || type === "group.failover-completed";
+    const incident = isFollowUp ? lost.get(data["from"] ?? node) : undefined;
+    if (type === "node.up" || type === "node.joined") lost.delete(node);
+    return incident === undefined ? event : { ...event, incident };
+  });
+}
+
+/**
+ * Returns the incident's own events, the suspicion and the election before it, the other operations
+ * of its transitions, and promotions shortly after them. `all` is in log order.
+ */
+export function incidentEvents(id: string, all: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  const own = all.filter(({ incident }) => incident === id);
+  const last = own.findLast(({ type }) => type === "node.lost" || !type.startsWith("node."));
+  if (last === undefined) return [];
+  const lost = own.filter(({ type }) => type === "node.lost");
+  const during = all.slice(all.indexOf(own[0]!), all.indexOf(last));
+  const related = [...during, ...aftermathOf(last, all)].filter(
+    ({ type, incident }) =>
+      incident === undefined && (OPERATION_TYPES.includes(type) || type === "dc.elected"),
+  );
+  return [
+    ...new Set([...lost.flatMap((loss) => preludeOf(loss, all)), ...own, ...related]),
+  ].toSorted(compareEvents);
+}
+
+/** The aftermath ends when something else could be the cause of an operation. */
+function aftermathOf(last: ClusterEvent, all: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  const found: ClusterEvent[] = [];
+  let isSettled = false;
+  for (const event of all.slice(all.indexOf(last) + 1)) {
+    const { type, atMs, incident = last.incident } = event;
+    if (atMs > last.atMs + AFTERMATH_MS || type === "cib.changed" || incident !== last.incident)
+      break;
+    if (type === "transition.completed") isSettled = true;
+    // The resources that depend on the promoted instance start in the same transition
+    if (type === "resource.promoted") isSettled = false;
+    if (!isSettled) found.push(event);
+  }
+  return found;
+}
+
+/** Returns the suspicion that led to the loss, and the election that replaced the node as DC. */
+function preludeOf(loss: ClusterEvent, all: readonly ClusterEvent[]): readonly ClusterEvent[] {
+  const before = all.slice(0, all.indexOf(loss));
+  const liveness = before.findLast(
+    ({ type, node }) => node === loss.node && /^node\.(?:suspect|resumed|up|lost)$/.test(type),
+  );
+  const elections = before.filter(
+    ({ type, data, atMs }) =>
+      type === "dc.elected" && data["previous"] === loss.node && atMs >= silentSinceMs(loss, all),
+  );
+  return [...(liveness?.type === "node.suspect" ? [liveness] : []), ...elections];
+}
