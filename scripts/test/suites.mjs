@@ -149,7 +149,7 @@ const SYSTEM = [
     "readiness",
     "remote-commands",
   ]),
-  clusters("console", "the web console in Chromium", 240, ["console/*"]),
+  clusters("console", "the web console in Chromium", 130, ["console/*"]),
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 60, ["debian-servers/*"]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),
