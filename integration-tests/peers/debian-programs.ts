@@ -98,7 +98,8 @@ async function libraryFolders(root: string): Promise<readonly string[]> {
   const ofPlatform = tops.map(async (top) =>
     (await namesIn(join(root, top)))
       .filter((name) => name.includes("-linux-"))
-      .map((name) => `${top}/${name}`),
+      // libpulse, which Chromium needs, keeps a library in a directory of its own
+      .flatMap((name) => [`${top}/${name}`, `${top}/${name}/pulseaudio`]),
   );
   return [...(await Promise.all(ofPlatform)).flat(), ...tops];
 }
