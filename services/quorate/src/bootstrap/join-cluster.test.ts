@@ -1,8 +1,8 @@
-/** Tests the checks that run before `join` changes anything. System tests cover the rest. */
+/** Tests the first and the last step of `join`. System tests cover the rest. */
 import type { Cli } from "@quorate/cli";
 import { DEFAULT_PORTS, networkText } from "@quorate/core";
 import { expect, test } from "vitest";
-import { type Joining, joinCluster } from "./join-cluster.ts";
+import { type Joining, becomeMember, joinCluster } from "./join-cluster.ts";
 
 const NOW_MS = Date.UTC(2027, 0, 1);
 const NETWORK = networkText({
@@ -33,4 +33,17 @@ test("rejects a network document with unknown fields", async () => {
   await expect(join(NOW_MS, '{"nodes":[],"rings":[]}')).rejects.toThrow(
     /cannot parse the cluster's network configuration: rings/,
   );
+});
+
+test("reports success only once the new node has quorum", async () => {
+  const answers = [false, true].map((haveQuorum) => ({
+    node: "b",
+    haveQuorum,
+    nodes: [
+      { name: "a", online: haveQuorum },
+      { name: "b", online: true },
+    ],
+  }));
+  const cli = { client: async () => ({ status: async () => answers.shift() }) };
+  expect(await becomeMember(cli, async () => {})).toMatchObject({ online: ["a", "b"] });
 });

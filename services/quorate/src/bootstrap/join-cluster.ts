@@ -136,7 +136,7 @@ function ownLinks(
   return Object.fromEntries(found);
 }
 
-async function becomeMember(
+export async function becomeMember(
   cli: Cli,
   admit: () => Promise<void>,
 ): Promise<Pick<Joined, "online" | "twoNodes">> {
@@ -145,9 +145,10 @@ async function becomeMember(
   let why = "";
   const state = await pollUntil(
     async () => {
-      const { nodes, node, twoNodes = null } = await client.status();
+      const { nodes, node, haveQuorum, twoNodes = null } = await client.status();
       const online = nodes.filter(isParticipating).map(({ name }) => name);
-      if (online.includes(node)) return { online, twoNodes };
+      // The log can arrive before the first heartbeats, and until then all peers are shown as lost
+      if (online.includes(node)) return haveQuorum ? { online, twoNodes } : null;
       if (isAdmitted) return null;
       await admit().then(
         () => (isAdmitted = true),
