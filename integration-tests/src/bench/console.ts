@@ -1,7 +1,7 @@
 /**
  * `npm run bench:console`: measures the web console in Chromium. Events go through a cluster of
  * five nodes. For the large configuration, one real policy-engine holds 64 nodes and 1,000
- * resources, but the other nodes are offline and no resource runs. Exits with 1 if a goal is missed.
+ * resources, but the other nodes are down and no resource runs. Exits with 1 if a goal is missed.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
@@ -34,7 +34,8 @@ function report(what: string, samples: readonly number[], unit: string, goal: nu
 /** Returns the wall-clock time after the first frame that is painted while `condition` holds. */
 async function paintedAt(page: Page, condition: string): Promise<number> {
   return page.evaluate<number>(`new Promise((resolve) => {
-    const check = () => (${condition}) ? setTimeout(() => resolve(Date.now())) : requestAnimationFrame(check);
+    const check = () =>
+      (${condition}) ? setTimeout(() => resolve(Date.now())) : requestAnimationFrame(check);
     requestAnimationFrame(check);
   })`);
 }

@@ -8,7 +8,7 @@ import { overviewOf } from "../model/overview.ts";
 import { SECURITY_HEADERS } from "./request-guards.ts";
 import type { SessionEnv } from "./session-routes.ts";
 
-/** A browser that falls this far behind is disconnected. It then reconnects and reloads its data. */
+/** A browser that falls this far behind is disconnected. It reconnects and reloads its data. */
 const BACKLOG_BYTES_MAX = 2 * 1_048_576;
 const HEADERS = {
   ...SECURITY_HEADERS,

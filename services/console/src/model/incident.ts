@@ -50,7 +50,7 @@ function titleOf(events: readonly ClusterEvent[]): string {
   return type.startsWith("fencing.") ? `Fencing of ${node}` : `Recovery of ${resource}`;
 }
 
-/** Tracks each node and resource separately, so that one success does not hide another's failure. */
+/** Tracks each node and resource separately, so that a success hides no other failure. */
 function outcomeOf(events: readonly ClusterEvent[]): Condition {
   const latest = new Map<string, Condition>();
   const unrecovered = new Map<string, ClusterEvent>();
