@@ -220,8 +220,7 @@ export class Silences {
       return true;
     const isHeard = (other: NodeName): boolean => {
       const isMember = engine?.replica.nodes.get(other)?.condition === "member";
-      const sender = nodes.get(other)!;
-      return isMember && knows(sender, name) && this.#sendsHeartbeats(sender);
+      return isMember && this.#sendsHeartbeats(nodes.get(other)!);
     };
     return 2 * voters.filter(isHeard).length <= voters.length;
   }
@@ -247,10 +246,4 @@ export class Silences {
     this.#tolerances.set(configuration, value);
     return value;
   }
-}
-
-/** False if `peer` was added while the node's policy-engine was down, and gets no heartbeats. */
-function knows({ disk: { log } }: Machine, peer: NodeName): boolean {
-  const { names = null, learners = [] } = log.roster ?? {};
-  return names === null || names.includes(peer) || learners.includes(peer);
 }
