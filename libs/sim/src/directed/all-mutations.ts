@@ -2,10 +2,14 @@
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
 import { SBD_MUTATIONS } from "./sbd-mutations.ts";
+import { SPLIT_MUTATIONS } from "./split-mutations.ts";
 import { TWO_NODE_MUTATIONS } from "./two-node-mutations.ts";
+import { VOTE_MUTATIONS } from "./vote-mutations.ts";
 
 export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
   ...PAUSE_MUTATIONS,
   ...SBD_MUTATIONS,
   ...TWO_NODE_MUTATIONS,
+  ...SPLIT_MUTATIONS,
+  ...VOTE_MUTATIONS,
 ];

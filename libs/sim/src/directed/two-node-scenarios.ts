@@ -9,12 +9,16 @@ import type { SimNode } from "../sim-node.ts";
 import type { WorldOptions } from "../world.ts";
 import { Stage } from "./stage.ts";
 
-function start(options: Partial<WorldOptions> = {}): { stage: Stage; n1: SimNode; n2: SimNode } {
+export function start(options: Partial<WorldOptions> = {}): {
+  stage: Stage;
+  n1: SimNode;
+  n2: SimNode;
+} {
   const stage = new Stage({ nodes: 2, twoNodes: true, ...options });
   return { stage, n1: stage.node("n1"), n2: stage.node("n2") };
 }
 
-function isIn(node: SimNode, phase: string): () => boolean {
+export function isIn(node: SimNode, phase: string): () => boolean {
   return () => node.engine?.twoNodes?.phase === phase;
 }
 

@@ -23,6 +23,15 @@ export function together(...undos: readonly Undo[]): Undo {
   return () => undos.forEach((undo) => undo());
 }
 
+/** Calls `act`, and then undoes the patch even if `act` throws. */
+export function during(undo: Undo, act: () => void): void {
+  try {
+    act();
+  } finally {
+    undo();
+  }
+}
+
 function redefine(prototype: object, name: PropertyKey, change: PropertyDescriptor): Undo {
   const original = Object.getOwnPropertyDescriptor(prototype, name)!;
   Object.defineProperty(prototype, name, change);
