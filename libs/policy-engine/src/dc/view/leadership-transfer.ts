@@ -190,11 +190,14 @@ export class LeadershipTransfer {
     }
     if (silentMs > SPARED_MS) return false;
     if (!mayBeReached(peer, rules)) return false;
-    const able = successorsFor(report, peer, uncommandable);
+    const isBridged = successorsFor(report, peer, new Map()).length > 0;
     // Give up if no other node is better connected, or if a previous DC could not reach the node
     // either
-    if (able.length === 0 || (known === undefined && replica.unreached.has(node))) return false;
+    if (!isBridged || (known === undefined && replica.unreached.has(node))) return false;
     this.#silences.set(node, silence);
+    const able = successorsFor(report, peer, uncommandable);
+    // The better-connected nodes cannot lead yet, for example while their executors restart
+    if (able.length === 0) return true;
     const staying = able.filter((name) => this.#stays(name));
     if (replica.unreached.has(node)) this.#ask(staying.length > 0 ? staying : able, time);
     else this.#note(unreachedNote, node, silence, { report, time });
