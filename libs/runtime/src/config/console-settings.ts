@@ -40,7 +40,7 @@ export function checkConsoleSettings(value: unknown): ConsoleSettings {
     listen: z.string(),
     url: z.string().refine(isConsoleUrl, "expected a URL such as https://ha.example.org/quorate/"),
     names: z.array(z.string().regex(/^[\w.:-]+$/, "expected a host name or an IP address")),
-    tls: z.union([z.enum(["cluster", "off"]), files]),
+    tls: z.union([z.enum(["cluster", "off"]), files], 'expected "cluster", "off" or two files'),
   });
   const { data: settings, error } = schema.safeParse(value);
   if (settings === undefined) {
