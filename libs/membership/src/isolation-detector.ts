@@ -33,15 +33,18 @@ export class Isolation {
     return this.#excused.has(node);
   }
 
+  /** True if this node is isolated now, and the peer was not already silent before. */
+  explainsSilence(peer: Peer, nowMs: MonotonicMs): boolean {
+    return this.#isIsolated(nowMs) && this.#wasAliveBeforeGap(peer);
+  }
+
   /** Call for every accepted heartbeat, from any peer. */
   onHeard(peers: Iterable<Peer>, nowMs: MonotonicMs): void {
-    const sinceMs = this.#heardAtMs;
-    this.#heardAtMs = nowMs;
-    if (nowMs - sinceMs < this.#gapMsMin) return;
-    const beforeGapMs = sinceMs - this.#missingMs;
-    for (const peer of peers) {
-      if (peer.fellSilentSince(beforeGapMs)) this.#excused.set(peer.node, nowMs + this.#deadTimeMs);
+    if (this.#isIsolated(nowMs)) {
+      for (const peer of peers)
+        if (this.#wasAliveBeforeGap(peer)) this.#excused.set(peer.node, nowMs + this.#deadTimeMs);
     }
+    this.#heardAtMs = nowMs;
   }
 
   /**
@@ -51,5 +54,13 @@ export class Isolation {
   tick(pausedMs: number, nowMs: MonotonicMs): void {
     this.#heardAtMs = Math.min(this.#heardAtMs + pausedMs, nowMs);
     for (const [node, untilMs] of this.#excused) if (nowMs >= untilMs) this.#excused.delete(node);
+  }
+
+  #isIsolated(nowMs: MonotonicMs): boolean {
+    return nowMs - this.#heardAtMs >= this.#gapMsMin;
+  }
+
+  #wasAliveBeforeGap(peer: Peer): boolean {
+    return peer.fellSilentSince(this.#heardAtMs - this.#missingMs);
   }
 }

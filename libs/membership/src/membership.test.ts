@@ -789,6 +789,16 @@ test("after being isolated, a node gives the peers it lost another dead time", (
   expect(bench.sent().at(-1)!.suspects).toEqual(["d", "e"]);
 });
 
+test("an isolated node does not accuse the peer whose dead time expires first", () => {
+  const bench = new Bench();
+  for (const from of "bcde") bench.receive(bench.beat(from));
+  for (bench.until(100); bench.nowMs < 1_000; bench.until(bench.nowMs + 100))
+    for (const from of "bcd") bench.receive(bench.beat(from));
+  for (const from of "bc") bench.receive(bench.beat(from));
+  bench.until(1_550);
+  expect(bench.sent().at(-1)).toMatchObject({ hears: ["b", "c"], suspects: ["e"] });
+});
+
 test("a process that started during an outage gives the other members another dead time", () => {
   const bench = new Bench();
   const hear = (untilMs: number): void => {

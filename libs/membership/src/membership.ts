@@ -318,13 +318,24 @@ class FailureDetector implements Membership {
     this.#sendRound(nowMs);
   }
 
+  /**
+   * In an outage, the peers' dead times expire one by one. A peer that is still listed in `hears`
+   * would count our suspicions of the others if the network returned just then, so they are left
+   * out. Once `hears` is empty, no peer counts them.
+   */
+  #suspectsToSend(peers: readonly Peer[], nowMs: MonotonicMs): readonly Peer[] {
+    const suspects = peers.filter(
+      ({ node, suspected }) => suspected && !this.#isolation.excuses(node),
+    );
+    if (!peers.some(({ heard }) => heard)) return suspects;
+    return suspects.filter((peer) => !this.#isolation.explainsSilence(peer, nowMs));
+  }
+
   /** Sends one heartbeat per link, with the same content for all peers. */
   #sendRound(nowMs: MonotonicMs, { isRegular } = { isRegular: false }): void {
     this.#beatSequence += 1;
     const peers = [...this.#peers.values()];
-    const suspects = peers.filter(
-      ({ node, suspected }) => suspected && !this.#isolation.excuses(node),
-    );
+    const suspects = this.#suspectsToSend(peers, nowMs);
     const content = {
       clusterId: this.#config.clusterId,
       from: this.#config.node,

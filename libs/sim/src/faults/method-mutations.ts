@@ -78,6 +78,7 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
           this.post(input);
         },
     ),
+  "accuses-during-outage": () => replace(Isolation, "explainsSilence", () => () => false),
   "isolated-node-accuses": () => replace(Isolation, "excuses", () => () => false),
   "own-pause-is-hang": () => replace(LocalProgress, "excludePause", () => () => {}),
   "no-proxy-heartbeats": () => replace(ProxyHeartbeats, "tick", () => () => {}),

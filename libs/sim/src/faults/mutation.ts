@@ -82,6 +82,7 @@ export type Mutation =
   | "lease-needs-leader"
   | "lease-without-majority"
   | "ticks-pile-up"
+  | "accuses-during-outage"
   | "isolated-node-accuses"
   | "own-pause-is-hang"
   | "plan-skips-suspect"
@@ -335,6 +336,10 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "ticks-pile-up": {
     fault: "ticks are not coalesced while a loop waits for its disk",
     profile: "stalls",
+  },
+  "accuses-during-outage": {
+    fault: "an isolated node accuses the peer whose dead time expires first",
+    profile: "outage",
   },
   "isolated-node-accuses": {
     fault: "an isolated node accuses the peers that reconnect last",
