@@ -27,6 +27,7 @@ import type { MembershipReport } from "@quorate/membership";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
 import { RaftDriver } from "./consensus/raft-driver.ts";
 import { Dc } from "./dc/dc.ts";
+import { PauseRenewals } from "./dc/view/pause-renewals.ts";
 import type { CommandCodec, EngineEffect, EngineInput, EngineStored } from "./io/engine-io.ts";
 import type { EngineConfig } from "./io/engine-config.ts";
 import { DeviceWarningReporter } from "./device-checks/device-warning-reporter.ts";
@@ -107,6 +108,7 @@ export class Engine {
   readonly #intake: Intake;
   readonly #maintenance: ReplicaMaintenance;
   readonly #dc: Dc;
+  readonly #pauseRenewals: PauseRenewals;
   readonly #noQuorum: NoQuorumController;
   readonly #outages: QuorumOutages;
   readonly #twoNode: TwoNodeMode;
@@ -166,6 +168,7 @@ export class Engine {
     });
     const shared = { config, codec, replica, store, consensus, observations, out };
     this.#maintenance = new ReplicaMaintenance(shared);
+    this.#pauseRenewals = new PauseRenewals(shared);
     const twoNode = new TwoNodeMode({ ...shared, allowances, stores: this.#stores });
     this.#twoNode = twoNode;
     this.leases = new LeaseQuorum({ ...shared, twoNode });
@@ -397,9 +400,9 @@ export class Engine {
   #collect(): void {
     for (const effect of [...this.#dc.drain(), ...this.#noQuorum.drain()]) {
       if (effect.kind === "transferLeadership") this.#out.raft({ kind: "transfer", to: effect.to });
-      else if (effect.kind === "propose")
+      else if (effect.kind !== "propose") this.#out.effect(effect);
+      else if (!this.#pauseRenewals.conflictsWith(effect.command))
         this.#consensus.propose(this.#codec.encode(effect.command));
-      else this.#out.effect(effect);
     }
   }
 

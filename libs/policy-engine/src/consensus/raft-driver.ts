@@ -80,6 +80,11 @@ export class RaftDriver {
     else this.#options.out.raft({ kind: "propose", data: [data] });
   }
 
+  /** True while proposals that are not in the log wait for `proposeAgain`. */
+  get hasRejectedProposals(): boolean {
+    return this.#rejected.length > 0;
+  }
+
   /** With `mayCampaign` false, this node never starts an election. */
   tick(mayCampaign: boolean): void {
     const { store, out } = this.#options;

@@ -14,6 +14,7 @@ import {
   GatewayProbes,
   LeaseQuorum,
   NetworkSync,
+  PauseRenewals,
   PowerChecks,
   ProblemReporter,
   ProxyHeartbeats,
@@ -78,6 +79,7 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
           this.post(input);
         },
     ),
+  "expiry-erases-renewal": () => replace(PauseRenewals, "conflictsWith", () => () => false),
   "accuses-during-outage": () => replace(Isolation, "explainsSilence", () => () => false),
   "isolated-node-accuses": () => replace(Isolation, "excuses", () => () => false),
   "own-pause-is-hang": () => replace(LocalProgress, "excludePause", () => () => {}),

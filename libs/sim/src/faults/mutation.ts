@@ -82,6 +82,7 @@ export type Mutation =
   | "lease-needs-leader"
   | "lease-without-majority"
   | "ticks-pile-up"
+  | "expiry-erases-renewal"
   | "accuses-during-outage"
   | "isolated-node-accuses"
   | "own-pause-is-hang"
@@ -336,6 +337,10 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "ticks-pile-up": {
     fault: "ticks are not coalesced while a loop waits for its disk",
     profile: "stalls",
+  },
+  "expiry-erases-renewal": {
+    fault: "the removal of an expired pause announcement erases its renewal",
+    profile: "pauses",
   },
   "accuses-during-outage": {
     fault: "an isolated node accuses the peer whose dead time expires first",

@@ -169,6 +169,7 @@ const FOUND = [
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
+  { mutation: "expiry-erases-renewal", seed: 399410636, want: /^invariant 10: .* announced pause/ },
   { mutation: "accuses-during-outage", seed: 399301988, want: /^invariant 10: .* a total outage/ },
   { mutation: "isolated-node-accuses", seed: 2, want: /^invariant 10: n\d was isolated in a/ },
   { mutation: "own-pause-is-hang", seed: 59, want: /^reachable node lost: .* shows no progress/ },
