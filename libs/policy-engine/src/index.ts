@@ -13,6 +13,7 @@ export { DeviceRetries } from "./dc/fencing/device-retries.ts";
 export { GatewayProbes } from "./dc/fencing/gateway-probes.ts";
 export { PowerChecks } from "./dc/fencing/query-suspect-power-state.ts";
 export { LastHeartbeats } from "./dc/fencing/watchdog-countdown.ts";
+export { LeadershipTransfer } from "./dc/view/leadership-transfer.ts";
 export { PauseRenewals } from "./dc/view/pause-renewals.ts";
 export { StaleReports } from "./dc/view/stale-reports.ts";
 export { UnresponsiveNodes } from "./dc/transition/unresponsive-nodes.ts";

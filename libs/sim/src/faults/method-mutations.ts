@@ -12,6 +12,7 @@ import {
   ExpectedPauses,
   FailureDates,
   GatewayProbes,
+  LeadershipTransfer,
   LeaseQuorum,
   NetworkSync,
   PauseRenewals,
@@ -80,6 +81,8 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
         },
     ),
   "expiry-erases-renewal": () => replace(PauseRenewals, "conflictsWith", () => () => false),
+  "successor-not-awaited": () =>
+    replace(LeadershipTransfer, "hasStartingSuccessor", () => () => false),
   "accuses-during-outage": () => replace(Isolation, "explainsSilence", () => () => false),
   "isolated-node-accuses": () => replace(Isolation, "excuses", () => () => false),
   "own-pause-is-hang": () => replace(LocalProgress, "excludePause", () => () => {}),

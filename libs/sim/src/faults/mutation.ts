@@ -83,6 +83,7 @@ export type Mutation =
   | "lease-without-majority"
   | "ticks-pile-up"
   | "expiry-erases-renewal"
+  | "successor-not-awaited"
   | "accuses-during-outage"
   | "isolated-node-accuses"
   | "own-pause-is-hang"
@@ -341,6 +342,10 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "expiry-erases-renewal": {
     fault: "the removal of an expired pause announcement erases its renewal",
     profile: "pauses",
+  },
+  "successor-not-awaited": {
+    fault: "the DC gives up an unreachable node while its only possible successor restarts",
+    profile: null,
   },
   "accuses-during-outage": {
     fault: "an isolated node accuses the peer whose dead time expires first",

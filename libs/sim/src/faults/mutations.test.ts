@@ -170,6 +170,11 @@ const FOUND = [
   },
   { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
   { mutation: "expiry-erases-renewal", seed: 399410636, want: /^invariant 10: .* announced pause/ },
+  {
+    mutation: "successor-not-awaited",
+    seed: 399433318,
+    want: /^invariant 8: n2 is lost: its exec/,
+  },
   { mutation: "accuses-during-outage", seed: 399301988, want: /^invariant 10: .* a total outage/ },
   { mutation: "isolated-node-accuses", seed: 2, want: /^invariant 10: n\d was isolated in a/ },
   { mutation: "own-pause-is-hang", seed: 59, want: /^reachable node lost: .* shows no progress/ },

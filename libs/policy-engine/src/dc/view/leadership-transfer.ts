@@ -12,7 +12,7 @@
  * node yet.
  */
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
-import type { MembershipReport } from "@quorate/membership";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { DcEffect } from "../../io/effects.ts";
 import { type Replica, hasFenceIntent } from "@quorate/replica";
 import { isAskedToLeave } from "../../state-queries/leave-request.ts";
@@ -73,6 +73,8 @@ interface Silence {
    * afterwards.
    */
   startingAtMs: number;
+  /** When a transfer last had to wait for a possible successor whose services were starting. */
+  deferredAtMs: number;
 }
 
 export class LeadershipTransfer {
@@ -99,6 +101,16 @@ export class LeadershipTransfer {
     this.#noteReached(input, time);
     const lost = [...uncommandable].filter(([node]) => !this.#isSpared(node, input, time));
     return new Map(lost);
+  }
+
+  /**
+   * True if another peer may be able to lead and to reach `unreached` once its services have
+   * started. While its membership service is down, nothing is known about its connections.
+   */
+  hasStartingSuccessor({ peers }: MembershipReport, unreached: PeerReport): boolean {
+    const { witnesses = [] } = this.#options.rules;
+    const excluded = [unreached.node, ...unreached.suspectedBy, ...witnesses];
+    return peers.some((peer) => !excluded.includes(peer.node) && isStarting(peer));
   }
 
   #transferToAnyPeer(input: LeadershipTransferInput, time: Time): void {
@@ -181,6 +193,7 @@ export class LeadershipTransfer {
       sinceMs: time.nowMs,
       notedAtMs: Number.NEGATIVE_INFINITY,
       startingAtMs: Number.NEGATIVE_INFINITY,
+      deferredAtMs: Number.NEGATIVE_INFINITY,
     };
     const silentMs = time.nowMs - silence.sinceMs;
     if (isStarting(peer)) silence.startingAtMs = time.nowMs;
@@ -188,14 +201,19 @@ export class LeadershipTransfer {
       this.#silences.set(node, silence);
       return true;
     }
-    if (silentMs > SPARED_MS) return false;
     if (!mayBeReached(peer, rules)) return false;
-    const isBridged = successorsFor(report, peer, new Map()).length > 0;
-    // Give up if no other node is better connected, or if a previous DC could not reach the node
-    // either
-    if (!isBridged || (known === undefined && replica.unreached.has(node))) return false;
-    this.#silences.set(node, silence);
+    // A previous DC could not reach the node either
+    if (known === undefined && replica.unreached.has(node)) return false;
     const able = successorsFor(report, peer, uncommandable);
+    if (able.length === 0 && silentMs <= STARTING_MS && this.hasStartingSuccessor(report, peer))
+      silence.deferredAtMs = time.nowMs;
+    const sinceDeferredMs = time.nowMs - silence.deferredAtMs;
+    if (Math.min(silentMs, sinceDeferredMs) > SPARED_MS) return false;
+    // A membership service that has just started needs a moment to reach all its peers
+    const mayBeBridged =
+      sinceDeferredMs < TRANSFER_TIMEOUT_MS || successorsFor(report, peer, new Map()).length > 0;
+    if (!mayBeBridged) return false;
+    this.#silences.set(node, silence);
     // The better-connected nodes cannot lead yet, for example while their executors restart
     if (able.length === 0) return true;
     const staying = able.filter((name) => this.#stays(name));
