@@ -528,3 +528,20 @@ test("the reported silence includes the time since membership's report", () => {
   const given = { peers: [peer(SILENT)], nowMs: 5_000, reportedAtMs: 4_700 };
   expect(verdict(given)).toBe("lost: silent on nats for 912 ms; suspected by a, c");
 });
+
+// Seed 399471766: the other voters have just rebooted, and do not suspect b yet
+test.each([
+  { ledMs: 9_999, isAwaited: false, bootId: "b1", want: /^awaited/ },
+  { ledMs: 10_000, isAwaited: true, bootId: "b1", want: /^awaited/ },
+  { ledMs: 10_000, isAwaited: false, bootId: "b1", want: /^lost/ },
+  { ledMs: 0, isAwaited: true, bootId: "b2", want: /^lost/ },
+])("a silent member outside the view keeps its allowance: %o", (row) => {
+  const { ledMs, isAwaited, bootId, want } = row;
+  const allowances = {
+    toleratesSilence: (_, silentMs) => silentMs < 10_000,
+    awaitsReturn: () => isAwaited,
+  };
+  const peers = [peer({ state: "suspected", mutual: false, suspectedBy: ["a"], bootId })];
+  const times = { leadingSinceMs: 600_000, nowMs: 600_000 + ledMs };
+  expect(verdict({ replica: known({}, false), peers, allowances, ...times })).toMatch(want);
+});

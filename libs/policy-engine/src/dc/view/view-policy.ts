@@ -251,12 +251,25 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
   const reachableSinceMs = input.reachableSinceMs?.(peer.node) ?? Number.NEGATIVE_INFINITY;
   // Only a report from after the deadline shows that the node has missed it
   const sinceMs = Math.max(startedAtMs, Math.min(reachableSinceMs, leadingSinceMs));
-  return (input.reportedAtMs ?? nowMs) - sinceMs < limitMs
-    ? { kind: "awaited" }
-    : lost(
-        peer.node,
-        `it sent heartbeats, but was not ready for commands within ${limitMs} ms of the start (initial-dead-time plus command-dead-time)`,
-      );
+  if ((input.reportedAtMs ?? nowMs) - sinceMs < limitMs) return { kind: "awaited" };
+  if (mayResume(input, peer)) return { kind: "awaited" };
+  return lost(
+    peer.node,
+    `it sent heartbeats, but was not ready for commands within ${limitMs} ms of the start (initial-dead-time plus command-dead-time)`,
+  );
+}
+
+/**
+ * True for a member outside the view that has not rebooted and still has a pause allowance. A DC
+ * that has just started leaves silent members out of its view, and the next DC may judge them
+ * before a majority suspects them. Nothing measures such a silence, so it counts from the election.
+ */
+function mayResume(input: ViewInput, { node, bootId }: PeerReport): boolean {
+  const { replica, allowances, nowMs, startedAtMs, leadingSinceMs = startedAtMs } = input;
+  const record = replica.nodes.get(node)!;
+  if (allowances === undefined || record.condition !== "member" || record.bootId !== bootId)
+    return false;
+  return allowances.awaitsReturn(node) || allowances.toleratesSilence(node, nowMs - leadingSinceMs);
 }
 
 /**
