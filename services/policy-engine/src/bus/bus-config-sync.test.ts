@@ -13,7 +13,7 @@ import {
   writePreviousBus,
   writeNetwork,
 } from "@quorate/runtime";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { findNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
 import { type BusConfigSync, createBusConfigSync } from "./bus-config-sync.ts";
 import { createExtraSettings } from "./extra-nats-settings.ts";
@@ -41,6 +41,8 @@ beforeEach(() => {
   keys.ring = { key: OLD, former: null };
   changes = [];
   errors.length = 0;
+  // The tests poll by hand. The periodic poll gets a fake timer, so that it cannot interleave
+  vi.useFakeTimers({ toFake: ["setTimeout"] });
   configSync = createBusConfigSync({
     config: {
       cluster: "web",
@@ -66,6 +68,7 @@ beforeEach(() => {
     clock: { nowMs: () => nowMs, wallMs: () => Date.now() + nowMs + clockStepMs },
     log,
   });
+  vi.useRealTimers();
 });
 afterEach(async () => {
   await configSync.close();
