@@ -40,6 +40,7 @@ import { LocalStore, senderOf } from "./consensus/local-store.ts";
 import { LEAP, recoverState, removalNoticeFor } from "./consensus/recovered-state.ts";
 import { type RecoveryPlan, planRecovery } from "./consensus/recovery.ts";
 import { PeerStores, mayStillRun } from "./consensus/peer-store-id-tracker.ts";
+import { UnfinishedPromotion } from "./consensus/unfinished-promotion.ts";
 import type { Electorate } from "./consensus/voters.ts";
 import { Witness } from "./consensus/witness.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
@@ -107,6 +108,7 @@ export class Engine {
   readonly #consensus: RaftDriver;
   readonly #intake: Intake;
   readonly #maintenance: ReplicaMaintenance;
+  readonly #promotion: UnfinishedPromotion;
   readonly #dc: Dc;
   readonly #pauseRenewals: PauseRenewals;
   readonly #noQuorum: NoQuorumController;
@@ -168,6 +170,7 @@ export class Engine {
     });
     const shared = { config, codec, replica, store, consensus, observations, out };
     this.#maintenance = new ReplicaMaintenance(shared);
+    this.#promotion = new UnfinishedPromotion(shared);
     this.#pauseRenewals = new PauseRenewals(shared);
     const twoNode = new TwoNodeMode({ ...shared, allowances, stores: this.#stores });
     this.#twoNode = twoNode;
@@ -559,6 +562,7 @@ export class Engine {
       case "raft":
         this.#members.forget(sender);
         if (!this.#twoNode.onMessage(packet.message, nowMs)) return;
+        this.#promotion.onPacket(packet);
         return this.#out.raft({ kind: "message", message: packet.message });
       case "propose":
         if (this.#observations.leads) this.#intake.acceptForwarded(packet, time);
@@ -606,6 +610,7 @@ export class Engine {
     if (install !== null) this.#install(install, time);
     for (const entry of committed) this.#apply(entry, time);
     this.#twoNode.onApplied();
+    if (status?.role === "preCandidate") this.#promotion.onCampaign();
     if (ready.rival !== undefined) this.#twoNode.onRival(ready.rival, time.nowMs);
     this.#intake.answerReads(ready);
     if (snapshotWanted) this.#out.raft({ kind: "snapshot", ...this.#maintenance.createSnapshot() });

@@ -2,6 +2,7 @@ export { Bootstrap } from "./consensus/bootstrap.ts";
 export type { BootstrapStep, DiscoveredPeers } from "./consensus/bootstrap.ts";
 export { LogStore } from "./consensus/log-store.ts";
 export type { LogStoreOptions, RecordChange, RecordStore } from "./consensus/log-store.ts";
+export { UnfinishedPromotion } from "./consensus/unfinished-promotion.ts";
 export { RaftDriver } from "./consensus/raft-driver.ts";
 export { PeerStores, anotherMachineText } from "./consensus/peer-store-id-tracker.ts";
 export type { RecoveryPlan } from "./consensus/recovery.ts";

@@ -30,6 +30,7 @@
 import { type LogIndex, type NodeName, Prng, assert } from "@quorate/core";
 import { markStale } from "./stale-store.ts";
 import { campaignOnRequest, endLeaseOf, tickElection } from "./election.ts";
+import { commitLikePeer, commitReceived } from "./inferred-commit.ts";
 import { beginTransfer, isUpToDate, leaseHeld, propose, replicate, tickLeader } from "./leader.ts";
 import { RaftLog } from "./log.ts";
 import { changeMembers } from "./members.ts";
@@ -160,6 +161,10 @@ function handleInput(state: RaftState, input: Input): void {
       return becomeFollower(state, state.term, null);
     case "takeOver":
       return takeOver(state, input);
+    case "commitReceived":
+      return commitReceived(state, input.index);
+    case "commitLikePeer":
+      return commitLikePeer(state, input.index, input.peerEnd);
     case "doubt":
       return markStale(state);
     case "read":

@@ -161,6 +161,13 @@ export type Input =
    * unless the log still ends at `after`.
    */
   | { readonly kind: "takeOver"; readonly after: LogPosition; readonly data: readonly Uint8Array[] }
+  /**
+   * Commits entry `index` if it came from the other one of two voters; see inferred-commit.ts. No
+   * earlier unapplied entry may change the members.
+   */
+  | { readonly kind: "commitReceived"; readonly index: LogIndex }
+  /** A peer whose log ends at `peerEnd` has committed its entry `index`. */
+  | { readonly kind: "commitLikePeer"; readonly index: LogIndex; readonly peerEnd: LogPosition }
   /** The local store may be stale; see stale-store.ts. */
   | { readonly kind: "doubt" }
   /**

@@ -30,6 +30,8 @@ export class Cluster {
   readonly markedStale: string[] = [];
   /** Called when a node is elected, before any peer has replied to the new leader. */
   onLeader: (node: string) => void = () => {};
+  /** Called for each packet that is sent. */
+  isDropped: () => boolean = () => false;
   readonly #queue: (() => void)[] = [];
   /** Snapshot chunks, which arrive one tick later than other packets. */
   #slow: (() => void)[] = [];
@@ -157,6 +159,7 @@ export class Cluster {
       this.#queue.push(() => this.give(node, done));
     }
     if (effect.kind === "send" && !this.away.has(node) && !this.away.has(effect.to)) {
+      if (this.isDropped()) return;
       const packet = this.#as(node, effect.packet);
       const isSlow = packet.kind === "raft" && packet.message.kind === "snapshot";
       const way = isSlow ? this.#slow : this.#queue;

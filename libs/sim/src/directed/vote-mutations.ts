@@ -1,5 +1,11 @@
 /** The directed mutations of rules 1, 6 and 7 of ADR 0029: marks, promotions and elections. */
-import { PeerStores, PeerVote, RaftDriver, TwoNodeMode } from "@quorate/policy-engine";
+import {
+  PeerStores,
+  PeerVote,
+  RaftDriver,
+  TwoNodeMode,
+  UnfinishedPromotion,
+} from "@quorate/policy-engine";
 import { hasCaughtUpMark } from "@quorate/replica";
 import { replace } from "../faults/patch-methods.ts";
 import { TWO_NODE_FAULTS } from "../faults/two-node-mutations.ts";
@@ -10,6 +16,13 @@ import * as scenarios from "./vote-scenarios.ts";
 const TOO_EARLY = /^n2 gets its vote too early/;
 
 export const VOTE_MUTATIONS: readonly DirectedMutation[] = [
+  {
+    name: "promotion-not-completed",
+    fault: "the promotion of a third node takes effect only when a leader announces its commit",
+    patch: () => replace(UnfinishedPromotion, "onCampaign", () => () => {}),
+    scenario: scenarios.loseDcAfterPromotion,
+    want: /, the survivors elect no leader/,
+  },
   {
     name: "mark-survives-member-change",
     fault: "a node still counts as caught up after a third node was added and removed",

@@ -36,6 +36,29 @@ export function failAfterMemberChange(): void {
   });
 }
 
+/** The DC fails when it alone knows that the promotion of a third node has committed. */
+export function loseDcAfterPromotion(): void {
+  const { stage, n1, n2 } = start();
+  const [dc, other] = n1.engine?.raftStatus.role === "leader" ? [n1, n2] : [n2, n1];
+  stage.world.addMachine().powerOn();
+  stage.run(FAILOVER_MS);
+  const isPromoted = hasVoters(dc, 3);
+  const loseCommit = replace(World, "sendPacket", (original) => {
+    return function (this: World, ...input) {
+      if (!isPromoted()) original.apply(this, input);
+    };
+  });
+  during(loseCommit, () => {
+    const add = { kind: "members", change: "add", node: "n3", by: "root" } as const;
+    stage.send(dc, (about) => ({ ...add, ...about }));
+    stage.await("n3 gets no vote", REJOIN_MS, isPromoted);
+    dc.unplugged = true;
+    dc.powerOff();
+  });
+  const hasNewLeader = (): boolean => (other.engine?.raftStatus.leader ?? dc.name) !== dc.name;
+  stage.await("the survivors elect no leader", RECOVERY_MS, hasNewLeader);
+}
+
 /** n2 rejoins the view, but gets no entries. */
 export function rejoinWithoutEntries(): void {
   const { stage, n1, n2 } = startWithSoleVoter();
