@@ -10,13 +10,15 @@ import type { LogPosition } from "./types.ts";
 
 /**
  * Handles the `commitReceived` input. A leader stores an entry before it sends it, so an entry that
- * the other voter created and this voter holds is on both disks, and thus committed. The stored
- * vote shows that this node did not lead the current term; for earlier terms that is unknown.
+ * the other voter created and this voter holds is on both disks, and thus committed with all
+ * earlier entries. The stored vote shows who did not lead the current term; for earlier terms that
+ * is unknown.
  */
 export function commitReceived(state: RaftState, index: LogIndex): void {
   const { config, members, log } = state;
   if (members.voters.length !== 2 || !isVoter(state, config.node) || state.doubt !== null) return;
-  if (state.votedFor !== config.node && log.termAt(index) === state.term) log.commitTo(index);
+  if (state.votedFor !== config.node && log.lastTerm === state.term && index <= log.lastIndex)
+    log.commitTo(index);
 }
 
 /**
