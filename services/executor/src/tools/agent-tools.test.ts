@@ -109,7 +109,7 @@ test("serves a call without starting a CLI process", async () => {
 test("falls back to a CLI process if the executor declines the call or is not running", async () => {
   const own = {
     code: 0,
-    out: "a process of its own: quorate.js crm cibadmin --xml-pipe\n",
+    out: "a process of its own: --no-concurrent-recompilation --no-concurrent-sparkplug quorate.js crm cibadmin --xml-pipe\n",
     errors: "",
   };
   expect(await call("cibadmin", "--xml-pipe")).toEqual(own);
