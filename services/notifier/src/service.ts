@@ -127,8 +127,11 @@ async function startNotifier({
   };
   closers.push(() => programs.runs.close());
   const context = { cluster, timeoutMs, log, programs, wallMs: () => clock.wallMs() };
+  const bySink = await Promise.all(
+    config.notifier.sinks.map((sink) => recipientsOf(sink, context)),
+  );
   const configured = [
-    ...config.notifier.sinks.flatMap((sink) => recipientsOf(sink, context)),
+    ...bySink.flat(),
     everyEvent(createJetStreamSink({ bus, cluster, servers: () => present.nodes.length })),
   ];
   closers.push(async () => {
@@ -159,11 +162,14 @@ async function startNotifier({
     clock,
     log,
   });
+  let activation = Promise.resolve();
   const onChange = async (isActive: boolean): Promise<void> =>
-    isActive ? active.begin() : active.end();
+    isActive ? (activation = active.begin()) : active.end();
   const watch = watchActive({ outbox, node, log, clock, onChange });
   intake.push(
     () => watch.close(),
+    // An activation in progress would open streams after they were closed. The watch logs its failure
+    async () => void (await Promise.allSettled([activation])),
     () => active.pause(),
   );
   const departedServers = watchDepartedServers({

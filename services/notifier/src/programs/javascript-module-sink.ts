@@ -3,7 +3,7 @@
  * endless loop or running out of memory ends only that thread. The next delivery attempt starts a
  * new thread.
  */
-import { statSync } from "node:fs";
+import { stat } from "node:fs/promises";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
 import { type ModuleSinkConfig, type WorkerHandle, startWorker } from "@quorate/runtime";
 import type { ModuleReply, ModuleRequest, ModuleThreadData } from "./module-thread.ts";
@@ -62,7 +62,7 @@ export function createModuleSink({ config, cluster, timeoutMs, log }: ModuleOpti
 
   return {
     async deliver({ event, id }) {
-      const changedMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+      const changedMs = (await stat(file).catch(() => null))?.mtimeMs ?? 0;
       if (thread?.changedMs !== changedMs) await stop();
       thread ??= start(changedMs);
       const { handle } = thread;

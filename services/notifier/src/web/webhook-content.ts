@@ -1,5 +1,6 @@
 /** Builds a webhook's headers and body for an event, in the form that the service expects. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
 import { alertUpdatesOf } from "@quorate/notifier";
@@ -29,10 +30,10 @@ export interface ContentContext {
  * True if the service behind this form (body template) tracks open alerts, and must be notified
  * when they are resolved.
  */
-export function tracksAlerts(form: string): boolean {
+export async function tracksAlerts(form: string): Promise<boolean> {
   if (form.startsWith("cloudevents") || form === "otlp") return false;
   try {
-    return readForm(form).isOfTroubles;
+    return (await readForm(form)).isOfTroubles;
   } catch {
     return false; // the template is invalid; each delivery will report that error
   }
@@ -43,15 +44,15 @@ export function tracksAlerts(form: string): boolean {
  * may be none or several.
  * @throws Error if the form (body template) is invalid
  */
-export function contentsOf(
+export async function contentsOf(
   event: ClusterEvent,
   form: string,
   context: ContentContext,
-): readonly Content[] {
+): Promise<readonly Content[]> {
   const cloudEvent = eventToCloudEvent(event, context.cluster);
   if (form === "cloudevents") return [structured(cloudEvent)];
   if (form === "cloudevents-binary") return [binary(cloudEvent)];
-  const read = readForm(form);
+  const read = await readForm(form);
   if (context.token === null && namesIn(read.body).includes("token")) {
     throw new Error(`${fileOf(form)} uses {{token}}, but the sink has no tokenFile; set one`);
   }
@@ -104,9 +105,9 @@ function inHeader(value: string): string {
  * Reads the form (body template). The file is read on every delivery, so that edits take effect at
  * once.
  */
-function readForm(form: string): WebhookForm {
+async function readForm(form: string): Promise<WebhookForm> {
   const file = fileOf(form);
-  const text = readFileSync(file, "utf8");
+  const text = await readFile(file, "utf8");
   try {
     return parseWebhookForm(text);
   } catch (error) {

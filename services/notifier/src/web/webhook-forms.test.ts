@@ -273,13 +273,13 @@ test.each([
   expect(await deliver({ url, isRefused: () => false })).toEqual({ kind: "delivered" });
 });
 
-test("subscribes services that track alerts to resolving events", () => {
+test("subscribes services that track alerts to resolving events", async () => {
   const programs = { node: "a", runs: new ProgramRunner(silentLogger), environment: () => ({}) };
   const context = { cluster: "web", timeoutMs: 1_000, wallMs: () => 0, programs };
   const given = { name: "hook", kind: "webhook", match: ["*"], url: hook.url, secretFile: null };
-  const wantsEnds = ["pagerduty", "slack"].map((form) => {
-    const [recipient] = recipientsOf({ ...given, form } as WebhookSinkConfig, context);
+  const wantsEnds = ["pagerduty", "slack"].map(async (form) => {
+    const [recipient] = await recipientsOf({ ...given, form } as WebhookSinkConfig, context);
     return recipient?.route.wantsEnds;
   });
-  expect(wantsEnds).toEqual([true, false]);
+  expect(await Promise.all(wantsEnds)).toEqual([true, false]);
 });

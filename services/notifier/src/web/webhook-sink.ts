@@ -28,7 +28,7 @@ export interface WebhookOptions extends Omit<SinkContext, "programs"> {
 const DEFAULT_FORM = "cloudevents";
 
 /** True if the service tracks open alerts and needs the events that resolve them. */
-export function wantsEnds({ form = DEFAULT_FORM }: WebhookSinkConfig): boolean {
+export function wantsEnds({ form = DEFAULT_FORM }: WebhookSinkConfig): Promise<boolean> {
   return tracksAlerts(form);
 }
 
@@ -52,7 +52,7 @@ export function createWebhookSink(options: WebhookOptions): EventSink {
         try {
           contents =
             traces === null
-              ? contentsOf(event, form, context)
+              ? await contentsOf(event, form, context)
               : [traces.contentOf(event)].filter((content) => content !== null);
         } catch (error) {
           return { kind: "misconfigured", reason: reasonOf(error) };
@@ -77,7 +77,7 @@ export function createWebhookSink(options: WebhookOptions): EventSink {
           const { date = "" } = await post({ ...timed, body: "[]" }, `${id}_clock`);
           const recipientMs = Date.parse(date);
           if (recipientMs < event.atMs) {
-            contents = contentsOf(event, form, { ...context, recipientMs });
+            contents = await contentsOf(event, form, { ...context, recipientMs });
           }
         }
         for (const [index, content] of contents.entries()) {
