@@ -3,11 +3,13 @@
  */
 import {
   type Notify,
+  compactHeapWhenIdle,
   notifySystemd,
   rebootThisMachine,
   runUntilSignal,
   startService,
   systemClock,
+  trimMallocWhenIdle,
 } from "@quorate/runtime";
 import { createNode } from "./service.ts";
 
@@ -21,6 +23,8 @@ const { NOTIFY_SOCKET: socket } = process.env;
 delete process.env["NOTIFY_SOCKET"];
 const notify: Notify = (states) => notifySystemd(states, socket);
 const node = createNode({ config, clock: systemClock, reboot, notify });
+compactHeapWhenIdle();
+trimMallocWhenIdle();
 
 await runUntilSignal({
   log,

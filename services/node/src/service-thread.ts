@@ -1,12 +1,14 @@
 /**
- * Runs a service in its own thread of quorate-node, so that the service cannot delay scheduling
- * decisions, Raft votes or heartbeats.
+ * Runs the executor and the notifier in a worker thread of quorate-node, so that they cannot delay
+ * scheduling decisions, Raft votes or heartbeats. They share the thread, because each thread needs
+ * its own copy of Node.js, gRPC and NATS.
  */
 import { QuorateError } from "@quorate/core";
 import {
   type LivenessSignals,
   type LogLevel,
   type QuorateConfig,
+  type WorkerHandle,
   startWorker,
 } from "@quorate/runtime";
 import type {
@@ -18,7 +20,7 @@ import type {
   StepError,
 } from "./service-worker.ts";
 
-export interface ServiceThread {
+export interface ServiceHandle {
   /**
    * Runs a lifecycle step in the thread.
    * @throws QuorateError with the service's code and message, or QUORATE_SPAWN_FAILED if the error
@@ -31,52 +33,57 @@ export interface ServiceThread {
 }
 
 /**
- * Size of V8's young generation for a service thread. The services need little memory, and with the
+ * Size of V8's young generation for the thread. The services need little memory, and with the
  * larger default V8 would never release what it allocates.
  */
 const YOUNG_MB = 6;
 
-/**
- * Starts a service in a worker thread. If the thread exits unexpectedly, the whole process crashes,
- * as it would if the service ran in the main thread.
- */
-export function serviceThread(
-  service: HostedService,
-  config: QuorateConfig,
-  signs: LivenessSignals,
-): ServiceThread {
-  const waiting = new Map<ServiceStep, (error: StepError | null) => void>();
-  const own = import.meta.url;
-  const worker = startWorker<ServiceRequest, ServiceReply>({
-    url: new URL(`./service-worker${own.endsWith(".ts") ? ".ts" : ".js"}`, own),
-    name: service,
-    youngMb: YOUNG_MB,
-    data: { service, config, signs: signs.counts } satisfies ServiceThreadData,
-    onMessage: ({ step, error }) => {
-      waiting.get(step)?.(error);
-      waiting.delete(step);
-    },
-    onExit: ({ code, error }) => {
-      throw new QuorateError(
-        "QUORATE_SPAWN_FAILED",
-        `the ${service} thread exited with code ${code}`,
-        { cause: error },
-      );
-    },
-  });
-  return {
-    setLogLevel: (logLevel) => worker.post({ logLevel }),
-    useNetwork: async (changed) => worker.post({ network: changed }),
-    async run(step) {
-      const done = new Promise<StepError | null>((resolve) => waiting.set(step, resolve));
-      worker.post(step);
-      const error = await done;
-      if (error !== null)
-        throw new QuorateError(
-          error.code ?? "QUORATE_SPAWN_FAILED",
-          `${service}: ${error.message}`,
-        );
-      if (step === "close" || step === "retire") await worker.terminate();
-    },
-  };
+/** If the thread exits unexpectedly, the whole process crashes, as it would in the main thread. */
+export class ServiceThread {
+  readonly #worker: WorkerHandle<ServiceRequest>;
+  readonly #waiting = new Map<number, (error: StepError | null) => void>();
+  #lastId = 0;
+
+  constructor(signs: LivenessSignals) {
+    const own = import.meta.url;
+    this.#worker = startWorker<ServiceRequest, ServiceReply>({
+      url: new URL(`./service-worker${own.endsWith(".ts") ? ".ts" : ".js"}`, own),
+      name: "executor",
+      youngMb: YOUNG_MB,
+      data: { signs: signs.counts } satisfies ServiceThreadData,
+      onMessage: ({ id, error }) => {
+        this.#waiting.get(id)?.(error);
+        this.#waiting.delete(id);
+      },
+      onExit: ({ code, error }) => {
+        const message = `the thread of the executor and the notifier exited with code ${code}`;
+        throw new QuorateError("QUORATE_SPAWN_FAILED", message, { cause: error });
+      },
+    });
+  }
+
+  /** Creates a service in the thread. An earlier instance of it must have been retired. */
+  create(service: HostedService, config: QuorateConfig): ServiceHandle {
+    const worker = this.#worker;
+    worker.post({ service, kind: "create", config });
+    return {
+      setLogLevel: (level) => worker.post({ service, kind: "logLevel", level }),
+      useNetwork: async (changed) => worker.post({ service, kind: "network", config: changed }),
+      run: (step) => this.#run(service, step),
+    };
+  }
+
+  terminate(): Promise<void> {
+    return this.#worker.terminate();
+  }
+
+  async #run(service: HostedService, step: ServiceStep): Promise<void> {
+    this.#lastId += 1;
+    const id = this.#lastId;
+    const done = new Promise<StepError | null>((resolve) => this.#waiting.set(id, resolve));
+    this.#worker.post({ service, kind: "step", id, step });
+    const error = await done;
+    if (error !== null)
+      throw new QuorateError(error.code ?? "QUORATE_SPAWN_FAILED", `${service}: ${error.message}`);
+  }
 }

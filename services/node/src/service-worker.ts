@@ -1,6 +1,6 @@
 /**
- * Worker entry point that runs one service in a thread of quorate-node. See service-thread.ts for
- * the parent side.
+ * Worker entry point that runs the executor and the notifier of quorate-node. See
+ * service-thread.ts for the parent side.
  */
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
@@ -9,9 +9,13 @@ import {
   LivenessSignals,
   type LogLevel,
   type QuorateConfig,
+  type ServiceLogger,
+  compactHeapWhenIdle,
   createLogger,
   systemClock,
 } from "@quorate/runtime";
+import { createExecutor } from "@quorate/service-executor";
+import { createNotifier } from "@quorate/service-notifier";
 
 export type HostedService = "executor" | "notifier";
 
@@ -21,11 +25,11 @@ export type HostedService = "executor" | "notifier";
  */
 export type ServiceStep = "start" | "stopIntake" | "settle" | "close" | "retire";
 
-/** A message to the thread: a lifecycle step, a new log level, or new network settings. */
-export type ServiceRequest =
-  | ServiceStep
-  | { readonly logLevel: LogLevel }
-  | { readonly network: QuorateConfig };
+export type ServiceRequest = { readonly service: HostedService } & (
+  | { readonly kind: "create" | "network"; readonly config: QuorateConfig }
+  | { readonly kind: "logLevel"; readonly level: LogLevel }
+  | { readonly kind: "step"; readonly id: number; readonly step: ServiceStep }
+);
 
 export interface StepError {
   readonly message: string;
@@ -34,7 +38,7 @@ export interface StepError {
 }
 
 export interface ServiceReply {
-  readonly step: ServiceStep;
+  readonly id: number;
   /** Null if the step succeeded. */
   readonly error: StepError | null;
 }
@@ -44,37 +48,48 @@ type Hosted = Readonly<Partial<Record<ServiceStep, () => Promise<void>>>> & {
 };
 
 export interface ServiceThreadData {
-  readonly service: HostedService;
-  readonly config: QuorateConfig;
   readonly signs: LivenessSignals["counts"];
 }
 
-const { service: name, config, signs } = workerData as ServiceThreadData;
-const log = createLogger({ service: name, node: config.node, level: config.log.level });
-const context = {
-  config,
-  log,
-  clock: systemClock,
-  locked: true,
-  signs: new LivenessSignals(signs),
-};
-/** Imported dynamically, so that each thread loads only its own service. */
-const service: Hosted =
-  name === "executor"
-    ? (await import("@quorate/service-executor")).createExecutor(context)
-    : (await import("@quorate/service-notifier")).createNotifier(context);
+const { signs } = workerData as ServiceThreadData;
+const services = new Map<HostedService, Hosted>();
+const logs = new Map<HostedService, ServiceLogger>();
 
 // The process may run at a raised scheduling priority. Reset this thread's priority, because agents
 // and their daemons inherit it.
 if (getPriority() < 0) setPriority(0);
 
+compactHeapWhenIdle();
+
 parentPort?.on("message", (request: ServiceRequest) => {
-  if (typeof request === "string") void run(request);
-  else if ("logLevel" in request) log.setLevel(request.logLevel);
-  else void service.useNetwork(request.network);
+  const { service } = request;
+  switch (request.kind) {
+    case "create":
+      return void services.set(service, create(service, request.config));
+    case "network":
+      return void services.get(service)!.useNetwork(request.config);
+    case "logLevel":
+      return logs.get(service)!.setLevel(request.level);
+    case "step":
+      return void run(services.get(service)!, request.step, request.id);
+  }
 });
 
-async function run(step: ServiceStep): Promise<void> {
+function create(service: HostedService, config: QuorateConfig): Hosted {
+  const log =
+    logs.get(service) ?? createLogger({ service, node: config.node, level: config.log.level });
+  logs.set(service, log);
+  const context = {
+    config,
+    log,
+    clock: systemClock,
+    locked: true,
+    signs: new LivenessSignals(signs),
+  };
+  return service === "executor" ? createExecutor(context) : createNotifier(context);
+}
+
+async function run(service: Hosted, step: ServiceStep, id: number): Promise<void> {
   let error: StepError | null = null;
   try {
     await service[step]?.();
@@ -82,5 +97,5 @@ async function run(step: ServiceStep): Promise<void> {
     const message = reasonOf(cause);
     error = { message, code: isQuorateError(cause) ? cause.code : null };
   }
-  parentPort?.postMessage({ step, error } satisfies ServiceReply);
+  parentPort?.postMessage({ id, error } satisfies ServiceReply);
 }

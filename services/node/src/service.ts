@@ -19,7 +19,7 @@ import {
 import { createFencingGateway } from "@quorate/service-fencing-gateway";
 import { startMembershipWorker } from "@quorate/service-membership";
 import { createPolicyEngine } from "@quorate/service-policy-engine";
-import { serviceThread } from "./service-thread.ts";
+import { ServiceThread } from "./service-thread.ts";
 
 export interface HostedNode {
   start(): Promise<void>;
@@ -47,9 +47,7 @@ const SERVICES = [
 
 /**
  * Creates all services of a node. Membership has its own thread so that nothing delays heartbeats.
- * The notifier and the executor have their own threads so that they delay nothing else: spawning an
- * agent blocks a thread for 5 to 100 ms in a process of this size, and a DC that started many
- * agents could lose leadership.
+ * The executor and the notifier share another, so that they do not delay Raft.
  *
  * All service locks are taken first, so that a duplicate process exits before sending anything.
  * Services then start in this order: membership, executor and fencing-gateway, policy-engine,
@@ -71,14 +69,15 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
     end: (service) => service.close(),
     useNetwork: (service, changed) => service.useNetwork(changed),
   });
+  const thread = new ServiceThread(signs);
   const notifier = new RestartableService({
     config,
-    make: (changed) => serviceThread("notifier", changed, signs),
+    make: (changed) => thread.create("notifier", changed),
     start: (service) => service.run("start"),
     end: (service) => service.run("retire"),
     useNetwork: (service, changed) => service.useNetwork(changed),
   });
-  const executor = serviceThread("executor", config, signs);
+  const executor = thread.create("executor", config);
   const fencingGateway = createFencingGateway({
     config,
     log: logOf("fencing-gateway"),
@@ -106,8 +105,8 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
     async take(plan) {
       const { level } = plan.config.log;
       for (const log of logs.values()) log.setLevel(level);
-      for (const thread of [membership.current, notifier.current, executor])
-        thread.setLogLevel(level);
+      for (const service of [membership.current, notifier.current, executor])
+        service.setLogLevel(level);
       await membership.take(plan, "membership");
       if (changesNetwork(plan)) {
         const others = isWitness ? [policyEngine] : [policyEngine, executor, fencingGateway];
@@ -141,6 +140,7 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
             policyEngine.close(),
           ])),
       ],
+      ["thread", () => thread.terminate()],
       ["membership", () => membership.current.close()],
       ["locks", async () => locks?.release()],
     ],

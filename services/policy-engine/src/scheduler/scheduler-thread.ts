@@ -6,6 +6,7 @@ import { parentPort } from "node:worker_threads";
 import { type Cib, type TreeDifference, type XmlElement, withDifference } from "@quorate/cib";
 import type { DecisionAbout, DecisionInBrief } from "@quorate/policy-engine";
 import type { Finding } from "@quorate/core";
+import { compactHeapWhenIdle } from "@quorate/runtime";
 import { type Decision, schedule } from "@quorate/scheduler";
 import { type DecisionRecord, recordDecision } from "../store/decision-record.ts";
 import { tuneGarbageCollector } from "./gc-tuning.ts";
@@ -47,6 +48,7 @@ export type ScheduleReply =
   | { readonly token: number; readonly decision: null; readonly problem: string };
 
 const collect = tuneGarbageCollector();
+compactHeapWhenIdle();
 const warmUp = createWarmUp(() => performance.now());
 let root: XmlElement | null = null;
 
