@@ -17,9 +17,12 @@ export interface ActivePorts {
   readonly isOnline: (node: NodeName, onAnswer: (isOnline: boolean) => void) => void;
   /** Starts or stops delivery. A failed change is retried at the next poll. */
   readonly onChange: (isActive: boolean, onDone: (failure: unknown) => void) => void;
+  /** True while `onElection` is called for every new DC, so that a standby need not poll often. */
+  readonly reportsElections?: () => boolean;
 }
 
 const POLL_MS = 1_000;
+const STANDBY_POLL_MS = 30_000;
 /** Time allowed for the previous DC's notifier to commit its in-flight deliveries. */
 const HAND_OVER_MS = 500;
 /**
@@ -34,6 +37,10 @@ export class ActiveWatch {
   #lastReplyAtMs: MonotonicMs;
   #isClosed = false;
   #isAsking = false;
+  /** True if the last answer named another node as the DC. */
+  #isStandby = false;
+  /** True if an election was reported after the last query was sent. */
+  #hasMissedElection = false;
   #cancelNext = (): void => {};
   /** The last known DC. */
   #previousDc: NodeName | null = null;
@@ -52,6 +59,8 @@ export class ActiveWatch {
     if (this.#isAsking || this.#isClosed) return;
     this.#cancelNext();
     this.#isAsking = true;
+    this.#isStandby = false;
+    this.#hasMissedElection = false;
     const { timers, log, dc } = this.#ports;
     dc((failure, found) => {
       if (failure === null) {
@@ -67,6 +76,12 @@ export class ActiveWatch {
     });
   }
 
+  /** Call when a DC was elected, or when reports of elections may have been lost. */
+  onElection(): void {
+    this.#hasMissedElection = true;
+    this.check();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#cancelNext();
@@ -74,6 +89,7 @@ export class ActiveWatch {
 
   #take(dc: NodeName | null): void {
     const previousDc = this.#previousDc;
+    this.#isStandby = dc !== null && dc !== this.#node;
     this.#previousDc = dc ?? previousDc;
     const set = (): void =>
       this.#set(dc === this.#node, dc === null ? "no DC is known" : `the DC is ${dc}`);
@@ -97,6 +113,8 @@ export class ActiveWatch {
   #scheduleNextPoll(): void {
     this.#isAsking = false;
     if (this.#isClosed) return;
-    this.#cancelNext = this.#ports.timers.after(POLL_MS, () => this.check());
+    const isCurrent = !this.#hasMissedElection && this.#ports.reportsElections?.() === true;
+    const waitMs = isCurrent && this.#isStandby && !this.#isActive ? STANDBY_POLL_MS : POLL_MS;
+    this.#cancelNext = this.#ports.timers.after(waitMs, () => this.check());
   }
 }

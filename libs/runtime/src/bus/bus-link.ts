@@ -70,6 +70,8 @@ const TLS_TIMEOUT_MS = 4_000;
 /** How long to wait for one server before also trying the next. */
 const STAGGER_MS = 100;
 const PING_INTERVAL_MS = 500;
+/** The ping interval after one in which nothing was published: each ping wakes two processes. */
+const QUIET_PING_INTERVAL_MS = 1_000;
 /**
  * The connection is dropped if a ping goes unanswered this long: the server is hung or unreachable.
  */
@@ -210,8 +212,8 @@ function probeTcp(server: string): Promise<void> {
 }
 
 async function pingUntilSilent(link: Link): Promise<string> {
-  for (;;) {
-    await sleep(untilNext(PING_INTERVAL_MS), undefined, { ref: false });
+  for (let intervalMs = PING_INTERVAL_MS; ;) {
+    await sleep(untilNext(intervalMs), undefined, { ref: false });
     if (link.connection.isClosed()) return "closed";
     const before = link.unconfirmedBytes;
     if (!(await answersPing(link))) {
@@ -219,6 +221,7 @@ async function pingUntilSilent(link: Link): Promise<string> {
       return `no answer to a ping for ${PING_TIMEOUT_MS} ms`;
     }
     link.unconfirmedBytes -= before;
+    intervalMs = before === 0 ? QUIET_PING_INTERVAL_MS : PING_INTERVAL_MS;
   }
 }
 

@@ -5,14 +5,14 @@
 import { QuorateError } from "@quorate/core";
 import { silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { ActiveWatch } from "@quorate/notifier";
 import { watchActive } from "./active-notifier-watch.ts";
 import type { OutboxClient } from "./outbox-client.ts";
 
 let dc: () => string | null;
 let online: string[];
 let changes: boolean[];
-let watch: ActiveWatch;
+let watch: ReturnType<typeof watchActive>;
+let onElection: (isOpen: boolean) => void;
 
 beforeEach(async () => {
   vi.useFakeTimers();
@@ -23,6 +23,10 @@ beforeEach(async () => {
     outbox: {
       dc: async () => dc(),
       isOnline: async (node) => online.includes(node),
+      followElections(onChange) {
+        onElection = onChange;
+        return { close() {} };
+      },
     } as OutboxClient,
     node: "node1",
     log: silentLogger,
@@ -75,5 +79,26 @@ test.each([
   await vi.advanceTimersByTimeAsync(0);
   expect(changes).toEqual(waits ? [true, false] : [true, false, true]);
   await vi.advanceTimersByTimeAsync(500);
+  expect(changes).toEqual([true, false, true]);
+});
+
+test("a standby polls only while elections are not reported to it", async () => {
+  const queriesIn5s = async (isOpen: boolean) => {
+    const query = vi.fn<() => string>(() => "node2");
+    dc = query;
+    onElection(isOpen);
+    await vi.advanceTimersByTimeAsync(5_500);
+    return query.mock.calls.length;
+  };
+  expect(await queriesIn5s(true)).toBe(1);
+  expect(await queriesIn5s(false)).toBe(6);
+});
+
+test("an election during a query is not missed", async () => {
+  dc = () => "node2";
+  onElection(true);
+  dc = () => "node1";
+  onElection(true);
+  await vi.advanceTimersByTimeAsync(1_000);
   expect(changes).toEqual([true, false, true]);
 });

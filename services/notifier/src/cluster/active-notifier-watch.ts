@@ -4,7 +4,7 @@ import { type Clock, type Logger, systemTimers } from "@quorate/runtime";
 import type { OutboxClient } from "./outbox-client.ts";
 
 export interface ActiveWatchOptions {
-  readonly outbox: Pick<OutboxClient, "dc" | "isOnline">;
+  readonly outbox: Pick<OutboxClient, "dc" | "isOnline" | "followElections">;
   readonly node: string;
   readonly log: Logger;
   readonly clock: Clock;
@@ -15,11 +15,13 @@ export interface ActiveWatchOptions {
   readonly onChange: (isActive: boolean) => Promise<void>;
 }
 
-export function watchActive(options: ActiveWatchOptions): ActiveWatch {
+export function watchActive(options: ActiveWatchOptions): Pick<ActiveWatch, "check" | "close"> {
   const { outbox, node, log, clock, onChange } = options;
+  let isFollowing = false;
   const watch = new ActiveWatch(node, {
     timers: systemTimers(clock),
     log,
+    reportsElections: () => isFollowing,
     dc: (onAnswer) =>
       void outbox.dc().then(
         (dc) => onAnswer(null, dc),
@@ -29,5 +31,15 @@ export function watchActive(options: ActiveWatchOptions): ActiveWatch {
     onChange: (isActive, onDone) => void onChange(isActive).then(() => onDone(null), onDone),
   });
   watch.check();
-  return watch;
+  const elections = outbox.followElections((isOpen) => {
+    isFollowing = isOpen;
+    watch.onElection();
+  });
+  return {
+    check: () => watch.check(),
+    close() {
+      watch.close();
+      elections.close();
+    },
+  };
 }

@@ -35,10 +35,13 @@ export interface OutboxClient {
   commit(recipient: string, position: Position): Promise<{ readonly isElsewhere: boolean }>;
   /** Streams the events after `from()`, which is evaluated on every reconnect. */
   follow(from: () => Position, onEvent: (event: ClusterEvent) => void): { close(): void };
+  /** Calls `onChange` for each new DC, and when the stream of these events opens or closes. */
+  followElections(onChange: (isOpen: boolean) => void): { close(): void };
   raise(alarm: Alarm, node: string): Promise<void>;
   close(): void;
 }
 
+const ELECTED = "dc.elected";
 const CALL_MS = 3_000;
 const RETRY_MS = 500;
 
@@ -84,6 +87,18 @@ export function createOutboxClient(runDirectory: string): OutboxClient {
           if (event !== null) onEvent(clusterEventFromProto(event));
         },
         onState: () => {},
+        retryMs: RETRY_MS,
+      }),
+    followElections: (onChange) =>
+      followStream<FollowResponseProto>({
+        open: () =>
+          events.follow({ fromIndex: 0, fromOrdinal: 0, fromNow: true, live: true, type: ELECTED }),
+        onMessage: ({ event }) => {
+          if (event === null || event.type === ELECTED) onChange(true);
+        },
+        onState: (state) => {
+          if (state === "closed") onChange(false);
+        },
         retryMs: RETRY_MS,
       }),
     async raise(alarm, node) {

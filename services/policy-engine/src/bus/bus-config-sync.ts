@@ -8,15 +8,17 @@ import { DEFAULT_PORTS, reasonOf } from "@quorate/core";
 import {
   type BusChange,
   type Clock,
+  FileWatch,
   type KeyRing,
   type LiveRing,
   type Logger,
   type QuorateConfig,
   every,
+  isSecureBus,
+  networkFileOf,
+  networkOfConfig,
   readBusLogins,
   readNetwork,
-  isSecureBus,
-  networkOfConfig,
   writeBusFiles,
 } from "@quorate/runtime";
 import type { BusServer } from "./reload-nats-server.ts";
@@ -83,11 +85,8 @@ const FORMER_FILE = "nats-server.conf";
 
 export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSync {
   const { config, configFile, ring, server, probe, clock, log } = options;
-  const more = createExtraSettings({
-    file: join(dirname(configFile), MORE_FILE),
-    paths: config.paths,
-    log,
-  });
+  const moreFile = join(dirname(configFile), MORE_FILE);
+  const more = createExtraSettings({ file: moreFile, paths: config.paths, log });
   const takeover = createBusTakeover({
     paths: config.paths,
     configFile: join(dirname(configFile), FORMER_FILE),
@@ -112,6 +111,8 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
   let againAtMs = 0;
   /** The reload or restart that still has to be requested. */
   let pendingChange: BusChange = "none";
+  /** The keys of the last poll, if that poll left nothing to wait for. */
+  let settledKeys: KeyRing | null = null;
   let polling: Promise<void> | null = null;
 
   /** Returns the previous key during its grace period after a rotation, otherwise null. */
@@ -126,6 +127,7 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
 
   async function write(): Promise<void> {
     const keys = ring.ring;
+    settledKeys = null;
     const stage = await takeover.stage();
     const state = {
       ring: keys,
@@ -139,7 +141,11 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
     const text = JSON.stringify({ ...state, stage });
     const offsetMs = clock.wallMs() - clock.nowMs();
     const hasStepped = Math.abs(offsetMs - clockOffsetMs) > CLOCK_STEP_MS;
-    if (text === seen && clock.nowMs() < againAtMs && !hasStepped) return;
+    if (text === seen && clock.nowMs() < againAtMs && !hasStepped) {
+      const isWaiting = stage === "former" || retired !== null || check?.isVerified === false;
+      if (!isWaiting && pendingChange === "none") settledKeys = keys;
+      return;
+    }
     clockOffsetMs = offsetMs;
     againAtMs = clock.nowMs() + RETRY_MS;
     seen = text;
@@ -181,7 +187,8 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
     await polling;
   }
 
-  const stop = every(POLL_MS, () => void poll());
+  const watch = new FileWatch([networkFileOf(config.paths), moreFile], poll);
+  const stop = every(POLL_MS, () => void (settledKeys === ring.ring ? watch.poll() : poll()));
   return {
     poll,
     keyStatus() {
@@ -195,6 +202,7 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
     problems: () => [check?.staleText ?? null, more.problem].filter((text) => text !== null),
     async close() {
       stop();
+      watch.close();
       await polling;
     },
   };

@@ -63,7 +63,7 @@ export function createEventService(options: EventServiceOptions): EventServiceSe
   }
 
   async function follow(
-    { fromIndex, fromOrdinal, fromNow, live }: FollowRequestProto,
+    { fromIndex, fromOrdinal, fromNow, live, type }: FollowRequestProto,
     stream: RpcStream<FollowResponseProto>,
     call: object,
   ): Promise<void> {
@@ -78,6 +78,7 @@ export function createEventService(options: EventServiceOptions): EventServiceSe
     let gap = hasGapAfter(replica.outbox, from);
     const send = (events: readonly ClusterEvent[]): void => {
       for (const event of forReader(events, call)) {
+        if (type && event.type !== type) continue;
         stream.send(gap ? { event, gap } : { event });
         gap = false;
       }

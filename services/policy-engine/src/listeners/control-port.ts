@@ -4,7 +4,7 @@
  */
 import { stat } from "node:fs/promises";
 import { reasonOf } from "@quorate/core";
-import { type Logger, type TlsFiles, type TlsRpcServer, every } from "@quorate/runtime";
+import { FileWatch, type Logger, type TlsFiles, type TlsRpcServer, every } from "@quorate/runtime";
 
 export interface ControlPort {
   /** The bound port, or null if it is not open. */
@@ -25,6 +25,7 @@ export async function keepControlPort(options: {
   readonly log: Logger;
 }): Promise<ControlPort> {
   const { files, open, log } = options;
+  const watch = new FileWatch([files.caFile, files.certFile, files.keyFile], () => ageOf(files));
   let server: TlsRpcServer | null = null;
   /** The modification times and inodes of the loaded TLS files. */
   let age = "";
@@ -33,7 +34,7 @@ export async function keepControlPort(options: {
 
   async function poll(): Promise<void> {
     try {
-      const now = await ageOf(files);
+      const now = await watch.poll();
       if (server === null) server = await open();
       else if (now !== age) await server.renew();
       age = now;
@@ -59,6 +60,7 @@ export async function keepControlPort(options: {
     recheck: async () => server?.recheck(),
     async close(deadlineMs) {
       stop();
+      watch.close();
       await polling;
       await server?.close(deadlineMs);
     },
