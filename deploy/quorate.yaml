@@ -71,7 +71,7 @@ rpc:
   # tls: { caFile: …, certFile: …, keyFile: … } # clients must then present a certificate from the same CA
 
 membership:
-  beatIntervalMs: 100           # interval between heartbeats on each link
+  beatIntervalMs: 100           # interval between heartbeats
   deadTimeMs: 600               # a node that is silent on all links for this long is suspected. At least 3 * beatIntervalMs
   commandDeadTimeMs: 5000       # a live node whose executor hangs or does not answer for this long is declared lost
   # Networks for UDP heartbeats, one entry each. With two or more, one broken cable cannot get a
@@ -92,6 +92,7 @@ policyEngine:
   tickMs: 50                    # length of a Raft tick
   electionTicks: 20             # a follower starts an election after 20 to 40 ticks without a leader. More than 2 * heartbeatTicks
   heartbeatTicks: 2
+  idleMode: true                # send fewer heartbeats while the cluster has no work; false on one node turns it off for all
   claimTimeoutMs: 5000          # a node whose executor does not answer the DC's claim for this long is declared lost
   initialDeadTimeMs: 60000      # how long a cold start waits for unseen nodes before declaring them lost (initdead)
   # Initial configuration of a new cluster: a Pacemaker CIB, or a Heartbeat 2.0 CIB, which is

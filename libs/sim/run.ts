@@ -2,7 +2,8 @@
  * The simulator's command line.
  *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
- * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--verbose]` runs one simulation per seed.
+ * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--idle] [--nodes N] [--verbose]` runs one
+ * simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
  *
@@ -48,6 +49,8 @@ const values = readToolOptions({
   directed: { type: "boolean", default: false },
   "two-nodes": { type: "boolean", default: false },
   sbd: { type: "boolean", default: false },
+  idle: { type: "boolean", default: false },
+  nodes: { type: "string" },
   verbose: { type: "boolean", default: false },
 });
 const seeds = whole("--seeds", values.seeds ?? (values.mutations ? "2000" : "300"), 1);
@@ -64,6 +67,7 @@ const tolerance = values["pause-tolerance"];
 const pauseToleranceMs = tolerance === undefined ? null : whole("--pause-tolerance", tolerance, 0);
 const isPair = values["two-nodes"] || (mutation !== null && faultOf(mutation).twoNodes === true);
 const hasSbd = values.sbd || (mutation !== null && faultOf(mutation).sbd === true);
+const nodes = values.nodes === undefined ? null : whole("--nodes", values.nodes, 3);
 const startedMs = performance.now();
 if (values.directed) process.exit(tryAllDirected());
 process.exit(values.mutations ? await findAll() : await replay());
@@ -80,6 +84,8 @@ async function replay(): Promise<number> {
         profile,
         fencing,
         pauseToleranceMs,
+        idleMode: values.idle,
+        ...(nodes === null ? {} : { nodes }),
         ...(isPair ? { twoNodes: true } : {}),
         ...(hasSbd ? { sbd: true } : {}),
       };
@@ -117,7 +123,12 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
       `slowest convergence after the faults: ${(slowest.restMs / 1000).toFixed(1)} s, seed ${slowest.seed}\n`,
     );
   process.stdout.write(`${seeds} seeds, ${failed.length} with a violation, ${seconds()} s\n`);
-  const flags = `${isPair ? " --two-nodes" : ""}${hasSbd ? " --sbd" : ""}`;
+  const flags = [
+    isPair ? " --two-nodes" : "",
+    hasSbd ? " --sbd" : "",
+    values.idle ? " --idle" : "",
+    nodes === null ? "" : ` --nodes ${nodes}`,
+  ].join("");
   if (failed.length > 0)
     process.stdout.write(
       `to replay one: npm run sim -- --seeds 1 --start ${Math.min(...failed)}${flags} --verbose\n`,

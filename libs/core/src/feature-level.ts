@@ -48,3 +48,5 @@ export const CIB_HISTORY_LEVEL = 5;
 export const CHANGE_DETAILS_LEVEL = 5;
 /** From this feature level on, a failed monitor stays in the history as long as its fail count. */
 export const MONITOR_FAILURE_LEVEL = 5;
+/** From this feature level on, a cluster without work sends fewer heartbeats (ADR 0033). */
+export const IDLE_MODE_LEVEL = 5;

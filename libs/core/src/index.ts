@@ -38,6 +38,7 @@ export {
 export type { NetworkFlaw } from "./validate-nodes-and-links.ts";
 export { CoreLoop } from "./core-loop.ts";
 export type { CoreLoopParts } from "./core-loop.ts";
+export { Ticker } from "./ticker.ts";
 export { WakeTimer } from "./wake-timer.ts";
 export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./io-interfaces.ts";
 export { editDistance } from "./edit-distance.ts";
@@ -54,6 +55,7 @@ export {
   LEASE_QUORUM_LEVEL,
   MONITOR_FAILURE_LEVEL,
   OUTAGE_EVENTS_LEVEL,
+  IDLE_MODE_LEVEL,
   SBD_LEVEL,
   SNAPSHOTS_LEVEL,
   UNFENCING_LEVEL,

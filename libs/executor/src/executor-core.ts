@@ -52,6 +52,8 @@ export interface ExecutorCore {
    * seconds.
    */
   mayBegin(operation: Operation, nowMs: MonotonicMs): boolean;
+  /** The core needs no tick before this time. While it has work, the time is in the past. */
+  readonly nextTickMs: MonotonicMs;
 }
 
 export function createExecutorCore(options: ExecutorCoreOptions): ExecutorCore {
@@ -115,6 +117,11 @@ class Core implements ExecutorCore {
     const effects = this.#effects;
     this.#effects = [];
     return effects;
+  }
+
+  get nextTickMs(): MonotonicMs {
+    const isIdle = this.#queues.isEmpty() && this.#reports.isEmpty && this.#leftovers.size === 0;
+    return isIdle ? this.#recurring.nextDueMs : Number.NEGATIVE_INFINITY;
   }
 
   noteQuorum(connected: boolean, nowMs: MonotonicMs): void {

@@ -7,7 +7,9 @@ import {
   DiskWait,
   type Log,
   QuorateError,
+  Ticker,
   type Timers,
+  WakeTimer,
   type Written,
 } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
@@ -67,6 +69,8 @@ export interface ExecutorPorts {
 const REQUESTS_MAX = 500;
 /** Timer resolution for monitor intervals, time budgets and report retries. */
 const TICK_MS = 100;
+/** In idle mode, ticks only signal liveness, and monitors have a timer of their own. */
+const IDLE_TICK_MS = 500;
 
 type From = "bus" | "local";
 
@@ -79,13 +83,17 @@ export class ExecutorLoop {
   readonly #answers = new Map<number, (reply: ExecutorReply) => void>();
   #lastToken = 0;
   #isStopped = false;
-  #stopTicks = (): void => {};
+  #isIdleMode = false;
+  readonly #ticker: Ticker;
+  readonly #deadline: WakeTimer;
 
   constructor(core: ExecutorCore, ports: ExecutorPorts) {
     this.#core = core;
     this.#ports = ports;
     const { timers } = ports;
     this.#diskWait = new DiskWait(timers);
+    this.#ticker = new Ticker(timers, () => this.#tick());
+    this.#deadline = new WakeTimer(timers, () => this.#tick());
     this.#loop = new CoreLoop({
       step: (inputs) => {
         const time = { nowMs: timers.nowMs(), wallMs: timers.wallMs() };
@@ -93,7 +101,10 @@ export class ExecutorLoop {
       },
       persist: ({ records }, written) => ports.store.write(records, this.#diskWait.track(written)),
       perform: (effect) => this.#perform(effect),
-      onStepDone: () => ports.progress(0),
+      onStepDone: () => {
+        ports.progress(0);
+        this.#planTicks();
+      },
       onCrash: (error) => ports.onCrash(error),
       waitingMax: REQUESTS_MAX,
       perStep: 1,
@@ -103,15 +114,16 @@ export class ExecutorLoop {
   /** Restores the stored state and starts the tick timer. */
   start(): void {
     this.#post({ kind: "restored" });
-    this.#stopTicks = this.#ports.timers.every(TICK_MS, () => this.#tick());
+    this.#ticker.start(TICK_MS);
   }
 
   /**
    * Applies a quorum change immediately, bypassing the input queue, because a start operation may
    * be waiting for the disk.
    */
-  quorum(isConnected: boolean): void {
+  quorum(isConnected: boolean, isIdleMode: boolean = false): void {
     if (this.#isStopped) return;
+    this.#isIdleMode = isIdleMode;
     this.#core.noteQuorum(isConnected, this.#ports.timers.nowMs());
     this.#loop.postLatest("tick", { kind: "tick" });
   }
@@ -138,7 +150,8 @@ export class ExecutorLoop {
 
   /** Stops the tick timer, which drives the recurring monitors. */
   stopTicks(): void {
-    this.#stopTicks();
+    this.#ticker.stop();
+    this.#deadline.stop();
   }
 
   /**
@@ -147,7 +160,7 @@ export class ExecutorLoop {
    */
   stop(onStopped: () => void): void {
     this.#isStopped = true;
-    this.#stopTicks();
+    this.stopTicks();
     this.#loop.stop();
     this.#loop.onceIdle(onStopped);
   }
@@ -160,6 +173,14 @@ export class ExecutorLoop {
 
   #post(input: ExecutorInput): void {
     if (!this.#isStopped) this.#loop.post(input);
+  }
+
+  #planTicks(): void {
+    if (!this.#ticker.isRunning) return;
+    const dueMs = this.#isIdleMode ? this.#core.nextTickMs : Number.NEGATIVE_INFINITY;
+    const leftMs = dueMs - this.#ports.timers.nowMs();
+    this.#ticker.setPeriod(leftMs > 0 ? IDLE_TICK_MS : TICK_MS);
+    this.#deadline.set(leftMs > 0 && leftMs < IDLE_TICK_MS ? dueMs : null);
   }
 
   /** Skips the tick while the loop is busy, so that ticks do not pile up behind a slow disk. */

@@ -42,6 +42,13 @@ export class RecurringMonitors {
       if (which(operation)) this.#entries.delete(key);
   }
 
+  /** When the next monitor is due; Infinity if none is scheduled. */
+  get nextDueMs(): MonotonicMs {
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const { dueAtMs } of this.#entries.values()) nextMs = Math.min(nextMs, dueAtMs);
+    return nextMs;
+  }
+
   /** Returns the monitors that are due, most overdue first. */
   due(nowMs: MonotonicMs): Operation[] {
     const due = [...this.#entries.values()].filter((entry) => entry.dueAtMs <= nowMs);

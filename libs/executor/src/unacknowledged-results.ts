@@ -38,6 +38,10 @@ export class ReportWindow {
   #sentSequence = 0;
   #sentAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
 
+  get isEmpty(): boolean {
+    return this.#pending.length === 0;
+  }
+
   add(result: OperationResult): void {
     this.#lastSequence += 1;
     this.#pending.push({ sequence: this.#lastSequence, result });

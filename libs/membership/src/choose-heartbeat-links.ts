@@ -46,6 +46,11 @@ export class LinkSchedule {
     return sent.count;
   }
 
+  /** Records that the backup links have just skipped a heartbeat. */
+  markSkipped(): void {
+    for (const sent of this.#sent.values()) sent.isLeftOut = true;
+  }
+
   /**
    * True if this backup link may skip a heartbeat. That requires that the heartbeats of every
    * reachable peer also arrive on a main link, and that no reachable peer is older than version

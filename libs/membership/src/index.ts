@@ -1,7 +1,7 @@
 export { daemonDownBeat } from "./proxy-heartbeat.ts";
 export type { DaemonDownOptions } from "./proxy-heartbeat.ts";
 export { createMembership } from "./membership.ts";
-export type { Membership, MembershipSelf } from "./membership.ts";
+export type { Membership } from "./membership.ts";
 export type {
   Beat,
   KeyReport,
@@ -11,6 +11,7 @@ export type {
   MembershipEffect,
   MembershipInput,
   MembershipReport,
+  MembershipSelf,
   PeerReport,
   Progress,
 } from "./types.ts";
@@ -25,3 +26,4 @@ export { DELAY_CAUSES } from "./near-miss/delay-cause.ts";
 export type { Delay, DelayCause, SchedulingCounters } from "./near-miss/delay-cause.ts";
 export { NearMissDetector } from "./near-miss/near-miss-detector.ts";
 export type { NearMiss } from "./near-miss/near-miss-record.ts";
+export { IdleRing } from "./idle-ring.ts";

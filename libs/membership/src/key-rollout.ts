@@ -43,6 +43,12 @@ export class KeyRollout {
     this.#currentAtMs.set(node, nowMs);
   }
 
+  /** Keeps the recent evidence valid. Call in idle mode, where most members send rarely. */
+  renew(nowMs: MonotonicMs): void {
+    for (const [node, atMs] of this.#currentAtMs)
+      if (nowMs - atMs <= PRESENT_MS) this.#currentAtMs.set(node, nowMs);
+  }
+
   /** Records a packet that claims to be from the member but verified with no valid key. */
   noteUnknownKey(node: NodeName, nowMs: MonotonicMs): void {
     this.#foreignAtMs.set(node, nowMs);

@@ -7,6 +7,7 @@ type Part = "policyEngine" | "executor";
 interface LivenessSignal {
   atMs: MonotonicMs;
   readonly diskWaitMs: number;
+  readonly isIdle: boolean;
 }
 
 /**
@@ -14,12 +15,22 @@ interface LivenessSignal {
  * this long, the daemon counts as hung.
  */
 const DISK_WAIT_VALID_MS = 3_000;
+/** A service that has not signalled for this long may hang, which ends idle mode. */
+const IDLE_SIGNAL_MS_MAX = { policyEngine: 1_000, executor: 1_500 };
 
 export class LocalProgress {
   readonly #signs: Record<Part, LivenessSignal | null> = { policyEngine: null, executor: null };
 
-  note(part: Part, diskWaitMs: number, nowMs: MonotonicMs): void {
-    this.#signs[part] = { atMs: nowMs, diskWaitMs };
+  note(part: Part, diskWaitMs: number, nowMs: MonotonicMs, isIdle: boolean = false): void {
+    this.#signs[part] = { atMs: nowMs, diskWaitMs, isIdle };
+  }
+
+  /** True if the local services allow idle mode. A witness has no executor. */
+  isIdle(nowMs: MonotonicMs): boolean {
+    const { policyEngine, executor } = this.#signs;
+    if (policyEngine?.isIdle !== true || this.diskWaitMs(nowMs) > 0) return false;
+    if (nowMs - policyEngine.atMs > IDLE_SIGNAL_MS_MAX.policyEngine) return false;
+    return executor === null || nowMs - executor.atMs <= IDLE_SIGNAL_MS_MAX.executor;
   }
 
   /** Call when the daemon's process has exited. */

@@ -52,6 +52,7 @@ export class MembershipLoop {
   #isReading = false;
   #nextRosterMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #hasReported = false;
+  #state: "stopped" | "waiting" | "ticking" = "stopped";
   readonly #timer: WakeTimer;
 
   /** `known` is the member list at startup, if there is one. */
@@ -69,6 +70,7 @@ export class MembershipLoop {
   }
 
   stop(): void {
+    this.#state = "stopped";
     this.#timer.stop();
   }
 
@@ -82,8 +84,13 @@ export class MembershipLoop {
   }
 
   /** Records a liveness signal from a local service. */
-  progress(part: Part, diskWaitMs: number = 0): void {
-    this.#step({ kind: "progress", part, diskWaitMs });
+  progress(part: Part, diskWaitMs: number = 0, isIdle: boolean = false): void {
+    this.#step({ kind: "progress", part, diskWaitMs, isIdle });
+  }
+
+  /** Ends idle mode, and prevents it for one dead time. */
+  wake(): void {
+    this.#step({ kind: "wake" });
   }
 
   partEnded(part: Part): void {
@@ -109,9 +116,11 @@ export class MembershipLoop {
 
   #tick(): void {
     const { timers, onTick } = this.#ports;
+    this.#state = "ticking";
     onTick?.();
     this.#readRoster(timers.nowMs());
     this.#step({ kind: "tick" });
+    this.#state = "waiting";
     this.#timer.set(this.#core.nextTickMs);
   }
 
@@ -142,6 +151,7 @@ export class MembershipLoop {
 
   #step(input: Bare<MembershipInput>): void {
     const stamped = { ...input, nowMs: this.#ports.timers.nowMs() } as MembershipInput;
+    const wasIdle = this.#core.isIdle;
     for (const effect of this.#core.step(stamped)) {
       if (effect.kind === "sendBeat") {
         this.#ports.sendBeat(effect);
@@ -150,6 +160,10 @@ export class MembershipLoop {
         this.#ports.report(effect.report);
       }
     }
+    // In idle mode, any input can move the next tick
+    if (!wasIdle || this.#state !== "waiting") return;
+    if (this.#core.nextTickMs <= stamped.nowMs) this.#tick();
+    else this.#timer.set(this.#core.nextTickMs);
   }
 }
 

@@ -7,6 +7,7 @@
  *   the exception), and at once when its content changes. At most `BURST_MAX` extra heartbeats are
  *   sent between two periodic ones, which prevents feedback loops; later changes go out with the
  *   next periodic heartbeat.
+ * - In idle mode, each node sends to one peer only (idle-ring.ts). Any irregularity ends the mode.
  * - A peer that is silent on all links for `deadTimeMs` is suspected at the next tick, or later if
  *   this process itself ran late (local-pause-detector.ts).
  * - A membership report is sent on each change and every `REPORT_INTERVAL_MS`. After startup,
@@ -15,18 +16,13 @@
  *   may not be open yet, so for the first `CONNECT_MS` we neither suspect members of the view nor
  *   report a loss of quorum.
  */
-import {
-  type BootId,
-  type MonotonicMs,
-  type NodeName,
-  type SessionId,
-  assert,
-} from "@quorate/core";
+import { type MonotonicMs, type NodeName, assert } from "@quorate/core";
+import { HeartbeatSender } from "./heartbeat-sender.ts";
+import { ALARM_INTERVALS, IdleRing, allowsIdleMode, isFullyConnected } from "./idle-ring.ts";
 import { Isolation } from "./isolation-detector.ts";
 import { LocalProgress } from "./local-service-liveness.ts";
 import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
-import { LinkSchedule } from "./choose-heartbeat-links.ts";
 import { SelfHealth } from "./local-pause-detector.ts";
 import { UnknownPeers } from "./unknown-peers.ts";
 import type {
@@ -36,23 +32,21 @@ import type {
   MembershipEffect,
   MembershipInput,
   MembershipReport,
+  MembershipSelf,
 } from "./types.ts";
 
 export interface Membership {
   step(input: MembershipInput): readonly MembershipEffect[];
   /** When the next tick is due. An earlier tick is harmless. */
   readonly nextTickMs: MonotonicMs;
+  readonly isIdle: boolean;
+  /** Gaps in heartbeats before this time are due to idle mode. Infinity while the mode lasts. */
+  readonly expectsAllFromMs: MonotonicMs;
   /** Returns the current view as a report with the next sequence number. */
   report(nowMs: MonotonicMs): MembershipReport;
 }
 
-/** The identity of this process: its node's boot id and a random session id chosen at startup. */
-export interface MembershipSelf {
-  readonly bootId: BootId;
-  readonly session: SessionId;
-  /** The Quorate version, if known. */
-  readonly version?: string;
-}
+type PeerView = Pick<MembershipReport, "connectedQuorum" | "peers">;
 
 const BURST_MAX = 8;
 /**
@@ -88,19 +82,17 @@ class FailureDetector implements Membership {
   readonly #self: MembershipSelf;
   /** When this process started listening to the current set of peers. */
   #startedAtMs: MonotonicMs;
-  #links: readonly LinkName[];
   /** The peers, sorted by name. */
   #peers: ReadonlyMap<NodeName, Peer> = new Map();
   #voters: readonly NodeName[];
   #isBootstrapped: boolean;
   readonly #unknownPeers: UnknownPeers = new UnknownPeers();
-  readonly #linkSchedule: LinkSchedule;
+  readonly #sender: HeartbeatSender;
   readonly #tickMs: number;
   readonly #health: SelfHealth;
   readonly #isolation: Isolation;
   readonly #progress: LocalProgress = new LocalProgress();
   #effects: MembershipEffect[] = [];
-  #beatSequence = 0;
   #nextBeatMs: MonotonicMs;
   #nextTickMs: MonotonicMs;
   #burst = BURST_MAX;
@@ -115,6 +107,12 @@ class FailureDetector implements Membership {
    * supplies the names.
    */
   #members: readonly NodeName[] = [];
+  /** Set in idle mode, with the state of the peers at its start. */
+  #idle: { readonly ring: IdleRing; readonly view: PeerView } | null = null;
+  /** When this node last had a reason to stay out of idle mode. */
+  #busyAtMs: MonotonicMs;
+  #alarmUntilMs: MonotonicMs = Number.NEGATIVE_INFINITY;
+  #expectsAllFromMs: MonotonicMs = Number.NEGATIVE_INFINITY;
 
   constructor(config: MembershipConfig, self: MembershipSelf, nowMs: MonotonicMs) {
     const { beatIntervalMs, deadTimeMs } = config;
@@ -127,8 +125,8 @@ class FailureDetector implements Membership {
     this.#tickMs = config.tickMs ?? beatIntervalMs / 4;
     this.#health = new SelfHealth({ tickMs: this.#tickMs, beatIntervalMs, deadTimeMs });
     this.#isolation = new Isolation(config, nowMs);
-    this.#links = config.links;
-    this.#linkSchedule = new LinkSchedule(config);
+    this.#sender = new HeartbeatSender(config, self);
+    this.#busyAtMs = nowMs;
     this.#voters = config.voters;
     this.#isBootstrapped = config.founded ?? true;
     this.#peers = this.#peersOf([...config.voters, ...(config.learners ?? [])]);
@@ -138,11 +136,23 @@ class FailureDetector implements Membership {
     return this.#nextTickMs;
   }
 
+  get isIdle(): boolean {
+    return this.#idle !== null;
+  }
+
+  get expectsAllFromMs(): MonotonicMs {
+    return this.isIdle ? Number.POSITIVE_INFINITY : this.#expectsAllFromMs;
+  }
+
   step(input: MembershipInput): readonly MembershipEffect[] {
     // After a pause, buffered input may arrive before the overdue tick, so account for the pause
     // first.
     if (input.kind !== "tick" && this.#health.isBehind(input.nowMs)) this.#onTick(input.nowMs);
+    const isRoutine = input.kind === "tick" || input.kind === "beat" || input.kind === "progress";
+    if (!isRoutine) this.#wake(input.nowMs);
     switch (input.kind) {
+      case "wake":
+        break;
       case "tick":
         this.#onTick(input.nowMs);
         break;
@@ -150,7 +160,8 @@ class FailureDetector implements Membership {
         this.#onBeat(input.beat, input.link, input.nowMs);
         break;
       case "progress":
-        this.#progress.note(input.part, input.diskWaitMs ?? 0, input.nowMs);
+        this.#progress.note(input.part, input.diskWaitMs ?? 0, input.nowMs, input.isIdle);
+        if (!this.#progress.isIdle(input.nowMs)) this.#wake(input.nowMs);
         break;
       case "partEnded":
         this.#progress.ended(input.part);
@@ -163,7 +174,7 @@ class FailureDetector implements Membership {
         this.#onRoster(input);
         break;
       case "links":
-        this.#links = input.links;
+        this.#sender.links = input.links;
         for (const peer of this.#peers.values()) peer.useLinks(input.links);
         this.#reportDue = true;
         this.#sendAtOnce(input.nowMs);
@@ -185,15 +196,8 @@ class FailureDetector implements Membership {
 
   report(nowMs: MonotonicMs): MembershipReport {
     const { node } = this.#config;
-    const { suspicionsValidFromMs } = this.#health;
     this.#reportSequence += 1;
-    const { connectedQuorum, peers } = reportPeers({
-      node,
-      voters: this.#voters,
-      peers: [...this.#peers.values()],
-      nowMs,
-      suspicionsValidFromMs,
-    });
+    const { connectedQuorum, peers } = this.#idle?.view ?? this.#peerView(nowMs);
     const strangers = this.#unknownPeers.present(nowMs);
     const diskWaitMs = this.#progress.diskWaitMs(nowMs);
     return {
@@ -204,13 +208,24 @@ class FailureDetector implements Membership {
       peers,
       ...(strangers.length === 0 ? {} : { strangers }),
       ...(diskWaitMs === 0 ? {} : { diskWaitMs }),
+      ...(this.isIdle ? { isIdle: true } : {}),
     };
+  }
+
+  #peerView(nowMs: MonotonicMs): PeerView {
+    return reportPeers({
+      node: this.#config.node,
+      voters: this.#voters,
+      peers: [...this.#peers.values()],
+      nowMs,
+      suspicionsValidFromMs: this.#health.suspicionsValidFromMs,
+    });
   }
 
   /** Builds the peer map, keeping the state of peers that are already known. */
   #peersOf(members: readonly NodeName[]): ReadonlyMap<NodeName, Peer> {
     const { node, beatIntervalMs, deadTimeMs } = this.#config;
-    const links = this.#links;
+    const { links } = this.#sender;
     const self = { node, session: this.#self.session };
     const others = members.filter((member) => member !== node).sort();
     return new Map(
@@ -243,6 +258,8 @@ class FailureDetector implements Membership {
     const limitMs = this.#config.deadTimeMs + this.#health.graceMs;
     if (pausedMs > 0) this.#progress.excludePause(pausedMs, nowMs);
     this.#isolation.tick(pausedMs, nowMs);
+    if (this.#idle !== null) this.#tickRing(this.#idle.ring, pausedMs, nowMs);
+    if (this.isIdle) return;
     let changed = false;
     for (const peer of this.#peers.values()) {
       if (pausedMs > 0) peer.excludePause(pausedMs, nowMs);
@@ -251,6 +268,8 @@ class FailureDetector implements Membership {
       const known = peer.expireNewBoot(nowMs, limitMs);
       this.#reportDue ||= suspicion || links || known;
     }
+    if (!this.#mayIdle(nowMs)) this.#busyAtMs = nowMs;
+    if (this.#areAllReady(nowMs)) return this.#enterIdleMode(nowMs);
     if (nowMs >= this.#nextBeatMs) {
       const { beatIntervalMs } = this.#config;
       this.#nextBeatMs += beatIntervalMs;
@@ -260,6 +279,61 @@ class FailureDetector implements Membership {
       this.#sendRound(nowMs, { isRegular: true });
     } else if (changed) this.#sendAtOnce(nowMs);
     this.#nextTickMs = this.#planTick(nowMs);
+  }
+
+  #mayIdle(nowMs: MonotonicMs): boolean {
+    if (!this.#progress.isIdle(nowMs) || this.#leaving || this.#pausing) return false;
+    if (this.#health.graceMs > this.#config.beatIntervalMs) return false;
+    if (this.#unknownPeers.present(nowMs).length > 0) return false;
+    return isFullyConnected(this.#config, [...this.#peers.values()], nowMs);
+  }
+
+  #mode(nowMs: MonotonicMs): Beat["mode"] {
+    if (this.isIdle) return "idle";
+    if (nowMs < this.#alarmUntilMs) return "alarm";
+    return nowMs - this.#busyAtMs > this.#config.deadTimeMs ? "ready" : undefined;
+  }
+
+  #areAllReady(nowMs: MonotonicMs): boolean {
+    if (this.#mode(nowMs) !== "ready") return false;
+    return [...this.#peers.values()].every(({ latest }) => allowsIdleMode(latest));
+  }
+
+  #enterIdleMode(nowMs: MonotonicMs): void {
+    const ring = new IdleRing(this.#config, [...this.#peers.values()], nowMs);
+    this.#idle = { ring, view: this.#peerView(nowMs) };
+    this.#sendRound(nowMs);
+    this.#reportDue = true;
+    this.#nextTickMs = ring.nextTickMs;
+  }
+
+  #tickRing(ring: IdleRing, pausedMs: number, nowMs: MonotonicMs): void {
+    if (pausedMs > 0) return this.#wake(nowMs);
+    if (ring.isInterrupted(nowMs)) return this.#wake(nowMs, { isAlarm: true });
+    if (!this.#progress.isIdle(nowMs) || ring.hasBrokenPath(nowMs)) return this.#wake(nowMs);
+    const receivers = ring.takeDue(nowMs);
+    if (receivers === "all") this.#sendRound(nowMs);
+    if (receivers === "successor") this.#effects.push(...this.#sender.toSuccessor(ring.successor));
+    this.#nextTickMs = ring.nextTickMs;
+  }
+
+  /**
+   * Ends idle mode, and makes a heartbeat to all peers due, which ends it for them too. After an
+   * alarm, silence counts from the interruption of the ring, so detection takes no longer than
+   * outside idle mode.
+   */
+  #wake(nowMs: MonotonicMs, { isAlarm } = { isAlarm: false }): void {
+    this.#busyAtMs = nowMs;
+    if (!this.isIdle) return;
+    const { beatIntervalMs, deadTimeMs } = this.#config;
+    this.#idle = null;
+    if (isAlarm) this.#alarmUntilMs = nowMs + deadTimeMs;
+    this.#expectsAllFromMs = nowMs - (isAlarm ? ALARM_INTERVALS : 1) * beatIntervalMs;
+    for (const peer of this.#peers.values()) peer.assumeHeardAt(this.#expectsAllFromMs);
+    this.#sender.useAllLinksNext();
+    this.#nextBeatMs = nowMs;
+    this.#nextTickMs = nowMs;
+    this.#reportDue = true;
   }
 
   /**
@@ -293,6 +367,8 @@ class FailureDetector implements Membership {
     )
       return;
     const peer = this.#peers.get(beat.from);
+    if (this.isIdle && (beat.session !== peer?.session || !allowsIdleMode(beat)))
+      this.#wake(nowMs, { isAlarm: beat.mode === "alarm" });
     if (peer === undefined) {
       this.#reportDue ||= this.#unknownPeers.noteSender(beat.from, nowMs);
       return;
@@ -300,6 +376,12 @@ class FailureDetector implements Membership {
     const { heard, echo, latest, latestAtMs, upLinks, mayHaveRestarted } = peer;
     const reception = peer.receive(beat, link, nowMs);
     if (reception === "counted") this.#isolation.onHeard(this.#peers.values(), nowMs);
+    if (peer.upLinks !== upLinks) this.#wake(nowMs);
+    if (this.#idle !== null) {
+      if (reception === "counted") this.#idle.ring.onHeartbeat(peer, nowMs);
+      this.#nextTickMs = this.#idle.ring.nextTickMs;
+      return;
+    }
     if (reception === "learned" || peer.heard !== heard || peer.echo !== echo)
       this.#sendAtOnce(nowMs);
     if (peer.heard !== heard || peer.upLinks !== upLinks) this.#reportDue = true;
@@ -331,34 +413,17 @@ class FailureDetector implements Membership {
     return suspects.filter((peer) => !this.#isolation.explainsSilence(peer, nowMs));
   }
 
-  /** Sends one heartbeat per link, with the same content for all peers. */
   #sendRound(nowMs: MonotonicMs, { isRegular } = { isRegular: false }): void {
-    this.#beatSequence += 1;
     const peers = [...this.#peers.values()];
     const suspects = this.#suspectsToSend(peers, nowMs);
-    const content = {
-      clusterId: this.#config.clusterId,
-      from: this.#config.node,
-      ...this.#self,
-      sequence: this.#beatSequence,
-      echoes: Object.fromEntries(
-        peers.flatMap(({ node, echo }) => (echo === null ? [] : [[node, echo]])),
-      ),
-      hears: peers.filter(({ heard }) => heard).map(({ node }) => node),
-      suspects: suspects.map(({ node }) => node),
-      suspectedLives: Object.fromEntries(
-        suspects.flatMap(({ node, bootId }) => (bootId === null ? [] : [[node, bootId]])),
-      ),
+    const mode = this.#mode(nowMs);
+    const status = {
       progress: this.#progress.at(nowMs),
       state: this.#leaving ? "leaving" : "up",
       ...(this.#pausing ? { pauseMs: RESTART_MS_MAX } : {}),
+      ...(mode === undefined ? {} : { mode }),
     } as const;
-    for (const link of this.#links) {
-      const linkSequence = this.#linkSchedule.next(link, { isRegular, peers, nowMs });
-      if (linkSequence === null) continue;
-      const beat: Beat = { ...content, link, linkSequence };
-      for (const { node } of peers) this.#effects.push({ kind: "sendBeat", to: node, link, beat });
-    }
+    this.#effects.push(...this.#sender.toAll({ peers, suspects, status, isRegular, nowMs }));
   }
 
   /**

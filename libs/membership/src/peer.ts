@@ -82,6 +82,7 @@ export class Peer {
   #proxy: { session: SessionId; sequence: number } | null = null;
   #heardAtMs: MonotonicMs | null = null;
   #silentSinceMs: MonotonicMs | null = null;
+  #lostAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #suspected = false;
   #latest: Beat | null = null;
   #latestAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
@@ -151,6 +152,11 @@ export class Peer {
     return this.#mayHaveRestarted;
   }
 
+  /** When a heartbeat from the peer was last found to be lost. */
+  get lostAtMs(): MonotonicMs {
+    return this.#lostAtMs;
+  }
+
   get suspected(): boolean {
     return this.#suspected;
   }
@@ -198,6 +204,28 @@ export class Peer {
     return this.heard && this.upLinks > 0;
   }
 
+  /** True if the peer is reachable on every link that it has used, and has not just started. */
+  get isSteady(): boolean {
+    for (const { heardAtMs, up } of this.#linkStates.values())
+      if (heardAtMs !== null && !up) return false;
+    return this.heard && !this.isNewBoot && !this.#mayHaveRestarted;
+  }
+
+  /** Returns since when the quietest working link has been silent, apart from `ignored` links. */
+  oldestHeartbeatMs(ignored: readonly LinkName[]): MonotonicMs {
+    let oldestMs = Number.POSITIVE_INFINITY;
+    for (const [link, { heardAtMs }] of this.#linkStates)
+      if (heardAtMs !== null && !ignored.includes(link)) oldestMs = Math.min(oldestMs, heardAtMs);
+    return oldestMs;
+  }
+
+  /** Discounts the silence before `atMs`, because no heartbeats were due in idle mode. */
+  assumeHeardAt(atMs: MonotonicMs): void {
+    const later = (knownMs: MonotonicMs | null): MonotonicMs | null =>
+      knownMs === null ? null : Math.max(knownMs, atMs);
+    this.#moveTimes(later);
+  }
+
   receive(beat: Beat, link: LinkName, nowMs: MonotonicMs): Reception {
     const linkState = this.#linkStates.get(link);
     if (linkState === undefined || this.#retired.has(beat.session)) return "ignored";
@@ -205,18 +233,22 @@ export class Peer {
     const echoed = beat.echoes[self.node] === self.session;
     if (beat.state === "daemon-down")
       return echoed && this.#acceptProxy(beat, nowMs) ? "counted" : "ignored";
+    const isShort = beat.mode === "ring";
+    if (isShort && (!echoed || beat.session !== this.#session)) return "ignored";
     if (!echoed) return this.#learn(beat.session, nowMs);
     if (beat.session !== this.#session) this.#adopt(beat, nowMs);
     if (beat.sequence <= linkState.sequence) return "ignored";
-    linkState.lost += lostBetween(linkState, beat);
+    const lost = lostBetween(linkState, beat);
+    linkState.lost += lost;
+    if (lost > 0) this.#lostAtMs = nowMs;
     linkState.sequence = beat.sequence;
-    linkState.linkSequence = beat.linkSequence ?? null;
+    if (!isShort) linkState.linkSequence = beat.linkSequence ?? null;
     linkState.heardAtMs = nowMs;
     linkState.up = true;
     this.#heardAtMs = nowMs;
     this.#suspected = false;
     this.#mayHaveRestarted = false;
-    if (this.#latest === null || beat.sequence > this.#latest.sequence) {
+    if (this.#latest === null || (!isShort && beat.sequence > this.#latest.sequence)) {
       this.#latest = beat;
       this.#latestAtMs = nowMs;
     }
@@ -239,6 +271,10 @@ export class Peer {
   excludePause(pausedMs: number, nowMs: MonotonicMs): void {
     const later = (atMs: MonotonicMs | null): MonotonicMs | null =>
       atMs === null ? null : Math.max(atMs, Math.min(atMs + pausedMs, nowMs));
+    this.#moveTimes(later);
+  }
+
+  #moveTimes(later: (atMs: MonotonicMs | null) => MonotonicMs | null): void {
     this.#heardAtMs = later(this.#heardAtMs);
     this.#silentSinceMs = later(this.#silentSinceMs);
     this.#newBootSinceMs = later(this.#newBootSinceMs);

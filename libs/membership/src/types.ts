@@ -81,6 +81,14 @@ export interface Beat {
    * identity and `echoes`.
    */
   readonly state: "up" | "leaving" | "daemon-down";
+  /**
+   * The sender's part in idle mode (idle-ring.ts). Absent if the sender needs all heartbeats.
+   * - `alarm`: the same, and idle mode has just ended because the ring was interrupted.
+   * - `ready`: the sender enters idle mode once all its peers are ready too.
+   * - `idle`: the sender is in idle mode.
+   * - `ring`: the same, in a short heartbeat that has no node lists and no progress.
+   */
+  readonly mode?: "alarm" | "ready" | "idle" | "ring";
 }
 
 export interface LinkReport {
@@ -151,6 +159,8 @@ export interface MembershipReport {
    * Absent if neither is blocked.
    */
   readonly diskWaitMs?: number;
+  /** Set in idle mode. `peers` then stays as it was when the mode began. */
+  readonly isIdle?: true;
   /** The state of the cluster key and its rotation. Older versions omit it. */
   readonly key?: KeyReport;
   /** Recent heartbeat gaps and scheduling delays. Absent if none are recorded. */
@@ -165,6 +175,14 @@ export interface KeyReport extends KeyRolloutReport {
   readonly id: string;
   /** Time since the cluster key was changed. Null unless the previous key is still accepted. */
   readonly formerMs: number | null;
+}
+
+/** The identity of this process: its node's boot id and a random session id chosen at startup. */
+export interface MembershipSelf {
+  readonly bootId: BootId;
+  readonly session: SessionId;
+  /** The Quorate version, if known. */
+  readonly version?: string;
 }
 
 export interface MembershipConfig {
@@ -215,7 +233,11 @@ export type MembershipInput =
        * How long the service has been blocked on a disk write. Absent or 0 if it is not blocked.
        */
       readonly diskWaitMs?: number;
+      /** True if the policy-engine allows idle mode. */
+      readonly isIdle?: boolean;
     }
+  /** Ends idle mode, and prevents it for one dead time. */
+  | { readonly kind: "wake"; readonly nowMs: MonotonicMs }
   /** A local service's process has exited. The service manager is expected to restart it. */
   | {
       readonly kind: "partEnded";

@@ -7,6 +7,7 @@
  * - consensus/local-store.ts: this store's identity and member list
  * - consensus/cluster-discovery.ts: finding or bootstrapping a cluster
  * - consensus/raft-driver.ts: Raft
+ * - consensus/hibernation.ts: idle mode
  * - consensus/replica-maintenance.ts: snapshots and replica comparison
  * - requests/client-requests.ts: client writes and reads
  * - dc/dc.ts: the DC, on the leader only
@@ -25,6 +26,7 @@ import {
 import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
+import { Hibernation } from "./consensus/hibernation.ts";
 import { RaftDriver } from "./consensus/raft-driver.ts";
 import { Dc } from "./dc/dc.ts";
 import { PauseRenewals } from "./dc/view/pause-renewals.ts";
@@ -94,6 +96,7 @@ export class Engine {
    * also work while the disk is stalled.
    */
   readonly leases: LeaseQuorum;
+  readonly hibernation: Hibernation;
   /**
    * The configuration. The engine's components share this object, so that they see the changes that
    * the `list` method makes.
@@ -175,6 +178,7 @@ export class Engine {
     const twoNode = new TwoNodeMode({ ...shared, allowances, stores: this.#stores });
     this.#twoNode = twoNode;
     this.leases = new LeaseQuorum({ ...shared, twoNode });
+    this.hibernation = new Hibernation({ ...shared, hasWork: (nowMs) => this.#hasWork(nowMs) });
     this.#intake = new Intake({
       ...shared,
       twoNode,
@@ -346,11 +350,20 @@ export class Engine {
       this.#collect();
       if (this.#isMemberListSettled) this.#intake.forward(this.#twoNode.dcCommands(time), time);
     }
+    this.hibernation.afterStep(time.nowMs);
     return this.#out.takeEffects(); // the first step also returns the constructor's effects
   }
 
+  #hasWork(nowMs: number): boolean {
+    if (this.#intake.hasPending || this.electorate.learners.length > 0) return true;
+    return this.#observations.leads && !this.#dc.isSettled(nowMs);
+  }
+
   #take(input: EngineInput, time: Time): void {
+    this.hibernation.onInput(input, time.nowMs);
     switch (input.kind) {
+      case "membershipDown":
+        return;
       case "tick":
         return this.#tick(time);
       case "packet":
@@ -433,8 +446,10 @@ export class Engine {
     this.#warnOfList();
     this.#twoNode.tick(nowMs);
     const mayCampaign = this.#mayCampaign(nowMs);
-    this.#consensus.tick(mayCampaign);
-    for (const alarm of this.#staleStore.announce(time, this.#twoNode.peer))
+    const { skipsRaftTicks, isHibernating, quietMs } = this.hibernation;
+    if (!skipsRaftTicks) this.#consensus.tick(mayCampaign);
+    const idleMs = isHibernating ? quietMs : 0;
+    for (const alarm of this.#staleStore.announce(time, this.#twoNode.peer, idleMs))
       this.#intake.add(alarm.requestId, alarm, nowMs);
     this.#reportOutages(time);
     this.#consensus.proposeAgain(this.#observations.leads);
@@ -444,7 +459,7 @@ export class Engine {
     this.#intake.expire(time);
     this.#intake.askToRead(nowMs);
     if (this.#observations.leads) this.#lead(time);
-    this.#dc.tick(time);
+    this.#dc.tick(time, { isHibernating });
     for (const message of this.#dc.leading
       ? this.#devices.newWarnings(this.replica.cib, nowMs)
       : []) {

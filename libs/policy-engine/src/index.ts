@@ -163,3 +163,4 @@ export { evaluateReadiness } from "./explain/readiness.ts";
 export type { ReadinessInput, Votes } from "./explain/readiness.ts";
 export { namesText } from "./explain/readiness-report.ts";
 export type { NodeReadiness, Obstacle, Readiness, Verdict } from "./explain/readiness-report.ts";
+export { Hibernation } from "./consensus/hibernation.ts";

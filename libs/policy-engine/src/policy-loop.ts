@@ -12,6 +12,7 @@ import {
   type LogIndex,
   type NodeName,
   QuorateError,
+  Ticker,
   type Timers,
   type Written,
   isQuorateError,
@@ -66,6 +67,8 @@ export interface PolicyPorts {
   readonly reboot: (why: string) => void;
   /** Called when the Raft role, term or leader changes. */
   readonly onStatus: (status: Of<"raftStatus">["status"]) => void;
+  /** Called when `engine.hibernation.isIdle` changes. */
+  readonly onIdleChange?: () => void;
   /** Restarts the engine from its stored state. */
   readonly beginAgain: () => void;
   readonly onCrash: (error: unknown) => void;
@@ -97,6 +100,8 @@ type OnOutcome = (outcome: CommandOutcome) => void;
  */
 const INPUTS_MAX = 20_000;
 const REQUESTS_MAX = 1_000;
+/** The tick interval in idle mode. The engine takes a gap of 500 ms for a pause of its process. */
+const IDLE_TICK_MS = 250;
 
 export class PolicyLoop {
   readonly engine: Engine;
@@ -109,7 +114,8 @@ export class PolicyLoop {
   #latestReport: MembershipReport | null = null;
   /** The callbacks of pending requests, by request id. */
   readonly #asking = new Map<string, OnOutcome>();
-  #stopTicks = (): void => {};
+  readonly #ticker: Ticker;
+  #isIdle = false;
   readonly #send = (to: NodeName, packet: Packet): void => this.#ports.nodes.send(to, packet);
 
   constructor(
@@ -123,11 +129,13 @@ export class PolicyLoop {
     this.#restoredIndex = restoredIndex;
     const { timers } = ports;
     this.#diskWait = new DiskWait(timers);
+    this.#ticker = new Ticker(timers, () => this.post({ kind: "tick" }));
     this.#loop = new CoreLoop({
       step: (inputs) => {
         const effects = stepper.step(inputs, { nowMs: timers.nowMs(), wallMs: timers.wallMs() });
         for (const effect of effects)
           if (effect.kind === "events") this.outbox.withhold(effect.events);
+        this.#followIdleMode();
         return effects;
       },
       isPending: () => stepper.pending,
@@ -141,7 +149,7 @@ export class PolicyLoop {
   }
 
   start(): void {
-    this.#stopTicks = this.#ports.timers.every(this.#tickMs, () => this.post({ kind: "tick" }));
+    this.#ticker.start(this.#tickMs);
   }
 
   /** How long a stalled disk write has blocked the loop, or 0 if no write is stalled. */
@@ -164,6 +172,7 @@ export class PolicyLoop {
   post(input: EngineInput): void {
     switch (input.kind) {
       case "tick":
+      case "membershipDown":
         return this.#loop.postLatest(input.kind, input);
       case "membership":
         this.#latestReport = input.report;
@@ -235,7 +244,7 @@ export class PolicyLoop {
 
   /** Stops accepting inputs. After `onStopped` is called, the store may be closed. */
   stop(onStopped: () => void): void {
-    this.#stopTicks();
+    this.#ticker.stop();
     this.#loop.stop();
     this.#loop.onceIdle(onStopped);
   }
@@ -243,6 +252,14 @@ export class PolicyLoop {
   /** Stops at once, as if the process had crashed. */
   abandon(): void {
     this.#loop.abandon();
+  }
+
+  #followIdleMode(): void {
+    const { isIdle, isHibernating } = this.engine.hibernation;
+    this.#ticker.setPeriod(Math.max(this.#tickMs, isHibernating ? IDLE_TICK_MS : 0));
+    if (isIdle === this.#isIdle) return;
+    this.#isIdle = isIdle;
+    this.#ports.onIdleChange?.();
   }
 
   #perform(effect: Exclude<EngineEffect, PersistEffect>): void {

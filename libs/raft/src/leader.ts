@@ -105,6 +105,12 @@ function isIdle({ log }: RaftState, { followers, reads, transfer }: LeaderState)
   );
 }
 
+export function isQuiescent(state: RaftState): boolean {
+  const { roleState } = state;
+  if (roleState.role !== "leader" || !isIdle(state, roleState)) return false;
+  return [...roleState.followers.keys()].every((node) => isUpToDate(state, node));
+}
+
 /** True if a majority has answered a message sent less than `electionTicks` ago. */
 export function leaseHeld(state: RaftState, roleState: LeaderState): boolean {
   return roleState.ticks - answeredByMajority(state, roleState) < state.config.electionTicks;

@@ -31,7 +31,15 @@ import { type LogIndex, type NodeName, Prng, assert } from "@quorate/core";
 import { markStale } from "./stale-store.ts";
 import { campaignOnRequest, endLeaseOf, tickElection } from "./election.ts";
 import { commitLikePeer, commitReceived } from "./inferred-commit.ts";
-import { beginTransfer, isUpToDate, leaseHeld, propose, replicate, tickLeader } from "./leader.ts";
+import {
+  beginTransfer,
+  isQuiescent,
+  isUpToDate,
+  leaseHeld,
+  propose,
+  replicate,
+  tickLeader,
+} from "./leader.ts";
 import { RaftLog } from "./log.ts";
 import { changeMembers } from "./members.ts";
 import { requestReadIndex } from "./read-index.ts";
@@ -67,6 +75,8 @@ export interface Raft {
    * lags by at most `inFlightMax` entries.
    */
   isUpToDate(node: NodeName): boolean;
+  /** True if this node is the leader, has nothing to send, and all followers are responsive. */
+  isQuiescent(): boolean;
   /**
    * Returns null for an index outside the log. The term of the last compacted entry is still known.
    */
@@ -124,6 +134,7 @@ export function createRaft(config: RaftConfig, stored: StoredState, seed: number
     entry: (index) => state.log.entry(index),
     lastIndex: () => state.log.lastIndex,
     isUpToDate: (node) => isUpToDate(state, node),
+    isQuiescent: () => isQuiescent(state),
     termAt: (index) => state.log.termAt(index),
   };
 }

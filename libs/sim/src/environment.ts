@@ -48,6 +48,7 @@ export interface Environment {
   readonly monitoredDevices: boolean;
   /** If true, the policy-engines run their background tasks and send proxy heartbeats. */
   readonly backgroundTasks: boolean;
+  readonly idleMode: boolean;
   /** The problems that nodes find on their own machines. */
   readonly ownProblems: ReadonlyMap<NodeName, readonly Finding[]>;
 

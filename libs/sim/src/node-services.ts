@@ -234,6 +234,7 @@ export class NodeServices {
             this.#toMembership((loop) => loop.seed(members));
           },
           executeLocal: (operation) => this.#executeLocal(operation),
+          onIdleChange: () => this.#reportProgress(),
           isMembershipResponsive: () => this.membership?.process.isSuspended === false,
         });
         return {
@@ -299,8 +300,9 @@ export class NodeServices {
     const engine = this.#node.reachableEngine;
     const diskWaitMs = this.#executorProgress;
     this.#executorProgress = null;
+    const isIdle = engine?.engine?.hibernation.isIdle;
     if (engine !== null)
-      this.#toMembership((loop) => loop.progress("policyEngine", engine.loop?.diskWaitMs));
+      this.#toMembership((loop) => loop.progress("policyEngine", engine.loop?.diskWaitMs, isIdle));
     if (diskWaitMs !== null) this.#toMembership((loop) => loop.progress("executor", diskWaitMs));
   }
 
@@ -327,7 +329,7 @@ export class NodeServices {
     const { executor } = this;
     executor?.process.do(() => {
       this.#setQuorum(report.connectedQuorum);
-      executor.loop.quorum(report.connectedQuorum);
+      executor.loop.quorum(report.connectedQuorum, report.isIdle);
     });
   }
 

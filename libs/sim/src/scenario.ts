@@ -1,6 +1,7 @@
 /** Runs one seed: starts a cluster, injects faults, heals them, and checks convergence. */
 import { Prng } from "@quorate/core";
 import { converge } from "./checks/converge.ts";
+import { awaitIdleMode } from "./checks/idle-mode.ts";
 import { Violation } from "./checks/violation.ts";
 import { Administrator } from "./faults/administrator.ts";
 import { breakOneConfig } from "./faults/bad-config.ts";
@@ -64,6 +65,10 @@ export interface ScenarioOptions {
    * fifth of the runs of two nodes whose profile is chosen at random.
    */
   readonly sbd?: boolean;
+  /** Allows idle mode, and starts the faults once the cluster is idle. Default: no. */
+  readonly idleMode?: boolean;
+  /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
+  readonly nodes?: number;
 }
 
 const FAULTS_MS = 30_000;
@@ -93,6 +98,8 @@ function play({
   backgroundTasks: tasksWanted,
   twoNodes = wanted === "failover" || wanted === "takeover",
   sbd: sbdWanted,
+  idleMode = false,
+  nodes: sizeWanted,
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
@@ -104,7 +111,7 @@ function play({
   const isDirected = profile === "failover" || profile === "takeover";
   const sbd = sbdWanted ?? (wanted === "sbd" || drawsSbd);
   const size = 3 + 2 * shape.below(2);
-  const nodes = twoNodes ? 2 : size;
+  const nodes = twoNodes ? 2 : (sizeWanted ?? size);
   const devicePrng = new Prng(seed ^ 0xde_71ce);
   const isFrail = (): boolean => FRAIL_DEVICES.has(profile) && devicePrng.below(3) === 0;
   const toleranceMs = pauseToleranceMs ?? drawTolerance(new Prng(seed ^ 0x70_1e7));
@@ -115,6 +122,7 @@ function play({
   const world = new World({
     seed,
     backgroundTasks,
+    idleMode,
     twoNodes,
     sbd,
     nodes,
@@ -154,6 +162,8 @@ function play({
     for (const node of world.nodes.values())
       world.queue.after(shape.below(1_500), () => node.powerOn());
     world.run(4_000 + shape.below(4_000));
+    // A watchdog renews its lease through Raft, which keeps the cluster awake
+    if (idleMode && !world.watchdogs) awaitIdleMode(world);
     const clients = new Clients(world, new Prng(seed ^ 0xc11e));
     let administrator: Administrator | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);

@@ -75,6 +75,8 @@ export interface WorldOptions {
    * If true, the policy-engines run their background tasks and send proxy heartbeats. Default: no.
    */
   readonly backgroundTasks?: boolean;
+  /** Whether the nodes allow idle mode. Default: no. */
+  readonly idleMode?: boolean;
   /** Sets the property `two-node`. Default: no. */
   readonly twoNodes?: boolean;
   /**
@@ -120,6 +122,7 @@ export class World implements Environment {
   readonly watchdogs: boolean;
   readonly monitoredDevices: boolean;
   readonly backgroundTasks: boolean;
+  readonly idleMode: boolean;
   readonly ownProblems: Map<NodeName, readonly Finding[]> = new Map();
   /**
    * The trace of the run. Lines are formatted lazily, because most runs pass and never print the
@@ -154,6 +157,7 @@ export class World implements Environment {
     this.sbd = sbd ? new SbdDisks(this.queue, seed) : null;
     this.watchdogs = watchdogs;
     this.backgroundTasks = options.backgroundTasks ?? false;
+    this.idleMode = options.idleMode ?? false;
     this.witnesses = witnesses;
     this.prng = new Prng(seed);
     this.#mutation = mutation;

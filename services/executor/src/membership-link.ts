@@ -21,7 +21,7 @@ import {
 export interface MembershipLink {
   /**
    * Reports that the executor's loop is alive, so that the cluster can detect a hung executor.
-   * Called after each loop step, but the signal is sent to the membership service at most every 500
+   * Called after each loop step, but the signal is sent to the membership service at most every 400
    * ms.
    */
   progress(diskWaitMs: number): void;
@@ -29,7 +29,7 @@ export interface MembershipLink {
 }
 
 const RETRY_MS = 100;
-const PROGRESS_MS = 500;
+const PROGRESS_MS = 400;
 const CALL_TIMEOUT_MS = 1_000;
 
 export function followMembership({
@@ -46,7 +46,7 @@ export function followMembership({
    * process. If null, the signals are sent over gRPC.
    */
   signs: LivenessSignals | null;
-  onQuorum: (connected: boolean) => void;
+  onQuorum: (connected: boolean, isIdleMode: boolean) => void;
   onState: (open: boolean) => void;
 }): MembershipLink {
   const client = createRpcClient(MembershipServiceClient, serviceAddress(run, "membership"));
@@ -54,13 +54,14 @@ export function followMembership({
   let quorum: boolean | null = null;
   let isClosed = false;
   const stream = followStream<WatchResponseProto>({
-    open: () => client.watch({ signIntervalMs: 0, part: partToProto("executor") }),
+    open: () =>
+      client.watch({ signIntervalMs: 0, part: partToProto("executor"), omitSamePeers: true }),
     onMessage: ({ report }) => {
       if (report === undefined || report === null) return;
-      const { connectedQuorum } = membershipReportFromProto(report);
+      const { connectedQuorum, isIdle = false } = membershipReportFromProto(report);
       if (connectedQuorum !== quorum) log.info({ connectedQuorum }, "connected quorum");
       quorum = connectedQuorum;
-      onQuorum(connectedQuorum);
+      onQuorum(connectedQuorum, isIdle);
     },
     onState: (state) => onState(state === "open"),
     retryMs: RETRY_MS,

@@ -181,8 +181,8 @@ async function startExecutor({
     run: config.paths.run,
     log,
     signs: signs ?? null,
-    onQuorum: (connected) => {
-      host.loop.quorum(connected);
+    onQuorum: (connected, isIdleMode) => {
+      host.loop.quorum(connected, isIdleMode);
       if (!connected) clients.markStale();
     },
     onState: (open) => readiness.set("membership", open, "the membership service is not reachable"),

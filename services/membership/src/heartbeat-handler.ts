@@ -86,7 +86,7 @@ export class HeartbeatHandler {
         const report = loop.report();
         return report === null ? null : this.#complete(report);
       },
-      progress: (part, diskWaitMs) => loop.progress(part, diskWaitMs),
+      progress: (part, diskWaitMs, isIdle) => loop.progress(part, diskWaitMs, isIdle),
       partEnded: (part) => {
         // Discard the exited service's last liveness signal, which would otherwise make the service
         // look alive again.
@@ -122,7 +122,7 @@ export class HeartbeatHandler {
   }
 
   onPacket(packet: Uint8Array, link: LinkName): void {
-    const { keys, clusterId } = this.#options;
+    const { keys, clusterId, nearMisses, clock, core } = this.#options;
     const opened = openPacket(packet, keys.ring, this.#reader);
     if (!opened.ok) {
       const isOtherKeyCopy = opened.why === "signature" && keys.isOtherKeyCopy(packet);
@@ -132,7 +132,7 @@ export class HeartbeatHandler {
     if (beat.clusterId !== clusterId) return this.#drops.count(link, "cluster");
     if (beat.link !== link) return this.#drops.count(link, "link");
     if (isCurrent) keys.noteCurrentKey(beat.from);
-    this.#options.nearMisses.onBeat(beat, this.#options.clock.nowMs());
+    nearMisses.onBeat(beat, clock.nowMs(), core.expectsAllFromMs);
     this.#loop.onBeat(link, beat);
   }
 
@@ -154,13 +154,16 @@ export class HeartbeatHandler {
    * that they stop whenever heartbeats stop.
    */
   #onTick(): void {
-    const { signs, clock, nearMisses } = this.#options;
+    const { signs, clock, nearMisses, keys } = this.#options;
     nearMisses.onTick(clock.nowMs());
     this.#drops.flush(clock.nowMs());
+    // A key rotation needs current heartbeats from every member
+    if (keys.ring.ring.former !== null) this.#loop.wake();
     if (signs === null) return;
     signs.signal("membership");
     for (const part of PARTS)
-      if (signs.hasSignalled(part)) this.#loop.progress(part, signs.diskWaitMs(part));
+      if (signs.hasSignalled(part))
+        this.#loop.progress(part, signs.diskWaitMs(part), signs.isIdle(part));
   }
 
   async #flush(): Promise<void> {

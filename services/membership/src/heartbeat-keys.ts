@@ -100,8 +100,9 @@ export async function openHeartbeatKeys(options: {
       rollout.noteUnknownKey(sender.from, nowMs);
       return heard.has(sender.from);
     },
-    report({ peers }) {
+    report({ peers, isIdle }) {
       const nowMs = clock.nowMs();
+      if (isIdle === true) rollout.renew(nowMs);
       members = new Set(peers.map(({ node }) => node));
       const alive = peers.filter(({ state }) => state === "alive" || state === "leaving");
       heard = new Set(alive.map(({ node }) => node));

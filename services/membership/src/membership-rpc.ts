@@ -41,6 +41,7 @@ export interface MembershipRpcOptions {
   readonly progress: (
     part: Extract<MembershipInput, { kind: "progress" }>["part"],
     diskWaitMs: number,
+    isIdle: boolean,
   ) => void;
   readonly partEnded: (part: Extract<MembershipInput, { kind: "partEnded" }>["part"]) => void;
   readonly seed: (members: readonly NodeName[]) => void;
@@ -64,16 +65,17 @@ export function createMembershipRpc({
   leave,
   log,
 }: MembershipRpcOptions): MembershipRpc {
-  const watchers = new Set<RpcStream<WatchResponseProto>>();
+  const watchers = new Map<RpcStream<WatchResponseProto>, { readonly omitsSamePeers: boolean }>();
+  let publishedPeers: MembershipReport["peers"] | null = null;
   let ending = false;
   const implementation = {
     watch: rpcStreamHandler<WatchRequestProto, WatchResponseProto>(
-      ({ signIntervalMs, part }, stream) => {
+      ({ signIntervalMs, part, omitSamePeers }, stream) => {
         if (ending) return stream.end();
         const watcher = watcherFromProto(part);
         const report = present();
         if (report !== null) stream.send({ report: membershipReportToProto(report) });
-        watchers.add(stream);
+        watchers.set(stream, { omitsSamePeers: omitSamePeers === true });
         stream.onClose(() => {
           watchers.delete(stream);
           if (watcher !== null && !ending) partEnded(watcher);
@@ -84,8 +86,8 @@ export function createMembershipRpc({
       { log, backlogMax: BACKLOG_MAX },
     ),
     reportProgress: rpcHandler<ReportProgressRequestProto, ReportProgressResponseProto>(
-      ({ part, diskWaitMs }) => {
-        progress(partFromProto(part), diskWaitMs);
+      ({ part, diskWaitMs, isIdle }) => {
+        progress(partFromProto(part), diskWaitMs, isIdle === true);
         return {};
       },
       log,
@@ -102,15 +104,25 @@ export function createMembershipRpc({
   return {
     service: { definition: MembershipServiceService, implementation },
     publish(report) {
-      if (watchers.size === 0) return;
-      const message = { report: membershipReportToProto(report) };
-      for (const watcher of watchers) watcher.send(message);
+      const isSame = report.peers === publishedPeers;
+      publishedPeers = report.peers;
+      let whole: WatchResponseProto | undefined;
+      let brief: WatchResponseProto | undefined;
+      for (const [stream, { omitsSamePeers }] of watchers) {
+        if (isSame && omitsSamePeers) stream.send((brief ??= withoutPeers(report)));
+        else stream.send((whole ??= { report: membershipReportToProto(report) }));
+      }
     },
     end() {
       ending = true;
-      for (const watcher of watchers) watcher.end();
+      for (const watcher of watchers.keys()) watcher.end();
     },
   };
+}
+
+/** The size of `peers` grows with the square of the number of nodes. */
+function withoutPeers(report: MembershipReport): WatchResponseProto {
+  return { report: membershipReportToProto({ ...report, peers: [] }), samePeers: true };
 }
 
 /**

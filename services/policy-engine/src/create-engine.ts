@@ -16,6 +16,9 @@ const FIXED = {
   admitProgressMs: 2_000,
 } as const;
 
+/** With slower heartbeats, liveness signals and reports are too rare for idle mode. */
+const IDLE_BEAT_INTERVAL_MS_MAX = 250;
+
 export interface EngineOptions {
   readonly config: QuorateConfig;
   readonly initialCib: string | null;
@@ -48,6 +51,7 @@ function engineConfig(config: QuorateConfig, initialCib: string | null): EngineC
     electionTicks: policyEngine.electionTicks,
     heartbeatTicks: policyEngine.heartbeatTicks,
     claimTimeoutMs: policyEngine.claimTimeoutMs,
+    idleMode: allowsIdleMode(config),
     nodeActionLimit: 2 * availableParallelism(),
     initialDeadTimeMs: policyEngine.initialDeadTimeMs,
     commandDeadTimeMs: membership.commandDeadTimeMs,
@@ -55,4 +59,11 @@ function engineConfig(config: QuorateConfig, initialCib: string | null): EngineC
     beatIntervalMs: membership.beatIntervalMs,
     initialCib,
   };
+}
+
+/** Nodes enter idle mode up to a heartbeat interval apart, which must not cause an election. */
+function allowsIdleMode({ policyEngine, membership }: QuorateConfig): boolean {
+  const { idleMode, electionTicks, tickMs } = policyEngine;
+  const intervalMsMax = Math.min((electionTicks * tickMs) / 4, IDLE_BEAT_INTERVAL_MS_MAX);
+  return idleMode && membership.beatIntervalMs <= intervalMsMax;
 }

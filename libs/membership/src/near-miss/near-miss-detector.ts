@@ -94,18 +94,23 @@ export class NearMissDetector {
     }
   }
 
-  /** Records a received heartbeat, which the caller must have authenticated. */
-  onBeat(beat: Beat, nowMs: MonotonicMs): void {
+  /**
+   * Records a received heartbeat, which the caller must have authenticated. No heartbeat was due
+   * before `expectedFromMs`, because of idle mode.
+   */
+  onBeat(beat: Beat, nowMs: MonotonicMs, expectedFromMs: MonotonicMs = -Infinity): void {
     this.#checkOwnDelay(nowMs);
     const { node, session, beatIntervalMs } = this.#config;
     if (beat.state === "daemon-down" || beat.echoes[node] !== session) return;
     const sender = this.#senders.get(beat.from);
     if (sender?.session !== beat.session) return this.#addSender(beat, nowMs);
     if (beat.sequence <= sender.sequence) return;
-    const durationMs = nowMs - sender.heardAtMs;
+    const idleMs = Math.max(Math.min(expectedFromMs, nowMs) - sender.heardAtMs, 0);
+    const durationMs = nowMs - sender.heardAtMs - idleMs;
     if (durationMs >= GAP_INTERVALS_MIN * beatIntervalMs) {
       this.#recordSilence(beat.from, sender);
-      sender.silence = { durationMs, endedAtMs: nowMs, sequence: sender.sequence, reported: null };
+      const sequence = sender.sequence + Math.round(idleMs / beatIntervalMs);
+      sender.silence = { durationMs, endedAtMs: nowMs, sequence, reported: null };
     }
     sender.sequence = beat.sequence;
     sender.heardAtMs = nowMs;

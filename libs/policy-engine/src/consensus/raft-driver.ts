@@ -53,6 +53,10 @@ export class RaftDriver {
     return this.#raft.lastIndex();
   }
 
+  get isQuiescent(): boolean {
+    return this.#raft.isQuiescent();
+  }
+
   isUpToDate(node: NodeName): boolean {
     return this.#raft.isUpToDate(node);
   }

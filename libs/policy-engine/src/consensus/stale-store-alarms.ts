@@ -7,7 +7,7 @@ import type { HardState } from "@quorate/raft";
 import type { EngineConfig } from "../io/engine-config.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import type { ClusterDiscovery } from "./cluster-discovery.ts";
-import { StaleStores, staleStoreText, whyNotCampaign } from "./stale-store.ts";
+import { REMIND_MS, StaleStores, staleStoreText, whyNotCampaign } from "./stale-store.ts";
 import type { LocalStore } from "./local-store.ts";
 
 export interface StaleStoreAlarmsOptions {
@@ -68,12 +68,18 @@ export class StaleStoreAlarms {
 
   /**
    * Sends the hellos that are due, and returns the alarms to submit. `peer` is the other node in
-   * two-node mode, which gets the hellos even while it has no vote.
+   * two-node mode, which gets the hellos even while it has no vote. `idleMs` is the time
+   * without work in idle mode: no store changes then, so one round of reminders suffices.
    */
-  announce(time: Time, peer: NodeName | null): ReturnType<StaleStores["takeAlarms"]> {
+  announce(
+    time: Time,
+    peer: NodeName | null,
+    idleMs: number,
+  ): ReturnType<StaleStores["takeAlarms"]> {
     const { config, store, observations } = this.#options;
     const isOld = this.#stores.isAnnouncementDue(time.nowMs);
-    if (isOld || (store.isMember && this.#stores.isReminderDue(time.nowMs))) {
+    const reminds = store.isMember && idleMs < 2 * REMIND_MS;
+    if (isOld || (reminds && this.#stores.isReminderDue(time.nowMs))) {
       for (const to of peer === null ? store.electorate.voters : [peer])
         if (to !== config.node) store.sendHello(to, isOld ? { isOld } : {});
     }

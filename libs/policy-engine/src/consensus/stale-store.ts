@@ -18,7 +18,7 @@ const ANNOUNCE_MS = 1_000;
  * How often a follower sends each peer the highest write count that it has seen from that peer.
  * Without these reminders, a peer would get its count back only from the leader.
  */
-const REMIND_MS = 10_000;
+export const REMIND_MS = 10_000;
 /**
  * The maximum number of queued changes (store became stale, store caught up) that wait to become
  * events. Older changes appear only in the node's log.

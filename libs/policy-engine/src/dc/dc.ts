@@ -219,7 +219,15 @@ export class Dc {
     this.#advance(time);
   }
 
-  tick(time: Time): void {
+  /** True if this node is the DC, has no work, and all executors answer. */
+  isSettled(nowMs: MonotonicMs): boolean {
+    if (this.#leading === null || this.#transitions.running) return false;
+    const { planner, executors, viewProposedAtMs } = this.#leading;
+    if (planner.wanted !== null || viewProposedAtMs !== null) return false;
+    return [...executors.links.values()].every((link) => link.isSettled(nowMs));
+  }
+
+  tick(time: Time, { isHibernating }: { isHibernating?: boolean } = {}): void {
     this.#staleReports.step(time.nowMs);
     const gapMs = time.nowMs - (this.#tickedAtMs ?? time.nowMs);
     this.#tickedAtMs = time.nowMs;
@@ -229,7 +237,7 @@ export class Dc {
     const isExcused = (node: NodeName): boolean =>
       this.#allowances.suspect(node) !== null || this.#report?.connectedQuorum === false;
     const heldUpMs = Math.max(gapMs - TICK_GAP_MS_MAX, 0);
-    leading.executors.tick((node) => (isExcused(node) ? gapMs : heldUpMs), time);
+    leading.executors.tick((node) => (isExcused(node) ? gapMs : heldUpMs), time, isHibernating);
     for (const command of leading.deviceRetries.tick(time))
       this.#emit({ kind: "propose", command });
     leading.planner.tick(time);

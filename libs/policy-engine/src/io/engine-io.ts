@@ -53,6 +53,8 @@ export type EngineInput =
   | { readonly kind: "tick" }
   | { readonly kind: "packet"; readonly packet: Packet }
   | { readonly kind: "membership"; readonly report: MembershipReport }
+  /** This node's membership service has exited or hangs. */
+  | { readonly kind: "membershipDown" }
   /** `token` identifies the request that this reply answers. */
   | {
       readonly kind: "executorReply";

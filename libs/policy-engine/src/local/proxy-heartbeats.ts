@@ -4,7 +4,7 @@
  * within the dead time, and stop when a membership process reports again. Peers accept proxy
  * heartbeats only for a limited time, so an unnecessary proxy heartbeat does no harm.
  */
-import type { Log, MonotonicMs, SessionId, Timers } from "@quorate/core";
+import { type Log, type MonotonicMs, type SessionId, Ticker, type Timers } from "@quorate/core";
 import { type Beat, type MembershipReport, daemonDownBeat } from "@quorate/membership";
 
 export interface ProxyConfig {
@@ -24,8 +24,12 @@ export interface ProxyPorts {
   readonly send: (heartbeat: Beat) => void;
   /** True if a membership thread in this process has shown liveness since the last call. */
   readonly pollLiveness: () => boolean;
+  /** Called when the membership service fails in idle mode, which it then cannot end itself. */
+  readonly onDownWhileIdle?: () => void;
 }
 
+/** In idle mode, the membership service is checked once per this many heartbeat intervals. */
+const IDLE_INTERVALS = 2.5;
 const NATS_LINK = "nats";
 /**
  * The membership service counts as hung after this fraction of the dead time without a liveness
@@ -41,7 +45,7 @@ const LOGGED_HEARTBEATS_MIN = 5;
 export class ProxyHeartbeats {
   readonly #config: ProxyConfig;
   readonly #ports: ProxyPorts;
-  readonly #cancelTimer: () => void;
+  readonly #ticker: Ticker;
   #sequence = 0;
   #lastReport: MembershipReport | null = null;
   /**
@@ -54,18 +58,21 @@ export class ProxyHeartbeats {
    */
   #aliveAtMs: MonotonicMs | null = null;
   #sentSinceAlive = 0;
+  /** False if liveness signals arrive as messages, which wake this process anyway. */
+  #isPolled = false;
 
   /** Starts the timer that sends the proxy heartbeats. */
   constructor(config: ProxyConfig, ports: ProxyPorts) {
     this.#config = config;
     this.#ports = ports;
-    this.#cancelTimer = config.natsLink
-      ? ports.timers.every(config.beatIntervalMs, () => this.tick())
-      : () => {};
+    this.#ticker = new Ticker(ports.timers, () => this.tick());
+    if (config.natsLink) this.#ticker.start(config.beatIntervalMs);
   }
 
   onReport(report: MembershipReport): void {
     this.#lastReport = report;
+    const intervals = report.isIdle === true && this.#isPolled ? IDLE_INTERVALS : 1;
+    this.#ticker.setPeriod(Math.round(intervals * this.#config.beatIntervalMs));
     if (this.#aliveAtMs !== null) this.onLivenessSignal();
     this.#sentSinceAlive = 0;
     this.#isDown = false;
@@ -86,13 +93,19 @@ export class ProxyHeartbeats {
     this.#isDown = true;
     this.#aliveAtMs = null;
     if (this.#config.natsLink) this.tick();
+    else if (this.#lastReport?.isIdle === true) this.#ports.onDownWhileIdle?.();
   }
 
   tick(): void {
     const { clusterId, session, deadTimeMs } = this.#config;
-    if (this.#ports.pollLiveness()) this.onLivenessSignal();
+    if (this.#ports.pollLiveness()) {
+      this.#isPolled = true;
+      this.onLivenessSignal();
+    }
     const report = this.#lastReport;
     if (report === null || (!this.#isDown && this.#silentMs < HANG_FRACTION * deadTimeMs)) return;
+    if (report.isIdle === true) this.#ports.onDownWhileIdle?.();
+    this.#ticker.setPeriod(this.#config.beatIntervalMs);
     this.#sequence += 1;
     this.#sentSinceAlive += 1;
     const progress = { policyEngineAgeMs: 0, executorAgeMs: null };
@@ -101,7 +114,7 @@ export class ProxyHeartbeats {
   }
 
   stop(): void {
-    this.#cancelTimer();
+    this.#ticker.stop();
   }
 
   get #silentMs(): number {

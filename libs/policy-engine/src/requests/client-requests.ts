@@ -85,6 +85,10 @@ export class Intake {
     this.#readers = new PendingReads(config.requestTimeoutMs, seed);
   }
 
+  get hasPending(): boolean {
+    return this.#requests.size + this.#readers.size > 0;
+  }
+
   /**
    * Accepts a client's write. If this node is not a member, `outsideWhy` holds the reason and the
    * write is rejected.

@@ -37,6 +37,10 @@ export class PendingReads {
     this.#queryId = firstQueryId;
   }
 
+  get size(): number {
+    return this.#readers.length;
+  }
+
   add(requestId: string, nowMs: MonotonicMs): void {
     const untilMs = nowMs + this.#timeoutMs;
     this.#readers.push({ requestId, untilMs, queryId: null, index: null });

@@ -19,6 +19,10 @@ export class PendingRequests {
     this.#timeoutMs = timeoutMs;
   }
 
+  get size(): number {
+    return this.#waiting.size;
+  }
+
   add(requestId: string, command: Command, nowMs: MonotonicMs): void {
     this.#waiting.set(requestId, {
       command,

@@ -97,6 +97,7 @@ export interface QuorateConfig {
     readonly electionTicks: number;
     readonly heartbeatTicks: number;
     readonly claimTimeoutMs: number;
+    readonly idleMode: boolean;
     readonly initialDeadTimeMs: number;
     readonly initialCib: string | null;
   };
@@ -212,6 +213,7 @@ export const configSchema: z.ZodType<QuorateConfig> = z.strictObject({
       tickMs: integer(5, 1_000).default(50),
       electionTicks: integer(3, 1_000).default(20),
       heartbeatTicks: integer(1, 100).default(2),
+      idleMode: flag().default(true),
       claimTimeoutMs: integer(500, 600_000).default(5_000),
       initialDeadTimeMs: integer(0, 3_600_000).default(60_000),
       initialCib: pathOrNull().default(null),

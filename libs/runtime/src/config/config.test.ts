@@ -66,6 +66,7 @@ test("a minimal file gets every default", () => {
       electionTicks: 20,
       heartbeatTicks: 2,
       claimTimeoutMs: 5_000,
+      idleMode: true,
       initialDeadTimeMs: 60_000,
       initialCib: null,
     },

@@ -80,7 +80,7 @@ function networkFile({
 
 export function startProxyHeartbeats(
   { node, world, session, timers }: EngineProcess,
-  pollLiveness: () => boolean,
+  membership: { readonly pollLiveness: () => boolean; readonly onDownWhileIdle: () => void },
 ): ProxyHeartbeats {
   const times = { beatIntervalMs: BEAT_MS, deadTimeMs: DEAD_MS };
   return new ProxyHeartbeats(
@@ -88,7 +88,7 @@ export function startProxyHeartbeats(
     {
       timers,
       log: node.log,
-      pollLiveness,
+      ...membership,
       send(beat) {
         for (const to of world.names.filter((name) => name !== node.name))
           world.sendBeat(node.name, { kind: "sendBeat", to, link: beat.link, beat });

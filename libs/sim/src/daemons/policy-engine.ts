@@ -53,6 +53,7 @@ export interface EngineNeighbours {
   readonly seed: (members: readonly NodeName[]) => void;
   readonly executeLocal: (operation: Operation) => void;
   readonly isMembershipResponsive: () => boolean;
+  readonly onIdleChange: () => void;
 }
 
 export interface EngineHost extends InstanceHooks, EngineNeighbours {
@@ -176,6 +177,7 @@ export class PolicyEngine {
       schedule: (question) => this.#schedule(question),
       reboot: () => node.reboot(),
       onStatus: () => {},
+      onIdleChange: () => this.process.after(TURN_MS, this.#host.onIdleChange),
       beginAgain: onRestartRequest,
       onCrash: onFailure,
     });
@@ -191,7 +193,10 @@ export class PolicyEngine {
     const { process, session } = this;
     const parts = { node, world, process, session, timers };
     this.#tasks = startBackgroundTasks(parts, loop);
-    this.#proxy = startProxyHeartbeats(parts, this.#host.isMembershipResponsive);
+    this.#proxy = startProxyHeartbeats(parts, {
+      pollLiveness: this.#host.isMembershipResponsive,
+      onDownWhileIdle: () => loop.post({ kind: "membershipDown" }),
+    });
   }
 
   /** Wraps the engine so that the checkers observe each step. */
@@ -362,5 +367,6 @@ function engineConfig(
     initialDeadTimeMs: 8_000,
     claimTimeoutMs: 5_000,
     nodeActionLimit: 4,
+    idleMode: world.idleMode,
   };
 }

@@ -14,6 +14,8 @@ const NAMES = ["a", "b", "c"] as const;
 const KINDS: readonly ChangeKind[] = ["create", "create", "modify", "delete", "swap"];
 const CLIENTS = 3;
 const PAUSE_MS = 5_000;
+/** With idle mode, changes are rarer, so that most faults strike an idle cluster. */
+const IDLE_PAUSE_MS = 50_000;
 /** The id of a cluster property set that only these clients write. */
 const SET = "clients";
 
@@ -36,7 +38,8 @@ export class Clients {
   }
 
   #pause(): void {
-    this.#world.queue.after(1 + this.#prng.below(PAUSE_MS), () => {
+    const pauseMs = this.#world.idleMode ? IDLE_PAUSE_MS : PAUSE_MS;
+    this.#world.queue.after(1 + this.#prng.below(pauseMs), () => {
       if (!this.#isWorking) return;
       // Sometimes two clients act at the same moment
       for (let together = this.#prng.below(3) === 0 ? 2 : 1; together > 0; together--) this.#act();

@@ -1,6 +1,7 @@
 /** Encodes and decodes heartbeats. The sending service signs the bytes separately. */
 import type { Beat, Progress } from "@quorate/membership";
 import {
+  BeatModeProto,
   BeatProto,
   BeatStateProto,
   type ProgressProto,
@@ -29,6 +30,14 @@ const states: EnumTable<Beat["state"], BeatStateProto> = enumTable({
   "daemon-down": BeatStateProto.DAEMON_DOWN,
 });
 
+const MODES = {
+  alarm: BeatModeProto.ALARM,
+  ready: BeatModeProto.READY,
+  idle: BeatModeProto.IDLE,
+  ring: BeatModeProto.RING,
+} as const;
+const MODE_NAMES = Object.keys(MODES) as (keyof typeof MODES)[];
+
 export function encodeHeartbeat(beat: Beat): Uint8Array {
   return encodeWire("Beat", BeatProto, heartbeatToProto(beat));
 }
@@ -55,10 +64,12 @@ export function heartbeatToProto(beat: Beat): BeatProto {
     version: beat.version ?? "",
     progress: progressToProto(beat.progress),
     state: states.toProto(beat.state, at("state")),
+    mode: beat.mode === undefined ? null : MODES[beat.mode],
   };
 }
 
 function heartbeatFromProto(proto: BeatProto): Beat {
+  const mode = MODE_NAMES.find((name) => MODES[name] === proto.mode);
   return {
     clusterId: text(proto.clusterId, at("cluster_id")),
     from: text(proto.from, at("from")),
@@ -76,6 +87,7 @@ function heartbeatFromProto(proto: BeatProto): Beat {
     ...(proto.version === "" ? {} : { version: proto.version }),
     progress: progressFromProto(present(proto.progress, at("progress"))),
     state: states.fromProto(proto.state, at("state")),
+    ...(mode === undefined ? {} : { mode }),
   };
 }
 

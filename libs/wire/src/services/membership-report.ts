@@ -64,6 +64,7 @@ export function membershipReportToProto(report: MembershipReport): MembershipRep
     version: report.version ?? "",
     nearMisses: (report.nearMisses ?? []).map(nearMissToProto),
     diskWaitMs: count(report.diskWaitMs ?? 0, at("disk_wait_ms")),
+    isIdle: report.isIdle ?? null,
   };
 }
 
@@ -87,6 +88,7 @@ export function membershipReportFromProto(
     ...(key === null ? {} : { key: keyFromProto(key) }),
     ...(version === "" ? {} : { version }),
     ...(given.diskWaitMs === 0 ? {} : { diskWaitMs: given.diskWaitMs }),
+    ...(given.isIdle === true ? { isIdle: true } : {}),
   };
 }
 

@@ -31,6 +31,8 @@ import {
 
 export interface LocalServices {
   start(): void;
+  /** Signals to the membership service that this service is alive, and whether it is idle. */
+  reportProgress(): void;
   seed(members: readonly NodeName[]): void;
   executeLocal(operation: Operation): void;
   /** Asks the executor for its recent agent runs. */
@@ -60,6 +62,7 @@ export interface LocalServicesOptions {
    * not blocked.
    */
   readonly diskWaitMs: () => number;
+  readonly isIdle: () => boolean;
 }
 
 export function createLocalServices({
@@ -70,6 +73,7 @@ export function createLocalServices({
   onReport: notifyReport,
   post,
   diskWaitMs,
+  isIdle,
 }: LocalServicesOptions): LocalServices {
   const membership = createRpcClient(
     MembershipServiceClient,
@@ -81,6 +85,7 @@ export function createLocalServices({
   );
   const closers: (() => void)[] = [];
   let members: readonly NodeName[] = [];
+  let peers: MembershipReport["peers"] = [];
 
   function logFailure(what: string, call: Promise<unknown>): void {
     call.catch((error: unknown) =>
@@ -93,9 +98,20 @@ export function createLocalServices({
   };
 
   function onReport(report: MembershipReport): void {
+    peers = report.peers;
     proxy.onReport(report);
     notifyReport(report);
     post({ kind: "membership", report });
+  }
+
+  function reportProgress(): void {
+    if (signs !== null) return signs.signal("policyEngine", diskWaitMs(), isIdle());
+    const request = {
+      part: partToProto("policyEngine"),
+      diskWaitMs: diskWaitMs(),
+      isIdle: isIdle(),
+    };
+    logFailure("progress", unaryCall(membership, "reportProgress", request, CALL_TIMEOUT_MS));
   }
 
   function start(): void {
@@ -104,10 +120,11 @@ export function createLocalServices({
         membership.watch({
           signIntervalMs: signs === null ? config.membership.beatIntervalMs : 0,
           part: partToProto("policyEngine"),
+          omitSamePeers: true,
         }),
-      onMessage: ({ report }) => {
+      onMessage: ({ report, samePeers }) => {
         if (report === undefined || report === null) proxy.onLivenessSignal();
-        else onReport(membershipReportFromProto(report));
+        else onReport({ ...membershipReportFromProto(report), ...(samePeers ? { peers } : {}) });
       },
       onState: (state) => {
         log.info({ state }, "membership stream");
@@ -127,20 +144,16 @@ export function createLocalServices({
       onState: () => {},
       retryMs: RETRY_MS,
     });
-    const stopProgress = every(PROGRESS_MS, () => {
-      if (signs !== null) return signs.signal("policyEngine", diskWaitMs());
-      const request = { part: partToProto("policyEngine"), diskWaitMs: diskWaitMs() };
-      logFailure("progress", unaryCall(membership, "reportProgress", request, CALL_TIMEOUT_MS));
-    });
     closers.push(
       () => reports.close(),
       () => results.close(),
-      stopProgress,
+      every(PROGRESS_MS, reportProgress),
     );
   }
 
   return {
     start,
+    reportProgress,
     seed(next) {
       members = next;
       sendSeed();

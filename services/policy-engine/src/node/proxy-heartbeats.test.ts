@@ -193,6 +193,7 @@ beforeAll(async () => {
     signs: null,
     onReport: () => {},
     diskWaitMs: () => 0,
+    isIdle: () => false,
     post,
   });
   localServices.start();

@@ -27,10 +27,14 @@ export interface ProxyOptions {
    * service runs in another process and sends the signals over its gRPC stream.
    */
   readonly signs: LivenessSignals | null;
+  readonly onDownWhileIdle: () => void;
 }
 
+/** In idle mode, polls are so rare that even a new signal may be too old to show liveness. */
+const SIGNAL_INTERVALS_MAX = 1.5;
+
 export function startProxyHeartbeats(options: ProxyOptions): ProxyHeartbeats {
-  const { config, bus, seal, clock, log, signs } = options;
+  const { config, bus, seal, clock, log, signs, onDownWhileIdle } = options;
   const { beatIntervalMs, deadTimeMs, natsLink } = config.membership;
   const subject = busSubjects(config.cluster).beat;
   const session = randomBytes(8).toString("hex");
@@ -42,7 +46,10 @@ export function startProxyHeartbeats(options: ProxyOptions): ProxyHeartbeats {
       send(heartbeat) {
         for (const packet of seal.seal(encodeHeartbeat(heartbeat))) bus.publish(subject, packet);
       },
-      pollLiveness: () => signs?.hasSignalled("membership") === true,
+      pollLiveness: () =>
+        signs?.hasSignalled("membership") === true &&
+        signs.ageMs("membership") < SIGNAL_INTERVALS_MAX * beatIntervalMs,
+      onDownWhileIdle,
     },
   );
 }

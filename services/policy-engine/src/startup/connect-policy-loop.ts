@@ -34,11 +34,20 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
   const localServices = createLocalServices({
     config,
     log,
-    proxy: startProxyHeartbeats({ config, bus, seal: ring, clock, log, signs: signs ?? null }),
+    proxy: startProxyHeartbeats({
+      config,
+      bus,
+      seal: ring,
+      clock,
+      log,
+      signs: signs ?? null,
+      onDownWhileIdle: () => post({ kind: "membershipDown" }),
+    }),
     signs: signs ?? null,
     onReport,
     post,
     diskWaitMs: () => loop.diskWaitMs,
+    isIdle: () => engine.hibernation.isIdle,
   });
   shutdown.on("local services", () => localServices.close());
   const save = (effect: PersistEffect, written: Written): void =>
@@ -70,6 +79,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
       schedule: ({ token, cib, wallMs, about = null }) => scheduler.ask(token, cib, wallMs, about),
       reboot: (why) => void rebootMachine({ reboot, why, log }),
       onStatus,
+      onIdleChange: () => localServices.reportProgress(),
       beginAgain: onRestartRequest,
       onCrash: onFailure,
     },

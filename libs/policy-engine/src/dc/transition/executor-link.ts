@@ -239,6 +239,22 @@ export class ExecutorLink {
     ];
   }
 
+  /** True if the executor has accepted this DC and all commands, and answers pings. */
+  isSettled(nowMs: MonotonicMs): boolean {
+    const isBusy = !this.claimed || this.#pending.length > 0 || this.#isClosing;
+    return !isBusy && this.silentMs(nowMs) < PING_MS + 2 * RESEND_MS;
+  }
+
+  /**
+   * Call instead of `tick` in idle mode, where pings are `factor` times rarer. Returns false if
+   * `tick` must run. Time without an unanswered request does not count as silence.
+   */
+  skipsPing(factor: number, nowMs: MonotonicMs): boolean {
+    if (this.#repliedAtMs < this.#sentAtMs) return false;
+    this.#receivedAtMs = nowMs;
+    return nowMs - this.#sentAtMs < factor * PING_MS;
+  }
+
   /** Repeats unanswered requests, and pings an idle executor. */
   tick(dc: NodeName, nowMs: MonotonicMs): OutgoingRequest[] {
     const idle = nowMs - this.#sentAtMs;

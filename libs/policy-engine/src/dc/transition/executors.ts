@@ -125,9 +125,10 @@ export class Executors {
    * Repeats unanswered requests and detects timeouts. `excusedMs` returns how much of the time
    * since the last tick does not count against a node's executor.
    */
-  tick(excusedMs: (node: NodeName) => number, time: Time): void {
+  tick(excusedMs: (node: NodeName) => number, time: Time, isHibernating: boolean = false): void {
     const { node, rules } = this.#options;
     for (const link of this.links.values()) {
+      if (isHibernating && link.skipsPing(this.links.size, time.nowMs)) continue;
       link.excuse(excusedMs(link.node), time.nowMs);
       this.#request(link.tick(node, time.nowMs));
       const silentMs = link.silentMs(time.nowMs);

@@ -1,0 +1,93 @@
+/** Idle mode in whole clusters (ADR 0033). Single links are tested in @quorate/membership. */
+import { expect, onTestFinished, test, vi } from "vitest";
+import { awaitIdleMode, isHibernating } from "./checks/idle-mode.ts";
+import { Stage } from "./directed/stage.ts";
+import { runScenario } from "./scenario.ts";
+import type { WorldOptions } from "./world.ts";
+
+function idleCluster(options: Partial<WorldOptions> = {}) {
+  const stage = new Stage({ nodes: 5, idleMode: true, backgroundTasks: true, ...options });
+  awaitIdleMode(stage.world);
+  return stage;
+}
+
+const termOf = (stage: Stage) => stage.dc.engine!.raftStatus.term;
+
+test("an idle cluster sends no Raft packets, and keeps its leader", () => {
+  const stage = idleCluster({ backgroundTasks: false });
+  const term = termOf(stage);
+  stage.run(20_000);
+  const packets = vi.spyOn(stage.world, "sendPacket");
+  onTestFinished(() => packets.mockRestore());
+  stage.forbid("the cluster wakes", 60_000, () => !isHibernating(stage.world));
+  expect(packets.mock.calls.length).toBe(0);
+  expect(termOf(stage)).toBe(term);
+});
+
+test.each([
+  { name: "two nodes", options: { nodes: 2, twoNodes: true } },
+  { name: "two nodes and a witness", options: { nodes: 3, witnesses: ["n3"] } },
+])("$name enter idle mode", ({ options }) => {
+  expect(isHibernating(idleCluster(options).world)).toBe(true);
+});
+
+test("a cluster below the feature level stays awake", () => {
+  const stage = idleCluster();
+  for (const { engine } of stage.nodes) engine!.replica.featureLevel = 4;
+  stage.run(10_000);
+  expect(stage.nodes.filter(({ engine }) => engine!.report!.isIdle)).toHaveLength(0);
+});
+
+test("a cluster with a lost node stays awake", () => {
+  const stage = idleCluster();
+  const [lost] = stage.followers;
+  lost!.unplugged = true;
+  lost!.powerOff();
+  stage.run(15_000);
+  expect(stage.dc.engine!.hibernation.isIdle).toBe(false);
+});
+
+test("a change from a follower commits at once, without an election", () => {
+  const stage = idleCluster();
+  const term = termOf(stage);
+  const node = stage.followers[0]!;
+  const { applied } = node.engine!.replica;
+  stage.send(node, (about) => ({ kind: "attribute", node: "n1", name: "a", value: "1", ...about }));
+  stage.await("the change is not applied", 50, () => node.engine!.replica.applied > applied);
+  awaitIdleMode(stage.world);
+  expect(termOf(stage)).toBe(term);
+});
+
+test("a failed monitor is recovered", () => {
+  const stage = idleCluster();
+  stage.node("n1").kill("g0-fs");
+  stage.run(6_000);
+  expect(stage.nodes.filter(({ active }) => active.has("g0-fs"))).toHaveLength(1);
+});
+
+test("the DC resumes its Raft heartbeats when its membership service exits", () => {
+  const stage = idleCluster();
+  const { dc } = stage;
+  dc.services.kill("membership");
+  stage.run(10);
+  expect(dc.engine!.hibernation.isHibernating).toBe(false);
+});
+
+test("a DC whose policy-engine hangs is replaced", () => {
+  const stage = idleCluster();
+  const { dc, followers } = stage;
+  dc.services.engine!.process.suspend();
+  stage.run(3_500);
+  expect(followers.map(({ engine }) => engine!.raftStatus.role)).toContain("leader");
+});
+
+test("an executor that does not answer the DC ends idle mode", () => {
+  const stage = idleCluster({ backgroundTasks: false });
+  stage.world.network.faults.command = { drop: 1_000, duplicate: 0, slow: 0, slowMs: 0 };
+  stage.run(8_000);
+  expect(isHibernating(stage.world)).toBe(false);
+});
+
+test.each(Array.from({ length: 12 }, (_, seed) => seed))("random faults, seed %i", (seed) => {
+  expect(runScenario({ seed, idleMode: true, twoNodes: seed % 3 === 0 }).violation).toBeNull();
+});
