@@ -10,6 +10,7 @@ import { type QuorateClient, connectClient } from "@quorate/client";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
+import { IDLE_WARM_UP_MS } from "./idle-cost.ts";
 import { nodeMemories } from "./node-memory.ts";
 import { isProgram, processorSecondsOf } from "./process-cpu.ts";
 
@@ -99,6 +100,7 @@ process.exit(0);
 
 async function writeMany(): Promise<ChangesSample> {
   const program = installation.program("node");
+  await sleep(IDLE_WARM_UP_MS);
   const beforeMb = nodeMemories(program);
   const share = Math.ceil(many / QUARTERS);
   const perSecond: number[] = [];
@@ -107,6 +109,7 @@ async function writeMany(): Promise<ChangesSample> {
     perSecond.push(share / took);
     process.stderr.write(`${perSecond.length * share} of ${many} changes\n`);
   }
+  await sleep(IDLE_WARM_UP_MS);
   return { kind: "lasting", beforeMb, afterMb: nodeMemories(program), perSecond };
 }
 

@@ -148,19 +148,34 @@ const sixteen: Source = {
   },
 };
 
-/** Measures one real node in a cluster with 63 emulated nodes. */
+/** Measures one real node in a cluster with 63 emulated nodes, and with four for comparison. */
 const manyPeers: Source = {
   rows: ["many"],
+  isOnce: true,
   async ours() {
     const samples = await runBenchmarkProgram<ManyPeersSample>("many-peers/main.ts", []);
-    return samples.map((sample) => {
+    const ofFive = await runBenchmarkProgram<ManyPeersSample>("many-peers/main.ts", [
+      "--nodes",
+      "5",
+    ]);
+    const ratio = ({ kind, percent }: Extract<ManyPeersSample, { percent: number }>): number => {
+      const small = ofFive.find((sample) => sample.kind === kind);
+      return small !== undefined && "percent" in small ? percent / small.percent : Number.NaN;
+    };
+    return samples.flatMap((sample): Value[] => {
       switch (sample.kind) {
         case "follows":
-          return { figure: "many", value: sample.percent };
+          return [
+            { figure: "many", value: sample.percent },
+            { figure: "manyRatio", value: ratio(sample) },
+          ];
         case "leads":
-          return { figure: "manyLeads", value: sample.percent };
+          return [
+            { figure: "manyLeads", value: sample.percent },
+            { figure: "manyLeadsRatio", value: ratio(sample) },
+          ];
         case "lost":
-          return { figure: "manyLost", value: sample.noticedMs };
+          return [{ figure: "manyLost", value: sample.noticedMs }];
       }
     });
   },
@@ -216,7 +231,11 @@ function valuesOf(sample: Sample): Value[] {
     case "cold":
       return [{ figure: "cold", value: sample.runningMs }];
     case "rest":
-      return [{ figure: "rest", value: sample.daemonsPercent }];
+      return [
+        { figure: "rest", value: sample.daemonsPercent },
+        { figure: "restWithBus", value: sample.withBusPercent ?? sample.daemonsPercent },
+        { figure: "wakes", value: sample.wakes ?? Number.NaN },
+      ];
     case "memory":
       return [{ figure: "memory", value: sample.megabytes }];
     case "status":

@@ -25,8 +25,20 @@ export const FIGURES = {
   fenced: { row: "crash", title: "  ... confirmed as off", goal: { most: 80 } },
   started: { row: "crash", title: "  ... address, disk, server", goal: { most: 300 } },
   cold: { row: "cold", title: "cold start: all runs, ms", goal: { most: 10_000 } },
-  rest: { row: "rest", title: "a node at rest, % of a core", digits: 1, goal: { most: 2 } },
-  memory: { row: "memory", title: "memory of a node, MB", goal: { most: 130 } },
+  rest: {
+    row: "rest",
+    title: "a node at rest, % of a core",
+    digits: 2,
+    goal: { most: 2, ofPeer: true },
+  },
+  restWithBus: {
+    row: "rest",
+    title: "  ... with its nats-server",
+    digits: 2,
+    goal: { most: 2.5, ofPeer: true },
+  },
+  wakes: { row: "rest", title: "  ... wake-ups a second", goal: { most: 30 } },
+  memory: { row: "memory", title: "memory of a node, MB", goal: { most: 1, ofPeer: true } },
   grown: {
     row: "lasting",
     title: "65,000 changes: memory, times",
@@ -46,8 +58,10 @@ export const FIGURES = {
   dummies: { row: "dummies", title: "500 Dummy resources run, s", digits: 1, goal: { most: 25 } },
   sixteen: { row: "sixteen", title: "1 of 16 at rest, % of a core", digits: 1 },
   sixteenCrash: { row: "sixteen", title: "  ... crash: all runs, ms" },
-  many: { row: "many", title: "1 of 64 at rest, % of a core", digits: 1, goal: { most: 5 } },
+  many: { row: "many", title: "1 of 64 at rest, % of a core", digits: 1 },
+  manyRatio: { row: "many", title: "  ... times that of 1 of 5", digits: 2, goal: { most: 1.5 } },
   manyLeads: { row: "many", title: "  ... while it is the DC", digits: 1 },
+  manyLeadsRatio: { row: "many", title: "  ... times the DC of 5", digits: 2, goal: { most: 3 } },
   manyLost: { row: "many", title: "  ... it tells of a loss, ms" },
 } as const satisfies Readonly<Record<string, Figure>>;
 

@@ -11,7 +11,7 @@ test("prints median, range and goal for each measured figure, and marks a missed
   expect(`\n${renderLines(linesOf(ours, peer))}\n`).toBe(`
 median (least-most)                       quorate           pacemaker       goal
 crash: all runs again, ms           870 (800-950)               12823   <= 900
-a node at rest, % of a core         8.2 (7.5-8.8)                 1.2     <= 2 !
+a node at rest, % of a core      8.17 (7.50-8.84)                1.20   <= 2 x !
 `);
 });
 

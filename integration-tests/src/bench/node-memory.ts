@@ -10,6 +10,14 @@ const KB_PER_MB = 1_024;
  * nats-server. Processes that resource agents started are not counted.
  */
 export function nodeMemories(program: string): number[] {
+  return nodeProcesses(program).map(({ pid, bus }) => {
+    const parts = [pid, ...childrenOf(pid), ...bus];
+    return parts.reduce((sum, part) => sum + proportionalKb(part), 0) / KB_PER_MB;
+  });
+}
+
+/** Returns each process that runs `program`, with the nats-servers on its machine. */
+export function nodeProcesses(program: string): readonly { pid: string; bus: readonly string[] }[] {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   const servers = pids.filter((pid) => isProgram(pid, "nats-server"));
   return pids
@@ -17,8 +25,7 @@ export function nodeMemories(program: string): number[] {
     .map((pid) => {
       const machine = machineOf(pid);
       const bus = servers.filter((server) => machineOf(server) === machine);
-      const parts = [pid, ...childrenOf(pid), ...bus];
-      return parts.reduce((sum, part) => sum + proportionalKb(part), 0) / KB_PER_MB;
+      return { pid, bus };
     });
 }
 

@@ -3,11 +3,12 @@
  * namespaces: `node threads-ours.ts --nodes N --seconds N`. Prints one JSON line per thread of each
  * node.
  */
-import { readFileSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
+import { IDLE_WARM_UP_MS, countThreads } from "./idle-cost.ts";
 import { isProgram } from "./process-cpu.ts";
 
 export interface ThreadCost {
@@ -23,14 +24,7 @@ export interface ThreadCost {
   readonly wakes: number;
 }
 
-interface Count {
-  readonly ns: number;
-  readonly wakes: number;
-}
-
 const GROUPS = 4;
-/** The wait before measuring, long enough for each policy-engine to finish its JIT warm-up. */
-const WARM_UP_MS = 35_000;
 
 const values = readToolOptions({
   nodes: { type: "string", default: "5" },
@@ -38,11 +32,11 @@ const values = readToolOptions({
 });
 const nodes = whole("--nodes", values.nodes, 2);
 const seconds = whole("--seconds", values.seconds, 1);
-const cluster = await startTestCluster({ nodes, groups: GROUPS, logLevel: "info" });
+const cluster = await startTestCluster({ nodes, groups: GROUPS, logLevel: "info", secure: true });
 try {
   cluster.owners.stop();
   cluster.events.close();
-  await sleep(WARM_UP_MS);
+  await sleep(IDLE_WARM_UP_MS);
   const program = installation.program("node");
   const pids = readdirSync("/proc").filter(
     (name) => /^\d+$/.test(name) && isProgram(name, program),
@@ -67,17 +61,3 @@ try {
   await cluster.close();
 }
 process.exit(0);
-
-function countThreads(pid: string): ReadonlyMap<string, Count> {
-  const counts = new Map<string, Count>();
-  for (const task of readdirSync(`/proc/${pid}/task`)) {
-    const folder = `/proc/${pid}/task/${task}`;
-    const name = readFileSync(`${folder}/comm`, "utf8").trim();
-    const [ns = "0"] = readFileSync(`${folder}/schedstat`, "utf8").split(" ");
-    const status = readFileSync(`${folder}/status`, "utf8");
-    const [, slept = "0"] = /^voluntary_ctxt_switches:\s+(\d+)/m.exec(status) ?? [];
-    const known = counts.get(name) ?? { ns: 0, wakes: 0 };
-    counts.set(name, { ns: known.ns + Number(ns), wakes: known.wakes + Number(slept) });
-  }
-  return counts;
-}

@@ -14,17 +14,15 @@ import type { Release } from "../../testbed/machine.ts";
 import { startTestCluster } from "../../testbed/test-cluster.ts";
 import { until } from "../../testbed/until.ts";
 import { nodeMemories } from "../node-memory.ts";
-import { processorShares } from "../process-cpu.ts";
+import { IDLE_WARM_UP_MS, idleCosts } from "../idle-cost.ts";
 import { type Plan, print, sizeOf } from "./samples.ts";
 import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
 
 /**
  * The wait between a recovery and the next fault, so that monitors and placement changes can
- * finish.
+ * finish, and the cluster is in idle mode.
  */
-const REST_MS = 3_000;
-/** The wait before measuring, long enough for each policy-engine to finish its JIT warm-up. */
-const WARM_UP_MS = 20_000;
+const REST_MS = 6_000;
 const WATCHED_MS = 20_000;
 const STATUS_CALLS = 10;
 const STATUS_MS_MAX = 120_000;
@@ -53,6 +51,8 @@ const cluster = await startTestCluster({
   witnesses,
   groups: size.groups,
   agents: oneOf("--agents", values.agents, AGENT_PROVIDERS) ?? "quorate",
+  // Measure the idle cost with TLS and passwords, as `quorate init` sets them up
+  secure: plan.idleMeasurements.length > 0,
   logLevel: "info",
   properties: {
     "pause-tolerance": `${plan.toleranceMs}ms`,
@@ -64,7 +64,7 @@ try {
   // Stop the testbed's check for resources that run on two nodes, because the check uses more CPU
   // than the cluster does
   cluster.owners.stop();
-  if (plan.idleMeasurements.length > 0) await sleep(WARM_UP_MS);
+  if (plan.idleMeasurements.length > 0) await sleep(IDLE_WARM_UP_MS);
   for (const kind of plan.idleMeasurements) await measurements[kind]();
   await runTrials(underTest(), plan);
   for (let cold = 0; cold < plan.colds; cold++) await coldStart();
@@ -120,8 +120,8 @@ function underTest(): ClusterUnderTest {
 }
 
 async function measureIdleCpu(): Promise<void> {
-  const shares = await processorShares(release.program("node"), WATCHED_MS);
-  for (const daemonsPercent of shares) print({ kind: "rest", daemonsPercent });
+  for (const cost of await idleCosts(release.program("node"), WATCHED_MS))
+    print({ kind: "rest", ...cost });
 }
 
 async function measureMemory(): Promise<void> {

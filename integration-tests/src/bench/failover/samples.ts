@@ -67,7 +67,12 @@ export type Sample =
   /** The time from powering on all nodes until every resource runs. */
   | { readonly kind: "cold"; readonly runningMs: number }
   /** Percent of a core that the daemons of an idle node use. */
-  | { readonly kind: "rest"; readonly daemonsPercent: number }
+  | {
+      readonly kind: "rest";
+      readonly daemonsPercent: number;
+      readonly withBusPercent?: number;
+      readonly wakes?: number;
+    }
   /** Memory use of one node, including its nats-server. */
   | { readonly kind: "memory"; readonly megabytes: number }
   /** The duration of one run of `quorate status -1`. */

@@ -54,7 +54,7 @@ export class EmulatedEngines {
   }
 
   /** Makes the emulated `node` the leader, and the real node a follower. */
-  lead(node: NodeName): void {
+  lead(node: NodeName, isIdleMode: () => boolean): void {
     const { packet, append } = this.#last!;
     const at = append.entries.at(-1);
     const place = {
@@ -64,6 +64,7 @@ export class EmulatedEngines {
     const term = append.term + 1;
     let round = 0;
     this.#leading = setInterval(() => {
+      if (round > 0 && isIdleMode()) return;
       round += 1;
       const heartbeat = { kind: "append", term, ...place, entries: [], round } as const;
       const { real: to } = this.#options;

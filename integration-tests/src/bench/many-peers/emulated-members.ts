@@ -1,7 +1,8 @@
 /**
  * Emulates, in one process, the membership services of all nodes except the one real node. Each
  * emulated node sends signed heartbeats on every link, as a healthy node would. When an emulated
- * node is switched off, the other emulated nodes report it as suspect after the dead time.
+ * node is switched off, the other emulated nodes report it as suspect after the dead time. They
+ * follow the real node into idle mode, in which it is the first node of the ring.
  */
 import type { NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName } from "@quorate/membership";
@@ -24,6 +25,9 @@ const NATS: LinkName = "nats";
 /** The membership service's defaults. */
 const HEARTBEAT_MS = 100;
 const DEAD_MS = 600;
+const ALARM_MS = 200;
+/** In idle mode, one node per this many intervals sends on all links. */
+const TURN_INTERVALS = 10;
 /** Heartbeats are staggered over this many slots per interval. */
 const PHASES = 10;
 /**
@@ -37,6 +41,7 @@ export class EmulatedMembers {
   readonly #offAtMs = new Map<NodeName, number>();
   /** The real node's session id, or null until the real node's first heartbeat arrives. */
   #session: SessionId | null = null;
+  #isRealIdle = false;
   #sequence = 0;
   #heartbeatTimer: NodeJS.Timeout | undefined;
 
@@ -54,11 +59,32 @@ export class EmulatedMembers {
     }
     this.#heartbeatTimer = setInterval(() => {
       this.#sequence += 1;
+      if (this.isIdle) return this.#tickInIdleMode();
       for (const [at, { name }] of peers.entries()) {
         if ((at + this.#sequence) % PHASES === 0 && !this.#offAtMs.has(name))
           this.#sendHeartbeat(name);
       }
     }, HEARTBEAT_MS / PHASES);
+  }
+
+  get isIdle(): boolean {
+    const isNoticed = (offAtMs: number): boolean => performance.now() - offAtMs >= ALARM_MS;
+    return this.#isRealIdle && ![...this.#offAtMs.values()].some(isNoticed);
+  }
+
+  #tickInIdleMode(): void {
+    if (this.#sequence % PHASES !== 0 || this.#offAtMs.size > 0) return;
+    const { peers, real, seal } = this.#options;
+    const names = peers.map(({ name }) => name).toSorted();
+    const turn = names[(this.#round / TURN_INTERVALS) % (names.length + 1)];
+    if (turn !== undefined) this.#sendHeartbeat(turn, [UDP, NATS]);
+    const predecessor = names.at(-1)!;
+    if (turn === predecessor) return;
+    const short = { echoes: { [real.name]: this.#session! }, hears: [], mode: "ring" } as const;
+    const packet = seal.seal(
+      encodeHeartbeat({ ...this.#contentOf(predecessor), ...short, link: UDP }),
+    );
+    this.#sockets.get(predecessor)!.send(packet, real.address, HEARTBEAT_PORT);
   }
 
   get #round(): number {
@@ -87,8 +113,10 @@ export class EmulatedMembers {
   #receive(packet: Uint8Array): void {
     const body = this.#options.seal.open(packet);
     if (body === null) return;
-    const { from, session } = decodeHeartbeat(body);
-    if (from === this.#options.real.name) this.#session = session;
+    const { from, session, mode } = decodeHeartbeat(body);
+    if (from !== this.#options.real.name) return;
+    this.#session = session;
+    this.#isRealIdle = mode === "idle" || mode === "ring";
   }
 
   /**
@@ -128,6 +156,7 @@ export class EmulatedMembers {
       suspectedLives: Object.fromEntries(suspects.map((name) => [name, bootIdOf(name)])),
       progress: PROGRESS,
       state: "up",
+      mode: this.#offAtMs.size > 0 ? "alarm" : "ready",
     };
   }
 

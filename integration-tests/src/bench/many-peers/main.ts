@@ -11,6 +11,7 @@ import { busSubjects } from "@quorate/core";
 import { connectBus, createLogger, createPacketSeal } from "@quorate/runtime";
 import { readToolOptions, whole } from "../../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../../testbed/installation.ts";
+import { IDLE_WARM_UP_MS } from "../idle-cost.ts";
 import { processorShares } from "../process-cpu.ts";
 import { EmulatedEngines } from "./emulated-engines.ts";
 import { EmulatedMembers } from "./emulated-members.ts";
@@ -21,14 +22,10 @@ export type ManyPeersSample =
   /** The time from the node's last heartbeat until its loss is reported. */
   | { readonly kind: "lost"; readonly noticedMs: number };
 
-/**
- * The wait before measuring, long enough for the first transitions and the JIT warm-up to finish.
- */
-const WARM_UP_MS = 20_000;
 const START_MS = 120_000;
 /** The number of nodes that are lost, one at a time. */
-const LOST = 5;
-const LOST_PAUSE_MS = 2_000;
+const LOST = 3;
+const LOST_PAUSE_MS = 6_000;
 
 const values = readToolOptions({
   nodes: { type: "string", default: "64" },
@@ -58,7 +55,8 @@ await cluster.until(
 );
 await watch("leads");
 for (const name of names.slice(-LOST)) await lose(name);
-engines.lead(names[0]!);
+await sleep(LOST_PAUSE_MS);
+engines.lead(names[0]!, () => members.isIdle);
 await cluster.until(
   "another leader",
   async () => (await client.status()).dc !== real.name,
@@ -73,7 +71,7 @@ await stop();
 process.exit(0);
 
 async function watch(kind: "leads" | "follows"): Promise<void> {
-  await sleep(WARM_UP_MS);
+  await sleep(IDLE_WARM_UP_MS);
   const [percent = Number.NaN] = await processorShares(installation.program("node"), watchedMs);
   print({ kind, percent });
 }
