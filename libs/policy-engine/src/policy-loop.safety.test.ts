@@ -6,6 +6,7 @@ import type { Engine } from "./engine.ts";
 import type { EngineEffect, EngineInput } from "./io/engine-io.ts";
 import { type GatewayAnswer, PolicyLoop, type PolicyPorts } from "./policy-loop.ts";
 
+const AWAKE = { pending: false, hibernation: { isIdle: false, isHibernating: false } };
 const REQUEST = {
   authority: { term: 1, view: 1 },
   fenceId: "f1",
@@ -33,7 +34,7 @@ function bench(effects: readonly EngineEffect[]): Bench {
     for (const input of inputs) if (input.kind !== "tick") story.push(shown(input));
     return left.splice(0);
   };
-  const engine = { step, pending: false, replica: { outbox: [] } } as unknown as Engine;
+  const engine = { step, ...AWAKE, replica: { outbox: [] } } as unknown as Engine;
   const log = { info: (_: object, text: string) => void story.push(text), debug: () => {} };
   const askGateway: PolicyPorts["nodes"]["askGateway"] = (_to, _request, on) => void (gateway = on);
   const timers = { nowMs: () => 0, wallMs: () => 0, after: never, every: never };
@@ -79,7 +80,7 @@ test("a new subscriber gets no event before its entry is on disk", () => {
   const [old, fresh] = [7, 8].map((index) => ({ index, ordinal: 0, type: "node.up", message: "" }));
   const effects = [{ kind: "persist" }, { kind: "events", events: [fresh] }];
   const replica = { outbox: [old, fresh] };
-  const engine = { step: () => effects.splice(0), pending: false, replica } as unknown as Engine;
+  const engine = { step: () => effects.splice(0), ...AWAKE, replica } as unknown as Engine;
   let finishWrite: (failure: unknown) => void = () => {};
   const loop = new PolicyLoop({ engine, tickMs: 50, restoredIndex: 7 }, {
     timers: { nowMs: () => 0, wallMs: () => 0, after: never, every: never },
@@ -98,7 +99,7 @@ test("the loop survives a write that stalls for an hour, and keeps the newest re
     steps.push(inputs);
     return steps.length === 1 ? [{ kind: "persist" }] : [];
   };
-  const engine = { step, pending: false, replica: { outbox: [] } } as unknown as Engine;
+  const engine = { step, ...AWAKE, replica: { outbox: [] } } as unknown as Engine;
   let nowMs = 0;
   let finishWrite: (failure: unknown) => void = () => {};
   const ports = {
