@@ -26,10 +26,10 @@ export interface EngineProcess {
 
 const DEVICE_CHECK_INTERVAL_MS = 60_000;
 /**
- * The number of machines to list in the network configuration. No simulation run has this many
- * machines.
+ * The least number of machines to list in the network configuration. The administrator never grows
+ * a cluster to this size.
  */
-const MACHINES_MAX = 16;
+const LISTED_MIN = 16;
 
 export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): BackgroundTasks {
   const { node, world, process, timers } = parts;
@@ -60,10 +60,10 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
 
 function networkFile({
   node: { disk },
-  world: { prng },
+  world: { prng, initialNodes },
   process,
 }: EngineProcess): NetworkFilePorts {
-  const nodes = Array.from({ length: MACHINES_MAX }, (_, index) => ({
+  const nodes = Array.from({ length: Math.max(LISTED_MIN, initialNodes.length) }, (_, index) => ({
     name: `n${index + 1}`,
     address: `10.0.0.${index + 1}`,
     witness: false,
