@@ -98,7 +98,7 @@ const SYSTEM = [
   {
     name: "all-seeds",
     summary: "seeded unit tests, with all their seeds",
-    seconds: null,
+    seconds: 85,
     files: SEEDED_TESTS,
     command: () => ["vitest", "run", "--project", "unit", ...SEEDED_TESTS],
     env: { QUORATE_TEST_ALL_SEEDS: "1" },
@@ -136,7 +136,7 @@ const SYSTEM = [
     "pvfs2-guide",
     "resources",
   ]),
-  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 220, [
+  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 260, [
     "alert-agents",
     "live-warnings",
     "metrics",
