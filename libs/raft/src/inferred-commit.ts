@@ -11,8 +11,8 @@ import type { LogPosition } from "./types.ts";
 /**
  * Handles the `commitReceived` input. A leader stores an entry before it sends it, so an entry that
  * the other voter created and this voter holds is on both disks, and thus committed with all
- * earlier entries. The stored vote shows who did not lead the current term; for earlier terms that
- * is unknown.
+ * earlier entries. The stored vote shows whether this node led the current term; for earlier terms
+ * that is unknown.
  */
 export function commitReceived(state: RaftState, index: LogIndex): void {
   const { config, members, log } = state;

@@ -168,7 +168,7 @@ async function startNotifier({
   const watch = watchActive({ outbox, node, log, clock, onChange });
   intake.push(
     () => watch.close(),
-    // An activation in progress would open streams after they were closed. The watch logs its failure
+    // Let a pending activation finish, or it would open streams after `pause` has closed them
     async () => void (await Promise.allSettled([activation])),
     () => active.pause(),
   );

@@ -26,7 +26,7 @@ export interface Observer {
 
 /**
  * A node counts as silent after this long without a message. A running policy-engine or executor
- * sends messages more often, except in idle mode, where the membership report shows the node as alive.
+ * sends messages more often, except in idle mode, where membership reports the node as alive.
  */
 const QUIET_MS = 3_000;
 

@@ -36,7 +36,7 @@ export function createMemoryCheck({ busyMs, sizeBytes, release }: MemoryPorts): 
   };
 }
 
-/** Compacts this thread's heap when it is idle. Must not run in the thread that sends heartbeats. */
+/** Compacts this thread's heap when it is idle. Must not run in the membership thread. */
 export function compactHeapWhenIdle(): void {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as (options: object) => void;
