@@ -2,6 +2,7 @@
  * Tests against a server that accepts any login but never opens a shell, like a PDU with a hung
  * management card.
  */
+import { generateKeyPairSync } from "node:crypto";
 import { EventEmitter, once } from "node:events";
 import { createRequire } from "node:module";
 import type { AddressInfo, Server } from "node:net";
@@ -14,13 +15,14 @@ interface Ssh2 {
     options: { readonly hostKeys: readonly string[] },
     onClient: (client: EventEmitter) => void,
   ) => Server;
-  readonly utils: { generateKeyPairSync(type: "ed25519"): { readonly private: string } };
 }
 
 const ssh2 = createRequire(import.meta.url)("ssh2") as Ssh2;
 
 test("disconnects if no shell opens in time, to free the PDU's only session", async () => {
-  const hostKeys = [ssh2.utils.generateKeyPairSync("ed25519").private];
+  // Generate the key with Node, because ssh2 cannot parse some of the keys that it generates
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
+  const hostKeys = [privateKey.export({ type: "sec1", format: "pem" }).toString()];
   const visits = new EventEmitter();
   const server = new ssh2.Server({ hostKeys }, (client) => {
     client.on("error", () => {});
