@@ -21,17 +21,26 @@ export const nodeBinary = join(bin, "node");
  */
 const nodeOfUnits = join(projectDir, "node_modules", "node", "bin", "node");
 
-/** The environment for child processes: the project's tools first in PATH, and no telemetry. */
-export function environment() {
+/**
+ * The environment for child processes: the checkout's tools first in PATH, and no telemetry.
+ * @param {string} [checkout]
+ */
+export function environment(checkout = projectDir) {
   const cache = process.env.NODE_COMPILE_CACHE ?? join(projectDir, ".cache", "compile");
   return {
     ...process.env,
-    PATH: `${bin}:${process.env.PATH}`,
+    PATH: `${join(checkout, "node_modules", ".bin")}:${pathWithoutTools()}`,
     NODE_COMPILE_CACHE: cache,
     TURBO_TELEMETRY_DISABLED: "1",
     DO_NOT_TRACK: "1",
     NO_UPDATE_NOTIFIER: "1",
   };
+}
+
+/** @returns {string} PATH without the tools of this checkout */
+function pathWithoutTools() {
+  const directories = (process.env.PATH ?? "").split(":");
+  return directories.filter((directory) => directory !== bin).join(":");
 }
 
 /** Runs a command in the foreground, by default in the project's root. Exits if it fails. */
@@ -80,10 +89,9 @@ export function installDependencies() {
  * @param {readonly string[]} args @param {{ cwd?: string }} options
  */
 export function npm(args, options = {}) {
-  const path = (process.env.PATH ?? "").split(":").filter((place) => place !== bin);
   run("npm", [...args, "--no-audit", "--no-fund"], {
     ...options,
-    env: { ...environment(), PATH: path.join(":"), npm_config_global: "false" },
+    env: { ...environment(), PATH: pathWithoutTools(), npm_config_global: "false" },
   });
 }
 

@@ -1,7 +1,8 @@
 // Selects test suites from the command line and runs them. scripts/test.mjs starts this script with
 // the project's own Node.
-import { build, fail } from "../setup.mjs";
+import { build, fail, projectDir } from "../setup.mjs";
 import { affectedBy } from "./changed.mjs";
+import { copyCheckout } from "./checkout-copies.mjs";
 import { duration, runSuites } from "./run-suites.mjs";
 import { GROUPS, SUITES, named, unit } from "./suites.mjs";
 import { changedFiles, readProject } from "./working-tree.mjs";
@@ -15,7 +16,7 @@ const HEADINGS = {
 };
 
 const isSystem = process.argv[2] === "--system";
-const words = process.argv.slice(isSystem ? 3 : 2);
+const { words, jobs } = parseArguments(process.argv.slice(isSystem ? 3 : 2));
 const write = (text) => void process.stdout.write(text);
 
 if (words.some((word) => ["list", "--list", "--help", "-h"].includes(word))) {
@@ -27,8 +28,22 @@ if (words.some((word) => ["list", "--list", "--help", "-h"].includes(word))) {
     write("Nothing has changed since the last commit.\n");
   } else {
     build({ quiet: true });
-    process.exitCode = (await runSuites(suites, write)) ? 0 : 1;
+    const copies = Math.min(jobs, suites.length) - 1;
+    const checkouts = [projectDir, ...(copies > 0 ? copyCheckout(copies) : [])];
+    process.exitCode = (await runSuites(suites, write, checkouts)) ? 0 : 1;
   }
+}
+
+/** @param {string[]} args @returns {{ words: string[], jobs: number }} */
+function parseArguments(args) {
+  const split = args.flatMap((arg) => (arg.startsWith("--jobs=") ? arg.split("=") : [arg]));
+  const index = split.indexOf("--jobs");
+  if (index < 0) return { words: split, jobs: 1 };
+  const value = split[index + 1] ?? "";
+  if (!/^[1-8]$/.test(value)) fail(`--jobs expects a number from 1 to 8, not "${value}"`);
+  // Without root, all clusters share the loopback addresses of the machine
+  if (value !== "1" && process.getuid?.() !== 0) fail("--jobs needs root; run without it");
+  return { words: split.toSpliced(index, 2), jobs: Number(value) };
 }
 
 /** @returns {Suite[]} */
@@ -69,5 +84,6 @@ function listing(tiers) {
   return `${sections.join("")}Durations are for two cores. * needs root.
 Name suites to run only these: npm run test:system -- tutorial chaos
 Other names: quick, changed (what uncommitted changes can affect), integration
+Run two suites at a time (needs root): npm run test:system -- --jobs 2
 `;
 }

@@ -1,4 +1,4 @@
-// Runs suites in order, and reports on them. A failure does not stop the run.
+// Runs suites in order or in parallel, and reports on them. A failure does not stop the run.
 import { spawn } from "node:child_process";
 import { constants, setPriority } from "node:os";
 import { environment, projectDir } from "../setup.mjs";
@@ -18,32 +18,72 @@ import { whyItFailed } from "./failures.mjs";
  * Runs the suites, and ends with a line that gives the number of tests. A static check counts as
  * one test. A suite that fails without any failed test counts as one failed test.
  * @param {Suite[]} suites @param {(text: string) => void} write
+ * @param {string[]} [checkouts] one suite at a time runs in each of these directories
  * @returns {Promise<boolean>} whether all passed
  */
-export async function runSuites(suites, write) {
-  /** @type {Result[]} */
-  const results = [];
+export async function runSuites(suites, write, checkouts = [projectDir]) {
   const startedMs = performance.now();
-  const report = async (index, run) => {
-    const { name, summary } = suites[index];
-    write(`\n== ${name} (${index + 1} of ${suites.length}): ${summary}\n`);
-    const result = await run();
-    write(`== ${name}: ${verdict(result)} after ${duration(result.seconds)}\n`);
-    results.push(result);
-  };
-  /** @type {Map<Suite, () => Promise<Result>>} */
-  const started = new Map();
-  for (const [index, suite] of suites.entries()) {
-    for (const other of suites.slice(index + 1))
-      if (other.startsWith === suite.name) started.set(other, startInBackground(other, write));
-    await report(index, started.get(suite) ?? (() => runSuite(suite, write)));
-  }
+  const results = await (checkouts.length > 1
+    ? runInParallel(suites, write, checkouts)
+    : runInOrder(suites, write));
   const failed = results.filter(({ counts }) => counts.failed > 0);
   for (const { name, output } of failed) write(`\n== ${name} FAILED:\n${whyItFailed(output)}\n`);
   write(`\n${results.map(row).join("")}`);
   const seconds = (performance.now() - startedMs) / 1000;
   write(`\n${countsText(total(results.map(({ counts }) => counts)))} in ${duration(seconds)}\n`);
   return failed.length === 0;
+}
+
+/** @param {Suite[]} suites @param {(text: string) => void} write @returns {Promise<Result[]>} */
+async function runInOrder(suites, write) {
+  /** @type {Result[]} */
+  const results = [];
+  /** @type {Map<Suite, () => Promise<Result>>} */
+  const started = new Map();
+  for (const [index, suite] of suites.entries()) {
+    for (const other of suites.slice(index + 1))
+      if (other.startsWith === suite.name) started.set(other, startInBackground(other, write));
+    write(heading(suite, suites));
+    const result = await (started.get(suite)?.() ?? runSuite(suite, write));
+    write(closing(result));
+    results.push(result);
+  }
+  return results;
+}
+
+/**
+ * Runs one suite at a time in each checkout, then the exclusive suites one by one. The output of a
+ * suite is written when the suite ends.
+ * @param {Suite[]} suites @param {(text: string) => void} write @param {string[]} checkouts
+ * @returns {Promise<Result[]>} in the order of `suites`
+ */
+async function runInParallel(suites, write, checkouts) {
+  /** @type {Result[]} */
+  const results = [];
+  const drain = async (queue, checkout) => {
+    for (let suite = queue.shift(); suite !== undefined; suite = queue.shift()) {
+      write(heading(suite, suites));
+      let output = "";
+      const result = await runSuite(suite, (text) => void (output += text), { checkout });
+      write(`\n== output of ${suite.name}\n${output}${closing(result)}`);
+      results[suites.indexOf(suite)] = result;
+    }
+  };
+  const concurrent = suites.filter(({ isExclusive }) => !isExclusive);
+  const exclusive = suites.filter(({ isExclusive }) => isExclusive);
+  await Promise.all(checkouts.map((checkout) => drain(concurrent, checkout)));
+  await drain(exclusive, checkouts[0]);
+  return results;
+}
+
+/** @param {Suite} suite @param {Suite[]} suites @returns {string} */
+function heading(suite, suites) {
+  return `\n== ${suite.name} (${suites.indexOf(suite) + 1} of ${suites.length}): ${suite.summary}\n`;
+}
+
+/** @param {Result} result @returns {string} */
+function closing(result) {
+  return `== ${result.name}: ${verdict(result)} after ${duration(result.seconds)}\n`;
 }
 
 /** @param {number} seconds @returns {string} */
@@ -60,7 +100,9 @@ export function duration(seconds) {
 function startInBackground(suite, write) {
   let held = "";
   let take = (text) => void (held += text);
-  const result = runSuite(suite, (text) => take(text), constants.priority.PRIORITY_LOW);
+  const result = runSuite(suite, (text) => take(text), {
+    priority: constants.priority.PRIORITY_LOW,
+  });
   return () => {
     write(held);
     take = write;
@@ -69,17 +111,18 @@ function startInBackground(suite, write) {
 }
 
 /**
- * @param {Suite} suite @param {(text: string) => void} write @param {number} [priority]
+ * @param {Suite} suite @param {(text: string) => void} write
+ * @param {{ priority?: number, checkout?: string }} [options]
  * @returns {Promise<Result>}
  */
-async function runSuite(suite, write, priority) {
+async function runSuite(suite, write, options = {}) {
   const { name, needsRoot, count = () => ({ ...NO_TESTS, passed: 1 }) } = suite;
   if (needsRoot && process.getuid?.() !== 0) {
     write("This suite needs root.\n");
     return { name, counts: { ...NO_TESTS, skipped: 1 }, seconds: 0, output: "" };
   }
   const startedMs = performance.now();
-  const { code, output } = await execute(suite, write, priority);
+  const { code, output } = await execute(suite, write, options);
   const seconds = (performance.now() - startedMs) / 1000;
   if (code === 0) return { name, counts: count(output), seconds, output };
   const counted = suite.count?.(output) ?? NO_TESTS;
@@ -87,12 +130,12 @@ async function runSuite(suite, write, priority) {
 }
 
 /** @param {Suite} suite @returns {Promise<{ code: number, output: string }>} */
-function execute({ command, env }, write, priority) {
+function execute({ command, env }, write, { priority, checkout = projectDir }) {
   const [program, ...args] = command();
   return new Promise((resolve) => {
     const child = spawn(program, args, {
-      cwd: projectDir,
-      env: { ...environment(), ...env },
+      cwd: checkout,
+      env: { ...environment(checkout), ...env },
       stdio: ["ignore", "pipe", "pipe"],
     });
     if (priority !== undefined && child.pid !== undefined) setPriority(child.pid, priority);

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -63,4 +63,23 @@ test("a suite can run beside an earlier one, and its output follows in order", a
   let output = "";
   expect(await runSuites([first, second], (text) => (output += text))).toBe(false);
   expect(output).toMatch(/== first: ok[^]*== second \(2 of 2\): \nearly\n== second: FAILED/);
+});
+
+test("with two checkouts, two suites run at once, and an exclusive suite runs last", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-suites-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const checkouts = ["a", "b"].map((name) => join(folder, name));
+  for (const checkout of checkouts) mkdirSync(checkout);
+  const shell = (name, script) => ({ name, summary: "", command: () => ["sh", "-c", script] });
+  const meet = (other) =>
+    `touch started; timeout 60 sh -c 'until [ -e ../${other}/started ]; do sleep 0.05; done'`;
+  const suites = [
+    { ...shell("alone", "test -e ../a/ended -a -e ../b/ended"), isExclusive: true },
+    shell("first", `${meet("b")} && touch ended`),
+    shell("second", `${meet("a")} && touch ended; echo reason; exit 1`),
+  ];
+  let output = "";
+  expect(await runSuites(suites, (text) => (output += text), checkouts)).toBe(false);
+  expect(output).toContain("== output of second\nreason\n== second: FAILED");
+  expect(output).toMatch(/^alone +ok.*\nfirst +ok.*\nsecond +FAILED/m);
 });

@@ -1,7 +1,6 @@
 // The catalogue of test suites. Every test file belongs to a suite, which suites.test.ts checks.
 import { globSync } from "node:fs";
-import { join } from "node:path";
-import { nodeBinary, projectDir } from "../setup.mjs";
+import { projectDir } from "../setup.mjs";
 import { countSeeds, countVerdict, countVitest, countCases } from "./counts.mjs";
 import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
 
@@ -17,6 +16,7 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
  * @property {string[]} [files] glob patterns of its test files, relative to the project's root
  * @property {string} [startsWith] the name of an earlier suite that mostly waits; both suites run
  *   in parallel
+ * @property {boolean} [isExclusive] it overloads the machine, so it runs alone even with `--jobs`
  * @property {boolean} [needsRoot] without root it has no test to run
  * @property {(output: string) => import("./counts.mjs").Counts} [count] absent: it is one check
  */
@@ -176,9 +176,12 @@ const SYSTEM = [
   machines("disturbances", "short pauses, outages and disk stalls", 180, [
     "systemd/disturbances/basic",
   ]),
-  machines("long-disturbances", "long outages, load, memory, clock jumps", 780, [
-    "systemd/disturbances/{load-and-clock,long-outages,memory,near-misses,random-pauses,suspects}",
-  ]),
+  {
+    ...machines("long-disturbances", "long outages, load, memory, clock jumps", 780, [
+      "systemd/disturbances/{load-and-clock,long-outages,memory,near-misses,random-pauses,suspects}",
+    ]),
+    isExclusive: true,
+  },
   {
     ...machines("year", "twelve steps of a random year", 300, ["systemd/year/year"]),
     env: {
@@ -204,6 +207,7 @@ const SYSTEM = [
   {
     ...clusters("many-nodes", "sixteen nodes lose seven at once", 130, ["many-nodes"]),
     env: { QUORATE_MANY_NODES: "16" },
+    isExclusive: true,
   },
   {
     ...clusters("upgrade", "rolling upgrades from every release", 480, ["upgrade{,-events}"]),
@@ -307,5 +311,5 @@ function runOnMachines(files) {
 
 /** @param {string} file @param {string[]} args @returns {string[]} */
 function program(file, ...args) {
-  return [nodeBinary, "--conditions=@quorate/source", join(projectDir, file), ...args];
+  return ["node", "--conditions=@quorate/source", file, ...args];
 }

@@ -5,9 +5,9 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
 import { DEBIAN_12, selectedDebian } from "../../../peers/debian-release.ts";
+import { debianCache } from "../../../peers/minimal-debian.ts";
 import { installation } from "../../testbed/installation.ts";
 import { unshareArgs } from "../../testbed/private-namespaces.ts";
 import { withoutNpm } from "./image-shell.ts";
@@ -15,6 +15,7 @@ import { LAYER } from "./overlay.ts";
 
 /** The environment variable that passes the image paths to the tests. */
 const IMAGES = "QUORATE_MACHINE_IMAGES";
+const LOCK_TIMEOUT_S = 1_800;
 const PROGRAM = join(import.meta.dirname, "make-images.ts");
 const ANSIBLE = join(import.meta.dirname, "ansible-images.ts");
 const DEBIAN = join(import.meta.dirname, "debian-images.ts");
@@ -53,7 +54,7 @@ export interface Images {
  * editing such a file forces a rebuild.
  */
 function imagesFor(tarball: string, debianPackage: string): Images {
-  const cacheDir = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
+  const cacheDir = debianCache();
   const release = selectedDebian();
   const prefix = release === DEBIAN_12 ? "debian" : `debian-${release.suite}`;
   const recipe = hashOf(DEBIAN);
@@ -121,7 +122,11 @@ export function makeImages(options: ImageOptions): void {
     withFaketime,
   };
   const node = [process.execPath, "--conditions=@quorate/source", PROGRAM, JSON.stringify(recipe)];
-  const { status } = spawnSync("unshare", [...unshareArgs(), ...node], { stdio: "inherit" });
+  // All checkouts share the cached images, so only one run at a time may build them
+  mkdirSync(debianCache(), { recursive: true });
+  const lock = ["--timeout", String(LOCK_TIMEOUT_S), join(debianCache(), "images.lock")];
+  const args = [...lock, "unshare", ...unshareArgs(), ...node];
+  const { status } = spawnSync("flock", args, { stdio: "inherit" });
   if (status !== 0) throw new Error("cannot build the disk images for the test machines");
   // Copy the archive, because another run in this checkout may replace the cached archive
   const installed = join(dir, "installed.tar");
