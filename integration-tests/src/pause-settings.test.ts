@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { detectPlatform } from "@quorate/machine";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { installation } from "./testbed/installation.ts";
+import { cliArguments } from "./testbed/installation.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const EXIT = { forbidden: 4, usage: 64, notFound: 105 };
@@ -33,7 +33,7 @@ async function logIn(role: string): Promise<(line: string) => Promise<RunResult>
   const home = join(cluster.layout.dir, role);
   mkdirSync(home);
   const run = (line: string): Promise<RunResult> => {
-    const args = [installation.program("quorate"), ...line.split(" ")];
+    const args = [...cliArguments(), ...line.split(" ")];
     const options = { args, env: { HOME: home }, cwd: home, timeoutMs: STEP_TIMEOUT_MS };
     return runProcess({ command: process.execPath, ...options }).result;
   };

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findNatsServer } from "../peers/nats-server.ts";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
 import { type EventLog, followCluster } from "./testbed/event-log.ts";
-import { installation } from "./testbed/installation.ts";
+import { cliArguments, installation } from "./testbed/installation.ts";
 import { type Layout, makeLayout } from "./testbed/cluster-addresses-and-paths.ts";
 import { makeOwnDisks } from "./testbed/private-root-disks.ts";
 import { findPostgres } from "./testbed/postgres-programs.ts";
@@ -117,7 +117,7 @@ async function configure(text: string): Promise<void> {
   const words = ["--connect", socket, "configure", "load", "update", file];
   const { code, stderr } = await runProcess({
     command: process.execPath,
-    args: [installation.program("quorate"), ...words],
+    args: [...cliArguments(), ...words],
     env: { PATH: process.env["PATH"] ?? "" },
     timeoutMs: STEP_TIMEOUT_MS,
   }).result;

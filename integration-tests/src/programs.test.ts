@@ -7,7 +7,7 @@ import { natsLogin, runProcess, tlsFilesOf } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { findDebianProgram } from "../peers/debian-programs.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";
-import { installation } from "./testbed/installation.ts";
+import { cliArguments, installation } from "./testbed/installation.ts";
 import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
@@ -24,8 +24,8 @@ beforeAll(async () => {
   await cluster.settled();
   folder = join(cluster.layout.dir, "programs");
   mkdirSync(join(folder, "bin"), { recursive: true });
-  const main = installation.program("quorate");
-  const command = `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`;
+  const words = [process.execPath, ...cliArguments()].map((word) => `"${word}"`);
+  const command = `#!/bin/sh\nexec ${words.join(" ")} "$@"\n`;
   writeFileSync(join(folder, "bin", "quorate"), command, { mode: 0o755 });
 });
 afterAll(async () => {

@@ -72,3 +72,12 @@ const PACKAGE: Installation = {
 /** True in a checkout, where modules are TypeScript files. */
 export const isCheckout: boolean = import.meta.filename.endsWith(".ts");
 export const installation: Installation = isCheckout ? CHECKOUT : PACKAGE;
+
+/**
+ * Returns the arguments with which Node runs the command `quorate`. As in `bin/quorate`, the flags
+ * prevent a deadlock at exit (nodejs/node#54918).
+ */
+export function cliArguments(): readonly string[] {
+  const flags = ["--no-concurrent-recompilation", "--no-concurrent-sparkplug"];
+  return [...flags, installation.program("quorate")];
+}

@@ -20,7 +20,7 @@ import { type GroupAgents, clusterCib } from "./cluster-cib.ts";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./cluster.ts";
 import { mountDataDisks, removeDataDisks } from "./data-disks.ts";
 import { type EventLog, followCluster } from "./event-log.ts";
-import { installation } from "./installation.ts";
+import { cliArguments, installation } from "./installation.ts";
 import { type Layout, makeLayout } from "./cluster-addresses-and-paths.ts";
 import type { NodeLayout } from "./cluster-addresses-and-paths.ts";
 import type { Release } from "./machine.ts";
@@ -286,10 +286,9 @@ function questions(
     },
     cli: async (node, ...args) => {
       const socket = `unix:${join(cluster.machine(node).place.dir, "run", "policy-engine.sock")}`;
-      const main = installation.program("quorate");
       return runProcess({
         command: process.execPath,
-        args: [main, "--connect", socket, ...args],
+        args: [...cliArguments(), "--connect", socket, ...args],
         env: { PATH: process.env["PATH"] ?? "", HOME: cluster.layout.dir },
         timeoutMs: CLI_TIMEOUT_MS,
       }).result;
