@@ -86,7 +86,13 @@ test(
   LONG,
   async () => {
     await vi.waitFor(() => publish("1.0"), RETRIES);
-    const { cluster } = await vi.waitFor(streamInfo, RETRIES);
+    // A majority acknowledges the event, and might consist of the two servers that are killed below
+    const { cluster } = await vi.waitFor(async () => {
+      const info = await streamInfo();
+      const upToDate = info.cluster?.replicas?.filter(({ current, lag }) => current && !lag);
+      expect(upToDate).toHaveLength(2);
+      return info;
+    }, RETRIES);
     const replicas = (cluster?.replicas ?? []).map(({ name }) => name);
     const holders = [cluster?.leader ?? "", ...replicas];
     const lost = holders.filter((name) => name !== "n1").slice(0, 2);
