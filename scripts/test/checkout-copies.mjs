@@ -1,7 +1,7 @@
 // Temporary copies of the checkout. System tests rebuild the executables of their checkout, so
 // suites that run at the same time cannot share one.
 import { chmodSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { constants, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { projectDir, run } from "../setup.mjs";
 
@@ -14,8 +14,6 @@ export function copyCheckout(count) {
   const parent = mkdtempSync(join(tmpdir(), "quorate-checkouts-"));
   chmodSync(parent, 0o755); // some tests run commands as another user
   process.on("exit", () => rmSync(parent, { recursive: true, force: true }));
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
-    process.on(signal, () => process.exit(128 + constants.signals[signal]));
   // Some tests read optional reference files from beside the checkout
   symlinkSync(join(projectDir, "..", "shared"), join(parent, "shared"));
   return Array.from({ length: count }, (_, index) => {

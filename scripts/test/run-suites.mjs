@@ -1,7 +1,7 @@
 // Runs suites in order or in parallel, and reports on them. A failure does not stop the run.
 import { spawn } from "node:child_process";
 import { constants, setPriority } from "node:os";
-import { environment, projectDir } from "../setup.mjs";
+import { environment, fail, projectDir } from "../setup.mjs";
 import { NO_TESTS, countsText, total } from "./counts.mjs";
 import { whyItFailed } from "./failures.mjs";
 
@@ -13,6 +13,8 @@ import { whyItFailed } from "./failures.mjs";
  * @property {number} seconds
  * @property {string} output
  */
+
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];
 
 /**
  * Runs the suites, and ends with a line that gives the number of tests. A static check counts as
@@ -60,11 +62,17 @@ async function runInOrder(suites, write) {
 async function runInParallel(suites, write, checkouts) {
   /** @type {Result[]} */
   const results = [];
+  // Wait for interrupted suites, because they need their checkout to clean up
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  const interrupt = () => interruption.abort();
+  for (const name of SIGNALS) process.on(name, interrupt);
   const drain = async (queue, checkout) => {
     for (let suite = queue.shift(); suite !== undefined; suite = queue.shift()) {
+      if (signal.aborted) return;
       write(heading(suite, suites));
       let output = "";
-      const result = await runSuite(suite, (text) => void (output += text), { checkout });
+      const result = await runSuite(suite, (text) => void (output += text), { checkout, signal });
       write(`\n== output of ${suite.name}\n${output}${closing(result)}`);
       results[suites.indexOf(suite)] = result;
     }
@@ -73,6 +81,8 @@ async function runInParallel(suites, write, checkouts) {
   const exclusive = suites.filter(({ isExclusive }) => isExclusive);
   await Promise.all(checkouts.map((checkout) => drain(concurrent, checkout)));
   await drain(exclusive, checkouts[0]);
+  for (const name of SIGNALS) process.off(name, interrupt);
+  if (signal.aborted) fail("the tests were interrupted");
   return results;
 }
 
@@ -112,7 +122,7 @@ function startInBackground(suite, write) {
 
 /**
  * @param {Suite} suite @param {(text: string) => void} write
- * @param {{ priority?: number, checkout?: string }} [options]
+ * @param {{ priority?: number, checkout?: string, signal?: AbortSignal }} [options]
  * @returns {Promise<Result>}
  */
 async function runSuite(suite, write, options = {}) {
@@ -130,11 +140,12 @@ async function runSuite(suite, write, options = {}) {
 }
 
 /** @param {Suite} suite @returns {Promise<{ code: number, output: string }>} */
-function execute({ command, env }, write, { priority, checkout = projectDir }) {
+function execute({ command, env }, write, { priority, checkout = projectDir, signal }) {
   const [program, ...args] = command();
   return new Promise((resolve) => {
     const child = spawn(program, args, {
       cwd: checkout,
+      signal,
       env: { ...environment(checkout), ...env },
       stdio: ["ignore", "pipe", "pipe"],
     });
