@@ -18,7 +18,8 @@
  */
 import { type MonotonicMs, type NodeName, assert } from "@quorate/core";
 import { HeartbeatSender } from "./heartbeat-sender.ts";
-import { ALARM_INTERVALS, IdleRing, allowsIdleMode, isFullyConnected } from "./idle-ring.ts";
+import { type IdleRing, allowsIdleMode, isFullyConnected } from "./idle-ring.ts";
+import { IdleState, type PeerView } from "./idle-state.ts";
 import { Isolation } from "./isolation-detector.ts";
 import { LocalProgress } from "./local-service-liveness.ts";
 import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
@@ -45,8 +46,6 @@ export interface Membership {
   /** Returns the current view as a report with the next sequence number. */
   report(nowMs: MonotonicMs): MembershipReport;
 }
-
-type PeerView = Pick<MembershipReport, "connectedQuorum" | "peers">;
 
 const BURST_MAX = 8;
 /**
@@ -107,12 +106,7 @@ class FailureDetector implements Membership {
    * supplies the names.
    */
   #members: readonly NodeName[] = [];
-  /** Set in idle mode, with the state of the peers at its start. */
-  #idle: { readonly ring: IdleRing; readonly view: PeerView } | null = null;
-  /** When this node last had a reason to stay out of idle mode. */
-  #busyAtMs: MonotonicMs;
-  #alarmUntilMs: MonotonicMs = Number.NEGATIVE_INFINITY;
-  #expectsAllFromMs: MonotonicMs = Number.NEGATIVE_INFINITY;
+  readonly #idle: IdleState;
 
   constructor(config: MembershipConfig, self: MembershipSelf, nowMs: MonotonicMs) {
     const { beatIntervalMs, deadTimeMs } = config;
@@ -126,7 +120,7 @@ class FailureDetector implements Membership {
     this.#health = new SelfHealth({ tickMs: this.#tickMs, beatIntervalMs, deadTimeMs });
     this.#isolation = new Isolation(config, nowMs);
     this.#sender = new HeartbeatSender(config, self);
-    this.#busyAtMs = nowMs;
+    this.#idle = new IdleState(config, nowMs);
     this.#voters = config.voters;
     this.#isBootstrapped = config.founded ?? true;
     this.#peers = this.#peersOf([...config.voters, ...(config.learners ?? [])]);
@@ -137,11 +131,11 @@ class FailureDetector implements Membership {
   }
 
   get isIdle(): boolean {
-    return this.#idle !== null;
+    return this.#idle.ring !== null;
   }
 
   get expectsAllFromMs(): MonotonicMs {
-    return this.isIdle ? Number.POSITIVE_INFINITY : this.#expectsAllFromMs;
+    return this.#idle.expectsAllFromMs;
   }
 
   step(input: MembershipInput): readonly MembershipEffect[] {
@@ -197,7 +191,7 @@ class FailureDetector implements Membership {
   report(nowMs: MonotonicMs): MembershipReport {
     const { node } = this.#config;
     this.#reportSequence += 1;
-    const { connectedQuorum, peers } = this.#idle?.view ?? this.#peerView(nowMs);
+    const { connectedQuorum, peers } = this.#idle.view ?? this.#peerView(nowMs);
     const strangers = this.#unknownPeers.present(nowMs);
     const diskWaitMs = this.#progress.diskWaitMs(nowMs);
     return {
@@ -258,7 +252,7 @@ class FailureDetector implements Membership {
     const limitMs = this.#config.deadTimeMs + this.#health.graceMs;
     if (pausedMs > 0) this.#progress.excludePause(pausedMs, nowMs);
     this.#isolation.tick(pausedMs, nowMs);
-    if (this.#idle !== null) this.#tickRing(this.#idle.ring, pausedMs, nowMs);
+    if (this.#idle.ring !== null) this.#tickRing(this.#idle.ring, pausedMs, nowMs);
     if (this.isIdle) return;
     let changed = false;
     for (const peer of this.#peers.values()) {
@@ -268,8 +262,8 @@ class FailureDetector implements Membership {
       const known = peer.expireNewBoot(nowMs, limitMs);
       this.#reportDue ||= suspicion || links || known;
     }
-    if (!this.#mayIdle(nowMs)) this.#busyAtMs = nowMs;
-    if (this.#areAllReady(nowMs)) return this.#enterIdleMode(nowMs);
+    if (!this.#mayIdle(nowMs)) this.#idle.markBusy(nowMs);
+    if (this.#idle.areAllReady(this.#peers.values(), nowMs)) return this.#enterIdleMode(nowMs);
     if (nowMs >= this.#nextBeatMs) {
       const { beatIntervalMs } = this.#config;
       this.#nextBeatMs += beatIntervalMs;
@@ -288,20 +282,8 @@ class FailureDetector implements Membership {
     return isFullyConnected(this.#config, [...this.#peers.values()], nowMs);
   }
 
-  #mode(nowMs: MonotonicMs): Beat["mode"] {
-    if (this.isIdle) return "idle";
-    if (nowMs < this.#alarmUntilMs) return "alarm";
-    return nowMs - this.#busyAtMs > this.#config.deadTimeMs ? "ready" : undefined;
-  }
-
-  #areAllReady(nowMs: MonotonicMs): boolean {
-    if (this.#mode(nowMs) !== "ready") return false;
-    return [...this.#peers.values()].every(({ latest }) => allowsIdleMode(latest));
-  }
-
   #enterIdleMode(nowMs: MonotonicMs): void {
-    const ring = new IdleRing(this.#config, [...this.#peers.values()], nowMs);
-    this.#idle = { ring, view: this.#peerView(nowMs) };
+    const ring = this.#idle.enter([...this.#peers.values()], this.#peerView(nowMs), nowMs);
     this.#sendRound(nowMs);
     this.#reportDue = true;
     this.#nextTickMs = ring.nextTickMs;
@@ -317,19 +299,12 @@ class FailureDetector implements Membership {
     this.#nextTickMs = ring.nextTickMs;
   }
 
-  /**
-   * Ends idle mode, and makes a heartbeat to all peers due, which ends it for them too. After an
-   * alarm, silence counts from the interruption of the ring, so detection takes no longer than
-   * outside idle mode.
-   */
+  /** Ends idle mode, and makes a heartbeat to all peers due, which ends it for them too. */
   #wake(nowMs: MonotonicMs, { isAlarm } = { isAlarm: false }): void {
-    this.#busyAtMs = nowMs;
+    this.#idle.markBusy(nowMs);
     if (!this.isIdle) return;
-    const { beatIntervalMs, deadTimeMs } = this.#config;
-    this.#idle = null;
-    if (isAlarm) this.#alarmUntilMs = nowMs + deadTimeMs;
-    this.#expectsAllFromMs = nowMs - (isAlarm ? ALARM_INTERVALS : 1) * beatIntervalMs;
-    for (const peer of this.#peers.values()) peer.assumeHeardAt(this.#expectsAllFromMs);
+    this.#idle.leave(nowMs, { isAlarm });
+    for (const peer of this.#peers.values()) peer.assumeHeardAt(this.expectsAllFromMs);
     this.#sender.useAllLinksNext();
     this.#nextBeatMs = nowMs;
     this.#nextTickMs = nowMs;
@@ -377,7 +352,7 @@ class FailureDetector implements Membership {
     const reception = peer.receive(beat, link, nowMs);
     if (reception === "counted") this.#isolation.onHeard(this.#peers.values(), nowMs);
     if (peer.upLinks !== upLinks) this.#wake(nowMs);
-    if (this.#idle !== null) {
+    if (this.#idle.ring !== null) {
       if (reception === "counted") this.#idle.ring.onHeartbeat(peer, nowMs);
       this.#nextTickMs = this.#idle.ring.nextTickMs;
       return;
@@ -416,7 +391,7 @@ class FailureDetector implements Membership {
   #sendRound(nowMs: MonotonicMs, { isRegular } = { isRegular: false }): void {
     const peers = [...this.#peers.values()];
     const suspects = this.#suspectsToSend(peers, nowMs);
-    const mode = this.#mode(nowMs);
+    const mode = this.#idle.mode(nowMs);
     const status = {
       progress: this.#progress.at(nowMs),
       state: this.#leaving ? "leaving" : "up",
