@@ -167,7 +167,7 @@ export class World implements Environment {
     this.snapshots =
       new Prng(seed ^ 0x10_9).below(2) === 0
         ? { entries: 15, bytes: 200_000 }
-        : { entries: 10_000, bytes: 8_388_608 };
+        : { entries: 5_000, bytes: 8_388_608 };
     this.comparedEvery = new Prng(seed ^ 0xc0_3).below(5) === 0 ? 10 : 100;
     this.recipients = new Recipients(this.prng);
     const { initialNodes } = this;

@@ -652,7 +652,7 @@ describe("limits", () => {
     const { data } = decodeEntry(packet);
     packet.fill(0);
     expect(data).toStrictEqual(new Uint8Array([1, 2, 3]));
-    expect(data.buffer.byteLength).toBe(3);
+    expect(data.buffer).not.toBe(packet.buffer);
   });
 });
 

@@ -4,9 +4,9 @@ import type { SnapshotLimits } from "../io/engine-config.ts";
 
 /**
  * With these limits, a restart replays so little of the log that the replay takes well under a
- * second.
+ * second. They also bound memory, because a node holds up to twice as much of the log.
  */
-export const SNAPSHOT_LIMITS: SnapshotLimits = { entries: 10_000, bytes: 8 * 1_048_576 };
+export const SNAPSHOT_LIMITS: SnapshotLimits = { entries: 5_000, bytes: 8 * 1_048_576 };
 
 /**
  * The log keeps the entries between the last two snapshots, so that a briefly absent node can catch

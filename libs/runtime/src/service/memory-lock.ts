@@ -7,9 +7,9 @@
  * it does on locked pages. Source: mlock(2), docs/adr/0017-urgency.md.
  */
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { getSystemErrorName } from "node:util";
 import type { Logger } from "../logger.ts";
+import { loadLibc } from "./libc.ts";
 
 const MLOCK_ONFAULT = 1;
 /**
@@ -21,15 +21,6 @@ const NOT_PERMITTED = new Set(["EPERM", "ENOMEM"]);
 const GRANT_PERMISSION =
   "Set LimitMEMLOCK=infinity in the unit, or start the container with --ulimit memlock=-1 or --cap-add IPC_LOCK";
 const INSTALL_KOFFI = "Install Quorate with its optional dependencies";
-
-/**
- * The part of the koffi package's API that this module uses. The types are declared locally because
- * koffi may not be installed.
- */
-interface Koffi {
-  load(library: null): { func(prototype: string): (...args: (bigint | number)[]) => number };
-  errno(): number;
-}
 
 /** Locks a range of addresses. Returns the name of the error, or null on success. */
 type LockRange = (start: bigint, length: bigint) => string | null;
@@ -63,10 +54,10 @@ export function createMemoryLock(log: Logger): () => void {
 }
 
 function loadLockRange(): LockRange {
-  const koffi = createRequire(import.meta.url)("koffi") as Koffi;
-  const mlock2 = koffi.load(null).func("int mlock2(uintptr_t, size_t, unsigned int)");
+  const libc = loadLibc();
+  const mlock2 = libc.func("int mlock2(uintptr_t, size_t, unsigned int)");
   return (start, length) =>
-    mlock2(start, length, MLOCK_ONFAULT) === 0 ? null : getSystemErrorName(-koffi.errno());
+    mlock2(start, length, MLOCK_ONFAULT) === 0 ? null : getSystemErrorName(-libc.errno());
 }
 
 /** Returns the name of the first error, or null on success. */

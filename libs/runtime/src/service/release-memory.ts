@@ -2,16 +2,17 @@
  * Returns unused memory to the kernel after a period of work. V8 and the C library otherwise keep
  * what they needed at the peak, because an idle process allocates too little to trigger a cleanup.
  */
-import { createRequire } from "node:module";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { every } from "../timers.ts";
+import { loadLibc } from "./libc.ts";
 
 export interface MemoryPorts {
   /** The total time for which this thread has been busy. */
   readonly busyMs: () => number;
   readonly sizeBytes: () => number;
-  readonly release: () => void;
+  /** Returns false if the memory cannot be released now. */
+  readonly release: () => boolean;
 }
 
 const CHECK_MS = 10_000;
@@ -19,31 +20,38 @@ const CHECK_MS = 10_000;
 const BUSY_MS_MAX = 300;
 const GROWTH_BYTES_MIN = 4 * 1_048_576;
 /** Compaction blocks its thread for about 4 ms per MB, so larger heaps are left to V8. */
-const LIVE_BYTES_MAX = 64 * 1_048_576;
+const USED_BYTES_MAX = 64 * 1_048_576;
+/** One compaction frees the garbage, and the next can then move objects out of sparse pages. */
+const PASSES = 2;
+/** Parameters of mallopt(3). */
+const M_TRIM_THRESHOLD = -1;
+const M_MMAP_THRESHOLD = -3;
+const MALLOC_THRESHOLD_BYTES = 1_048_576;
 
 /** Returns a periodic check that releases memory if the size has grown and the thread is idle. */
 export function createMemoryCheck({ busyMs, sizeBytes, release }: MemoryPorts): () => void {
-  let lastBusyMs = busyMs();
   let leastBytes = 0;
-  return () => {
-    const isIdle = busyMs() - lastBusyMs < BUSY_MS_MAX;
+  let passesLeft = 0;
+  return whenIdle(busyMs, () => {
     leastBytes = Math.min(leastBytes, sizeBytes());
-    if (isIdle && sizeBytes() - leastBytes >= GROWTH_BYTES_MIN) {
-      release();
-      leastBytes = sizeBytes();
-    }
-    lastBusyMs = busyMs();
-  };
+    if (sizeBytes() - leastBytes >= GROWTH_BYTES_MIN) passesLeft = PASSES;
+    if (passesLeft === 0 || !release()) return;
+    passesLeft -= 1;
+    leastBytes = sizeBytes();
+  });
 }
 
 /** Compacts this thread's heap when it is idle. Must not run in the membership thread. */
 export function compactHeapWhenIdle(): void {
+  // Garbage could otherwise fill a heap to four times its live size, beyond USED_BYTES_MAX
+  setFlagsFromString("--heap-growing-percent=50");
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as (options: object) => void;
   const sizeBytes = (): number => getHeapStatistics().total_physical_size;
-  const release = (): void => {
-    if (getHeapStatistics().used_heap_size > LIVE_BYTES_MAX) return;
+  const release = (): boolean => {
+    if (getHeapStatistics().used_heap_size > USED_BYTES_MAX) return false;
     collect({ type: "major", execution: "sync", flavor: "last-resort" });
+    return true;
   };
   every(CHECK_MS, createMemoryCheck({ busyMs: threadBusyMs, sizeBytes, release }));
 }
@@ -51,18 +59,29 @@ export function compactHeapWhenIdle(): void {
 /** Trims the C library's heap, which all threads share. Needs glibc and the optional koffi. */
 export function trimMallocWhenIdle(): void {
   try {
-    const koffi = createRequire(import.meta.url)("koffi") as {
-      load(library: null): { func(prototype: string): (padBytes: number) => number };
-    };
-    const trim = koffi.load(null).func("int malloc_trim(size_t)");
-    let lastBusyMs = threadBusyMs();
-    every(CHECK_MS, () => {
-      if (threadBusyMs() - lastBusyMs < BUSY_MS_MAX) trim(0);
-      lastBusyMs = threadBusyMs();
-    });
+    const libc = loadLibc();
+    const trim = libc.func("int malloc_trim(size_t)");
+    // glibc otherwise raises both thresholds with every large block, up to 64 MB. That much can
+    // stay unused at the top of a thread's arena, where malloc_trim does not release it.
+    const mallopt = libc.func("int mallopt(int, int)");
+    mallopt(M_TRIM_THRESHOLD, MALLOC_THRESHOLD_BYTES);
+    mallopt(M_MMAP_THRESHOLD, MALLOC_THRESHOLD_BYTES);
+    every(
+      CHECK_MS,
+      whenIdle(threadBusyMs, () => trim(0)),
+    );
   } catch {
     // Without malloc_trim the process is only larger
   }
+}
+
+/** Returns a function that calls `act` unless the thread was busy since the previous call. */
+function whenIdle(busyMs: () => number, act: () => void): () => void {
+  let lastBusyMs = busyMs();
+  return () => {
+    if (busyMs() - lastBusyMs < BUSY_MS_MAX) act();
+    lastBusyMs = busyMs();
+  };
 }
 
 function threadBusyMs(): number {

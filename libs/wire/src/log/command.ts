@@ -55,6 +55,7 @@ import {
   milliseconds,
   present,
 } from "../wire-field.ts";
+import { pooledCopy } from "./entry-pool.ts";
 
 /** The required feature level of each command kind that was added after version 0.1.0. */
 const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
@@ -82,10 +83,11 @@ export function encodeCommand(
     count32(featureLevel, inEnvelope("feature_level")),
     inEnvelope("feature_level"),
   );
-  return encodeWire("CommandEnvelope", CommandEnvelopeProto, {
+  const bytes = encodeWire("CommandEnvelope", CommandEnvelopeProto, {
     featureLevel: level,
     command: commandToProto(command),
   });
+  return pooledCopy(bytes);
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   present,
   text,
 } from "../wire-field.ts";
+import { pooledCopy } from "./entry-pool.ts";
 
 type Body = NonNullable<MessageProto["body"]>;
 
@@ -45,7 +46,7 @@ function entryFromProto(proto: EntryProto): Entry {
   return {
     index: countFromOne(proto.index, inEntry("index")),
     term: countFromOne(proto.term, inEntry("term")),
-    data: new Uint8Array(proto.data),
+    data: pooledCopy(proto.data),
   };
 }
 

@@ -16,6 +16,7 @@ import {
   present,
   text,
 } from "../wire-field.ts";
+import { pooledCopy } from "./entry-pool.ts";
 
 const inPacket = fieldsOf("RaftPacket");
 const inHello = fieldsOf("Hello");
@@ -84,7 +85,7 @@ function raftPacketFromProto(proto: RaftPacketProto): Packet {
     case "hello":
       return { ...head, kind: "hello", hello: helloFromProto(body.value) };
     case "propose": {
-      const data = someData(body.value.data).map((item) => new Uint8Array(item));
+      const data = someData(body.value.data).map(pooledCopy);
       return { ...head, kind: "propose", from: text(body.value.from, inPropose("from")), data };
     }
     case "digest": {
