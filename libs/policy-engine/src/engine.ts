@@ -340,7 +340,7 @@ export class Engine {
   // Inputs.
 
   step(inputs: readonly EngineInput[], time: Time): readonly EngineEffect[] {
-    this.allowances.advance(time.nowMs);
+    this.allowances.advance(time.nowMs, this.hibernation.isHibernating);
     for (const input of inputs) if (!this.#isOver) this.#take(input, time);
     if (!this.#isOver) {
       this.#twoNode.advance(time);

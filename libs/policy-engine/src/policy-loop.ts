@@ -10,10 +10,12 @@ import {
   DiskWait,
   type Log,
   type LogIndex,
+  type MonotonicMs,
   type NodeName,
   QuorateError,
   Ticker,
   type Timers,
+  WakeTimer,
   type Written,
   isQuorateError,
 } from "@quorate/core";
@@ -100,8 +102,6 @@ type OnOutcome = (outcome: CommandOutcome) => void;
  */
 const INPUTS_MAX = 20_000;
 const REQUESTS_MAX = 1_000;
-/** The tick interval in idle mode. The engine takes a gap of 500 ms for a pause of its process. */
-const IDLE_TICK_MS = 250;
 
 export class PolicyLoop {
   readonly engine: Engine;
@@ -115,6 +115,9 @@ export class PolicyLoop {
   /** The callbacks of pending requests, by request id. */
   readonly #asking = new Map<string, OnOutcome>();
   readonly #ticker: Ticker;
+  /** Replaces the ticker while the engine hibernates. */
+  readonly #deadline: WakeTimer;
+  #isStarted = false;
   #isIdle = false;
   readonly #send = (to: NodeName, packet: Packet): void => this.#ports.nodes.send(to, packet);
 
@@ -130,6 +133,7 @@ export class PolicyLoop {
     const { timers } = ports;
     this.#diskWait = new DiskWait(timers);
     this.#ticker = new Ticker(timers, () => this.post({ kind: "tick" }));
+    this.#deadline = new WakeTimer(timers, () => this.post({ kind: "tick" }));
     this.#loop = new CoreLoop({
       step: (inputs) => {
         const effects = stepper.step(inputs, { nowMs: timers.nowMs(), wallMs: timers.wallMs() });
@@ -149,6 +153,7 @@ export class PolicyLoop {
   }
 
   start(): void {
+    this.#isStarted = true;
     this.#ticker.start(this.#tickMs);
   }
 
@@ -177,6 +182,8 @@ export class PolicyLoop {
       case "membership":
         this.#latestReport = input.report;
         if (!this.#loop.offer(input)) this.#loop.postLatest(input.kind, input);
+        // A hibernating engine does its periodic work now, because the report has woken it anyway
+        if (input.report.isIdle === true && !this.#ticker.isRunning) this.post({ kind: "tick" });
         return;
       case "packet":
         if (!isLeasePacket(input.packet)) return void this.#loop.offer(input);
@@ -244,7 +251,9 @@ export class PolicyLoop {
 
   /** Stops accepting inputs. After `onStopped` is called, the store may be closed. */
   stop(onStopped: () => void): void {
+    this.#isStarted = false;
     this.#ticker.stop();
+    this.#deadline.stop();
     this.#loop.stop();
     this.#loop.onceIdle(onStopped);
   }
@@ -255,11 +264,17 @@ export class PolicyLoop {
   }
 
   #followIdleMode(): void {
-    const { isIdle, isHibernating } = this.engine.hibernation;
-    this.#ticker.setPeriod(Math.max(this.#tickMs, isHibernating ? IDLE_TICK_MS : 0));
+    const { isIdle, deadlineMs } = this.engine.hibernation;
+    if (this.#isStarted) this.#planTicks(deadlineMs);
     if (isIdle === this.#isIdle) return;
     this.#isIdle = isIdle;
     this.#ports.onIdleChange?.();
+  }
+
+  #planTicks(deadlineMs: MonotonicMs | null): void {
+    this.#deadline.set(deadlineMs);
+    if (deadlineMs !== null) this.#ticker.stop();
+    else if (!this.#ticker.isRunning) this.#ticker.start(this.#tickMs);
   }
 
   #perform(effect: Exclude<EngineEffect, PersistEffect>): void {

@@ -1,4 +1,5 @@
 /** Idle mode in whole clusters (ADR 0033). Single links are tested in @quorate/membership. */
+import { PolicyLoop } from "@quorate/policy-engine";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { awaitIdleMode, isHibernating } from "./checks/idle-mode.ts";
 import { Stage } from "./directed/stage.ts";
@@ -71,6 +72,28 @@ test("the DC resumes its Raft heartbeats when its membership service exits", () 
   dc.services.kill("membership");
   stage.run(10);
   expect(dc.engine!.hibernation.isHibernating).toBe(false);
+});
+
+test("a hibernating engine ticks only when membership reports", () => {
+  const stage = idleCluster({ backgroundTasks: false });
+  const step = vi.spyOn(stage.followers[0]!.engine!, "step");
+  stage.run(9_000);
+  const kinds = step.mock.calls.flatMap(([inputs]) => inputs.map(({ kind }) => kind));
+  const count = (kind: string) => kinds.filter((one) => one === kind).length;
+  expect(count("tick")).toBeGreaterThan(8);
+  expect(count("tick")).toBeLessThanOrEqual(count("membership") + 1);
+});
+
+test("an engine that gets no more input stops hibernating at its deadline", () => {
+  const stage = idleCluster({ backgroundTasks: false });
+  const engine = stage.followers[0]!.engine!;
+  const post = Reflect.get(PolicyLoop.prototype, "post");
+  const spy = vi.spyOn(PolicyLoop.prototype, "post").mockImplementation(function (input) {
+    if (this.engine !== engine || input.kind === "tick") post.call(this, input);
+  });
+  onTestFinished(() => spy.mockRestore());
+  stage.run(1_600);
+  expect(engine.hibernation.isHibernating).toBe(false);
 });
 
 test("a DC whose policy-engine hangs is replaced", () => {

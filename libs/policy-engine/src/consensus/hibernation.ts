@@ -51,7 +51,12 @@ export class Hibernation {
   }
 
   get isHibernating(): boolean {
-    return this.isIdle && this.#reportedAtMs !== null;
+    return this.deadlineMs !== null;
+  }
+
+  /** While the engine hibernates: when it needs a tick, unless a membership report comes first. */
+  get deadlineMs(): MonotonicMs | null {
+    return this.isIdle && this.#reportedAtMs !== null ? this.#reportedAtMs + REPORT_VALID_MS : null;
   }
 
   /** A follower with work still expects no heartbeats before membership has woken the leader. */

@@ -46,12 +46,8 @@ import type { PeerStores } from "../consensus/peer-store-id-tracker.ts";
 import { type ViewProposal, proposeView, viewDiffers } from "./view/view-policy.ts";
 import { LastHeartbeats } from "./fencing/watchdog-countdown.ts";
 import type { DcConfig } from "../io/engine-config.ts";
+import { stepGapMsMax } from "../liveness/clock-excluding-pauses.ts";
 
-/**
- * A gap between ticks that is longer than this means that this process stalled. The excess does not
- * count towards executor timeouts.
- */
-const TICK_GAP_MS_MAX = 500;
 /**
  * How long a new DC waits for executors to accept its leadership, and for simultaneous node losses
  * to be reported.
@@ -236,7 +232,8 @@ export class Dc {
     // Do not blame an executor while its whole node is silent or this node has no quorum
     const isExcused = (node: NodeName): boolean =>
       this.#allowances.suspect(node) !== null || this.#report?.connectedQuorum === false;
-    const heldUpMs = Math.max(gapMs - TICK_GAP_MS_MAX, 0);
+    // A stall of this process does not count towards executor timeouts
+    const heldUpMs = Math.max(gapMs - stepGapMsMax(isHibernating), 0);
     leading.executors.tick((node) => (isExcused(node) ? gapMs : heldUpMs), time, isHibernating);
     for (const command of leading.deviceRetries.tick(time))
       this.#emit({ kind: "propose", command });

@@ -5,9 +5,12 @@
 import type { MonotonicMs } from "@quorate/core";
 
 /**
- * A gap between two engine steps that is longer than this means that the process was not running.
+ * A longer gap between two engine steps means that the process was not running. A hibernating
+ * engine steps only for membership reports.
  */
-const GAP_MS_MAX = 500;
+export function stepGapMsMax(isHibernating: boolean = false): number {
+  return isHibernating ? 1_000 : 500;
+}
 
 export class RunningClock {
   #lastMs: MonotonicMs | null = null;
@@ -18,8 +21,8 @@ export class RunningClock {
     return this.#runningMs;
   }
 
-  advance(nowMs: MonotonicMs): void {
-    this.#runningMs += Math.min(nowMs - (this.#lastMs ?? nowMs), GAP_MS_MAX);
+  advance(nowMs: MonotonicMs, isHibernating: boolean = false): void {
+    this.#runningMs += Math.min(nowMs - (this.#lastMs ?? nowMs), stepGapMsMax(isHibernating));
     this.#lastMs = nowMs;
   }
 }

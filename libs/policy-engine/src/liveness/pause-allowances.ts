@@ -85,10 +85,10 @@ export class PauseAllowances {
   }
 
   /** Call before anything else in each step. */
-  advance(nowMs: MonotonicMs): void {
+  advance(nowMs: MonotonicMs, isHibernating: boolean = false): void {
     this.#nowMs = nowMs;
     const beforeMs = this.#clock.runningMs;
-    this.#clock.advance(nowMs);
+    this.#clock.advance(nowMs, isHibernating);
     if (this.#quorumLostAtMs === null) this.#quorateMs += this.#clock.runningMs - beforeMs;
   }
 

@@ -94,9 +94,10 @@ export function proposeView(input: ViewInput): ViewProposal {
   const gone: LostNode[] = [];
   const awaited: NodeName[] = [];
   const peers = new Map(input.report.peers.map((peer) => [peer.node, peer]));
-  for (const node of input.replica.nodes.keys()) {
+  const inView = new Map(input.replica.view.members.map((member) => [member.node, member]));
+  for (const [node, record] of input.replica.nodes) {
     if (node === input.report.node) continue;
-    const verdict = judge(input, node, peers.get(node));
+    const verdict = judge(input, { node, record, peer: peers.get(node), inView: inView.get(node) });
     switch (verdict.kind) {
       case "member":
         members.push(verdict.member);
@@ -136,10 +137,8 @@ interface Subject {
 }
 
 /** Finds the row of view-table.ts that matches the node, and applies that row's rule. */
-function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
-  const record = input.replica.nodes.get(node)!;
-  const inView = input.replica.view.members.find((member) => member.node === node);
-  const subject = { node, record, peer, inView };
+function judge(input: ViewInput, subject: Subject): Verdict {
+  const { node, record, peer, inView } = subject;
   const rule = ruleFor({
     role: roleOf(input, subject),
     boot: bootOf(input, subject),
