@@ -102,3 +102,16 @@ test("an election during a query is not missed", async () => {
   await vi.advanceTimersByTimeAsync(1_000);
   expect(changes).toEqual([true, false, true]);
 });
+
+test("a standby leaves a new DC half a second for its failover", async () => {
+  dc = () => "node2";
+  onElection(true);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(changes, "the former DC stops at once").toEqual([true, false]);
+  dc = () => "node1";
+  onElection(true);
+  await vi.advanceTimersByTimeAsync(499);
+  expect(changes).toEqual([true, false]);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(changes).toEqual([true, false, true]);
+});

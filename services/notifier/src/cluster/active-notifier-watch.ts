@@ -15,9 +15,16 @@ export interface ActiveWatchOptions {
   readonly onChange: (isActive: boolean) => Promise<void>;
 }
 
+/**
+ * A new DC usually has a failover to run. Starting delivery needs the full status and the CIB from
+ * it, which would delay that failover.
+ */
+const ELECTION_DELAY_MS = 500;
+
 export function watchActive(options: ActiveWatchOptions): Pick<ActiveWatch, "check" | "close"> {
   const { outbox, node, log, clock, onChange } = options;
   let isFollowing = false;
+  let isDelivering = false;
   const watch = new ActiveWatch(node, {
     timers: systemTimers(clock),
     log,
@@ -28,18 +35,27 @@ export function watchActive(options: ActiveWatchOptions): Pick<ActiveWatch, "che
         (error: unknown) => onAnswer(error, null),
       ),
     isOnline: (name, onAnswer) => void outbox.isOnline(name).then(onAnswer, () => onAnswer(false)),
-    onChange: (isActive, onDone) => void onChange(isActive).then(() => onDone(null), onDone),
+    onChange(isActive, onDone) {
+      isDelivering = isActive;
+      onChange(isActive).then(() => onDone(null), onDone);
+    },
   });
   watch.check();
+  let pendingCheck: NodeJS.Timeout | undefined;
   const elections = outbox.followElections((isOpen) => {
     isFollowing = isOpen;
-    watch.onElection();
+    if (isDelivering) return watch.onElection(); // a former DC must stop before the new one starts
+    pendingCheck ??= setTimeout(() => {
+      pendingCheck = undefined;
+      watch.onElection();
+    }, ELECTION_DELAY_MS);
   });
   return {
     check: () => watch.check(),
     close() {
       watch.close();
       elections.close();
+      clearTimeout(pendingCheck);
     },
   };
 }
