@@ -98,6 +98,7 @@ function clusterMetrics(
       status,
       peers: report?.peers ?? [],
       isLeader: raftStatus.role === "leader",
+      isIdle: report?.isIdle === true,
       term: raftStatus.term,
       applied: replica.applied,
       outbox: replica.outbox,

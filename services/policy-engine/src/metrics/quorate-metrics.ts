@@ -15,6 +15,7 @@ export interface QuorateSource {
   /** This node's view of its peers. */
   readonly peers: readonly PeerReport[];
   readonly isLeader: boolean;
+  readonly isIdle: boolean;
   readonly term: number;
   /** The index of the last log entry applied on this node. */
   readonly applied: number;
@@ -28,11 +29,12 @@ export interface QuorateSource {
 }
 
 export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
-  const { version, status, isLeader, term, applied } = source;
+  const { version, status, isLeader, isIdle, term, applied } = source;
   return [
     gauge("quorate_build_info", "Version of Quorate on this node; always 1", [[{ version }, 1]]),
     gauge("quorate_feature_level", "Feature level of the cluster", [[{}, status.featureLevel]]),
     gauge("quorate_leader", "Whether this node leads the cluster", [[{}, isLeader]]),
+    gauge("quorate_idle_mode", "Whether this node is in idle mode", [[{}, isIdle]]),
     counter("quorate_elections_total", "Term of the replicated log", [[{}, term]]),
     counter("quorate_log_entries_total", "Log entries applied on this node", [[{}, applied]]),
     gauge(
