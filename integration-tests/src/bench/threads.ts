@@ -15,7 +15,7 @@ const SHOWN_PERCENT = 0.02;
 
 const values = readToolOptions({
   nodes: { type: "string", default: "5" },
-  seconds: { type: "string", default: "20" },
+  seconds: { type: "string", default: "30" },
 });
 const nodes = whole("--nodes", values.nodes, 2);
 const seconds = whole("--seconds", values.seconds, 1);

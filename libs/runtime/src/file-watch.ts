@@ -9,7 +9,7 @@ import { dirname } from "node:path";
  * The maximum age of the cached value. A limit is needed because inotify misses some changes, such
  * as remote writes over NFS.
  */
-const QUIET_MS_MAX = 5_000;
+const QUIET_MS_MAX = 30_000;
 
 export class FileWatch<T> {
   readonly #files: readonly string[];

@@ -1,5 +1,6 @@
+import { execFileSync } from "node:child_process";
 import { afterEach, expect, test, vi } from "vitest";
-import { every } from "./timers.ts";
+import { every, runIntervalsEarly } from "./timers.ts";
 
 afterEach(() => void vi.useRealTimers());
 
@@ -21,4 +22,44 @@ test("a thread's intervals fire together, regardless of when they started", () =
   for (const stop of stops) stop();
   vi.advanceTimersByTime(1_000);
   expect(ends.length).toBe(40);
+});
+
+test("an interval that runs early keeps its rate, and falls back to its own timer", () => {
+  vi.useFakeTimers();
+  const calls = { early: 0, timer: 0 };
+  let source = "timer";
+  const stop = every(500, () => (calls[source] += 1));
+  vi.advanceTimersToNextTimer();
+  for (let wakeUp = 0; wakeUp < 50; wakeUp++) {
+    vi.advanceTimersByTime(100);
+    source = "early";
+    runIntervalsEarly();
+    source = "timer";
+  }
+  expect(calls).toEqual({ early: 10, timer: 1 });
+  vi.advanceTimersByTime(1_450);
+  expect(calls).toEqual({ early: 10, timer: 3 });
+  stop();
+  runIntervalsEarly();
+  expect(calls).toEqual({ early: 10, timer: 3 });
+});
+
+// A busy machine causes fewer voluntary context switches, never more
+test("a cancelled timer does not wake the thread", () => {
+  const script = `
+    import { readFileSync } from "node:fs";
+    import { setImmediate, setTimeout } from "node:timers/promises";
+    import { systemTimers } from "${new URL("timers.ts", import.meta.url).href}";
+    const sleeps = () => readFileSync("/proc/thread-self/status", "utf8").match(/^voluntary\\D+(\\d+)/m)[1];
+    const counts = [];
+    for (let round = 0; round < 21; round++) {
+      await setImmediate();
+      const before = sleeps();
+      systemTimers({}).after(10, () => {})();
+      await setTimeout(30);
+      counts.push(sleeps() - before);
+    }
+    console.log(counts.sort((a, b) => a - b)[10]);`;
+  const median = execFileSync(process.execPath, ["--input-type=module", "--eval", script]);
+  expect(Number.parseInt(String(median))).toBeLessThanOrEqual(1);
 });

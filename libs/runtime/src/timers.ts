@@ -10,29 +10,76 @@ const POLL_MS = 20;
  */
 const PHASE_MS = Math.floor(Math.random() * 10_000);
 
+/** `runIntervalsEarly` runs an interval at most this fraction of its period before it is due. */
+const EARLY_FRACTION = 0.25;
+
+interface Interval {
+  readonly periodMs: number;
+  readonly run: () => void;
+  dueMs: number;
+}
+
+const intervals = new Set<Interval>();
+let zeroDelayTimer: NodeJS.Timeout | null = null;
+
 /**
  * Like setInterval, but aligns the calls with the thread's other intervals so that they share
  * wake-ups, which cost more CPU than the callbacks do. The first call may come sooner than
  * `periodMs`. Returns a function that stops the interval.
  */
-export function every(periodMs: number, act: () => void): () => void {
-  let timer: NodeJS.Timeout;
+export function every(
+  periodMs: number,
+  act: () => void,
+  { ref = true }: { readonly ref?: boolean } = {},
+): () => void {
+  let timer: NodeJS.Timeout | undefined;
   const plan = (): void => {
-    timer = setTimeout(run, untilNext(periodMs));
+    const nowMs = phasedNowMs();
+    const afterMs = Math.max(nowMs, interval.dueMs);
+    interval.dueMs = afterMs + periodMs - (afterMs % periodMs);
+    clearTimeout(timer);
+    timer = setTimeout(run, interval.dueMs - nowMs);
+    if (!ref) timer.unref();
   };
   const run = (): void => {
     plan();
     act();
   };
+  const interval: Interval = { periodMs, run, dueMs: 0 };
+  intervals.add(interval);
   plan();
-  return () => clearTimeout(timer);
+  return () => {
+    intervals.delete(interval);
+    clearTimeout(timer);
+  };
 }
 
-/** Returns the milliseconds until the next aligned tick of this period. */
-export function untilNext(periodMs: number): number {
+/**
+ * Runs this thread's intervals that are due soon. A thread that is woken regularly by I/O calls
+ * this function each time, and then needs no wake-ups for its intervals.
+ */
+export function runIntervalsEarly(): void {
+  const nowMs = phasedNowMs();
+  for (const { periodMs, dueMs, run } of intervals) {
+    if (dueMs - nowMs > EARLY_FRACTION * periodMs) continue;
+    run();
+    skipCancelledTimers();
+  }
+}
+
+/**
+ * Keeps cancelled timers from waking this thread. Node.js computes its next wake-up only after it
+ * has run a timer, so this function runs one before the thread sleeps. That needs a delay of zero,
+ * which only the undocumented `_idleTimeout` allows. Without it, only the saving would be lost.
+ */
+export function skipCancelledTimers(): void {
+  zeroDelayTimer ??= Object.assign(setTimeout(() => {}, 1).unref(), { _idleTimeout: 0 });
+  zeroDelayTimer.refresh();
+}
+
+function phasedNowMs(): number {
   const [seconds, nanoseconds] = process.hrtime(); // the clock that Node's timers use
-  const nowMs = seconds * 1_000 + Math.floor(nanoseconds / 1e6) + PHASE_MS;
-  return periodMs - (nowMs % periodMs);
+  return seconds * 1_000 + Math.floor(nanoseconds / 1e6) + PHASE_MS;
 }
 
 export function systemTimers(clock: Clock): Timers {
@@ -41,7 +88,10 @@ export function systemTimers(clock: Clock): Timers {
     wallMs: () => clock.wallMs(),
     after(delayMs, act) {
       const timer = setTimeout(act, delayMs);
-      return () => clearTimeout(timer);
+      return () => {
+        clearTimeout(timer);
+        skipCancelledTimers();
+      };
     },
     every,
   };

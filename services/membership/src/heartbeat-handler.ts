@@ -19,6 +19,7 @@ import {
   type Logger,
   type QuorateConfig,
   isMachineStopping,
+  runIntervalsEarly,
   systemTimers,
   watchRoster,
 } from "@quorate/runtime";
@@ -154,7 +155,8 @@ export class HeartbeatHandler {
    * that they stop whenever heartbeats stop.
    */
   #onTick(): void {
-    const { signs, clock, nearMisses, keys } = this.#options;
+    const { signs, clock, nearMisses, keys, core } = this.#options;
+    if (core.isIdle) runIntervalsEarly();
     nearMisses.onTick(clock.nowMs());
     this.#drops.flush(clock.nowMs());
     // A key rotation needs current heartbeats from every member

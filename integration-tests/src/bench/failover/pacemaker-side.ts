@@ -10,7 +10,7 @@ import { pacemakerCluster } from "./pacemaker-cluster.ts";
 import { type Plan, print, sizeOf } from "./samples.ts";
 import { runTrials } from "./trials.ts";
 
-const WATCHED_SECONDS = "20";
+const WATCHED_SECONDS = "30";
 /**
  * Corosync's token timeout, chosen to give Pacemaker its fastest failover for a given pause
  * tolerance.

@@ -23,7 +23,8 @@ import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
  * finish, and the cluster is in idle mode.
  */
 const REST_MS = 6_000;
-const WATCHED_MS = 20_000;
+/** Covers the slowest periodic work, which rereads the watched files. */
+const WATCHED_MS = 30_000;
 const STATUS_CALLS = 10;
 const STATUS_MS_MAX = 120_000;
 const OUTLET_OFF = 2;

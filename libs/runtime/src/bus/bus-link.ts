@@ -5,7 +5,7 @@ import { type NatsConnection, connect, credsAuthenticator, errors } from "@nats-
 import { QuorateError, reasonOf } from "@quorate/core";
 import { deferred } from "../deferred.ts";
 import { TimeLimit } from "../time-limit.ts";
-import { untilNext } from "../timers.ts";
+import { every, skipCancelledTimers } from "../timers.ts";
 
 /** Paths of the PEM files for mutual TLS. */
 export interface TlsFiles {
@@ -70,7 +70,7 @@ const TLS_TIMEOUT_MS = 4_000;
 /** How long to wait for one server before also trying the next. */
 const STAGGER_MS = 100;
 const PING_INTERVAL_MS = 500;
-/** The ping interval after one in which nothing was published: each ping wakes two processes. */
+/** The ping interval while nothing is published: each ping wakes two processes. */
 const QUIET_PING_INTERVAL_MS = 1_000;
 /**
  * The connection is dropped if a ping goes unanswered this long: the server is hung or unreachable.
@@ -211,18 +211,27 @@ function probeTcp(server: string): Promise<void> {
   return promise;
 }
 
-async function pingUntilSilent(link: Link): Promise<string> {
-  for (let intervalMs = PING_INTERVAL_MS; ;) {
-    await sleep(untilNext(intervalMs), undefined, { ref: false });
-    if (link.connection.isClosed()) return "closed";
+/** Pings the server at the thread's shared wake-ups. Resolves when the connection is lost. */
+function pingUntilSilent(link: Link): Promise<string> {
+  const lost = deferred<string>();
+  let isWaiting = false;
+  const ping = async (): Promise<void> => {
+    if (link.connection.isClosed()) return lost.resolve("closed");
+    if (isWaiting) return;
+    isWaiting = true;
     const before = link.unconfirmedBytes;
     if (!(await answersPing(link))) {
       void link.connection.close();
-      return `no answer to a ping for ${PING_TIMEOUT_MS} ms`;
+      return lost.resolve(`no answer to a ping for ${PING_TIMEOUT_MS} ms`);
     }
     link.unconfirmedBytes -= before;
-    intervalMs = before === 0 ? QUIET_PING_INTERVAL_MS : PING_INTERVAL_MS;
-  }
+    isWaiting = false;
+  };
+  const stops = [
+    every(PING_INTERVAL_MS, () => void (link.unconfirmedBytes > 0 && ping()), { ref: false }),
+    every(QUIET_PING_INTERVAL_MS, () => void ping(), { ref: false }),
+  ];
+  return lost.promise.finally(() => stops.forEach((stop) => stop()));
 }
 
 async function answersPing(link: Link): Promise<boolean> {
@@ -238,6 +247,7 @@ async function answersPing(link: Link): Promise<boolean> {
   const limit = new TimeLimit(PING_TIMEOUT_MS, { onExpiry, ref: false });
   await Promise.race([pong, late.promise]);
   limit.cancel();
+  skipCancelledTimers();
   // Wait briefly: if this process was stalled, the timer may have fired before a reply that has
   // already arrived is read.
   if (!answered) await Promise.race([pong, sleep(50, undefined, { ref: false })]);

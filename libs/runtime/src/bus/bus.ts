@@ -17,6 +17,7 @@ import {
 import { QuorateError, assert, reasonOf } from "@quorate/core";
 import { deferred } from "../deferred.ts";
 import type { Logger } from "../logger.ts";
+import { every } from "../timers.ts";
 import { type Link, type LinkOptions, inboxPrefix, openFirst, openLink } from "./bus-link.ts";
 import {
   LargeReplyCache,
@@ -157,7 +158,7 @@ class NatsBus implements Bus {
   #keepSeenUntil = 0;
   #dropped = 0;
   #warnedAt = -REPEATED_WARNING_MS;
-  #homeTimer: NodeJS.Timeout | null = null;
+  #stopHomeChecks = (): void => {};
 
   constructor(options: BusOptions) {
     this.#servers = options.servers;
@@ -168,10 +169,11 @@ class NatsBus implements Bus {
 
   start(): void {
     void this.#connect();
-    this.#homeTimer = setInterval(() => {
+    const check = (): void => {
       this.#forgetSeen();
       void this.#move();
-    }, HOME_CHECK_MS).unref();
+    };
+    this.#stopHomeChecks = every(HOME_CHECK_MS, check, { ref: false });
   }
 
   useServers(servers: readonly string[]): void {
@@ -282,7 +284,7 @@ class NatsBus implements Bus {
   async close(): Promise<void> {
     if (this.#stop.signal.aborted) return;
     this.#stop.abort();
-    if (this.#homeTimer !== null) clearInterval(this.#homeTimer);
+    this.#stopHomeChecks();
     const link = this.#active;
     if (link === null) return;
     await Promise.race([

@@ -98,8 +98,10 @@ export async function openKeyRing(options: {
   }
 
   const watch = new FileWatch(ringFiles(paths), reload);
-  // Skip the poll while a read is pending, because the disk may be hung.
-  const stop = every(POLL_MS, () => void (waiting === 0 && watch.poll()));
+  const stop = every(POLL_MS, () => {
+    if (waiting > 0) return; // the disk may be hung
+    void (isWarned ? reload() : watch.poll()); // the watch would cache a failed read
+  });
   return {
     seal: (body) => seal.seal(body),
     open: (packet) => seal.open(packet),

@@ -35,7 +35,7 @@ const bus = {
 } as unknown as Bus;
 
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "hrtime"] });
   dir = mkdtempSync(join(tmpdir(), "quorate-clients-"));
   tables = { a: "", b: "" };
   messages = 0;
@@ -74,7 +74,7 @@ const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 /** Advances time by `count` polls of one second each. */
 async function seconds(count: number): Promise<void> {
   for (let second = 0; second < count; second += 1) {
-    await vi.advanceTimersByTimeAsync(1_001);
+    await vi.advanceTimersByTimeAsync(1_000);
     await turn();
   }
 }

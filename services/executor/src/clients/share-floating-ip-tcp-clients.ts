@@ -11,7 +11,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ANY_NAME, type BusSubjects, type NodeName } from "@quorate/core";
-import type { Bus, Logger } from "@quorate/runtime";
+import { type Bus, type Logger, every } from "@quorate/runtime";
 import {
   type AddressClients,
   type TcpClient,
@@ -128,19 +128,18 @@ export function shareClients(options: {
       log.warn({ error }, "could not store the TCP client list");
     writing = writing.then(() => store(folder, message)).catch(failed);
   });
-  let timer: NodeJS.Timeout;
-  let isClosed = false;
-  const pollAgain = (): void => {
+  let pausedUntilMs = 0;
+  const stopPolling = every(POLL_MS, () => {
     const startedMs = performance.now();
+    if (startedMs < pausedUntilMs) return;
+    pausedUntilMs = Number.POSITIVE_INFINITY;
     poll()
       .catch((error: unknown) => log.debug({ error }, "could not read the TCP connections"))
       .finally(() => {
-        const tookMs = performance.now() - startedMs;
-        if (isClosed) return;
-        timer = setTimeout(pollAgain, Math.max(POLL_MS, tookMs * PAUSE_PER_POLL));
+        const endedMs = performance.now();
+        pausedUntilMs = endedMs + (endedMs - startedMs) * PAUSE_PER_POLL;
       });
-  };
-  timer = setTimeout(pollAgain, POLL_MS);
+  });
   return {
     markStale() {
       isStale = true;
@@ -152,8 +151,7 @@ export function shareClients(options: {
       send(REQUEST);
     },
     close() {
-      isClosed = true;
-      clearTimeout(timer);
+      stopPolling();
       subscription.unsubscribe();
     },
   };

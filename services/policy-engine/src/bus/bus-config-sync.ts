@@ -125,6 +125,12 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
     return retired?.key ?? null;
   }
 
+  /** True if the files must be written even if their sources are unchanged. */
+  function isWriteDue(): boolean {
+    if (clock.nowMs() >= againAtMs) return true;
+    return Math.abs(clock.wallMs() - clock.nowMs() - clockOffsetMs) > CLOCK_STEP_MS;
+  }
+
   async function write(): Promise<void> {
     const keys = ring.ring;
     settledKeys = null;
@@ -139,14 +145,12 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
       more: await more.read(),
     };
     const text = JSON.stringify({ ...state, stage });
-    const offsetMs = clock.wallMs() - clock.nowMs();
-    const hasStepped = Math.abs(offsetMs - clockOffsetMs) > CLOCK_STEP_MS;
-    if (text === seen && clock.nowMs() < againAtMs && !hasStepped) {
+    if (text === seen && !isWriteDue()) {
       const isWaiting = stage === "former" || retired !== null || check?.isVerified === false;
       if (!isWaiting && pendingChange === "none") settledKeys = keys;
       return;
     }
-    clockOffsetMs = offsetMs;
+    clockOffsetMs = clock.wallMs() - clock.nowMs();
     againAtMs = clock.nowMs() + RETRY_MS;
     seen = text;
     const { paths, cluster, node } = config;
@@ -188,7 +192,10 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
   }
 
   const watch = new FileWatch([networkFileOf(config.paths), moreFile], poll);
-  const stop = every(POLL_MS, () => void (settledKeys === ring.ring ? watch.poll() : poll()));
+  const stop = every(POLL_MS, () => {
+    const isSettled = settledKeys === ring.ring && !isWriteDue();
+    void (isSettled ? watch.poll() : poll());
+  });
   return {
     poll,
     keyStatus() {

@@ -1,6 +1,6 @@
 /** Monitors the free space on this node's data disk. */
 import { type Finding, QuorateError } from "@quorate/core";
-import { type Logger, freeDiskBytes } from "@quorate/runtime";
+import { type Logger, every, freeDiskBytes } from "@quorate/runtime";
 
 export interface DiskWatch {
   /** Returns the warning for the local status, or null if there is enough space. */
@@ -64,7 +64,7 @@ export function createDiskWatch({
     log[level === "enough" ? "info" : "warn"]({}, text);
   };
   logLevelChange();
-  const timer = setInterval(logLevelChange, POLL_MS).unref();
+  const stop = every(POLL_MS, logLevelChange, { ref: false });
   return {
     warning() {
       const { level, text } = poll();
@@ -87,6 +87,6 @@ export function createDiskWatch({
       if (level !== "full") return;
       throw new QuorateError("QUORATE_STORE_FAILED", `nothing was changed on ${node}: ${text}`);
     },
-    close: () => clearInterval(timer),
+    close: stop,
   };
 }
