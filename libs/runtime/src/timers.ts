@@ -20,6 +20,7 @@ interface Interval {
 }
 
 const intervals = new Set<Interval>();
+let pendingSkip: NodeJS.Immediate | null = null;
 let zeroDelayTimer: NodeJS.Timeout | null = null;
 
 /**
@@ -38,12 +39,17 @@ export function every(
     const afterMs = Math.max(nowMs, interval.dueMs);
     interval.dueMs = afterMs + periodMs - (afterMs % periodMs);
     clearTimeout(timer);
-    timer = setTimeout(run, interval.dueMs - nowMs);
+    timer = setTimeout(onTimer, interval.dueMs - nowMs);
     if (!ref) timer.unref();
   };
   const run = (): void => {
     plan();
     act();
+  };
+  // Node.js may fire timers for the same moment a millisecond apart, so the first one runs them all
+  const onTimer = (): void => {
+    const { dueMs } = interval;
+    for (const other of intervals) if (other.dueMs === dueMs) other.run();
   };
   const interval: Interval = { periodMs, run, dueMs: 0 };
   intervals.add(interval);
@@ -73,6 +79,12 @@ export function runIntervalsEarly(): void {
  * which only the undocumented `_idleTimeout` allows. Without it, only the saving would be lost.
  */
 export function skipCancelledTimers(): void {
+  // Inside a timer's callback, a delay of zero could be rounded up and cause another wake-up
+  pendingSkip ??= setImmediate(runZeroDelayTimer);
+}
+
+function runZeroDelayTimer(): void {
+  pendingSkip = null;
   zeroDelayTimer ??= Object.assign(setTimeout(() => {}, 1).unref(), { _idleTimeout: 0 });
   zeroDelayTimer.refresh();
 }
@@ -87,8 +99,14 @@ export function systemTimers(clock: Clock): Timers {
     nowMs: () => clock.nowMs(),
     wallMs: () => clock.wallMs(),
     after(delayMs, act) {
-      const timer = setTimeout(act, delayMs);
+      let isPending = true;
+      const timer = setTimeout(() => {
+        isPending = false;
+        act();
+      }, delayMs);
       return () => {
+        if (!isPending) return;
+        isPending = false;
         clearTimeout(timer);
         skipCancelledTimers();
       };

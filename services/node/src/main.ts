@@ -4,6 +4,7 @@
 import {
   type Notify,
   compactHeapWhenIdle,
+  limitV8HelperThreads,
   notifySystemd,
   rebootThisMachine,
   runUntilSignal,
@@ -15,6 +16,7 @@ import { createNode } from "./service.ts";
 
 const STOP_DEADLINE_MS = 30_000;
 
+limitV8HelperThreads();
 const { config, log, settings } = startService("node");
 const reboot = (): Promise<void> => rebootThisMachine(config);
 // Only the policy-engine sends status updates to systemd, because only the policy-engine knows what

@@ -54,6 +54,8 @@ export interface RpcServer {
 export const SOCKET_MODE = 0o660;
 /** Maximum number of messages queued for a slow stream reader. */
 const STREAM_BACKLOG_MAX = 1_000;
+/** The kernel reports the exit of a local client, so pings only have to find one that hangs. */
+const LOCAL_KEEPALIVE = { "grpc.keepalive_time_ms": 60_000 };
 
 /**
  * Serves until closed. Replaces a stale socket file.
@@ -62,7 +64,8 @@ const STREAM_BACKLOG_MAX = 1_000;
  */
 export async function serveRpc(options: RpcServerOptions): Promise<RpcServer> {
   setLogVerbosity(logVerbosity.NONE); // grpc-js would also print its errors to stderr
-  const server = new Server(rpcChannelOptions);
+  const isLocal = options.addresses.every((address) => address.startsWith("unix:"));
+  const server = new Server({ ...rpcChannelOptions, ...(isLocal ? LOCAL_KEEPALIVE : {}) });
   const { guard, mode = SOCKET_MODE } = options;
   const guarded = guard === undefined ? null : guardServices(options.services, guard);
   const { services } = guarded ?? options;
