@@ -88,7 +88,8 @@ async function runInParallel(suites, write, checkouts) {
 
 /** @param {Suite} suite @param {Suite[]} suites @returns {string} */
 function heading(suite, suites) {
-  return `\n== ${suite.name} (${suites.indexOf(suite) + 1} of ${suites.length}): ${suite.summary}\n`;
+  const number = suites.indexOf(suite) + 1;
+  return `\n== ${suite.name} (${number} of ${suites.length}): ${suite.summary}\n`;
 }
 
 /** @param {Result} result @returns {string} */

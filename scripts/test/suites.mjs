@@ -178,7 +178,8 @@ const SYSTEM = [
   ]),
   {
     ...machines("long-disturbances", "long outages, load, memory, clock jumps", 780, [
-      "systemd/disturbances/{load-and-clock,long-outages,memory,near-misses,random-pauses,suspects}",
+      "systemd/disturbances/{load-and-clock,long-outages,memory}",
+      "systemd/disturbances/{near-misses,random-pauses,suspects}",
     ]),
     isExclusive: true,
   },

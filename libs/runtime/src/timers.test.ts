@@ -50,7 +50,8 @@ test("a cancelled timer does not wake the thread", () => {
     import { readFileSync } from "node:fs";
     import { setImmediate, setTimeout } from "node:timers/promises";
     import { systemTimers } from "${new URL("timers.ts", import.meta.url).href}";
-    const sleeps = () => readFileSync("/proc/thread-self/status", "utf8").match(/^voluntary\\D+(\\d+)/m)[1];
+    const status = () => readFileSync("/proc/thread-self/status", "utf8");
+    const sleeps = () => status().match(/^voluntary\\D+(\\d+)/m)[1];
     const counts = [];
     for (let round = 0; round < 21; round++) {
       await setImmediate();

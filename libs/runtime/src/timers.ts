@@ -76,7 +76,8 @@ export function runIntervalsEarly(): void {
 /**
  * Keeps cancelled timers from waking this thread. Node.js computes its next wake-up only after it
  * has run a timer, so this function runs one before the thread sleeps. That needs a delay of zero,
- * which only the undocumented `_idleTimeout` allows. Without it, only the saving would be lost.
+ * which only the undocumented `_idleTimeout` allows. If Node.js drops that property, timers stay
+ * correct, but each call costs a wake-up.
  */
 export function skipCancelledTimers(): void {
   // Inside a timer's callback, a delay of zero could be rounded up and cause another wake-up
