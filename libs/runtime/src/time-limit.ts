@@ -6,6 +6,7 @@
  * The limit checks the clock periodically. A check that comes late reveals a pause, and the whole
  * interval since the previous check is then not counted. No timer runs while no limit is pending.
  */
+import { cancelTimer } from "./timers.ts";
 
 /**
  * The maximum time by which pauses can extend one limit, so that a starved machine still times out.
@@ -61,7 +62,7 @@ export class TimeLimit {
   }
 
   cancel(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    if (this.#timer !== null) cancelTimer(this.#timer);
     this.#timer = null;
   }
 

@@ -45,18 +45,22 @@ test("an interval that runs early keeps its rate, and falls back to its own time
 });
 
 // A busy machine causes fewer voluntary context switches, never more
-test("a cancelled timer does not wake the thread", () => {
+test.each([
+  ["timer", "systemTimers({}).after(10, () => {})()"],
+  ["unreferenced time limit", "new TimeLimit(10, { ref: false }).cancel()"],
+])("a cancelled %s does not wake the thread", (_, startAndCancel) => {
   const script = `
     import { readFileSync } from "node:fs";
     import { setImmediate, setTimeout } from "node:timers/promises";
     import { systemTimers } from "${new URL("timers.ts", import.meta.url).href}";
+    import { TimeLimit } from "${new URL("time-limit.ts", import.meta.url).href}";
     const status = () => readFileSync("/proc/thread-self/status", "utf8");
     const sleeps = () => status().match(/^voluntary\\D+(\\d+)/m)[1];
     const counts = [];
     for (let round = 0; round < 21; round++) {
       await setImmediate();
       const before = sleeps();
-      systemTimers({}).after(10, () => {})();
+      ${startAndCancel};
       await setTimeout(30);
       counts.push(sleeps() - before);
     }

@@ -38,7 +38,7 @@ export function every(
     const nowMs = phasedNowMs();
     const afterMs = Math.max(nowMs, interval.dueMs);
     interval.dueMs = afterMs + periodMs - (afterMs % periodMs);
-    clearTimeout(timer);
+    if (timer !== undefined) discard(timer);
     timer = setTimeout(onTimer, interval.dueMs - nowMs);
     if (!ref) timer.unref();
   };
@@ -73,13 +73,24 @@ export function runIntervalsEarly(): void {
   }
 }
 
+/** Like clearTimeout, but the thread then does not wake when the timer would have expired. */
+export function cancelTimer(timer: NodeJS.Timeout): void {
+  discard(timer);
+  skipCancelledTimers();
+}
+
+/** Node.js forgets the expiry time of a cancelled timer only if the timer is referenced. */
+function discard(timer: NodeJS.Timeout): void {
+  clearTimeout(timer.ref());
+}
+
 /**
  * Keeps cancelled timers from waking this thread. Node.js computes its next wake-up only after it
  * has run a timer, so this function runs one before the thread sleeps. That needs a delay of zero,
  * which only the undocumented `_idleTimeout` allows. If Node.js drops that property, timers stay
  * correct, but each call costs a wake-up.
  */
-export function skipCancelledTimers(): void {
+function skipCancelledTimers(): void {
   // Inside a timer's callback, a delay of zero could be rounded up and cause another wake-up
   pendingSkip ??= setImmediate(runZeroDelayTimer);
 }
@@ -108,8 +119,7 @@ export function systemTimers(clock: Clock): Timers {
       return () => {
         if (!isPending) return;
         isPending = false;
-        clearTimeout(timer);
-        skipCancelledTimers();
+        cancelTimer(timer);
       };
     },
     every,

@@ -5,7 +5,7 @@ import { type NatsConnection, connect, credsAuthenticator, errors } from "@nats-
 import { QuorateError, reasonOf } from "@quorate/core";
 import { deferred } from "../deferred.ts";
 import { TimeLimit } from "../time-limit.ts";
-import { every, skipCancelledTimers } from "../timers.ts";
+import { every } from "../timers.ts";
 
 /** Paths of the PEM files for mutual TLS. */
 export interface TlsFiles {
@@ -247,7 +247,6 @@ async function answersPing(link: Link): Promise<boolean> {
   const limit = new TimeLimit(PING_TIMEOUT_MS, { onExpiry, ref: false });
   await Promise.race([pong, late.promise]);
   limit.cancel();
-  skipCancelledTimers();
   // Wait briefly: if this process was stalled, the timer may have fired before a reply that has
   // already arrived is read.
   if (!answered) await Promise.race([pong, sleep(50, undefined, { ref: false })]);
