@@ -4,9 +4,9 @@
  * connections. The result is therefore cached until the kernel's counters show that a connection
  * has opened or closed.
  */
-import { readFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { closeSync, openSync, read, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { connectionCounts } from "./tcp-table.ts";
 
 /**
@@ -14,6 +14,9 @@ import { connectionCounts } from "./tcp-table.ts";
  * connection opening while another closes.
  */
 const REUSES_MAX = 30;
+const CHUNK_BYTES = 65_536;
+
+const readChunk = promisify(read);
 
 export function kernelTables(folder = "/proc/net"): () => Promise<string> {
   let last = { counts: null as string | null, tables: "", reuses: 0 };
@@ -23,12 +26,28 @@ export function kernelTables(folder = "/proc/net"): () => Promise<string> {
       last.reuses += 1;
       return last.tables;
     }
-    const read = (name: string): Promise<string> =>
-      readFile(join(folder, name), "latin1").catch(() => "");
-    const tables = (await Promise.all([read("tcp"), read("tcp6")])).join("");
+    let tables = "";
+    for (const name of ["tcp", "tcp6"])
+      tables += await readTable(join(folder, name)).catch(() => "");
     last = { counts, tables, reuses: 0 };
     return tables;
   };
+}
+
+/** Only the reads are slow, so only they go to the thread pool, where each call wakes two threads. */
+async function readTable(file: string): Promise<string> {
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+  const descriptor = openSync(file, "r");
+  try {
+    let table = "";
+    for (;;) {
+      const { bytesRead } = await readChunk(descriptor, buffer, 0, CHUNK_BYTES, null);
+      if (bytesRead === 0) return table;
+      table += buffer.toString("latin1", 0, bytesRead);
+    }
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /**
