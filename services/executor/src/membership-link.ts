@@ -6,7 +6,7 @@ import { reasonOf } from "@quorate/core";
 import {
   type LivenessSignals,
   type Logger,
-  createRpcClient,
+  createLocalRpcClient,
   followStream,
   serviceAddress,
   unaryCall,
@@ -49,7 +49,7 @@ export function followMembership({
   onQuorum: (connected: boolean, isIdleMode: boolean) => void;
   onState: (open: boolean) => void;
 }): MembershipLink {
-  const client = createRpcClient(MembershipServiceClient, serviceAddress(run, "membership"));
+  const client = createLocalRpcClient(MembershipServiceClient, serviceAddress(run, "membership"));
   let reportedAtMs = Number.NEGATIVE_INFINITY;
   let quorum: boolean | null = null;
   let isClosed = false;

@@ -27,6 +27,9 @@ export const rpcChannelOptions: ChannelOptions = {
   "grpc.enable_http_proxy": 0,
 };
 
+/** The kernel reports the exit of a local process, so pings only have to find one that hangs. */
+export const LOCAL_KEEPALIVE: ChannelOptions = { "grpc.keepalive_time_ms": 60_000 };
+
 /** Contents of PEM files. */
 export interface RpcCertificates {
   readonly ca: Uint8Array;
@@ -61,6 +64,15 @@ export function createRpcClient<C>(
   const named = tls?.isAnyName === true ? { "grpc.ssl_target_name_override": "quorate" } : {};
   const options = { ...rpcChannelOptions, ...named, ...interceptors };
   return new ClientConstructor(address, channelCredentials(address, tls), options);
+}
+
+/** Creates a client with which a service calls another service of its node, on a Unix socket. */
+export function createLocalRpcClient<C>(
+  ClientConstructor: RpcClientConstructor<C>,
+  address: string,
+): C {
+  const options = { ...rpcChannelOptions, ...LOCAL_KEEPALIVE };
+  return new ClientConstructor(address, credentials.createInsecure(), options);
 }
 
 function channelCredentials(address: string, tls?: RpcCertificates): ChannelCredentials {

@@ -17,7 +17,7 @@ import { AssertionError, QuorateError, isQuorateError } from "@quorate/core";
 import type { TlsFiles } from "../bus/bus-link.ts";
 import { deferred } from "../deferred.ts";
 import type { Logger } from "../logger.ts";
-import { rpcChannelOptions } from "./rpc-client.ts";
+import { LOCAL_KEEPALIVE, rpcChannelOptions } from "./rpc-client.ts";
 import { type RpcGuard, guardServices } from "./rpc-guard.ts";
 import type { RpcService } from "./rpc-service.ts";
 import { statusOf } from "./rpc-status.ts";
@@ -54,8 +54,6 @@ export interface RpcServer {
 export const SOCKET_MODE = 0o660;
 /** Maximum number of messages queued for a slow stream reader. */
 const STREAM_BACKLOG_MAX = 1_000;
-/** The kernel reports the exit of a local client, so pings only have to find one that hangs. */
-const LOCAL_KEEPALIVE = { "grpc.keepalive_time_ms": 60_000 };
 
 /**
  * Serves until closed. Replaces a stale socket file.

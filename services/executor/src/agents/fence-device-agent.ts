@@ -7,7 +7,13 @@ import { isQuorateError } from "@quorate/core";
 import type { RunOutcome } from "@quorate/executor";
 import { type FenceDevice, readActionOptions } from "@quorate/fencing-gateway";
 import { OCF_EXIT } from "@quorate/ocf";
-import { TimeLimit, createRpcClient, deferred, serviceAddress, unaryCall } from "@quorate/runtime";
+import {
+  TimeLimit,
+  createLocalRpcClient,
+  deferred,
+  serviceAddress,
+  unaryCall,
+} from "@quorate/runtime";
 import {
   FencingGatewayServiceClient,
   fenceReplyFromProto,
@@ -31,7 +37,7 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
   runner: AgentRunner;
   close(): void;
 } {
-  const client = createRpcClient(
+  const client = createLocalRpcClient(
     FencingGatewayServiceClient,
     serviceAddress(run, "fencing-gateway"),
   );

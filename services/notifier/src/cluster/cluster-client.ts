@@ -1,5 +1,5 @@
 /** Access to the state that notifiers share through the cluster: documents and recipient status. */
-import { createRpcClient, serviceAddress, unaryCall } from "@quorate/runtime";
+import { createLocalRpcClient, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
   DocumentServiceClient,
   type GetDocumentResponseProto,
@@ -23,9 +23,9 @@ const CALL_MS = 3_000;
 
 export function createClusterClient(runDirectory: string): ClusterClient {
   const address = serviceAddress(runDirectory, "policy-engine");
-  const policy = createRpcClient(PolicyServiceClient, address);
-  const documents = createRpcClient(DocumentServiceClient, address);
-  const notify = createRpcClient(NotifyServiceClient, address);
+  const policy = createLocalRpcClient(PolicyServiceClient, address);
+  const documents = createLocalRpcClient(DocumentServiceClient, address);
+  const notify = createLocalRpcClient(NotifyServiceClient, address);
   return {
     async troubled() {
       try {

@@ -5,7 +5,7 @@
 import { type XmlElement, parseXml } from "@quorate/cib";
 import { type ClusterEvent, QuorateError } from "@quorate/core";
 import type { Alarm, KeptCursor, Position } from "@quorate/notifier";
-import { createRpcClient, followStream, serviceAddress, unaryCall } from "@quorate/runtime";
+import { createLocalRpcClient, followStream, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
   CibServiceClient,
   EventServiceClient,
@@ -47,9 +47,9 @@ const RETRY_MS = 500;
 
 export function createOutboxClient(runDirectory: string): OutboxClient {
   const address = serviceAddress(runDirectory, "policy-engine");
-  const events = createRpcClient(EventServiceClient, address);
-  const policy = createRpcClient(PolicyServiceClient, address);
-  const cib = createRpcClient(CibServiceClient, address);
+  const events = createLocalRpcClient(EventServiceClient, address);
+  const policy = createLocalRpcClient(PolicyServiceClient, address);
+  const cib = createLocalRpcClient(CibServiceClient, address);
   return {
     dc: async () =>
       (await unaryCall(policy, "status", { brief: true }, CALL_MS)).status?.dc ?? null,

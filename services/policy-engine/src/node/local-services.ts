@@ -10,7 +10,7 @@ import {
   type LivenessSignals,
   type Logger,
   type QuorateConfig,
-  createRpcClient,
+  createLocalRpcClient,
   every,
   followStream,
   serviceAddress,
@@ -75,11 +75,11 @@ export function createLocalServices({
   diskWaitMs,
   isIdle,
 }: LocalServicesOptions): LocalServices {
-  const membership = createRpcClient(
+  const membership = createLocalRpcClient(
     MembershipServiceClient,
     serviceAddress(config.paths.run, "membership"),
   );
-  const executor = createRpcClient(
+  const executor = createLocalRpcClient(
     ExecutorServiceClient,
     serviceAddress(config.paths.run, "executor"),
   );
