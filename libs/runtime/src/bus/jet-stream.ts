@@ -70,7 +70,11 @@ export interface EventStreamOptions {
 const TIMEOUT_MS = 2_000;
 const MAX_AGE_MS = 7 * 86_400_000;
 const MAX_BYTES = 256 * 1_048_576;
-const DUPLICATE_WINDOW_MS = 600_000;
+/**
+ * Every server keeps the message ids of this period in memory. It only has to outlast a change of
+ * the stream's leader, because `lastSequence` rejects a repetition however late it arrives.
+ */
+const DUPLICATE_WINDOW_MS = 60_000;
 /** Payload limit assumed if the server does not announce one. */
 const PAYLOAD_MAX = 1_048_576;
 /** Room for the headers (message id and stream name), which count towards the payload limit. */
