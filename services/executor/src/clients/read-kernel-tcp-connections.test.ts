@@ -46,6 +46,13 @@ test("rereads the table on every call without counters, and periodically if they
   expect(await read()).toBe("c");
 });
 
+test("returns all of a table that takes several reads", async () => {
+  const { read, table } = kernel();
+  const text = Array.from({ length: 50_000 }, (_, row) => row).join("\n");
+  table(text);
+  expect(await read()).toBe(text);
+});
+
 test("includes a new local connection in the next table", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
