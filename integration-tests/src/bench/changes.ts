@@ -64,7 +64,13 @@ const crowds = values.writers
   .filter((text) => text !== "")
   .map((text) => whole("--writers", text, 1));
 
-const cluster = await startTestCluster({ nodes: NODES, groups: GROUPS, logLevel: "info" });
+const cluster = await startTestCluster({
+  nodes: NODES,
+  groups: GROUPS,
+  logLevel: "info",
+  // Measure the memory with TLS and passwords, as `quorate init` sets them up
+  secure: many > 0,
+});
 const clients: QuorateClient[] = [];
 try {
   cluster.owners.stop();

@@ -42,6 +42,7 @@ export class EmulatedMembers {
   /** The real node's session id, or null until the real node's first heartbeat arrives. */
   #session: SessionId | null = null;
   #isRealIdle = false;
+  #fullHeartbeats = 0;
   #sequence = 0;
   #heartbeatTimer: NodeJS.Timeout | undefined;
 
@@ -70,6 +71,11 @@ export class EmulatedMembers {
   get isIdle(): boolean {
     const isNoticed = (offAtMs: number): boolean => performance.now() - offAtMs >= ALARM_MS;
     return this.#isRealIdle && ![...this.#offAtMs.values()].some(isNoticed);
+  }
+
+  /** The number of heartbeats that the real node has sent outside idle mode. */
+  get fullHeartbeats(): number {
+    return this.#fullHeartbeats;
   }
 
   #tickInIdleMode(): void {
@@ -117,6 +123,7 @@ export class EmulatedMembers {
     if (from !== this.#options.real.name) return;
     this.#session = session;
     this.#isRealIdle = mode === "idle" || mode === "ring";
+    if (!this.#isRealIdle) this.#fullHeartbeats += 1;
   }
 
   /**

@@ -72,7 +72,10 @@ process.exit(0);
 
 async function watch(kind: "leads" | "follows"): Promise<void> {
   await sleep(IDLE_WARM_UP_MS);
+  const before = members.fullHeartbeats;
   const [percent = Number.NaN] = await processorShares(installation.program("node"), watchedMs);
+  const full = members.fullHeartbeats - before;
+  if (full > 0) process.stderr.write(`warning: the node left idle mode for ${full} heartbeats\n`);
   print({ kind, percent });
 }
 
