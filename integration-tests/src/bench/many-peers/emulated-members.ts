@@ -26,8 +26,8 @@ const NATS: LinkName = "nats";
 const HEARTBEAT_MS = 100;
 const DEAD_MS = 600;
 const ALARM_MS = 200;
-/** In idle mode, one node per this many intervals sends on all links. */
-const TURN_INTERVALS = 10;
+/** In idle mode, the nodes take turns in sending on all links, at this interval. */
+const TURN_MS = 1_000;
 /** Heartbeats are staggered over this many slots per interval. */
 const PHASES = 10;
 /**
@@ -44,6 +44,7 @@ export class EmulatedMembers {
   #isRealIdle = false;
   #fullHeartbeats = 0;
   #sequence = 0;
+  #lastTurn = 0;
   #heartbeatTimer: NodeJS.Timeout | undefined;
 
   constructor(options: MembersOptions) {
@@ -82,7 +83,7 @@ export class EmulatedMembers {
     if (this.#sequence % PHASES !== 0 || this.#offAtMs.size > 0) return;
     const { peers, real, seal } = this.#options;
     const names = peers.map(({ name }) => name).toSorted();
-    const turn = names[(this.#round / TURN_INTERVALS) % (names.length + 1)];
+    const turn = this.#takeTurn(names);
     if (turn !== undefined) this.#sendHeartbeat(turn, [UDP, NATS]);
     const predecessor = names.at(-1)!;
     if (turn === predecessor) return;
@@ -91,6 +92,17 @@ export class EmulatedMembers {
       encodeHeartbeat({ ...this.#contentOf(predecessor), ...short, link: UDP }),
     );
     this.#sockets.get(predecessor)!.send(packet, real.address, HEARTBEAT_PORT);
+  }
+
+  /**
+   * Returns the node whose turn has begun, if any. Turns follow the clock, as on real nodes:
+   * setInterval drifts, and a round that is one turn late looks like a broken path.
+   */
+  #takeTurn(names: readonly NodeName[]): NodeName | undefined {
+    const turn = Math.floor(performance.now() / TURN_MS);
+    if (turn === this.#lastTurn) return undefined;
+    this.#lastTurn = turn;
+    return names[turn % (names.length + 1)];
   }
 
   get #round(): number {
