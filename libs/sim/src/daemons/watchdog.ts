@@ -91,8 +91,10 @@ export class Watchdog {
     const process = this.#process;
     if (process === null || prng.below(1_000) >= this.#world.heldUp) return this.#countAnew();
     process.suspend();
-    const { bootId } = this.#node;
-    queue.after(prng.below(2 * WATCHDOG_TIMEOUT_MS), () => {
+    const { name, bootId } = this.#node;
+    const lastsMs = prng.below(2 * WATCHDOG_TIMEOUT_MS);
+    this.#world.note(`the watchdog service of ${name} hangs for ${lastsMs} ms`);
+    queue.after(lastsMs, () => {
       if (process.isAlive && this.#node.bootId === bootId) this.#countAnew();
       process.resume();
     });
