@@ -79,6 +79,19 @@ test("an event published twice is stored once, and the stream's limits can be ch
   expect(seen.length).toBe(4); // core subscribers also see the duplicate
 });
 
+test("a late repetition is rejected by its sequence number, without the duplicate window", async () => {
+  const [port = 0] = await freePorts(1);
+  const bus = await start("late", { port });
+  const stream = await ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs });
+  // An id that the server has forgotten acts like a new one
+  const publish = (id, last) =>
+    stream.publishEvent("quorate.t.events.a", id, Buffer.from("{}"), last);
+  for (const last of [0, 1]) {
+    expect(await publish(`${last}.0`, last)).toBe(last + 1);
+    await expect(publish(`forgotten-${last}`, last)).rejects.toThrow(/wrong last sequence/);
+  }
+});
+
 test("an event that can never be stored is rejected as invalid", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("strict", { port });
