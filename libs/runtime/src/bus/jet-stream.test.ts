@@ -79,7 +79,7 @@ test("an event published twice is stored once, and the stream's limits can be ch
   expect(seen.length).toBe(4); // core subscribers also see the duplicate
 });
 
-test("a late repetition is rejected by its sequence number, without the duplicate window", async () => {
+test("a late repetition is rejected by its sequence number", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("late", { port });
   const stream = await ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs });

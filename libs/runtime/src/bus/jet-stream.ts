@@ -71,8 +71,8 @@ const TIMEOUT_MS = 2_000;
 const MAX_AGE_MS = 7 * 86_400_000;
 const MAX_BYTES = 256 * 1_048_576;
 /**
- * Every server keeps the message ids of this period in memory. It only has to outlast a change of
- * the stream's leader, because `lastSequence` rejects a repetition however late it arrives.
+ * Every server keeps the message ids of this window in memory. The window only has to outlast an
+ * election of the stream's leader, because `lastSequence` rejects later duplicates.
  */
 const DUPLICATE_WINDOW_MS = 60_000;
 /** Payload limit assumed if the server does not announce one. */

@@ -34,7 +34,7 @@ export function kernelTables(folder = "/proc/net"): () => Promise<string> {
   };
 }
 
-/** Only the reads are slow, so only they go to the thread pool, where each call wakes two threads. */
+/** Opens and closes the file synchronously, because each thread pool call wakes two threads. */
 async function readTable(file: string): Promise<string> {
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   const descriptor = openSync(file, "r");
