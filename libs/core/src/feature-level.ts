@@ -4,7 +4,7 @@
  * downgraded with its data; afterwards none can. A new cluster starts at the highest level that all
  * its nodes support.
  *
- * Release 0.2.0 supports level 2, 0.3.0 level 4, and 0.4.0 level 5.
+ * Release 0.2.0 supports level 2, 0.3.0 level 4, 0.4.0 level 5, and 0.5.0 level 6.
  *
  * 1. The first release, 0.1.0.
  * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs a snapshot. Also
@@ -16,13 +16,15 @@
  *    that cleanups removed. The event for a view counts only voters. One of two nodes can give up
  *    its vote, or lose it by being fenced. The history of the configuration is kept, and a failed
  *    monitor stays in the operation history after the stop.
+ * 6. The ledger records whether a fencing ended the node's boot or isolated the node. Fence agents
+ *    outside the table of agents are described by their metadata.
  */
 
 /**
  * The highest feature level that this version supports. Raise it whenever anything is added to the
  * replicated state, because nodes at the same level must have identical states.
  */
-export const FEATURE_LEVEL = 5;
+export const FEATURE_LEVEL = 6;
 /** The feature level that is assumed for a node that reports none. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
@@ -50,3 +52,5 @@ export const CHANGE_DETAILS_LEVEL = 5;
 export const MONITOR_FAILURE_LEVEL = 5;
 /** From this feature level on, a cluster without work sends fewer heartbeats (ADR 0033). */
 export const IDLE_MODE_LEVEL = 5;
+/** From this feature level on, every node acts on the descriptions of fence devices (ADR 0011). */
+export const DEVICE_DESCRIPTION_LEVEL = 6;
