@@ -87,7 +87,9 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * STEP_TI
     await change("node1", "new");
     await expect(cluster.client("node1").finishUpgrade({ by: "test" })).rejects.toMatchObject({
       code: "QUORATE_UNSAFE",
-      message: expect.stringContaining("the installed version does not support feature level 5"),
+      message: expect.stringContaining(
+        `the installed version does not support feature level ${FEATURE_LEVEL}`,
+      ),
     });
   });
 

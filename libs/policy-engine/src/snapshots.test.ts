@@ -1,4 +1,5 @@
 /** Tests feature levels, snapshots and membership changes on engines that manage no resources. */
+import { FEATURE_LEVEL } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { Cluster, NAMES, codec } from "./testbed/small-cluster.ts";
 import { replicaDigest, stateOf } from "@quorate/replica";
@@ -18,7 +19,7 @@ const logged = (cluster: Cluster): number[] =>
 
 test("a new cluster starts at its nodes' feature level and compacts its log", () => {
   const cluster = new Cluster();
-  expect(levels(cluster)).toEqual([5, 5, 5]);
+  expect(levels(cluster)).toEqual([FEATURE_LEVEL, FEATURE_LEVEL, FEATURE_LEVEL]);
   const founding = foundings(cluster)[0]!;
   expect(founding).toMatch(/^[0-9a-z]+$/);
   expect(foundings(cluster)).toEqual([founding, founding, founding]);

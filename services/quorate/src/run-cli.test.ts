@@ -15,7 +15,7 @@ import type {
   RecoveryPlan,
 } from "@quorate/client";
 import type { CliEnvironment } from "@quorate/cli";
-import { type ClusterEvent, QuorateError } from "@quorate/core";
+import { type ClusterEvent, FEATURE_LEVEL, QuorateError } from "@quorate/core";
 import { outlineOf, schedule } from "@quorate/scheduler";
 import type { ClusterStatus, FenceRecord, KeptDecision } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -521,10 +521,14 @@ describe("upgrade", () => {
   test.each([
     {
       level: 1,
-      want: /^The cluster has feature level 1, and this version supports 5: an upgrade is not finished\. .*quorate upgrade finish\n$/s,
+      want: new RegExp(
+        `^The cluster has feature level 1, and this version supports ${FEATURE_LEVEL}: ` +
+          "an upgrade is not finished\\. .*quorate upgrade finish\\n$",
+        "s",
+      ),
     },
-    { level: 5, want: /: nothing is left to do\n$/ },
-    { level: 6, want: /older than the cluster\. Upgrade it\n$/ },
+    { level: FEATURE_LEVEL, want: /: nothing is left to do\n$/ },
+    { level: FEATURE_LEVEL + 1, want: /older than the cluster\. Upgrade it\n$/ },
   ])("at feature level $level", async ({ level, want }) => {
     statusNow = { ...statusNow, featureLevel: level };
     expect([await run(["upgrade"]), errors]).toStrictEqual([0, ""]);

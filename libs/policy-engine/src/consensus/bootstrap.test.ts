@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { Bootstrap } from "./bootstrap.ts";
 import type { Hello, StoredIdentity } from "../io/store-identity.ts";
@@ -144,7 +145,13 @@ test("a node that missed the bootstrap adopts the member list despite a differen
   const { clusterUuid, roster } = nodes[0]!.hello();
   expect(step).toEqual({
     kind: "initialise",
-    identity: { storeId: "store-c", clusterUuid, roster, foundingLevel: 5, founders: VOTERS },
+    identity: {
+      storeId: "store-c",
+      clusterUuid,
+      roster,
+      foundingLevel: FEATURE_LEVEL,
+      founders: VOTERS,
+    },
   });
 });
 
