@@ -8,6 +8,7 @@ export const RELEASES = [
   { commit: "e6c18d8", version: "0.1.0" },
   { commit: "b94f72d", version: "0.2.0" },
   { commit: "134c066b", version: "0.3.0" },
+  { commit: "8ea0fa07", version: "0.4.0" },
 ];
 
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];

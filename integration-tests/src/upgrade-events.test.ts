@@ -20,6 +20,12 @@ import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/t
 const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
 /** The version of the old release, such as "0.3.0". */
 const OLD_VERSION = process.env["QUORATE_OLD_VERSION"] ?? "";
+/** How the status shows the releases that do not report their own version. */
+const MISREPORTED_VERSIONS: Readonly<Record<string, string>> = {
+  "0.1.0": "unknown",
+  "0.2.0": "unknown",
+  "0.3.0": "0.1.0",
+};
 const NODES = ["node1", "node2", "node3"];
 const ORDER: readonly ProgramName[] = [
   "policy-engine",
@@ -133,8 +139,7 @@ async function restart(node: string): Promise<void> {
 
 /** Checks the status while only node1 is upgraded. */
 async function expectMixedVersions(): Promise<void> {
-  // 0.3.0 reports itself as 0.1.0, and earlier releases report no version.
-  const reported = OLD_VERSION === "0.3.0" ? "0.1.0" : "unknown";
+  const reported = MISREPORTED_VERSIONS[OLD_VERSION] ?? OLD_VERSION;
   const line = `Versions: ${programVersion()} on node1; ${reported} on node2, node3\n`;
   const status = async (): Promise<string> => (await cluster.cli("node1", "status", "-1")).stdout;
   await expect.poll(status, { timeout: STEP_TIMEOUT_MS, interval: 500 }).toContain(line);
