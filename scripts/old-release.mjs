@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { environment, npm, projectDir, run } from "./setup.mjs";
 
-export const RELEASES = [
+const RELEASES = [
   { commit: "e6c18d8", version: "0.1.0" },
   { commit: "b94f72d", version: "0.2.0" },
   { commit: "134c066b", version: "0.3.0" },
@@ -13,6 +13,18 @@ export const RELEASES = [
 
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];
 const ARCHIVE_BYTES_MAX = 256 * 1_048_576;
+
+/**
+ * Returns the releases with these versions, or all releases if the list is empty.
+ * @param {readonly string[]} versions
+ */
+export function selectReleases(versions) {
+  const known = RELEASES.map(({ version }) => version);
+  const unknown = versions.find((version) => !known.includes(version));
+  if (unknown !== undefined)
+    throw new Error(`${unknown} is not an earlier release. Choose from: ${known.join(", ")}`);
+  return RELEASES.filter(({ version }) => versions.length === 0 || versions.includes(version));
+}
 
 /** True if this clone has the commit. A shallow clone may not. @param {string} commit */
 export function hasCommit(commit) {

@@ -1,12 +1,13 @@
-// `npm run test:upgrade`: upgrades a running cluster of each earlier release, node by node
-// (integration-tests/src/upgrade.test.ts and upgrade-events.test.ts).
-import { RELEASES, hasCommit, makeOldRelease } from "./old-release.mjs";
+// `npm run test:upgrade [-- VERSION...]`: upgrades a running cluster of each earlier release, node
+// by node (integration-tests/src/upgrade.test.ts and upgrade-events.test.ts).
+import { hasCommit, makeOldRelease, selectReleases } from "./old-release.mjs";
 import { build, environment, installDependencies, run } from "./setup.mjs";
 
 const EVENTS = "src/upgrade-events.test.ts";
 
-const found = RELEASES.filter(({ commit }) => hasCommit(commit));
-for (const { commit, version } of RELEASES.filter((release) => !found.includes(release))) {
+const releases = selectReleases(process.argv.slice(2));
+const found = releases.filter(({ commit }) => hasCommit(commit));
+for (const { commit, version } of releases.filter((release) => !found.includes(release))) {
   process.stdout.write(
     `Skipped ${version}: this clone lacks commit ${commit}. To get it: git fetch --unshallow\n`,
   );

@@ -12,13 +12,17 @@ const EMPTY_CIB =
 
 const [release, output] = process.argv.slice(2);
 /**
- * Imports a module of the old release by glob pattern, because the directory differs between
- * releases.
+ * Imports a module of the old release by the first glob pattern that matches, because the directory
+ * differs between releases.
  */
-const load = (pattern) => import(join(release, globSync(pattern, { cwd: release })[0]));
-const { PROFILES, runScenario } = await load("libs/sim/src/index.ts");
+const load = (...patterns) =>
+  import(join(release, patterns.flatMap((pattern) => globSync(pattern, { cwd: release }))[0]));
+const { PROFILES, NAMED_PROFILES = [], runScenario } = await load("libs/sim/src/index.ts");
 const { Checker } = await load("libs/sim/src/**/checker.ts");
-const { applyCommand, createReplica } = await load("libs/{controller,policy-engine}/src/index.ts");
+const { applyCommand, createReplica } = await load(
+  "libs/replica/src/index.ts",
+  "libs/{controller,policy-engine}/src/index.ts",
+);
 const { decodeCommand, encodeCommand } = await load("libs/wire/src/index.ts");
 const { parseCib } = await load("libs/cib/src/index.ts");
 
@@ -37,7 +41,7 @@ function simulate(seed, profile) {
   return { nodes, commands: [...commands].sort(([a], [b]) => a - b) };
 }
 
-const logs = [...new Set(PROFILES)].map((profile, position) => {
+const logs = [...new Set([...PROFILES, ...NAMED_PROFILES])].map((profile, position) => {
   const { nodes, commands } = simulate(1 + position, profile);
   const replica = createReplica(nodes, parseCib(EMPTY_CIB).value.cib);
   const entries = commands.map(([index, command]) => {

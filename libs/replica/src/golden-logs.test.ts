@@ -24,6 +24,10 @@ function replay({ nodes, emptyCib, entries }) {
   return plainState(replica);
 }
 
+test.each(logsOf("0.4.0"))("a log of 0.4.0 replays to exactly its state: $profile", (log) => {
+  expect(replay(log)).toEqual(log.state);
+});
+
 test.each(logsOf("0.3.0"))("a log of 0.3.0 replays to exactly its state: $profile", (log) => {
   expect(replay(log)).toEqual({ ...log.state, cibHistory: [] });
 });
