@@ -2,6 +2,10 @@
 # work both in the npm package (modules in dist/) and in a built checkout (modules in services/).
 home=${self%/bin/*}
 
+# Node.js raises its soft limit on open files. Record the original, which its children get.
+INITIAL_OPEN_FILES_LIMIT=$(ulimit -Sn)
+export INITIAL_OPEN_FILES_LIMIT
+
 # Sets `main` to a program's entry module. $1 is its name in dist/, $2 its path in a checkout.
 find_main() {
   main=$home/$2

@@ -4,7 +4,8 @@
  * requests. Each path has one request in progress at most: a hung disk delays no other disk, and a
  * request that timed out in the queue never reaches the disk.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
+import { spawnWithoutLeaks } from "../process/spawn-without-leaks.ts";
 import { DIRECT_DISK_PROGRAM } from "./direct-disk-script.ts";
 
 /** `sector` and `count` are in logical sectors of the device. */
@@ -86,7 +87,8 @@ export function openDirectDisks(): DirectDisks {
   }
 
   function startChild(): ChildProcess {
-    const started = spawn(process.execPath, [...NODE_OPTIONS, "--eval", DIRECT_DISK_PROGRAM], {
+    const args = [...NODE_OPTIONS, "--eval", DIRECT_DISK_PROGRAM];
+    const started = spawnWithoutLeaks(process.execPath, args, {
       // Share no output with the child, because a reader of that pipe would wait for it
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       serialization: "advanced",

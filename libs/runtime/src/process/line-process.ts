@@ -1,6 +1,6 @@
 /** Runs a long-lived child process that is spoken to in lines, such as a program behind SSH. */
-import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import { startChild } from "./start-child.ts";
 
 export interface LineProcessOptions {
   readonly command: string;
@@ -22,15 +22,20 @@ const ERROR_LENGTH_MAX = 2_000;
 /** The child has its own session, so that Ctrl-C does not interrupt its work. */
 export function startLineProcess(options: LineProcessOptions): LineProcess {
   const { command, args, env, onLine, onEnd } = options;
-  const child = spawn(command, [...args], { env, detached: true, stdio: "pipe" });
+  const defined = Object.entries(env).filter(
+    (variable): variable is [string, string] => variable[1] !== undefined,
+  );
+  const child = startChild({ command, args, env: Object.fromEntries(defined) });
   let errors = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     errors = (errors + text).slice(-ERROR_LENGTH_MAX);
   });
-  child.stdin.on("error", () => {}); // `close` reports the end
-  child.on("error", ({ message }) => (errors = message));
-  child.once("close", (code, signal) => {
-    onEnd(errors.trim() || `${command} ended with ${signal ?? `exit code ${code}`}`);
+  const drained = [child.stdout, child.stderr].map(
+    (stream) => new Promise((resolve) => stream.once("close", resolve)),
+  );
+  void Promise.all([child.exited, ...drained]).then(([{ code, signal, spawnError }]) => {
+    const ending = `${command} ended with ${signal ?? `exit code ${code}`}`;
+    onEnd(spawnError ?? (errors.trim() || ending));
   });
   createInterface({ input: child.stdout }).on("line", onLine);
   return {

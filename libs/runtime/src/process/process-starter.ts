@@ -2,7 +2,7 @@
  * Spawns processes through a small helper process. Node.js forks its whole address space for each
  * child and blocks until the child has started. In a service, that fork takes tens of milliseconds,
  * or a second on a busy machine; in the helper it takes about one millisecond. Children are
- * supervised as with `runProcess`.
+ * set up and supervised as with `runProcess`.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";
@@ -10,6 +10,7 @@ import { PassThrough } from "node:stream";
 import { getSystemErrorName } from "node:util";
 import { deferred } from "../deferred.ts";
 import type { Logger } from "../logger.ts";
+import { SYSTEM_PATH, commandFields, findPerl, perlArguments } from "./perl-child-setup.ts";
 import { killGroup } from "./process-group.ts";
 import { runProcess } from "./spawn.ts";
 import { STARTER_PROGRAM } from "./spawn-helper-script.ts";
@@ -30,7 +31,6 @@ export interface ProcessStarter {
 }
 
 const HEAD_BYTES = 9;
-const PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 const SIGNALS = new Map(Object.entries(constants.signals).map(([name, number]) => [number, name]));
 
 export function createProcessStarter(log: Logger): ProcessStarter {
@@ -114,23 +114,22 @@ class Starter {
   #helper: ChildProcess | null = null;
   #lastId = 0;
   /** True if this machine has no working perl. */
-  #isUnusable = false;
+  #isUnusable = findPerl() === null;
   #isClosed = false;
 
   constructor(log: Logger) {
     this.#log = log;
-    this.#helper = this.#launch();
+    if (!this.#isUnusable) this.#helper = this.#launch();
+    else log.warn({}, "perl is not installed, so agents start more slowly");
   }
 
   run(options: RunOptions): RunningProcess {
     const { command, args, env, cwd = "/" } = options;
-    const words = [command, ...args];
-    const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
-    const fields = [cwd, String(words.length), ...words, ...variables];
+    const fields = commandFields(cwd, [command, ...args], env);
     // NUL bytes in arguments are always invalid. Pass such a call to `runProcess`, so that Node.js
     // reports its usual error.
     const isOdd = fields.some((field) => field.includes("\0"));
-    if (this.#isUnusable || this.#isClosed || isOdd) return runProcess(options);
+    if (this.#isUnusable || this.#isClosed || isOdd) return runProcess({ ...options, cwd });
     this.#helper ??= this.#launch();
     this.#lastId += 1;
     const run = new Run();
@@ -145,8 +144,8 @@ class Starter {
   }
 
   #launch(): ChildProcess {
-    const helper = spawn("perl", ["-e", STARTER_PROGRAM], {
-      env: { PATH },
+    const helper = spawn("perl", perlArguments(STARTER_PROGRAM), {
+      env: { PATH: SYSTEM_PATH },
       stdio: ["pipe", "pipe", "inherit"],
       detached: true,
     });

@@ -18,14 +18,16 @@
  * Pages written after a fork must be copied, which takes longer than the fork itself, so as much
  * work as possible is done before forking.
  */
+import { CHILD_SETUP } from "./perl-child-setup.ts";
+
 export const STARTER_PROGRAM: string = String.raw`
 use strict;
 use warnings;
 use POSIX ();
-
+${CHILD_SETUP}
+close_descriptors_above(2);
 my (%run, %stream);
 my ($received, $unsaid) = ('', '');
-open(my $nothing, '<', '/dev/null') or exit 1;
 # Use handlers, not IGNORE: exec resets handlers, but children would inherit ignored signals.
 # A reload sends HUP to the whole unit, and must not kill this helper.
 $SIG{$_} = sub { } for qw(CHLD HUP PIPE);
@@ -79,8 +81,10 @@ sub start {
     my @words = splice(@rest, 0, $count);
     set_environment(@rest);
     pipe(my $out, my $out_in) && pipe(my $err, my $err_in) && pipe(my $flaw, my $flaw_in)
-        && pipe(my $go, my $go_in)
+        && pipe(my $go, my $go_in) && pipe(my $nothing, my $nothing_in)
         or return say_frame('E', $id, $! + 0);
+    close $nothing_in;
+    allow_reopening($nothing, $out_in, $err_in);
     my $pid = fork();
     return say_frame('E', $id, $! + 0) if !defined $pid;
     if ($pid == 0) {
@@ -93,6 +97,8 @@ sub start {
         POSIX::dup2(fileno $nothing, 0);
         POSIX::dup2(fileno $out_in, 1);
         POSIX::dup2(fileno $err_in, 2);
+        # Only here, because the helper needs two descriptors for each daemon that keeps its output.
+        restore_open_files_limit();
         if (chdir $folder) {
             no warnings 'exec';
             exec { $words[0] } @words;

@@ -3,7 +3,6 @@
  * even if a daemon that it left behind keeps stdout and stderr open.
  */
 import { setImmediate as nextRound, setTimeout as sleep } from "node:timers/promises";
-import { reasonOf } from "@quorate/core";
 import { deferred } from "../deferred.ts";
 import { TimeLimit } from "../time-limit.ts";
 import { groupAlive, killGroup } from "./process-group.ts";
@@ -85,7 +84,7 @@ export interface Exit {
   readonly spawnError?: string;
 }
 
-/** A child process, spawned either by Node.js or by the helper process of process-starter.ts. */
+/** A child process, spawned by start-child.ts or by the helper process of process-starter.ts. */
 export interface Spawned {
   readonly stdout: NodeJS.ReadableStream;
   readonly stderr: NodeJS.ReadableStream;
@@ -111,19 +110,6 @@ export const OUTPUT_LENGTH_MAX = 65_536;
 const DRAIN_ROUNDS = 2;
 const GROUP_GONE_MS = 5_000;
 const INSPECT_MS = 500;
-
-/** Returns the handle for a command that could not be started. */
-export function neverStarted(error: unknown, startedAt: number): RunningProcess {
-  const result = { code: null, signal: null, timedOut: false, stdout: "", stderr: "" };
-  const elapsedMs = performance.now() - startedAt;
-  return {
-    pid: 0,
-    started: Promise.resolve(0),
-    result: Promise.resolve({ ...result, elapsedMs, spawnError: reasonOf(error) }),
-    lateStderr: Promise.resolve(""),
-    kill: () => {},
-  };
-}
 
 export function supervise(child: Spawned, options: RunOptions, startedAt: number): RunningProcess {
   const { promise: unkillable, resolve: giveUp } = deferred<Exit>();

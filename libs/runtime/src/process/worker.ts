@@ -48,6 +48,9 @@ export function startWorker<Request, Reply>(options: {
     name,
     workerData: data,
     resourceLimits,
+    // The pipes of children are closed by their streams. Tracking misses that, and would close
+    // their numbers again when the thread ends.
+    trackUnmanagedFds: false,
     stdout: capturesOutput,
     stderr: capturesOutput,
   };

@@ -1,7 +1,7 @@
 /** Calls functions of the C library through the optional package koffi. */
 import { createRequire } from "node:module";
 
-export type CFunction = (...args: (bigint | number)[]) => number;
+export type CFunction = (...args: (bigint | number | string | Int32Array)[]) => number;
 
 export interface Libc {
   /** @throws Error if the library has no such function. */

@@ -1,5 +1,5 @@
 /** Tracks whether a service is ready for work, and reports it to systemd. */
-import { spawn } from "node:child_process";
+import { spawnWithoutLeaks } from "../process/spawn-without-leaks.ts";
 
 export interface ReadinessState {
   readonly ready: boolean;
@@ -137,7 +137,10 @@ export function notifySystemd(
   if (socket === undefined) return;
   const args = [`--pid=${process.pid}`, ...states];
   const env = { ...process.env, NOTIFY_SOCKET: socket };
-  const child = spawn("systemd-notify", args, { stdio: "ignore", env });
+  const child = spawnWithoutLeaks("systemd-notify", args, {
+    stdio: ["ignore", "ignore", "ignore"],
+    env,
+  });
   child.on("error", () => {}); // if it is not installed, the unit's start times out
   child.unref();
 }

@@ -4,13 +4,13 @@
  * process exits. Node.js has no flock API, so the `flock` program from util-linux is run on an
  * inherited file descriptor.
  */
-import { spawn } from "node:child_process";
 import { closeSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { QuorateError } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { deferred } from "../deferred.ts";
 import type { Logger } from "../logger.ts";
+import { spawnWithoutLeaks } from "../process/spawn-without-leaks.ts";
 import { socketAnswers } from "../rpc/rpc-server.ts";
 
 export interface ServiceLock {
@@ -98,7 +98,7 @@ export async function lockServices({
 async function takeLocks(open: readonly number[]): Promise<number | null> {
   const { promise, resolve, reject } = deferred<number | null>();
   const numbers = open.map((_, at) => String(FIRST_FD + at));
-  spawn("/bin/sh", ["-c", TAKE_ALL, "sh", ...numbers], {
+  spawnWithoutLeaks("/bin/sh", ["-c", TAKE_ALL, "sh", ...numbers], {
     env: { PATH },
     stdio: ["ignore", "ignore", "ignore", ...open],
     timeout: FLOCK_TIMEOUT_MS,
