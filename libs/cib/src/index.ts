@@ -92,6 +92,7 @@ export {
   inStoredSchema,
   updateStatus,
 } from "./operation.ts";
+export { memoized } from "./xml/memoize.ts";
 export { XML_LIMITS, parseXml } from "./xml/parse-xml.ts";
 export type { XmlLimits } from "./xml/parse-xml.ts";
 export { compilePattern } from "./posix-regex.ts";

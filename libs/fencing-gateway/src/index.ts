@@ -1,6 +1,29 @@
-export type { AgentActions } from "./devices/agent-capability-warnings.ts";
-export { switchesOneMachine } from "./devices/bmc-agents.ts";
-export { allFenceDevices, fenceDevices } from "./devices/configured-devices.ts";
+export {
+  AGENT_READINGS_ATTRIBUTE,
+  declaredActionsOf,
+  formatAgentReadings,
+  laterReading,
+  mergeReadings,
+  parseAgentReadings,
+  publishedReadings,
+} from "./agents/agent-readings.ts";
+export type { AgentReading, AgentReadings, DeclaredActions } from "./agents/agent-readings.ts";
+export { AGENT_TABLE } from "./agents/agent-table.ts";
+export type { FenceEffect } from "./agents/agent-traits.ts";
+export {
+  describeDevice,
+  isSwitch,
+  needsReading,
+  provesBootEnded,
+} from "./devices/device-description.ts";
+export type { DeviceDescription } from "./devices/device-description.ts";
+export { isTwoNodeCib } from "./devices/cluster-nodes.ts";
+export { configuredLevels } from "./devices/fencing-topology.ts";
+export { fencePlanReport } from "./devices/plan-report.ts";
+export type { NodeFencePlan, PlannedDevice } from "./devices/plan-report.ts";
+export { fencingErrors } from "./devices/device-errors.ts";
+export type { ListedPlug } from "./devices/host-list.ts";
+export { allFenceDevices, disabledDevices, fenceDevices } from "./devices/configured-devices.ts";
 export type { ConfiguredDevice } from "./devices/configured-devices.ts";
 export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";
 export type { ActionOptions, DeviceOptions, HostCheck } from "./devices/device-options.ts";
@@ -12,9 +35,10 @@ export {
 export type { DeviceParameter } from "./devices/device-parameters.ts";
 export { nodesAllowedFor } from "./devices/device-placement.ts";
 export { fencingWarnings, isFencingEnabled } from "./devices/device-warnings.ts";
-export { disabledDevicesGap } from "./devices/disabled-device-warning.ts";
+export { deviceGap, fencingGap, fencingGapText, withoutBans } from "./devices/fencing-gap.ts";
+export type { FencingGap, GapQuery } from "./devices/fencing-gap.ts";
 export { parseDurationMs } from "./devices/duration.ts";
-export { fencePlan } from "./devices/fence-plan.ts";
+export { fencePlan, gatewaysFor, narrowLevels, switchingLevels } from "./devices/fence-plan.ts";
 export type { FenceLevel } from "./devices/fence-plan.ts";
 export {
   DEVICE_CHECK_ATTRIBUTE,
@@ -22,13 +46,12 @@ export {
   parseDeviceCheck,
 } from "./devices/device-check-attribute.ts";
 export type { DeviceCheckRecord } from "./devices/device-check-attribute.ts";
-export { agentArguments } from "./devices/host-argument.ts";
+export { agentArguments, isForAgent } from "./devices/host-argument.ts";
 export type { HostArgument } from "./devices/host-argument.ts";
 export type { Plug } from "./devices/host-map.ts";
 export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";
 export type { PowerFile } from "./devices/power-switch-config.ts";
-export { devicesFor, hasDynamicHosts, plugFor, sameName } from "./devices/devices-for-node.ts";
-export type { DeviceTarget } from "./devices/devices-for-node.ts";
+export { hasDynamicHosts, mayFence, plugFor, sameName } from "./devices/devices-for-node.ts";
 export { hasRaceDelays, raceDelayRangeMs, takeoverPlan } from "./devices/takeover-plan.ts";
 export { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl } from "./devices/scsi-device.ts";
 export { isSbd, sbdNoticeOf, sbdPaths, withSbdTarget } from "./devices/sbd-device.ts";
@@ -48,7 +71,7 @@ export type { ActionAsked, DeviceTimes } from "./gateway/device-action-timeouts.
 export { GatewayLoop } from "./gateway/gateway-loop.ts";
 export type { GatewayPorts } from "./gateway/gateway-loop.ts";
 export type { LedgerEntry, StoredFencing } from "./gateway/power-command-ledger.ts";
-export { canBeChecked, canConfirm } from "./gateway/power-command.ts";
+export { canBeChecked, canConfirm, mayRestorePower } from "./gateway/power-command.ts";
 export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";
 export {
   SBD_DEFAULT_TIMEOUTS,

@@ -1,5 +1,6 @@
 /** The protocol between the DC and a fencing-gateway (NATS request/reply on `fencing.<node>`). */
 import type { Authority, BootId, NodeName } from "@quorate/core";
+import type { AgentReading, DeclaredActions } from "./agents/agent-readings.ts";
 
 /** A fence device as the CIB configures it: a `class="stonith"` primitive. */
 export interface FenceDevice {
@@ -8,16 +9,37 @@ export interface FenceDevice {
   readonly agent: string;
   /** Parameters of the device, `pcmk_*` ones included; values of secrets are never logged. */
   readonly parameters: Readonly<Record<string, string>>;
+  /** Used for planning, and not sent to gateways. Absent if the CIB adds nothing. */
+  readonly context?: DeviceContext;
 }
 
-export type FenceAction = "off" | "on" | "reboot" | "status" | "list" | "monitor";
+/** The facts about a device that follow from the rest of the CIB: see configured-devices.ts. */
+export interface DeviceContext {
+  /** The reading of the agent's metadata. */
+  readonly reading?: AgentReading;
+  readonly providesUnfencing?: true;
+  /** Absent unless every request reaches the same machine. */
+  readonly soleTarget?: SoleTarget;
+  /** The nodes that a location constraint with the score -INFINITY bans from the device. */
+  readonly bannedFrom?: readonly NodeName[];
+}
+
+/** The one node that a device may fence: see sole-target.ts. */
+export type SoleTarget =
+  /** The request selects the machine, or the device's own list decides which node it is. */
+  | { readonly kind: "any" }
+  | { readonly kind: "node"; readonly node: NodeName }
+  /** The configuration does not say which node the machine is, or contradicts itself. */
+  | { readonly kind: "unclear"; readonly why: string };
+
+export type FenceAction = "off" | "on" | "reboot" | "status" | "list" | "monitor" | "metadata";
 
 export interface FenceRequest {
   readonly authority: Authority;
   /** Unique per attempt. A request with a known id gets the result of the existing attempt. */
   readonly fenceId: string;
   readonly action: FenceAction;
-  /** The node to act on. Null for `list` and `monitor`. */
+  /** The node to act on. Null for `list`, `monitor` and `metadata`. */
   readonly target: NodeName | null;
   /** The boot id of the target that is to be fenced; null if it was never known. */
   readonly targetBootId: BootId | null;
@@ -42,6 +64,13 @@ export interface FenceRequest {
    * target's boot may be a member again after an earlier, false result.
    */
   readonly isUnshared?: true;
+  /**
+   * Marks a request whose success the sender takes only as a precondition for other devices. A
+   * device that tests a condition serves no other power command, so it never counts as a fencing.
+   */
+  readonly isCondition?: true;
+  /** Marks a request without devices that ends all attempts to fence `targetBootId`. */
+  readonly isCancellation?: true;
 }
 
 /**
@@ -62,5 +91,9 @@ export interface FenceReply {
   readonly powered: boolean | null;
   /** For `list`: the targets that the device controls. */
   readonly targets: readonly string[];
+  /** For `metadata`: the agent's actions. Absent if the agent printed no usable metadata. */
+  readonly declared?: DeclaredActions;
+  /** Set if every device answered that it does not control the target. */
+  readonly isNotCovered?: true;
   readonly elapsedMs: number;
 }

@@ -50,6 +50,8 @@ export interface AgentAction {
   /** The OCF_CHECK_LEVEL that this entry applies to. */
   readonly depth: number;
   readonly role: string | null;
+  /** Set for `automatic="1"`, with which a fence agent says that joining nodes need this action. */
+  readonly isAutomatic?: true;
 }
 
 const LENGTH_MAX = 1_048_576;
@@ -151,6 +153,7 @@ function readAction({ attributes }: XmlElement): AgentAction {
     startDelayMs: time("start-delay"),
     depth: Number(attributes["depth"] ?? 0) || 0,
     role: attributes["role"] ?? null,
+    ...(["1", "true"].includes(attributes["automatic"] ?? "") ? { isAutomatic: true } : {}),
   };
 }
 

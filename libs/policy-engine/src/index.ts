@@ -22,7 +22,14 @@ export type { DeviceCheckCommand } from "./device-checks/check-results.ts";
 export { DeviceCheckSchedule, lastDeviceCheck } from "./device-checks/check-schedule.ts";
 export { deviceCheckWarnings } from "./device-checks/check-warnings.ts";
 export { fenceTestChanges } from "./device-checks/fence-test-results.ts";
-export { judgeFenceTest, planFenceTest } from "./device-checks/fence-test.ts";
+export { agentsToRead, metadataRequest, readingOf } from "./device-checks/metadata-request.ts";
+export { fencingLostByUpgrade } from "./device-checks/upgrade-fencing-check.ts";
+export {
+  devicesToTest,
+  judgeFenceTest,
+  planFenceTest,
+  withoutUncovered,
+} from "./device-checks/fence-test.ts";
 export type {
   DeviceCheckResult,
   FenceTestPlan,

@@ -21,7 +21,7 @@ import { privateName } from "./state-queries/private-attributes.ts";
 const NAMES = ["n1", "n2", "n3"];
 const TICK_MS = 50;
 const RESOURCES = Array.from({ length: 40 }, (_, index) => `r${index + 1}`);
-const DEVICE = `<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="pdu-i"><nvpair id="pdu-h" name="pcmk_host_list" value="n1 n2 n3"/></instance_attributes></primitive>`;
+const DEVICE = `<primitive id="pdu" class="stonith" type="fence_apc"><instance_attributes id="pdu-i"><nvpair id="pdu-h" name="pcmk_host_list" value="n1 n2 n3"/></instance_attributes></primitive>`;
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>${RESOURCES.map((id) => `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`).join("")}${DEVICE}</resources><constraints/></configuration><status/></cib>`;
 const NOTHING: Decision = {
   graph: { actions: [], batchLimit: 0, recheckAtMs: null },

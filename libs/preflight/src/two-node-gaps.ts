@@ -6,10 +6,11 @@ import { type Cib, clusterValue, isSelfFencing } from "@quorate/cib";
 import { type NodeName, TWO_NODE_LEVEL } from "@quorate/core";
 import {
   type FenceLevel,
+  describeDevice,
   fenceDevices,
   fencePlan,
   isFencingEnabled,
-  switchesOneMachine,
+  switchingLevels,
   takeoverPlan,
 } from "@quorate/fencing-gateway";
 
@@ -101,12 +102,14 @@ function fencingGaps(cib: Cib, names: readonly NodeName[]): readonly TwoNodeGap[
 function deviceGapOf(cib: Cib, target: NodeName): DeviceGapKind | null {
   const devices = fenceDevices(cib.root);
   const plan = takeoverPlan(cib, target, devices);
-  if (plan.length > 0) return plan.every(needsBmc) ? "bmc-only" : null;
-  if (fencePlan({ cib, target, devices }).length > 0) return "storage-only";
+  if (plan.length > 0) return switchingLevels(plan).every(needsBmc) ? "bmc-only" : null;
+  if (switchingLevels(fencePlan({ cib, target, devices })).length > 0) return "storage-only";
   return isSelfFencing(cib.root, target) ? "watchdog-only" : "no-device";
 }
 
 /** True if one of the level's requests, which must all succeed, can go only to a BMC. */
 function needsBmc(level: FenceLevel): boolean {
-  return level.some((devices) => devices.every(({ agent }) => switchesOneMachine(agent)));
+  return level.some((devices) =>
+    devices.every((device) => describeDevice(device).addressing === "one-machine"),
+  );
 }

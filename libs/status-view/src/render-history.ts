@@ -43,6 +43,7 @@ export function renderFenceRecords(records: readonly FenceRecord[], time: TimeTe
     const by = record.outcome === "confirmed" ? ["confirmed by an administrator"] : [];
     const facts = [
       ...by,
+      ...(record.isIsolated === true ? ["isolated only"] : []),
       ...(record.device === null ? [] : [`device=${record.device}`]),
       ...(record.gateway === null ? [] : [`delegate=${record.gateway}`]),
       record.endedAtMs === null

@@ -32,6 +32,7 @@ import {
   fenceRequestFromProto,
 } from "@quorate/wire";
 import { createAdapters } from "./adapters.ts";
+import { withLastGoodMetadata } from "./agents/last-good-metadata.ts";
 import { type Gateway, createGateway } from "./gateway.ts";
 import { loadFencing } from "./ledger-store.ts";
 
@@ -68,7 +69,10 @@ export function createFencingGateway({
     paths: config.watchdog.sbdDevices,
     bootIdFile: config.paths.bootId,
   };
-  const adapters = createAdapters({ agentDirectories, environment, sbd });
+  const adapters = withLastGoodMetadata(createAdapters({ agentDirectories, environment, sbd }), {
+    file: join(config.paths.data, "fence-agents.json"),
+    log,
+  });
   let lock: ServiceLock | null = null;
   let parts: { store: Store; gateway: Gateway; bus: Bus; rpc: RpcServer } | null = null;
   return {

@@ -10,7 +10,7 @@ import {
   runtimeWarnings,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { type AgentActions, fencingWarnings } from "@quorate/fencing-gateway";
+import { type AgentReadings, fencingErrors, fencingWarnings } from "@quorate/fencing-gateway";
 import { watchdogErrors } from "@quorate/watchdog";
 
 export interface Checked {
@@ -21,19 +21,21 @@ export interface Checked {
 
 /**
  * Validates a CIB given as text or as a parsed tree. If `live` is true, also reports features that
- * a running cluster rejects or ignores. `agentActions` lists the actions that each fence agent
- * supports.
+ * a running cluster rejects or ignores. `readings` describes fence agents by their
+ * metadata.
  */
 export function checkText(
   source: string | XmlElement,
   live: boolean,
-  agentActions?: AgentActions,
+  readings?: AgentReadings,
 ): Checked {
   const parsed = typeof source === "string" ? parseCib(source) : loadCib(source);
   if (!parsed.ok) return { cib: null, issues: parsed.error.issues };
   const { cib, issues } = parsed.value;
-  const errors = live ? [...liveErrors(cib.root), ...watchdogErrors(cib.root)] : [];
+  const errors = live
+    ? [...liveErrors(cib.root), ...watchdogErrors(cib.root), ...fencingErrors(cib.root)]
+    : [];
   const ofLive = live ? [...errors, ...liveWarnings(cib.root)] : [];
-  const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, agentActions)];
+  const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, readings)];
   return { cib, issues: [...issues, ...pauseToleranceErrors(cib.root), ...warnings, ...ofLive] };
 }

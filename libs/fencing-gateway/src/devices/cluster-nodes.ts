@@ -1,4 +1,4 @@
-import { type XmlElement, attribute, child, children } from "@quorate/cib";
+import { type XmlElement, attribute, child, children, clusterValue, makeCib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 
 /** Returns the CIB's node elements, except remote and ping nodes. */
@@ -13,4 +13,9 @@ export function clusterNodes(root: XmlElement): readonly XmlElement[] {
 
 export function nameOfNode(node: XmlElement): NodeName {
   return attribute(node, "uname") ?? "";
+}
+
+/** True if the CIB asks for two-node mode, and has no third node. */
+export function isTwoNodeCib(root: XmlElement): boolean {
+  return clusterValue(makeCib(root), "two-node") && clusterNodes(root).length <= 2;
 }

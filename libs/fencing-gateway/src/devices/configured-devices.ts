@@ -1,6 +1,6 @@
 /**
  * Finds the fence devices in a CIB: primitives of class stonith, including those inside groups and
- * clones.
+ * clones. Adds to each what the rest of the CIB says about it.
  */
 import {
   type XmlElement,
@@ -8,21 +8,41 @@ import {
   child,
   descendants,
   findById,
+  memoized,
   plainParameters,
 } from "@quorate/cib";
-import type { FenceDevice } from "../types.ts";
+import { type AgentReadings, publishedReadings } from "../agents/agent-readings.ts";
+import type { DeviceContext, FenceDevice } from "../types.ts";
+import { clusterNodes, isTwoNodeCib, nameOfNode } from "./cluster-nodes.ts";
+import {
+  CONFIRMATION_PARAMETER,
+  CYCLE_PARAMETER,
+  describeDevice,
+  hasCustomReboot,
+  needsReading,
+} from "./device-description.ts";
+import { readDeviceOptions } from "./device-options.ts";
+import { nodesBannedFrom } from "./device-placement.ts";
+import { configuredLevels } from "./fencing-topology.ts";
 import { isDisabled } from "./is-disabled.ts";
+import { soleTargetOf } from "./sole-target.ts";
 import { unfencingDevices } from "./unfencing-devices.ts";
 
 export interface ConfiguredDevice {
   readonly device: FenceDevice;
   /** The device's primitive element in the CIB. */
   readonly element: XmlElement;
+  readonly isEnabled: boolean;
 }
 
-/** Returns the enabled fence devices. */
-export function fenceDevices(root: XmlElement): readonly FenceDevice[] {
-  return allFenceDevices(root).filter(({ id }) => !isDisabled(root, id));
+/** Returns the enabled fence devices. `readings` replaces those that the nodes have published. */
+export function fenceDevices(root: XmlElement, readings?: AgentReadings): readonly FenceDevice[] {
+  return configuredDevices(root, readings).flatMap((one) => (one.isEnabled ? one.device : []));
+}
+
+/** Returns the fence devices that an administrator has disabled. */
+export function disabledDevices(root: XmlElement): readonly FenceDevice[] {
+  return configuredDevices(root).flatMap((one) => (one.isEnabled ? [] : one.device));
 }
 
 /** Returns all fence devices, including disabled ones. */
@@ -30,27 +50,82 @@ export function allFenceDevices(root: XmlElement): readonly FenceDevice[] {
   return configuredDevices(root).map(({ device }) => device);
 }
 
-/** Returns all fence devices with their XML elements, in CIB order. */
-export function configuredDevices(root: XmlElement): readonly ConfiguredDevice[] {
+/** Returns all fence devices as the cluster uses them, in CIB order. */
+export function configuredDevices(
+  root: XmlElement,
+  readings?: AgentReadings,
+): readonly ConfiguredDevice[] {
+  const written = writtenDevices(root);
+  const isNeeded = written.some(({ device }) => needsReading(device));
+  const known = readings ?? (isNeeded ? publishedReadings(root) : undefined);
+  return written.map((one) => {
+    const reading = known?.get(one.device.agent);
+    const device = reading === undefined ? one.device : withContext(one.device, { reading });
+    return { ...one, device: forGateway(device, root) };
+  });
+}
+
+/** Returns all fence devices with their parameters as written, and without readings. */
+export function writtenDevices(root: XmlElement): readonly ConfiguredDevice[] {
   const configuration = child(root, "configuration");
-  const resources = configuration === null ? null : child(configuration, "resources");
-  if (resources === null) return [];
-  const found = [...descendants(resources)].flatMap((element) => readDevice(root, element) ?? []);
-  const kept = found.length === 0 ? new Set<XmlElement>() : unfencingDevices(root);
-  return found.map((one) => (kept.has(one.element) ? withoutPowerOn(one) : one));
+  return configuration === null ? [] : devicesIn(configuration);
 }
 
-/**
- * Turns a reboot into a plain off for a device with `provides=unfencing`, which cuts off storage or
- * network access. The fenced machine may still be running, so the "on" half of a reboot must not
- * restore its access.
- */
-function withoutPowerOn({ device, element }: ConfiguredDevice): ConfiguredDevice {
-  const parameters = { ...device.parameters, pcmk_reboot_action: "off" };
-  return { device: { ...device, parameters }, element };
+const devicesIn = memoized((configuration): readonly ConfiguredDevice[] => {
+  const root = { name: "cib", attributes: {}, children: [configuration], place: null };
+  const resources = child(configuration, "resources");
+  const elements = resources === null ? [] : [...descendants(resources)];
+  const found = elements.flatMap((element) => readDevice(root, element) ?? []);
+  if (found.length === 0) return [];
+  const unfencing = unfencingDevices(root);
+  const nodes = clusterNodes(root).map(nameOfNode);
+  return found.map(({ device, element }) => {
+    const isInTopologyOf = (node: string): boolean =>
+      configuredLevels(root, node)?.some((ids) => ids.includes(device.id)) === true;
+    const soleTarget = soleTargetOf(device, { nodes, isInTopologyOf });
+    const bannedFrom = nodesBannedFrom(root, element, nodes);
+    const context: DeviceContext = {
+      ...(unfencing.has(element) ? { providesUnfencing: true } : {}),
+      ...(soleTarget.kind === "any" ? {} : { soleTarget }),
+      ...(bannedFrom.length === 0 ? {} : { bannedFrom }),
+    };
+    const isEnabled = !isDisabled(root, device.id);
+    return { device: withContext(device, context), element, isEnabled };
+  });
+});
+
+function withContext(device: FenceDevice, more: DeviceContext): FenceDevice {
+  if (Object.keys(more).length === 0) return device;
+  return { ...device, context: { ...device.context, ...more } };
 }
 
-function readDevice(root: XmlElement, primitive: XmlElement): ConfiguredDevice | null {
+/** A gateway gets no context, so the consequences of the context are added as parameters. */
+function forGateway(device: FenceDevice, root: XmlElement): FenceDevice {
+  const { context, ...plain } = device;
+  const { effect, confirmation, isCycle } = describeDevice(device);
+  const parameters = { ...device.parameters };
+  // The fenced machine may still be running, so the "on" half of a reboot must not restore its
+  // access. Nothing is known yet about an agent that no node could run.
+  const staysOff = effect === "isolates" || context?.reading === "unavailable";
+  if (context?.providesUnfencing === true || (staysOff && !hasCustomReboot(device)))
+    parameters["pcmk_reboot_action"] = "off";
+  if (confirmation !== describeDevice(plain).confirmation)
+    parameters[CONFIRMATION_PARAMETER] = confirmation;
+  if (isCycle && isTwoNodeCib(root)) parameters[CYCLE_PARAMETER] = "false";
+  const { hostCheck, hostMap, hostList } = readDeviceOptions(device);
+  if (context?.soleTarget?.kind === "node" && hostMap.size + hostList.length === 0) {
+    parameters["pcmk_host_list"] = context.soleTarget.node;
+    // A plug that is the node's name needs no list, which many devices lack
+    const isOwnName = readDeviceOptions(device).hostArgument.fixedPlug === context.soleTarget.node;
+    if (!isOwnName) parameters["pcmk_host_check"] ||= hostCheck;
+  }
+  return { ...device, parameters };
+}
+
+function readDevice(
+  root: XmlElement,
+  primitive: XmlElement,
+): Omit<ConfiguredDevice, "isEnabled"> | null {
   if (primitive.name !== "primitive") return null;
   const template = templateOf(root, primitive);
   if (attribute(template, "class") !== "stonith") return null;

@@ -7,7 +7,7 @@ import type { NodeName } from "@quorate/core";
 import { parseDurationMs } from "./duration.ts";
 import { type HostArgument, readHostArgument } from "./host-argument.ts";
 import { type Plug, parseHostList, parseHostMap } from "./host-map.ts";
-import { switchesOneMachine } from "./bmc-agents.ts";
+import { describeDevice, isSwitch } from "./device-description.ts";
 import { isSbd } from "./sbd-device.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
 
@@ -47,9 +47,9 @@ export function readDeviceOptions(device: FenceDevice): DeviceOptions {
   return {
     hostMap,
     hostList,
-    hostCheck: hostCheckOf(device.agent, given, hostMap.size + hostList.length > 0),
+    hostCheck: hostCheckOf(device, given, hostMap.size + hostList.length > 0),
     isCheckGiven: given !== null,
-    hostArgument: readHostArgument(parameters),
+    hostArgument: readHostArgument(device),
     actionLimit: readActionLimit(parameters["pcmk_action_limit"], isSbd(device) ? 0 : 1),
   };
 }
@@ -58,12 +58,20 @@ export function readActionOptions(device: FenceDevice, action: FenceAction): Act
   const read = (what: string): string =>
     device.parameters[`pcmk_${action}_${what}`] ||
     (what === "action" ? commonAction(device, action) : "");
-  const tries = /^\d+$/.test(read("retries")) ? Number(read("retries")) : TRIES_DEFAULT;
+  const tries = /^\d+$/.test(read("retries"))
+    ? Number(read("retries"))
+    : defaultTries(device, action);
   return {
     name: read("action") === "" ? action : read("action"),
     timeoutMs: parseDurationMs(read("timeout")),
     tries: Math.min(Math.max(tries, 1), TRIES_MAX),
   };
+}
+
+/** An agent that waits for a crash has used up its time when it fails. */
+function defaultTries(device: FenceDevice, action: FenceAction): number {
+  const isWait = action === "off" || action === "reboot";
+  return isWait && describeDevice(device).effect === "observes-crash" ? 1 : TRIES_DEFAULT;
 }
 
 /**
@@ -94,13 +102,15 @@ export function fencingDelayMs(device: FenceDevice, target: NodeName, chance: nu
  * Returns how to check whether the device can fence a node. As in Pacemaker, a device without
  * configured hosts is queried with `list`, or with `status` if `list` fails.
  */
-function hostCheckOf(agent: string, given: HostCheck | null, isListed: boolean): HostCheck {
+function hostCheckOf(device: FenceDevice, given: HostCheck | null, isListed: boolean): HostCheck {
   if (given === "none") return given;
-  // The target's watchdog notice says whether SBD can fence it
-  if (isSbd({ agent })) return isListed || given === "static-list" ? "static-list" : "none";
-  // A BMC's status would report success for any node name, so use only the configured hosts.
-  // device-warnings.ts warns if there are none.
-  if (switchesOneMachine(agent)) return "static-list";
+  // The target's watchdog notice says whether SBD can fence it. A device that switches nothing
+  // cannot harm the wrong machine.
+  if (isSbd(device) || !isSwitch(device))
+    return isListed || given === "static-list" ? "static-list" : "none";
+  // Without plugs, as on a BMC, the status would be the same for any node name, so use only the
+  // configured hosts. device-warnings.ts warns if there are none.
+  if (describeDevice(device).addressing !== "plug") return "static-list";
   return given ?? (isListed ? "static-list" : "dynamic-list");
 }
 

@@ -3,6 +3,7 @@
  * "Special Meta-Attributes for Fencing Resources"; the meta-data of `fence_apc` and
  * `fence_apc_snmp`, whose parameters the built-in devices accept.
  */
+import { CONFIRMATION_PARAMETER, CYCLE_PARAMETER, EFFECT_PARAMETER } from "./device-description.ts";
 import { SBD_AGENTS, isSbd } from "./sbd-device.ts";
 
 export interface DeviceParameter {
@@ -30,6 +31,9 @@ const MANAGER_PARAMETERS: readonly string[] = [
   ...ACTIONS.flatMap((action) =>
     ["action", "timeout", "retries"].map((what) => `pcmk_${action}_${what}`),
   ),
+  EFFECT_PARAMETER,
+  CONFIRMATION_PARAMETER,
+  CYCLE_PARAMETER,
   "stonith-timeout",
   "priority",
   "provides",

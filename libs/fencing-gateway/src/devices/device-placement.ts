@@ -5,6 +5,7 @@
  * "Deciding Which Nodes a Resource Can Run On".
  */
 import {
+  INFINITY_SCORE,
   type XmlElement,
   addScores,
   attribute,
@@ -18,13 +19,13 @@ import {
   readTags,
 } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import type { ConfiguredDevice } from "./configured-devices.ts";
-import { plugFor } from "./devices-for-node.ts";
+import type { FenceDevice } from "../types.ts";
+import { coversNode, hasDynamicHosts } from "./devices-for-node.ts";
 
 /** Warns if the device may run on no node, or only on a node that it is supposed to fence. */
 export function placementProblems(
   root: XmlElement,
-  { device, element }: ConfiguredDevice,
+  { device, element }: { readonly device: FenceDevice; readonly element: XmlElement },
   nodes: readonly NodeName[],
 ): readonly string[] {
   const placement = nodes.length < 2 ? null : placementOf(root, element, nodes);
@@ -37,7 +38,7 @@ export function placementProblems(
         "Allow it on the nodes that can reach it",
     ];
   }
-  if (others.length > 0 || plugFor(only, device) === null) return [];
+  if (others.length > 0 || !coversNode(device, only) || hasDynamicHosts(device)) return [];
   return [
     `may run only on ${only}${by}, which it is supposed to fence. If ${only} is lost, ` +
       "no other node is known to reach the device. Allow it on another node that can",
@@ -58,6 +59,21 @@ export function nodesAllowedFor(
   return (element === null ? null : placementOf(root, element, nodes))?.nodes ?? nodes;
 }
 
+/**
+ * Returns the members of `nodes` that a constraint bans from the device with the score -INFINITY.
+ * Constraints that depend on anything other than node names are ignored.
+ */
+export function nodesBannedFrom(
+  root: XmlElement,
+  device: XmlElement,
+  nodes: readonly NodeName[],
+): readonly NodeName[] {
+  const all = locationsOf(root, device, nodes);
+  return nodes.filter((node) =>
+    all.some(({ scores }) => (scores?.get(node) ?? 0) <= -INFINITY_SCORE),
+  );
+}
+
 interface DevicePlacement {
   readonly nodes: readonly NodeName[];
   /** Ids of the location constraints that apply to the device. */
@@ -75,23 +91,33 @@ function placementOf(
   device: XmlElement,
   nodes: readonly NodeName[],
 ): DevicePlacement | null {
-  const configuration = child(root, "configuration");
-  if (configuration === null) return null;
-  const section = child(configuration, "constraints");
-  const names = namesOf(configuration, device);
+  const all = locationsOf(root, device, nodes);
   const scores = new Map<NodeName, number>();
-  const constraints: string[] = [];
-  for (const constraint of section === null ? [] : children(section, "rsc_location")) {
-    const matched = matchConstraint(constraint, names);
-    if (matched === null) continue;
-    const own = readScores(configuration, constraint, { ...matched, nodes });
+  for (const { scores: own } of all) {
     if (own === null) return null;
     for (const [node, score] of own) scores.set(node, addScores(scores.get(node) ?? 0, score));
-    constraints.push(attribute(constraint, "id") ?? "");
   }
   const isOpen = clusterValue(makeCib(root), "symmetric-cluster");
   const allowed = nodes.filter((node) => (scores.get(node) ?? (isOpen ? 0 : -1)) >= 0);
-  return { nodes: allowed, constraints };
+  return { nodes: allowed, constraints: all.map(({ id }) => id) };
+}
+
+/** Returns the device's location constraints. `scores` is null if they cannot be evaluated. */
+function locationsOf(
+  root: XmlElement,
+  device: XmlElement,
+  nodes: readonly NodeName[],
+): readonly { readonly id: string; readonly scores: Scores | null }[] {
+  const configuration = child(root, "configuration");
+  const section = configuration === null ? null : child(configuration, "constraints");
+  if (configuration === null || section === null) return [];
+  const names = namesOf(configuration, device);
+  return children(section, "rsc_location").flatMap((constraint) => {
+    const matched = matchConstraint(constraint, names);
+    if (matched === null) return [];
+    const scores = readScores(configuration, constraint, { ...matched, nodes });
+    return [{ id: attribute(constraint, "id") ?? "", scores }];
+  });
 }
 
 interface Names {

@@ -81,12 +81,17 @@ test.each([
   {
     name: "one plug for two nodes",
     parameters: "port=7 pcmk_host_list=node1,node2",
-    want: /always switches plug 7, whichever of node1, node2/,
+    want: /is never used: it always switches plug 7, which could be any of node1, node2/,
   },
   {
     name: "one plug for every node",
     parameters: "plug=7 pcmk_host_check=none",
-    want: /always switches plug 7, whichever of node1, node2/,
+    want: /is never used: it always switches plug 7, which could be any of node1, node2/,
+  },
+  {
+    name: "the plug of one node for another",
+    parameters: "port=node1 pcmk_host_list=node2",
+    want: /is never used: its fixed plug is the node node1, but it lists node2/,
   },
   {
     name: "one plug, and a map",
@@ -218,11 +223,6 @@ test.each([
     want: /^fence device b switches the same plug 4 for node2 as a does for node1: /,
   },
   {
-    name: "the management board of one machine for both",
-    resources: pduOf("ip=10.0.0.9 pcmk_host_list=node1,node2", "bmc", "fence_ipmilan"),
-    want: /^fence device bmc controls a single machine but is configured for both node1 and node2/,
-  },
-  {
     name: "two devices with the address of one management board",
     resources:
       pduOf("ip=10.0.0.9 pcmk_host_list=node1", "a", "fence_ipmilan") +
@@ -305,7 +305,9 @@ test.each([
     want: NOWHERE,
   },
 ])("warns about a device that no surviving node may run: $name", ({ want, ...given }) => {
-  expect(messages(BOTH, given)).toEqual([expect.stringMatching(want)]);
+  const banned = /^no fence device can fence node2: a score of -INFINITY bans .* from b\./;
+  const all = given.constraints.includes("-INFINITY") ? [banned, want] : [want];
+  expect(messages(BOTH, given)).toEqual(all.map((one) => expect.stringMatching(one)));
 });
 
 test("warns about a device without a constraint in an opt-in cluster", () => {
@@ -331,25 +333,47 @@ test.each([
   expect(messages(BOTH, { constraints })).toEqual([]);
 });
 
-test("warns about an agent that lacks status or monitor, by name or by meta-data", () => {
-  const kdump = pduOf("pcmk_host_list=node1,node2", "k", "fence_kdump");
-  const unproven = /^fence device k can never fence a node: fence_kdump/;
-  expect(messages(kdump)).toEqual([expect.stringMatching(unproven)]);
-  const declared = (...actions: readonly string[]) =>
-    fencingWarnings(
-      rootOf(pdu("pcmk_host_list=node1,node2")),
-      new Map([["fence_x", new Set(actions)]]),
-    );
-  expect(declared("off", "status", "monitor")).toEqual([]);
-  expect(declared("off", "monitor")).toMatchObject([
-    {
-      place: { line: 7 },
-      message: expect.stringMatching(/no action "status" to confirm the result. Use/),
-    },
+test("a BMC that lists two nodes fences neither", () => {
+  const why = "it controls a single machine, which could be any of node1, node2";
+  expect(messages(board("bmc", "ip=10.0.0.9 pcmk_host_list=node1,node2"))).toEqual([
+    expect.stringContaining(`can fence node1: bmc is never used, because ${why}. If node1`),
+    expect.stringContaining("can fence node2"),
+    expect.stringContaining(`fence device bmc is never used: ${why}`),
   ]);
-  expect(declared("off", "status")).toMatchObject([
-    { place: { line: 7 }, message: expect.stringMatching(/cannot be started: .* "monitor"/) },
+});
+
+test("a device that only waits for a crash, or tests a condition, fences no running node", () => {
+  const given = { nodes: ["node1"] };
+  const passive = /^no fence device can fence node1 while it runs: k cannot switch anything/;
+  expect(messages(pduOf("verbose=1", "k", "fence_kdump"), given)).toEqual([
+    expect.stringMatching(passive),
   ]);
+  expect(messages(pduOf("ping_targets=gw", "k", "fence_heuristics_ping"), given)).toEqual([
+    expect.stringMatching(passive),
+    expect.stringMatching(/^fence device k is never used: it only tests a condition/),
+  ]);
+});
+
+test.each([
+  { actions: "reboot status monitor", want: null },
+  { actions: "reboot monitor", want: /can never fence a node: .* no action "status"/ },
+  { actions: "reboot status", want: /cannot be started: .* "monitor"/ },
+  { actions: "status monitor", want: /is taken to isolate a node/ },
+])("warns about an unlisted agent with the actions $actions", ({ actions, want }) => {
+  const readings = new Map([["fence_x", { actions: actions.split(" "), isOnAutomatic: false }]]);
+  const issues = fencingWarnings(rootOf(pdu("pcmk_host_list=node1,node2")), readings);
+  expect(issues.filter(({ message }) => message.startsWith("fence device"))).toMatchObject(
+    want === null ? [] : [{ place: { line: 7 }, message: expect.stringMatching(want) }],
+  );
+});
+
+test.each([
+  { parameter: "method=cycle", want: /ignores method=cycle: .* set quorate_cycle=true$/ },
+  { parameter: "pcmk_off_action=reboot", want: /ignores pcmk_off_action=reboot/ },
+  { parameter: "quorate_cycle=true", want: /reboots with an unverified cycle/ },
+])("says how a BMC with $parameter reboots", ({ parameter, want }) => {
+  const resources = board("bmc", `pcmk_host_list=node1 ${parameter}`);
+  expect(messages(resources, { nodes: ["node1"] })).toEqual([expect.stringMatching(want)]);
 });
 
 test("warns that a custom reboot action is not verified", () => {

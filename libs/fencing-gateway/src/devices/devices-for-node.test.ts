@@ -3,7 +3,7 @@ import { fencingDelayMs, readActionOptions, readDeviceOptions } from "./device-o
 import { parseDurationMs } from "./duration.ts";
 import { agentArguments } from "./host-argument.ts";
 import { parseHostList, parseHostMap } from "./host-map.ts";
-import { devicesFor } from "./devices-for-node.ts";
+import { plugFor } from "./devices-for-node.ts";
 import type { FenceDevice } from "../types.ts";
 
 const device = (id: string, parameters: Record<string, string>): FenceDevice => ({
@@ -102,18 +102,8 @@ test.each([
     target: "node2",
     want: null,
   },
-])("devicesFor: $name", ({ parameters, target, want }) => {
-  const found = devicesFor(target, [device("d", parameters as Record<string, string>)]);
-  expect(found.map(({ plug }) => plug)).toEqual(want === null ? [] : [want]);
-});
-
-test("devicesFor keeps the order given", () => {
-  const feeds = { pcmk_host_list: "node1" };
-  expect(
-    devicesFor("node1", [device("b", feeds), device("x", {}), device("a", feeds)]).map(
-      (found) => found.device.id,
-    ),
-  ).toEqual(["b", "a"]);
+])("plugFor: $name", ({ parameters, target, want }) => {
+  expect(plugFor(target, device("d", parameters as Record<string, string>))).toBe(want);
 });
 
 test.each([

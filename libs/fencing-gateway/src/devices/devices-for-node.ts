@@ -3,28 +3,24 @@
  * the gateway (to drive them) share this logic.
  */
 import type { NodeName } from "@quorate/core";
+import { describeDevice } from "./device-description.ts";
 import { readDeviceOptions } from "./device-options.ts";
 import type { DeviceResult } from "../gateway/device-adapter-interface.ts";
+import { type PlugLookup, lookUpPlug } from "./host-list.ts";
 import type { Plug } from "./host-map.ts";
 import type { FenceDevice } from "../types.ts";
 
-export interface DeviceTarget {
-  readonly device: FenceDevice;
-  readonly plug: Plug;
+/** True if the device can be used to fence the target, or must be queried to find out. */
+export function mayFence(device: FenceDevice, target: NodeName): boolean {
+  const isUnclear = device.context?.soleTarget?.kind === "unclear";
+  return !isUnclear && describeDevice(device).refusal === null && coversNode(device, target);
 }
 
-/**
- * Returns the devices that are statically configured for `target`, in the given order. Devices with
- * a dynamic host check are excluded (see `hasDynamicHosts`).
- */
-export function devicesFor(
-  target: NodeName,
-  devices: readonly FenceDevice[],
-): readonly DeviceTarget[] {
-  return devices.flatMap((device) => {
-    const plug = plugFor(target, device);
-    return plug === null ? [] : [{ device, plug }];
-  });
+/** True unless the configuration shows that the device is meant for other nodes only. */
+export function coversNode(device: FenceDevice, target: NodeName): boolean {
+  const sole = device.context?.soleTarget;
+  if (sole?.kind === "node" && sameName([sole.node], target) === null) return false;
+  return hasDynamicHosts(device) || plugFor(target, device) !== null;
 }
 
 /**
@@ -58,7 +54,8 @@ export function plugFor(target: NodeName, device: FenceDevice): Plug | null {
  */
 export function canFallBackToStatus(device: FenceDevice): boolean {
   const { isCheckGiven, hostArgument } = readDeviceOptions(device);
-  return !isCheckGiven && hostArgument.name !== null && hostArgument.fixedPlug === null;
+  const isSelected = hostArgument.name !== null && hostArgument.fixedPlug === null;
+  return !isCheckGiven && isSelected && !describeDevice(device).mayIgnorePlug;
 }
 
 /** Returns the device's name for the node: its `pcmk_host_map` entry, or else the node name. */
@@ -68,24 +65,29 @@ export function nameAt(device: FenceDevice, target: NodeName): string {
   return mapped === null ? target : hostMap.get(mapped)!;
 }
 
-/**
- * Derives the plug of `target` from the device's answer to `list` or `status`. Returns null if the
- * device does not know the node.
- */
+/** Derives the plug of `target` from the device's answer to `list` or `status`. */
 export function plugByAnswer(
   target: NodeName,
   device: FenceDevice,
-  { question, answer }: { readonly question: "list" | "status"; readonly answer: DeviceResult },
-): Plug | null {
-  if (answer.kind !== "done") return null;
-  const { hostArgument } = readDeviceOptions(device);
+  question: "list" | "status",
+  answer: Extract<DeviceResult, { readonly kind: "done" }>,
+): PlugLookup {
+  const { hostArgument, hostMap, hostList } = readDeviceOptions(device);
+  const { fixedPlug } = hostArgument;
   const name = nameAt(device, target);
-  const plug = hostArgument.fixedPlug;
-  if (question === "status") return answer.powered === null ? null : (plug ?? name);
-  const { plugs = {}, targets } = answer;
-  const alias = sameName(Object.keys(plugs), name);
-  const named = alias === null ? sameName(targets, name) : plugs[alias]!;
-  return named === null ? null : (plug ?? named);
+  const isNamed = sameName([...hostMap.keys(), ...hostList], target) !== null;
+  if (question === "list") {
+    const list = answer.list ?? answer.targets.map((plug) => ({ plug, alias: "" }));
+    return lookUpPlug(list, { name, fixedPlug, isNamed });
+  }
+  // The status of a fixed plug is the same for every target
+  const isSelected =
+    fixedPlug === null
+      ? !describeDevice(device).mayIgnorePlug
+      : sameName([fixedPlug], name) !== null;
+  const isOwn = isSelected || isNamed;
+  if (answer.powered === null || !isOwn) return { kind: "absent" };
+  return { kind: "found", plug: fixedPlug ?? name };
 }
 
 /**

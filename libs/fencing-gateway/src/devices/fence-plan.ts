@@ -1,20 +1,14 @@
 /**
- * Builds the plan for fencing a node from the CIB's `fencing-topology`: which devices to use, in
- * which order, and which must succeed together (as for a node with two power supplies). Source:
- * Pacemaker Explained, "Fencing Topology".
+ * Builds the plan for fencing a node: which devices to use, in which order, and which must succeed
+ * together (as for a node with two power supplies).
  */
-import {
-  type Cib,
-  type XmlElement,
-  attribute,
-  child,
-  children,
-  compilePattern,
-  readNvpairs,
-} from "@quorate/cib";
+import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { FenceDevice } from "../types.ts";
-import { devicesFor, hasDynamicHosts } from "./devices-for-node.ts";
+import { clusterNodes, nameOfNode } from "./cluster-nodes.ts";
+import { describeDevice, isSwitch } from "./device-description.ts";
+import { hasDynamicHosts, mayFence } from "./devices-for-node.ts";
+import { configuredLevels } from "./fencing-topology.ts";
 
 /**
  * One level of the fencing topology: a list of fence requests that must all succeed. Each request
@@ -22,93 +16,80 @@ import { devicesFor, hasDynamicHosts } from "./devices-for-node.ts";
  */
 export type FenceLevel = readonly (readonly FenceDevice[])[];
 
-/**
- * Returns the levels to try, in order; empty if the target cannot be fenced. `devices` are the
- * usable devices in CIB order.
- */
-export function fencePlan({
-  cib,
-  target,
-  devices,
-}: {
-  cib: Cib;
-  target: NodeName;
-  devices: readonly FenceDevice[];
-}): readonly FenceLevel[] {
-  const levels = configuredLevels(cib, target);
-  if (levels === null) {
-    const candidates = candidateDevices(devices, target);
-    return candidates.length === 0 ? [] : [[candidates]];
-  }
+export interface PlanQuery {
+  readonly cib: Cib;
+  readonly target: NodeName;
+  /** The enabled devices, in CIB order. */
+  readonly devices: readonly FenceDevice[];
+  /** The nodes that could run the devices. Default: all nodes of the CIB. */
+  readonly gateways?: readonly NodeName[] | undefined;
+}
+
+/** Returns the levels to try, in order; empty if the target cannot be fenced. */
+export function fencePlan({ cib, target, devices, gateways }: PlanQuery): readonly FenceLevel[] {
+  const others = (gateways ?? clusterNodes(cib.root).map(nameOfNode)).filter(
+    (node) => node !== target,
+  );
+  const usable = devices.filter(
+    (device) =>
+      mayFence(device, target) && (others.length === 0 || gatewaysFor([device], others).length > 0),
+  );
+  const levels = configuredLevels(cib.root, target);
+  if (levels === null) return alternatives(usable.filter(countsAsFencing), others);
   return levels.flatMap((ids) => {
-    const level = ids.map((id) => devices.filter((device) => device.id === id));
+    const level = ids.map((id) => usable.filter((device) => device.id === id));
     // Skip the whole level if any of its devices is unusable: the target could keep running on the
     // power supply that the unusable device controls.
-    return level.length > 0 && level.every((part) => part.length > 0) ? [level] : [];
+    const isComplete = level.every((part) => part.length > 0);
+    return isComplete && level.flat().some(countsAsFencing) ? [level] : [];
   });
 }
 
-/**
- * Returns the devices configured for the target. If there are none, returns the devices that must
- * be queried to learn which nodes they can fence.
- */
-function candidateDevices(
+/** Returns the members of `nodes` that no constraint bans from any of the devices. */
+export function gatewaysFor(
   devices: readonly FenceDevice[],
-  target: NodeName,
-): readonly FenceDevice[] {
-  const known = devicesFor(target, devices).map(({ device }) => device);
-  return known.length > 0 ? known : devices.filter((device) => hasDynamicHosts(device));
+  nodes: readonly NodeName[],
+): readonly NodeName[] {
+  const banned = new Set(devices.flatMap(({ context }) => context?.bannedFrom ?? []));
+  return nodes.filter((node) => !banned.has(node));
 }
 
 /**
- * Returns the device ids of each topology level for the target, sorted by level index, or null if
- * the topology has no entry for the target. Levels that match by node name take precedence over
- * those that match by pattern, which take precedence over those that match by attribute.
+ * Returns the plan without the devices that only observe or test. The remaining levels are those
+ * that can fence a node that is still running.
  */
-function configuredLevels(cib: Cib, target: NodeName): readonly (readonly string[])[] | null {
-  const configuration = child(cib.root, "configuration");
-  const topology = configuration === null ? null : child(configuration, "fencing-topology");
-  const all = topology === null ? [] : children(topology, "fencing-level");
-  const first =
-    all.find((level) => attribute(level, "target") === target) ??
-    all.find((level) => matchesPattern(level, target)) ??
-    all.find((level) => matchesAttribute(level, cib, target));
-  if (first === undefined) return null;
-  const byIndex = new Map<number, string[]>();
-  for (const level of all.filter((other) => targetKey(other) === targetKey(first))) {
-    const index = Number(attribute(level, "index"));
-    const ids = (attribute(level, "devices") ?? "")
-      .split(",")
-      .map((id) => id.trim())
-      .filter((id) => id !== "");
-    byIndex.set(index, [...new Set([...(byIndex.get(index) ?? []), ...ids])]);
-  }
-  return [...byIndex].sort(([a], [b]) => a - b).map(([, ids]) => ids);
+export function switchingLevels(plan: readonly FenceLevel[]): readonly FenceLevel[] {
+  return narrowLevels(plan, isSwitch);
 }
 
-function targetKey(level: XmlElement): string {
-  return JSON.stringify(
-    ["target", "target-pattern", "target-attribute", "target-value"].map(
-      (name) => attribute(level, name) ?? null,
-    ),
-  );
+/** Keeps the wanted devices, and drops the requests and levels that are left without any. */
+export function narrowLevels(
+  plan: readonly FenceLevel[],
+  isWanted: (device: FenceDevice) => boolean,
+): readonly FenceLevel[] {
+  return plan
+    .map((level) => level.map((part) => part.filter(isWanted)).filter((part) => part.length > 0))
+    .filter((level) => level.length > 0);
 }
 
-function matchesPattern(level: XmlElement, target: NodeName): boolean {
-  const pattern = attribute(level, "target-pattern");
-  // An invalid pattern matches no node.
-  return pattern !== null && compilePattern(pattern, { ignoreCase: true })?.match(target) != null;
+function countsAsFencing(device: FenceDevice): boolean {
+  return describeDevice(device).effect !== "tests-condition";
 }
 
-function matchesAttribute(level: XmlElement, cib: Cib, target: NodeName): boolean {
-  const name = attribute(level, "target-attribute");
-  const configuration = child(cib.root, "configuration");
-  const nodes = configuration === null ? null : child(configuration, "nodes");
-  const node = (nodes === null ? [] : children(nodes, "node")).find(
-    (one) => attribute(one, "uname") === target,
+/**
+ * Returns the plan of a node without a topology: any one device is enough. Devices that name the
+ * node come before those that must be asked. One gateway serves a whole request, so devices that
+ * different nodes may run form different levels.
+ */
+function alternatives(
+  devices: readonly FenceDevice[],
+  gateways: readonly NodeName[],
+): readonly FenceLevel[] {
+  const ordered = devices.toSorted(
+    (a, b) => Number(hasDynamicHosts(a)) - Number(hasDynamicHosts(b)),
   );
-  if (name === null || node === undefined) return false;
-  return children(node, "instance_attributes").some(
-    (set) => readNvpairs(set).get(name) === attribute(level, "target-value"),
-  );
+  const keyOf = (device: FenceDevice): string => gatewaysFor([device], gateways).join(" ");
+  return [...new Set(ordered.map(keyOf))].map((key) => [
+    ordered.filter((device) => keyOf(device) === key),
+  ]);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { agentArguments } from "./host-argument.ts";
-import { devicesFor, plugByAnswer } from "./devices-for-node.ts";
+import { plugByAnswer, plugFor } from "./devices-for-node.ts";
 import type { FenceDevice } from "../types.ts";
 
 const device = (parameters: Record<string, string>): FenceDevice => ({
@@ -37,18 +37,37 @@ test.each([
     want: "7",
   },
 ])("resolves the plug of node2: $name", ({ parameters, want }) => {
-  const found = devicesFor("node2", [device(parameters as unknown as Record<string, string>)]);
-  expect(found.map(({ plug }) => plug)).toEqual(want === null ? [] : [want]);
+  expect(plugFor("node2", device(parameters))).toBe(want);
 });
 
-test("matches a dynamic list by node name, even with a fixed port", () => {
-  const pdu = device({ port: "7", pcmk_host_check: "dynamic-list" });
-  const plug = (...targets: string[]): string | null =>
-    plugByAnswer("node2", pdu, {
-      question: "list",
-      answer: { kind: "done", powered: null, targets, detail: "" },
-    });
-  expect([plug("node2"), plug("7")]).toEqual(["7", null]);
+test.each([
+  { name: "the plug is the node's name", port: "node2", list: "node1 node2", want: "node2" },
+  { name: "the list gives the plug that name", port: "7", list: "6=node1 7=node2", want: "7" },
+  { name: "the plug is another node's name", port: "node1", list: "node1 node2", want: "absent" },
+  { name: "the plug has another name", port: "6", list: "6=node1 7=node2", want: "absent" },
+  { name: "the list lacks the plug", port: "7", list: "node1 node2", want: "absent" },
+  { name: "one of two plugs is foreign", port: "6,7", list: "6=node1 7=node2", want: "absent" },
+  { name: "the plug picks one of two namesakes", port: "7", list: "7=node2 9=node2", want: "7" },
+  { name: "the plug is a shared name", port: "node2", list: "7=node2 9=node2", want: "ambiguous" },
+  { name: "two plugs have the name", port: "", list: "7=node2 9=NODE2", want: "ambiguous" },
+  { name: "two UUIDs have the name", port: "", list: "node2=a node2=b", want: "ambiguous" },
+  { name: "a line is repeated", port: "", list: "7=node2 7=node2", want: "7" },
+])("looks node2 up in a device's list: $name", ({ port, list, want }) => {
+  const lines = list.split(" ").map((line) => line.split("="));
+  const answer = {
+    kind: "done",
+    targets: lines.map(([plug]) => plug),
+    list: lines.map(([plug, alias = ""]) => ({ plug, alias })),
+  };
+  const found = plugByAnswer("node2", device({ port }), "list", answer);
+  expect(found.plug ?? found.kind).toBe(want);
+});
+
+test("the status of a fixed plug identifies only the node that the configuration names", () => {
+  const on = { kind: "done", powered: true, targets: [] };
+  const kindOf = (parameters) => plugByAnswer("node2", device(parameters), "status", on).kind;
+  expect(kindOf({ port: "7" })).toBe("absent");
+  expect(kindOf({ port: "7", pcmk_host_list: "node2" })).toBe("found");
 });
 
 test.each([

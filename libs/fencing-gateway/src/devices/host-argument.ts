@@ -5,6 +5,7 @@
  * ClusterLabs FenceAgentAPI; Pacemaker Explained, "Special Meta-Attributes for Fencing".
  */
 import type { DeviceRun } from "../gateway/device-adapter-interface.ts";
+import { describeDevice } from "./device-description.ts";
 import type { Plug } from "./host-map.ts";
 import type { FenceDevice } from "../types.ts";
 
@@ -26,33 +27,46 @@ const PLUG_NAMES: readonly string[] = ["port", "plug"];
 /**
  * `pcmk_host_argument` selects another parameter for the plug; `none` means that no plug is passed.
  */
-export function readHostArgument(parameters: Parameters): HostArgument {
+export function readHostArgument(device: FenceDevice): HostArgument {
+  const { parameters } = device;
   const names = argumentNames(parameters);
   const valueOf = (name: string): string => parameters[name] ?? "";
   const given = names.find((name) => valueOf(name) !== "") ?? names[0] ?? null;
-  const fixedPlug = names.map(valueOf).find((value) => !isLeftToManager(value)) ?? null;
+  const { addressing, machineParameters } = describeDevice(device);
+  const selectors = [...machineParameters, ...(addressing === "node-name" ? [] : names)];
+  const fixedPlug = selectors.map(valueOf).find((value) => !isLeftToManager(value)) ?? null;
   return { name: isNone(parameters) ? null : given, fixedPlug };
 }
 
 /**
- * Returns the arguments for an agent: the device's parameters except `pcmk_*`, plus the action,
- * node name and plug.
+ * Returns the arguments for an agent: the device's own parameters, plus the action, node name and
+ * plug.
  */
 export function agentArguments(
   run: Pick<DeviceRun, "device" | "actionName" | "target" | "plug">,
 ): Readonly<Record<string, string>> {
   const { parameters } = run.device;
-  const { name, fixedPlug } = readHostArgument(parameters);
+  const { name } = readHostArgument(run.device);
+  const { isCycle, machineParameters } = describeDevice(run.device);
   const names = argumentNames(parameters);
   const own = Object.entries(parameters).filter(
-    ([key, value]) => !key.startsWith("pcmk_") && !(names.includes(key) && isLeftToManager(value)),
+    ([key, value]) => isForAgent(key) && !(names.includes(key) && isLeftToManager(value)),
   );
+  // fence_virt fails if it gets a plug beside `domain`, which is its own name for the plug
+  const aliases = machineParameters.filter((key) => key === "domain");
+  const isFixed = own.some(([key]) => [...names, ...aliases].includes(key));
   return {
     ...(run.target === null ? {} : { nodename: run.target }),
     ...Object.fromEntries(own),
-    ...(run.plug === null || name === null || fixedPlug !== null ? {} : { [name]: run.plug }),
+    ...(run.plug === null || name === null || isFixed ? {} : { [name]: run.plug }),
+    ...(isCycle && run.actionName === "reboot" ? { method: "cycle" } : {}),
     action: run.actionName,
   };
+}
+
+/** False for the parameters that the cluster manager interprets itself. */
+export function isForAgent(parameter: string): boolean {
+  return !parameter.startsWith("pcmk_") && !parameter.startsWith("quorate_");
 }
 
 /** Returns the names of the parameters that may hold the plug. */

@@ -5,9 +5,9 @@
 import { type XmlElement, isTrue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { ConfiguredDevice } from "./configured-devices.ts";
-import { readDeviceOptions } from "./device-options.ts";
-import { switchesOneMachine } from "./bmc-agents.ts";
-import { plugFor } from "./devices-for-node.ts";
+import { isSwitch } from "./device-description.ts";
+import { mayFence, plugFor } from "./devices-for-node.ts";
+import { switchesOneMachine } from "./sole-target.ts";
 import type { FenceDevice } from "../types.ts";
 
 export interface DeviceProblem {
@@ -44,9 +44,10 @@ function feedsOf(
   nodes: readonly NodeName[],
 ): readonly (readonly [string, Feed])[] {
   const { device } = configured;
-  const isOneMachine = switchesOneMachine(device.agent);
+  if (!isSwitch(device)) return [];
+  const isOneMachine = switchesOneMachine(device);
   return nodes.flatMap((node) => {
-    const plug = plugFor(node, device);
+    const plug = mayFence(device, node) ? plugFor(node, device) : null;
     if (plug === null) return [];
     const at = addressOf(device, plug);
     const outlets = isOneMachine ? [null] : plug.split(",").map((outlet) => outlet.trim());
@@ -82,14 +83,6 @@ function problemOf(feeds: readonly Feed[]): DeviceProblem | null {
     return about(
       `switches ${what} for ${other.node} as ${before.id} does for ${first.node}: ` +
         "fencing one node would power off the other. Correct the address or plug of one device",
-    );
-  }
-  // device-warnings.ts has a separate warning for a fixed plug.
-  if (readDeviceOptions(device).hostArgument.fixedPlug !== null) return null;
-  if (other.outlet === null) {
-    return about(
-      `controls a single machine but is configured for both ${first.node} and ${other.node}, ` +
-        "so it may power off the wrong node. Configure one device per node",
     );
   }
   return about(

@@ -11,11 +11,10 @@
  * Invariant: the outcome `succeeded` always requires an answer from a device. A timeout or an
  * unreadable answer gives `unknown`.
  */
-import type { MonotonicMs } from "@quorate/core";
+import type { MonotonicMs, NodeName } from "@quorate/core";
 import {
   COMMAND_SHARE,
   IDENTIFY_SHARE,
-  QUERY_TIMEOUT_MS,
   RETRY_PAUSE_MS,
   RETRY_UNTIL_SHARE,
   VERIFY_WINDOW_MS,
@@ -26,11 +25,14 @@ import {
   readActionOptions,
   readDeviceOptions,
 } from "../devices/device-options.ts";
+import { describeDevice } from "../devices/device-description.ts";
+import type { PlugLookup } from "../devices/host-list.ts";
 import type { DeviceResult, DeviceRun } from "./device-adapter-interface.ts";
 import { deviceTimes, totalMs } from "./device-action-timeouts.ts";
 import { deviceCommand, wantedPower } from "./power-command.ts";
 import {
   canFallBackToStatus,
+  coversNode,
   hasDynamicHosts,
   nameAt,
   plugByAnswer,
@@ -216,7 +218,7 @@ function runEndMs(
   switch (question) {
     case "identify":
       return Math.min(
-        ownMs === null && times !== null ? nowMs + QUERY_TIMEOUT_MS : ownEndMs,
+        ownMs === null && times !== null ? nowMs + times.queryMs : ownEndMs,
         identifyEndMs,
         lastMs,
       );
@@ -266,15 +268,17 @@ function finishIdentify(
 ): Attempt {
   const target = attempt.request.target!;
   const question = hostQuestion(before);
-  const plug = plugByAnswer(target, before.device, { question, answer: result });
+  const lookup =
+    result.kind === "done" ? plugByAnswer(target, before.device, question, result) : null;
+  const plug = lookup?.kind === "found" ? lookup.plug : null;
   const { tries, action } = wantedRun(before, "identify");
   const asks = (before.asks ?? 0) + 1;
-  const summary =
-    result.kind === "done" ? `does not know ${nameAt(before.device, target)}` : result.detail;
+  const summary = lookup === null ? result.detail : lookupText(lookup, before.device, target);
   const progress: DeviceProgress = {
     ...before,
     plug,
     asks,
+    isNotCovered: lookup?.kind === "absent" && question === "list",
     hostNote: keepFirstError(before.hostNote, `${action}: ${summary}`, result),
   };
   if (plug !== null)
@@ -291,6 +295,15 @@ function finishIdentify(
   const isOver = asks >= tries || nowMs + RETRY_PAUSE_MS >= progress.identifyEndMs;
   if (result.kind === "done" || isOver) return nextDevice(finishDevice(attempt, progress), nowMs);
   return scheduleStep(attempt, progress, { next: "identify", pauseMs: RETRY_PAUSE_MS, nowMs });
+}
+
+function lookupText(lookup: PlugLookup, device: FenceDevice, target: NodeName): string {
+  const name = nameAt(device, target);
+  if (lookup.kind !== "ambiguous") return `does not know ${name}`;
+  return (
+    `${lookup.plugs.length} plugs have the name ${name} (${lookup.plugs.join(", ")}), so none ` +
+    `is switched. Choose with pcmk_host_map=${target}:PLUG`
+  );
 }
 
 /**
@@ -332,6 +345,7 @@ function finishCommand(
     windowEndMs: result.kind === "done" ? nowMs + VERIFY_WINDOW_MS : nowMs,
     commandNote: keepFirstError(before.commandNote, result.detail, result),
     targets: result.kind === "done" ? result.targets : [],
+    declared: result.kind === "done" ? (result.declared ?? null) : null,
     powered: result.kind === "done" && asksPower ? result.powered : before.powered,
   };
   if (progress.command.verified)
@@ -415,7 +429,7 @@ function finishDevice(attempt: Attempt, progress: DeviceProgress): Attempt {
 function nextDevice(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   const { action, target } = attempt.request;
   const usable = attempt.rest.filter(
-    (device) => target === null || hasDynamicHosts(device) || plugFor(target, device) !== null,
+    (device) => target === null || whySkipped(device, attempt.request) === null,
   );
   const [device, ...rest] = usable;
   if (device === undefined || nowMs >= attempt.deadlineMs) return end(attempt, nowMs);
@@ -442,6 +456,26 @@ function nextDevice(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   });
 }
 
+/** Returns why the device cannot serve a request that has a target, or null if it can. */
+function whySkipped(device: FenceDevice, request: FenceRequest): string | null {
+  if (!coversNode(device, request.target!)) return "is not configured for it";
+  if (wantedPower(request.action) === null) return null;
+  const { effect, refusal } = describeDevice(device);
+  if (refusal !== null) return `cannot be used safely: ${refusal}`;
+  const isMistaken = effect === "tests-condition" && request.isCondition !== true;
+  return isMistaken ? "only tests a condition, which is no fencing" : null;
+}
+
+function nothingTriedText(request: FenceRequest): string {
+  const { target, devices } = request;
+  const refused = target === null ? [] : devices.filter((device) => coversNode(device, target));
+  const why =
+    refused.length === 0
+      ? `none of the ${devices.length} given is configured for it`
+      : refused.map((device) => `${device.id} ${whySkipped(device, request)}`).join("; ");
+  return `no device was tried for ${target ?? "the request"}: ${why}`;
+}
+
 function confirmed(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): Attempt {
   return finish(finishDevice(attempt, progress), "succeeded", nowMs);
 }
@@ -461,11 +495,15 @@ function finish(
 ): Attempt {
   const { request, past } = attempt;
   const last = past.at(-1);
+  const confirming = outcome === "succeeded" ? last : undefined;
   const late = nowMs >= attempt.deadlineMs ? "; timed out" : "";
   const tried =
     past.length === 0
-      ? `no device was tried for ${request.target ?? "the request"}: none of the ${request.devices.length} given is configured for it`
-      : past.map(describeProgress).join(" | ");
+      ? nothingTriedText(request)
+      : past.map((one) => describeProgress(one, one !== confirming)).join(" | ");
+  const declared = confirming?.declared ?? null;
+  const isNotCovered =
+    past.length === request.devices.length && past.every((one) => one.isNotCovered);
   const reply: FenceReply = {
     fenceId: request.fenceId,
     outcome,
@@ -477,6 +515,8 @@ function finish(
     powered:
       request.action === "status" && outcome === "succeeded" ? (last?.powered ?? null) : null,
     targets: request.action === "list" && outcome === "succeeded" ? (last?.targets ?? []) : [],
+    ...(declared === null ? {} : { declared }),
+    ...(isNotCovered && past.length > 0 ? { isNotCovered } : {}),
     elapsedMs: nowMs - attempt.startedMs,
   };
   return { ...attempt, phase: { kind: "ended", reply } };

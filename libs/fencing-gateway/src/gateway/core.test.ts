@@ -71,13 +71,11 @@ function answer(text: string): { result: DeviceResult; tookMs: number } {
 
 function listed(text: string): DeviceResult {
   const rows = text.split(",").map((row) => row.split("="));
-  const named = rows.filter(([, name]) => name !== undefined);
-  const plugs = Object.fromEntries(named.map(([plug = "", name = ""]) => [name, plug]));
   return {
     kind: "done",
     powered: null,
     targets: rows.map(([plug = ""]) => plug),
-    plugs,
+    list: rows.map(([plug = "", alias = ""]) => ({ plug, alias })),
     detail: "list",
   };
 }
@@ -696,17 +694,17 @@ test.each([
   {
     name: "pcmk_reboot_timeout overrides stonith-timeout",
     devices: [device("d", { pcmk_reboot_timeout: "120" })],
-    want: "d.off 120000 | d.status 20000",
+    want: "d.off 120000 | d.status 40000",
   },
   {
     name: "pcmk_off_timeout applies to the off of a reboot",
     devices: [device("d", { pcmk_off_timeout: "90s" })],
-    want: "d.off 90000 | d.status 20000",
+    want: "d.off 90000 | d.status 30000",
   },
   {
     name: "the longer of the off and reboot timeouts wins",
     devices: [device("d", { pcmk_off_timeout: "90s", pcmk_reboot_timeout: "30" })],
-    want: "d.off 90000 | d.status 20000",
+    want: "d.off 90000 | d.status 30000",
   },
   {
     name: "a shorter timeout leaves time for the next device",
@@ -957,8 +955,20 @@ test.each([
   {
     name: "a fixed plug is kept",
     parameters: { port: "7" },
-    answers: "list:node2 ok =off",
+    answers: "list:7=node2 ok =off",
     want: "d.list d.off(7) d.status(7) reply1:succeeded",
+  },
+  {
+    name: "the fixed plug of another node gets no command",
+    parameters: { port: "node1" },
+    answers: "list:node1,node2",
+    want: "d.list reply1:failed",
+  },
+  {
+    name: "an ambiguous name gets no command",
+    parameters: {},
+    answers: "list:103=node2,903=node2",
+    want: "d.list reply1:failed",
   },
   {
     name: "a device that does not know the node gets no command",
@@ -1118,4 +1128,99 @@ test("aborts a power check whose adapter never answers", () => {
     kind: "abortDevice",
     runId: run!.runId,
   });
+});
+
+const agent = (name, parameters = {}) => ({
+  id: "d",
+  agent: `fence_${name}`,
+  parameters: { pcmk_host_list: "node2", ...parameters },
+});
+const withoutSaves = ({ trace }) =>
+  trace
+    .filter((one) => !one.startsWith("save"))
+    .join(" ")
+    .replaceAll("(node2)", "");
+
+test.each([
+  {
+    name: "a switch port stays closed",
+    device: agent("ifmib"),
+    answers: "ok =off",
+    want: "d.off d.status reply1:succeeded",
+  },
+  {
+    name: "a crash report needs no status",
+    device: agent("kdump"),
+    answers: "ok",
+    want: "d.off reply1:succeeded",
+  },
+  {
+    name: "a crash is waited for only once",
+    device: agent("kdump"),
+    answers: "bad",
+    want: "d.off reply1:unknown",
+  },
+  {
+    name: "a heuristic is no fencing",
+    device: agent("heuristics_ping"),
+    answers: "",
+    want: "reply1:failed",
+  },
+  {
+    name: "a heuristic serves as a condition",
+    device: agent("heuristics_ping"),
+    marks: { isCondition: true },
+    answers: "ok",
+    want: "d.off reply1:succeeded",
+  },
+  { name: "a refused agent is not run", device: agent("ovh"), answers: "", want: "reply1:failed" },
+  {
+    name: "method=cycle keeps the verified off",
+    device: agent("ipmilan", { method: "cycle", pcmk_reboot_action: "off" }),
+    answers: "ok =off",
+    want: "d.off d.status reply1:succeeded",
+  },
+  {
+    name: "pcmk_off_action=reboot keeps the verified off",
+    device: agent("ipmilan", { pcmk_off_action: "reboot", pcmk_reboot_action: "off" }),
+    answers: "ok =off",
+    want: "d.off d.status reply1:succeeded",
+  },
+  {
+    name: "a cycle is one step",
+    device: agent("ipmilan", { quorate_cycle: "true" }),
+    answers: "ok",
+    want: "d.reboot reply1:succeeded",
+  },
+  {
+    name: "a failed cycle is not repeated",
+    device: agent("ipmilan", { quorate_cycle: "true" }),
+    answers: "bad",
+    want: "d.reboot reply1:unknown",
+  },
+])("a reboot follows the device's description: $name", ({ device, marks, answers, want }) => {
+  const inputs = [asked(1, request("a", "reboot", { devices: [device], ...marks }))];
+  expect(withoutSaves(play(fresh(), { inputs, answers: scripted(answers) }))).toBe(want);
+});
+
+test.each([
+  {
+    name: "ends the attempt",
+    bootId: "b1",
+    want: /^d.off abort\S* reply1:unknown reply2:succeeded$/,
+  },
+  { name: "of another boot ends nothing", bootId: "b0", want: /reply1:succeeded d.on/ },
+])("a cancellation $name", ({ bootId, want }) => {
+  const reboot = request("a", "reboot", { devices: [agent("ipmilan")], targetBootId: "b1" });
+  const marks = { devices: [], targetBootId: bootId, isAdvisory: true, isCancellation: true };
+  const inputs = [asked(1, reboot), { ...asked(2, request("c", "monitor", marks)), atMs: 500 }];
+  const world = play(fresh(), { inputs, answers: scripted("ok@2000 =off ok =on") });
+  expect(withoutSaves(world)).toMatch(want);
+});
+
+test("a failure names the device and its address, without credentials", () => {
+  const devices = [agent("ipmilan", { ip: "admin:pw@10.0.0.12" })];
+  const inputs = [asked(1, request("a", "off", { devices }))];
+  const { details } = play(fresh(), { inputs, answers: () => "time" });
+  expect(details[0]).toMatch(/^d at 10\.0\.0\.12 plug node2: off/);
 });

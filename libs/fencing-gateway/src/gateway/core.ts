@@ -203,6 +203,10 @@ class Core {
     nowMs: MonotonicMs,
   ): void {
     const { token, request } = input;
+    if (request.isCancellation === true) {
+      this.#cancel(request, nowMs);
+      return this.#reply([token], probeReply(request));
+    }
     if (isProbe(request)) {
       this.#abortChecks(isAdvisoryCheck, nowMs);
       return this.#reply([token], probeReply(request));
@@ -291,7 +295,7 @@ class Core {
   #refusal(request: FenceRequest): string | null {
     if (this.#isStale(request))
       return `authority ${name(request.authority)} is older than ${name(this.#authority)}`;
-    if (request.target === null && request.action !== "list" && request.action !== "monitor")
+    if (request.target === null && (isPower(request) || request.action === "status"))
       return `${request.action} needs a target`;
     if (this.#jobs.length >= JOBS_MAX) return `too many requests in progress (limit ${JOBS_MAX})`;
     return null;
@@ -359,6 +363,24 @@ class Core {
     }
   }
 
+  /**
+   * Ends every attempt to switch off the given boot. The machine may be starting again, after an
+   * administrator has confirmed that it was off.
+   */
+  #cancel({ target, targetBootId }: FenceRequest, nowMs: MonotonicMs): void {
+    const ending = this.#jobs.filter(
+      ({ request }) =>
+        wantedPower(request.action) === false &&
+        request.target === target &&
+        request.targetBootId === targetBootId,
+    );
+    this.#jobs = this.#jobs.filter((job) => !ending.includes(job));
+    for (const job of ending) {
+      if (job.runId !== null) this.#abortRun(job.runId, nowMs);
+      this.#answer(job, { ...refuse(job.request, "cancelled"), outcome: "unknown" });
+    }
+  }
+
   #abortRun(runId: number, nowMs: MonotonicMs): void {
     this.#slots.markAborted(runId);
     this.#aborted.set(runId, nowMs + ABORT_WAIT_MS);
@@ -415,13 +437,18 @@ class Core {
     if (job.attempt.phase.kind !== "ended") return;
     if (job.rebootId !== null) return this.#endPowerOn(job, job.rebootId, job.attempt.phase.reply);
     const reply = this.#distrustSelfFencing(job.request, job.attempt.phase.reply);
+    this.#answer(job, reply);
+    if (job.request.action === "reboot" && reply.outcome === "succeeded")
+      this.#followWithPowerOn(job.request, reply, nowMs);
+  }
+
+  /** Records the result in the ledger, and replies to all requesters that wait for the job. */
+  #answer(job: Job, reply: FenceReply): void {
     const answers = [{ fenceId: job.request.fenceId, tokens: job.tokens }, ...job.merged];
     const entries = answers.flatMap(({ fenceId }) => this.#ledger.get(fenceId) ?? []);
     if (entries.length > 0)
       this.#record(entries.map((one) => ({ ...one, reply: { ...reply, fenceId: one.fenceId } })));
     for (const { fenceId, tokens } of answers) this.#reply(tokens, { ...reply, fenceId });
-    if (job.request.action === "reboot" && reply.outcome === "succeeded")
-      this.#followWithPowerOn(job.request, reply, nowMs);
   }
 
   /**

@@ -5,7 +5,7 @@
  * use these times. Source: Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
  */
 import type { NodeName } from "@quorate/core";
-import { QUERY_TIMEOUT_MS, VERIFY_WINDOW_MS } from "./fence-timing-constants.ts";
+import { QUERY_SHARE, QUERY_TIMEOUT_MS, VERIFY_WINDOW_MS } from "./fence-timing-constants.ts";
 import { fencingDelayMs, readActionOptions, readDeviceOptions } from "../devices/device-options.ts";
 import { parseDurationMs } from "../devices/duration.ts";
 import { deviceCommand, wantedPower } from "./power-command.ts";
@@ -13,6 +13,8 @@ import { hasDynamicHosts } from "../devices/devices-for-node.ts";
 import type { FenceAction, FenceDevice, FenceRequest } from "../types.ts";
 
 export interface DeviceTimes {
+  /** Time allowed for one `list` or `status` that has no `pcmk_<action>_timeout`. */
+  readonly queryMs: number;
   /**
    * Time allowed for checking whether the device can fence the target; 0 if the device's hosts are
    * configured statically.
@@ -36,15 +38,20 @@ export interface ActionAsked {
 export function deviceTimes(device: FenceDevice, asked: ActionAsked): DeviceTimes {
   const { action, target, deviceTimeoutMs } = asked;
   const command = deviceCommand(action, device);
-  const questionMs = Math.min(deviceTimeoutMs, QUERY_TIMEOUT_MS);
+  const commandMs = command.timeoutMs ?? Math.max(deviceTimeoutMs, rebootMs(device, action));
+  const queryMs = Math.max(
+    Math.min(deviceTimeoutMs, QUERY_TIMEOUT_MS),
+    Math.floor(commandMs * QUERY_SHARE),
+  );
   const ask = (question: "list" | "status"): number =>
-    readActionOptions(device, question).timeoutMs ?? questionMs;
+    readActionOptions(device, question).timeoutMs ?? queryMs;
   const isDelayed = target !== null && wantedPower(action) === false;
   return {
+    queryMs,
     identifyMs: target !== null && hasDynamicHosts(device) ? identifyMs(device, ask) : 0,
     delayMs: isDelayed ? fencingDelayMs(device, target, 1) : 0,
-    commandMs: command.timeoutMs ?? Math.max(deviceTimeoutMs, rebootMs(device, action)),
-    verifyMs: command.verified ? confirmMs(device, deviceTimeoutMs) : 0,
+    commandMs,
+    verifyMs: command.verified ? confirmMs(device, queryMs) : 0,
   };
 }
 
@@ -52,11 +59,9 @@ export function deviceTimes(device: FenceDevice, asked: ActionAsked): DeviceTime
  * Returns the time allowed for verifying a power command. If `pcmk_status_timeout` is set, the
  * result is the polling period plus that timeout for the last poll.
  */
-function confirmMs(device: FenceDevice, deviceTimeoutMs: number): number {
+function confirmMs(device: FenceDevice, queryMs: number): number {
   const { timeoutMs } = readActionOptions(device, "status");
-  return timeoutMs === null
-    ? Math.min(deviceTimeoutMs, QUERY_TIMEOUT_MS)
-    : VERIFY_WINDOW_MS + timeoutMs;
+  return timeoutMs === null ? queryMs : VERIFY_WINDOW_MS + timeoutMs;
 }
 
 /**

@@ -1,5 +1,7 @@
 /** The interface between the core and the device adapters: one call to a device, and its result. */
 import type { NodeName } from "@quorate/core";
+import type { DeclaredActions } from "../agents/agent-readings.ts";
+import type { ListedPlug } from "../devices/host-list.ts";
 import type { Plug } from "../devices/host-map.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
 
@@ -35,8 +37,10 @@ export type DeviceResult =
       readonly kind: "done";
       readonly powered: boolean | null;
       readonly targets: readonly string[];
-      /** For `list`: maps plug aliases to plugs. Absent if the device has no aliases. */
-      readonly plugs?: Readonly<Record<string, Plug>>;
+      /** For `list`: `targets` with their aliases. Absent if the device has no aliases. */
+      readonly list?: readonly ListedPlug[];
+      /** For `metadata`. Absent if the agent printed no usable metadata. */
+      readonly declared?: DeclaredActions;
       readonly detail: string;
     }
   /** The action definitely did not happen: it was refused, is unsupported, or was never sent. */

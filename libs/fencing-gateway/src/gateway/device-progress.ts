@@ -1,6 +1,9 @@
 /** The progress of one device within one attempt. */
 import type { MonotonicMs } from "@quorate/core";
+import type { DeclaredActions } from "../agents/agent-readings.ts";
 import type { DeviceTimes } from "./device-action-timeouts.ts";
+import { describeDevice } from "../devices/device-description.ts";
+import { canFallBackToStatus } from "../devices/devices-for-node.ts";
 import type { Plug } from "../devices/host-map.ts";
 import type { DeviceCommand } from "./power-command.ts";
 import type { FenceDevice } from "../types.ts";
@@ -26,7 +29,7 @@ export interface DeviceProgress {
    */
   readonly asks: number | null;
   /**
-   * True if `list` failed, so `status` is used instead to check whether the device can fence the
+   * True if `list` failed or is known not to work, so `status` is used instead to check whether the device can fence the
    * target.
    */
   readonly hasNoList: boolean;
@@ -48,6 +51,9 @@ export interface DeviceProgress {
   /** The power state from the last status query; null if it could not be read. */
   readonly powered: boolean | null;
   readonly targets: readonly string[];
+  readonly declared: DeclaredActions | null;
+  /** True if the device answered that it does not control the target. */
+  readonly isNotCovered: boolean;
   /** Human-readable result of the last check whether the device can fence the target. */
   readonly hostNote: string | null;
   /** Human-readable result of the last command. */
@@ -61,7 +67,7 @@ export function beginDevice(start: Pick<DeviceProgress, Start>): DeviceProgress 
   return {
     ...start,
     commandTime: null,
-    hasNoList: false,
+    hasNoList: !describeDevice(start.device).hasList && canFallBackToStatus(start.device),
     hostNote: null,
     tries: 0,
     polls: 0,
@@ -71,6 +77,8 @@ export function beginDevice(start: Pick<DeviceProgress, Start>): DeviceProgress 
     refused: true,
     powered: null,
     targets: [],
+    declared: null,
+    isNotCovered: false,
     commandNote: null,
     statusNote: null,
   };
@@ -90,10 +98,12 @@ export function unconfirmedOutcome(
   return progress.refused ? "failed" : "unknown";
 }
 
-export function describeProgress(progress: DeviceProgress): string {
+/** With `withAddress`, the text also says where the device is, for the person who must repair it. */
+export function describeProgress(progress: DeviceProgress, withAddress: boolean): string {
+  const address = withAddress ? addressOf(progress.device) : "";
+  const name = address === "" ? progress.device.id : `${progress.device.id} at ${address}`;
   const times = progress.tries > 1 ? ` (${progress.tries} times)` : "";
-  if (progress.plug === null && progress.hostNote !== null)
-    return `${progress.device.id}: ${progress.hostNote}`;
+  if (progress.plug === null && progress.hostNote !== null) return `${name}: ${progress.hostNote}`;
   const notes = [
     progress.commandNote === null
       ? "no time left to send the command"
@@ -101,5 +111,10 @@ export function describeProgress(progress: DeviceProgress): string {
     ...(progress.statusNote === null ? [] : [`status: ${progress.statusNote}`]),
   ];
   const plug = progress.plug === null ? "" : ` plug ${progress.plug}`;
-  return `${progress.device.id}${plug}: ${notes.join("; ")}`;
+  return `${name}${plug}: ${notes.join("; ")}`;
+}
+
+/** Returns the device's network address, without any credentials that are written into it. */
+function addressOf({ parameters }: FenceDevice): string {
+  return (parameters["ip"] ?? parameters["ipaddr"] ?? "").replace(/^.*@/s, "");
 }

@@ -9,6 +9,11 @@ export const RETRY_PAUSE_MS = 250;
  */
 export const QUERY_TIMEOUT_MS = 20_000;
 /**
+ * A long command timeout shows that the device is slow. A query then gets this fraction of it: an
+ * agent's `off` consists of a query, the command and another query.
+ */
+export const QUERY_SHARE: number = 1 / 3;
+/**
  * If all devices of a request share one timeout, the power command may use this fraction of each
  * device's share. The rest is for verifying the power state.
  */

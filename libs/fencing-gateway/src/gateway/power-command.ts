@@ -2,6 +2,7 @@
  * Determines which command a device gets for a requested action, and whether a status query can
  * confirm that command.
  */
+import { describeDevice, hasCustomReboot, isExternalAgent } from "../devices/device-description.ts";
 import { type ActionOptions, readActionOptions } from "../devices/device-options.ts";
 import { isSbd } from "../devices/sbd-device.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
@@ -15,19 +16,12 @@ export interface DeviceCommand extends ActionOptions {
 }
 
 /**
- * The only cluster-glue plug-in whose power state the gateway can read, by querying the BMC
- * directly.
- */
-const IPMI_PLUGIN = "external/ipmi";
-
-/**
  * True if the device's `status` action can confirm a power command. False for cluster-glue plug-ins
  * (except external/ipmi), whose `status` reports the health of the device and not the machine's
- * power, and for SBD, which cannot see the power.
+ * power, for SBD, which cannot see the power, and for agents without `status`.
  */
-export function canConfirm({ agent }: FenceDevice): boolean {
-  if (isSbd({ agent })) return false;
-  return !agent.startsWith("external/") || agent === IPMI_PLUGIN;
+export function canConfirm(device: FenceDevice): boolean {
+  return describeDevice(device).confirmation === "status";
 }
 
 /** True if the device's `status` action shows whether the device could fence a node. */
@@ -42,19 +36,30 @@ export function canBeChecked(device: FenceDevice): boolean {
  */
 export function deviceCommand(action: FenceAction, device: FenceDevice): DeviceCommand {
   const options = readActionOptions(device, action);
-  if (!canConfirm(device)) return { ...options, action, verified: false };
-  if (action !== "reboot")
-    return { ...options, action, verified: action === "off" || action === "on" };
-  if (!["reboot", "off"].includes(options.name)) return { ...options, action, verified: false };
+  const verified = canConfirm(device);
+  if (action === "off") return { ...options, name: offActionName(device), action, verified };
+  if (action !== "reboot") return { ...options, action, verified: verified && action === "on" };
+  if (hasCustomReboot(device)) return { ...options, action, verified: false };
+  if (isOneStepReboot(device)) {
+    // An agent that failed may have reset the machine anyway, so a retry could reboot it twice
+    const tries = isExternalAgent(device) ? 1 : options.tries;
+    return { ...options, tries, action, verified: false };
+  }
   const off = readActionOptions(device, "off");
   const tries = device.parameters["pcmk_reboot_retries"] === undefined ? off.tries : options.tries;
-  return {
-    action: "off",
-    name: off.name,
-    timeoutMs: longest(options.timeoutMs, off.timeoutMs),
-    tries,
-    verified: true,
-  };
+  const timeoutMs = longest(options.timeoutMs, off.timeoutMs);
+  return { action: "off", name: offActionName(device), timeoutMs, tries, verified };
+}
+
+/** `pcmk_off_action=reboot` is ignored where an `off` can be verified, which a reboot cannot. */
+function offActionName(device: FenceDevice): string {
+  const { name } = readActionOptions(device, "off");
+  return name === "reboot" && canConfirm(device) ? "off" : name;
+}
+
+function isOneStepReboot(device: FenceDevice): boolean {
+  const { confirmation, isCycle } = describeDevice(device);
+  return mayRestorePower(device) && (isCycle || confirmation === "exit-code");
 }
 
 /**
@@ -66,10 +71,19 @@ function longest(a: number | null, b: number | null): number | null {
 }
 
 /**
+ * True if `on` may follow the device's `off` as part of a reboot. Never true for a device that
+ * isolates: the machine is still running, and would get its access back.
+ */
+export function mayRestorePower(device: FenceDevice): boolean {
+  const { effect } = describeDevice(device);
+  return effect === "ends-boot" && readActionOptions(device, "reboot").name !== "off";
+}
+
+/**
  * Whether a reboot by this device still has to switch the power on again after the verified off.
  */
 export function needsPowerOn(device: FenceDevice): boolean {
-  return canConfirm(device) && readActionOptions(device, "reboot").name === "reboot";
+  return mayRestorePower(device) && deviceCommand("reboot", device).action === "off";
 }
 
 /** Returns the power state that the action should produce, or null for a read-only action. */
@@ -83,6 +97,7 @@ export function wantedPower(action: FenceAction): boolean | null {
     case "status":
     case "list":
     case "monitor":
+    case "metadata":
       return null;
   }
 }

@@ -1,5 +1,6 @@
 /** The periodic tasks that run beside the policy loop and write to the log as its clients. */
 import type { Finding } from "@quorate/core";
+import { AgentReader } from "./agent-reader.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
@@ -41,6 +42,7 @@ export class BackgroundTasks {
       this.problems,
       new NearMissReporter(context),
       new DeviceChecker(context, ports.deviceChecks),
+      new AgentReader(context, this.attributes, ports.deviceChecks),
     ];
     const network = new NetworkSync(context, ports.networkFile);
     this.#cancelTimers = [

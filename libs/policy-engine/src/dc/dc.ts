@@ -325,6 +325,13 @@ export class Dc {
         this.#transitions.onFenceEnded(command, time);
         break;
       case "fenceConfirmed":
+        if (outcome.error === null)
+          this.#transitions.onFenceConfirmed(command, this.#context(leading), time);
+        this.#onChange(leading, command, outcome, time);
+        break;
+      case "featureLevel":
+        this.#want("the feature level was raised");
+        break;
       case "cib":
       case "cleanup":
         this.#onChange(leading, command, outcome, time);
@@ -342,7 +349,6 @@ export class Dc {
       case "transitionEnded":
       case "alarm":
       case "members":
-      case "featureLevel":
       case "document":
       case "letters":
       case "cursor":

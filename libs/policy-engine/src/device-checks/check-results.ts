@@ -7,6 +7,7 @@ import {
   DEVICE_CHECK_ATTRIBUTE,
   canBeChecked,
   formatDeviceCheck,
+  switchingLevels,
 } from "@quorate/fencing-gateway";
 import { type Command, ownAlarm } from "@quorate/replica";
 import type { DeviceCheckResult } from "./fence-test.ts";
@@ -35,7 +36,7 @@ export function isPlanProven(
 ): boolean {
   const isProven = (device: FenceDevice): boolean =>
     !canBeChecked(device) || results.some((one) => one.device === device.id && one.isProven);
-  return plan.some((level) => level.every((part) => part.some(isProven)));
+  return switchingLevels(plan).some((level) => level.every((part) => part.some(isProven)));
 }
 
 export function provenChanges(

@@ -18,6 +18,7 @@ import {
   parseDeviceCheck,
 } from "@quorate/fencing-gateway";
 import { type Command, type Replica, nodeState, transientAttributes } from "@quorate/replica";
+import { planQuery } from "../state-queries/fence-planning.ts";
 import {
   type CheckedNode,
   type DeviceCheckCommand,
@@ -115,8 +116,7 @@ export class DeviceCheckSchedule {
       .filter((one) => dueOf(one) <= nowMs)
       .toSorted((a, b) => dueOf(a) - dueOf(b));
     if (node === undefined) return null;
-    const { cib } = replica;
-    const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });
+    const plan = fencePlan(planQuery(replica, node));
     const left = planFenceTest(replica, null).steps.filter(
       ({ target, device }) => target === node && canBeChecked(device),
     );

@@ -85,12 +85,12 @@ test("fence device warnings are logged once, and again when they change", () => 
   const operation = {
     kind: "replace",
     section: "resources",
-    xml: `<resources>${DEVICE("n1 n2")}</resources>`,
+    xml: `<resources>${DEVICE("n1").replace("pcmk_host_list", "pcmk_host_map")}</resources>`,
     force: false,
   } as const;
   const command = { kind: "cib", atMs: 5, requestId: "r1", by: "root", operation } as const;
   expect(logged({ kind: "request", requestId: "r1", command }, 20)).toEqual([
-    expect.stringMatching(/^fence device pdu always switches plug 7, whichever of n1, n2/),
+    expect.stringMatching(/^fence device pdu switches the fixed plug 7 and ignores plug n1/),
   ]);
   expect(logged(null, 20)).toEqual([]);
 });

@@ -6,11 +6,11 @@ import type { NodeName } from "@quorate/core";
 import {
   DEVICE_CHECK_ATTRIBUTE,
   canBeChecked,
-  fenceDevices,
   fencePlan,
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
+import { planQuery } from "../state-queries/fence-planning.ts";
 import {
   type DeviceCheckCommand,
   failedChanges,
@@ -48,8 +48,7 @@ function nodeChanges(
     if (before === null) return [];
     return [{ kind: "attribute", atMs, node, name: DEVICE_CHECK_ATTRIBUTE, value: null }];
   }
-  const { cib } = replica;
-  const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });
+  const plan = fencePlan(planQuery(replica, node));
   const checked = { node, before, results };
   if (isPlanProven(plan, results)) {
     return results.some(({ isProven }) => isProven) ? provenChanges(checked, atMs) : [];

@@ -36,7 +36,7 @@ test("every device of every node is tested through another node", () => {
 test("reports a node without a device, and a node without a gateway", () => {
   expect(words(cluster(device("one", "b")))).toEqual([
     "b one by a",
-    "a: no fence device can switch it",
+    expect.stringMatching(/^a: no fence device can fence a\. Add it to pcmk_host_map/),
   ]);
   expect(words(cluster(device("one", "a b"), ["a"]))).toEqual([
     "b one by a",

@@ -7,20 +7,27 @@ import type { NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   type FenceReply,
+  type GapQuery,
+  configuredLevels,
+  describeDevice,
+  deviceGap,
   deviceTimes,
-  disabledDevicesGap,
-  fenceDevices,
   fencePlan,
+  gatewaysFor,
   isSbd,
   sbdNoticeOf,
+  switchingLevels,
   withSbdTarget,
 } from "@quorate/fencing-gateway";
 import { type Replica, isStartedOn } from "@quorate/replica";
+import { planQuery } from "../state-queries/fence-planning.ts";
 
 export interface FenceTestStep {
   readonly target: NodeName;
   readonly device: FenceDevice;
   readonly gateway: NodeName;
+  /** Set if the target has other devices and no topology, so this one need not control it. */
+  readonly isOptional?: true;
 }
 
 export interface DeviceCheckResult {
@@ -32,6 +39,8 @@ export interface DeviceCheckResult {
   readonly isProven: boolean;
   /** The reported power status, or the reason for the failure. */
   readonly detail: string;
+  /** Set if an optional device answered that it does not control the node. */
+  readonly isUncovered?: true;
 }
 
 export interface FenceTestPlan {
@@ -42,25 +51,52 @@ export interface FenceTestPlan {
 
 /** `only` restricts the test to one device id. Null tests all devices. */
 export function planFenceTest(replica: Replica, only: string | null): FenceTestPlan {
-  const { cib, view, nodes } = replica;
-  const devices = fenceDevices(cib.root);
+  const { view, nodes } = replica;
   const steps: FenceTestStep[] = [];
   const gaps: DeviceCheckResult[] = [];
   for (const target of [...nodes.keys()].toSorted()) {
-    const own = [...new Set(fencePlan({ cib, target, devices }).flat(2))];
+    const query = planQuery(replica, target);
+    const own = devicesToTest(query);
     const gap = (device: string | null, detail: string): void =>
       void gaps.push({ node: target, device, gateway: null, isProven: false, detail });
     if (own.length === 0 && only === null) {
-      gap(null, disabledDevicesGap(cib, target) ?? "no fence device can switch it");
+      const { cause, remedy } = deviceGap(query);
+      gap(null, `${cause}. ${remedy}`);
     }
-    for (const device of own.filter(({ id }) => only === null || id === only)) {
-      const others = view.members.map(({ node }) => node).filter((node) => node !== target);
+    const members = view.members.map(({ node }) => node).filter((node) => node !== target);
+    for (const step of own.filter(({ device }) => only === null || device.id === only)) {
+      const { device } = step;
+      const others = gatewaysFor([device], members);
       const gateway = others.find((node) => isStartedOn(replica, device.id, node)) ?? others[0];
       if (gateway === undefined) gap(device.id, "no other node is available to fence it");
-      else steps.push({ target, device: withSbdNotice(replica, target, device), gateway });
+      else steps.push({ ...step, device: withSbdNotice(replica, target, device), gateway });
     }
   }
   return { steps, gaps };
+}
+
+/** Returns the devices that can switch the target. Others have no status to read. */
+export function devicesToTest(query: GapQuery): readonly Omit<FenceTestStep, "gateway">[] {
+  const { cib, target } = query;
+  const devices = [...new Set(switchingLevels(fencePlan(query)).flat(2))];
+  const isOptional = devices.length > 1 && configuredLevels(cib.root, target) === null;
+  return devices.map((device) => ({ target, device, ...(isOptional ? { isOptional } : {}) }));
+}
+
+/**
+ * Drops the results of devices that turned out to serve other nodes only. If the test was complete
+ * and a node has no other result, they stay: they are the reason why it cannot be fenced.
+ */
+export function withoutUncovered(
+  results: readonly DeviceCheckResult[],
+  { isComplete }: { readonly isComplete: boolean },
+): readonly DeviceCheckResult[] {
+  const covered = new Set(
+    results.filter((one) => one.isUncovered !== true).map(({ node }) => node),
+  );
+  return results.filter(
+    ({ node, isUncovered }) => isUncovered !== true || (isComplete && !covered.has(node)),
+  );
 }
 
 /** Lets the gateway check the target's SBD slots, and whether a fencing would have enough time. */
@@ -81,17 +117,21 @@ function withSbdNotice(
 
 /** `isAlive` is true if the target is known to be running. */
 export function judgeFenceTest(
-  { target: node, device, gateway }: FenceTestStep,
-  { outcome, powered, detail }: FenceReply,
+  { target: node, device, gateway, isOptional }: FenceTestStep,
+  { outcome, powered, detail, isNotCovered }: FenceReply,
   isAlive: boolean,
 ): DeviceCheckResult {
   const about = { node, device: device.id, gateway };
+  if (isOptional === true && isNotCovered === true)
+    return { ...about, isProven: false, detail, isUncovered: true };
   if (outcome !== "succeeded" || powered === null) return { ...about, isProven: false, detail };
   // Drop the gateway's prefix, "DEVICE plug NODE: status: "
   if (isSbd(device))
     return { ...about, isProven: true, detail: detail.replace(/^.*?: status.*?: /, "") };
-  const power = `power ${powered ? "on" : "off"}`;
+  const isolates = describeDevice(device).effect === "isolates";
+  const power = `${isolates ? "access" : "power"} ${powered ? "on" : "off"}`;
   if (powered || !isAlive) return { ...about, isProven: true, detail: power };
-  const wrong = `${power}, but ${node} is running: the device controls a different machine`;
+  const unfenced = isolates ? "it was not unfenced, or " : "";
+  const wrong = `${power}, but ${node} is running: ${unfenced}the device controls a different machine`;
   return { ...about, isProven: false, detail: wrong };
 }

@@ -1,4 +1,5 @@
 /** The request with which a fence test or a device check reads one node's power status. */
+import type { Authority } from "@quorate/core";
 import { type FenceReply, type FenceRequest, requestTimes } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import { type DeviceCheckResult, type FenceTestStep, judgeFenceTest } from "./fence-test.ts";
@@ -10,9 +11,9 @@ import { type DeviceCheckResult, type FenceTestStep, judgeFenceTest } from "./fe
 const TIMEOUT_MS = 30_000;
 /**
  * A placeholder for the DC's authority (term and view). Gateways do not check the authority of a
- * status request.
+ * query.
  */
-const ANY_AUTHORITY = { term: 1, view: 0 };
+export const ANY_AUTHORITY: Authority = { term: 1, view: 0 };
 
 export function statusRequest({ target, device }: FenceTestStep, fenceId: string): FenceRequest {
   return {

@@ -95,7 +95,7 @@ test("each device has its own timeout, and the total is their sum", () => {
   // 2 s for the power command, up to 10 s until the device's status confirms the command, and 1 s
   // for the last status query
   const quickMs = 13_000;
-  const slowMs = 5_000 + 120_000 + 20_000;
+  const slowMs = 5_000 + 120_000 + 40_000;
   const maxMs = quickMs + slowMs;
   expect(fencing).toEqual([
     {

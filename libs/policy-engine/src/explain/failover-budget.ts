@@ -18,6 +18,7 @@ import {
   allFenceDevices,
   hasRaceDelays,
   requestTimes,
+  switchingLevels,
   takeoverPlan,
 } from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
@@ -128,7 +129,7 @@ function longestRaceDelayMs({ cib, nodes: [one, other], twoNodes }: BudgetSource
 function longestDeviceWaitMs({ cib, nodes }: BudgetSource): number {
   const deviceTimeoutMs = deviceQueryTimeoutMs(cib);
   const roundMs = (target: NodeName): number =>
-    takeoverPlan(cib, target)
+    switchingLevels(takeoverPlan(cib, target))
       .flat()
       .map((devices) => requestTimes(devices, { action: "status", target, deviceTimeoutMs }))
       .reduce((sum, { timeoutMs }) => sum + timeoutMs, 0);

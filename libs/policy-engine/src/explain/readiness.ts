@@ -4,7 +4,12 @@
  */
 import { type Cib, effectiveMeta, parseBoolean } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { WATCHDOG_DEVICE } from "@quorate/fencing-gateway";
+import {
+  WATCHDOG_DEVICE,
+  disabledDevices,
+  fenceDevices,
+  fencingGap,
+} from "@quorate/fencing-gateway";
 import { asLost, changeNodeState } from "@quorate/replica";
 import { type Placements, nodesOf, placementsOf, schedule, simulateLoss } from "@quorate/scheduler";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
@@ -84,7 +89,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
       obstacles: [],
     } as const;
     if (!online.includes(node)) return nothing;
-    const fencing = fencingBlocker(node, input.cib, budget);
+    const fencing = fencingBlocker(node, input.cib, budget, online);
     const lost = changeNodeState(cib, node, (state) => asLost(state, "it is assumed to be lost"));
     const outcome = simulateLoss(lost, nowMs, {
       node,
@@ -148,9 +153,17 @@ function quorumBlockers(node: NodeName, votes: Votes): readonly Blocker[] {
   return [{ kind: "quorum", cause, remedy }];
 }
 
-function fencingBlocker(node: NodeName, cib: Cib, { fencing }: FailoverBudget): Blocker | null {
+function fencingBlocker(
+  node: NodeName,
+  cib: Cib,
+  { fencing }: FailoverBudget,
+  online: readonly NodeName[],
+): Blocker | null {
   const steps = fencing?.find((one) => one.node === node)?.steps;
   if (steps === undefined) return null;
+  const [devices, disabled] = [fenceDevices(cib.root), disabledDevices(cib.root)];
+  const gap = fencingGap({ cib, target: node, devices, disabled, gateways: online });
+  if (gap !== null && devices.length + disabled.length > 0) return { kind: "fencing", ...gap };
   if (steps.length === 0) {
     const remedy = `Add a fence device for ${node}: quorate fence create`;
     return { kind: "fencing", cause: `no fence device can fence ${node}`, remedy };

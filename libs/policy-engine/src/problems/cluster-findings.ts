@@ -1,15 +1,50 @@
 /** Finds fencing problems in the replicated state. Runs on the DC. */
+import type { Cib } from "@quorate/cib";
 import type { Finding, NodeName } from "@quorate/core";
-import { isFencingEnabled } from "@quorate/fencing-gateway";
+import { fencingGap, fencingGapText, isFencingEnabled } from "@quorate/fencing-gateway";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import type { Replica } from "@quorate/replica";
+import { planQuery } from "../state-queries/fence-planning.ts";
+import { isIsolated } from "../state-queries/isolated-nodes.ts";
 
 export function clusterFindings(replica: Replica): readonly Finding[] {
   if (!isFencingEnabled(replica.cib.root)) return [];
+  const gaps = configurationGaps(replica);
   return [...replica.nodes.keys()].flatMap((node) => {
-    const text = unfencedText(replica, node) ?? unprovenText(replica, node);
+    const text =
+      unfencedText(replica, node) ??
+      isolatedText(replica, node) ??
+      gaps.get(node) ??
+      unprovenText(replica, node);
     return text === null ? [] : [{ kind: "fencing", node, resource: null, ...text }];
   });
+}
+
+/** The gaps of the last CIB that was checked. The DC asks every second, also while it is idle. */
+const knownGaps = new WeakMap<Cib, ReadonlyMap<NodeName, Judgement>>();
+
+/** Finds the members that no device can fence. A cluster without any device has its own warning. */
+function configurationGaps(replica: Replica): ReadonlyMap<NodeName, Judgement> {
+  const { cib, view, nodes } = replica;
+  const known = knownGaps.get(cib);
+  if (known !== undefined) return known;
+  const gaps = new Map<NodeName, Judgement>();
+  const query = planQuery(replica, "");
+  const isChecked = nodes.size > 1 && query.devices.length + query.disabled.length > 0;
+  for (const { node: target } of isChecked ? view.members : []) {
+    const gap = fencingGap({ ...query, target });
+    if (gap !== null) gaps.set(target, { severity: "warning", text: fencingGapText(target, gap) });
+  }
+  knownGaps.set(cib, gaps);
+  return gaps;
+}
+
+function isolatedText(replica: Replica, node: NodeName): Judgement {
+  if (!isIsolated(replica, node)) return null;
+  const text =
+    `${node} was cut off from its storage or network, and may still hold addresses and run ` +
+    "processes. Reboot it, so that it can rejoin";
+  return { severity: "warning", text };
 }
 
 type Judgement = Pick<Finding, "severity" | "text"> | null;

@@ -17,6 +17,7 @@ import {
   sbdUpgradeErrors,
 } from "@quorate/cib";
 import { type Issue, type Result, SBD_LEVEL, UNFENCING_LEVEL } from "@quorate/core";
+import { fencingErrors } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
@@ -56,6 +57,7 @@ function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly strin
     ...(featureLevel < UNFENCING_LEVEL ? unfinishedUpgradeErrors(root) : []),
     ...(featureLevel < SBD_LEVEL ? sbdUpgradeErrors(root) : []),
     ...watchdogErrors(root, cib.root),
+    ...fencingErrors(root),
     ...pauseToleranceErrors(root),
     ...(attribute(root, "validate-with") === PACEMAKER_3_SCHEMA ? [RELABELLED] : []),
   ].map(lineOf);

@@ -3,14 +3,7 @@
  * scheduler plan the fencing. The node's record also stores the requested action and the requester.
  */
 import { isSelfFencing, parseBoolean } from "@quorate/cib";
-import {
-  type FenceAction,
-  devicesFor,
-  disabledDevicesGap,
-  fenceDevices,
-  hasDynamicHosts,
-  isFencingEnabled,
-} from "@quorate/fencing-gateway";
+import { type FenceAction, deviceGap, fencePlan, isFencingEnabled } from "@quorate/fencing-gateway";
 import type { NodeName } from "@quorate/core";
 import {
   type Command,
@@ -20,6 +13,7 @@ import {
   type Replica,
   nodeAttribute,
 } from "@quorate/replica";
+import { planQuery } from "./fence-planning.ts";
 
 type AttributeChange = Extract<Command, { kind: "attribute" }>;
 
@@ -58,12 +52,10 @@ export function whyNotFenced(replica: Replica, node: NodeName): string | null {
   const { root } = replica.cib;
   if (!isFencingEnabled(root)) return "fencing is disabled (stonith-enabled=false)";
   if (isSelfFencing(root, node)) return null;
-  const gap = disabledDevicesGap(replica.cib, node);
-  if (gap !== null) return gap;
-  const devices = fenceDevices(root);
-  if (devices.some((device) => hasDynamicHosts(device)) || devicesFor(node, devices).length > 0)
-    return null;
-  return `no fence device can switch ${node}: none names it in pcmk_host_list or pcmk_host_map`;
+  const query = planQuery(replica, node);
+  if (fencePlan(query).length > 0) return null;
+  const { cause, remedy } = deviceGap(query);
+  return `${cause}. ${remedy}`;
 }
 
 const ABSENT: Readonly<Record<NodeCondition, string | null>> = {

@@ -9,6 +9,7 @@ import {
   isSbd,
   requestTimes,
   sbdNoticeOf,
+  switchingLevels,
   withSbdTarget,
 } from "@quorate/fencing-gateway";
 import { type Replica, activeOn } from "@quorate/replica";
@@ -28,7 +29,7 @@ export interface DeviceQuery {
   readonly fenceMs: number;
 }
 
-/** Returns the query for each step of `level`. */
+/** Returns the query for each step of `level` that switches the target. */
 export function deviceQueries(
   replica: Replica,
   target: NodeName,
@@ -48,9 +49,11 @@ export function deviceQueries(
     if (unverified.some(({ id }) => activeOn(replica, id).length === 0)) return "none";
     return devices.some(canBeChecked) ? "status or monitor" : "monitor";
   };
-  return level.map((devices) => ({
-    devices: devices.map((device) => withSbdTarget(device, { notice })),
-    action: actionFor(devices),
-    fenceMs: requestTimes(devices, asked).timeoutMs,
-  }));
+  return switchingLevels([level])
+    .flat()
+    .map((devices) => ({
+      devices: devices.map((device) => withSbdTarget(device, { notice })),
+      action: actionFor(devices),
+      fenceMs: requestTimes(devices, asked).timeoutMs,
+    }));
 }

@@ -54,7 +54,10 @@ interface Step extends DeviceQuery {
 interface Watch {
   readonly episode: number;
   plan: readonly FenceLevel[];
+  /** The steps of each level that can switch the peer. Other devices say nothing about the race. */
   readonly levels: readonly (readonly Step[])[];
+  /** The same steps by position in `plan`; empty for a level that only observes. */
+  readonly stepsOfPlan: readonly (readonly Step[])[];
   pending: {
     readonly step: Step;
     readonly request: FenceRequest;
@@ -102,8 +105,9 @@ export class DeviceWatch {
 
   /** The levels of the plan, without those that failed their last query if any other is left. */
   get usableLevels(): readonly FenceLevel[] {
-    const { plan, levels } = this.#watch!;
-    return this.failure === null ? plan.filter((_, at) => errorOf(levels[at]!) === null) : plan;
+    const { plan, stepsOfPlan } = this.#watch!;
+    if (this.failure !== null) return plan;
+    return plan.filter((_, at) => errorOf(stepsOfPlan[at]!) === null);
   }
 
   /**
@@ -137,8 +141,9 @@ export class DeviceWatch {
     if (known === plan) return;
     // The plan is computed again for every new log entry
     if (JSON.stringify(known) === JSON.stringify(plan)) return void (this.#watch!.plan = plan);
-    const levels = plan.map((level) => deviceQueries(replica, node, level).map(newStep));
-    this.#watch = { episode, plan, levels, pending: null };
+    const stepsOfPlan = plan.map((level) => deviceQueries(replica, node, level).map(newStep));
+    const levels = stepsOfPlan.filter((steps) => steps.length > 0);
+    this.#watch = { episode, plan, levels, stepsOfPlan, pending: null };
   }
 
   /**

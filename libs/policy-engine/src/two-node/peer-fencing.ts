@@ -7,7 +7,6 @@ import type { Authority, BootId, NodeName, Time } from "@quorate/core";
 import {
   type FenceLevel,
   type FenceReply,
-  fenceDevices,
   isFencingEnabled,
   takeoverPlan,
 } from "@quorate/fencing-gateway";
@@ -17,12 +16,14 @@ import {
   FenceOperation,
   type TargetStatus,
 } from "../dc/fencing/fence-operation.ts";
+import { cancelRequest } from "../dc/fencing/cancel-request.ts";
 import { GatewaySelection } from "../dc/fencing/gateway-selection.ts";
 import { withoutUnwatchedSbd } from "../dc/fencing/sbd-fencing.ts";
 import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import { disprovedDevices } from "../state-queries/disproved-devices.ts";
+import { devicesInEffect } from "../state-queries/fence-planning.ts";
 import { orderedAction } from "../state-queries/manual-fencing.ts";
 
 type Started = Extract<Command, { kind: "fenceStarted" }>;
@@ -54,7 +55,7 @@ export function peerFencePlan(
   const { cib, nodes } = replica;
   if (!isFencingEnabled(cib.root) || clusterValue(cib, "maintenance-mode")) return [];
   const disproved = new Set([...disprovedDevices(replica, target), ...distrusted]);
-  const devices = fenceDevices(cib.root).filter(({ id }) => !disproved.has(id));
+  const devices = devicesInEffect(replica).filter(({ id }) => !disproved.has(id));
   const bootId = nodes.get(target)?.bootId ?? null;
   return withoutUnwatchedSbd(takeoverPlan(cib, target, devices), replica, { target, bootId });
 }
@@ -87,6 +88,13 @@ export class PeerFencing {
 
   get awaitsOnlySbd(): boolean {
     return this.#operation.awaitsOnlySbd;
+  }
+
+  /** Ends the gateway's attempt, because an administrator has confirmed that the peer is off. */
+  cancel(): void {
+    const { node: gateway, authority } = this.#context;
+    const request = cancelRequest(this.started, authority);
+    this.#out.effect({ kind: "fenceRequest", gateway, request });
   }
 
   /** Once the target has rebooted, no further request is sent. */

@@ -130,6 +130,7 @@ export class Takeover {
     if (!this.isEligible()) return false;
     const reason = `powered off according to ${command.by}`;
     const loss = { ...this.#lossOf(command.target, time), reason };
+    if (this.#phase.kind === "fencing") this.#phase.fencing.cancel();
     if (this.#phase.kind !== "fenced") this.#phase = { kind: "fenced", loss, proof: [command] };
     return true;
   }

@@ -10,7 +10,13 @@ import {
   equalElements,
   withPacemaker3Defaults,
 } from "@quorate/cib";
-import { allFenceDevices, builtInDeviceParameters, isSbd } from "@quorate/fencing-gateway";
+import {
+  allFenceDevices,
+  builtInDeviceParameters,
+  describeDevice,
+  fencingErrors,
+  isSbd,
+} from "@quorate/fencing-gateway";
 import { preflightNeeds } from "../resource-needs.ts";
 import { MAINTENANCE, propertyPairs } from "./handover-cib.ts";
 
@@ -22,7 +28,6 @@ export interface Obstacle {
 export const WITH_OUTAGE = "migrate with an outage instead: quorate import";
 const LOCK_MANAGER_AGENTS = /^(?:controld|o2cb|clvm|clvmd|lvmlockd)$/;
 const CLUSTER_FILE_SYSTEMS = /^(?:gfs2?|ocfs2)$/;
-const UNFENCING_AGENTS = /^fence_(?:scsi|mpath)$/;
 const CLASSES = /^(?:ocf|lsb|systemd|service)$/;
 
 /** Returns the reasons against taking over a running Pacemaker with this CIB. */
@@ -38,6 +43,8 @@ export function takeoverObstacles(cib: Cib): readonly Obstacle[] {
       found.push({ text, remedy: "use an OCF agent or a systemd unit" });
     }
   }
+  for (const { message } of fencingErrors(cib.root))
+    found.push({ text: message, remedy: "correct or remove that device" });
   for (const pair of pairsOf(cib).filter((one) => attribute(one, "value") === "lrm://")) {
     const text = `${attribute(pair, "id") ?? ""} is a CIB secret, which Quorate cannot read`;
     found.push({ text, remedy: "move it into the CIB: cibsecret unstash RESOURCE PARAMETER" });
@@ -85,7 +92,10 @@ function commonObstacles(cib: Cib, remedy: string): readonly Obstacle[] {
       ["provides", "requires"].includes(attribute(pair, "name") ?? "") &&
       attribute(pair, "value")?.toLowerCase() === "unfencing",
   );
-  if (needsUnfencing || devices.some(({ agent }) => UNFENCING_AGENTS.test(agent))) {
+  const usesReservations = devices
+    .map(describeDevice)
+    .some((one) => one.needsUnfencing && one.unfencesOnTarget);
+  if (needsUnfencing || usesReservations) {
     const text = "the cluster uses unfencing, and unfencing the nodes again restarts resources";
     found.push({ text, remedy });
   }

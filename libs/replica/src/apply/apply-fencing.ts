@@ -3,7 +3,13 @@
  * committed before any device is touched, and the outcome is committed before any action relies on
  * that outcome.
  */
-import type { BootId, LogIndex, NodeName, WallMs } from "@quorate/core";
+import {
+  type BootId,
+  DEVICE_DESCRIPTION_LEVEL,
+  type LogIndex,
+  type NodeName,
+  type WallMs,
+} from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import {
@@ -70,7 +76,7 @@ export function applyFenceEnded(
       error: { code: "QUORATE_NOT_FOUND", message: `no fencing ${command.fenceId} is in progress` },
     };
   }
-  const { outcome, device, detail, atMs } = command;
+  const { outcome, device, detail, atMs, isIsolated } = command;
   const ended: FenceRecord = {
     ...record,
     outcome,
@@ -78,12 +84,16 @@ export function applyFenceEnded(
     detail,
     endedAtMs: atMs,
     endedIndex: index,
+    ...(isIsolated === true ? { isIsolated } : {}),
   };
   replica.fences[at] = ended;
   const { fenceId, action, gateway, reason } = record;
   const elapsedMs = String(atMs - record.startedAtMs);
   const data = { fenceId, action, gateway, reason, device: device ?? "", detail, elapsedMs };
   if (outcome !== "succeeded") {
+    // The attempt was cancelled, or has become needless, so nobody has to act
+    if (replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL && isAlreadyFenced(replica, record))
+      return { events: [], error: null };
     const message =
       `Fencing of ${record.target} ${outcome === "failed" ? "failed" : "has an unknown result"}: ${detail}. ` +
       "Its resources stay DOWN until it is known to be off. " +
@@ -98,12 +108,16 @@ export function applyFenceEnded(
       error: null,
     };
   }
-  if (record.action !== "on") settleFenced(replica, record, atMs);
-  const message = `${record.target} is fenced (${record.action}), confirmed by ${device ?? "its device"}`;
-  return {
-    events: [draft("fencing.succeeded", "warning", atMs, message, { node: record.target, data })],
-    error: null,
-  };
+  if (record.action !== "on") settleFenced(replica, ended, atMs);
+  const how = isIsolated === true ? "isolated, and may still be running" : record.action;
+  const message = `${record.target} is fenced (${how}), confirmed by ${device ?? "its device"}`;
+  const about = { node: record.target, data: isIsolated ? { ...data, isolated: "true" } : data };
+  return { events: [draft("fencing.succeeded", "warning", atMs, message, about)], error: null };
+}
+
+function isAlreadyFenced({ nodes }: Replica, { target, bootId }: FenceRecord): boolean {
+  const record = nodes.get(target);
+  return record?.condition === "fenced" && record.bootId === bootId;
 }
 
 /**
@@ -154,18 +168,18 @@ function recordFenceIntent(replica: Replica, node: NodeName, bootId: BootId | nu
     replica.fencedBootIds.delete(replica.fencedBootIds.values().next().value!);
 }
 
-/** Marks the node as off and clears its operation history. */
+/** Marks the node as fenced and clears its operation history. */
 function settleFenced(
   replica: Replica,
-  { target, bootId }: { target: string; bootId: BootId | null },
+  { target, bootId, isIsolated }: Pick<FenceRecord, "target" | "bootId" | "isIsolated">,
   atMs: WallMs,
 ): void {
   const record = replica.nodes.get(target);
   // The node may have rebooted and rejoined. This fencing does not prove that the new boot is off.
   if (record === undefined || record.bootId !== bootId) return;
-  const { order: _done, absent: _known, isCutOff: _settled, ...rest } = record;
+  const { order: _done, absent: _known, isCutOff: _settled, isIsolated: _was, ...rest } = record;
   const ended = { condition: "fenced", session: null, reportSequence: 0, sinceMs: atMs } as const;
-  replica.nodes.set(target, { ...rest, ...ended });
+  replica.nodes.set(target, { ...rest, ...ended, ...(isIsolated === true ? { isIsolated } : {}) });
   replica.cib = changeNodeState(replica.cib, target, (state) =>
     setNodeStatus(clearHistory(state), "down"),
   );

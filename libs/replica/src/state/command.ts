@@ -119,6 +119,8 @@ export type Command =
       readonly outcome: "succeeded" | "failed" | "unknown";
       readonly device: string | null;
       readonly detail: string;
+      /** The fencing succeeded, and left the machine running. From feature level 6 on. */
+      readonly isIsolated?: true;
     }
   /** An administrator confirms that the node is off. Rejected if the node is a member. */
   | {

@@ -35,7 +35,7 @@ export interface View {
  * - `member`: in the view.
  * - `lost`: must be fenced before its resources start elsewhere.
  * - `fencing`: lost, with a committed fence intent. This boot will never be admitted again.
- * - `fenced`: confirmed off.
+ * - `fenced`: confirmed off, or isolated.
  * - `left`: left cleanly; runs no resources and accepts no commands.
  */
 export type NodeCondition = "pending" | "member" | "lost" | "fencing" | "fenced" | "left";
@@ -62,6 +62,8 @@ export interface NodeRecord {
    * (recovered-state.ts).
    */
   readonly isCutOff?: true;
+  /** Set while the node is `fenced`, if the fencing left this boot running. */
+  readonly isIsolated?: true;
   /**
    * For each resource cleaned up during this boot, the newest result that the cleanup removed
    * (cleaned-history.ts).
@@ -93,6 +95,8 @@ export interface FenceRecord {
   readonly endedAtMs: WallMs | null;
   /** The index of the entry with the outcome. Absent while the fencing is pending. */
   readonly endedIndex?: LogIndex;
+  /** Set if the fencing cut the node off from storage or a network, and did not end its boot. */
+  readonly isIsolated?: true;
   /** True if the fencing succeeded but the same boot kept sending heartbeats. */
   readonly contradicted?: boolean;
 }

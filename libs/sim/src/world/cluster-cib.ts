@@ -65,16 +65,22 @@ export function simulatedCib({
 function devicesXml({ layout, devices }: DevicePlan, isMonitored: boolean): string {
   const all = devices.map(({ id, feeds }) => {
     const hosts = `<nvpair id="${id}-hosts" name="pcmk_host_list" value="${feeds.join(" ")}"/>`;
-    const parameters = `<instance_attributes id="${id}-parameters">${hosts}</instance_attributes>`;
+    const effect = `<nvpair id="${id}-effect" name="quorate_effect" value="ends-boot"/>`;
+    const status = `<nvpair id="${id}-status" name="quorate_confirmation" value="status"/>`;
+    const parameters = `<instance_attributes id="${id}-parameters">${hosts}${effect}${status}</instance_attributes>`;
     const monitor = `<meta_attributes id="${id}-failures"><nvpair id="${id}-kept" name="failure-timeout" value="0"/></meta_attributes><operations><op id="${id}-monitor" name="monitor" interval="3s" timeout="5s"/></operations>`;
     return `<primitive id="${id}" class="stonith" type="fence_simulated">${parameters}${isMonitored ? monitor : ""}</primitive>`;
   });
   return layout === "one" ? `<clone id="fencing">${all.join("")}</clone>` : all.join("");
 }
 
+/**
+ * Keeps each device away from the nodes that cannot reach it. The score is finite, because those
+ * nodes reach it once too few others are left, and -INFINITY would forbid them to try.
+ */
 function placesXml({ id, unreachedFrom }: PlannedDevice): string {
   const places = [...unreachedFrom].map(
-    (node) => `<rsc_location id="far-${id}-${node}" rsc="${id}" node="${node}" score="-INFINITY"/>`,
+    (node) => `<rsc_location id="far-${id}-${node}" rsc="${id}" node="${node}" score="-1000"/>`,
   );
   return places.join("");
 }

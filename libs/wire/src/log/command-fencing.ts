@@ -61,6 +61,7 @@ export function fenceEndedToProto(command: FenceEnded): FenceEndedProto {
     outcome: ended.toProto(command.outcome, inEnded("outcome")),
     device: command.device,
     detail: command.detail,
+    isolated: command.isIsolated === true,
   };
 }
 
@@ -72,6 +73,7 @@ export function fenceEndedFromProto(proto: FenceEndedProto, atMs: WallMs): Fence
     outcome: ended.fromProto(proto.outcome, inEnded("outcome")),
     device: proto.device ?? null,
     detail: proto.detail,
+    ...(proto.isolated ? { isIsolated: true } : {}),
   };
 }
 

@@ -26,6 +26,7 @@ const actions: EnumTable<FenceRecord["action"], FenceActionProto> = enumTable({
   status: FenceActionProto.STATUS,
   list: FenceActionProto.LIST,
   monitor: FenceActionProto.MONITOR,
+  metadata: FenceActionProto.METADATA,
   unknown: FenceActionProto.UNSPECIFIED,
 });
 
@@ -41,6 +42,7 @@ export function fenceRecordToProto(record: FenceRecord): FenceRecordProto {
     detail: record.detail,
     startedAtMs: milliseconds(record.startedAtMs, at("started_at_ms")),
     endedAtMs: optionalMilliseconds(record.endedAtMs, at("ended_at_ms")),
+    isolated: record.isIsolated === true,
   };
 }
 
@@ -56,5 +58,6 @@ export function fenceRecordFromProto(proto: FenceRecordProto): FenceRecord {
     detail: proto.detail,
     startedAtMs: proto.startedAtMs,
     endedAtMs: proto.endedAtMs ?? null,
+    ...(proto.isolated ? { isIsolated: true } : {}),
   };
 }

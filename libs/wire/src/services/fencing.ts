@@ -37,6 +37,7 @@ const actions: EnumTable<FenceAction, FenceActionProto> = enumTable({
   status: FenceActionProto.STATUS,
   list: FenceActionProto.LIST,
   monitor: FenceActionProto.MONITOR,
+  metadata: FenceActionProto.METADATA,
 });
 
 const outcomes: EnumTable<FenceOutcome, FenceOutcomeProto> = enumTable({
@@ -98,6 +99,8 @@ export function fenceRequestToProto(request: FenceRequest): FenceRequestProto {
         : milliseconds(request.deviceTimeoutMs, at("device_timeout_ms")),
     advisory: request.isAdvisory === true,
     unshared: request.isUnshared === true,
+    condition: request.isCondition === true,
+    cancellation: request.isCancellation === true,
   };
 }
 
@@ -116,12 +119,14 @@ export function fenceRequestFromProto(proto: FenceRequestProto): FenceRequest {
       : {}),
     ...(proto.advisory ? { isAdvisory: true } : {}),
     ...(proto.unshared ? { isUnshared: true } : {}),
+    ...(proto.condition ? { isCondition: true } : {}),
+    ...(proto.cancellation ? { isCancellation: true } : {}),
   };
 }
 
-/** Every action except `list` and `monitor` requires a target. */
+/** Every action except `list`, `monitor` and `metadata` requires a target. */
 function targetOf(action: FenceAction, target: string | null): string | null {
-  if (action === "list" || action === "monitor") return target;
+  if (action === "list" || action === "monitor" || action === "metadata") return target;
   return text(present(target, at("target")), at("target"));
 }
 
@@ -150,6 +155,7 @@ export function decodeFenceReply(bytes: Uint8Array): FenceReply {
 }
 
 export function fenceReplyToProto(reply: FenceReply): FenceResponseProto {
+  const { declared } = reply;
   return {
     fenceId: text(reply.fenceId, inReply("fence_id")),
     outcome: fenceOutcomeToProto(reply.outcome),
@@ -158,10 +164,16 @@ export function fenceReplyToProto(reply: FenceReply): FenceResponseProto {
     powered: reply.powered,
     targets: reply.targets,
     elapsedMs: milliseconds(reply.elapsedMs, inReply("elapsed_ms")),
+    declared:
+      declared === undefined
+        ? null
+        : { actions: declared.actions, onAutomatic: declared.isOnAutomatic },
+    notCovered: reply.isNotCovered === true,
   };
 }
 
 export function fenceReplyFromProto(proto: FenceResponseProto): FenceReply {
+  const declared = proto.declared ?? null;
   return {
     fenceId: text(proto.fenceId, inReply("fence_id")),
     outcome: fenceOutcomeFromProto(proto.outcome),
@@ -170,5 +182,9 @@ export function fenceReplyFromProto(proto: FenceResponseProto): FenceReply {
     powered: proto.powered ?? null,
     targets: proto.targets,
     elapsedMs: proto.elapsedMs,
+    ...(declared === null
+      ? {}
+      : { declared: { actions: declared.actions, isOnAutomatic: declared.onAutomatic } }),
+    ...(proto.notCovered ? { isNotCovered: true } : {}),
   };
 }

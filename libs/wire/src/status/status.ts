@@ -239,6 +239,8 @@ export interface FenceRecord {
   readonly startedAtMs: WallMs;
   /** Null while the attempt is in progress. */
   readonly endedAtMs: WallMs | null;
+  /** Set if the fencing cut the node off from storage or a network, and left it running. */
+  readonly isIsolated?: true;
 }
 
 export interface PendingNode {

@@ -9,6 +9,8 @@ const DETAIL_MAX = 200;
 
 /** Boilerplate that every fence_* agent prints after its error message. */
 const ADVICE = /Please use '-h' for usage$/;
+/** A warning of the Python interpreter, followed by the line of source code that caused it. */
+const PYTHON_WARNING = /^.*:\d+: \w*Warning: .*(?:\n {2}\S.*)?$/gm;
 /**
  * Matches an error that quotes the whole command line, which may contain a password obtained from a
  * password script.
@@ -28,6 +30,7 @@ export function lastOutputLine(run: DeviceRun, { stdout, stderr }: RunResult): s
     text.length < OUTPUT_MAX ? text : text.slice(secrets[0]?.length ?? 0),
   );
   const line = `${output}\n${errors}`
+    .replaceAll(PYTHON_WARNING, "")
     .split("\n")
     .map((one) => one.trim().replace(COMMAND, "$1"))
     .findLast((one) => one !== "" && !ADVICE.test(one));

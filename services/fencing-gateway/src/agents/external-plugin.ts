@@ -4,7 +4,7 @@
  * Plug-ins cannot report a machine's power state, but for `external/ipmi` we query the BMC
  * directly. Source: cluster-glue, README.external.
  */
-import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import { type DeviceResult, type DeviceRun, isForAgent } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
 import { OUTPUT_MAX, lastOutputLine } from "./agent-output.ts";
 import { AgentRunner } from "./agent-runner.ts";
@@ -65,7 +65,7 @@ function words({ actionName, plug }: DeviceRun): readonly string[] {
 
 /** Returns the plug-in's environment, or an error message. */
 function environment({ device }: DeviceRun): Record<string, string> | string {
-  const own = Object.entries(device.parameters).filter(([name]) => !name.startsWith("pcmk_"));
+  const own = Object.entries(device.parameters).filter(([name]) => isForAgent(name));
   const wrong = own.find(([name]) => !VARIABLE.test(name) || RESERVED.test(name));
   if (wrong !== undefined) return `parameter ${wrong[0]} cannot be an environment variable`;
   if (own.some(([, value]) => value.includes("\0"))) return "a parameter contains a NUL byte";

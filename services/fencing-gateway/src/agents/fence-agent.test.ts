@@ -213,7 +213,7 @@ esac
   const device = { id: "d", agent: "fence_xvm", parameters: {} };
   expect(await adapter.run({ device, ...question, timeoutMs: 60_000 })).toMatchObject({
     targets: ["node1", "node2"],
-    plugs: { [uuid]: "node2" },
+    list: expect.arrayContaining([{ plug: "node2", alias: uuid }]),
   });
   expect(await ask("status", "node1")).toMatchObject({ kind: "done", powered: true });
   expect(await ask("status", "node2")).toMatchObject({ kind: "done", powered: false });

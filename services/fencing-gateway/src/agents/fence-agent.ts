@@ -2,9 +2,17 @@
  * Adapter for standard fence agents (`fence_*`). Parameters are passed as `key=value` lines on
  * stdin, and the exit code is the result. Source: ClusterLabs FenceAgentAPI.
  */
-import { type DeviceResult, type DeviceRun, agentArguments } from "@quorate/fencing-gateway";
+import {
+  AGENT_TABLE,
+  type DeviceResult,
+  type DeviceRun,
+  agentArguments,
+  declaredActionsOf,
+} from "@quorate/fencing-gateway";
+import { parseMetaData } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime";
 import { OUTPUT_MAX, lastOutputLine } from "./agent-output.ts";
+import { withoutDefaultLimits } from "./agent-time-limits.ts";
 import { takesPlug } from "./detect-plug-parameter.ts";
 import { AgentRunner } from "./agent-runner.ts";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
@@ -43,11 +51,14 @@ export function createFenceAgents(options: {
   const runner = new AgentRunner(options.directories, options.environment);
   async function call(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {
     const { agent } = run.device;
-    const stdin = agentInput(run);
+    const limits = withoutDefaultLimits(run.device);
+    const stdin = agentInput({ ...limits.parameters, ...agentArguments(run) });
     if (stdin === null) return { kind: "failed", detail: "a parameter contains a line break" };
     const { timeoutMs } = run;
-    const bounds = { timeoutMs, outputLimit: run.action === "list" ? LIST_MAX : OUTPUT_MAX };
-    const words = { args: [], env: ENVIRONMENT, stdin, signal };
+    const isLong = run.action === "list" || run.action === "metadata";
+    const bounds = { timeoutMs, outputLimit: isLong ? LIST_MAX : OUTPUT_MAX };
+    const env = { ...ENVIRONMENT, ...limits.environment };
+    const words = { args: [], env, stdin, signal };
     const result = AGENT_NAME.test(agent) ? await runner.run(agent, { ...words, ...bounds }) : null;
     if (result !== null) return readResult(run, result);
     const detail = `no fence agent ${agent} in ${options.directories.join(", ")}`;
@@ -69,7 +80,8 @@ export function createFenceAgents(options: {
   }
   async function ask(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {
     const startedMs = performance.now();
-    if (run.identifies === true && !(await knowsPlugs(run, signal))) {
+    const isUnlisted = !AGENT_TABLE.has(run.device.agent);
+    if (run.identifies === true && isUnlisted && !(await knowsPlugs(run, signal))) {
       return { kind: "failed", detail: `${run.device.agent} ${ONE_MACHINE}` };
     }
     const result = await call(run, signal);
@@ -99,8 +111,8 @@ export function createFenceAgents(options: {
  * Builds the agent's stdin. Returns null if a value contains a line break, which could inject
  * another parameter.
  */
-function agentInput(run: DeviceRun): string | null {
-  const entries = Object.entries(agentArguments(run));
+function agentInput(parameters: Readonly<Record<string, string>>): string | null {
+  const entries = Object.entries(parameters);
   if (entries.some((entry) => entry.some((text) => /[\r\n\0]/.test(text)))) return null;
   return entries.map(([name, value]) => `${name}=${value}\n`).join("");
 }
@@ -121,6 +133,7 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
       kind: "unknown",
       detail: `${run.device.agent} killed by ${result.signal ?? "a signal"}`,
     };
+  if (run.action === "metadata") return readMetadata(result);
   const output = lastOutputLine(run, result);
   if (run.action === "list" && result.code === 0 && NO_LIST.test(result.stdout)) {
     return { kind: "failed", detail: `${run.device.agent} does not support list` };
@@ -129,6 +142,13 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
   if (result.code !== 0) return { kind: "unverified", detail: `exit ${result.code}${output}` };
   const list = run.action === "list" ? readList(result.stdout) : { targets: [] };
   return { kind: "done", powered: null, ...list, detail: "exit 0" };
+}
+
+function readMetadata({ code, stdout }: RunResult): DeviceResult {
+  const parsed = code === 0 ? parseMetaData(stdout) : null;
+  const declared = parsed?.ok === true ? declaredActionsOf(parsed.value.actions) : null;
+  const done = { kind: "done", powered: null, targets: [], detail: `exit ${code}` } as const;
+  return declared === null ? done : { ...done, declared };
 }
 
 /**
@@ -159,12 +179,11 @@ function readStatus(
  */
 function readList(
   stdout: string,
-): Pick<Extract<DeviceResult, { kind: "done" }>, "targets" | "plugs"> {
+): Pick<Extract<DeviceResult, { kind: "done" }>, "targets" | "list"> {
   const rows = stdout.split("\n").map((line) => {
     const machine = VIRTUAL_MACHINE.exec(line.trim())?.slice(1);
     return machine ?? line.split(",").map((part) => part.trim());
   });
-  const targets = rows.map(([plug = ""]) => plug).filter((plug) => plug !== "");
-  const named = rows.filter(([plug = "", alias = ""]) => plug !== "" && alias !== "");
-  return { targets, plugs: Object.fromEntries(named.map(([plug, alias]) => [alias, plug])) };
+  const list = rows.flatMap(([plug = "", alias = ""]) => (plug === "" ? [] : { plug, alias }));
+  return { targets: list.map(({ plug }) => plug), list };
 }

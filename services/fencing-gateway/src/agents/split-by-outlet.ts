@@ -3,24 +3,11 @@
  * into one call per outlet. Otherwise most SNMP agents would switch and read only the first outlet,
  * yet report that all outlets are off. Source: fence-agents 4.12.
  */
-import type { DeviceRun } from "@quorate/fencing-gateway";
-
-const AGENTS = new Set([
-  "fence_apc_snmp",
-  "fence_cisco_mds",
-  "fence_eaton_snmp",
-  "fence_emerson",
-  "fence_ibmblade",
-  "fence_ifmib",
-  "fence_intelmodular",
-  "fence_ipdu",
-  "fence_lindypdu",
-  "fence_tripplite_snmp",
-]);
+import { type DeviceRun, describeDevice } from "@quorate/fencing-gateway";
 
 export function splitByOutlet(run: DeviceRun): readonly DeviceRun[] {
   const { device, plug } = run;
-  if (plug === null || !AGENTS.has(device.agent)) return [run];
+  if (plug === null || !describeDevice(device).takesOnePlug) return [run];
   const plugs = plug.split(device.parameters["plug_separator"] || ",");
   if (plugs.length === 1) return [run];
   return plugs.map((part) => {

@@ -5,19 +5,8 @@
  * off. For these agents, the status "off" is trusted only if the plug appears in the agent's `list`
  * output. Source: fence-agents 4.12.
  */
-import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
+import { type DeviceResult, type DeviceRun, describeDevice } from "@quorate/fencing-gateway";
 
-const AGENTS = new Set([
-  "fence_apc_snmp",
-  "fence_cisco_mds",
-  "fence_emerson",
-  "fence_ibmblade",
-  "fence_intelmodular",
-  "fence_ipdu",
-  "fence_tripplite_snmp",
-]);
-/** Agents whose plugs are virtual machines, identified by name or UUID. */
-const VIRTUAL = new Set(["fence_virt", "fence_xvm"]);
 /** A numeric plug: `2`, `1:2`, `1.1.2` or `fc1/2`. The agents validate named plugs themselves. */
 const NUMBER = /^(?:(?:\d+[:.])*\d+|fc\d+\/\d+)$/i;
 /**
@@ -29,7 +18,8 @@ const NO_OUTLETS = /^no (?:such|more)/i;
 export function needsList({ device, action, plug }: DeviceRun, result: DeviceResult): boolean {
   const saysOff = action === "status" && result.kind === "done" && result.powered === false;
   if (!saysOff || plug === null) return false;
-  return VIRTUAL.has(device.agent) || (AGENTS.has(device.agent) && NUMBER.test(plug));
+  const missing = describeDevice(device).reportsMissingAsOff;
+  return missing === "virtual-machine" || (missing === "outlet" && NUMBER.test(plug));
 }
 
 /**
@@ -45,12 +35,12 @@ export function verifyPlugExists(
     const detail = `reports off, but listing its outlets failed: ${list.detail}`;
     return { kind: "unverified", detail };
   }
-  if (VIRTUAL.has(run.device.agent)) {
-    const isThere =
-      list.targets.includes(plug) || Object.hasOwn(list.plugs ?? {}, plug.toLowerCase());
+  const aliases = (list.list ?? []).map(({ alias }) => alias);
+  if (describeDevice(run.device).reportsMissingAsOff === "virtual-machine") {
+    const isThere = list.targets.includes(plug) || aliases.includes(plug.toLowerCase());
     return isThere ? off : { kind: "failed", detail: `no virtual machine ${plug}` };
   }
-  const hasOutlets = !Object.keys(list.plugs ?? {}).some((name) => NO_OUTLETS.test(name));
+  const hasOutlets = !aliases.some((name) => NO_OUTLETS.test(name));
   const wanted = plug.toLowerCase();
   const isListed = list.targets.some((one) => one === wanted || one.endsWith(`:${wanted}`));
   // An empty list means that the agent uses SNMP v1. With that version, the status query for a

@@ -120,7 +120,7 @@ test.runIf(program).each(MODELS_KNOWN)("$name", async (model) => {
     expect(await ask("status", "node1"), "by its name").toMatchObject({ powered: true });
     expect(await ask("status", "node3")).toMatchObject({ kind: "failed" });
     const list = await ask("list", null);
-    expect(list).toMatchObject({ plugs: { node2: model.plug } });
+    expect(list.list).toContainEqual({ plug: model.plug, alias: "node2" });
   } finally {
     adapter.close();
     await agent.close();

@@ -122,7 +122,10 @@ test("rejects a switch number that the PDU does not have", async () => {
 test("accepts outlet names", async () => {
   expect(await run("off", { plug: "node2,node2b" })).toMatchObject({ kind: "done" });
   expect(pdu.state()).toEqual({ 1: true, 2: false, 3: false });
-  expect(await run("list", { plug: null })).toMatchObject({ plugs: { node1: "1", node2: "2" } });
+  expect((await run("list", { plug: null })).list.slice(0, 2)).toEqual([
+    { plug: "1", alias: "node1" },
+    { plug: "2", alias: "node2" },
+  ]);
 });
 
 test("a PDU that is closed while preparing an answer sends none", async () => {

@@ -161,16 +161,15 @@ async function findRowIndex(
 
 async function list(session: SnmpSession, table: OutletTable): Promise<DeviceResult> {
   const rows = await session.column(table.names);
-  const plugs = rows.map(
-    ({ rowIndex, value }) => [String(value), plugAt(table, rowIndex)] as const,
-  );
-  // Drop ambiguous names that several outlets share.
-  const unique = plugs.filter(([name]) => plugs.filter(([other]) => other === name).length === 1);
+  const outlets = rows.map(({ rowIndex, value }) => ({
+    plug: plugAt(table, rowIndex),
+    alias: String(value),
+  }));
   return {
     kind: "done",
     powered: null,
-    targets: plugs.map(([, plug]) => plug),
-    plugs: Object.fromEntries(unique),
+    targets: outlets.map(({ plug }) => plug),
+    list: outlets,
     detail: `${rows.length} outlets`,
   };
 }

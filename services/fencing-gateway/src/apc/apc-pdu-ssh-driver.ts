@@ -93,13 +93,13 @@ function done(output: { readonly powered?: boolean; readonly detail: string }): 
 }
 
 function listed(rows: readonly OutletRow[]): DeviceResult {
-  const unique = rows.filter(({ name }) => rows.filter((row) => row.name === name).length === 1);
-  const plugs = Object.fromEntries(unique.map(({ name, number }) => [name, number]));
   return {
-    ...done({ detail: `${rows.length} outlets` }),
+    kind: "done",
+    powered: null,
     targets: rows.map(({ number }) => number),
-    plugs,
-  } as DeviceResult;
+    list: rows.map(({ name, number }) => ({ plug: number, alias: name })),
+    detail: `${rows.length} outlets`,
+  };
 }
 
 /** True if the device has finished printing and is waiting for input. */

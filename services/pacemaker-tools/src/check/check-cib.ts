@@ -17,7 +17,12 @@ import {
   askFenceAgents,
   programWarnings,
 } from "@quorate/agent-discovery";
-import { allFenceDevices } from "@quorate/fencing-gateway";
+import {
+  allFenceDevices,
+  declaredActionsOf,
+  mergeReadings,
+  publishedReadings,
+} from "@quorate/fencing-gateway";
 import { schedulerWarnings } from "./scheduler-warnings.ts";
 
 /**
@@ -66,10 +71,11 @@ async function checkWithAgents(
   const devices = checked.cib === null ? [] : allFenceDevices(checked.cib.root);
   const agents = devices.map(({ agent }) => agent);
   const reported = await askFenceAgents(cli.environment, agents);
-  const actions = [...reported].flatMap(([agent, metaData]) =>
-    metaData.actions.length === 0
-      ? []
-      : ([[agent, new Set(metaData.actions.map(({ name }) => name))]] as const),
-  );
-  return actions.length === 0 ? checked : checkText(source, live, new Map(actions));
+  const local = [...reported].flatMap(([agent, metaData]) => {
+    const declared = declaredActionsOf(metaData.actions);
+    return declared === null ? [] : [[agent, declared] as const];
+  });
+  if (checked.cib === null || local.length === 0) return checked;
+  const readings = mergeReadings([publishedReadings(checked.cib.root), new Map(local)]);
+  return checkText(source, live, readings);
 }

@@ -95,4 +95,8 @@ export const DEVICE_DESCRIPTIONS: Descriptions = {
   pcmk_delay_base:
     "A fixed delay before fencing: a time, or one per node such as node1:0;node2:10s",
   pcmk_delay_max: "The longest delay before fencing; the part above pcmk_delay_base is random",
+  quorate_effect:
+    "What an unlisted agent does: ends-boot, isolates, observes-crash or tests-condition",
+  quorate_confirmation: "How the success of an unlisted agent is known: status or exit-code",
+  quorate_cycle: "If true, reboot with the agent's one-step cycle, which is not verified",
 };

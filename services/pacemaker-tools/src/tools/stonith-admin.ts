@@ -3,7 +3,7 @@ import { makeElement, parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
-import { fenceDevices, hasDynamicHosts, plugFor } from "@quorate/fencing-gateway";
+import { fenceDevices, hasDynamicHosts, mayFence } from "@quorate/fencing-gateway";
 import type { FenceRecord } from "@quorate/wire";
 import { listFenceAgents } from "../agents/list-agents.ts";
 import { printMetadata } from "../agents/print-metadata.ts";
@@ -265,7 +265,7 @@ async function listDevices(
     throw new CommandFailure(EXIT.notFound, `the CIB has no node ${node}. crm_node -l lists them`);
   }
   const devices = fenceDevices(cib.root).filter(
-    (device) => node === null || hasDynamicHosts(device) || plugFor(node, device) !== null,
+    (device) => node === null || mayFence(device, node),
   );
   const names = devices.map(({ id }) => id);
   if (wantsXml(given)) {
@@ -289,7 +289,7 @@ async function listTargets(id: string, _: Given, { cli }: ToolContext): Promise<
       `${id} has a dynamic host list. Query it with --query=${id}`,
     );
   }
-  for (const node of nodeIds(cib).keys()) if (plugFor(node, device) !== null) cli.printLine(node);
+  for (const node of nodeIds(cib).keys()) if (mayFence(device, node)) cli.printLine(node);
   return EXIT.ok;
 }
 

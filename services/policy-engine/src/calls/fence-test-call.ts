@@ -7,6 +7,7 @@ import {
   planFenceTest,
   fenceTestChanges,
   statusRequest,
+  withoutUncovered,
 } from "@quorate/policy-engine";
 import { type NodeName, QuorateError, reasonOf } from "@quorate/core";
 import {
@@ -91,7 +92,7 @@ export async function checkAllDevices(
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, worker));
-  return proofs.toSorted(byNodeAndDevice);
+  return withoutUncovered(proofs, { isComplete: device === null }).toSorted(byNodeAndDevice);
 }
 
 function byNodeAndDevice(a: DeviceCheckResult, b: DeviceCheckResult): number {

@@ -3,14 +3,13 @@ import { randomUUID } from "node:crypto";
 import type { Caller } from "@quorate/access";
 import { isMasked } from "@quorate/cib";
 import { type Engine, type Outbox, explain } from "@quorate/policy-engine";
-import { FEATURE_LEVEL, QuorateError, SECRET_MASK } from "@quorate/core";
+import { QuorateError, SECRET_MASK } from "@quorate/core";
 import { type Clock, type Logger, type QuorateConfig, rpcHandler } from "@quorate/runtime";
 import {
   type ChangeNodeRequestProto,
   type CleanupRequestProto,
   type ConfirmFenceRequestProto,
   type FenceHistoryRequestProto,
-  type FinishUpgradeRequestProto,
   type PolicyServiceServer,
   type SetAttributeRequestProto,
   type WhyRequestProto,
@@ -24,6 +23,7 @@ import type { DecisionStore } from "../store/decision-store.ts";
 import type { AgentSecrets } from "../node/agent-secrets.ts";
 import { fenceCall } from "./fence-call.ts";
 import { type FenceTestParts, fenceTestCall } from "./fence-test-call.ts";
+import { finishUpgradeCall } from "./finish-upgrade-call.ts";
 import type { Requests } from "./submit-to-log.ts";
 import { statusFor } from "../status/redact-status-secrets.ts";
 import type { StatusReader } from "../status/status-reader.ts";
@@ -128,16 +128,10 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       }));
       return {};
     }, log),
-    finishUpgrade: rpcHandler(async ({ by }: FinishUpgradeRequestProto) => {
-      await requests.submit((requestId) => ({
-        kind: "featureLevel",
-        atMs: clock.wallMs(),
-        requestId,
-        level: FEATURE_LEVEL,
-        by,
-      }));
-      return { featureLevel: engine.replica.featureLevel };
-    }, log),
+    finishUpgrade: rpcHandler(
+      finishUpgradeCall({ engine, askGateway, newId: randomUUID, requests, clock }),
+      log,
+    ),
     raiseAlarm: rpcHandler(alarmCall({ cluster: config.cluster, engine, requests, clock }), log),
     ...decisionCalls({
       callerOf,

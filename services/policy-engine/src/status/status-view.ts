@@ -225,6 +225,7 @@ export function fenceRecord(record: LedgerRecord): FenceRecord {
     detail,
     startedAtMs,
     endedAtMs,
+    ...(record.isIsolated === true ? { isIsolated: true } : {}),
   };
 }
 

@@ -14,6 +14,7 @@ import { renderFenceRecords } from "@quorate/status-view";
 import type { FenceAction } from "@quorate/wire";
 import type { Command } from "commander";
 import { addFenceCreateCommand } from "../resources/resource-create.ts";
+import { showFencePlan } from "./fence-plan.ts";
 
 const CONFIRM_OPTION = "--yes-i-have-checked-that-it-is-off";
 
@@ -23,8 +24,8 @@ export function addFenceCommands(program: Command, cli: Cli): void {
     .description("fence a node, or show, test and confirm fencing")
     .usage(
       "NODE [--off | --reboot]\n       quorate fence history [NODE]\n       quorate fence " +
-        "rehearse [--device ID]\n       quorate fence confirm NODE\n       quorate fence " +
-        "create ID AGENT [NAME=VALUE ...]",
+        "plan [NODE]\n       quorate fence rehearse [--device ID]\n" +
+        "       quorate fence confirm NODE\n       quorate fence create ID AGENT [NAME=VALUE ...]",
     );
   fence
     .argument("[node]", "node to fence; its resources are recovered on other nodes")
@@ -38,6 +39,15 @@ export function addFenceCommands(program: Command, cli: Cli): void {
   ).action(
     cli.action((node: string | undefined, { outputAs }: { outputAs: OutputAs }) =>
       fenceHistory(cli, node, outputAs),
+    ),
+  );
+  withOutputAs(
+    fence
+      .command("plan [node]")
+      .description("show the levels, devices and plugs that would fence each node"),
+  ).action(
+    cli.action((node: string | undefined, { outputAs }: { outputAs: OutputAs }) =>
+      showFencePlan(cli, node, outputAs),
     ),
   );
   withOutputAs(

@@ -1,7 +1,20 @@
 /** Reads every node's power status as `quorate fence rehearse` does, while Pacemaker still runs. */
 import type { Cib } from "@quorate/cib";
-import { fenceDevices, fencePlan, isSbd } from "@quorate/fencing-gateway";
-import { type FenceTestStep, judgeFenceTest, statusRequest } from "@quorate/policy-engine";
+import {
+  deviceGap,
+  disabledDevices,
+  fenceDevices,
+  gatewaysFor,
+  isSbd,
+} from "@quorate/fencing-gateway";
+import {
+  type DeviceCheckResult,
+  type FenceTestStep,
+  devicesToTest,
+  judgeFenceTest,
+  statusRequest,
+  withoutUncovered,
+} from "@quorate/policy-engine";
 import type { FenceCheckResult } from "@quorate/preflight";
 import { readState } from "@quorate/scheduler";
 import type { Handover } from "./handover.ts";
@@ -14,21 +27,24 @@ export async function testFenceDevices(
   const { resources } = readState(cib, handover.nowMs());
   const devices = fenceDevices(cib.root);
   const steps: FenceTestStep[] = [];
-  const results: FenceCheckResult[] = [];
+  const results: DeviceCheckResult[] = [];
   for (const target of names) {
-    const own = [...new Set(fencePlan({ cib, target, devices }).flat(2))];
+    const query = { cib, target, devices, disabled: disabledDevices(cib.root), gateways: names };
+    const own = devicesToTest(query);
     const others = names.filter((name) => name !== target);
     if (own.length === 0) {
-      const detail = "no fence device can switch it";
-      results.push({ node: target, device: null, isProven: false, detail });
+      const detail = deviceGap(query).cause;
+      results.push({ node: target, device: null, gateway: null, isProven: false, detail });
     }
     // The check refuses SBD, whose disks belong to the running sbd daemon
-    for (const device of own.filter((one) => !isSbd(one))) {
+    for (const step of own.filter(({ device }) => !isSbd(device))) {
+      const { device } = step;
+      const allowed = gatewaysFor([device], others);
       const hosts = resources.filter(({ configId }) => configId === device.id);
-      const started = others.find((name) =>
+      const started = allowed.find((name) =>
         hosts.some(({ runningOn }) => runningOn.includes(name)),
       );
-      steps.push({ target, device, gateway: started ?? others[0] ?? target });
+      steps.push({ ...step, gateway: started ?? allowed[0] ?? target });
     }
   }
   // One node at a time, because many devices allow only one login
@@ -39,5 +55,5 @@ export async function testFenceDevices(
     const replies = await node.call("readPowerStates", { node: node.name, requests });
     results.push(...own.map((step, at) => judgeFenceTest(step, replies[at]!, true)));
   }
-  return results;
+  return withoutUncovered(results, { isComplete: true });
 }

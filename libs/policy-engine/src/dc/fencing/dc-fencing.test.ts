@@ -361,7 +361,7 @@ test.each([
 
 test("a device's own timeout extends the wait", () => {
   const devices = device("pdu", "pcmk_host_list=d pcmk_off_timeout=120s");
-  const script = "ask go begun +132000 go +1 go";
+  const script = "ask go begun +162000 go +1 go";
   expect(trace(script, { devices })).toBe(
     " | intent(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 unknown)",
   );

@@ -4,20 +4,30 @@
  * each one. A fencing that fails or has an unknown outcome is retried through another gateway after
  * a growing pause.
  */
-import type { Authority, BootId, NodeName, Time } from "@quorate/core";
+import {
+  type Authority,
+  type BootId,
+  DEVICE_DESCRIPTION_LEVEL,
+  type NodeName,
+  type Time,
+} from "@quorate/core";
 import {
   type FenceAction,
   type FenceReply,
-  disabledDevicesGap,
-  fenceDevices,
+  type GapQuery,
+  deviceGap,
   fencePlan,
+  needsReading,
 } from "@quorate/fencing-gateway";
 import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { disprovedDevices } from "../../state-queries/disproved-devices.ts";
+import { planQuery } from "../../state-queries/fence-planning.ts";
 import { orderedAction } from "../../state-queries/manual-fencing.ts";
+import { cancelRequest } from "./cancel-request.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
+import { lacksUnfencing } from "./implied-unfencing.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 import { sbdGap, withoutUnwatchedSbd } from "./sbd-fencing.ts";
 import { watchdogGap, withWatchdog } from "./watchdog-countdown.ts";
@@ -133,7 +143,7 @@ export class DcFencing {
     }
     for (const waiting of this.#waiting) {
       if (!this.#backoff.isOver(waiting.target, time.nowMs)) continue;
-      if (this.isFencing(waiting.target)) continue;
+      if (this.isFencing(waiting.target) || awaitsReading(context.replica, waiting)) continue;
       this.#waiting = this.#waiting.filter((other) => other !== waiting);
       const intent = this.#proposeIntent(context, waiting, time, transition);
       if (typeof intent === "string") {
@@ -153,6 +163,30 @@ export class DcFencing {
     for (const fencing of this.#fencings)
       effects.push(...fencing.operation.tick(context, this.#targetStatus(fencing), time));
     return { effects, completions };
+  }
+
+  /**
+   * Call when an administrator's confirmation that the target is off is committed. The machine may
+   * be started again at once, so no gateway may continue to fence it. All members are asked,
+   * because a gateway may still be executing the request of an earlier attempt or DC.
+   */
+  onConfirmed(
+    { target, by, requestId }: Extract<Command, { kind: "fenceConfirmed" }>,
+    { replica, authority }: DcFencingContext,
+    time: Time,
+  ): readonly DcEffect[] {
+    const bootId = replica.nodes.get(target)?.bootId ?? null;
+    const request = cancelRequest({ fenceId: requestId, target, bootId }, authority);
+    const own = this.#fencings.filter(({ operation }) => operation.intent.target === target);
+    this.#waiting = this.#waiting.filter((waiting) => waiting.target !== target);
+    return [
+      ...replica.view.members.map(({ node: gateway }): DcEffect => ({
+        kind: "fenceRequest",
+        gateway,
+        request,
+      })),
+      ...own.flatMap(({ operation }) => operation.cancel(by, time)),
+    ];
   }
 
   /**
@@ -214,14 +248,17 @@ export class DcFencing {
       ...disprovedDevices(replica, waiting.target),
       ...(context.distrusted?.(waiting.target) ?? []),
     ]);
-    const devices = fenceDevices(replica.cib.root).filter(({ id }) => !disproved.has(id));
-    const known = fencePlan({ cib: replica.cib, target: waiting.target, devices });
+    const query = planQuery(replica, waiting.target, context.members);
+    const devices = query.devices.filter(
+      (device) => !disproved.has(device.id) && !lacksUnfencing(replica, device, waiting.target),
+    );
+    const known = fencePlan({ ...query, devices });
     const usable = withoutUnwatchedSbd(known, replica, waiting);
     const plan = withWatchdog(usable, replica, { ...waiting, distrusted: disproved });
     const candidates = [...new Set(plan.flat(2))];
     if (candidates.length === 0)
       return disproved.size === 0
-        ? (sbdGap(known, replica, waiting) ?? noDeviceText(replica, waiting))
+        ? (sbdGap(known, replica, waiting) ?? noDeviceText(replica, waiting, query))
         : `${[...disproved].join(", ")} wrongly reported ${waiting.target} as off, and no other fence device covers it`;
     const busy = this.#fencings.map(({ operation }) => operation.gateway);
     const gateways = plan.map((level) =>
@@ -258,9 +295,23 @@ export class DcFencing {
   }
 }
 
-function noDeviceText(replica: Replica, waiting: Waiting): string {
-  return (
-    disabledDevicesGap(replica.cib, waiting.target) ??
-    `no fence device can switch ${waiting.target}${watchdogGap(replica, waiting)}`
-  );
+/**
+ * True if no node has reported yet on the metadata of a device's agent, as just after the device
+ * was added. Every member reports within the timeout of one request, even if it cannot read it.
+ */
+function awaitsReading(replica: Replica, { target }: Waiting): boolean {
+  if (replica.featureLevel < DEVICE_DESCRIPTION_LEVEL) return false;
+  const devices = fencePlan(planQuery(replica, target)).flat(2);
+  return devices.some((device) => needsReading(device) && device.context?.reading === undefined);
+}
+
+function noDeviceText(replica: Replica, waiting: Waiting, query: GapQuery): string {
+  const { target } = waiting;
+  const unready = fencePlan(query)
+    .flat(2)
+    .find((device) => lacksUnfencing(replica, device, target));
+  if (unready !== undefined)
+    return `${unready.id} has not unfenced ${target}, so it cannot be relied on to cut it off`;
+  const { cause, remedy } = deviceGap(query);
+  return `${cause}${watchdogGap(replica, waiting)}. ${remedy}`;
 }

@@ -14,18 +14,27 @@
  * No device is touched before the intent is committed. A timeout counts as `unknown`, never as
  * `succeeded`.
  */
-import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
+import {
+  type Authority,
+  type BootId,
+  DEVICE_DESCRIPTION_LEVEL,
+  type MonotonicMs,
+  type NodeName,
+  type Time,
+} from "@quorate/core";
 import {
   type FenceAction,
   type FenceDevice,
   type FenceLevel,
   type FenceReply,
   type FenceRequest,
+  describeDevice,
   isSbd,
-  readActionOptions,
+  mayRestorePower,
+  provesBootEnded,
   requestTimes,
 } from "@quorate/fencing-gateway";
-import type { Replica } from "@quorate/replica";
+import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-sequence.ts";
 import type { GatewaySelection } from "./gateway-selection.ts";
@@ -71,6 +80,8 @@ export interface FenceIntent {
 /** The state of a fencing whose intent has been committed. */
 interface Committed {
   readonly targetBootId: BootId | null;
+  /** False if the cluster's feature level has no record of isolations. */
+  readonly recordsIsolation: boolean;
   /**
    * The watchdog countdown, which starts when the fence intent is committed and runs while the
    * devices are tried.
@@ -95,6 +106,7 @@ type State =
   | { readonly kind: "awaitingSbd"; readonly committed: Committed; readonly sent: StepResult }
   | { readonly kind: "committingResult" };
 
+type FenceEnded = Extract<Command, { kind: "fenceEnded" }>;
 type Outcome = "succeeded" | "failed" | "unknown";
 
 interface StepResult {
@@ -156,7 +168,8 @@ export class FenceOperation {
     const targetBootId = replica.nodes.get(this.intent.target)?.bootId ?? null;
     const watchdog = new WatchdogCountdown(replica, this.intent);
     const sbd = new SbdFencing(replica, this.intent);
-    return this.#send({ authority, targetBootId, watchdog, sbd }, time);
+    const recordsIsolation = replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL;
+    return this.#send({ authority, targetBootId, recordsIsolation, watchdog, sbd }, time);
   }
 
   onReply(
@@ -217,6 +230,16 @@ export class FenceOperation {
     return [this.#endAfterReboot(time)];
   }
 
+  /**
+   * Ends this fencing, because an administrator has confirmed that the target is off. A fence
+   * intent that is still being committed is ahead of the result in the log.
+   */
+  cancel(by: string, time: Time): readonly DcEffect[] {
+    if (this.#state.kind === "committingResult") return [];
+    this.#details.push(`cancelled: ${by} confirmed that ${this.intent.target} is off`);
+    return [this.#end("unknown", null, time)];
+  }
+
   get #part(): readonly FenceDevice[] {
     return this.level[this.#position.part]!;
   }
@@ -262,8 +285,7 @@ export class FenceOperation {
     if (outcome === "succeeded") {
       if (device !== null && this.#position.step === "switch") this.#devices.push(device);
       next = nextInLevel(this.#position, this.level, action);
-      const devices = this.#devices.length === 0 ? null : this.#devices.join(",");
-      if (next === null) return [...this.#powerOn(committed), this.#end(outcome, devices, time)];
+      if (next === null) return [...this.#powerOn(committed), this.#succeed(committed, time)];
     } else {
       this.#selection.failed(this.intent.target, this.#part, this.gateway);
       this.#devices = [];
@@ -297,7 +319,9 @@ export class FenceOperation {
     const switchAction = level.length > 1 && intent.action === "reboot" ? "off" : intent.action;
     const action = this.#position.step === "verify" ? "status" : switchAction;
     const devices = committed.sbd.forRequest(this.#part);
-    const order = { action, fenceId: this.#requestId, devices } as const;
+    const isCondition = devices.every((one) => describeDevice(one).effect === "tests-condition");
+    const marks = isCondition && level.length > 1 ? { isCondition } : {};
+    const order = { action, fenceId: this.#requestId, devices, ...marks } as const;
     const effect = this.#request(committed, this.gateway, order);
     const deadlineMs = nowMs + effect.request.timeoutMs + REPLY_SLACK_MS;
     this.#state = { kind: "awaitingGateway", committed, deadlineMs };
@@ -311,13 +335,10 @@ export class FenceOperation {
   #powerOn(committed: Committed): readonly DcEffect[] {
     const { level, intent } = this;
     if (intent.action !== "reboot" || level.length === 1) return [];
-    // A device whose reboot action is "off" stays off until the node is unfenced
-    const powersOn = (device: FenceDevice): boolean =>
-      readActionOptions(device, "reboot").name !== "off";
     const gateways = this.#gateways[this.#position.level]!;
     return level
       .map((devices, part) => ({ devices, gateway: gateways[part]! }))
-      .filter(({ devices }) => devices.every(powersOn))
+      .filter(({ devices }) => devices.every(mayRestorePower))
       .map(({ devices, gateway }, part) => {
         const fenceId = `${intent.fenceId}/on/${part}`;
         return this.#request(committed, gateway, { action: "on", fenceId, devices });
@@ -327,7 +348,7 @@ export class FenceOperation {
   #request(
     { authority, targetBootId }: Committed,
     gateway: NodeName,
-    order: Pick<FenceRequest, "action" | "fenceId" | "devices">,
+    order: Pick<FenceRequest, "action" | "fenceId" | "devices" | "isCondition">,
   ): Extract<DcEffect, { kind: "fenceRequest" }> {
     const { target, deviceTimeoutMs } = this.intent;
     const times = requestTimes(order.devices, { action: order.action, target, deviceTimeoutMs });
@@ -340,13 +361,22 @@ export class FenceOperation {
     return this.#end(this.#failure, null, time);
   }
 
-  #end(outcome: Outcome, device: string | null, { wallMs: atMs }: Time): DcEffect {
+  #succeed({ recordsIsolation }: Committed, time: Time): DcEffect {
+    const ids = this.#devices;
+    const used = this.level.flat().filter(({ id }) => ids.length === 0 || ids.includes(id));
+    const isIsolated = recordsIsolation && !used.some(provesBootEnded);
+    const ended = this.#ended("succeeded", ids.length === 0 ? null : ids.join(","), time);
+    return { kind: "propose", command: isIsolated ? { ...ended, isIsolated } : ended };
+  }
+
+  #end(outcome: Exclude<Outcome, "succeeded">, device: string | null, time: Time): DcEffect {
+    return { kind: "propose", command: this.#ended(outcome, device, time) };
+  }
+
+  #ended(outcome: Outcome, device: string | null, { wallMs: atMs }: Time): FenceEnded {
     this.#state = { kind: "committingResult" };
     const { fenceId } = this.intent;
     const detail = this.#details.join(" + ");
-    return {
-      kind: "propose",
-      command: { kind: "fenceEnded", atMs, fenceId, outcome, device, detail },
-    };
+    return { kind: "fenceEnded", atMs, fenceId, outcome, device, detail };
   }
 }

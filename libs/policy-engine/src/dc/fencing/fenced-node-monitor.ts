@@ -2,11 +2,12 @@
  * Detects a node that keeps running after it was confirmed off, which means that its fence device
  * controls another machine (decision D5). Heartbeats sent just before the power-off may be reported
  * late, so a node counts as running only if the fenced boot keeps sending heartbeats for
- * `STILL_RUNNING_MS`.
+ * `STILL_RUNNING_MS`. A node that was only isolated is expected to keep running.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent } from "@quorate/replica";
+import { isIsolated } from "../../state-queries/isolated-nodes.ts";
 
 const STILL_RUNNING_MS = 3_000;
 
@@ -30,7 +31,8 @@ export class FencedNodeMonitor {
         bootId !== null &&
         hasFenceIntent(replica, { node, bootId }) &&
         state === "alive" &&
-        Number.isFinite(heartbeatAtMs);
+        Number.isFinite(heartbeatAtMs) &&
+        !isIsolated(replica, node);
       if (!isRunning) {
         this.#firstHeartbeatMs.delete(node);
         this.#contradicted.delete(node);

@@ -1,10 +1,10 @@
 /**
  * Chooses the node whose fencing-gateway drives a device. Not every node can reach every device, so
  * each request is routed separately: to a node where the device is started, else to a node where
- * the device may run, else to any member.
+ * the device may run, else to any member that is not banned from it.
  */
 import type { BootId, NodeName } from "@quorate/core";
-import { type FenceDevice, nodesAllowedFor } from "@quorate/fencing-gateway";
+import { type FenceDevice, gatewaysFor, nodesAllowedFor } from "@quorate/fencing-gateway";
 import { type FenceRecord, type Replica, isStartedOn } from "@quorate/replica";
 
 export interface GatewayQuery {
@@ -40,9 +40,9 @@ export class GatewaySelection {
    */
   readonly #inherited = new Map<NodeName, { bootId: BootId | null; gateway: NodeName }>();
 
-  /** Returns the gateway to use, or null if the target is the only member left. */
+  /** Returns the gateway to use, or null if no member but the target may run the devices. */
   choose({ replica, target, devices, node, members, busy }: GatewayQuery): NodeName | null {
-    const able = members.filter((member) => member !== target);
+    const able = gatewaysFor(devices, members).filter((member) => member !== target);
     const ready = able.filter((one) => devices.some(({ id }) => isStartedOn(replica, id, one)));
     const nearest = [...(ready.includes(node) ? [node] : []), ...ready];
     const free = nearest.filter((member) => !busy.includes(member));

@@ -9,13 +9,15 @@ import {
   type FenceReply,
   type FenceRequest,
   canConfirm,
-  fenceDevices,
+  describeDevice,
   fencePlan,
   isFencingEnabled,
+  narrowLevels,
 } from "@quorate/fencing-gateway";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Replica } from "@quorate/replica";
 import type { Suspect } from "../../liveness/pause-allowances.ts";
+import { planQuery } from "../../state-queries/fence-planning.ts";
 import { probeRequest } from "./gateway-probes.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
 
@@ -163,8 +165,9 @@ export class PowerChecks {
   #newWatch({ node, episode }: Suspect): Watch {
     const { cib } = this.#replica;
     if (!isFencingEnabled(cib.root)) return { episode, levels: [] };
-    const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });
-    const levels = plan
+    const cutsPower = (device: FenceDevice): boolean =>
+      describeDevice(device).effect === "ends-boot";
+    const levels = narrowLevels(fencePlan(planQuery(this.#replica, node)), cutsPower)
       .map((level) => level.map((part) => newSupply(node, part.filter(canConfirm))))
       .filter((level) => level.every(({ devices }) => devices.length > 0));
     return { episode, levels };

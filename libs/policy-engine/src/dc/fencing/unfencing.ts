@@ -2,10 +2,10 @@
  * Drives unfencing on the DC. Devices that cut off something other than power, such as a SCSI
  * reservation or a switch port, must readmit a node with `on` before resources that require
  * unfencing start there. The scheduler decides when to unfence and with which devices, and each
- * device must confirm.
+ * device must confirm. implied-unfencing.ts adds the devices that the scheduler does not know of.
  *
- * The request goes to the target's own fencing-gateway, because such a device may register the
- * machine on which its agent runs. As in Pacemaker, the result is stored in transient attributes,
+ * The request goes to the target's own fencing-gateway if the device may register the machine on
+ * which its agent runs. As in Pacemaker, the result is stored in transient attributes,
  * which are cleared when the node is fenced or reboots. A late `on` is harmless: dependent
  * resources do not start until the `on` is confirmed, and a fenced boot is never readmitted.
  */
@@ -14,15 +14,19 @@ import {
   type FenceLevel,
   type FenceReply,
   type FenceRequest,
-  devicesFor,
-  fenceDevices,
-  hasDynamicHosts,
+  type FenceDevice,
+  describeDevice,
+  gatewaysFor,
+  isSwitch,
+  mayFence,
   requestTimes,
 } from "@quorate/fencing-gateway";
 import type { Action } from "@quorate/transition";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
 import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
+import { devicesInEffect } from "../../state-queries/fence-planning.ts";
+import { UNFENCED_DEVICES, UNFENCED_DEVICES_META } from "./implied-unfencing.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 
 const PAUSE_MAX_MS = 10_000;
@@ -62,6 +66,8 @@ interface RunningOrder extends Order {
   readonly devices: FenceLevel;
   /** The index in `devices` of the current request. */
   at: number;
+  /** The node that serves the current request. */
+  gateway: NodeName;
   deadlineMs: MonotonicMs;
   /**
    * Request ids of the attribute changes awaiting commit. Null until all devices have confirmed.
@@ -122,7 +128,9 @@ export class Unfencing {
         this.#forget(running);
         steps.push({ effects: [], completions: [failureOf(running, `${target} is gone`)] });
       } else if (notes === null && time.nowMs > deadlineMs) {
-        steps.push(this.#fail(running, `no answer from the fencing-gateway on ${target}`, time));
+        steps.push(
+          this.#fail(running, `no answer from the fencing-gateway on ${running.gateway}`, time),
+        );
       }
     }
     for (const order of this.#orders) {
@@ -138,7 +146,9 @@ export class Unfencing {
   onReply(reply: FenceReply, context: UnfencingContext, time: Time): Step {
     const running = this.#running.find((one) => requestId(one) === reply.fenceId);
     if (running === undefined || running.notes !== null) return NOTHING;
-    if (reply.outcome !== "succeeded") return this.#fail(running, reply.detail, time);
+    const isNeedless = isImplied(running) && reply.isNotCovered === true;
+    if (reply.outcome !== "succeeded" && !isNeedless)
+      return this.#fail(running, reply.detail, time);
     running.at += 1;
     if (running.at < running.devices.length) return this.#ask(running, context, time);
     return this.#record(running, time);
@@ -160,16 +170,18 @@ export class Unfencing {
     const devices = devicesOf(order, context.replica);
     this.#counter += 1;
     const id = `${context.name}/on/${this.#counter}/${target}/${time.wallMs}`;
-    const rest = { id, devices, at: 0, deadlineMs: 0, notes: null } as const;
+    const rest = { id, devices, at: 0, gateway: target, deadlineMs: 0, notes: null } as const;
     const running: RunningOrder = { ...order, ...rest };
     this.#running.push(running);
     if (devices.length > 0) return this.#ask(running, context, time);
     return this.#fail(running, `no fence device can unfence ${target}`, time);
   }
 
-  #ask(running: RunningOrder, { authority }: UnfencingContext, time: Time): Step {
+  #ask(running: RunningOrder, { authority, members }: UnfencingContext, time: Time): Step {
     const { target, bootId, deviceTimeoutMs, at } = running;
     const devices = running.devices[at]!;
+    const gateways = unfencingGateways(devices, target, members);
+    running.gateway = gateways[this.#backoff.count(target) % gateways.length]!;
     const times = requestTimes(devices, { action: "on", target, deviceTimeoutMs });
     running.deadlineMs = time.nowMs + times.timeoutMs + REPLY_SLACK_MS;
     const request: FenceRequest = {
@@ -181,7 +193,8 @@ export class Unfencing {
       devices,
       ...times,
     };
-    return { effects: [{ kind: "fenceRequest", gateway: target, request }], completions: [] };
+    const { gateway } = running;
+    return { effects: [{ kind: "fenceRequest", gateway, request }], completions: [] };
   }
 
   /**
@@ -190,7 +203,8 @@ export class Unfencing {
    */
   #record(running: RunningOrder, { wallMs: atMs }: Time): Step {
     const { id, target, digests, devices } = running;
-    const values = { ...digests, "#node-unfenced": String(Math.floor(atMs / 1_000)) };
+    const since = { "#node-unfenced": String(Math.floor(atMs / 1_000)) };
+    const values = isImplied(running) ? digests : { ...digests, ...since };
     const changes = Object.entries(values).map(
       ([attribute, value]): Command & { kind: "attribute" } => {
         const change = `${id}/${attribute}`;
@@ -228,7 +242,29 @@ export class Unfencing {
 }
 
 /** Maps each node attribute to the scheduler's meta attribute that supplies its value. */
-const DIGESTS = { "#digests-all": "digests_all", "#digests-secure": "digests_secure" } as const;
+const DIGESTS = {
+  "#digests-all": "digests_all",
+  "#digests-secure": "digests_secure",
+  [UNFENCED_DEVICES]: UNFENCED_DEVICES_META,
+} as const;
+
+/** True for an unfencing that the scheduler did not plan, and whose result it must not see. */
+function isImplied({ digests }: Order): boolean {
+  return UNFENCED_DEVICES in digests;
+}
+
+/** Returns the nodes that may unfence the target, in the order in which to try them. */
+function unfencingGateways(
+  devices: readonly FenceDevice[],
+  target: NodeName,
+  members: readonly NodeName[],
+): readonly NodeName[] {
+  const isRemote = devices
+    .map(describeDevice)
+    .every(({ needsUnfencing, unfencesOnTarget }) => needsUnfencing && !unfencesOnTarget);
+  const allowed = isRemote ? gatewaysFor(devices, [...new Set([target, ...members])]) : [];
+  return allowed.length > 0 ? allowed : [target];
+}
 
 function digestsOf(meta: Action["meta"]): Readonly<Record<string, string>> {
   const known = Object.entries(DIGESTS).flatMap(([name, key]) => {
@@ -242,11 +278,12 @@ function digestsOf(meta: Action["meta"]): Readonly<Record<string, string>> {
  * Returns the unfencing devices that the scheduler listed (as `id:agent:digest,`) and that cover
  * the node. If the scheduler listed no devices, any device that covers the node is enough.
  */
-function devicesOf({ target, digests }: Order, { cib }: Replica): FenceLevel {
-  const able = fenceDevices(cib.root).filter(
-    (device) => hasDynamicHosts(device) || devicesFor(target, [device]).length > 0,
+function devicesOf({ target, digests }: Order, replica: Replica): FenceLevel {
+  const able = devicesInEffect(replica).filter(
+    (device) => mayFence(device, target) && isSwitch(device),
   );
-  const listed = (digests["#digests-all"] ?? "").split(",").filter((entry) => entry !== "");
+  const text = digests[UNFENCED_DEVICES] ?? digests["#digests-all"] ?? "";
+  const listed = text.split(",").filter((entry) => entry !== "");
   if (listed.length === 0) return able.length === 0 ? [] : [able];
   const ids = new Set(listed.map((entry) => entry.replace(/(?::\d+)?:[^:]*:[^:]*$/, "")));
   return able.filter(({ id }) => ids.has(id)).map((device) => [device]);

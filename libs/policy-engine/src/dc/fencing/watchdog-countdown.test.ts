@@ -155,12 +155,12 @@ test.each<{ name: string; given: Given; want: RegExp }>([
   {
     name: "a notice from another boot",
     given: { notice: "20000ms/d0" },
-    want: /switch d; d has not announced a watchdog/,
+    want: /fence d; d has not announced a watchdog/,
   },
   {
     name: "no notice",
     given: { notice: "" },
-    want: /switch d; d has not announced a watchdog since it last booted/,
+    want: /fence d; d has not announced a watchdog since it last booted/,
   },
   {
     name: "too short a timeout",
@@ -170,7 +170,7 @@ test.each<{ name: string; given: Given; want: RegExp }>([
   {
     name: "watchdog fencing is disabled",
     given: { option: "0" },
-    want: /^no fence device can switch d$/,
+    want: /^no fence device can fence d\. Add/,
   },
 ])("the watchdog is not relied on: $name", ({ given, want }) => {
   expect(trace("ask +100000", given).split(" | ")[0]).toMatch(want);

@@ -22,6 +22,7 @@ import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { withoutFailedLeaving } from "../../state-queries/leave-request.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
+import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
 import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
@@ -170,7 +171,7 @@ export class TransitionController {
     this.#ended = [];
     this.#asked = false;
     const open = [...this.#leftover, ...ended];
-    const planned = withoutNeedlessFencing(decision.graph, replica);
+    const planned = withImpliedUnfencing(withoutNeedlessFencing(decision.graph, replica), replica);
     const possible = restrict?.(planned) ?? { graph: planned, held: [] };
     const fitted = reconcile(possible.graph, open, replica);
     const parts = { ...fitted, held: new Set([...fitted.held, ...possible.held]) };
@@ -336,6 +337,15 @@ export class TransitionController {
 
   onFenceStarted(fenceId: string, context: RunContext, time: Time): void {
     const effects = this.#fencing.onFenceStarted(fenceId, this.#context(context), time);
+    for (const effect of effects) this.#options.ports.emit(effect);
+  }
+
+  onFenceConfirmed(
+    command: Extract<Command, { kind: "fenceConfirmed" }>,
+    context: RunContext,
+    time: Time,
+  ): void {
+    const effects = this.#fencing.onConfirmed(command, this.#context(context), time);
     for (const effect of effects) this.#options.ports.emit(effect);
   }
 

@@ -1,0 +1,14 @@
+/** The request that ends a gateway's attempts to fence one boot of a node. */
+import type { Authority } from "@quorate/core";
+import type { FenceRequest } from "@quorate/fencing-gateway";
+import type { FenceRecord } from "@quorate/replica";
+import { probeRequest } from "./gateway-probes.ts";
+
+/** Gateways of earlier releases take this request for a probe, and continue. */
+export function cancelRequest(
+  { fenceId, target, bootId }: Pick<FenceRecord, "fenceId" | "target" | "bootId">,
+  authority: Authority,
+): FenceRequest {
+  const probe = probeRequest(`${fenceId}/cancel`, authority);
+  return { ...probe, target, targetBootId: bootId, isCancellation: true };
+}

@@ -1,0 +1,51 @@
+/** `quorate upgrade finish`: raises the feature level, unless a node would lose its fencing. */
+import { DEVICE_DESCRIPTION_LEVEL, FEATURE_LEVEL, QuorateError } from "@quorate/core";
+import { type AgentReadings, mergeReadings } from "@quorate/fencing-gateway";
+import {
+  agentsToRead,
+  fencingLostByUpgrade,
+  metadataRequest,
+  readingOf,
+} from "@quorate/policy-engine";
+import type { FinishUpgradeRequestProto } from "@quorate/wire";
+import type { FenceTestParts, RecordingParts } from "./fence-test-call.ts";
+
+export function finishUpgradeCall(
+  parts: Omit<RecordingParts, "log">,
+): (request: FinishUpgradeRequestProto) => Promise<{ readonly featureLevel: number }> {
+  const { engine, requests, clock } = parts;
+  return async ({ by }) => {
+    if (engine.replica.featureLevel < DEVICE_DESCRIPTION_LEVEL) await checkFencing(parts);
+    await requests.submit((requestId) => ({
+      kind: "featureLevel",
+      atMs: clock.wallMs(),
+      requestId,
+      level: FEATURE_LEVEL,
+      by,
+    }));
+    return { featureLevel: engine.replica.featureLevel };
+  };
+}
+
+async function checkFencing(parts: FenceTestParts): Promise<void> {
+  const readings = await readAgents(parts);
+  const losses = fencingLostByUpgrade(parts.engine.replica, readings);
+  if (losses.length === 0) return;
+  const message = [
+    "the upgrade was not finished, because a node would lose its fencing:",
+    ...losses,
+  ];
+  throw new QuorateError("QUORATE_UNSAFE", message.join("\n"));
+}
+
+/** Returns the readings that the members will publish once the level is raised. */
+async function readAgents({ engine, askGateway, newId }: FenceTestParts): Promise<AgentReadings> {
+  const { cib, view } = engine.replica;
+  const asked = view.members.flatMap(({ node }) =>
+    agentsToRead(cib).map(async (agent) => {
+      const reply = await askGateway(node, metadataRequest(agent, newId()));
+      return new Map([[agent, readingOf(reply)]]);
+    }),
+  );
+  return mergeReadings(await Promise.all(asked));
+}
