@@ -11,13 +11,17 @@ const run = promisify(execFile);
  * own, shorter timeout for a hung network.
  */
 const STEP_MS = 600_000;
+const OUTPUT_BYTES_MAX = 64 * 1_048_576;
 /** Makes apt fail quickly when there is no network. */
 const BOUNDS = ["-o", "Acquire::http::Timeout=20", "-o", "Acquire::Retries=1"];
 const MIRROR = "http://deb.debian.org/debian";
 const KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
 export interface Unpacking {
-  /** Also unpacks the dependencies that are not installed on this machine. */
+  /**
+   * Also unpacks the dependencies that are not installed on this machine, and those that are built
+   * from the same source as the package.
+   */
   readonly withDependencies?: boolean;
   /** The code name of the Debian release to download from. Default: this machine's apt sources. */
   readonly suite?: string;
@@ -46,7 +50,9 @@ export async function unpackDebianPackage(
     return (await run("apt-get", [...BOUNDS, ...args], options)).stdout;
   };
   const download = async (...lists: readonly string[]): Promise<void> => {
-    const needed = withDependencies ? await missingPackages(apt, lists, name) : [];
+    const needed = withDependencies
+      ? [...(await missingPackages(apt, lists, name)), ...(await installedSiblings(lists, name))]
+      : [];
     await apt(...lists, "download", ...new Set([name, ...needed]));
   };
   const ownState = [
@@ -104,6 +110,30 @@ async function missingPackages(
 ): Promise<readonly string[]> {
   const plan = await apt(...lists, "--simulate", "--no-install-recommends", "install", name);
   return [...plan.matchAll(/^Inst (\S+)/gm)].map(([, needed = ""]) => needed);
+}
+
+/**
+ * Returns the installed dependencies of `name` that are built from the same source. Tests expect
+ * their files in the unpacked tree, such as the schemas beside Pacemaker's tools, whether or not the
+ * machine has that software installed.
+ */
+async function installedSiblings(
+  lists: readonly string[],
+  name: string,
+): Promise<readonly string[]> {
+  const output = async (command: string, ...args: readonly string[]): Promise<string> =>
+    (await run(command, args, { timeout: STEP_MS, maxBuffer: OUTPUT_BYTES_MAX })).stdout;
+  const record = await output("apt-cache", ...lists, "show", "--no-all-versions", name);
+  const source = /^Source: (\S+)/m.exec(record)?.[1] ?? name;
+  const format = "${db:Status-Status} ${source:Package} ${Package}\n";
+  const siblings = (await output("dpkg-query", "--show", "--showformat", format))
+    .split("\n")
+    .filter((line) => line.startsWith(`installed ${source} `))
+    .map((line) => line.split(" ")[2]!);
+  if (siblings.length === 0) return [];
+  const tree = await output("apt-cache", ...lists, "depends", "--recurse", "--important", name);
+  const dependencies = new Set(tree.split("\n"));
+  return siblings.filter((sibling) => dependencies.has(sibling));
 }
 
 function isTaken(error: unknown): boolean {

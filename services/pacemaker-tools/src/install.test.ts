@@ -6,6 +6,7 @@ import {
   mkdtempSync,
   readdirSync,
   readlinkSync,
+  realpathSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
@@ -33,12 +34,17 @@ interface Run {
   readonly errors: string;
 }
 
-/**
- * Runs install.sh. In PATH, the directory of a fake Pacemaker installation comes before the
- * directory in which the script creates its symlinks.
- */
+/** The script looks for Pacemaker's tools in these directories, in addition to PATH. */
+const SYSTEM = ["/usr/sbin", "/usr/bin"];
+
+/** Runs install.sh. The directory of the links is not in PATH, so they can hide no tool. */
 function install(...args: string[]): Promise<Run> {
-  const PATH = `${peers}:${links}:${process.env["PATH"]}`;
+  return installWith([], args);
+}
+
+/** Runs install.sh with `folders` at the start of PATH. */
+function installWith(folders: readonly string[], args: readonly string[]): Promise<Run> {
+  const PATH = [...folders, ...SYSTEM].join(":");
   return new Promise((resolve) => {
     execFile(SCRIPT, args, { env: { PATH }, timeout: 30_000 }, (error, _, errors) => {
       resolve({ code: error === null ? 0 : Number(error.code), errors });
@@ -64,10 +70,20 @@ test("links every tool, is idempotent, and removes the links with --remove", asy
   expect(readdirSync(links)).toStrictEqual([]);
 });
 
+test("in a directory of PATH, links exactly the tools that this machine lacks", async () => {
+  const isOurs = (path: string): boolean => realpathSync(path).startsWith(`${PROJECT}/`);
+  const lacking = names.filter((name) =>
+    SYSTEM.map((folder) => join(folder, name)).every((path) => !existsSync(path) || isOurs(path)),
+  );
+  const { code } = await installWith([links], [links]);
+  expect(readdirSync(links).sort()).toStrictEqual(lacking);
+  expect(code).toBe(lacking.length === names.length ? 0 : 1);
+});
+
 test("tools of an installed Pacemaker are neither overwritten nor hidden", async () => {
   writeFileSync(join(links, "crm_mon"), "theirs");
   writeFileSync(join(peers, "cibadmin"), "theirs");
-  const { code, errors } = await install(links);
+  const { code, errors } = await installWith([peers, links], [links]);
   expect(code).toBe(1);
   expect(errors).toContain(`${join(links, "crm_mon")}: left alone`);
   expect(errors).toContain(`it would hide ${join(peers, "cibadmin")}`);
