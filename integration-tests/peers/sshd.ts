@@ -9,6 +9,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 const READY_MS = 20_000;
 const RUN = "/run/sshd";
 const USERS = "/etc/passwd";
+const LOGIN_NAME = "quorate-test";
+const NO_LOGIN = /\/(?:nologin|false|true)$/;
 
 export interface Sshd {
   readonly user: string;
@@ -62,13 +64,13 @@ export async function startSshd(options: {
   const isRoot = process.getuid?.() === 0;
   if (isRoot && !ownUsers) mkdirSync(RUN, { recursive: true });
   const asRoot = (): readonly string[] => (ownUsers ? withOwnUsers(dir, server) : server);
-  const [first = "", ...args] = isRoot ? asRoot() : withTtyGroup(server);
+  const [first = "", ...args] = isRoot ? asRoot() : withLoginAccount(dir, server);
   const child = spawn(first, args, { stdio: ["ignore", "ignore", "pipe"] });
   await isReady(child, port);
   const printed = execFileSync(keygen, ["-l", "-f", `${hostKey}.pub`], { encoding: "utf8" });
   readFileSync(userKey);
   return {
-    user: userInfo().username,
+    user: isServiceAccount() ? LOGIN_NAME : userInfo().username,
     keyFile: userKey,
     hostKey: printed.split(" ")[1] ?? "",
     async close() {
@@ -115,15 +117,32 @@ function withOwnUsers(dir: string, server: readonly string[]): readonly string[]
   return ["unshare", "--mount", "sh", "-c", script.join(" && "), "sh", ...server];
 }
 
+/** True if an ordinary user runs the tests who cannot log in, such as `nobody`. */
+function isServiceAccount(): boolean {
+  const { uid, shell } = userInfo();
+  return uid !== 0 && NO_LOGIN.test(shell ?? "");
+}
+
 /**
- * Wraps the server command so that sshd can assign terminals to the group `tty` without root. Most
- * systems mount `/dev/pts` so that terminals have that group already. On other systems, a user
- * namespace makes the user's own group appear as `tty`.
+ * Wraps the server command so that an ordinary user can log in. Where the machine lacks one of two
+ * things, user namespaces provide it:
+ * - An account that is not locked and has a shell. A service account gets `LOGIN_NAME` as a second
+ *   name, in a private /etc/passwd.
+ * - Terminals of the group `tty`. Most systems mount `/dev/pts` so that they have that group
+ *   already. On other systems, the user's own group is made to appear as `tty`.
  */
-function withTtyGroup(server: readonly string[]): readonly string[] {
+function withLoginAccount(dir: string, server: readonly string[]): readonly string[] {
+  const { uid, gid } = userInfo();
   const mounts = readFileSync("/proc/self/mounts", "utf8").match(/^\S+ \/dev\/pts .*$/gm);
-  if (mounts?.at(-1)?.includes("gid=") !== false) return server;
-  return ["unshare", `--map-user=${userInfo().uid}`, "--map-group=tty", ...server];
+  const hasTtyGroup = mounts?.at(-1)?.includes("gid=") !== false;
+  const group = hasTtyGroup ? gid : "tty";
+  const asUser = ["unshare", `--map-user=${uid}`, `--map-group=${group}`, ...server];
+  if (!isServiceAccount()) return hasTtyGroup ? server : asUser;
+  const users = join(dir, "passwd");
+  const account = `${LOGIN_NAME}:x:${uid}:${gid}::${dir}:/bin/sh\n`;
+  writeFileSync(users, account + readFileSync(USERS, "utf8"));
+  const script = `mount --bind ${users} ${USERS} && exec "$@"`;
+  return ["unshare", "--map-root-user", "--mount", "sh", "-c", script, "sh", ...asUser];
 }
 
 async function isReady(child: ChildProcess, port: number): Promise<void> {
