@@ -114,8 +114,8 @@ async function missingPackages(
 
 /**
  * Returns the installed dependencies of `name` that are built from the same source. Tests expect
- * their files in the unpacked tree, such as the schemas beside Pacemaker's tools, whether or not the
- * machine has that software installed.
+ * their files in the unpacked tree, such as the schemas beside Pacemaker's tools, whether or not
+ * the machine has that software installed.
  */
 async function installedSiblings(
   lists: readonly string[],

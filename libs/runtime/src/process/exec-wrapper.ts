@@ -87,7 +87,7 @@ function hasOwnProc(): boolean {
   }
 }
 
-/** Opens the wrapper's pipes for stdin, stdout and stderr. Returns null unless all can be opened. */
+/** Opens the wrapper's pipes for stdin, stdout and stderr. Returns null if any of them fails. */
 function openPipes(pid: number, descriptors: readonly string[]): number[] | null {
   const opened: number[] = [];
   try {

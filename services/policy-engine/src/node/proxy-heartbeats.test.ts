@@ -1,12 +1,12 @@
 /**
  * Runs three real membership processes and a nats-server. The test process sends proxy heartbeats
- * on behalf of n1. No node may suspect n1 while n1's membership process hangs or restarts.
+ * on behalf of n1. No node may suspect n1 while n1's membership process hangs or restarts. Peers
+ * tolerate that for a fixed time only, so all processes share a clock that the test advances.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { EngineInput } from "@quorate/policy-engine";
 import type { MembershipReport } from "@quorate/membership";
 import {
@@ -17,14 +17,14 @@ import {
   followStream,
   loadConfig,
   silentLogger,
-  systemClock,
+  socketAnswers,
 } from "@quorate/runtime";
 import {
   MembershipServiceClient,
   type WatchResponseProto,
   membershipReportFromProto,
 } from "@quorate/wire";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
 import {
   type NatsServerHandle,
@@ -32,19 +32,24 @@ import {
   startNatsServer,
 } from "../../../../integration-tests/peers/nats-server.ts";
 import { programFile } from "../../../../integration-tests/peers/program-file.ts";
+import {
+  type SteppedClock,
+  createSteppedClock,
+} from "../../../../integration-tests/peers/stepped-clock.ts";
 import { createLocalServices } from "./local-services.ts";
 import { startProxyHeartbeats } from "./proxy-heartbeats.ts";
 
 const KEY = "0123456789abcdef0123456789abcdef";
 const NAMES = ["n1", "n2", "n3"];
-/**
- * The dead time is far above the default, so that a process that waits for a CPU is not suspected.
- */
-const DEAD_MS = 3_000;
+const DEAD_MS = 1_500;
+/** Longer than the dead time, and shorter than the 5 s for which peers accept proxy heartbeats. */
+const OUTAGE_MS = 3_000;
 const WITHIN_MS = 60_000;
+const REAL_TIME = { timeout: 240_000 };
 const MAIN = programFile(join(import.meta.dirname, "../../../membership/src/main.ts"));
 
 let root: string;
+let clock: SteppedClock;
 let nats: NatsServerHandle;
 let bus: Bus;
 let nodes: Node[];
@@ -54,12 +59,15 @@ class Node {
   readonly name: string;
   readonly configFile: string;
   readonly reports: MembershipReport[] = [];
+  readonly #socket: string;
   #child: ChildProcess | null = null;
+  #isStopped = false;
 
   constructor(name: string, ports: { readonly udp: number; readonly nats: number }) {
     const dir = join(root, name);
     this.name = name;
     this.configFile = join(dir, "quorate.yaml");
+    this.#socket = join(dir, "run", "membership.sock");
     const store = join(dir, "data", "policy-engine");
     for (const folder of [store, join(dir, "run")]) mkdirSync(folder, { recursive: true });
     // No policy-engine runs here, so the test writes the list of voters
@@ -81,7 +89,7 @@ class Node {
       membership: { deadTimeMs: DEAD_MS, links: [{ name: "udp:lan", port: ports.udp, addresses }] },
     };
     writeFileSync(this.configFile, JSON.stringify(config));
-    const client = createRpcClient(MembershipServiceClient, `unix:${dir}/run/membership.sock`);
+    const client = createRpcClient(MembershipServiceClient, `unix:${this.#socket}`);
     const watch = followStream<WatchResponseProto>({
       open: () => client.watch({ signIntervalMs: 0, part: 0 }),
       onMessage: ({ report }) => void this.reports.push(membershipReportFromProto(report)),
@@ -98,22 +106,31 @@ class Node {
     return this.reports.at(-1);
   }
 
-  launch(): void {
+  /** Empty while the process is stopped or has ended. */
+  get running(): ChildProcess[] {
+    return this.#child === null || this.#isStopped ? [] : [this.#child];
+  }
+
+  /** Resolves when the service has started. The clock stands still meanwhile. */
+  async launch(): Promise<void> {
     const args = ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", MAIN];
     const env = {
       PATH: process.env["PATH"],
       NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
       QUORATE_CONFIG: this.configFile,
     };
-    this.#child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "inherit"] });
+    this.#child = clock.spawnNode(args, env);
+    await vi.waitUntil(() => socketAnswers(this.#socket), REAL_TIME);
   }
 
   signal(signal: NodeJS.Signals): void {
+    this.#isStopped = signal === "SIGSTOP";
     this.#child?.kill(signal);
   }
 
   async end(signal: NodeJS.Signals): Promise<void> {
     const child = this.#child;
+    this.#child = null;
     if (child === null || child.exitCode !== null || child.signalCode !== null) return;
     const exited = new Promise((resolve) => void child.once("exit", resolve));
     child.kill(signal);
@@ -121,12 +138,19 @@ class Node {
   }
 }
 
+/** Advances the clock until the condition holds. */
 async function until(holds: () => boolean, what: string): Promise<void> {
-  const deadline = performance.now() + WITHIN_MS;
+  const deadline = clock.nowMs() + WITHIN_MS;
   while (!holds()) {
-    if (performance.now() > deadline) throw new Error(`not seen within ${WITHIN_MS} ms: ${what}`);
-    await sleep(20);
+    if (clock.nowMs() > deadline) throw new Error(`not seen within ${WITHIN_MS} ms: ${what}`);
+    await vi.waitFor(() => bus.flush(), REAL_TIME); // the clock also waits for the nats-server
+    await clock.step(nodes.flatMap(({ running }) => running));
   }
+}
+
+function pass(ms: number): Promise<void> {
+  const endMs = clock.nowMs() + ms;
+  return until(() => clock.nowMs() >= endMs, "the end of the wait");
 }
 
 function isWhole({ last }: Pick<Node, "last">): boolean {
@@ -155,6 +179,7 @@ function complaints(marks: readonly number[]): string[] {
 
 beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), "quorate-stand-in-"));
+  clock = createSteppedClock(root);
   const [udp = 0, port = 0] = await freePorts(2);
   const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
   const listen = `127.0.0.1:${port}`;
@@ -177,7 +202,7 @@ beforeAll(async () => {
     config,
     bus,
     seal,
-    clock: systemClock,
+    clock,
     log: silentLogger,
     signs: null,
   });
@@ -199,7 +224,7 @@ beforeAll(async () => {
   localServices.start();
   localServices.seed(NAMES);
   closers.push(() => localServices.close());
-  for (const node of nodes) node.launch();
+  await Promise.all(nodes.map((node) => node.launch()));
   await until(() => nodes.every(isWhole) && isWhole({ last: heard }), "everybody");
 });
 
@@ -215,7 +240,7 @@ afterAll(async () => {
 test("no node is suspected while a membership process hangs past the dead time", async () => {
   const marks = nodes.map(({ reports }) => reports.length);
   nodes[0]!.signal("SIGSTOP");
-  await sleep(DEAD_MS + 1_500);
+  await pass(OUTAGE_MS);
   nodes[0]!.signal("SIGCONT");
   await until(() => nodes[0]!.reports.length > marks[0]! + 1 && nodes.every(isWhole), "n1 back");
   expect(complaints(marks)).toEqual([]);
@@ -225,11 +250,11 @@ test("no node is suspected during a planned restart, not even by the new process
   const marks = nodes.map(({ reports }) => reports.length);
   const before = nodes[0]!.last!.session;
   await nodes[0]!.end("SIGTERM");
-  await sleep(DEAD_MS + 1_500);
+  await pass(OUTAGE_MS);
   expect(complaints(marks)).toEqual([]);
-  nodes[0]!.launch(); // on a busy machine, the restart may take longer than the peers wait
+  await nodes[0]!.launch();
   const isNew = ({ last }: Node): boolean =>
     last?.node === "n1" ? last.session !== before : last?.peers[0]?.session !== before;
   await until(() => nodes.every((node) => isNew(node) && isWhole(node)), "a new process of n1");
-  expect(complaints(marks).filter((text) => text.startsWith("n1"))).toEqual([]);
+  expect(complaints(marks)).toEqual([]);
 });
