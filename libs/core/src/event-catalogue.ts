@@ -303,7 +303,8 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.succeeded": {
     severity: "warning",
-    meaning: "A device confirmed that the node is off. Its resources can start elsewhere.",
+    meaning:
+      "A device confirmed that the node is off or isolated. Its resources can start elsewhere.",
     facts: {
       fenceId: "as in `fencing.started`",
       action: "`off`, `reboot` or `on`",
@@ -312,6 +313,7 @@ export const EVENT_CATALOGUE = {
       device: "the device that confirmed it",
       detail: "the device's response",
       elapsedMs: "time since `fencing.started`",
+      isolated: "`true` if the node only lost its storage or network; from feature level 6 on",
     },
     example: {
       node: "node2",
@@ -324,6 +326,7 @@ export const EVENT_CATALOGUE = {
         device: "pdu",
         detail: "plug 2: off",
         elapsedMs: "115",
+        isolated: "false",
       },
     },
   },

@@ -111,7 +111,9 @@ export function applyFenceEnded(
   if (record.action !== "on") settleFenced(replica, ended, atMs);
   const how = isIsolated === true ? "isolated, and may still be running" : record.action;
   const message = `${record.target} is fenced (${how}), confirmed by ${device ?? "its device"}`;
-  const about = { node: record.target, data: isIsolated ? { ...data, isolated: "true" } : data };
+  const isKnown = replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL;
+  const effect = isKnown ? { isolated: String(isIsolated === true) } : {};
+  const about = { node: record.target, data: { ...data, ...effect } };
   return { events: [draft("fencing.succeeded", "warning", atMs, message, about)], error: null };
 }
 

@@ -13,7 +13,7 @@ import { createFenceAgents } from "./fence-agent.ts";
 
 const AGENT = `#!/bin/sh
 # Test fence agent: key=value on stdin; plug state in $state/<plug>.
-while IFS='=' read -r key value; do case "$key" in action|port|outlet|state|nodename|behave|passwd) eval "$key=\\$value";; esac; done
+while IFS='=' read -r key value; do case "$key" in action|port|outlet|state|nodename|behave|passwd|*_timeout) eval "$key=\\$value";; esac; done
 port="\${port:-$outlet}"
 case "$0" in *_snmp) port="\${port%%,*}";; esac # like Debian's agents, use only the first outlet
 echo "$action $port $nodename" >> "$state/calls"
@@ -24,6 +24,8 @@ case "$behave" in
   crash) kill -9 $$;;
   silentpdu) printf "ERROR: Returned 1: Timeout: No Response from 10.0.0.5\\r\\n\\n\\nERROR: Please use '-h' for usage\\n\\n" >&2; exit 1;;
   noprogram) printf "ERROR: Cannot run command snmpget -c 'fromscript' 10.0.0.5\\n\\nERROR: Please use '-h' for usage\\n\\n" >&2; exit 1;;
+  limits) echo "$PCMK_service/$login_timeout/$shell_timeout/$power_timeout" >&2; exit 1;;
+  warns) printf 'ERROR: Connection timed out\\n/usr/sbin/fence_test:7: DeprecationWarning: pipes is deprecated\\n  from pipes import quote\\n' >&2; exit 1;;
   usage) echo "fence_test: cannot open file" >&2; exit 2;;
 esac
 case "$action" in
@@ -290,3 +292,17 @@ test.runIf(existsSync("/usr/sbin/fence_apc_snmp"))(
     await pdu.close();
   },
 );
+
+test.each([
+  { name: "none is set", parameters: {}, want: "pacemaker-fenced///" },
+  { name: "one is set", parameters: { power_timeout: "40" }, want: "/0/0/40" },
+  { name: "the device keeps them", parameters: { disable_timeout: "false" }, want: "///" },
+])("removes the agent's default time limits: $name", async ({ parameters, want }) => {
+  const { detail } = await run("off", { parameters: { behave: "limits", ...parameters } });
+  expect(detail).toBe(`exit 1: ${want}`);
+});
+
+test("a warning of the interpreter does not hide the agent's error", async () => {
+  const { detail } = await run("off", { parameters: { behave: "warns" } });
+  expect(detail).toBe("exit 1: ERROR: Connection timed out");
+});
