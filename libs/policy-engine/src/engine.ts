@@ -326,6 +326,7 @@ export class Engine {
       cluster,
       node,
       isWitness: this.#witness.isWitness,
+      hasWatchdog: this.#config.hasWatchdog ?? false,
       replica,
       bootstrapWhy,
       leader: this.raftStatus.leader,

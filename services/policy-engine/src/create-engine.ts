@@ -51,6 +51,7 @@ function engineConfig(config: QuorateConfig, initialCib: string | null): EngineC
     electionTicks: policyEngine.electionTicks,
     heartbeatTicks: policyEngine.heartbeatTicks,
     claimTimeoutMs: policyEngine.claimTimeoutMs,
+    hasWatchdog: config.watchdog.device !== null,
     idleMode: allowsIdleMode(config),
     nodeActionLimit: 2 * availableParallelism(),
     initialDeadTimeMs: policyEngine.initialDeadTimeMs,

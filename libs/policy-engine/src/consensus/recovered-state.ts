@@ -8,6 +8,7 @@
  * gateways obey the DC with the highest term and view that they have seen. The log index jumps
  * ahead because event ids are built from log indexes. Source: docs/adr/0023.
  */
+import { WATCHDOG_ATTRIBUTE, type XmlElement } from "@quorate/cib";
 import {
   type BootId,
   type LogIndex,
@@ -23,6 +24,8 @@ import {
   draft,
   markDisplaced,
   newNodeRecord,
+  transientAttributes,
+  withTransientAttributes,
 } from "@quorate/replica";
 import type { StoredIdentity } from "../io/store-identity.ts";
 import { membersOf, withRoster } from "./member-identity.ts";
@@ -103,7 +106,13 @@ function cutOff(replica: Replica, name: NodeName, { atMs }: Recovery): void {
   markDisplaced(replica, name, atMs);
   const lost = { condition: "lost", reason, sinceMs: atMs, isCutOff: true } as const;
   replica.nodes.set(name, { ...known, ...lost });
-  replica.cib = changeNodeState(replica.cib, name, (state) => asLost(state, reason));
+  replica.cib = changeNodeState(replica.cib, name, (state) => withoutNotice(asLost(state, reason)));
+}
+
+/** A node's promise to reset itself was made to the previous cluster, and binds it only there. */
+function withoutNotice(state: XmlElement): XmlElement {
+  const attributes = new Map(transientAttributes(state));
+  return attributes.delete(WATCHDOG_ATTRIBUTE) ? withTransientAttributes(state, attributes) : state;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Tests recovery with complete engines: most are lost, and one continues (docs/adr/0023). */
-import { attribute, emptyCib } from "@quorate/cib";
+import { WATCHDOG_ATTRIBUTE, attribute, emptyCib, noticeOf } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
 import { type Command, type ReplicaState, nodeState } from "@quorate/replica";
 import { Engine } from "../engine.ts";
@@ -41,6 +41,8 @@ class TestCluster {
   readonly answers = new Map<string, string>();
   /** The witness nodes. A change affects only the engines that start afterwards. */
   readonly witnesses: string[] = [];
+  /** A change affects only the engines that start afterwards. */
+  hasWatchdog = false;
   readonly claims: { readonly from: string; readonly term: number }[] = [];
   readonly #boots = new Map<string, number>();
   readonly #names: readonly string[];
@@ -68,8 +70,8 @@ class TestCluster {
   }
 
   start(node: string): void {
-    const { witnesses } = this;
-    const config = { ...RULES, node, session: node, voters: this.#names, witnesses };
+    const { witnesses, hasWatchdog } = this;
+    const config = { ...RULES, node, session: node, voters: this.#names, witnesses, hasWatchdog };
     const stored = this.disks.get(node)!;
     const time = { nowMs: this.nowMs, wallMs: 1_000 + this.nowMs };
     const hash = (text: string): string => `uuid-${text.length}`;
@@ -370,6 +372,40 @@ describe("recovery is refused without changes", () => {
     cluster.startEmpty("n3");
     cluster.run(20);
     expect(cluster.recover("n3")).toMatch(/^there is no cluster to recover here: n3 cannot vote/);
+  });
+});
+
+describe("recovery with watchdogs", () => {
+  function afterNotices(...nodes: readonly string[]): TestCluster {
+    const cluster = new TestCluster("n1", "n2", "n3");
+    for (const node of nodes) {
+      const notice = { name: WATCHDOG_ATTRIBUTE, value: `25000ms/${cluster.bootIdOf(node)}` };
+      expect(cluster.ask(node, { kind: "attribute", node, ...notice })).toBe("ok");
+    }
+    cluster.destroy("n1", "n2");
+    cluster.run(60);
+    return cluster;
+  }
+
+  test("drops the notices of the other nodes", () => {
+    const cluster = afterNotices("n1", "n2");
+    expect(cluster.recover("n3")).toBe("ok");
+    const { root } = cluster.engines.get("n3")!.replica.cib;
+    expect([noticeOf(root, "n1"), noticeOf(root, "n2")]).toEqual([null, null]);
+  });
+
+  test.each([
+    { name: "has a notice", notices: ["n3"], hasWatchdog: false },
+    { name: "may have a notice that its store lacks", notices: [], hasWatchdog: true },
+  ])("needs a reboot of a node that $name", ({ notices, hasWatchdog }) => {
+    const cluster = afterNotices(...notices);
+    cluster.hasWatchdog = hasWatchdog;
+    cluster.start("n3");
+    cluster.run(220);
+    expect(cluster.recover("n3")).toMatch(/may count n3 as reset by its watchdog.*: reboot n3/);
+    cluster.boot("n3");
+    cluster.run(220);
+    expect(cluster.recover("n3")).toBe("ok");
   });
 });
 

@@ -3,7 +3,8 @@
  * asserts that the majority is permanently lost; any local evidence to the contrary blocks the
  * recovery.
  */
-import type { MonotonicMs, NodeName, WallMs } from "@quorate/core";
+import { noticeOf } from "@quorate/cib";
+import type { BootId, MonotonicMs, NodeName, WallMs } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent } from "@quorate/replica";
 import { newestOf, nodesCutOff } from "./recovered-state.ts";
@@ -23,6 +24,8 @@ export interface RecoveryContext {
   readonly cluster: string;
   readonly node: NodeName;
   readonly isWitness: boolean;
+  /** True if quorate.yaml names a watchdog device. */
+  readonly hasWatchdog: boolean;
   readonly replica: Replica;
   /**
    * The reason why this store is not a cluster member, or an empty string if the store is a member.
@@ -73,7 +76,27 @@ function whyNot(known: RecoveryContext, others: readonly NodeName[]): string | n
   if (hasFenceIntent(replica, report)) {
     return `${node} was to be fenced and may not run resources until it reboots: reboot it, then try again`;
   }
+  if (mayHavePromisedReset(known, report.bootId)) {
+    return (
+      `the other nodes may count ${node} as reset by its watchdog, which would not fire after a ` +
+      `recovery: reboot ${node}, then try again`
+    );
+  }
   return null;
+}
+
+/**
+ * True if the previous cluster may hold a watchdog notice for this boot. The new cluster would
+ * renew the node's lease, and so break that promise. A member's notice may be committed without
+ * having reached its own store.
+ */
+function mayHavePromisedReset(
+  { node, replica, hasWatchdog }: RecoveryContext,
+  bootId: BootId,
+): boolean {
+  if (noticeOf(replica.cib.root, node)?.bootId === bootId) return true;
+  const record = replica.nodes.get(node);
+  return hasWatchdog && record?.bootId === bootId && record.condition !== "left";
 }
 
 /** True if the node is reachable and not known to have an empty store. */

@@ -58,6 +58,8 @@ export interface EngineConfig extends DcConfig {
   readonly noQuorumGraceMs: number;
   /** The CIB of a new cluster, as XML in any supported schema. Null starts with an empty CIB. */
   readonly initialCib: string | null;
+  /** Whether this node is configured with a watchdog device. Default: no. */
+  readonly hasWatchdog?: boolean;
   /** Whether this node allows idle mode (hibernation.ts). Default: no. */
   readonly idleMode?: boolean;
   /** When to take a snapshot. Default: SNAPSHOT_LIMITS. */

@@ -367,6 +367,7 @@ function engineConfig(
     initialDeadTimeMs: 8_000,
     claimTimeoutMs: 5_000,
     nodeActionLimit: 4,
+    hasWatchdog: world.watchdogs,
     idleMode: world.idleMode,
   };
 }

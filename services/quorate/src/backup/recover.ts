@@ -107,6 +107,7 @@ function doneText({ cluster, node, cutOff }: RecoveryPlan, isThere: boolean): st
   return [
     `${state} For each of ${cutOff.join(", ")}:`,
     "  * Unless a fence device handles it, power it off and run: quorate fence confirm NODE",
+    "    (watchdogs and SBD cannot fence these nodes)",
     "  * Then re-add it with an empty store (quorate node replace NODE) or remove it " +
       "(quorate node remove NODE)",
   ].join("\n");

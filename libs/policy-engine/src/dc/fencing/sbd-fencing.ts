@@ -3,7 +3,7 @@
  * only after that boot's last lease has run out. Source: docs/adr/0030-sbd.md.
  */
 import { leastWaitMs } from "@quorate/cib";
-import type { MonotonicMs, Result } from "@quorate/core";
+import { type MonotonicMs, type Result, err } from "@quorate/core";
 import {
   type FenceDevice,
   type FenceLevel,
@@ -18,6 +18,7 @@ import {
   type LastHeartbeats,
   WatchdogCountdown,
   type WatchdogOutcome,
+  recoveryGap,
 } from "./watchdog-countdown.ts";
 
 /**
@@ -26,10 +27,10 @@ import {
  */
 export function withoutUnwatchedSbd(
   plan: readonly FenceLevel[],
-  replica: Pick<Replica, "cib">,
-  { target: node, bootId }: FenceTarget,
+  replica: Pick<Replica, "cib" | "nodes">,
+  fenceTarget: FenceTarget,
 ): readonly FenceLevel[] {
-  if (!plan.flat(2).some(isSbd) || sbdNoticeOf(replica.cib.root, { node, bootId }).ok) return plan;
+  if (!plan.flat(2).some(isSbd) || usableNotice(replica, fenceTarget).ok) return plan;
   return plan
     .map((level) => level.map((part) => part.filter((device) => !isSbd(device))))
     .filter((level) => level.every((part) => part.length > 0));
@@ -38,12 +39,20 @@ export function withoutUnwatchedSbd(
 /** Returns why the plan's SBD devices cannot fence the target, or null if nothing prevents it. */
 export function sbdGap(
   plan: readonly FenceLevel[],
-  replica: Pick<Replica, "cib">,
-  { target: node, bootId }: FenceTarget,
+  replica: Pick<Replica, "cib" | "nodes">,
+  fenceTarget: FenceTarget,
 ): string | null {
   if (!plan.flat(2).some(isSbd)) return null;
-  const notice = sbdNoticeOf(replica.cib.root, { node, bootId });
+  const notice = usableNotice(replica, fenceTarget);
   return notice.ok ? null : notice.error;
+}
+
+function usableNotice(
+  replica: Pick<Replica, "cib" | "nodes">,
+  { target: node, bootId }: FenceTarget,
+): Result<SbdNotice, string> {
+  const gap = recoveryGap(replica, node);
+  return gap === null ? sbdNoticeOf(replica.cib.root, { node, bootId }) : err(gap);
 }
 
 /** The SBD state of one fencing. Create it when the fence intent is applied. */
@@ -52,8 +61,7 @@ export class SbdFencing {
   readonly #countdown: WatchdogCountdown;
 
   constructor(replica: Replica, fenceTarget: FenceTarget) {
-    const { target: node, bootId } = fenceTarget;
-    const notice = sbdNoticeOf(replica.cib.root, { node, bootId });
+    const notice = usableNotice(replica, fenceTarget);
     this.#notice = notice;
     this.#countdown = new WatchdogCountdown(
       replica,

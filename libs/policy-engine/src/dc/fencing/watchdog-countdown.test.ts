@@ -12,6 +12,8 @@ interface Given {
   /** The watchdog notice (the promise to reset in time) that node d has published. */
   readonly notice?: string;
   readonly devices?: string;
+  /** True if `quorate recover` has cut d off. */
+  readonly isCutOff?: true;
 }
 
 const NOTICE = "20000ms/d1";
@@ -22,7 +24,7 @@ const SBD = '<primitive id="sbd" class="stonith" type="external/sbd"/>';
 const WATCHING = `${NOTICE} sbd=12000ms/1/${"a".repeat(36)}:0`;
 
 /** Returns a replica in which node d (boot id d1) is lost. */
-function replicaWith({ option = "-1", notice = NOTICE, devices = "" }: Given): Replica {
+function replicaWith({ option = "-1", notice = NOTICE, devices = "", ...mark }: Given): Replica {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout"
     value="${option}"/></cluster_property_set></crm_config><nodes/><resources>${devices}</resources>
@@ -32,7 +34,7 @@ function replicaWith({ option = "-1", notice = NOTICE, devices = "" }: Given): R
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const replica = createReplica(["a", "d"], parsed.value.cib);
   const boot = { bootId: "d1", session: null, reportSequence: 0, reason: "silent", sinceMs: 0 };
-  replica.nodes.set("d", { condition: "lost", ...boot });
+  replica.nodes.set("d", { condition: "lost", ...boot, ...mark });
   return replica;
 }
 
@@ -174,6 +176,24 @@ test.each<{ name: string; given: Given; want: RegExp }>([
   },
 ])("the watchdog is not relied on: $name", ({ given, want }) => {
   expect(trace("ask +100000", given).split(" | ")[0]).toMatch(want);
+});
+
+describe("a node that a recovery cut off, and whose notice is still stored", () => {
+  test.each<{ name: string; given: Given }>([
+    { name: "its watchdog", given: {} },
+    { name: "SBD", given: { devices: SBD, notice: WATCHING } },
+  ])("is not fenced by $name", ({ given }) => {
+    expect(trace("ask", { ...given, isCutOff: true })).toMatch(
+      /d was cut off by `quorate recover` .* `quorate fence confirm d`$/,
+    );
+  });
+
+  test("is fenced by a power switch, without the watchdog as a fallback", () => {
+    const given = { devices: PDU, isCutOff: true } as const;
+    const sent = "intent(pdu) | fenceRequest |";
+    expect(trace("ask begun reply:succeeded", given)).toBe(`${sent} succeeded(pdu at 0)`);
+    expect(trace("ask begun reply:failed +50 +100000", given)).toBe(`${sent} failed(pdu at 0)`);
+  });
 });
 
 describe("a node that watches SBD", () => {

@@ -3,7 +3,7 @@
  * passed since its fence intent was committed. Source: docs/adr/0024-watchdog.md.
  */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
-import { configuredWait, watchdogWait } from "@quorate/cib";
+import { type WatchdogWait, configuredWait, watchdogWait } from "@quorate/cib";
 import { type FenceAction, type FenceLevel, WATCHDOG_DEVICE } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
@@ -35,9 +35,9 @@ export function withWatchdog(
   replica: Replica,
   about: FenceTarget & { readonly action: FenceAction; readonly distrusted: ReadonlySet<string> },
 ): readonly FenceLevel[] {
-  const { target: node, bootId, action, distrusted } = about;
+  const { action, distrusted } = about;
   const isUsable = action !== "on" && !distrusted.has(WATCHDOG_DEVICE.id);
-  const counts = isUsable && watchdogWait(replica.cib.root, { node, bootId }).ok;
+  const counts = isUsable && waitFor(replica, about).ok;
   return counts ? [...plan, [[WATCHDOG_DEVICE]]] : plan;
 }
 
@@ -45,10 +45,28 @@ export function withWatchdog(
  * Returns a message suffix that says why the watchdog cannot fence the node. The suffix is empty if
  * the watchdog can fence the node, or if watchdog fencing is disabled.
  */
-export function watchdogGap(replica: Replica, { target: node, bootId }: FenceTarget): string {
-  const { root } = replica.cib;
-  const wait = watchdogWait(root, { node, bootId });
-  return configuredWait(root) === 0 || wait.ok ? "" : `; ${wait.why}`;
+export function watchdogGap(replica: Replica, fenceTarget: FenceTarget): string {
+  const wait = waitFor(replica, fenceTarget);
+  return configuredWait(replica.cib.root) === 0 || wait.ok ? "" : `; ${wait.why}`;
+}
+
+/**
+ * Returns why elapsed time proves nothing about a node that `quorate recover` cut off, or null for
+ * any other node. Such a node never sees this cluster's fence intent, and may get its leases from
+ * the previous cluster. A store that release 0.4.0 recovered still holds the node's notice.
+ */
+export function recoveryGap({ nodes }: Pick<Replica, "nodes">, node: NodeName): string | null {
+  if (nodes.get(node)?.isCutOff !== true) return null;
+  return (
+    `${node} was cut off by \`quorate recover\` and may still run in the previous cluster, so ` +
+    "neither its watchdog nor SBD can fence it. Power it off, then run " +
+    `\`quorate fence confirm ${node}\``
+  );
+}
+
+function waitFor(replica: Replica, { target: node, bootId }: FenceTarget): WatchdogWait {
+  const why = recoveryGap(replica, node);
+  return why === null ? watchdogWait(replica.cib.root, { node, bootId }) : { ok: false, why };
 }
 
 export function isWatchdog(level: FenceLevel | undefined): boolean {
@@ -63,15 +81,14 @@ export function isWatchdog(level: FenceLevel | undefined): boolean {
  */
 export class WatchdogCountdown {
   readonly #fenceTarget: FenceTarget;
-  readonly #wait: ReturnType<typeof watchdogWait>;
+  readonly #wait: WatchdogWait;
   #appliedAtMs: MonotonicMs | null = null;
   #sinceMs: MonotonicMs | null = null;
 
   /** `wait` replaces the wait for a watchdog that fences its node without a device. */
-  constructor(replica: Replica, fenceTarget: FenceTarget, wait?: ReturnType<typeof watchdogWait>) {
-    const { target: node, bootId } = fenceTarget;
+  constructor(replica: Replica, fenceTarget: FenceTarget, wait?: WatchdogWait) {
     this.#fenceTarget = fenceTarget;
-    this.#wait = wait ?? watchdogWait(replica.cib.root, { node, bootId });
+    this.#wait = wait ?? waitFor(replica, fenceTarget);
   }
 
   /**
