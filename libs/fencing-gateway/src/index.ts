@@ -94,5 +94,6 @@ export { createDisk, inspectContent, listDisk, testMailbox } from "./sbd/mainten
 export type { SbdListing } from "./sbd/maintenance.ts";
 export { claimMailbox, hasBoots, pollMailbox, recordBoots } from "./sbd/own-mailbox.ts";
 export type { MailboxOwner, MailboxReading, OwnSlot } from "./sbd/own-mailbox.ts";
+export { readDisk } from "./sbd/sectors.ts";
 export { runSbd, sbdStatusErrors } from "./sbd/sbd-driver.ts";
 export type { SbdSender } from "./sbd/sbd-driver.ts";

@@ -22,8 +22,8 @@ export { NATS_ROLES, secureNatsConfig } from "./secure-nats-server.ts";
 export type { NatsLogin, SecureNatsServer } from "./secure-nats-server.ts";
 export { plainFiles, secureFiles } from "./setup-files.ts";
 export type { SecretPurpose, SetupFile } from "./setup-files.ts";
-export { readSbdConfig } from "./sbd-config.ts";
-export type { OldSbd } from "./sbd-config.ts";
+export { readSbdConfig, sbdConfigDevices } from "./sbd-config.ts";
+export type { HeaderSeconds, OldSbd } from "./sbd-config.ts";
 export {
   TAKEOVER_STEPS,
   UNDO_STEPS,

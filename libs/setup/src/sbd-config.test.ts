@@ -1,8 +1,10 @@
+import { err, ok } from "@quorate/core";
 import { expect, test } from "vitest";
 import { readSbdConfig } from "./sbd-config.ts";
 
 test("reads the devices and the watchdog, and reports what works differently", () => {
-  const read = readSbdConfig(`#SBD_DEVICE="/dev/old"
+  const read = readSbdConfig(
+    `#SBD_DEVICE="/dev/old"
 SBD_DEVICE="/dev/disk/by-id/a; /dev/disk/by-id/b;"  # two disks
 SBD_PACEMAKER=yes
 SBD_STARTMODE=clean
@@ -10,7 +12,9 @@ SBD_WATCHDOG_DEV=/dev/watchdog1
 SBD_WATCHDOG_TIMEOUT=15
 SBD_TIMEOUT_ACTION=flush,reboot
 SBD_OPTS=
-`);
+`,
+    [err("/a is gone"), err("/b is gone")],
+  );
   if (!read.ok || read.value === null) throw new Error("not read");
   const { notes, ...settings } = read.value;
   const devices = ["/dev/disk/by-id/a", "/dev/disk/by-id/b"];
@@ -18,6 +22,7 @@ SBD_OPTS=
   expect(notes.map(({ kind, subject }) => `${kind} ${subject}`)).toEqual([
     "changed SBD_WATCHDOG_DEV",
     "taken SBD_DEVICE",
+    "missing SBD_WATCHDOG_TIMEOUT",
     "unneeded SBD_PACEMAKER",
     "changed SBD_STARTMODE",
     "unneeded SBD_TIMEOUT_ACTION",
@@ -25,8 +30,19 @@ SBD_OPTS=
   ]);
 });
 
+test.each([
+  { headers: [ok(60), ok(10)], timeoutMs: 60_000, kind: "taken" },
+  { headers: [err("/a is gone"), ok(10)], timeoutMs: 10_000, kind: "taken" },
+  { headers: [ok(5), ok(5)], timeoutMs: null, kind: "taken" },
+  { headers: [ok(1), ok(1)], timeoutMs: 2_000, kind: "changed" },
+])("the first readable header overrides the file: $timeoutMs", ({ headers, timeoutMs, kind }) => {
+  const read = readSbdConfig("SBD_DEVICE=/a;/b\nSBD_WATCHDOG_TIMEOUT=15\n", headers);
+  const note = expect.objectContaining({ kind, subject: "SBD_WATCHDOG_TIMEOUT" });
+  expect(read).toMatchObject({ value: { timeoutMs, notes: expect.arrayContaining([note]) } });
+});
+
 test("a file without settings imports nothing", () => {
-  expect(readSbdConfig("# SBD_DEVICE=/dev/a\n")).toEqual({ ok: true, value: null });
+  expect(readSbdConfig("# SBD_DEVICE=/dev/a\n", [])).toEqual({ ok: true, value: null });
 });
 
 test.each([
@@ -35,7 +51,7 @@ test.each([
   ["SBD_WATCHDOG_DEV=/dev/null", /without which SBD is unsafe/],
   ["SBD_WATCHDOG_TIMEOUT=soon", /2 to 600 seconds/],
 ])("refuses %s, and names the line", (setting, want) => {
-  const read = readSbdConfig(`SBD_PACEMAKER=yes\n${setting}\n`);
+  const read = readSbdConfig(`SBD_PACEMAKER=yes\n${setting}\n`, []);
   const issue = { place: { line: 2 }, message: expect.stringMatching(want) };
   expect(read).toMatchObject({ ok: false, error: [issue] });
 });

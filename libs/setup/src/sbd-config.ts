@@ -33,10 +33,29 @@ const DIFFERENCES: ReadonlyMap<string, { readonly same: RegExp; readonly text: s
 ]);
 const IMPORTED = new Set(["SBD_DEVICE", "SBD_WATCHDOG_DEV", "SBD_WATCHDOG_TIMEOUT"]);
 
-/** Returns null if the file has no setting of sbd. */
-export function readSbdConfig(text: string): Result<OldSbd | null, readonly Issue[]> {
-  const variables = Object.entries(parseEnvironment(text.replaceAll(/[ \t]+#.*/g, "")));
-  const values = new Map(variables.filter(([name]) => name.startsWith("SBD_")));
+/** The watchdog timeout in the header of one disk, or the reason why it cannot be read. */
+export type HeaderSeconds = Result<number, string>;
+
+/** Returns the disks that the file names, in its order. */
+export function sbdConfigDevices(text: string): readonly string[] {
+  return [
+    ...new Set(
+      settingsOf(text)
+        .get("SBD_DEVICE")
+        ?.match(/[^\s;]+/g) ?? [],
+    ),
+  ];
+}
+
+/**
+ * Returns null if the file has no setting of sbd. `headers` has an entry for each disk of
+ * `sbdConfigDevices`. As in sbd, the first readable header overrides `SBD_WATCHDOG_TIMEOUT`.
+ */
+export function readSbdConfig(
+  text: string,
+  headers: readonly HeaderSeconds[],
+): Result<OldSbd | null, readonly Issue[]> {
+  const values = settingsOf(text);
   if (values.size === 0) return ok(null);
   const issues: Issue[] = [];
   const refuse = (name: string, expected: string): void => {
@@ -44,7 +63,7 @@ export function readSbdConfig(text: string): Result<OldSbd | null, readonly Issu
     const line = text.split("\n").findLastIndex((one) => assignment.test(one)) + 1;
     issues.push(lineIssue(line, name, `expected ${expected}, got "${values.get(name)}"`));
   };
-  const devices = [...new Set(values.get("SBD_DEVICE")?.match(/[^\s;]+/g) ?? [])];
+  const devices = sbdConfigDevices(text);
   if (devices.length > DEVICES_MAX || !devices.every((path) => path.startsWith("/"))) {
     refuse("SBD_DEVICE", `1 to ${DEVICES_MAX} absolute paths separated by ";"`);
   }
@@ -53,14 +72,44 @@ export function readSbdConfig(text: string): Result<OldSbd | null, readonly Issu
     refuse("SBD_WATCHDOG_DEV", "a watchdog such as /dev/watchdog, without which SBD is unsafe");
   }
   const { byDefault, least, most } = TIMEOUT_SECONDS;
-  const seconds = Number(values.get("SBD_WATCHDOG_TIMEOUT") || byDefault);
+  const [inHeader] = headers.flatMap((header) => (header.ok ? [header.value] : []));
+  const seconds =
+    inHeader === undefined
+      ? Number(values.get("SBD_WATCHDOG_TIMEOUT") || byDefault)
+      : Math.min(Math.max(inHeader, least), most);
   if (!Number.isInteger(seconds) || seconds < least || seconds > most) {
     refuse("SBD_WATCHDOG_TIMEOUT", `${least} to ${most} seconds`);
   }
   if (issues.length > 0) return err(issues);
   const timeoutMs = seconds === byDefault ? null : seconds * 1_000;
-  const notes = [...takenNotes(devices, { watchdog, seconds }), ...otherNotes(values)];
+  const notes = [
+    ...takenNotes(devices, { watchdog, seconds }),
+    ...timeoutNotes(headers, seconds),
+    ...otherNotes(values),
+  ];
   return ok({ watchdog, timeoutMs, devices, notes });
+}
+
+function settingsOf(text: string): ReadonlyMap<string, string> {
+  const variables = Object.entries(parseEnvironment(text.replaceAll(/[ \t]+#.*/g, "")));
+  return new Map(variables.filter(([name]) => name.startsWith("SBD_")));
+}
+
+/** Says where the timeout of a cluster with disks comes from. */
+function timeoutNotes(headers: readonly HeaderSeconds[], seconds: number): readonly ImportNote[] {
+  if (headers.length === 0) return [];
+  const subject = "SBD_WATCHDOG_TIMEOUT";
+  const found = headers.find((header) => header.ok);
+  if (found === undefined) {
+    const errors = headers.flatMap((header) => (header.ok ? [] : header.error)).join("; ");
+    const text =
+      `sbd takes the timeout from the disk's header, but ${errors}. The import assumes ` +
+      `${seconds} s: set watchdog.timeoutMs to the timeout that quorate sbd list shows`;
+    return [note("missing", subject, text)];
+  }
+  const source = `the disk's header sets ${found.value} s, and overrides this setting as in sbd`;
+  if (found.value === seconds) return [note("taken", subject, source)];
+  return [note("changed", subject, `${source}. The nearest allowed timeout is ${seconds} s`)];
 }
 
 function takenNotes(
@@ -71,7 +120,7 @@ function takenNotes(
     `quorate-watchdog replaces the sbd daemon, and feeds ${watchdog} with a timeout of ` +
     `${seconds} s. Disable sbd.service, and enable quorate-watchdog.service`;
   const disks =
-    "the disks are used as they are, with their msgwait but not their watchdog timeout. " +
+    "the disks are used as they are, with their msgwait. " +
     "Once the cluster runs, check them with quorate fence rehearse";
   return [
     note("changed", "SBD_WATCHDOG_DEV", service),

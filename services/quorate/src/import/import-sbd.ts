@@ -3,8 +3,10 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type XmlElement, configuredWait } from "@quorate/cib";
 import type { CliEnvironment } from "@quorate/cli";
-import type { Issue, Result } from "@quorate/core";
-import { type OldSbd, readSbdConfig } from "@quorate/setup";
+import { type Issue, type Result, err, ok } from "@quorate/core";
+import { readDisk } from "@quorate/fencing-gateway";
+import { type HeaderSeconds, type OldSbd, readSbdConfig, sbdConfigDevices } from "@quorate/setup";
+import { onEachDevice } from "../sbd/sbd-devices.ts";
 import { readOldFile } from "./read-old-config.ts";
 
 /** Relative to /etc: the path on SUSE and Red Hat, and the path on Debian. */
@@ -29,5 +31,11 @@ export async function readOldSbd(
   const text = await readOldFile(file, environment);
   const namesDisk = /^\s*(?:export\s+)?SBD_DEVICE=["']?[^\s"']/m.test(text);
   const isUsed = given !== undefined || namesDisk || (cib !== null && configuredWait(cib) !== 0);
-  return isUsed ? { file, read: readSbdConfig(text) } : null;
+  if (!isUsed) return null;
+  return { file, read: readSbdConfig(text, await readHeaders(sbdConfigDevices(text))) };
+}
+
+async function readHeaders(paths: readonly string[]): Promise<readonly HeaderSeconds[]> {
+  const disks = await onEachDevice(paths, readDisk);
+  return disks.map((one) => (one.ok ? ok(one.value.timeouts.watchdog) : err(one.error.message)));
 }

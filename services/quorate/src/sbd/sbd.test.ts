@@ -65,7 +65,7 @@ test.each([
   expect(await run(line)).toMatchObject({ exit, errors: expect.stringMatching(want) });
 });
 
-test("import takes the devices from the sbd daemon's file, if sbd is in use", async () => {
+test("import takes the disks and their timeout from the sbd daemon, if it is in use", async () => {
   const nodes = [1, 2, 3].map((n) => `node {\nring0_addr: 127.0.0.${n}\nname: n${n}\n}\n`);
   write("corosync.conf", `totem {\ncluster_name: c\n}\nnodelist {\n${nodes.join("")}}\n`);
   write("authkey", "0123456789abcdef".repeat(8));
@@ -81,4 +81,8 @@ test("import takes the devices from the sbd daemon's file, if sbd is in use", as
   expect(await imported('SBD_DEVICE="/dev/a;/dev/b"\n', "used")).toMatch(
     /device: "?\/dev\/watchdog"?\n {2}sbdDevices:\n {4}- "?\/dev\/a"?\n {4}- "?\/dev\/b/,
   );
+  await run("sbd create b --watchdog-timeout 15");
+  const disks = `SBD_DEVICE="${join(directory, "a")};${join(directory, "b")}"`;
+  const yaml = await imported(`${disks}\nSBD_WATCHDOG_TIMEOUT=7\n`, "header");
+  expect(yaml).toContain("timeoutMs: 15000");
 });

@@ -41,7 +41,7 @@ export function addSbdCommands(program: Command, cli: Cli): void {
     )
     .option(
       "--watchdog-timeout <seconds>",
-      "the watchdog timeout that the header records for the sbd tool",
+      "the watchdog timeout that the header records for the sbd tool and quorate import",
       seconds,
       SBD_DEFAULT_TIMEOUTS.watchdog,
     )
