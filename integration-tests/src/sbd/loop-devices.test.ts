@@ -101,6 +101,7 @@ async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watch
         pet: () => void (state.pets += 1),
         disarm: () => void errors.push("disarmed"),
       },
+      reset: () => void errors.push("reset at once"),
       sbd: {
         node: "n2",
         bootId,
@@ -172,6 +173,7 @@ describe.skipIf(SBD === null).each([512, 4_096])("with sectors of %i bytes", (se
     await morePets(node, 20);
     expect((await node.drive("reboot")).detail).toBe(`${device} held "reset" for 7 s`);
     expect(node.errors.join()).toContain('holds the SBD message "reset" from n1');
+    expect(node.errors).toContain("reset at once");
     expect(await sbd(device, "list")).toMatch(/^\d+\tn2\treset\tn1\n$/);
     node.stop();
     await morePets(await watch([device], "boot-2"), 1);

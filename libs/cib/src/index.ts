@@ -187,7 +187,7 @@ export {
   noticeOf,
   noticeText,
   parseNotice,
-  tooShortText,
+  waitAfterMessageMs,
   watchdogWait,
 } from "./watchdog-attribute.ts";
 export type { WatchdogNotice, WatchdogWait } from "./watchdog-attribute.ts";

@@ -10,7 +10,10 @@ export interface SbdMailbox {
 }
 
 export interface SbdWatch {
-  /** The maximum time from a message on enough devices until a node without a lease is reset. */
+  /**
+   * The maximum time from a message on enough devices until a node without a lease is reset, or its
+   * watchdog service is dead (see `waitAfterMessageMs`).
+   */
   readonly resetsWithinMs: number;
   /** The number of devices that the node is configured with. */
   readonly deviceCount: number;

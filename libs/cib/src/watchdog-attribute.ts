@@ -43,6 +43,15 @@ export function leastWaitMs(notice: Pick<WatchdogNotice, "resetsWithinMs">): num
   return Math.ceil(notice.resetsWithinMs * (1 + DRIFT)) + SLACK_MS;
 }
 
+/**
+ * Returns how long a fencer waits after an SBD message has stayed for its time. The target's
+ * watchdog service may have died at the last moment, which feeds the device once more. The device's
+ * timeout is less than half of the message's time.
+ */
+export function waitAfterMessageMs(sbd: SbdWatch): number {
+  return leastWaitMs({ resetsWithinMs: sbd.resetsWithinMs / 2 });
+}
+
 /** Returns the largest `resetsWithinMs` for which waiting `waitMs` is long enough. */
 export function longestNoticeMs(waitMs: number): number {
   return Math.max(Math.floor((waitMs - SLACK_MS - 1) / (1 + DRIFT)), 0);
@@ -117,7 +126,8 @@ export type WatchdogWait =
 
 /**
  * Returns how long to wait for a node's watchdog to reset it. `bootId` identifies the boot of the
- * node that is to be fenced.
+ * node that is to be fenced. A fixed `stonith-watchdog-timeout` can lengthen the wait, but never
+ * shortens it: a node's notice may grow after the option was set.
  */
 export function watchdogWait(
   root: XmlElement,
@@ -133,9 +143,7 @@ export function watchdogWait(
     return { ok: false, why: `${node} watches SBD devices, so its watchdog alone cannot fence it` };
   }
   const leastMs = leastWaitMs(notice);
-  if (configured === "as needed") return { ok: true, waitMs: leastMs };
-  if (configured < leastMs) return { ok: false, why: tooShortText(node, configured, leastMs) };
-  return { ok: true, waitMs: configured };
+  return { ok: true, waitMs: configured === "as needed" ? leastMs : Math.max(configured, leastMs) };
 }
 
 /** True if the node can be fenced by its own watchdog when no fence device fences the node. */
@@ -149,12 +157,4 @@ export function hasSelfFencing(root: XmlElement): boolean {
   const status = child(root, "status");
   const states = status === null ? [] : children(status, "node_state");
   return states.some((state) => isSelfFencing(root, attribute(state, "uname") ?? ""));
-}
-
-export function tooShortText(node: NodeName, configuredMs: number, leastMs: number): string {
-  return (
-    `stonith-watchdog-timeout is ${configuredMs} ms, but the watchdog of ${node} needs up to ` +
-    `${leastMs} ms, so it is not used for fencing. Increase the timeout, or set it to -1 to ` +
-    "wait as long as each node needs"
-  );
 }

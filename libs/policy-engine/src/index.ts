@@ -5,6 +5,7 @@ export type { LogStoreOptions, RecordChange, RecordStore } from "./consensus/log
 export { UnfinishedPromotion } from "./consensus/unfinished-promotion.ts";
 export { RaftDriver } from "./consensus/raft-driver.ts";
 export { PeerStores, anotherMachineText } from "./consensus/peer-store-id-tracker.ts";
+export { LEAP } from "./consensus/recovered-state.ts";
 export type { RecoveryPlan } from "./consensus/recovery.ts";
 export { staleStoreText } from "./consensus/stale-store.ts";
 export { listWarning } from "./consensus/voters.ts";
@@ -135,6 +136,7 @@ export { privateName, withoutPrivateAttributes } from "./state-queries/private-a
 export { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
 export type { RestartPause } from "./state-queries/restart-pause.ts";
 export { FenceOperation } from "./dc/fencing/fence-operation.ts";
+export { WatchdogCountdown } from "./dc/fencing/watchdog-countdown.ts";
 export { SbdFencing } from "./dc/fencing/sbd-fencing.ts";
 export { watchdogNotice, watchdogView } from "./state-queries/watchdog-reset-promise.ts";
 export type { NodeBoot, WatchdogView } from "./state-queries/watchdog-reset-promise.ts";

@@ -33,6 +33,7 @@ const ARMED = "quorate-watchdog=20000ms/a1";
 test.each([
   "stonith-watchdog-timeout=-1",
   "stonith-watchdog-timeout=30s",
+  "stonith-watchdog-timeout=10s",
   "stonith-watchdog-timeout=-1 have-watchdog=false",
 ])("an armed watchdog counts as fencing with %s", (options) => {
   expect(decide(options, ARMED)).toEqual({ starts: true, warnings: [] });
@@ -41,7 +42,6 @@ test.each([
 test.each([
   { name: "no node has one", options: "stonith-watchdog-timeout=-1", attributes: "other=1" },
   { name: "the timeout is 0", options: "stonith-watchdog-timeout=0", attributes: ARMED },
-  { name: "the timeout is too short", options: "stonith-watchdog-timeout=10s", attributes: ARMED },
 ])("nothing starts if $name", ({ options, attributes }) => {
   const warnings = [expect.stringContaining("no fence device is configured")];
   expect(decide(options, attributes)).toEqual({ starts: false, warnings });

@@ -16,7 +16,7 @@ test.each([
   { value: "21200ms", notice: "20000ms/b1", want: [] },
   { value: "10s", notice: "20000ms/b1", want: [/of node1 needs up to 21200 ms/] },
   { value: "10s", notice: "", want: [] },
-  { value: "5s", notice: "", want: [/of any node needs up to 7060 ms/] },
+  { value: "5s", notice: "", want: [/of any node needs up to 9080 ms/] },
   { value: "0", notice: "20000ms/b1", want: [] },
   { value: "-1", notice: "20000ms/b1", want: [] },
 ])("stonith-watchdog-timeout=$value with notice '$notice'", ({ value, notice, want }) => {

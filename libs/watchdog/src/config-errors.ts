@@ -1,7 +1,7 @@
 /**
  * Rejects a `stonith-watchdog-timeout` that is too short for the watchdog of one of the nodes, or
- * shorter than any possible watchdog setting needs. With such a value the DC would not rely on the
- * watchdog, so the error is reported at configuration time.
+ * shorter than any possible watchdog setting needs. The DC would have to wait longer than such a
+ * value says, so the error is reported at configuration time.
  */
 import {
   type XmlElement,
@@ -12,7 +12,6 @@ import {
   descendants,
   leastWaitMs,
   noticeOf,
-  tooShortText,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { resetsWithinMs } from "./lease-times.ts";
@@ -51,6 +50,13 @@ export function watchdogErrors(root: XmlElement, state: XmlElement = root): Issu
   const place = placeOf(root);
   const path = "/cib/configuration/crm_config";
   return problems.map((message) => ({ severity: "error", path, place, message }));
+}
+
+function tooShortText(node: string, configuredMs: number, leastMs: number): string {
+  return (
+    `stonith-watchdog-timeout is ${configuredMs} ms, but the watchdog of ${node} needs up to ` +
+    `${leastMs} ms. Increase the timeout, or set it to -1 to wait as long as each node needs`
+  );
 }
 
 function placeOf(root: XmlElement): XmlElement["place"] {

@@ -25,9 +25,9 @@ function document(option: string | null, notice: string | null): Parameters<type
   return parsed.value;
 }
 
-test("a machine resets within the lease plus two timeouts, and the DC waits slightly longer", () => {
-  expect(resetsWithinMs({ leaseMs: 10_000, timeoutMs: 5_000 })).toBe(20_000);
-  expect(leastWaitMs({ resetsWithinMs: 20_000 })).toBe(21_200);
+test("a machine resets within the lease plus three timeouts, and the DC waits longer", () => {
+  expect(resetsWithinMs({ leaseMs: 10_000, timeoutMs: 5_000 })).toBe(25_000);
+  expect(leastWaitMs({ resetsWithinMs: 25_000 })).toBe(26_250);
 });
 
 test("a notice round-trips, and malformed text is rejected", () => {
@@ -52,7 +52,7 @@ test.each([
   { option: "30s", notice: "20000ms/b1", want: 30_000 },
   { option: "-1", notice: "20000ms/b1", want: 21_200 },
   { option: "21200ms", notice: "20000ms/b1", want: 21_200 },
-  { option: "21199ms", notice: "20000ms/b1", want: /is 21199 ms, but .* up to 21200 ms/ },
+  { option: "21199ms", notice: "20000ms/b1", want: 21_200 },
   { option: "0", notice: "20000ms/b1", want: /is 0/ },
   { option: "30s", notice: null, want: /has not announced a watchdog since it last booted/ },
   {

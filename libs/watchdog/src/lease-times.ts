@@ -21,13 +21,14 @@ export interface WatchdogTimes {
 }
 
 /**
- * Returns the longest time until the machine is reset: the lease plus two device timeouts. The last
- * decision to feed the device is made within the lease. That write can be delayed by up to one
- * timeout, because a longer delay would itself cause the reset. After the write, the device waits
- * one more timeout.
+ * Returns the longest time until the machine is reset: the lease plus three device timeouts. The
+ * last decision to feed the device is made within the lease. That write can be delayed by up to one
+ * timeout, because a longer delay would itself cause the reset. The process can die up to one
+ * timeout after the write, and Linux then feeds the device as it closes the file. After that, the
+ * device waits one more timeout.
  */
 export function resetsWithinMs({ leaseMs, timeoutMs }: WatchdogTimes): number {
-  return leaseMs + 2 * timeoutMs;
+  return leaseMs + 3 * timeoutMs;
 }
 
 /**

@@ -52,8 +52,9 @@ export class MailboxLease {
 
   /**
    * Returns the SBD part of the notice that the node should publish. `restMs` is the time from the
-   * last decision to feed until the reset. Mailboxes that an earlier process announced are kept
-   * until they are replaced, so that a restart does not make the node unfenceable.
+   * last decision to feed until no read can keep the node alive. Mailboxes that an earlier process
+   * announced are kept until they are replaced, so that a restart does not make the node
+   * unfenceable.
    */
   wanted(restMs: number): SbdWatch | null {
     if (!this.isWanted) return null;

@@ -83,12 +83,14 @@ export type WatchdogEffect =
       readonly noticeRequest: WatchdogNoticeRequest;
     }
   /**
-   * Opens the watchdog device, which starts its countdown. A null `timeoutMs` keeps the timeout of
-   * a running device.
+   * Opens the watchdog device, which starts its countdown. `timeoutMs` is null if this boot has a
+   * notice: the device then keeps its timeout, and keeps running even if arming fails.
    */
   | { readonly kind: "arm"; readonly timeoutMs: number | null }
   | { readonly kind: "pet" }
   | { readonly kind: "disarm" }
+  /** Resets the machine without waiting for the device. No promise relies on its success. */
+  | { readonly kind: "reset" }
   | {
       readonly kind: "log";
       readonly level: "info" | "warn" | "error";
@@ -102,7 +104,7 @@ export interface WatchdogCoreConfig {
   readonly sbdDeviceCount?: number;
 }
 
-/** A device that could not be used is tried again after this time. */
+/** A device that could not be used is tried again after this time, unless it has a notice. */
 const REFUSED_PAUSE_MS = 10_000;
 /**
  * The number of status queries per lease period. Several are needed, because a query may be lost or
@@ -110,11 +112,6 @@ const REFUSED_PAUSE_MS = 10_000;
  */
 const QUERIES_PER_LEASE = 10;
 const ASK_MS_MAX = 1_000;
-/**
- * The minimum usable lease. This process cannot honour a reset time that a previous process
- * promised if the resulting lease would be shorter.
- */
-const LEASE_MS_MIN = 1_000;
 
 type Answer = Extract<WatchdogInput, { kind: "answer" }>;
 type Device = "off" | "arming" | "armed";
@@ -122,6 +119,9 @@ type Device = "off" | "arming" | "armed";
 export class WatchdogCore {
   readonly #config: WatchdogCoreConfig;
   #device: Device = "off";
+  /** The timeout that the device reported when it was armed. */
+  #timeoutMs = 0;
+  /** Not positive while the notice of a previous process is too short for any lease. */
   #leaseMs: number;
   #untilMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #mustReset = false;
@@ -180,7 +180,7 @@ export class WatchdogCore {
         return [];
       case "mailboxFatal":
         this.#mustReset = true;
-        return [logEffect("error", `${input.description}: letting the watchdog reset this node`)];
+        return [logEffect("error", `${input.description}: resetting this node`), { kind: "reset" }];
     }
   }
 
@@ -200,7 +200,7 @@ export class WatchdogCore {
 
   #pet(nowMs: MonotonicMs): readonly WatchdogEffect[] {
     if (this.#device !== "armed") return [];
-    const about = { requested: this.#noticeRequest.sbd, restMs: this.#restMs };
+    const about = { requested: this.#noticeRequest.sbd, restMs: this.#mailboxRestMs };
     const mayLive = nowMs < this.#untilMs || this.#mailboxes.holds(nowMs, about);
     const holds = !this.#mustReset && mayLive;
     const changed = holds !== this.#isPetted;
@@ -221,7 +221,7 @@ export class WatchdogCore {
   }
 
   get #wantedSbd(): string | undefined {
-    const watch = this.#mailboxes.wanted(this.#restMs);
+    const watch = this.#mailboxes.wanted(this.#mailboxRestMs);
     return watch === null ? undefined : sbdWatchText(watch);
   }
 
@@ -234,7 +234,8 @@ export class WatchdogCore {
     // A previous process may have left the device running
     const isWanted = standing === "member" || announcedMs !== null;
     if (this.#device === "off") {
-      const isDue = isWanted && nowMs >= this.#notBeforeMs && nowMs < askedAtMs + this.#leaseMs;
+      const isPaused = announcedMs === null && nowMs < this.#notBeforeMs;
+      const isDue = isWanted && !isPaused && nowMs < askedAtMs + this.#leaseMs;
       if (!isDue) return [];
       this.#device = "arming";
       this.#first = answer;
@@ -247,13 +248,10 @@ export class WatchdogCore {
     return [...this.#announce(), ...this.#followBounds(answer)];
   }
 
-  /**
-   * Returns the lease duration that this node should use. If quorate.yaml now sets a longer lease
-   * than the current lease, the longer lease takes effect only after the node has left the cluster.
-   */
+  /** Returns the lease duration that this node should use. */
   #wantedLeaseMs({ leastLeaseMs = 0, resetsWithinMsMax = Infinity }: LeaseBounds): number {
     const askedForMs = Math.min(leastLeaseMs, resetsWithinMsMax - this.#restMs);
-    return Math.max(Math.min(this.#config.leaseMs, this.#leaseMs), askedForMs);
+    return Math.max(this.#config.leaseMs, askedForMs);
   }
 
   /**
@@ -277,8 +275,18 @@ export class WatchdogCore {
     return this.#leaseMs + this.#restMs;
   }
 
-  /** The part of the reset time that follows the end of the lease: twice the device's timeout. */
-  #restMs = 0;
+  /** The part of the reset time that follows the end of the lease. */
+  get #restMs(): number {
+    return resetsWithinMs({ leaseMs: 0, timeoutMs: this.#timeoutMs });
+  }
+
+  /**
+   * The time from the last decision to feed until the machine is reset or this process is dead. An
+   * SBD message need not stay for the timeout that follows the death.
+   */
+  get #mailboxRestMs(): number {
+    return this.#restMs - this.#timeoutMs;
+  }
 
   #extend(answer: Answer): void {
     const { askedAtMs, announcedMs } = answer;
@@ -346,16 +354,11 @@ export class WatchdogCore {
     if (this.#device !== "arming" || first === null) return [];
     this.#device = "armed";
     this.#refused = "";
-    this.#restMs = resetsWithinMs({ leaseMs: 0, timeoutMs });
-    // A reset time already promised in this boot stays binding, even if the configuration has
-    // changed
+    this.#timeoutMs = timeoutMs;
+    // A reset time already promised in this boot stays binding until its successor is committed
     const { announcedMs } = first;
     this.#leaseMs = announcedMs === null ? this.#wantedLeaseMs(first) : announcedMs - this.#restMs;
     this.#setNotice(this.#noticeMs);
-    if (this.#leaseMs < LEASE_MS_MIN) {
-      this.#mustReset = true;
-      return [logEffect("error", `${CHANGED} ${announcedMs} ms`)];
-    }
     this.#extend(first);
     return this.#pet(nowMs);
   }
@@ -363,7 +366,8 @@ export class WatchdogCore {
   #onRefusal(why: string, nowMs: MonotonicMs): readonly WatchdogEffect[] {
     if (this.#device !== "arming") return [];
     this.#device = "off";
-    this.#notBeforeMs = nowMs + REFUSED_PAUSE_MS;
+    // A device with a notice was left running, and must be fed or stopped soon
+    if (this.#first?.announcedMs === null) this.#notBeforeMs = nowMs + REFUSED_PAUSE_MS;
     if (why === this.#refused) return [];
     this.#refused = why;
     return [logEffect("error", `no watchdog, so this node cannot fence itself: ${why}`)];
@@ -377,8 +381,6 @@ const PETTED_SBD = `${PETTED} or its SBD mailbox is clear`;
 const LAPSED_SBD =
   "the lease has expired, and too few SBD devices are readable: no longer feeding the watchdog";
 const BEING_FENCED = "the cluster is fencing this node: letting the watchdog reset it";
-const CHANGED =
-  "the watchdog's timeout has changed, so this node can no longer guarantee a reset within";
 
 function logEffect(level: "info" | "warn" | "error", message: string): WatchdogEffect {
   return { kind: "log", level, message };

@@ -27,13 +27,15 @@ export interface WatchdogPorts {
   readonly log: Log;
   readonly device: {
     /**
-     * Starts the device and reports its actual timeout. A null `timeoutMs` keeps the timeout of a
-     * device that may already be running.
+     * Starts the device and reports its actual timeout. With a null `timeoutMs` the device keeps
+     * its timeout, and is left running even after a failure.
      */
     arm(timeoutMs: number | null, onArmed: (failure: unknown, actualMs: number) => void): void;
     pet(): void;
     disarm(): void;
   };
+  /** Tries to reset the machine at once. The device resets it later if that fails. */
+  readonly reset: () => void;
   /** Queries this node's policy-engine. `onVerdict` is not called on a timeout. */
   readonly ask: (
     noticeRequest: WatchdogNoticeRequest,
@@ -122,6 +124,8 @@ export class WatchdogLoop {
         return device.pet();
       case "disarm":
         return device.disarm();
+      case "reset":
+        return this.#ports.reset();
       case "arm":
         return device.arm(effect.timeoutMs, (failure, timeoutMs) => {
           if (failure === null) this.#feed({ kind: "armed", timeoutMs });

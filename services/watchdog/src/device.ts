@@ -1,8 +1,9 @@
 /**
  * A Linux watchdog device. The device starts when opened, must be written to within its timeout,
- * and stops only if `V` is written before closing. Node.js cannot call ioctl, so `wdctl` from
- * util-linux sets the timeout, and the actual value is read back from sysfs. Source:
- * Documentation/watchdog/watchdog-api.rst and ABI/testing/sysfs-class-watchdog of Linux.
+ * and stops only if `V` is written before closing. Any other close feeds it. Node.js cannot call
+ * ioctl, so `wdctl` from util-linux sets the timeout, and the actual value is read back from sysfs.
+ * Source: drivers/watchdog/watchdog_dev.c, Documentation/watchdog/watchdog-api.rst and
+ * ABI/testing/sysfs-class-watchdog of Linux.
  */
 import {
   closeSync,
@@ -19,9 +20,9 @@ import { parseOptions, refuseUnsafeFlags } from "./device-flags.ts";
 
 export interface WatchdogDevice {
   /**
-   * Starts the device and returns its actual timeout. A null `timeoutMs` keeps the timeout of a
-   * device that may already be running.
-   * @throws Error if the device cannot be relied on. The device is then left stopped.
+   * Starts the device and returns its actual timeout. Pass null if the cluster holds a notice for
+   * this boot: the device then keeps its timeout, and is never stopped.
+   * @throws Error if the device cannot be relied on. Without a notice it is then left stopped.
    */
   arm(timeoutMs: number | null): Promise<number>;
   pet(): void;
@@ -63,38 +64,58 @@ export function openWatchdog(paths: WatchdogPaths): WatchdogDevice {
     file = null;
   };
 
-  async function arm(timeoutMs: number | null): Promise<number> {
-    const attributes = paths.attributes ?? attributesOf(device);
-    const read = (name: string): string => attribute(attributes, name);
+  const attributes = (): string => paths.attributes ?? attributesOf(device);
+  const read = (name: string): string => attribute(attributes(), name);
+
+  /** `mayStop` allows wdctl, which stops a running device. */
+  async function refuseUnsafeDevice(mayStop: boolean): Promise<void> {
     if (read("nowayout") === "1") {
       throw new Error(
         `${device} cannot be disarmed (nowayout): the machine would be reset when it shuts down`,
       );
     }
-    if (existsSync(join(attributes, "options"))) {
+    if (existsSync(join(attributes(), "options"))) {
       refuseUnsafeFlags(device, parseOptions(read("options")));
-    } else if (timeoutMs !== null) {
-      // Read the flags only if the device is stopped, because wdctl would stop a running device. A
-      // running device's flags were checked when it was started
-      refuseUnsafeFlags(device, await readFlags(device));
-    }
-    const seconds = timeoutMs === null ? null : Math.ceil(timeoutMs / 1_000);
-    if (seconds !== null && Number(read("timeout")) !== seconds) await setTimeout(device, seconds);
+    } else if (mayStop) refuseUnsafeFlags(device, await readFlags(device));
+  }
+
+  function runningTimeoutMs(): number {
+    const seconds = Number(read("timeout"));
+    const state = read("state");
+    if (!Number.isInteger(seconds) || seconds < 1)
+      throw new Error(`${device} does not report a timeout`);
+    if (state !== "active")
+      throw new Error(`${device} is open but not running: its state is ${state}`);
+    return seconds * 1_000;
+  }
+
+  /**
+   * The file stays open after a failure, because each close would feed the device. The flags were
+   * checked when the device was started.
+   */
+  async function resume(): Promise<number> {
+    attributes(); // throws for a file that is no device, which must not get a `V` later
+    file ??= openSync(device, constants.O_WRONLY);
+    await refuseUnsafeDevice(false);
+    return runningTimeoutMs();
+  }
+
+  async function start(timeoutMs: number): Promise<number> {
+    if (file !== null) disarm();
+    await refuseUnsafeDevice(true);
+    const seconds = Math.ceil(timeoutMs / 1_000);
+    if (Number(read("timeout")) !== seconds) await setTimeout(device, seconds);
     file = openSync(device, constants.O_WRONLY);
     try {
-      const actual = Number(read("timeout"));
-      const state = read("state");
-      if (!Number.isInteger(actual) || actual < 1)
-        throw new Error(`${device} does not report a timeout`);
-      if (state !== "active")
-        throw new Error(`${device} is open but not running: its state is ${state}`);
-      return actual * 1_000;
+      return runningTimeoutMs();
     } catch (error) {
       disarm();
       throw error;
     }
   }
 
+  const arm: WatchdogDevice["arm"] = (timeoutMs) =>
+    timeoutMs === null ? resume() : start(timeoutMs);
   return { arm, pet: () => write(ALIVE), disarm };
 }
 

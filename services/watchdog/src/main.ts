@@ -5,6 +5,7 @@ import {
   notifySystemd,
   openDirectDisks,
   readBootId,
+  resetThisMachine,
   runUntilSignal,
   serviceAddress,
   startService,
@@ -45,6 +46,7 @@ await runUntilSignal({
       leaseMs,
       timeoutMs,
       device: openWatchdog({ device }),
+      reset: () => resetThisMachine(config),
       log,
       ...(paths.length === 0 ? {} : { sbd: { node: config.node, bootId, paths, ...diskPorts } }),
       ask: async (session, { number, resetsWithinMs, isDisarming = false, sbd }, sbdProblem) => {

@@ -97,6 +97,28 @@ describe("a device", () => {
     expect(readFlags).not.toHaveBeenCalled();
   });
 
+  test.each(["nowayout", "timeout", "state"])(
+    "with a notice is not stopped if its attribute %s is unreadable",
+    async (name) => {
+      const value = readFileSync(join(dir, name), "utf8").trim();
+      rmSync(join(dir, name));
+      const watchdog = open();
+      await expect(watchdog.arm(null)).rejects.toThrow(/cannot read/);
+      setAttribute(name, value);
+      expect(await watchdog.arm(null)).toBe(60_000);
+      watchdog.pet();
+      expect(written()).toBe("1");
+    },
+  );
+
+  test("that could not be resumed is stopped once its notice is withdrawn", async () => {
+    rmSync(join(dir, "nowayout"));
+    const watchdog = open();
+    await expect(watchdog.arm(null)).rejects.toThrow(/cannot read/);
+    await expect(watchdog.arm(5_000)).rejects.toThrow(/cannot read/);
+    expect(written()).toBe("V");
+  });
+
   test("that is a plain file is refused", async () => {
     await expect(openWatchdog({ device: device() }).arm(5_000)).rejects.toThrow(
       /is not a character device/,
@@ -123,6 +145,7 @@ describe("the service", () => {
       leaseMs: 10_000,
       timeoutMs: 5_000,
       device: open(),
+      reset: async () => expect.unreachable("only an SBD message resets at once"),
       log: silentLogger,
       nowMs: () => Date.now(),
       ask: async (_session, noticeRequest) => {
@@ -140,7 +163,7 @@ describe("the service", () => {
   test("feeds the device while the cluster answers, and 10 s longer", async () => {
     const { notices, cluster } = run();
     await vi.advanceTimersByTimeAsync(20_000);
-    expect(notices.at(-1)).toEqual({ number: 1, resetsWithinMs: 20_000 });
+    expect(notices.at(-1)).toEqual({ number: 1, resetsWithinMs: 25_000 });
     const before = written().length;
     expect(before).toBeGreaterThan(35);
     cluster.verdict = null;
@@ -154,7 +177,7 @@ describe("the service", () => {
   test("stops feeding the device at once when the cluster fences the node", async () => {
     const { cluster } = run();
     await vi.advanceTimersByTimeAsync(5_000);
-    cluster.verdict = { standing: "sentenced", announcedMs: 20_000 };
+    cluster.verdict = { standing: "sentenced", announcedMs: 25_000 };
     await vi.advanceTimersByTimeAsync(1_500);
     const before = written();
     await vi.advanceTimersByTimeAsync(10_000);
@@ -185,7 +208,7 @@ describe("the service", () => {
   test("disarms the device when it is stopped before a poll has shown that the node left", async () => {
     const { cluster, close } = run();
     await vi.advanceTimersByTimeAsync(5_000);
-    cluster.verdict = { standing: "left", announcedMs: 20_000 };
+    cluster.verdict = { standing: "left", announcedMs: 25_000 };
     const closed = close();
     await vi.advanceTimersByTimeAsync(8_000);
     await closed;
@@ -195,11 +218,11 @@ describe("the service", () => {
   test("reports that it is disarming until the device is closed", async () => {
     const { cluster, notices } = run();
     await vi.advanceTimersByTimeAsync(5_000);
-    cluster.verdict = { standing: "left", announcedMs: 20_000 };
+    cluster.verdict = { standing: "left", announcedMs: 25_000 };
     notices.length = 0;
     await vi.advanceTimersByTimeAsync(4_000);
     expect(notices).toEqual([
-      { number: 1, resetsWithinMs: 20_000 },
+      { number: 1, resetsWithinMs: 25_000 },
       { number: 2, resetsWithinMs: null, isDisarming: true },
       { number: 2, resetsWithinMs: null, isDisarming: true },
       { number: 2, resetsWithinMs: null },
@@ -210,7 +233,7 @@ describe("the service", () => {
   test("disarms the device when the node has left", async () => {
     const { cluster, close } = run();
     await vi.advanceTimersByTimeAsync(5_000);
-    cluster.verdict = { standing: "left", announcedMs: 20_000 };
+    cluster.verdict = { standing: "left", announcedMs: 25_000 };
     await vi.advanceTimersByTimeAsync(1_000);
     const closed = close();
     await vi.advanceTimersByTimeAsync(8_000);

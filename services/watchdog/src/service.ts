@@ -19,6 +19,8 @@ export interface WatchdogServiceOptions {
   readonly leaseMs: number;
   readonly timeoutMs: number;
   readonly device: WatchdogDevice;
+  /** Resets the machine at once. Rejects if it cannot. */
+  readonly reset: () => Promise<void>;
   readonly sbd?: NonNullable<WatchdogPorts["sbd"]>;
   /**
    * Queries this node's policy-engine, and reports SBD devices that cannot be used. Rejects on a
@@ -51,7 +53,7 @@ const DISARM_MS = 8_000;
 const POLL_MS = 100;
 
 export function createWatchdogService(options: WatchdogServiceOptions): WatchdogService {
-  const { leaseMs, timeoutMs, device, sbd, ask, log } = options;
+  const { leaseMs, timeoutMs, device, reset, sbd, ask, log } = options;
   const nowMs = options.nowMs ?? ((): number => uptime() * 1_000);
   const session = randomUUID();
   const loop: WatchdogLoop = new WatchdogLoop(
@@ -69,6 +71,10 @@ export function createWatchdogService(options: WatchdogServiceOptions): Watchdog
             (error: unknown) => onArmed(error, 0),
           ),
       },
+      reset: () =>
+        void reset().catch((error: unknown) =>
+          log.error({ why: reasonOf(error) }, "cannot reset at once: waiting for the watchdog"),
+        ),
       ask: (noticeRequest, onVerdict) =>
         void ask(session, noticeRequest, loop.sbdProblem).then(onVerdict, (error: unknown) =>
           log.debug({ why: reasonOf(error) }, "the lease request got no answer"),

@@ -81,15 +81,21 @@ export function* pollMailbox(
   const readAtMs = yield* now();
   const found = yield* readSlot(disk, slot);
   const { message } = found;
-  // The tag decides, even if another machine with this name has cleared the command
-  if (message.tag?.bootId === owner.bootId) return { kind: "fatal", message };
+  if (endsBoot(found, owner)) return { kind: "fatal", message };
   if (!isSlotOf(found, owner.node) || found.bootId !== owner.bootId) return { kind: "lost" };
   if (message.tag !== null || message.command === "clear") {
     return { kind: "clear", readAtMs, own: { ...found, disk } };
   }
-  if (isFatal(message)) return { kind: "fatal", message };
   yield* writeMessage(disk, slot, CLEAR);
   return { kind: "answered", message };
+}
+
+/** True if the slot's mailbox holds a message that must end the owner's boot. */
+export function endsBoot(found: SlotState, { node, bootId }: MailboxOwner): boolean {
+  const { message } = found;
+  // The tag decides, even if another machine with this name has cleared the command
+  if (message.tag !== null) return message.tag.bootId === bootId;
+  return isSlotOf(found, node) && found.bootId === bootId && isFatal(message);
 }
 
 /** True if `recordBoots` would add nothing to the slot. */

@@ -165,6 +165,18 @@ describe("a fencing", () => {
     expect(bench.poll()).toBe("clear");
   });
 
+  test.each([
+    { name: "for its boot", tag: { bootId: SENDER_BOOT, nonce: "x" }, want: ["failed", "clear"] },
+    { name: "from the sbd tool", tag: null, want: ["failed", "clear"] },
+    { name: "for an earlier boot", tag: { bootId: "old", nonce: "x" }, want: ["done", "fatal"] },
+  ])("by a sender that has a message $name on one disk is $want.0", ({ tag, want }) => {
+    const bench = new Bench(3);
+    const { slot } = bench.run(claimMailbox("/2", { node: "n1", bootId: SENDER_BOOT }));
+    const disk = bench.run(readDisk("/2"));
+    bench.run(writeMessage(disk, slot, { command: "reset", from: "n2", tag }));
+    expect([bench.drive("reboot").kind, bench.poll()]).toEqual(want);
+  });
+
   test("refuses another SBD device, and a copy from before the target's boot", () => {
     const bench = new Bench(1);
     bench.run(claimMailbox("/0", { ...OWNER, bootId: "boot-0" }));

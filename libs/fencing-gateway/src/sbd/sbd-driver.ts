@@ -3,8 +3,8 @@
  * held a message for the target's boot for long enough. It does not yet mean that the target is
  * off: the fencer also waits for the target's lease. Source: docs/adr/0030-sbd.md.
  */
-import { SBD_DEVICES_MAX, leastWaitMs, sbdWritesNeeded } from "@quorate/cib";
-import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
+import { SBD_DEVICES_MAX, leastWaitMs, sbdWritesNeeded, waitAfterMessageMs } from "@quorate/cib";
+import { type BootId, type MonotonicMs, type NodeName, err, ok } from "@quorate/core";
 import { parseDurationMs } from "../devices/duration.ts";
 import { type SbdNotice, readSbdTarget, sbdPaths } from "../devices/sbd-device.ts";
 import type { DeviceResult, DeviceRun } from "../gateway/device-adapter-interface.ts";
@@ -19,6 +19,7 @@ import {
   pause,
   runProcedure,
 } from "./disk-procedure.ts";
+import { endsBoot } from "./own-mailbox.ts";
 import {
   type SbdDisk,
   type SlotState,
@@ -45,6 +46,12 @@ interface Target {
 /** The target's slot on one device. */
 interface Mailbox extends SlotState {
   readonly disk: SbdDisk;
+}
+
+/** One device with all its slots. */
+interface DiskContent {
+  readonly disk: SbdDisk;
+  readonly slots: readonly SlotState[];
 }
 
 /** The time reserved for the reads and writes of a fencing, in addition to its wait. */
@@ -97,7 +104,10 @@ function* perform(run: DeviceRun, sender: SbdSender): Procedure<DeviceResult> {
   const target = { node, notice: notice.value };
   const delayMs = parseDurationMs(device.parameters["delay"] ?? "") ?? 0;
   if (action !== "status" && delayMs > 0) yield* pause(delayMs);
-  const found = yield* all(paths.map((path) => findMailbox(path, target, sender)));
+  const contents = yield* all(paths.map(readContent));
+  const ownFencing = ownFencingText(valuesOf(contents), sender);
+  if (ownFencing !== null) return failed(ownFencing);
+  const found = contents.map((one) => (one.ok ? findMailbox(one.value, target, sender) : one));
   const mailboxes = distinct(valuesOf(found));
   if (!isEnough(mailboxes, target)) return failed(tooFewText(mailboxes, target, found));
   if (action === "status")
@@ -106,12 +116,28 @@ function* perform(run: DeviceRun, sender: SbdSender): Procedure<DeviceResult> {
   return yield* send(mailboxes, { target, found, sender, command, endMs });
 }
 
-function* listNodes(paths: readonly string[]): Procedure<DeviceResult> {
-  function* namesOn(path: string): Procedure<readonly string[]> {
-    return (yield* readSlots(yield* readDisk(path))).flatMap(({ name }) => name ?? []);
+function* readContent(path: string): Procedure<DiskContent> {
+  const disk = yield* readDisk(path);
+  return { disk, slots: yield* readSlots(disk) };
+}
+
+/**
+ * Describes a message that must end the sender's own boot, or returns null. Such a sender is about
+ * to be reset, and a message from it could take down the only other node as well.
+ */
+function ownFencingText(contents: readonly DiskContent[], sender: SbdSender): string | null {
+  for (const { disk, slots } of contents) {
+    const own = slots.find((one) => endsBoot(one, sender));
+    if (own === undefined) continue;
+    const cause = `${disk.path} holds a message for it from ${own.message.from}`;
+    return `${sender.node} is being fenced itself, and sends no SBD message: ${cause}`;
   }
-  const found = yield* all(paths.map(namesOn));
-  const lists = valuesOf(found);
+  return null;
+}
+
+function* listNodes(paths: readonly string[]): Procedure<DeviceResult> {
+  const found = yield* all(paths.map(readContent));
+  const lists = valuesOf(found).map(({ slots }) => slots.flatMap(({ name }) => name ?? []));
   const detail = withErrors(`${lists.length} of ${paths.length} SBD devices are readable`, found);
   if (lists.length < sbdWritesNeeded(paths.length)) return failed(detail);
   return { kind: "done", powered: null, targets: [...new Set(lists.flat())].toSorted(), detail };
@@ -121,28 +147,25 @@ function* listNodes(paths: readonly string[]): Procedure<DeviceResult> {
  * Finds the target's mailbox, and proves that the target's boot has written to this very disk since
  * the sender booted. A copy that either node got before its boot fails the test.
  */
-function* findMailbox(
-  path: string,
+function findMailbox(
+  { disk, slots }: DiskContent,
   { node, notice }: Target,
   sender: SbdSender,
-): Procedure<Mailbox> {
-  const disk = yield* readDisk(path);
+): DiskOutcome<Mailbox> {
+  const refuse = (problem: string): DiskOutcome<Mailbox> => err(new DiskError(disk.path, problem));
   const watched = notice.sbd.mailboxes.find(({ uuid }) => uuid === disk.uuid);
   if (watched === undefined) {
-    throw new DiskError(path, `(${disk.uuid}) is not one of the devices that ${node} watches`);
+    return refuse(`(${disk.uuid}) is not one of the devices that ${node} watches`);
   }
-  const found = yield* readSlot(disk, watched.slot);
+  const found = slots[watched.slot];
   const doubt = "it may be a copy of the disk";
-  if (!isSlotOf(found, node) || found.bootId !== notice.bootId) {
-    throw new DiskError(
-      path,
-      `has no slot that ${node} claimed in the boot to be fenced: ${doubt}`,
-    );
+  if (found === undefined || !isSlotOf(found, node) || found.bootId !== notice.bootId) {
+    return refuse(`has no slot that ${node} claimed in the boot to be fenced: ${doubt}`);
   }
   if (!knowsBoot(found, sender.bootId)) {
-    throw new DiskError(path, `was not written by ${node} since ${sender.node} joined: ${doubt}`);
+    return refuse(`was not written by ${node} since ${sender.node} joined: ${doubt}`);
   }
-  return { ...found, disk };
+  return ok({ ...found, disk });
 }
 
 interface Context {
@@ -159,7 +182,10 @@ function readiness(
   const waitMs = waitFor(mailboxes, target);
   if (waitMs + IO_RESERVE_MS > leftMs) return failed(tooShortText(waitMs, leftMs));
   const slots = mailboxes.map(({ disk, slot }) => `slot ${slot} of ${disk.path}`).join(", ");
-  const fenceMs = Math.max(waitMs, leastWaitMs(target.notice));
+  const fenceMs = Math.max(
+    waitMs + waitAfterMessageMs(target.notice.sbd),
+    leastWaitMs(target.notice),
+  );
   const detail = withErrors(`watches ${slots}; fencing takes ${seconds(fenceMs)}`, found);
   return { kind: "done", powered: true, targets: [], detail };
 }

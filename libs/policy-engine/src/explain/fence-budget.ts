@@ -2,7 +2,14 @@
  * Computes the longest time that fencing a node may take, and finds inconsistent timeouts. It uses
  * the same timeouts as the DC (fence-operation.ts) and the gateway (device-action-timeouts.ts).
  */
-import { type Cib, clusterValue, leastWaitMs, noticeOf, watchdogWait } from "@quorate/cib";
+import {
+  type Cib,
+  clusterValue,
+  leastWaitMs,
+  noticeOf,
+  waitAfterMessageMs,
+  watchdogWait,
+} from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import {
   type ActionAsked,
@@ -84,8 +91,10 @@ export function fencingBudgets(
     const devicesMs = steps.reduce((sum, { maxMs }) => sum + maxMs, 0);
     const notice = noticeOf(cib.root, node);
     // The wait for the lease of a node that watches SBD runs while the devices are tried
-    if (notice?.sbd !== undefined && plan.flat(2).some(isSbd))
-      return { node, steps, maxMs: Math.max(devicesMs, leastWaitMs(notice)) };
+    if (notice?.sbd !== undefined && plan.flat(2).some(isSbd)) {
+      const messageMs = devicesMs + waitAfterMessageMs(notice.sbd);
+      return { node, steps, maxMs: Math.max(messageMs, leastWaitMs(notice)) };
+    }
     const bootId = notice?.bootId ?? null;
     const wait = watchdogWait(cib.root, { node, bootId });
     if (isTakeover || !wait.ok) return { node, steps, maxMs: devicesMs };

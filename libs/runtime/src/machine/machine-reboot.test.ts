@@ -2,11 +2,17 @@
  * These tests must never use the real reboot command or sysrq file. The `means` function creates
  * fakes of both.
  */
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type RebootMeans, rebootMachine, sysrqOf, whyShared } from "./machine-reboot.ts";
+import {
+  type RebootMeans,
+  rebootMachine,
+  resetMachine,
+  sysrqOf,
+  whyShared,
+} from "./machine-reboot.ts";
 
 let dir = "";
 beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), "quorate-reboot-"))));
@@ -47,6 +53,22 @@ test("never uses sysrq in a container", async () => {
   expect(await sysrqOf(link)).toBeNull();
   const { command } = means("exit 1");
   await expect(rebootMachine({ command, sysrq: null })).rejects.toThrow("did not stop");
+});
+
+test("a reset triggers sysrq first, and runs no command", async () => {
+  const given = means(`echo ran > ${join(dir, "said")}`);
+  await resetMachine(given);
+  expect([readFileSync(given.sysrq, "utf8"), existsSync(join(dir, "said"))]).toEqual(["b", false]);
+});
+
+test.each([
+  { name: "in a container", sysrq: null, want: /in a container, and .* did not stop/ },
+  { name: "if sysrq cannot be written", sysrq: "none", want: /ENOENT.*, and .* did not stop/ },
+])("a reset runs the reboot command $name", async ({ sysrq, want }) => {
+  const { command } = means(`echo "$@" > ${join(dir, "said")}`);
+  const given = { command, sysrq: sysrq === null ? null : join(dir, sysrq) };
+  await expect(resetMachine(given, 60_000)).rejects.toThrow(want);
+  expect(readFileSync(join(dir, "said"), "utf8")).toBe("--force --force\n");
 });
 
 test.each([

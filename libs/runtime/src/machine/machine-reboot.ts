@@ -1,5 +1,6 @@
 /** Reboots the machine immediately, without stopping anything: the last resort for self-fencing. */
 import { readlink, writeFile } from "node:fs/promises";
+import { reasonOf } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { exists } from "../files.ts";
 import { isLoopback } from "../host-port.ts";
@@ -12,10 +13,7 @@ import { runProcess } from "../process/spawn.ts";
 export interface RebootMeans {
   /** Path of the `reboot` program. */
   readonly command: string;
-  /**
-   * Path of the sysrq trigger, used if the reboot command hangs, for example on a lost file system.
-   * Null in a container, where sysrq would reboot the host.
-   */
+  /** Path of the sysrq trigger. Null in a container, where sysrq would reboot the host. */
   readonly sysrq: string | null;
 }
 
@@ -27,26 +25,56 @@ const COMMAND_MS = 5_000;
 const REBOOT_NOW = "b";
 
 /**
- * Runs the reboot command, and falls back to sysrq. If the promise resolves, the machine has not
- * rebooted yet. Throws if sysrq cannot be triggered.
+ * Runs the reboot command, and falls back to sysrq if that hangs, for example on a lost file
+ * system. If the promise resolves, the machine has not rebooted yet. Throws if sysrq cannot be
+ * triggered.
  */
 export async function rebootMachine(
   { command, sysrq }: RebootMeans,
   timeoutMs: number = COMMAND_MS,
 ): Promise<void> {
-  if (await exists(command)) {
-    const args = ["--force", "--force"];
-    await runProcess({ command, args, env: {}, timeoutMs }).result;
-  }
+  await runReboot(command, timeoutMs);
   if (sysrq === null) throw new Error(`${command} did not stop this container`);
   await writeFile(sysrq, REBOOT_NOW, { flag: "r+" });
 }
 
+/**
+ * Triggers sysrq, which starts no program and flushes no disk, and falls back to the reboot
+ * command. If the promise resolves, the machine has not rebooted yet. Throws if neither works.
+ */
+export async function resetMachine(
+  { command, sysrq }: RebootMeans,
+  timeoutMs: number = COMMAND_MS,
+): Promise<void> {
+  let why = "sysrq is not used in a container";
+  try {
+    if (sysrq !== null) return await writeFile(sysrq, REBOOT_NOW, { flag: "r+" });
+  } catch (error) {
+    why = reasonOf(error);
+  }
+  await runReboot(command, timeoutMs);
+  throw new Error(`${why}, and ${command} did not stop the machine`);
+}
+
+async function runReboot(command: string, timeoutMs: number): Promise<void> {
+  if (!(await exists(command))) return;
+  await runProcess({ command, args: ["--force", "--force"], env: {}, timeoutMs }).result;
+}
+
 /** Reboots this machine, but throws instead if other nodes may be running on it. */
 export async function rebootThisMachine(config: Pick<QuorateConfig, "nats">): Promise<void> {
+  await rebootMachine(await meansOfThisMachine(config));
+}
+
+/** Resets this machine, but throws instead if other nodes may be running on it. */
+export async function resetThisMachine(config: Pick<QuorateConfig, "nats">): Promise<void> {
+  await resetMachine(await meansOfThisMachine(config));
+}
+
+async function meansOfThisMachine(config: Pick<QuorateConfig, "nats">): Promise<RebootMeans> {
   const shared = await whyShared(config, ["/proc/self/ns/net", "/proc/1/ns/net"]);
   if (shared !== null) throw new Error(`the node may share this machine with others: ${shared}`);
-  await rebootMachine({ command: COMMAND, sysrq: await sysrqOf("/proc/self/ns/pid") });
+  return { command: COMMAND, sysrq: await sysrqOf("/proc/self/ns/pid") };
 }
 
 /**

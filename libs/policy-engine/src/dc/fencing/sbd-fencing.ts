@@ -2,7 +2,7 @@
  * The fencer's side of SBD. A message on the disk ends only a boot that watches its mailbox, and
  * only after that boot's last lease has run out. Source: docs/adr/0030-sbd.md.
  */
-import { leastWaitMs } from "@quorate/cib";
+import { leastWaitMs, waitAfterMessageMs } from "@quorate/cib";
 import { type MonotonicMs, type Result, err } from "@quorate/core";
 import {
   type FenceDevice,
@@ -59,6 +59,8 @@ function usableNotice(
 export class SbdFencing {
   readonly #notice: Result<SbdNotice, string>;
   readonly #countdown: WatchdogCountdown;
+  /** When the gateway's success became known, or null if no success awaits its outcome. */
+  #repliedAtMs: MonotonicMs | null = null;
 
   constructor(replica: Replica, fenceTarget: FenceTarget) {
     const notice = usableNotice(replica, fenceTarget);
@@ -81,9 +83,17 @@ export class SbdFencing {
     this.#countdown.tick(nowMs);
   }
 
-  /** Returns null while the target may still be running on a lease. */
+  /**
+   * Call in every step after the gateway has succeeded. Returns null while the target may still be
+   * running, on a lease or on the last feeding of its watchdog.
+   */
   outcome(nowMs: MonotonicMs, heartbeats: LastHeartbeats): WatchdogOutcome | null {
-    return this.#countdown.outcome(nowMs, heartbeats);
+    this.#repliedAtMs ??= nowMs;
+    const waitMs = this.#notice.ok ? waitAfterMessageMs(this.#notice.value.sbd) : 0;
+    if (nowMs - this.#repliedAtMs < waitMs) return null;
+    const outcome = this.#countdown.outcome(nowMs, heartbeats);
+    if (outcome !== null) this.#repliedAtMs = null;
+    return outcome;
   }
 }
 

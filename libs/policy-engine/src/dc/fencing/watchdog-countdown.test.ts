@@ -114,6 +114,12 @@ describe("a node with a watchdog", () => {
       want: "intent(watchdog) | succeeded(watchdog at 30050)",
     },
     {
+      name: "is waited for as long as it needs, if the option says less",
+      script: "ask begun +50 +21199 +1",
+      given: { option: "10s" },
+      want: "intent(watchdog) | succeeded(watchdog at 21250)",
+    },
+    {
       name: "does not count as off before the intent is committed",
       script: "ask +50 +100000",
       want: "intent(watchdog)",
@@ -134,6 +140,16 @@ describe("a node with a watchdog", () => {
       name: "does not count as off while it sends heartbeats",
       script: "ask begun +50 +21190 heard:d1:100 +10",
       want: "intent(watchdog) | unknown(watchdog at 21250)",
+    },
+    {
+      name: "does not count as off because the report of its heartbeats is old",
+      script: "ask begun +50 +20300 heard:d1:50 +900 +100 heard:d1:50",
+      want: "intent(watchdog) | unknown(watchdog at 21350)",
+    },
+    {
+      name: "counts as off once a later report shows that its heartbeats have ended",
+      script: "ask begun +50 +20300 heard:d1:50 +900 +100 heard:d1:1050",
+      want: "intent(watchdog) | succeeded(watchdog at 21350)",
     },
     {
       name: "counts as off despite heartbeats from before or after its reset",
@@ -163,11 +179,6 @@ test.each<{ name: string; given: Given; want: RegExp }>([
     name: "no notice",
     given: { notice: "" },
     want: /fence d; d has not announced a watchdog since it last booted/,
-  },
-  {
-    name: "too short a timeout",
-    given: { option: "21s" },
-    want: /21000 ms, but .* up to 21200 ms/,
   },
   {
     name: "watchdog fencing is disabled",
@@ -207,9 +218,9 @@ describe("a node that watches SBD", () => {
       want: `${sent} succeeded(sbd at 21250)`,
     },
     {
-      name: "counts as off at once if the gateway took longer than the lease",
-      script: "ask begun +50 +30000 reply:succeeded",
-      want: `${sent} succeeded(sbd at 30050)`,
+      name: "gets another device timeout after a late message, as its service may have died",
+      script: "ask begun +50 +30000 reply:succeeded +7059 +1",
+      want: `${sent} succeeded(sbd at 37110)`,
     },
     {
       name: "is not fenced by its watchdog alone",

@@ -112,6 +112,8 @@ export class WatchdogCountdown {
       const detail = `${target} still sends heartbeats: its watchdog did not reset it within ${waitMs} ms`;
       return { outcome: "unknown", device, detail };
     }
+    // Reports can be a second apart, so only the next one shows whether the heartbeats have ended
+    if (heartbeats.wasRecentAtLastReport(this.#fenceTarget)) return null;
     const detail = `waited ${waitMs} ms for the watchdog of ${target} to reset it`;
     return { outcome: "succeeded", device, detail };
   }
@@ -120,8 +122,10 @@ export class WatchdogCountdown {
 /** Tracks when the last heartbeat from each node's current boot arrived, on any link. */
 export class LastHeartbeats {
   readonly #boots = new Map<NodeName, { readonly bootId: BootId; readonly atMs: MonotonicMs }>();
+  #reportedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
 
   onReport({ peers }: MembershipReport, nowMs: MonotonicMs): void {
+    this.#reportedAtMs = nowMs;
     for (const { node, bootId, links } of peers) {
       const silentMs = Math.min(...links.map((link) => link.silentMs ?? Number.POSITIVE_INFINITY));
       const known = this.#boots.get(node);
@@ -130,6 +134,10 @@ export class LastHeartbeats {
       if (bootId !== null && Number.isFinite(atMs) && isNewer)
         this.#boots.set(node, { bootId, atMs });
     }
+  }
+
+  wasRecentAtLastReport(fenceTarget: FenceTarget): boolean {
+    return this.isRecent(fenceTarget, this.#reportedAtMs);
   }
 
   isRecent({ target, bootId }: FenceTarget, nowMs: MonotonicMs): boolean {
