@@ -44,6 +44,7 @@ const values = readToolOptions({
   profile: { type: "string" },
   device: { type: "string" },
   "pause-tolerance": { type: "string" },
+  "watchdog-timeout": { type: "string" },
   mutation: { type: "string" },
   mutations: { type: "boolean", default: false },
   directed: { type: "boolean", default: false },
@@ -65,6 +66,11 @@ const wished = mutation === null ? {} : (faultOf(mutation).fencing ?? {});
 const fencing = device === null ? wished : { ...wished, fault: device };
 const tolerance = values["pause-tolerance"];
 const pauseToleranceMs = tolerance === undefined ? null : whole("--pause-tolerance", tolerance, 0);
+const timeout = values["watchdog-timeout"];
+const watchdogTimeoutMs =
+  timeout === undefined || timeout === "random"
+    ? timeout
+    : whole("--watchdog-timeout", timeout, 1_000);
 const isPair = values["two-nodes"] || (mutation !== null && faultOf(mutation).twoNodes === true);
 const hasSbd = values.sbd || (mutation !== null && faultOf(mutation).sbd === true);
 const nodes = values.nodes === undefined ? null : whole("--nodes", values.nodes, 3);
@@ -86,6 +92,7 @@ async function replay(): Promise<number> {
         pauseToleranceMs,
         idleMode: values.idle,
         ...(nodes === null ? {} : { nodes }),
+        ...(watchdogTimeoutMs === undefined ? {} : { watchdogTimeoutMs }),
         ...(isPair ? { twoNodes: true } : {}),
         ...(hasSbd ? { sbd: true } : {}),
       };
@@ -127,6 +134,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     isPair ? " --two-nodes" : "",
     hasSbd ? " --sbd" : "",
     values.idle ? " --idle" : "",
+    timeout === undefined ? "" : ` --watchdog-timeout ${timeout}`,
     nodes === null ? "" : ` --nodes ${nodes}`,
   ].join("");
   if (failed.length > 0)

@@ -22,6 +22,7 @@ export const SLOW_TESTS = [
   "services/quorate/src/import/configure-script.test.ts",
   "services/node/src/start.test.ts",
   "libs/sim/src/unfencing.test.ts",
+  "libs/sim/src/self-reset.test.ts",
   "services/policy-engine/src/store/full-disk.test.ts",
   "services/quorate/src/built-command.test.ts",
   "services/executor/src/tools/send-arp-fallback.test.ts",

@@ -23,6 +23,7 @@ import type { NaiveGateway } from "./world/gateway-mutations.ts";
 import type { Network } from "./world/network.ts";
 import type { FenceDevices } from "./world/fence-devices.ts";
 import type { SbdDisks } from "./world/sbd-disks.ts";
+import type { WatchdogModel } from "./world/watchdog-model.ts";
 
 export interface Environment {
   readonly queue: EventQueue;
@@ -44,6 +45,7 @@ export interface Environment {
   /** The nodes compare their replicas with each other once per this many log entries. */
   readonly comparedEvery: number;
   readonly watchdogs: boolean;
+  readonly watchdogModel: WatchdogModel;
   /** If true, the fence devices have monitors, and a failed start bans a resource from its node. */
   readonly monitoredDevices: boolean;
   /** If true, the policy-engines run their background tasks and send proxy heartbeats. */
@@ -81,7 +83,7 @@ export interface Environment {
    * normally.
    */
   agentFault(operation: Operation): number | null;
-  /** Reboots a machine whose watchdog has expired. */
+  /** Reboots a machine whose watchdog has expired, or whose watchdog service resets it. */
   resetByWatchdog(name: NodeName): void;
 
   // The network

@@ -82,7 +82,7 @@ test("a fence test reports the slots, the time, and a broken disk", () => {
   expect(check("one")).toMatchObject({
     isProven: true,
     detail: expect.stringMatching(
-      /^watches slot \d+ of \/disk1, slot \d+ of \/disk2; fencing takes 6.1 s; \/disk3 cannot/,
+      /^watches slot \d+ of \/disk1, slot \d+ of \/disk2; fencing takes 7.1 s; \/disk3 cannot/,
     ),
   });
   world.sbd!.setFault(step.gateway, ["/disk2"], "errors");

@@ -15,11 +15,13 @@ import { PROFILES, type Profile } from "./faults/profile.ts";
 import { injectFaults } from "./faults/inject-faults.ts";
 import { injectTwoNodeFailures } from "./faults/two-node-failures.ts";
 import { injectTwoNodeRace, withLongFenceTimeout } from "./faults/two-node-races.ts";
+import { injectRecovery } from "./faults/recovery.ts";
 import { injectSbdFaults } from "./faults/sbd-faults.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 import { drawPlan } from "./world/fence-device-wiring.ts";
 import type { FencingOptions } from "./world/fence-devices.ts";
+import { QUICK_WATCHDOG, type WatchdogModel, drawWatchdog } from "./world/watchdog-model.ts";
 import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-faults.ts";
 
 export interface ScenarioResult {
@@ -65,6 +67,11 @@ export interface ScenarioOptions {
    * fifth of the runs of two nodes whose profile is chosen at random.
    */
   readonly sbd?: boolean;
+  /**
+   * The timeout of the watchdogs. By default it is drawn in the profile `recovery` and in half of
+   * the runs whose profile is chosen at random, and is 1 s otherwise.
+   */
+  readonly watchdogTimeoutMs?: number | "random";
   /** Allows idle mode, and starts the faults once the cluster is idle. Default: no. */
   readonly idleMode?: boolean;
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
@@ -98,6 +105,7 @@ function play({
   backgroundTasks: tasksWanted,
   twoNodes = wanted === "failover" || wanted === "takeover",
   sbd: sbdWanted,
+  watchdogTimeoutMs,
   idleMode = false,
   nodes: sizeWanted,
 }: ScenarioOptions): ScenarioResult {
@@ -109,7 +117,10 @@ function play({
     twoNodes && !drawsSbd && new Prng(seed ^ 0x2_7a4e).below(5) === 0 ? "takeover" : drawn;
   const profile = wanted ?? (twoNodes && pairPrng.below(4) === 0 ? "failover" : other);
   const isDirected = profile === "failover" || profile === "takeover";
-  const sbd = sbdWanted ?? (wanted === "sbd" || drawsSbd);
+  const recoveryPrng = new Prng(seed ^ 0x4ec0);
+  const recoveryFencing = wanted === "recovery" ? drawFencing(recoveryPrng) : null;
+  const sbd = sbdWanted ?? (wanted === "sbd" || drawsSbd || recoveryFencing === "sbd");
+  const fencesByWatchdog = profile === "watchdog" || recoveryFencing === "watchdog";
   const size = 3 + 2 * shape.below(2);
   const nodes = twoNodes ? 2 : (sizeWanted ?? size);
   const devicePrng = new Prng(seed ^ 0xde_71ce);
@@ -130,8 +141,9 @@ function play({
     mutation,
     ...(profile === "takeover" && seed % 2 === 0 ? { edit: withLongFenceTimeout } : {}),
     ...(unfencing ? { edit: withUnfencing } : {}),
-    watchdogs: profile === "watchdog" || (isDirected && pairPrng.below(4) === 0),
-    fenceDevice: !sbd && (profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0),
+    watchdogModel: chooseWatchdog(seed, wanted, watchdogTimeoutMs),
+    watchdogs: fencesByWatchdog || (isDirected && pairPrng.below(4) === 0),
+    fenceDevice: !sbd && (!fencesByWatchdog || new Prng(seed ^ 0xd06).below(3) === 0),
     plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
     pauseToleranceMs: toleranceMs,
     // No device monitors in the `mixed` profile, where clock jumps may keep a fail count from
@@ -149,6 +161,7 @@ function play({
   world.note(
     `pause-tolerance: ${toleranceMs} ms, monitored devices: ${world.monitoredDevices}, one login: ${hasOneLogin}`,
   );
+  if (world.watchdogs) world.note(`watchdogs: ${JSON.stringify(world.watchdogModel)}`);
   const result = (violation: string | null, restMs = 0): ScenarioResult => ({
     seed,
     profile,
@@ -164,6 +177,10 @@ function play({
     world.run(4_000 + shape.below(4_000));
     // A watchdog renews its lease through Raft, which keeps the cluster awake
     if (idleMode && !world.watchdogs) awaitIdleMode(world);
+    if (profile === "recovery") {
+      injectRecovery(world, recoveryPrng);
+      return result(null);
+    }
     const clients = new Clients(world, new Prng(seed ^ 0xc11e));
     let administrator: Administrator | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);
@@ -189,6 +206,22 @@ function play({
       `unexpected error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
     );
   }
+}
+
+function drawFencing(prng: Prng): "watchdog" | "sbd" | "power" {
+  return (["watchdog", "watchdog", "sbd", "sbd", "power"] as const)[prng.below(5)]!;
+}
+
+function chooseWatchdog(
+  seed: number,
+  profile: Profile | null,
+  timeoutMs: ScenarioOptions["watchdogTimeoutMs"],
+): WatchdogModel {
+  const prng = new Prng(seed ^ 0xd06_60);
+  const drawn = drawWatchdog(prng);
+  if (timeoutMs !== undefined) return timeoutMs === "random" ? drawn : { ...drawn, timeoutMs };
+  const isDrawn = profile === "recovery" || (profile === null && prng.below(2) === 0);
+  return isDrawn ? drawn : QUICK_WATCHDOG;
 }
 
 /**

@@ -34,6 +34,7 @@ import { NaiveGateway } from "./world/gateway-mutations.ts";
 import { Network } from "./world/network.ts";
 import { SBD_DEVICE_ID, SbdDisks, withSbdDevice } from "./world/sbd-disks.ts";
 import { FenceDevices } from "./world/fence-devices.ts";
+import { QUICK_WATCHDOG, type WatchdogModel, extraWaitMs } from "./world/watchdog-model.ts";
 
 const NOTES_MAX = 400;
 const BOOT_MS = { least: 500, more: 6_000 };
@@ -60,6 +61,8 @@ export interface WorldOptions {
   readonly edit?: (cib: string) => string;
   /** Gives every machine a watchdog, and uses it for fencing. Default: no. */
   readonly watchdogs?: boolean;
+  /** Default: `QUICK_WATCHDOG`. */
+  readonly watchdogModel?: WatchdogModel;
   /** Whether the CIB has fence devices. Default: yes. */
   readonly fenceDevice?: boolean;
   /**
@@ -120,6 +123,7 @@ export class World implements Environment {
   readonly comparedEvery: number;
   readonly groups: number;
   readonly watchdogs: boolean;
+  readonly watchdogModel: WatchdogModel;
   readonly monitoredDevices: boolean;
   readonly backgroundTasks: boolean;
   readonly idleMode: boolean;
@@ -154,7 +158,9 @@ export class World implements Environment {
   constructor(options: WorldOptions) {
     const { seed, nodes, groups, mutation, witnesses = [], sbd = false, plan } = options;
     const watchdogs = sbd || options.watchdogs === true;
-    this.sbd = sbd ? new SbdDisks(this.queue, seed) : null;
+    this.watchdogModel = options.watchdogModel ?? QUICK_WATCHDOG;
+    const { timeoutMs: watchdogTimeoutMs } = this.watchdogModel;
+    this.sbd = sbd ? new SbdDisks(this.queue, { seed, watchdogTimeoutMs }) : null;
     this.watchdogs = watchdogs;
     this.backgroundTasks = options.backgroundTasks ?? false;
     this.idleMode = options.idleMode ?? false;
@@ -180,7 +186,7 @@ export class World implements Environment {
     this.monitoredDevices = monitoredDevices;
     const features = { watchdogs, fenceDevice, pauseToleranceMs, monitoredDevices, twoNodes };
     const cibText = simulatedCib({ ...shape, ...features });
-    this.cibText = edit(sbd ? withSbdDevice(cibText) : cibText);
+    this.cibText = edit(sbd ? withSbdDevice(cibText, this.extraWaitMs) : cibText);
     this.network = new Network(this.queue, this.prng);
     this.nodes = new Map(this.names.map((name) => [name, new SimNode(name, this, this.names)]));
     const health = new Health(this);
@@ -233,6 +239,11 @@ export class World implements Environment {
    */
   get pauseToleranceMs(): number {
     return this.tolerance.silences.toleranceMs.least;
+  }
+
+  /** See `extraWaitMs` in watchdog-model.ts. */
+  get extraWaitMs(): number {
+    return this.watchdogs ? extraWaitMs(this.watchdogModel) : 0;
   }
 
   get hasSbd(): boolean {
@@ -501,7 +512,7 @@ export class World implements Environment {
     if (node !== undefined) node.isUnfenced = node.powered;
   }
 
-  /** Reboots a machine whose watchdog has expired. */
+  /** Reboots a machine whose watchdog has expired, or whose watchdog service resets it. */
   resetByWatchdog(name: NodeName): void {
     const node = this.nodes.get(name)!;
     this.note(`the watchdog of ${name} resets it`);

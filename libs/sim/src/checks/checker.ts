@@ -21,6 +21,7 @@ import type { Machine } from "../machine.ts";
 import { decode } from "../world/codec.ts";
 import type { Health } from "./health.ts";
 import { MemberLists } from "./member-lists.ts";
+import { isSameCluster } from "./recoveries.ts";
 import { UnwrittenCommits } from "./unwritten-commits.ts";
 import { Violation } from "./violation.ts";
 
@@ -155,7 +156,7 @@ export class Checker {
    * each vote comes from the Raft store that the list records for the voter. The leader's vote for
    * itself counts although it is never sent. The leader's log also holds every entry that any node
    * applied in the leader's term or earlier. Entries applied in later terms are exempt, because a
-   * paused node may learn of its election late.
+   * paused node may learn of its election late. So are those of the cluster before a recovery.
    */
   #checkElection(node: NodeName, term: number): void {
     const { log } = this.#nodes().find(({ name }) => name === node)!.disk;
@@ -180,7 +181,9 @@ export class Checker {
       );
     const newest = Math.max(
       0,
-      ...[...this.#newestIn].map(([appliedIn, index]) => (appliedIn <= term ? index : 0)),
+      ...[...this.#newestIn].map(([appliedIn, index]) =>
+        appliedIn <= term && isSameCluster(appliedIn, term) ? index : 0,
+      ),
     );
     const entry = log.entry(newest);
     const isOther =

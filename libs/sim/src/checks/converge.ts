@@ -48,7 +48,7 @@ export function converge(healed: Healed): Convergence {
   const { world, administrator } = healed;
   const healedAtMs = world.queue.nowMs;
   while (administrator !== null && administrator.task !== "") {
-    if (world.queue.nowMs > healedAtMs + TASK_MS)
+    if (world.queue.nowMs > healedAtMs + TASK_MS + 2 * world.extraWaitMs)
       return failed(`the administrator still ${administrator.task}`, TASK_MS);
     poll(world);
   }
@@ -62,7 +62,9 @@ function awaitConvergence(healed: Healed): Convergence {
   let looks = 0;
   let last = before;
   let missing = "";
-  while (world.queue.nowMs < beganAtMs + CONVERGE_MS) {
+  // A node that its watchdog resets late may need a fencing of its own
+  const limitMs = CONVERGE_MS + 2 * world.extraWaitMs;
+  while (world.queue.nowMs < beganAtMs + limitMs) {
     for (const node of administrator?.takeLateLeavers() ?? []) {
       world.note(`${node.name} is restarted: it obeyed an old request to leave`);
       node.powerOff();
@@ -77,7 +79,7 @@ function awaitConvergence(healed: Healed): Convergence {
     const afterMs = world.queue.nowMs - beganAtMs - (STABLE_POLLS - 1) * POLL_MS;
     if (looks >= STABLE_POLLS) return { violation: historyViolation(healed), afterMs };
   }
-  return failed(`within ${CONVERGE_MS / 1000} s after the faults: ${missing}`, CONVERGE_MS);
+  return failed(`within ${limitMs / 1000} s after the faults: ${missing}`, limitMs);
 }
 
 /** Invariant 5: the answers that clients got about the CIB were correct. */

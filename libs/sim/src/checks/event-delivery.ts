@@ -4,6 +4,7 @@
  */
 import { type ClusterEvent, type Prng, compareEvents, eventId } from "@quorate/core";
 import { type DeliveryOutcome, type Route, wants } from "@quorate/notifier";
+import { isSameCluster } from "./recoveries.ts";
 import { Violation } from "./violation.ts";
 
 export const SINKS: readonly Route[] = [
@@ -85,6 +86,7 @@ export class Recipients {
     if (!this.#owed.delete(`${sink} ${id}`)) return;
     for (const owed of this.#owed.values()) {
       if (owed.sink !== sink || owed.isRefused || compareEvents(owed.event, event) > 0) continue;
+      if (!isSameCluster(owed.event.index, event.index)) continue;
       throw new Violation(
         `invariant 6: ${sink} is notified of event ${id} before ${eventId(owed.event)}`,
       );

@@ -29,6 +29,7 @@ interface Observed {
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
   readonly checker: { readonly lists: MemberLists };
+  readonly extraWaitMs: number;
   readonly sbd: { readonly survival: SbdSurvival } | null;
 }
 
@@ -71,7 +72,7 @@ export class Health {
     const { nowMs } = this.#world.queue;
     const faultyAtMs = this.#faultyAtMs.get(node) ?? nowMs;
     const soundMs = nowMs - Math.max(faultyAtMs, this.#unledAtMs.get(node) ?? 0);
-    if (soundMs <= AFTERMATH_MS) return;
+    if (soundMs <= AFTERMATH_MS + this.#world.extraWaitMs) return;
     const sound = `it had been healthy for ${Math.round(soundMs)} ms`;
     throw new Violation(`invariant 8: the watchdog of ${node} resets it; ${sound}`);
   }

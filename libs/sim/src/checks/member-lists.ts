@@ -1,6 +1,7 @@
 /** The history of the cluster's member list, derived from the committed entries. */
 import type { Command, MemberList, Replica } from "@quorate/replica";
 import type { LogIndex, NodeName } from "@quorate/core";
+import { isSameCluster } from "./recoveries.ts";
 
 interface Term {
   /** The index of the entry that created the list, or 0 for bootstrap. */
@@ -41,6 +42,11 @@ export class MemberLists {
     this.#terms.push({ changedAt: index, sinceMs, members: command.members });
   }
 
+  /** Adds the list with which `quorate recover` begins a new cluster. */
+  recovered({ changedAt, members }: Omit<Term, "sinceMs">): void {
+    this.#terms.push({ changedAt, sinceMs: this.#now(), members });
+  }
+
   /** Forgets the list of an entry that never reached a disk (unwritten-commits.ts). */
   forget(index: LogIndex): void {
     if (this.#terms.at(-1)!.changedAt === index) this.#terms.pop();
@@ -64,12 +70,18 @@ export class MemberLists {
 
   /** True if `names` are a majority of any list that may have been in use since `sinceMs`. */
   isMajority(names: readonly NodeName[], sinceMs: number): boolean {
-    const isOver = (at: number): boolean =>
-      (this.#terms[at + 1]?.sinceMs ?? Infinity) < sinceMs - PROPAGATION_MS;
-    return this.#terms.some(({ members }, at) => {
+    const isOver = (changedAt: LogIndex): boolean =>
+      this.#terms.some(
+        (later) =>
+          later.changedAt > changedAt &&
+          isSameCluster(later.changedAt, changedAt) &&
+          later.sinceMs < sinceMs - PROPAGATION_MS,
+      );
+    return this.#terms.some(({ members, changedAt }) => {
       const voters = votersOf(members);
       return (
-        !isOver(at) && 2 * voters.filter((name) => names.includes(name)).length > voters.length
+        !isOver(changedAt) &&
+        2 * voters.filter((name) => names.includes(name)).length > voters.length
       );
     });
   }

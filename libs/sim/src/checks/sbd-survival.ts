@@ -8,10 +8,12 @@ import type { WatchdogNoticeRequest, WatchdogVerdict } from "@quorate/watchdog";
 import type { EventQueue } from "../world/event-queue.ts";
 import { Violation } from "./violation.ts";
 
-/** A longer pause between two reads of a disk means that the watchdog service was held up. */
-const GAP_MS_MAX = 300;
-/** Longer than the time from the last feeding to the reset. */
-const STEADY_MS = 2_500;
+/** The watchdog service ticks ten times per timeout, and at least this often. */
+const TICK_MS_MAX = 500;
+/** A read may follow the previous one this much later than a tick, unless the service hangs. */
+const LATE_READ_MS = 200;
+/** The time from the last feeding to the reset exceeds the device's timeout by less than this. */
+const LATE_RESET_MS = 1_500;
 
 interface Watcher {
   /** The number of devices, if the node knows that its notice names them all. Otherwise null. */
@@ -22,10 +24,14 @@ interface Watcher {
 
 export class SbdSurvival {
   readonly #queue: EventQueue;
+  readonly #gapMsMax: number;
+  readonly #steadyMs: number;
   readonly #watchers = new Map<NodeName, Watcher>();
 
-  constructor(queue: EventQueue) {
+  constructor(queue: EventQueue, watchdogTimeoutMs: number) {
     this.#queue = queue;
+    this.#gapMsMax = Math.min(watchdogTimeoutMs / 10, TICK_MS_MAX) + LATE_READ_MS;
+    this.#steadyMs = watchdogTimeoutMs + LATE_RESET_MS;
   }
 
   /** Call when the node's watchdog service starts. */
@@ -62,13 +68,13 @@ export class SbdSurvival {
 
   onReset(node: NodeName): void {
     const watcher = this.#watchers.get(node);
-    if (watcher === undefined || this.#queue.nowMs - watcher.steadySinceMs < STEADY_MS) return;
+    if (watcher === undefined || this.#queue.nowMs - watcher.steadySinceMs < this.#steadyMs) return;
     const read = [...watcher.readAtMs.values()].filter((atMs) => this.#isRecent(atMs));
     if (read.length !== watcher.deviceCount) return;
     throw new Violation(`invariant 8: the watchdog of ${node} resets it; its SBD mailbox is clear`);
   }
 
   #isRecent(atMs: number | undefined): boolean {
-    return atMs !== undefined && this.#queue.nowMs - atMs <= GAP_MS_MAX;
+    return atMs !== undefined && this.#queue.nowMs - atMs <= this.#gapMsMax;
   }
 }

@@ -72,6 +72,8 @@ export class PolicyEngine {
   #loop: PolicyLoop | null = null;
   #tasks: BackgroundTasks | null = null;
   #proxy: ProxyHeartbeats | null = null;
+  /** True while a recovery is requested. It applies entries that were never committed. */
+  #isRecovering = false;
 
   constructor(host: EngineHost) {
     const { node, world } = host;
@@ -121,6 +123,19 @@ export class PolicyEngine {
    */
   request(requestId: string, command: RequestCommand, onAnswer: (outcome: Outcome) => void): void {
     this.#loop?.ask({ kind: "request", requestId, command }, onAnswer);
+  }
+
+  /** Acts like `quorate recover --force-new-cluster`. `onAnswer` gets the refusal, or null. */
+  recover(onAnswer: (refusal: string | null) => void): void {
+    const { world } = this.#host;
+    const requestId = `recover-${world.nextNumber()}`;
+    const order = { requestId, cluster: "sim", clusterUuid: `uuid-${requestId}`, by: "root" };
+    this.#isRecovering = true;
+    this.#loop?.ask({ kind: "recover", ...order }, ({ error }) => {
+      this.#isRecovering = false;
+      if (error === null) world.checker.lists.recovered(this.running.replica.roster!);
+      onAnswer(error?.message ?? null);
+    });
   }
 
   /** Streams all events after `from`, including future ones. Returns a cancel function. */
@@ -314,6 +329,7 @@ export class PolicyEngine {
    */
   #observe(bytes: Uint8Array): Command {
     const { command, text } = decode(bytes);
+    if (this.#isRecovering) return command;
     const { replica, raftStatus } = this.running;
     const { node, world } = this.#host;
     const index: LogIndex = replica.applied + 1;

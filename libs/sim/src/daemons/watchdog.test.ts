@@ -1,6 +1,8 @@
 /** A cluster without a fence device, whose nodes are reset by their watchdogs. */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
+import { BY_WATCHDOG } from "../directed/reset-scenarios.ts";
+import { Stage } from "../directed/stage.ts";
 import type { SimNode } from "../sim-node.ts";
 import type { Mutation } from "../faults/mutation.ts";
 import { World } from "../world.ts";
@@ -60,6 +62,20 @@ test("detects a DC that does not wait long enough", () => {
   expect(() => started.world.run(started.world.queue.nowMs + 10_000)).toThrow(
     /^invariant 3: fencing of n\d is in the log as succeeded, but it still runs$/,
   );
+});
+
+test("detects a lease that is longer than its notice", () => {
+  const fenceOnRequest = (mutation: Mutation | null): void => {
+    const stage = new Stage({ ...BY_WATCHDOG, pauseToleranceMs: 10_000, mutation });
+    const node = stage.followers[0]!;
+    stage.run(2_000);
+    stage.world.expectFencing(node.name);
+    stage.cutOff(node);
+    stage.setAttribute(node, "terminate", "true");
+    stage.run(25_000);
+  };
+  expect(() => fenceOnRequest(null)).not.toThrow();
+  expect(() => fenceOnRequest("lease-outlasts-notice")).toThrow(/^invariant 3: .* it still runs$/);
 });
 
 test("the watchdog resets a node whose policy-engine hangs", () => {

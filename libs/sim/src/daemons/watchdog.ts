@@ -15,8 +15,6 @@ import type { Environment } from "../environment.ts";
 import { Process } from "./process.ts";
 
 const LEASE_MS = 3_000;
-export const WATCHDOG_TIMEOUT_MS = 1_000;
-const FIRST_NOTICE_MS = resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: WATCHDOG_TIMEOUT_MS });
 /** A device may fire this much later than its timeout, because its timer is coarse. */
 const LATE_MS_MAX = 500;
 
@@ -33,6 +31,10 @@ export class Watchdog {
   /** When the device will fire, or null if it is disarmed. */
   #resetsAtMs: number | null = null;
   #process: Process | null = null;
+  /** True while the daemon holds the device open. */
+  #isOpen = false;
+  /** How long the daemon will hang before its next write, or null. */
+  #holdUpMs: number | null = null;
   readonly #queries = new WeakMap<PolicyLoop, WatchdogQueries>();
 
   constructor(node: Machine, world: Environment) {
@@ -55,19 +57,30 @@ export class Watchdog {
     const ports = access && { access, bootListAccess: access };
     const sbd = disks && ports && { sbd: { node, bootId, paths: disks.pathsOf(node), ...ports } };
     const session = `watchdog-${this.#world.nextNumber()}`;
+    const { timeoutMs, canResetAtOnce } = this.#world.watchdogModel;
     const loop = new WatchdogLoop(
-      { leaseMs: LEASE_MS, timeoutMs: WATCHDOG_TIMEOUT_MS },
+      { leaseMs: LEASE_MS, timeoutMs },
       {
         timers: process.timers(() => this.#node.time(), prng),
         log: this.#node.log,
         ...sbd,
         device: {
           arm: (_timeoutMs, onArmed) => {
+            this.#isOpen = true;
             this.#countAnew();
-            onArmed(null, WATCHDOG_TIMEOUT_MS);
+            onArmed(null, timeoutMs);
           },
           pet: () => this.#pet(),
-          disarm: () => void (this.#resetsAtMs = null),
+          disarm: () => {
+            this.#isOpen = false;
+            this.#resetsAtMs = null;
+          },
+        },
+        reset: () => {
+          if (!canResetAtOnce) return;
+          // The node has read a message, so its recent reads do not show a clear mailbox
+          disks?.survival.disturbed(node);
+          process.after(1, () => this.#world.resetByWatchdog(node));
         },
         ask: (noticeRequest, onVerdict) =>
           this.#ask({ process, session, noticeRequest, onVerdict }),
@@ -80,6 +93,13 @@ export class Watchdog {
   crash(): void {
     this.#process?.end();
     this.#process = null;
+    if (this.#isOpen && this.#world.watchdogModel.feedsOnClose) this.#countAnew();
+    this.#isOpen = false;
+  }
+
+  /** Makes the daemon hang between its next decision to feed the device and the write. */
+  holdUpNextWrite(lastsMs: number): void {
+    this.#holdUpMs = lastsMs;
   }
 
   losePower(): void {
@@ -89,10 +109,13 @@ export class Watchdog {
   #pet(): void {
     const { prng, queue } = this.#world;
     const process = this.#process;
-    if (process === null || prng.below(1_000) >= this.#world.heldUp) return this.#countAnew();
+    if (process === null) return this.#countAnew();
+    if (prng.below(1_000) >= this.#world.heldUp && this.#holdUpMs === null)
+      return this.#countAnew();
     process.suspend();
     const { name, bootId } = this.#node;
-    const lastsMs = prng.below(2 * WATCHDOG_TIMEOUT_MS);
+    const lastsMs = this.#holdUpMs ?? prng.below(2 * this.#world.watchdogModel.timeoutMs);
+    this.#holdUpMs = null;
     this.#world.note(`the watchdog service of ${name} hangs for ${lastsMs} ms`);
     queue.after(lastsMs, () => {
       if (process.isAlive && this.#node.bootId === bootId) this.#countAnew();
@@ -101,8 +124,8 @@ export class Watchdog {
   }
 
   #countAnew(): void {
-    const { queue, prng } = this.#world;
-    const resetsAtMs = queue.nowMs + WATCHDOG_TIMEOUT_MS + prng.below(LATE_MS_MAX);
+    const { queue, prng, watchdogModel } = this.#world;
+    const resetsAtMs = queue.nowMs + watchdogModel.timeoutMs + prng.below(LATE_MS_MAX);
     this.#resetsAtMs = resetsAtMs;
     queue.after(resetsAtMs - queue.nowMs, () => {
       if (this.#resetsAtMs === resetsAtMs) this.#world.resetByWatchdog(this.#node.name);
@@ -118,7 +141,7 @@ export class Watchdog {
       boot: { node, bootId },
       session,
       noticeRequest: this.#world.mutated("lease-outlasts-notice")
-        ? { ...noticeRequest, resetsWithinMs: FIRST_NOTICE_MS }
+        ? { ...noticeRequest, resetsWithinMs: this.#firstNoticeMs }
         : noticeRequest,
       wallMs: () => this.#node.time().wallMs,
     };
@@ -161,8 +184,10 @@ export class Watchdog {
 
   #heardBack(announcedMs: number | null): number | null {
     const isSpoilt = this.#world.mutated("watchdog-counted-early");
-    return announcedMs === null || !isSpoilt
-      ? announcedMs
-      : resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: WATCHDOG_TIMEOUT_MS });
+    return announcedMs === null || !isSpoilt ? announcedMs : this.#firstNoticeMs;
+  }
+
+  get #firstNoticeMs(): number {
+    return resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: this.#world.watchdogModel.timeoutMs });
   }
 }

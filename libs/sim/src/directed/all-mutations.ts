@@ -1,6 +1,7 @@
 /** All directed mutations. `npm run sim -- --directed` tries them. */
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
+import { RESET_MUTATIONS } from "./reset-mutations.ts";
 import { SBD_MUTATIONS } from "./sbd-mutations.ts";
 import { SPLIT_MUTATIONS } from "./split-mutations.ts";
 import { TWO_NODE_MUTATIONS } from "./two-node-mutations.ts";
@@ -9,6 +10,7 @@ import { VOTE_MUTATIONS } from "./vote-mutations.ts";
 export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
   ...PAUSE_MUTATIONS,
   ...SBD_MUTATIONS,
+  ...RESET_MUTATIONS,
   ...TWO_NODE_MUTATIONS,
   ...SPLIT_MUTATIONS,
   ...VOTE_MUTATIONS,

@@ -251,7 +251,7 @@ function rememberNotices(): Undo {
 }
 
 /** Lets `spoil` change the bytes that a gateway has read. */
-function spoilGatewayReads(
+export function spoilGatewayReads(
   spoil: (bytes: Uint8Array, request: DiskAccess, disks: SbdDisks) => void,
 ): Undo {
   return replace(SbdDisks, "gatewayPorts", (original) => {

@@ -6,6 +6,7 @@ import { Violation } from "../checks/violation.ts";
 import { replace } from "../faults/patch-methods.ts";
 import type { SimNode } from "../sim-node.ts";
 import { SBD_SECTOR_BYTES, sectorOf } from "../world/sbd-disks.ts";
+import { QUICK_WATCHDOG } from "../world/watchdog-model.ts";
 import { Stage } from "./stage.ts";
 
 /** The lease of a simulated watchdog. */
@@ -24,8 +25,9 @@ function start(edit = (cib: string): string => cib): { stage: Stage; node: SimNo
 }
 
 /** Delays the gateway's message until the fencer's own wait for the lease is over. */
-function withDelay(cib: string): string {
-  return cib.replace('<nvpair id="sbd-off"', '<nvpair id="sbd-delay" name="delay" value="6"/>$&');
+function withDelay(cib: string, seconds = 6): string {
+  const delay = `<nvpair id="sbd-delay" name="delay" value="${seconds}"/>`;
+  return cib.replace('<nvpair id="sbd-off"', `${delay}$&`);
 }
 
 export function loseQuorumAndOneDisk(): void {
@@ -141,7 +143,7 @@ export function fenceThroughOtherDisks(): void {
 
 /**
  * The message is erased before the target reads it. Another gateway writes one for the same boot,
- * just before the first gateway reads its message again.
+ * just before the first gateway reads its message again. The target misses that one too.
  */
 export function replaceMessage(): void {
   const { stage, node } = start(withDelay);
@@ -154,16 +156,33 @@ export function replaceMessage(): void {
     process.suspend();
     world.queue.after(25, () => disks.erase(path, sector));
     world.queue.after(60, () => process.resume());
+    world.queue.after(MESSAGE_WAIT_MS - 50, () => process.suspend());
     world.queue.after(MESSAGE_WAIT_MS, () => mailbox.set(message));
+    world.queue.after(MESSAGE_WAIT_MS + 250, () => {
+      disks.erase(path, sector);
+      process.resume();
+    });
   };
   stage.cutOff(node);
   stage.awaitFencing("unknown");
 }
 
+/** The target reads no message, and its watchdog service feeds the device as late as it can. */
 export function fenceWithShortMsgwait(): void {
-  const { stage, node } = start(withDelay);
+  const watchdogModel = { ...QUICK_WATCHDOG, timeoutMs: 5_000, feedsOnClose: true };
+  const stage = new Stage({ sbd: true, watchdogModel, edit: (cib) => withDelay(cib, 10) });
+  const node = stage.followers[0]!;
   stage.disks.setMsgwait(1);
+  stage.disks.onRead = ({ count }) => {
+    // The gateway reads all slots just before it writes
+    if (count <= 2) return;
+    stage.disks.onRead = () => {};
+    stage.disks.setFault(node.name, stage.disks.paths, "hangs");
+    node.services.watchdog!.holdUpNextWrite(4_400);
+    stage.world.queue.after(8_800, () => node.services.watchdog!.crash());
+  };
   stage.cutOff(node);
+  stage.run(25_000);
   stage.awaitFencing("succeeded");
 }
 

@@ -9,6 +9,7 @@ import type { SbdDisks } from "../world/sbd-disks.ts";
 
 const POLL_MS = 10;
 const START_MS_MAX = 10_000;
+const FENCING_MS_MAX = 15_000;
 /** Lets every node write the boots of the others to its SBD slots. */
 const SETTLE_MS = 500;
 /** This seed draws one SBD disk, which is cheaper to simulate than three. */
@@ -91,6 +92,6 @@ export class Stage {
   awaitFencing(outcome: "succeeded" | "failed" | "unknown", node: SimNode = this.dc): void {
     const hasEnded = (): boolean =>
       node.engine!.replica.fences.some((fencing) => fencing.outcome === outcome);
-    this.await(`no fencing has the outcome ${outcome}`, 12_000, hasEnded);
+    this.await(`no fencing has the outcome ${outcome}`, FENCING_MS_MAX, hasEnded);
   }
 }

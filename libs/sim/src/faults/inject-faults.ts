@@ -107,6 +107,7 @@ function begin(
       return times(prng.below(3), () => injectRandomFault(context));
     case "failover":
     case "takeover":
+    case "recovery":
       return;
     case "path":
       times(1, () => breakPath(context));

@@ -1,6 +1,5 @@
 /** Breaks the paths to the SBD disks, mostly while a node must be fenced through them. */
 import { type NodeName, Prng } from "@quorate/core";
-import { WATCHDOG_TIMEOUT_MS } from "../daemons/watchdog.ts";
 import type { World } from "../world.ts";
 import { PATH_FAULTS, type PathFault, type SbdDisks } from "../world/sbd-disks.ts";
 
@@ -155,7 +154,7 @@ class SbdFaults {
     watchdog.crash();
     const downMs = drawDownMs();
     // Nothing feeds the device meanwhile, so it resets even a healthy node
-    if (downMs >= WATCHDOG_TIMEOUT_MS) this.#world.expectFencing(name);
+    if (downMs >= this.#world.watchdogModel.timeoutMs) this.#world.expectFencing(name);
     this.#world.queue.after(downMs, () => {
       if (node.up && watchdog.process === null) watchdog.start();
     });

@@ -153,7 +153,7 @@ class TwoNodeFailures {
     });
     this.#script.await(
       `${victim.name} is not fenced`,
-      this.#world.hasSbd ? 2 * RECOVERY_MS : FAILOVER_MS,
+      this.#world.hasSbd ? 2 * (RECOVERY_MS + this.#world.extraWaitMs) : FAILOVER_MS,
       isFenced,
       keeps,
     );

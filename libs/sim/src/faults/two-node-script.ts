@@ -47,7 +47,7 @@ export class TwoNodeScript {
   }
 
   get longestWaitMs(): number {
-    const sbdMs = !this.#world.hasSbd ? 0 : RECOVERY_MS;
+    const sbdMs = !this.#world.hasSbd ? 0 : RECOVERY_MS + this.#world.extraWaitMs;
     return this.#world.pauseToleranceMs + RACE_DELAY_MS + FAILOVER_MS + sbdMs;
   }
 

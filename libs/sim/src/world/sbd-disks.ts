@@ -42,9 +42,10 @@ const HUNG_POLL_MS = 250;
 const NOTHING = new Uint8Array(0);
 
 /** Adds an SBD fence device to a simulated CIB. Its timeout leaves room for one hung disk. */
-export function withSbdDevice(cib: string): string {
+export function withSbdDevice(cib: string, extraWaitMs: number): string {
+  const seconds = 12 + Math.ceil(extraWaitMs / 1_000);
   const timeouts = ["off", "reboot"].map(
-    (action) => `<nvpair id="sbd-${action}" name="pcmk_${action}_timeout" value="12s"/>`,
+    (action) => `<nvpair id="sbd-${action}" name="pcmk_${action}_timeout" value="${seconds}s"/>`,
   );
   const device =
     `<primitive id="${SBD_DEVICE_ID}" class="stonith" type="fence_sbd">` +
@@ -75,11 +76,14 @@ export class SbdDisks {
   readonly #faults = new Map<string, PathFault>();
   #messages = 0;
 
-  constructor(queue: EventQueue, seed: number) {
+  constructor(
+    queue: EventQueue,
+    { seed, watchdogTimeoutMs }: { seed: number; watchdogTimeoutMs: number },
+  ) {
     this.#queue = queue;
     this.#prng = new Prng(seed ^ 0x5bd);
     this.#listPrng = new Prng(seed ^ 0x5bd_115);
-    this.survival = new SbdSurvival(queue);
+    this.survival = new SbdSurvival(queue, watchdogTimeoutMs);
     this.paths = Array.from({ length: 1 + this.#prng.below(3) }, (_, at) => `/disk${at + 1}`);
     this.#shared = new Map(this.paths.map((path, at) => [path, newDisk(path, at + 1)]));
   }
