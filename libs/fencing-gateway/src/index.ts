@@ -7,7 +7,7 @@ export {
   parseAgentReadings,
   publishedReadings,
 } from "./agents/agent-readings.ts";
-export type { AgentReading, AgentReadings, DeclaredActions } from "./agents/agent-readings.ts";
+export type { AgentReading, AgentReadings } from "./agents/agent-readings.ts";
 export { AGENT_TABLE } from "./agents/agent-table.ts";
 export type { FenceEffect } from "./agents/agent-traits.ts";
 export {
@@ -22,8 +22,12 @@ export { configuredLevels } from "./devices/fencing-topology.ts";
 export { fencePlanReport } from "./devices/plan-report.ts";
 export type { NodeFencePlan, PlannedDevice } from "./devices/plan-report.ts";
 export { fencingErrors } from "./devices/device-errors.ts";
-export type { ListedPlug } from "./devices/host-list.ts";
-export { allFenceDevices, disabledDevices, fenceDevices } from "./devices/configured-devices.ts";
+export {
+  agentsToRead,
+  allFenceDevices,
+  disabledDevices,
+  fenceDevices,
+} from "./devices/configured-devices.ts";
 export type { ConfiguredDevice } from "./devices/configured-devices.ts";
 export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";
 export type { ActionOptions, DeviceOptions, HostCheck } from "./devices/device-options.ts";
@@ -36,7 +40,7 @@ export type { DeviceParameter } from "./devices/device-parameters.ts";
 export { nodesAllowedFor } from "./devices/device-placement.ts";
 export { fencingWarnings, isFencingEnabled } from "./devices/device-warnings.ts";
 export { deviceGap, fencingGap, fencingGapText, withoutBans } from "./devices/fencing-gap.ts";
-export type { FencingGap, GapQuery } from "./devices/fencing-gap.ts";
+export type { GapQuery } from "./devices/fencing-gap.ts";
 export { parseDurationMs } from "./devices/duration.ts";
 export { fencePlan, gatewaysFor, narrowLevels, switchingLevels } from "./devices/fence-plan.ts";
 export type { FenceLevel } from "./devices/fence-plan.ts";
@@ -51,8 +55,13 @@ export type { HostArgument } from "./devices/host-argument.ts";
 export type { Plug } from "./devices/host-map.ts";
 export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";
 export type { PowerFile } from "./devices/power-switch-config.ts";
-export { hasDynamicHosts, mayFence, plugFor, sameName } from "./devices/devices-for-node.ts";
-export { hasRaceDelays, raceDelayRangeMs, takeoverPlan } from "./devices/takeover-plan.ts";
+export { hasDynamicHosts, mayFence, nameAt, sameName } from "./devices/devices-for-node.ts";
+export {
+  hasRaceDelays,
+  observationMs,
+  raceDelayRangeMs,
+  takeoverPlan,
+} from "./devices/takeover-plan.ts";
 export { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl } from "./devices/scsi-device.ts";
 export { isSbd, sbdNoticeOf, sbdPaths, withSbdTarget } from "./devices/sbd-device.ts";
 export type { SbdNotice } from "./devices/sbd-device.ts";

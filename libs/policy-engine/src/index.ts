@@ -23,7 +23,7 @@ export type { DeviceCheckCommand } from "./device-checks/check-results.ts";
 export { DeviceCheckSchedule, lastDeviceCheck } from "./device-checks/check-schedule.ts";
 export { deviceCheckWarnings } from "./device-checks/check-warnings.ts";
 export { fenceTestChanges } from "./device-checks/fence-test-results.ts";
-export { agentsToRead, metadataRequest, readingOf } from "./device-checks/metadata-request.ts";
+export { metadataRequest, readingOf } from "./device-checks/metadata-request.ts";
 export { fencingLostByUpgrade } from "./device-checks/upgrade-fencing-check.ts";
 export {
   devicesToTest,

@@ -35,6 +35,7 @@ const WITHOUT_STATUS: AgentTraits = { ...WITHOUT_LIST, confirmation: "exit-code"
 const SNMP_SWITCH: AgentTraits = { ...SWITCH, takesOnePlug: true, reportsMissingAsOff: "outlet" };
 
 const MISSING_AS_OFF = flag("missing_as_off", {
+  mayIgnorePlug: true,
   warning:
     "With missing_as_off, even if it is false, a misspelt plug counts as a fenced node. " +
     "Remove that parameter unless machines are really removed from this device",
@@ -165,7 +166,7 @@ const HYPERVISORS: Agents = {
       {
         parameter: "vmware_type",
         value: /^server1$/i,
-        traits: { falseOff: "for a virtual machine that does not exist" },
+        traits: { mayIgnorePlug: true, falseOff: "for a virtual machine that does not exist" },
       },
     ],
   },
@@ -174,7 +175,7 @@ const HYPERVISORS: Agents = {
   vmware_vcloud: { ...WITHOUT_LIST, falseOff: SUSPENDED },
   xenapi: SWITCH,
   xvm: FENCE_VIRT,
-  zvmip: { ...SWITCH, falseOff: "for a guest that does not exist" },
+  zvmip: { ...SWITCH, mayIgnorePlug: true, falseOff: "for a guest that does not exist" },
 };
 
 const EARLY_RESET =

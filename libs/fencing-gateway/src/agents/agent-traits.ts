@@ -35,8 +35,8 @@ export interface AgentTraits {
    */
   readonly machineParameters: readonly string[];
   /**
-   * True if `status` may answer "on" for any plug, so that it cannot show which nodes the device
-   * reaches. Only a host list, a host map or `list` can.
+   * True if `status` may give an answer for any plug, so that it cannot show which nodes the
+   * device reaches. Only a host list, a host map or `list` can.
    */
   readonly mayIgnorePlug: boolean;
   /** False if the agent can only reset a machine, with `reboot`. */

@@ -1,6 +1,5 @@
 /** Warnings that follow from a device's description, without contacting the device. */
 import { isTrue } from "@quorate/cib";
-import { AGENT_TABLE } from "../agents/agent-table.ts";
 import type { FenceDevice } from "../types.ts";
 import {
   CYCLE_PARAMETER,
@@ -9,6 +8,7 @@ import {
   hasCustomReboot,
   isExternalAgent,
   isSwitch,
+  needsReading,
 } from "./device-description.ts";
 import { isSbd, sbdProblems } from "./sbd-device.ts";
 import { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl } from "./scsi-device.ts";
@@ -81,7 +81,7 @@ function metadataProblems(device: FenceDevice): readonly string[] {
   const { actions, isOnAutomatic } = context.reading;
   const isUnwatched = !actions.includes("monitor") && !parameters["pcmk_monitor_action"];
   const isGuessed =
-    !AGENT_TABLE.has(agent) &&
+    needsReading(device) &&
     describeDevice(device).effect === "isolates" &&
     parameters[EFFECT_PARAMETER] === undefined &&
     context.providesUnfencing !== true &&

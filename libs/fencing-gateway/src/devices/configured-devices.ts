@@ -23,6 +23,7 @@ import {
 } from "./device-description.ts";
 import { readDeviceOptions } from "./device-options.ts";
 import { nodesBannedFrom } from "./device-placement.ts";
+import { sameName } from "./devices-for-node.ts";
 import { configuredLevels } from "./fencing-topology.ts";
 import { isDisabled } from "./is-disabled.ts";
 import { soleTargetOf } from "./sole-target.ts";
@@ -56,13 +57,18 @@ export function configuredDevices(
   readings?: AgentReadings,
 ): readonly ConfiguredDevice[] {
   const written = writtenDevices(root);
-  const isNeeded = written.some(({ device }) => needsReading(device));
-  const known = readings ?? (isNeeded ? publishedReadings(root) : undefined);
+  const known = readings ?? (agentsToRead(root).length > 0 ? publishedReadings(root) : undefined);
   return written.map((one) => {
     const reading = known?.get(one.device.agent);
     const device = reading === undefined ? one.device : withContext(one.device, { reading });
     return { ...one, device: forGateway(device, root) };
   });
+}
+
+/** Returns the agents whose metadata describes a configured device. */
+export function agentsToRead(root: XmlElement): readonly string[] {
+  const devices = writtenDevices(root).filter(({ device }) => needsReading(device));
+  return [...new Set(devices.map(({ device }) => device.agent))];
 }
 
 /** Returns all fence devices with their parameters as written, and without readings. */
@@ -112,12 +118,13 @@ function forGateway(device: FenceDevice, root: XmlElement): FenceDevice {
   if (confirmation !== describeDevice(plain).confirmation)
     parameters[CONFIRMATION_PARAMETER] = confirmation;
   if (isCycle && isTwoNodeCib(root)) parameters[CYCLE_PARAMETER] = "false";
-  const { hostCheck, hostMap, hostList } = readDeviceOptions(device);
-  if (context?.soleTarget?.kind === "node" && hostMap.size + hostList.length === 0) {
-    parameters["pcmk_host_list"] = context.soleTarget.node;
-    // A plug that is the node's name needs no list, which many devices lack
-    const isOwnName = readDeviceOptions(device).hostArgument.fixedPlug === context.soleTarget.node;
-    if (!isOwnName) parameters["pcmk_host_check"] ||= hostCheck;
+  const { hostCheck, hostMap, hostList, hostArgument } = readDeviceOptions(device);
+  const sole = context?.soleTarget;
+  // Name the node if only the topology does
+  const names = [...hostMap.keys(), ...hostList, hostArgument.fixedPlug ?? ""];
+  if (sole?.kind === "node" && sameName(names, sole.node) === null) {
+    parameters["pcmk_host_list"] = sole.node;
+    parameters["pcmk_host_check"] ||= hostCheck;
   }
   return { ...device, parameters };
 }

@@ -3,6 +3,7 @@
  * the gateway (to drive them) share this logic.
  */
 import type { NodeName } from "@quorate/core";
+import { AGENT_TABLE } from "../agents/agent-table.ts";
 import { describeDevice } from "./device-description.ts";
 import { readDeviceOptions } from "./device-options.ts";
 import type { DeviceResult } from "../gateway/device-adapter-interface.ts";
@@ -49,13 +50,20 @@ export function plugFor(target: NodeName, device: FenceDevice): Plug | null {
 
 /**
  * True if, when `list` fails, `status` may be used to check whether the device can fence a node, as
- * in Pacemaker. False if the agent is not passed the target's plug, because `status` would then
- * give the same answer for every node.
+ * in Pacemaker.
  */
-export function canFallBackToStatus(device: FenceDevice): boolean {
+export function canFallBackToStatus(device: FenceDevice, target: NodeName): boolean {
   const { isCheckGiven, hostArgument } = readDeviceOptions(device);
-  const isSelected = hostArgument.name !== null && hostArgument.fixedPlug === null;
-  return !isCheckGiven && isSelected && !describeDevice(device).mayIgnorePlug;
+  return !isCheckGiven && hostArgument.name !== null && isStatusOfTarget(device, target);
+}
+
+/** False if the device's `status` would give the same answer for another node's name. */
+function isStatusOfTarget(device: FenceDevice, target: NodeName): boolean {
+  const { name, fixedPlug } = readDeviceOptions(device).hostArgument;
+  if (fixedPlug !== null) return sameName([fixedPlug], nameAt(device, target)) !== null;
+  const { mayIgnorePlug, machineParameters } = describeDevice(device);
+  const mayUseNodeName = !AGENT_TABLE.has(device.agent) || machineParameters.includes("nodename");
+  return !mayIgnorePlug && (name !== null || mayUseNodeName);
 }
 
 /** Returns the device's name for the node: its `pcmk_host_map` entry, or else the node name. */
@@ -80,12 +88,7 @@ export function plugByAnswer(
     const list = answer.list ?? answer.targets.map((plug) => ({ plug, alias: "" }));
     return lookUpPlug(list, { name, fixedPlug, isNamed });
   }
-  // The status of a fixed plug is the same for every target
-  const isSelected =
-    fixedPlug === null
-      ? !describeDevice(device).mayIgnorePlug
-      : sameName([fixedPlug], name) !== null;
-  const isOwn = isSelected || isNamed;
+  const isOwn = isNamed || isStatusOfTarget(device, target);
   if (answer.powered === null || !isOwn) return { kind: "absent" };
   return { kind: "found", plug: fixedPlug ?? name };
 }

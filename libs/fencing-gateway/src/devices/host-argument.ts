@@ -5,6 +5,7 @@
  * ClusterLabs FenceAgentAPI; Pacemaker Explained, "Special Meta-Attributes for Fencing".
  */
 import type { DeviceRun } from "../gateway/device-adapter-interface.ts";
+import { AGENT_TABLE } from "../agents/agent-table.ts";
 import { describeDevice } from "./device-description.ts";
 import type { Plug } from "./host-map.ts";
 import type { FenceDevice } from "../types.ts";
@@ -33,7 +34,11 @@ export function readHostArgument(device: FenceDevice): HostArgument {
   const valueOf = (name: string): string => parameters[name] ?? "";
   const given = names.find((name) => valueOf(name) !== "") ?? names[0] ?? null;
   const { addressing, machineParameters } = describeDevice(device);
-  const selectors = [...machineParameters, ...(addressing === "node-name" ? [] : names)];
+  // A listed agent obeys a configured plug, unless the chosen parameter overrides that
+  const isOverridden = names.some((name) => ["plug", ...machineParameters].includes(name));
+  const isObeyed = AGENT_TABLE.has(device.agent) && addressing === "plug" && !isOverridden;
+  const plugNames = isObeyed ? [...names, ...PLUG_NAMES] : names;
+  const selectors = [...machineParameters, ...(addressing === "node-name" ? [] : plugNames)];
   const fixedPlug = selectors.map(valueOf).find((value) => !isLeftToManager(value)) ?? null;
   return { name: isNone(parameters) ? null : given, fixedPlug };
 }

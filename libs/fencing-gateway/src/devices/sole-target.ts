@@ -15,6 +15,11 @@ export interface ClusterFacts {
   readonly isInTopologyOf: (node: NodeName) => boolean;
 }
 
+/**
+ * The first of these that names exactly one node decides: the host map's entry for the fixed plug;
+ * the plug itself; the host list and map; the topology. If none does, and no node is listed, the
+ * device's own list may still decide.
+ */
 export function soleTargetOf(device: FenceDevice, cluster: ClusterFacts): SoleTarget {
   const { hostMap, hostList, hostCheck, hostArgument } = readDeviceOptions(device);
   const { fixedPlug } = hostArgument;
@@ -22,19 +27,29 @@ export function soleTargetOf(device: FenceDevice, cluster: ClusterFacts): SoleTa
   const listed = [...new Set([...hostMap.keys(), ...hostList])];
   const nodes = cluster.nodes.length > 0 ? cluster.nodes : listed;
   const named = nodes.filter((node) => sameName(listed, node) !== null);
+
   const mapped = named.filter((node) => hostMap.get(sameName(listed, node)!) === fixedPlug);
   if (mapped.length === 1) return { kind: "node", node: mapped[0]! };
+
   const ofPlug = fixedPlug === null ? null : sameName(nodes, fixedPlug);
   if (ofPlug !== null) {
     if (named.length === 0 || named.includes(ofPlug)) return { kind: "node", node: ofPlug };
     const why = `its fixed plug is the node ${ofPlug}, but it lists ${named.join(", ")}`;
     return { kind: "unclear", why: `${why}. Correct the plug or pcmk_host_list` };
   }
-  const claimed = listed.length > 0 || hostCheck === "static-list" ? named : nodes;
-  const [only, ...others] = claimed.length > 1 ? claimed.filter(cluster.isInTopologyOf) : claimed;
-  const isListDecisive = hostCheck === "dynamic-list";
-  if (only !== undefined && others.length === 0) return { kind: "node", node: only };
-  if (claimed.length === 0 || (isListDecisive && listed.length === 0)) return { kind: "any" };
+
+  if (listed.length > 0 && named.length === 0) {
+    const why = `it lists ${listed.join(", ")}, but the cluster has no such node`;
+    return { kind: "unclear", why: `${why}. Correct pcmk_host_list or pcmk_host_map` };
+  }
+  // Such a device covers no node at all
+  if (nodes.length === 0 || (listed.length === 0 && hostCheck === "static-list"))
+    return { kind: "any" };
+
+  const claimed = listed.length > 0 ? named : nodes;
+  const left = claimed.length > 1 ? claimed.filter(cluster.isInTopologyOf) : claimed;
+  if (left.length === 1) return { kind: "node", node: left[0]! };
+  if (listed.length === 0 && hostCheck === "dynamic-list") return { kind: "any" };
   return { kind: "unclear", why: severalText(fixedPlug, claimed) };
 }
 

@@ -3,11 +3,12 @@
  * the target's boot count: a node that has merely lost its storage could fence back. Source:
  * docs/adr/0029-two-nodes.md, rule 4.
  */
-import type { Cib } from "@quorate/cib";
+import { type Cib, clusterValue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
+import { requestTimes } from "../gateway/device-action-timeouts.ts";
 import type { FenceDevice } from "../types.ts";
 import { fenceDevices } from "./configured-devices.ts";
-import { provesBootEnded } from "./device-description.ts";
+import { isSwitch, provesBootEnded } from "./device-description.ts";
 import { fencingDelayMs } from "./device-options.ts";
 import { parseDurationMs } from "./duration.ts";
 import { type FenceLevel, fencePlan, switchingLevels } from "./fence-plan.ts";
@@ -38,4 +39,13 @@ export function raceDelayRangeMs(cib: Cib, target: NodeName): readonly number[] 
   if (device === undefined) return [];
   const ownMs = parseDurationMs(device.parameters["delay"] ?? "") ?? 0;
   return [0, 1].map((chance) => ownMs + fencingDelayMs(device, target, chance));
+}
+
+/** Returns how long a fencing of the target may wait for a crash or test conditions. */
+export function observationMs(cib: Cib, target: NodeName): number {
+  const devices = takeoverPlan(cib, target)
+    .flat(2)
+    .filter((device) => !isSwitch(device));
+  const deviceTimeoutMs = clusterValue(cib, "stonith-timeout");
+  return requestTimes(devices, { action: "reboot", target, deviceTimeoutMs }).timeoutMs;
 }

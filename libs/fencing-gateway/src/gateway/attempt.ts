@@ -25,7 +25,7 @@ import {
   readActionOptions,
   readDeviceOptions,
 } from "../devices/device-options.ts";
-import { describeDevice } from "../devices/device-description.ts";
+import { describeDevice, isSwitch } from "../devices/device-description.ts";
 import type { PlugLookup } from "../devices/host-list.ts";
 import type { DeviceResult, DeviceRun } from "./device-adapter-interface.ts";
 import { deviceTimes, totalMs } from "./device-action-timeouts.ts";
@@ -288,7 +288,7 @@ function finishIdentify(
       nowMs,
     });
   const answered = result.kind === "failed" || result.kind === "unverified";
-  if (question === "list" && answered && canFallBackToStatus(before.device)) {
+  if (question === "list" && answered && canFallBackToStatus(before.device, target)) {
     const next = { ...progress, asks: 0, hasNoList: true };
     return scheduleStep(attempt, next, { next: "identify", pauseMs: 0, nowMs });
   }
@@ -320,10 +320,10 @@ const THEN = "; then ";
 
 /**
  * Returns the `pcmk_delay_*` delay, which breaks ties when two nodes fence each other. It applies
- * only before the attempt's first off or reboot.
+ * only before the attempt's first off or reboot that switches the target.
  */
 function delayOf({ request, past, chance }: Attempt, { device }: DeviceProgress): number {
-  const isFirst = past.every(({ tries }) => tries === 0);
+  const isFirst = past.every((one) => one.tries === 0 || !isSwitch(one.device));
   const delays = request.target !== null && isFirst && wantedPower(request.action) === false;
   return delays ? fencingDelayMs(device, request.target, chance) : 0;
 }
@@ -440,6 +440,8 @@ function nextDevice(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   const progress = beginDevice({
     device,
     plug: target === null ? null : plugFor(target, device),
+    hasNoList:
+      target !== null && !describeDevice(device).hasList && canFallBackToStatus(device, target),
     asks: target !== null && hasDynamicHosts(device) ? 0 : null,
     command: deviceCommand(action, device),
     times,

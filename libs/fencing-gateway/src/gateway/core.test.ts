@@ -1224,3 +1224,18 @@ test("a failure names the device and its address, without credentials", () => {
   const { details } = play(fresh(), { inputs, answers: () => "time" });
   expect(details[0]).toMatch(/^d at 10\.0\.0\.12 plug node2: off/);
 });
+
+test("the delay of a switch still applies after a device that only waited for a crash", () => {
+  const devices = [{ ...agent("kdump"), id: "k" }, agent("ipmilan", { pcmk_delay_base: "15s" })];
+  const inputs = [asked(1, request("a", "off", { devices, timeoutMs: 100_000 }))];
+  const world = play(fresh(), { inputs, answers: scripted("bad ok =off") });
+  expect(world.nowMs).toBeGreaterThan(15_000);
+  expect(world.trace.at(-1)).toBe("reply1:succeeded");
+});
+
+test("an agent that reports an unknown machine as off is not searched by its status", () => {
+  const devices = [agent("cisco_ucs", { pcmk_host_list: "", missing_as_off: "1" })];
+  const inputs = [asked(1, request("a", "off", { devices }))];
+  const world = play(fresh(), { inputs, answers: scripted("bad bad") });
+  expect(withoutSaves(world)).toBe("d.list d.list reply1:failed");
+});

@@ -117,8 +117,8 @@ export function timeProblems(device: FenceDevice, asked: ActionAsked): readonly 
 const OWN_WAITS = ["delay", "login_timeout", "power_wait", "power_timeout"] as const;
 
 /**
- * Sums the agent's explicitly configured waits. The agents' default waits are ignored, because they
- * are shorter than any command timeout.
+ * Sums the agent's explicitly configured waits. Its default limits do not apply, because the
+ * gateway removes them.
  */
 function ownTimes({ parameters }: FenceDevice): {
   readonly name: string;

@@ -2,8 +2,6 @@
 import type { MonotonicMs } from "@quorate/core";
 import type { DeclaredActions } from "../agents/agent-readings.ts";
 import type { DeviceTimes } from "./device-action-timeouts.ts";
-import { describeDevice } from "../devices/device-description.ts";
-import { canFallBackToStatus } from "../devices/devices-for-node.ts";
 import type { Plug } from "../devices/host-map.ts";
 import type { DeviceCommand } from "./power-command.ts";
 import type { FenceDevice } from "../types.ts";
@@ -61,13 +59,20 @@ export interface DeviceProgress {
   readonly statusNote: string | null;
 }
 
-type Start = "device" | "plug" | "asks" | "command" | "times" | "identifyEndMs" | "endMs";
+type Start =
+  | "device"
+  | "plug"
+  | "asks"
+  | "hasNoList"
+  | "command"
+  | "times"
+  | "identifyEndMs"
+  | "endMs";
 
 export function beginDevice(start: Pick<DeviceProgress, Start>): DeviceProgress {
   return {
     ...start,
     commandTime: null,
-    hasNoList: !describeDevice(start.device).hasList && canFallBackToStatus(start.device),
     hostNote: null,
     tries: 0,
     polls: 0,

@@ -7,11 +7,12 @@ import { DEVICE_DESCRIPTION_LEVEL, type MonotonicMs } from "@quorate/core";
 import {
   AGENT_READINGS_ATTRIBUTE,
   type AgentReading,
+  agentsToRead,
   formatAgentReadings,
   laterReading,
   parseAgentReadings,
 } from "@quorate/fencing-gateway";
-import { agentsToRead, metadataRequest, readingOf } from "../device-checks/metadata-request.ts";
+import { metadataRequest, readingOf } from "../device-checks/metadata-request.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import type { DeviceCheckPorts } from "./device-checker.ts";
 import type { TaskContext } from "./task-context.ts";
@@ -42,7 +43,7 @@ export class AgentReader {
     const { cib, featureLevel } = engine.replica;
     if (featureLevel < DEVICE_DESCRIPTION_LEVEL) return;
     const configuration = child(cib.root, "configuration");
-    if (configuration !== this.#seen) this.#agents = agentsToRead(cib);
+    if (configuration !== this.#seen) this.#agents = agentsToRead(cib.root);
     this.#seen = configuration;
     for (const agent of this.#agents)
       if (timers.nowMs() >= (this.#dueAtMs.get(agent) ?? 0)) this.#read(agent);

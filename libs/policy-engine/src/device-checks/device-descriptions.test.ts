@@ -1,14 +1,17 @@
 /** Tests how a cluster learns what its fence devices do, and what it reports about them. */
-import { parseCib } from "@quorate/cib";
-import { describeDevice, fenceDevices } from "@quorate/fencing-gateway";
-import { applyCommand, createReplica } from "@quorate/replica";
+import { parseCib, parseXml } from "@quorate/cib";
+import { describeDevice, fenceDevices, fencePlan } from "@quorate/fencing-gateway";
+import { applyCommand, changeNodeState, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { AgentReader } from "../background/agent-reader.ts";
 import { AttributeWriter } from "../background/attribute-writer.ts";
 import { DcFencing } from "../dc/fencing/dc-fencing.ts";
+import { lacksUnfencing, withImpliedUnfencing } from "../dc/fencing/implied-unfencing.ts";
 import { clusterFindings } from "../problems/cluster-findings.ts";
 import { admitCibOperation } from "../requests/cib-admission.ts";
+import { planQuery } from "../state-queries/fence-planning.ts";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
+import { raceDelayMs, raceRole } from "../two-node/fence-race.ts";
 import { judgeFenceTest, planFenceTest, withoutUncovered } from "./fence-test.ts";
 import { fencingLostByUpgrade } from "./upgrade-fencing-check.ts";
 
@@ -150,4 +153,85 @@ test("a fence test does not blame a device that serves other nodes only", () => 
     "b vm true",
     "c vm false",
   ]);
+});
+
+test("a reading that has changed a device's parameters outlasts the next change", () => {
+  const replica = cluster({ resources: device("d", "fence_own", "quorate_effect=ends-boot") });
+  const reply = { outcome: "succeeded", declared: declared("reboot") };
+  readerOf(replica)(reply);
+  readerOf(replica)(reply);
+  expect(fenceDevices(replica.cib.root)[0].parameters.quorate_confirmation).toBe("exit-code");
+});
+
+test("a fencing continues without a device whose agent nobody has read", () => {
+  const replica = cluster({ resources: device("d", "fence_own") + device("e", "fence_apc") });
+  const fencing = new DcFencing();
+  const context = { replica, authority: { term: 1, view: 1 }, node: "a", members: ["a", "b"] };
+  fencing.request({ target: "c", bootId: "c1", action: "reboot", actionId: 0, timeoutMs: 1_000 });
+  const at = (nowMs) => fencing.advance(context, { nowMs, wallMs: 0 }, 1).effects;
+  expect([at(0), at(14_999), at(15_000)]).toMatchObject([
+    [],
+    [],
+    [{ command: { devices: ["e"] } }],
+  ]);
+});
+
+test("a fence intent that follows a confirmation leaves the node fenced", () => {
+  const replica = cluster({ resources: "" });
+  const [members, gone] = [replica.view.members.slice(0, 2), [{ node: "c", how: "lost" }]];
+  const intent = { fenceId: "f", target: "c", bootId: "c1", action: "off", devices: [] };
+  const events = [
+    { kind: "view", dc: "a", members, gone: [{ ...gone[0], reason: "silent" }] },
+    { kind: "fenceConfirmed", requestId: "r", target: "c", by: "root" },
+    { kind: "fenceStarted", ...intent, gateway: "a", reason: "lost" },
+    { kind: "fenceEnded", fenceId: "f", outcome: "unknown", device: null, detail: "cancelled" },
+  ].flatMap(
+    (command) => applyCommand(replica, replica.applied + 1, { ...command, atMs: 2 }).events,
+  );
+  expect(replica.nodes.get("c").condition).toBe("fenced");
+  expect(events.map(({ type }) => type)).not.toContain("fencing.failed");
+});
+
+test.each([
+  { agent: "fence_mpath", want: ["a after b", "b after ", "c after b"], isUsable: false },
+  { agent: "fence_brocade", want: ["a after ", "c after "], isUsable: true },
+])("$agent is added while b runs a resource", ({ agent, want, isUsable }) => {
+  const replica = cluster({ resources: device("d", agent) });
+  const history = parseXml(`<lrm><lrm_resources><lrm_resource id="db" class="ocf">
+    <lrm_rsc_op id="db_last_0" operation="start" call-id="1" rc-code="0" interval="0"/>
+    </lrm_resource></lrm_resources></lrm>`).value;
+  replica.cib = changeNodeState(replica.cib, "b", (state) => ({ ...state, children: [history] }));
+  const { actions } = withImpliedUnfencing({ actions: [] }, replica);
+  const texts = actions.map(
+    ({ node, after }) => `${node} after ${after.map((id) => actions[id].node)}`,
+  );
+  expect(texts).toEqual(want);
+  expect(lacksUnfencing(replica, fenceDevices(replica.cib.root)[0], "b")).toBe(!isUsable);
+});
+
+test("the node that yields also waits while its peer may be waiting for a crash", () => {
+  const dump = device("dump", "fence_kdump", "pcmk_off_timeout=40s");
+  const replica = cluster({ resources: dump + device("d", "fence_apc"), nodes: ["a", "b"] });
+  const delayOf = (node, peer) =>
+    raceDelayMs(raceRole(replica, { node, peer }), { stuckMs: 0, needsRetry: false });
+  expect([delayOf("a", "b"), delayOf("b", "a")]).toEqual([0, 50_000]);
+});
+
+test.each([
+  { agent: "fence_ipmilan", parameters: "pcmk_host_list=gone pcmk_host_check=none", want: [] },
+  { agent: "fence_apc", parameters: "port=7 pcmk_host_list=gone pcmk_host_check=none", want: [] },
+  { agent: "fence_vmware_soap", parameters: "port=a pcmk_host_argument=nodename", want: ["a"] },
+  { agent: "fence_gce", parameters: "port=B", want: ["b"] },
+])("$agent with $parameters is used for $want", ({ agent, parameters, want }) => {
+  const { steps } = planFenceTest(cluster({ resources: device("d", agent, parameters) }), null);
+  expect(steps.map(({ target }) => target)).toEqual(want);
+});
+
+test("a device with its own list is a second choice only from level 6 on", () => {
+  const resources = device("vm", "fence_pve", "ip=x") + device("pdu", "fence_apc");
+  const idsAt = (level) =>
+    fencePlan(planQuery(cluster({ resources, level }), "c"))
+      .flat(2)
+      .map(({ id }) => id);
+  expect([idsAt(5), idsAt(6)]).toEqual([["pdu"], ["pdu", "vm"]]);
 });

@@ -17,6 +17,7 @@ import { startDelayMs } from "@quorate/executor";
 import {
   allFenceDevices,
   hasRaceDelays,
+  observationMs,
   requestTimes,
   switchingLevels,
   takeoverPlan,
@@ -122,7 +123,8 @@ function longestRaceDelayMs({ cib, nodes: [one, other], twoNodes }: BudgetSource
   if (twoNodes === undefined || one === undefined || other === undefined) return null;
   // Delays of the devices are part of the fencing time
   const defaultMs = hasRaceDelays(cib, [one, other]) ? 0 : twoNodes.raceDelayMs;
-  return Math.max(defaultMs, clusterValue(cib, "priority-fencing-delay"));
+  const peerObservesMs = Math.max(observationMs(cib, one), observationMs(cib, other));
+  return peerObservesMs + Math.max(defaultMs, clusterValue(cib, "priority-fencing-delay"));
 }
 
 /** Two rounds of the queries of two-node/device-watch.ts: one starts the delay, one ends it. */

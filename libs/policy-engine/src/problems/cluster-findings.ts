@@ -1,7 +1,12 @@
 /** Finds fencing problems in the replicated state. Runs on the DC. */
 import type { Cib } from "@quorate/cib";
 import type { Finding, NodeName } from "@quorate/core";
-import { fencingGap, fencingGapText, isFencingEnabled } from "@quorate/fencing-gateway";
+import {
+  allFenceDevices,
+  fencingGap,
+  fencingGapText,
+  isFencingEnabled,
+} from "@quorate/fencing-gateway";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import type { Replica } from "@quorate/replica";
 import { planQuery } from "../state-queries/fence-planning.ts";
@@ -29,10 +34,9 @@ function configurationGaps(replica: Replica): ReadonlyMap<NodeName, Judgement> {
   const known = knownGaps.get(cib);
   if (known !== undefined) return known;
   const gaps = new Map<NodeName, Judgement>();
-  const query = planQuery(replica, "");
-  const isChecked = nodes.size > 1 && query.devices.length + query.disabled.length > 0;
+  const isChecked = nodes.size > 1 && allFenceDevices(cib.root).length > 0;
   for (const { node: target } of isChecked ? view.members : []) {
-    const gap = fencingGap({ ...query, target });
+    const gap = fencingGap(planQuery(replica, target));
     if (gap !== null) gaps.set(target, { severity: "warning", text: fencingGapText(target, gap) });
   }
   knownGaps.set(cib, gaps);

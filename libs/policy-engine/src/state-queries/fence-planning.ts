@@ -3,8 +3,12 @@ import { DEVICE_DESCRIPTION_LEVEL, type NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   type GapQuery,
+  configuredLevels,
   disabledDevices,
   fenceDevices,
+  hasDynamicHosts,
+  isSwitch,
+  mayFence,
   withoutBans,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
@@ -28,5 +32,17 @@ export function planQuery(
 ): GapQuery {
   const { cib } = state;
   const disabled = disabledDevices(cib.root);
-  return { cib, target, devices: devicesInEffect(state), disabled, gateways };
+  return { cib, target, devices: devicesFor(state, target), disabled, gateways };
+}
+
+/**
+ * A gateway of an earlier release may pick the wrong plug from a device's list. Until the upgrade
+ * is finished, such devices are therefore asked only for a node that no other device names.
+ */
+function devicesFor(state: State, target: NodeName): readonly FenceDevice[] {
+  const devices = devicesInEffect(state);
+  if (state.featureLevel >= DEVICE_DESCRIPTION_LEVEL) return devices;
+  const listing = devices.filter((device) => !hasDynamicHosts(device));
+  const isNamed = listing.some((device) => isSwitch(device) && mayFence(device, target));
+  return isNamed && configuredLevels(state.cib.root, target) === null ? listing : devices;
 }

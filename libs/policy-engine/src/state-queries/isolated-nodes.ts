@@ -16,6 +16,8 @@ export function isIsolated({ cib, nodes, fences }: Replica, node: NodeName): boo
       fence.target === node && fence.bootId === record.bootId && fence.outcome === "succeeded",
   );
   if (last === undefined || last.contradicted === true || last.device === null) return false;
+  // The log has recorded this isolation, so a confirmation by hand has ended it since
+  if (last.isIsolated === true) return false;
   const devices = allFenceDevices(cib.root);
   const isolates = (id: string): boolean =>
     devices.some((device) => device.id === id && !provesBootEnded(device));

@@ -12,7 +12,7 @@ import {
   readNvpairs,
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { hasRaceDelays, raceDelayRangeMs } from "@quorate/fencing-gateway";
+import { hasRaceDelays, observationMs, raceDelayRangeMs } from "@quorate/fencing-gateway";
 import {
   type Replica,
   configuredId,
@@ -35,6 +35,8 @@ export interface RaceRole {
   readonly yields: boolean;
   /** How long the node waits after `pause-tolerance`. 0 if the devices have their own delays. */
   readonly delayMs: number;
+  /** How long the peer may wait for a crash or test conditions before it switches this node. */
+  readonly peerObservesMs?: number;
 }
 
 /** How failed fence devices may have held up the peer's fencing. */
@@ -62,10 +64,12 @@ export function raceRole(
       activeResources(replica, name).reduce((sum, resource) => sum + weigh(resource), 0);
     return total(node) - total(peer);
   };
+  const peerObservesMs = observationMs(replica.cib, node);
   const priorityDelayMs = clusterValue(replica.cib, "priority-fencing-delay");
   if (priorityDelayMs > 0) {
     const lead = leadOver((resource) => priorityOf(replica, resource));
-    if (lead !== 0) return lead > 0 ? FIRST : { yields: true, delayMs: priorityDelayMs };
+    if (lead !== 0)
+      return lead > 0 ? FIRST : { yields: true, delayMs: priorityDelayMs, peerObservesMs };
   }
   const protectionMs = (target: NodeName): number =>
     raceDelayRangeMs(replica.cib, target).reduce((sum, ms) => sum + ms, 0);
@@ -74,18 +78,20 @@ export function raceRole(
     (hasDelays ? protectionMs(node) - protectionMs(peer) : 0) ||
     leadOver(({ isPromoted }) => (isPromoted ? 2 : 1));
   if (lead > 0 || (lead === 0 && node < peer)) return FIRST;
-  return { yields: true, delayMs: hasDelays ? 0 : RACE_DELAY_MS };
+  return { yields: true, delayMs: hasDelays ? 0 : RACE_DELAY_MS, peerObservesMs };
 }
 
 /**
  * Returns the delay of a node in this role. Failed devices lengthen it, so that the peer has its
  * full head start after it has given up on them.
  */
-export function raceDelayMs({ yields, delayMs }: RaceRole, setback: Setback): number {
+export function raceDelayMs(role: RaceRole, setback: Setback): number {
+  const { yields, delayMs, peerObservesMs = 0 } = role;
   if (!yields) return 0;
-  if (!setback.needsRetry) return setback.stuckMs + delayMs;
+  const heldUpMs = peerObservesMs + setback.stuckMs;
+  if (!setback.needsRetry) return heldUpMs + delayMs;
   // The devices' own delays precede only the first try of a command, and may have run out
-  return setback.stuckMs + RETRY_PAUSES_MS.at(-1)! + (delayMs === 0 ? RACE_DELAY_MS : delayMs);
+  return heldUpMs + RETRY_PAUSES_MS.at(-1)! + (delayMs === 0 ? RACE_DELAY_MS : delayMs);
 }
 
 function activeResources({ cib }: Replica, node: NodeName): readonly ActiveResource[] {

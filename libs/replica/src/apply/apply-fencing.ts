@@ -44,7 +44,10 @@ export function applyFenceStarted(
   if (replica.fences.length > FENCE_RECORDS_MAX) replica.fences.shift();
   if (action !== "on") recordFenceIntent(replica, target, bootId);
   const record = replica.nodes.get(target);
-  if (record !== undefined && action !== "on")
+  // A confirmation by hand may have been committed just before this entry
+  const isSettled =
+    replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL && isAlreadyFenced(replica, command);
+  if (record !== undefined && action !== "on" && !isSettled)
     replica.nodes.set(target, {
       ...record,
       condition: "fencing",
@@ -92,12 +95,16 @@ export function applyFenceEnded(
   const data = { fenceId, action, gateway, reason, device: device ?? "", detail, elapsedMs };
   if (outcome !== "succeeded") {
     // The attempt was cancelled, or has become needless, so nobody has to act
-    if (replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL && isAlreadyFenced(replica, record))
+    const isNeedless = isAlreadyFenced(replica, record);
+    if (isNeedless && replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL)
       return { events: [], error: null };
+    const advice = isNeedless
+      ? "It already counts as fenced."
+      : "Its resources stay DOWN until it is known to be off. " +
+        `Power it off, then run \`quorate fence confirm ${record.target}\`.`;
     const message =
       `Fencing of ${record.target} ${outcome === "failed" ? "failed" : "has an unknown result"}: ${detail}. ` +
-      "Its resources stay DOWN until it is known to be off. " +
-      `Power it off, then run \`quorate fence confirm ${record.target}\`.`;
+      advice;
     return {
       events: [
         draft("fencing.failed", "critical", atMs, message, {
@@ -117,7 +124,10 @@ export function applyFenceEnded(
   return { events: [draft("fencing.succeeded", "warning", atMs, message, about)], error: null };
 }
 
-function isAlreadyFenced({ nodes }: Replica, { target, bootId }: FenceRecord): boolean {
+function isAlreadyFenced(
+  { nodes }: Replica,
+  { target, bootId }: Pick<FenceRecord, "target" | "bootId">,
+): boolean {
   const record = nodes.get(target);
   return record?.condition === "fenced" && record.bootId === bootId;
 }

@@ -298,7 +298,9 @@ test.each([
   { name: "one is set", parameters: { power_timeout: "40" }, want: "/0/0/40" },
   { name: "the device keeps them", parameters: { disable_timeout: "false" }, want: "///" },
 ])("removes the agent's default time limits: $name", async ({ parameters, want }) => {
-  const { detail } = await run("off", { parameters: { behave: "limits", ...parameters } });
+  await copyFile(join(directory, "fence_test"), join(directory, "fence_wti"));
+  const given = { agent: "fence_wti", parameters: { behave: "limits", ...parameters } };
+  const { detail } = await run("off", given);
   expect(detail).toBe(`exit 1: ${want}`);
 });
 

@@ -1,12 +1,7 @@
 /** `quorate upgrade finish`: raises the feature level, unless a node would lose its fencing. */
 import { DEVICE_DESCRIPTION_LEVEL, FEATURE_LEVEL, QuorateError } from "@quorate/core";
-import { type AgentReadings, mergeReadings } from "@quorate/fencing-gateway";
-import {
-  agentsToRead,
-  fencingLostByUpgrade,
-  metadataRequest,
-  readingOf,
-} from "@quorate/policy-engine";
+import { type AgentReadings, agentsToRead, mergeReadings } from "@quorate/fencing-gateway";
+import { fencingLostByUpgrade, metadataRequest, readingOf } from "@quorate/policy-engine";
 import type { FinishUpgradeRequestProto } from "@quorate/wire";
 import type { FenceTestParts, RecordingParts } from "./fence-test-call.ts";
 
@@ -42,7 +37,7 @@ async function checkFencing(parts: FenceTestParts): Promise<void> {
 async function readAgents({ engine, askGateway, newId }: FenceTestParts): Promise<AgentReadings> {
   const { cib, view } = engine.replica;
   const asked = view.members.flatMap(({ node }) =>
-    agentsToRead(cib).map(async (agent) => {
+    agentsToRead(cib.root).map(async (agent) => {
       const reply = await askGateway(node, metadataRequest(agent, newId()));
       return new Map([[agent, readingOf(reply)]]);
     }),

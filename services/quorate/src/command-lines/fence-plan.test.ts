@@ -51,7 +51,7 @@ node1
       ends the boot, verified; run by node3
 node2
   level 1:
-    vm2 (fence_gce), plug node2
+    vm2 (fence_gce), plug node2, if the device knows it as this node
       ends the boot, verified; run by node1, node3
 node3
   CANNOT BE FENCED: no fence device can fence node3 while it runs: gateway

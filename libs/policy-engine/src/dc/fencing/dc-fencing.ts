@@ -8,11 +8,13 @@ import {
   type Authority,
   type BootId,
   DEVICE_DESCRIPTION_LEVEL,
+  type MonotonicMs,
   type NodeName,
   type Time,
 } from "@quorate/core";
 import {
   type FenceAction,
+  type FenceDevice,
   type FenceReply,
   type GapQuery,
   deviceGap,
@@ -33,6 +35,8 @@ import { sbdGap, withoutUnwatchedSbd } from "./sbd-fencing.ts";
 import { watchdogGap, withWatchdog } from "./watchdog-countdown.ts";
 
 const PAUSE_MAX_MS = 30_000;
+/** How long a fencing waits for the metadata of an agent. Reading it takes at most 10 s. */
+const READING_WAIT_MS = 15_000;
 
 interface Fencing {
   readonly operation: FenceOperation;
@@ -71,6 +75,8 @@ export class DcFencing {
   readonly #backoff = new RetryBackoff(PAUSE_MAX_MS);
   readonly #gateways = new GatewaySelection();
   #counter = 0;
+  /** When a fencing began to wait for the metadata of an agent, or null if none is missing. */
+  #unreadSinceMs: MonotonicMs | null = null;
 
   /**
    * Records a fencing that a previous DC started, since the gateway may still be executing that
@@ -143,7 +149,8 @@ export class DcFencing {
     }
     for (const waiting of this.#waiting) {
       if (!this.#backoff.isOver(waiting.target, time.nowMs)) continue;
-      if (this.isFencing(waiting.target) || awaitsReading(context.replica, waiting)) continue;
+      if (this.isFencing(waiting.target) || this.#awaitsReading(context.replica, waiting, time))
+        continue;
       this.#waiting = this.#waiting.filter((other) => other !== waiting);
       const intent = this.#proposeIntent(context, waiting, time, transition);
       if (typeof intent === "string") {
@@ -227,6 +234,18 @@ export class DcFencing {
     return [{ target, actionId, succeeded, detail: command.detail }];
   }
 
+  /**
+   * True while no node has reported on the metadata of a device's agent, as just after the device
+   * was added. After the wait, the fencing continues without that device.
+   */
+  #awaitsReading(replica: Replica, { target }: Waiting, { nowMs }: Time): boolean {
+    const devices = fencePlan(planQuery(replica, target)).flat(2);
+    const isMissing = devices.some((device) => isUnread(replica, device));
+    if (isMissing) return nowMs - (this.#unreadSinceMs ??= nowMs) < READING_WAIT_MS;
+    this.#unreadSinceMs = null;
+    return false;
+  }
+
   #find(fenceId: string): Fencing | undefined {
     return this.#fencings.find(({ operation }) => operation.intent.fenceId === fenceId);
   }
@@ -250,7 +269,7 @@ export class DcFencing {
     ]);
     const query = planQuery(replica, waiting.target, context.members);
     const devices = query.devices.filter(
-      (device) => !disproved.has(device.id) && !lacksUnfencing(replica, device, waiting.target),
+      (device) => !disproved.has(device.id) && whyNotReady(replica, device, waiting) === null,
     );
     const known = fencePlan({ ...query, devices });
     const usable = withoutUnwatchedSbd(known, replica, waiting);
@@ -295,23 +314,25 @@ export class DcFencing {
   }
 }
 
-/**
- * True if no node has reported yet on the metadata of a device's agent, as just after the device
- * was added. Every member reports within the timeout of one request, even if it cannot read it.
- */
-function awaitsReading(replica: Replica, { target }: Waiting): boolean {
-  if (replica.featureLevel < DEVICE_DESCRIPTION_LEVEL) return false;
-  const devices = fencePlan(planQuery(replica, target)).flat(2);
-  return devices.some((device) => needsReading(device) && device.context?.reading === undefined);
+function isUnread({ featureLevel }: Replica, device: FenceDevice): boolean {
+  const isMissing = needsReading(device) && device.context?.reading === undefined;
+  return isMissing && featureLevel >= DEVICE_DESCRIPTION_LEVEL;
+}
+
+/** Returns why a device of the target's plan cannot be used at the moment, or null if it can. */
+function whyNotReady(replica: Replica, device: FenceDevice, { target }: Waiting): string | null {
+  if (isUnread(replica, device)) return `no node has read the metadata of ${device.agent}`;
+  if (!lacksUnfencing(replica, device, target)) return null;
+  return `${device.id} has not unfenced ${target}, so it cannot be relied on to cut it off`;
 }
 
 function noDeviceText(replica: Replica, waiting: Waiting, query: GapQuery): string {
-  const { target } = waiting;
-  const unready = fencePlan(query)
+  const [unready] = fencePlan(query)
     .flat(2)
-    .find((device) => lacksUnfencing(replica, device, target));
-  if (unready !== undefined)
-    return `${unready.id} has not unfenced ${target}, so it cannot be relied on to cut it off`;
+    .flatMap((device) => whyNotReady(replica, device, waiting) ?? []);
+  if (unready !== undefined) return unready;
   const { cause, remedy } = deviceGap(query);
-  return `${cause}${watchdogGap(replica, waiting)}. ${remedy}`;
+  const watchdog = watchdogGap(replica, waiting);
+  const reliesOnWatchdog = watchdog !== "" && query.devices.length + query.disabled.length === 0;
+  return reliesOnWatchdog ? `${cause}${watchdog}` : `${cause}${watchdog}. ${remedy}`;
 }

@@ -5,13 +5,14 @@
  * Source: docs/adr/0011-fencing.md.
  */
 import { attribute, clusterValue } from "@quorate/cib";
-import { DEVICE_DESCRIPTION_LEVEL, type NodeName, parameterSecrets } from "@quorate/core";
+import { DEVICE_DESCRIPTION_LEVEL, type NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   describeDevice,
   fenceDevices,
   isFencingEnabled,
   mayFence,
+  nameAt,
 } from "@quorate/fencing-gateway";
 import { md5Hex } from "@quorate/ocf";
 import { type Replica, historyOf, isActive, nodeState, transientAttribute } from "@quorate/replica";
@@ -23,22 +24,34 @@ export const UNFENCED_DEVICES = "#devices-unfenced";
 export const UNFENCED_DEVICES_META = "devices_unfenced";
 
 const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_from"]);
+/** The parameters that say what a device gives access to. None of them holds a secret. */
+const SUBJECT_PARAMETERS: readonly string[] = ["devices", "key", "port", "plug"];
 
-/** Adds an unfencing for each member that needs one, before all that starts on that member. */
+/** Adds an unfencing for each member that needs one, before all that needs access there. */
 export function withImpliedUnfencing(graph: Graph, replica: Replica): Graph {
-  const { cib } = replica;
+  const { cib, view, nodes } = replica;
   const devices = fenceDevices(cib.root).filter((device) => isImplied(replica, device));
   if (devices.length === 0 || !isFencingEnabled(cib.root)) return graph;
   if (clusterValue(cib, "maintenance-mode")) return graph;
   const downed = new Set(graph.actions.flatMap((action) => action.downed ?? []));
-  const due = replica.view.members.flatMap(({ node }) => {
-    const wanted = devices.filter((device) => mayFence(device, node)).map(entryOf);
-    const done = transientAttribute(cib, node, UNFENCED_DEVICES) ?? "";
-    const isMember = replica.nodes.get(node)?.condition === "member" && !downed.has(node);
-    const isDone = wanted.every((entry) => `,${done}`.includes(`,${entry}`));
-    return isMember && !isDone ? [{ node, entries: wanted.join("") }] : [];
-  });
-  const added = due.map((one, at) => unfenceAction(graph.actions.length + at, one, replica));
+  const due = view.members
+    .map(({ node }) => node)
+    .filter((node) => nodes.get(node)?.condition === "member" && !downed.has(node))
+    .map((node) => {
+      const isBusy = runsResources(replica, node);
+      // A node that runs resources evidently has its ports open, and an `on` that is still in
+      // progress could undo its next fencing
+      const own = devices.filter((one) => mayFence(one, node) && (!isBusy || isReservation(one)));
+      return { node, isBusy, devices: own };
+    })
+    .filter(({ node, devices: own }) => own.some((one) => !hasUnfenced(replica, one, node)));
+  const idOf = (at: number): number => graph.actions.length + at;
+  // The first reservation locks out every node that has not registered yet
+  const busy = due.flatMap(({ isBusy }, at) => (isBusy ? [idOf(at)] : []));
+  const added = due.map((one, at) => ({
+    ...unfenceAction(idOf(at), one, replica),
+    after: one.isBusy ? [] : busy,
+  }));
   const actions = graph.actions.map((action) => {
     const before = added.filter(({ node }) => needsAccess(action, node!)).map(({ id }) => id);
     return before.length === 0 ? action : { ...action, after: [...action.after, ...before] };
@@ -47,15 +60,28 @@ export function withImpliedUnfencing(graph: Graph, replica: Replica): Graph {
 }
 
 /**
- * True if the device cannot be relied on to cut the node off, because the node runs resources and
- * the device has not yet unfenced it. Its `off` might find nothing to remove, and an `on` that is
- * still in progress could undo it.
+ * True if a reservation cannot be relied on to cut the node off, because the node runs resources
+ * and has not yet registered. The `off` might find nothing to remove, and an `on` that is still in
+ * progress could undo it.
  */
 export function lacksUnfencing(replica: Replica, device: FenceDevice, node: NodeName): boolean {
-  if (!isImplied(replica, device)) return false;
-  const done = transientAttribute(replica.cib, node, UNFENCED_DEVICES) ?? "";
-  if (`,${done}`.includes(`,${device.id}:`)) return false;
-  const state = nodeState(replica.cib, node);
+  if (!isImplied(replica, device) || !isReservation(device)) return false;
+  return !hasUnfenced(replica, device, node) && runsResources(replica, node);
+}
+
+/** True if the device, as it is configured now, has unfenced the node's current boot. */
+export function hasUnfenced({ cib }: Replica, device: FenceDevice, node: NodeName): boolean {
+  const done = transientAttribute(cib, node, UNFENCED_DEVICES) ?? "";
+  return `,${done}`.includes(`,${entryOf(device, node)}`);
+}
+
+/** True if the device blocks nothing until each node has registered itself, as with SCSI. */
+function isReservation(device: FenceDevice): boolean {
+  return describeDevice(device).unfencesOnTarget;
+}
+
+function runsResources({ cib }: Replica, node: NodeName): boolean {
+  const state = nodeState(cib, node);
   const history = state === null ? [] : historyOf(state);
   return history.some((one) => attribute(one, "class") !== "stonith" && isActive(one));
 }
@@ -67,23 +93,28 @@ function isImplied({ featureLevel }: Replica, device: FenceDevice): boolean {
   return isNeeded && featureLevel >= DEVICE_DESCRIPTION_LEVEL;
 }
 
-function entryOf({ id, agent, parameters }: FenceDevice): string {
-  const secrets = parameterSecrets(parameters);
-  const visible = Object.entries(parameters).filter(([, value]) => !secrets.includes(value));
-  const text = JSON.stringify(visible.toSorted(([a], [b]) => (a < b ? -1 : 1)));
-  return `${id}:${agent}:${md5Hex(text)},`;
+function entryOf(device: FenceDevice, node: NodeName): string {
+  const { id, agent, parameters } = device;
+  const subject = [nameAt(device, node), ...SUBJECT_PARAMETERS.map((name) => parameters[name])];
+  return `${id}:${agent}:${md5Hex(JSON.stringify(subject))},`;
 }
 
-/** The target of a migration opens the storage while `migrate_to` runs on the source. */
-function needsAccess(action: Action, node: NodeName): boolean {
-  if (action.kind !== "rsc") return false;
-  if (action.task === "migrate_to") return action.meta["migrate_target"] === node;
-  return action.node === node && ACTIVATING.has(action.task);
+/**
+ * A probe may hang on storage that it cannot reach. The target of a migration opens the storage
+ * while `migrate_to` runs on the source.
+ */
+function needsAccess(
+  { kind, task, intervalMs, meta, node: host }: Action,
+  node: NodeName,
+): boolean {
+  if (kind !== "rsc") return false;
+  if (task === "migrate_to") return meta["migrate_target"] === node;
+  return host === node && (ACTIVATING.has(task) || (task === "monitor" && intervalMs === 0));
 }
 
 function unfenceAction(
   id: number,
-  { node, entries }: { readonly node: NodeName; readonly entries: string },
+  { node, devices }: { readonly node: NodeName; readonly devices: readonly FenceDevice[] },
   { cib }: Replica,
 ): Action {
   return {
@@ -99,7 +130,7 @@ function unfenceAction(
     canFail: false,
     priority: 0,
     parameters: {},
-    meta: { [UNFENCED_DEVICES_META]: entries },
+    meta: { [UNFENCED_DEVICES_META]: devices.map((one) => entryOf(one, node)).join("") },
     agent: null,
     after: [],
     reason: "its fence device gives access only to nodes that were unfenced",

@@ -26,7 +26,7 @@ import { type Command, type Replica, ownAlarm } from "@quorate/replica";
 import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { devicesInEffect } from "../../state-queries/fence-planning.ts";
-import { UNFENCED_DEVICES, UNFENCED_DEVICES_META } from "./implied-unfencing.ts";
+import { UNFENCED_DEVICES, UNFENCED_DEVICES_META, hasUnfenced } from "./implied-unfencing.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 
 const PAUSE_MAX_MS = 10_000;
@@ -286,7 +286,9 @@ function devicesOf({ target, digests }: Order, replica: Replica): FenceLevel {
   const listed = text.split(",").filter((entry) => entry !== "");
   if (listed.length === 0) return able.length === 0 ? [] : [able];
   const ids = new Set(listed.map((entry) => entry.replace(/(?::\d+)?:[^:]*:[^:]*$/, "")));
-  return able.filter(({ id }) => ids.has(id)).map((device) => [device]);
+  const isDone = (device: FenceDevice): boolean =>
+    UNFENCED_DEVICES in digests && hasUnfenced(replica, device, target);
+  return able.filter((one) => ids.has(one.id) && !isDone(one)).map((device) => [device]);
 }
 
 function isSame(a: Order, b: Order): boolean {
