@@ -874,8 +874,8 @@ export const EVENT_CATALOGUE = {
 export type EventType = keyof typeof EVENT_CATALOGUE;
 
 type FactName<T extends EventType> = keyof (typeof EVENT_CATALOGUE)[T]["facts"];
-/** Events have these facts only from feature level 5 on. */
-type OptionalFact = "changes" | "oldValue";
+/** Events have these facts only from feature level 5 on, and `isolated` from level 6 on. */
+type OptionalFact = "changes" | "oldValue" | "isolated";
 
 /** The `data` of an event type: the fields that the catalogue lists for it under `facts`. */
 export type EventFacts<T extends EventType> = {
