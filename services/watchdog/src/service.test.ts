@@ -104,6 +104,7 @@ describe("a device", () => {
       rmSync(join(dir, name));
       const watchdog = open();
       await expect(watchdog.arm(null)).rejects.toThrow(/cannot read/);
+      expect(written()).toBe("");
       setAttribute(name, value);
       expect(await watchdog.arm(null)).toBe(60_000);
       watchdog.pet();
