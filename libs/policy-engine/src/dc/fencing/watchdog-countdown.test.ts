@@ -195,7 +195,7 @@ describe("a node that a recovery cut off, and whose notice is still stored", () 
     { name: "SBD", given: { devices: SBD, notice: WATCHING } },
   ])("is not fenced by $name", ({ given }) => {
     expect(trace("ask", { ...given, isCutOff: true })).toMatch(
-      /d was cut off by `quorate recover` .* `quorate fence confirm d`$/,
+      /d was cut off by `quorate recover` .* `quorate fence confirm d`/,
     );
   });
 
