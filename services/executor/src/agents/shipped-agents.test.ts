@@ -1,4 +1,5 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import {
   existsSync,
   mkdirSync,
@@ -14,7 +15,7 @@ import { join } from "node:path";
 import type { Operation, RunOutcome } from "@quorate/executor";
 import { parseMetaData } from "@quorate/ocf";
 import { runProcess } from "@quorate/runtime";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
 import { createOcfRunner } from "./ocf-agent.ts";
 
@@ -187,6 +188,21 @@ describe("PVFS2", () => {
     expect(await agent.rc("stop")).toBe(0);
     expect(await agent.rc("start")).toBe(0);
     await agent.rc("stop");
+  });
+
+  test("a stop waits for all threads of the server", async () => {
+    await newServer();
+    // On SIGTERM only the main thread exits, as when another thread is stuck in a write
+    const code = `$0 = "@ARGV"; use threads; threads->create(sub { sleep 600 })->detach;
+      $SIG{TERM} = sub { syscall(${process.arch === "x64" ? 60 : 93}, 0) };
+      $| = 1; print "ready"; sleep 600`;
+    const server = spawn("perl", ["-e", code, "pvfs2-standin-server", join(home, "pid")]);
+    onTestFinished(() => void server.kill("SIGKILL"));
+    await once(server.stdout, "data");
+    writeFileSync(join(home, "pid"), String(server.pid));
+    expect(await agent.rc("stop", { timeoutMs: 5_000 })).toBe(0);
+    const tasks = `/proc/${server.pid}/task`;
+    expect(existsSync(tasks) ? readdirSync(tasks).length : 0).toBeLessThanOrEqual(1);
   });
 
   test("finds a running server whose pid file is missing", async () => {
