@@ -13,6 +13,6 @@ export {
 export type { AgentClass } from "./installed-agents.ts";
 export { agentsMissingHere } from "./missing-agents.ts";
 export { programWarnings, programsMissingHere } from "./required-programs.ts";
-export { enabledUnitWarnings } from "./enabled-unit-warnings.ts";
+export { unitWarnings } from "./unit-warnings.ts";
 export { refusals } from "./validate-parameters.ts";
 export { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";

@@ -13,7 +13,7 @@ import {
 import type { QuorateConfig } from "@quorate/runtime";
 import { readAgentEnvironment, withAgentEnvironment } from "@quorate/runtime/agents";
 
-export { enabledUnits } from "./enabled-units.ts";
+export { inspectUnits } from "./inspect-units.ts";
 
 export interface AgentPlaces {
   readonly host: AgentHost;

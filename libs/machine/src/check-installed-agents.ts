@@ -15,8 +15,8 @@ import type {
   AgentFacts,
   AgentNeed,
   AlertAgentFacts,
-  EnabledUnitFacts,
   FenceAgentFacts,
+  NodeFacts,
 } from "@quorate/preflight";
 import {
   AGENT_FILE,
@@ -27,8 +27,8 @@ import {
   isExecutable,
   ocfEnvironment,
 } from "./agents.ts";
-import { enabledUnits } from "./enabled-units.ts";
-import { type Inspector, failureOf } from "./read-only-command-runner.ts";
+import { inspectUnits } from "./inspect-units.ts";
+import { type Inspector, type Run, failureOf } from "./read-only-command-runner.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
 /**
@@ -165,15 +165,22 @@ export async function fenceAgentFacts(
   return found.filter((one) => one !== null);
 }
 
-export async function enabledUnitFacts(
+export async function unitFacts(
+  inspector: Inspector,
   needs: readonly AgentNeed[],
-  etcDirectory?: string,
-): Promise<readonly EnabledUnitFacts[]> {
-  const facts: EnabledUnitFacts[] = [];
-  for (const [agent, need] of new Map(needs.map((one) => [one.name, one]))) {
-    for (const unit of await enabledUnits(need, etcDirectory)) facts.push({ agent, unit });
-  }
-  return facts;
+  { run, etcDirectory }: { readonly run: Run; readonly etcDirectory?: string },
+): Promise<Pick<NodeFacts, "enabledUnits" | "unitHazards">> {
+  const agents = [...new Map(needs.map((one) => [one.name, one])).values()];
+  const answers = await inspector.each(agents, async (need) => {
+    return { agent: need.name, ...(await inspectUnits(need, run, etcDirectory)) };
+  });
+  const found = answers.filter((one) => one !== null);
+  return {
+    enabledUnits: found.flatMap(({ agent, enabled }) => enabled.map((unit) => ({ agent, unit }))),
+    unitHazards: found.flatMap(({ agent, hazards }) =>
+      hazards.map(({ text, remedy }) => ({ agent, text, remedy })),
+    ),
+  };
 }
 
 /**

@@ -5,6 +5,7 @@
  */
 import { readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
+import { unitOfScript } from "@quorate/ocf";
 
 /**
  * For each OCF agent that starts a daemon itself, the daemon's unit names in Debian and Red Hat.
@@ -70,11 +71,13 @@ export async function enabledUnits(agent: AgentType, etc = "/etc"): Promise<read
   return found;
 }
 
-function unitsOf({ standard, type }: AgentType): readonly string[] {
-  const own = ["systemd", "service", "lsb"].includes(standard) ? [type] : [];
+/** Returns the units that may start the agent's daemon. A unit that the agent uses comes first. */
+export function unitsOf({ standard, type }: AgentType): readonly string[] {
+  const name = standard === "lsb" ? unitOfScript(type) : type;
+  const own = ["systemd", "service", "lsb"].includes(standard) ? [name] : [];
   const names = standard === "ocf" ? (UNITS_OF_AGENTS.get(type) ?? []) : own;
-  return names.flatMap((name) => {
-    const stem = name.replace(/\.service$/, "");
+  return names.flatMap((one) => {
+    const stem = one.replace(/\.service$/, "");
     return UNIT_SUFFIX.test(stem) ? [stem] : [`${stem}.service`, `${stem}.socket`];
   });
 }
@@ -82,7 +85,7 @@ function unitsOf({ standard, type }: AgentType): readonly string[] {
 /** Returns the enabled init scripts, under the unit names that systemd generates for them. */
 async function enabledScripts(etc: string): Promise<readonly string[]> {
   const links = await Promise.all(RUNLEVELS.map((level) => filesIn(join(etc, `rc${level}.d`))));
-  return links.flat().flatMap((link) => (/^S\d\d./.test(link) ? `${link.slice(3)}.service` : []));
+  return links.flat().flatMap((link) => (/^S\d\d./.test(link) ? unitOfScript(link.slice(3)) : []));
 }
 
 function filesIn(directory: string): Promise<readonly string[]> {

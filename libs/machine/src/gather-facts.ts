@@ -11,8 +11,8 @@ import { addressFacts, interfaceFacts } from "./inspect-ip-addresses.ts";
 import {
   agentFacts,
   alertAgentFacts,
-  enabledUnitFacts,
   fenceAgentFacts,
+  unitFacts,
 } from "./check-installed-agents.ts";
 import { detectPlatform } from "./detect-platform.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./inspect-block-devices.ts";
@@ -47,15 +47,17 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
   const places = agentPlacesOf({ node, paths });
   const names = needs.nodes.map(({ name }) => name);
   const [interfaces, platform] = await Promise.all([interfaceFacts(), detectPlatform(run)]);
-  const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents] = await Promise.all([
-    nameFacts(inspector, unique([...names, node])),
-    deviceFacts(inspector, namesOf(needs.devices)),
-    volumeGroupFacts(inspector, namesOf(needs.volumeGroups)),
-    drbdFacts(inspector, namesOf(needs.drbd)),
-    addressFacts(inspector, namesOf(needs.addresses), interfaces),
-    agentFacts(inspector, needs.agents, places),
-    fenceAgentFacts(inspector, needs.fenceAgents, places),
-  ]);
+  const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents, units] =
+    await Promise.all([
+      nameFacts(inspector, unique([...names, node])),
+      deviceFacts(inspector, namesOf(needs.devices)),
+      volumeGroupFacts(inspector, namesOf(needs.volumeGroups)),
+      drbdFacts(inspector, namesOf(needs.drbd)),
+      addressFacts(inspector, namesOf(needs.addresses), interfaces),
+      agentFacts(inspector, needs.agents, places),
+      fenceAgentFacts(inspector, needs.fenceAgents, places),
+      unitFacts(inspector, needs.agents, options),
+    ]);
   if (inspector.isLate()) inspector.note("answers", "timed out before all checks could run");
   return {
     node,
@@ -73,7 +75,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     drbd,
     addresses,
     agents,
-    enabledUnits: await enabledUnitFacts(needs.agents, options.etcDirectory),
+    ...units,
     pacemaker: await inspectPacemaker(),
     fenceAgents,
     alertAgents: await alertAgentFacts(needs.alertAgents ?? []),

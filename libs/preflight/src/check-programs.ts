@@ -10,6 +10,7 @@ export function checkPrograms(input: PreflightInput): readonly PreflightRow[] {
   return [
     ...agentRows(input),
     ...enabledUnitRows(input),
+    ...unitHazardRows(input),
     ...fenceAgentRows(input),
     ...alertAgentRows(input),
   ];
@@ -49,6 +50,15 @@ function enabledUnitRows(input: PreflightInput): readonly PreflightRow[] {
       if (user === undefined) return [];
       const text = `${unit} is enabled: systemd starts it at boot, outside the control of the resource ${user.resource}`;
       return [row(node, "warning", text, `systemctl disable --now ${unit}`)];
+    }),
+  );
+}
+
+function unitHazardRows(input: PreflightInput): readonly PreflightRow[] {
+  return workers(input).flatMap(({ node, facts }) =>
+    (facts.unitHazards ?? []).flatMap(({ agent, text, remedy }) => {
+      const user = input.needs.agents.find(({ name }) => name === agent);
+      return user === undefined ? [] : [row(node, "warning", `${user.resource}: ${text}`, remedy)];
     }),
   );
 }

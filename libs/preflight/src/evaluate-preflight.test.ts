@@ -454,6 +454,14 @@ test("reports an enabled unit of a managed daemon, even where the resource may n
   ]);
 });
 
+test("reports the hazards of a resource's unit", () => {
+  const needs = needsOf(GROUP + primitive("proxy", "ocf:heartbeat:nginx", {}));
+  const unitHazards = [{ agent: "ocf:heartbeat:nginx", text: "a timer starts it", remedy: "rm" }];
+  expect(evaluate({ b: { unitHazards } }, { needs })).toEqual([
+    "warning programs b: proxy: a timer starts it",
+  ]);
+});
+
 test("reports a Pacemaker that runs or is enabled", () => {
   const a = { pacemaker: { isRunning: true, isEnabled: true } };
   const b = { pacemaker: { isRunning: false, isEnabled: true } };

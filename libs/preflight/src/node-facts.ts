@@ -36,6 +36,8 @@ export interface NodeFacts {
    * version does not report units.
    */
   readonly enabledUnits?: readonly EnabledUnitFacts[];
+  /** Releases up to 0.4.0 do not report this. */
+  readonly unitHazards?: readonly UnitHazardFacts[];
   /** Absent or null if the node's Quorate version does not look for Pacemaker. */
   readonly pacemaker?: PacemakerFacts | null;
   readonly fenceAgents: readonly FenceAgentFacts[];
@@ -128,6 +130,13 @@ export interface AgentFacts {
 export interface EnabledUnitFacts {
   readonly agent: string;
   readonly unit: string;
+}
+
+/** Another reason why the unit of an agent's daemon is unsafe for a resource. */
+export interface UnitHazardFacts {
+  readonly agent: string;
+  readonly text: string;
+  readonly remedy: string;
 }
 
 export interface PacemakerFacts {
@@ -264,6 +273,7 @@ const nodeFacts = object<NodeFacts>({
     }),
   ),
   enabledUnits: list(object<EnabledUnitFacts>({ agent: string, unit: string })),
+  unitHazards: list(object<UnitHazardFacts>({ agent: string, text: string, remedy: string })),
   pacemaker: orNull(object<PacemakerFacts>({ isRunning: flag, isEnabled: flag })),
   fenceAgents: list(
     object<FenceAgentFacts>({

@@ -134,9 +134,14 @@ async function startExecutor({
     stored: storedRecords(store),
   });
   const mayBegin = (operation: Operation): boolean => core.mayBegin(operation, clock.nowMs());
-  const overrides = new UnitOverrides({ systemctl: "systemctl", folder: BOOTED_MARK, log });
+  const overrides = new UnitOverrides({
+    systemctl: "systemctl",
+    folder: BOOTED_MARK,
+    run: config.paths.run,
+    log,
+  });
   const isSystemd = existsSync(BOOTED_MARK);
-  if (isSystemd) void overrides.releaseUnknown(knownUnits(store));
+  if (isSystemd) void overrides.adopt(knownUnits(store));
   const context = { config, log, closers, ...(isSystemd ? { overrides } : {}) };
   const retrying = awaitAgents(createRunners(context), {
     log,

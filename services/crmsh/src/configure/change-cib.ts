@@ -31,12 +31,7 @@ import {
   fetchCib,
 } from "@quorate/cli";
 import { type DescribedEffect, inMemoryCluster, describeEffect } from "@quorate/dry-run";
-import {
-  askAgents,
-  enabledUnitWarnings,
-  programWarnings,
-  refusals,
-} from "@quorate/agent-discovery";
+import { askAgents, unitWarnings, programWarnings, refusals } from "@quorate/agent-discovery";
 import { countText, issueLine, visibleLine } from "@quorate/terminal";
 import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
 import {
@@ -271,7 +266,7 @@ async function changedRoot(
   const own = found.filter((issue) => !known.has(keyOf(issue)));
   const changedOnes = changedResources(before, root);
   const programs = isLive ? await programWarnings(cli.environment, root, changedOnes) : [];
-  const units = isLive ? await enabledUnitWarnings(cli.environment, root, changedOnes) : [];
+  const units = isLive ? await unitWarnings(cli.environment, root, changedOnes) : [];
   const isValidated = isLive && change.typed !== undefined;
   const { wrong, doubtful } = isValidated
     ? await refusals(cli.environment, root, changedOnes)

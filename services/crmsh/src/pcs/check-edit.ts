@@ -1,5 +1,5 @@
 /** Runs the checks of `quorate cib verify` on the result of a pcs command. */
-import { enabledUnitWarnings, programWarnings, refusals } from "@quorate/agent-discovery";
+import { unitWarnings, programWarnings, refusals } from "@quorate/agent-discovery";
 import { type XmlElement, attribute, changedResources } from "@quorate/cib";
 import type { Cli } from "@quorate/cli";
 import type { Issue } from "@quorate/core";
@@ -25,7 +25,7 @@ export async function checkEdit(cli: Cli, edit: Edit): Promise<readonly Issue[]>
   const issues = found.filter(({ message }) => !known.has(message));
   if (isLive) {
     issues.push(...(await programWarnings(environment, after, changed)));
-    issues.push(...(await enabledUnitWarnings(environment, after, changed)));
+    issues.push(...(await unitWarnings(environment, after, changed)));
   }
   if (validation === null) return issues;
   const { wrong, doubtful } = await refusals(environment, after, changed);

@@ -35,7 +35,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import type { AgentRunner } from "./agent-run.ts";
 import { awaitAgents } from "./wait-for-missing-agent.ts";
 import { createFenceDeviceRunner } from "./fence-device-agent.ts";
-import { createInitRunners } from "./init-agent.ts";
+import { type InitOptions, createInitRunners } from "./init-agent.ts";
 import { reap, runMarker } from "./reap-leftover-agents.ts";
 import { createOcfRunner } from "./ocf-agent.ts";
 import { redact } from "./redact.ts";
@@ -198,8 +198,13 @@ describe("classes lsb and service", () => {
     type,
   });
 
+  const withoutSystemd = (): InitOptions => ({
+    scripts: join(dir, "init.d"),
+    bootedMark: join(dir, "no-systemd"),
+  });
+
   test("maps init script exit codes, and reports unknown actions and missing scripts", async () => {
-    const { lsb } = createInitRunners({ scripts: join(dir, "init.d") });
+    const { lsb } = createInitRunners(withoutSystemd());
     script(
       join(dir, "init.d/web"),
       `case $1 in status) exit 3;; start) exit 0;; stop) exit 1;; esac`,
@@ -213,7 +218,7 @@ describe("classes lsb and service", () => {
   });
 
   test("treats a stale pid or lock file as stopped, and an unknown status as an error", async () => {
-    const { lsb } = createInitRunners({ scripts: join(dir, "init.d") });
+    const { lsb } = createInitRunners(withoutSystemd());
     for (const [code, rc] of [
       [0, 0],
       [1, 7],
@@ -231,10 +236,40 @@ describe("classes lsb and service", () => {
     }
   });
 
+  test("a stop lasts until the script's status confirms it", async () => {
+    const { lsb } = createInitRunners(withoutSystemd());
+    script(
+      join(dir, "init.d/late"),
+      `[ $1 = stop ] || { [ -e $0.asked ] && exit 3; touch $0.asked; }`,
+    );
+    expect(await run(lsb, operation("stop", agent("late")))).toMatchObject({ rc: 0 });
+    script(join(dir, "init.d/never"), "exit 0");
+    const stop = operation("stop", agent("never"), { timeoutMs: 700 });
+    expect(await run(lsb, stop)).toMatchObject({ status: "timeout" });
+  });
+
+  test("a script that failed while systemd re-executed itself is run again", async () => {
+    const systemctl = script(
+      join(dir, "systemctl"),
+      `printf 'Id=%s\\nActiveState=active\\n\\n' "$4" "$5"`,
+    );
+    const bootedMark = join(dir, "run-systemd/system");
+    mkdirSync(bootedMark, { recursive: true });
+    const { lsb } = createInitRunners({ scripts: join(dir, "init.d"), systemctl, bootedMark });
+    const socket = join(dir, "run-systemd/private");
+    script(join(dir, "init.d/cut"), `[ -e ${socket} ] || { touch ${socket}; exit 1; }`);
+    expect(await run(lsb, operation("monitor", agent("cut")))).toMatchObject({ rc: 0 });
+    script(join(dir, "init.d/dead"), "exit 1");
+    expect(await run(lsb, operation("monitor", agent("dead")))).toMatchObject({ rc: 7 });
+  });
+
   test("class service prefers the init script", async () => {
-    const systemctl = script(join(dir, "systemctl"), `case "$*" in is-active*) echo active;; esac`);
+    const systemctl = script(
+      join(dir, "systemctl"),
+      `printf 'Id=%s\\nActiveState=active\\n\\n' "$4" "$5"`,
+    );
     script(join(dir, "init.d/both"), "exit 6");
-    const { service } = createInitRunners({ scripts: join(dir, "init.d"), systemctl });
+    const { service } = createInitRunners({ ...withoutSystemd(), systemctl });
     expect(await run(service, operation("start", agent("both", "service")))).toMatchObject({
       rc: 6,
     });

@@ -8,6 +8,7 @@ import type { RunOutcome } from "@quorate/executor";
 import { AGENT_PATH, OCF_EXIT, ocfCodeOfLsb } from "@quorate/ocf";
 import { type AgentRunner, notInstalled, processRun, settled } from "./agent-run.ts";
 import { captureHang } from "./capture-hang.ts";
+import { confirmInitScripts } from "./confirm-init-script.ts";
 import { runMarker } from "./reap-leftover-agents.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
 import { createSystemdRunner } from "./systemd-agent.ts";
@@ -47,7 +48,7 @@ export function createInitRunners({
   bootedMark = BOOTED_MARK,
   overrides,
 }: InitOptions = {}): InitRunners {
-  const lsb: AgentRunner = (request) => {
+  const script: AgentRunner = (request) => {
     const { operation } = request;
     const { type } = operation.agent;
     const command = join(scripts, type);
@@ -71,6 +72,13 @@ export function createInitRunners({
     bootedMark,
     ...(overrides === undefined ? {} : { overrides }),
   });
+  const confirmed = confirmInitScripts({
+    script,
+    systemd: createSystemdRunner({ systemctl, bootedMark }),
+    bootedMark,
+  });
+  const lsb: AgentRunner = (request) =>
+    (NAME.test(request.operation.agent.type) ? confirmed : script)(request);
   return {
     lsb,
     systemd,

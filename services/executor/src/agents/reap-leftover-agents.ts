@@ -7,6 +7,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ExecutorEffect } from "@quorate/executor";
+import { unitOf } from "@quorate/ocf";
 import { groupAlive, killGroup, processStartTime } from "@quorate/runtime";
 
 const MARKER = "QUORATE_RUN";
@@ -91,7 +92,8 @@ function findRun(
     const words = readProc(name, "cmdline").split("\0");
     // Init scripts call the monitor action "status".
     const action = words.includes(task) || (task === "monitor" && words.includes("status"));
-    const isAgent = action && words.some((word) => word.split("/").at(-1) === agent.type);
+    const names = new Set([agent.type, unitOf(agent.type)]);
+    const isAgent = action && words.some((word) => names.has(word.split("/").at(-1) ?? ""));
     if (isAgent && groupAlive(Number(name))) return Number(name);
   }
   return null;

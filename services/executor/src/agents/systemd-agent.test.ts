@@ -7,7 +7,7 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
+import { tmpdir, uptime } from "node:os";
 import { join } from "node:path";
 import type { Operation, RunOutcome } from "@quorate/executor";
 import { afterAll, describe, expect, test } from "vitest";
@@ -22,36 +22,50 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
  */
 const newDirectory = (): string => mkdtempSync(join(root, "test-"));
 
-/**
- * Installs a fake `systemctl` for one unit. `states` lists the output of successive `is-active`
- * calls. The last state repeats for all further calls, and "-" simulates a D-Bus error.
- */
+interface Fake {
+  /**
+   * The states that successive queries report. The last state repeats, and "-" simulates a D-Bus
+   * error.
+   */
+  readonly states: string;
+  /** The state that is reported instead until a job is requested. */
+  readonly before?: string;
+  /** The exit code of a request for a job. */
+  readonly exit?: number;
+  /** The exit code of `is-active`. */
+  readonly code?: number;
+  /** Further lines for `show`. */
+  readonly properties?: string;
+}
+
+/** Installs a fake `systemctl` for one unit, on a machine that runs systemd. */
 function fakeSystemctl(
   dir: string,
-  {
-    states,
-    start = 0,
-    stop = 0,
-    code = 3,
-  }: {
-    states: string;
-    start?: number;
-    stop?: number;
-    code?: number;
-  },
+  { states, before, exit = 0, code = 3, properties = "" }: Fake,
 ): void {
+  mkdirSync(join(dir, "booted"), { recursive: true });
   writeFileSync(join(dir, "states"), `${states.split(" ").join("\n")}\n`);
+  if (before !== undefined) writeFileSync(join(dir, "before"), before);
   const text = `#!/bin/sh
 echo "$*" >> ${dir}/calls
+next() {
+  [ -e ${dir}/before ] && state=$(cat ${dir}/before) && return
+  state=$(head -n 1 ${dir}/states)
+  [ "$(wc -l < ${dir}/states)" -gt 1 ] && sed -i 1d ${dir}/states
+  [ "$state" != - ] || { echo "Failed to connect to bus: Host is down" >&2; exit ${code}; }
+}
 case "$*" in
-  "is-active web.service")
-    state=$(head -n 1 ${dir}/states)
-    [ "$(wc -l < ${dir}/states)" -gt 1 ] && sed -i 1d ${dir}/states
-    if [ "$state" = - ]; then echo "Failed to connect to bus: Host is down" >&2
-    else echo "$state"; fi
-    exit ${code};;
-  "--no-ask-password start web.service" | "--no-ask-password reload web.service") exit ${start};;
-  "--no-ask-password stop web.service") exit ${stop};;
+  "is-active web.service") next; echo "$state"; exit ${code};;
+  "show "*" -- web.service shutdown.target")
+    next
+    echo "${properties}
+Id=web.service
+ActiveState=$state
+
+Id=shutdown.target
+ActiveState=inactive"
+    exit 0;;
+  "--no-ask-password --no-block "*" -- web.service") rm -f ${dir}/before; exit ${exit};;
 esac
 exit 99`;
   writeFileSync(join(dir, "systemctl"), text);
@@ -88,6 +102,7 @@ async function run(dir: string, task: string, more: Partial<Operation> = {}): Pr
   return outcome;
 }
 
+const LOG = "Run `journalctl -u web.service` on that node";
 const done = (rc: number): object => ({ status: "done", rc });
 
 describe.concurrent("recurring monitors and probes", () => {
@@ -139,7 +154,16 @@ describe.concurrent("recurring monitors and probes", () => {
     const dir = newDirectory();
     fakeSystemctl(dir, { states, code });
     const exitReason = `cannot determine the state of web.service: systemctl printed ${output}`;
+    rmSync(join(dir, "booted"), { recursive: true }); // or the monitor would keep asking
     expect(await run(dir, "monitor")).toEqual({ ...done(1), exitReason });
+  });
+
+  test("keeps asking until its timeout while systemd does not answer", async () => {
+    const dir = newDirectory();
+    fakeSystemctl(dir, { states: `${"- ".repeat(12)}active` });
+    expect(await run(dir, "monitor")).toMatchObject(done(0));
+    fakeSystemctl(dir, { states: "-" });
+    expect(await run(dir, "stop", { timeoutMs: 700 })).toMatchObject({ rc: 1 });
   });
 
   test("times out if the unit never settles or systemctl hangs", async () => {
@@ -149,7 +173,7 @@ describe.concurrent("recurring monitors and probes", () => {
     expect(outcome).toEqual({
       status: "timeout",
       rc: 1,
-      exitReason: "web.service was still deactivating after 3000 ms",
+      exitReason: "monitor timed out after 3000 ms: web.service is still deactivating",
     });
     writeFileSync(join(dir, "systemctl"), "#!/bin/sh\nsleep 735");
     expect(await run(dir, "monitor", { timeoutMs: 200 })).toMatchObject({
@@ -167,17 +191,20 @@ describe.concurrent("start and stop succeed only if the unit state confirms it",
       task: "start",
       states: "failed",
       exit: 0,
-      want: { ...done(1), exitReason: "web.service is failed after its start" },
+      want: { ...done(1), exitReason: `web.service is failed after its start. ${LOG}` },
     },
     {
       task: "start",
       states: "inactive",
       exit: 0,
-      want: { ...done(1), exitReason: "web.service is inactive after its start" },
+      want: { ...done(1), exitReason: `web.service is inactive after its start. ${LOG}` },
     },
-    { task: "start", states: "-", exit: 0, want: done(1) },
+    { task: "start", states: "-", exit: 0, timeoutMs: 700, want: { rc: 1 } },
     { task: "start", states: "activating", exit: 0, timeoutMs: 700, want: { status: "timeout" } },
-    { task: "start", states: "active", exit: 1, want: done(1) },
+    { task: "start", states: "inactive", exit: 1, want: done(1) },
+    // systemctl fails if it loses its connection, although systemd may have queued the job
+    { task: "start", states: "- activating active", exit: 1, want: done(0) },
+    { task: "stop", states: "- deactivating inactive", exit: 1, want: done(0) },
     { task: "start", states: "inactive", exit: 5, want: done(5) },
     { task: "reload", states: "reloading", exit: 0, want: done(0) },
     { task: "reload", states: "failed", exit: 0, want: done(1) },
@@ -188,24 +215,44 @@ describe.concurrent("start and stop succeed only if the unit state confirms it",
       task: "stop",
       states: "active",
       exit: 0,
-      want: { ...done(1), exitReason: "web.service is active after its stop" },
+      want: { ...done(1), exitReason: `web.service is active after its stop. ${LOG}` },
     },
-    { task: "stop", states: "-", exit: 0, want: done(1) },
+    { task: "stop", states: "-", exit: 0, timeoutMs: 700, want: { rc: 1 } },
     { task: "stop", states: "deactivating", exit: 0, timeoutMs: 700, want: { status: "timeout" } },
-    { task: "stop", states: "inactive", exit: 1, want: done(1) },
+    { task: "stop", states: "active", exit: 1, want: done(1) },
     { task: "stop", states: "inactive", exit: 5, want: done(0) },
-    { task: "stop", states: "-", exit: 5, want: done(1) },
+    { task: "stop", states: "-", exit: 5, timeoutMs: 700, want: { rc: 1 } },
   ])(
     "$task followed by state $states (exit code $exit)",
     async ({ task, states, exit, timeoutMs = 60_000, want }) => {
       const dir = newDirectory();
-      fakeSystemctl(dir, { states, start: exit, stop: exit });
+      fakeSystemctl(dir, { states, exit, before: task === "start" ? "inactive" : "active" });
       expect(await run(dir, task, { timeoutMs })).toMatchObject(want);
-      expect(readFileSync(join(dir, "calls"), "utf8").split("\n")[0]).toBe(
-        `--no-ask-password ${task} web.service`,
-      );
+      if (timeoutMs < 60_000) return;
+      const calls = readFileSync(join(dir, "calls"), "utf8").split("\n");
+      expect(calls).toContain(`--no-ask-password --no-block ${task} -- web.service`);
     },
   );
+
+  test("a main process that outlives its unit fails the stop and the probe", async () => {
+    const dir = newDirectory();
+    const known = `ExecMainStartTimestampMonotonic=${Math.ceil(uptime() * 1e6)}`;
+    const properties = `KillMode=process\nExecMainPID=${process.pid}\n${known}`;
+    fakeSystemctl(dir, { before: "active", states: "failed", properties });
+    expect(await run(dir, "stop", { timeoutMs: 700 })).toMatchObject({ status: "timeout" });
+    fakeSystemctl(dir, { before: "failed", states: "failed", properties });
+    expect(await run(dir, "monitor", { targetRc: 7 })).toEqual({
+      ...done(1),
+      exitReason: expect.stringMatching(new RegExp(`still alive: .* \\(pid ${process.pid}\\b`)),
+    });
+  });
+
+  test("a monitor of a running unit makes one call of `is-active`", async () => {
+    const dir = newDirectory();
+    fakeSystemctl(dir, { states: "active" });
+    expect(await run(dir, "monitor", { intervalMs: 10_000 })).toMatchObject(done(0));
+    expect(readFileSync(join(dir, "calls"), "utf8")).toBe("is-active web.service\n");
+  });
 
   test("reports unsupported actions as unimplemented", async () => {
     const dir = newDirectory();

@@ -1,16 +1,43 @@
 /**
- * Class `systemd`: controls units through `systemctl`. Only a known state printed by systemd is
- * trusted. A missing or unknown state is an error, because treating it as stopped could start the
- * unit a second time on another node. The exit code of `is-active` is ignored, because a bus
- * failure gives the same code as a stopped unit.
+ * Class `systemd`: controls units through `systemctl`. An operation observes the units, performs
+ * the step that unit-steps.ts in `@quorate/ocf` chooses, and repeats this until it has a result or
+ * times out. Only a known state printed by systemd is trusted. While systemd does not answer, as
+ * during `daemon-reexec`, the state is unknown and the operation keeps asking.
  *
- * Source: systemctl(1); org.freedesktop.systemd1(5), "ActiveState".
+ * Source: systemctl(1); org.freedesktop.systemd1(5).
  */
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Operation, RunOutcome } from "@quorate/executor";
-import { AGENT_PATH, OCF_EXIT, ocfCodeOfLsb } from "@quorate/ocf";
-import { type RunResult, type RunningProcess, TimeLimit, groupAlive } from "@quorate/runtime";
+import { QuorateError, reasonOf } from "@quorate/core";
+import type { RunOutcome } from "@quorate/executor";
+import {
+  AGENT_PATH,
+  NO_REQUESTS,
+  OCF_EXIT,
+  type Observation,
+  type Requests,
+  SHOW_OUTPUT_MAX,
+  type UnitProcesses,
+  type UnitStatus,
+  type UnitStep,
+  activityOf,
+  afterRequest,
+  isTemplate,
+  monitorStep,
+  parseUnitStatuses,
+  reloadStep,
+  showArguments,
+  startStep,
+  stopStep,
+  unitOf,
+} from "@quorate/ocf";
+import {
+  type RunResult,
+  type RunningProcess,
+  TimeLimit,
+  deferred,
+  groupAlive,
+} from "@quorate/runtime";
 import {
   type AgentRun,
   type AgentRunner,
@@ -22,111 +49,173 @@ import {
 import { runMarker } from "./reap-leftover-agents.ts";
 import { type Missing, whatIsMissing } from "./missing-agent.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
-import { unitOf } from "./unit-name.ts";
+import { UnitObserver } from "./unit-observer.ts";
 import type { UnitOverrides } from "./unit-overrides.ts";
+import { readUnitProcesses } from "./unit-processes.ts";
 
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\+-]*$/;
-/** Poll interval while a unit is activating or deactivating. */
-const SETTLE_MS = 250;
-/**
- * How long to keep retrying when systemd does not report a unit's state. systemd is briefly
- * unresponsive during `daemon-reexec`.
- */
-const SILENCE_MS_MAX = 2_000;
+/** The pause between two observations is a share of the time waited so far, within these limits. */
+const POLL = { minMs: 10, maxMs: 250, share: 0.2 };
 const REASON_LENGTH_MAX = 200;
 
-type Activity = "running" | "stopped" | "changing";
+type Decide = (observation: Observation, requests: Requests) => UnitStep;
 
-const ACTIVITY: ReadonlyMap<string, Activity> = new Map([
-  ["active", "running"],
-  ["reloading", "running"],
-  ["refreshing", "running"],
-  ["inactive", "stopped"],
-  ["failed", "stopped"],
-  ["maintenance", "stopped"],
-  ["activating", "changing"],
-  ["deactivating", "changing"],
+const STEPS: ReadonlyMap<string, Decide> = new Map([
+  ["monitor", monitorStep],
+  ["start", startStep],
+  ["stop", stopStep],
+  ["reload", reloadStep],
 ]);
-
-interface Settled {
-  readonly activity: "running" | "stopped";
-  /** The ActiveState reported by systemd. */
-  readonly state: string;
-}
 
 export interface SystemdOptions {
   /** The `systemctl` executable. */
   readonly systemctl: string;
   /** A path that exists if systemd is the service manager. Source: sd_booted(3). */
   readonly bootedMark: string;
+  /** Where the control groups are mounted. Default: /sys/fs/cgroup. */
+  readonly cgroups?: string;
   /** Manages the drop-ins of cluster-controlled units. Default: no drop-ins are written. */
-  readonly overrides?: Pick<UnitOverrides, "hold" | "release">;
+  readonly overrides?: Pick<UnitOverrides, "hold" | "release" | "isResource">;
 }
 
 export function createSystemdRunner(options: SystemdOptions): AgentRunner {
   return (request) => {
-    const { type } = request.operation.agent;
-    if (!NAME.test(type)) return notInstalled(`unit ${type}`, request);
-    const unit = unitOf(type);
-    const run = new UnitRun(unit, request, options);
-    switch (request.operation.task) {
-      case "monitor":
-        return run.begin(null);
-      case "start":
-      case "stop":
-      case "reload":
-        return run.begin(request.operation.task);
-      default:
-        return settled({ status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" });
+    const { agent, task } = request.operation;
+    const unit = unitOf(agent.type);
+    if (!NAME.test(agent.type)) return notInstalled(`unit ${agent.type}`, request);
+    if (isTemplate(unit)) {
+      const exitReason = `${unit} is a template: name an instance, as in systemd:NAME@INSTANCE`;
+      return settled(task === "stop" ? done(OCF_EXIT.ok) : done(OCF_EXIT.notInstalled, exitReason));
     }
+    const decide = STEPS.get(task);
+    if (decide === undefined) return settled(done(OCF_EXIT.unimplemented));
+    return new UnitRun({ unit, request, options, decide }).begin();
   };
 }
 
-/**
- * One operation on a systemd unit. Requests the state change, if any, then polls until the unit is
- * no longer activating or deactivating, all within the operation's timeout.
- */
+interface UnitRunParts {
+  readonly unit: string;
+  readonly request: SpawnRequest;
+  readonly options: SystemdOptions;
+  readonly decide: Decide;
+}
+
+/** One operation on a systemd unit. */
 class UnitRun {
   readonly #unit: string;
   readonly #request: SpawnRequest;
   readonly #options: SystemdOptions;
+  readonly #decide: Decide;
   readonly #limit: TimeLimit;
+  readonly #observer: UnitObserver;
+  /** Resolves when the operation is killed or its time is up. */
+  readonly #over = deferred<null>();
+  #isOver = false;
   #process: RunningProcess | null = null;
-  #timedOut = false;
-  #killed = false;
+  /** The result of the most recent `systemctl` call. */
+  #result: RunResult | null = null;
+  #requests = NO_REQUESTS;
+  /** The result of the most recent request, if that request failed. */
+  #refusal: RunResult | null = null;
   #missing: Missing | null = null;
 
-  constructor(unit: string, request: SpawnRequest, options: SystemdOptions) {
+  constructor({ unit, request, options, decide }: UnitRunParts) {
     this.#unit = unit;
     this.#request = request;
     this.#options = options;
-    this.#limit = new TimeLimit(request.operation.timeoutMs);
+    this.#decide = decide;
+    this.#limit = new TimeLimit(request.operation.timeoutMs, { onExpiry: () => this.#end() });
+    this.#observer = new UnitObserver(unit, {
+      show: (units) => this.#show(units),
+      isResource: (name) => options.overrides?.isResource(name) === true,
+      processes: (status) => this.#processes(status),
+    });
   }
 
-  begin(change: "start" | "stop" | "reload" | null): AgentRun {
-    const first = this.#begin(change);
-    const outcome = first.then((process) =>
-      change === null ? this.#watch(process) : this.#change(process, change),
-    );
+  begin(): AgentRun {
+    const ended = this.#follow().then((outcome) => {
+      this.#limit.cancel();
+      this.#updateDropIn(outcome);
+      return { outcome, lingeringGroup: this.#lingeringGroup(), missing: this.#missing };
+    });
     const kill = (): void => {
-      this.#killed = true;
+      this.#end();
       this.#process?.kill();
     };
-    const ended = outcome.then((result) => {
-      this.#limit.cancel();
-      this.#updateDropIn(result);
-      const lingeringGroup = this.#lingeringGroup();
-      return { outcome: result, lingeringGroup, missing: this.#missing };
-    });
-    const isAgent = ({ pid }: RunningProcess): boolean => change !== null && pid > 0;
-    const pid = first.then((process) => (isAgent(process) ? process.pid : null));
-    return { pid, ended, kill };
+    // No single process is the agent. A `systemctl` that outlives us is found by its marker.
+    return { pid: Promise.resolve(null), ended, kill };
   }
 
-  async #begin(change: string | null): Promise<RunningProcess> {
-    if (change === null) return this.#ask();
-    if (change === "stop") await this.#options.overrides?.release(this.#unit);
-    return this.#systemctl(["--no-ask-password", change, this.#unit]);
+  #end(): void {
+    this.#isOver = true;
+    this.#over.resolve(null);
+  }
+
+  async #follow(): Promise<RunOutcome> {
+    const { task, timeoutMs } = this.#request.operation;
+    const { overrides } = this.#options;
+    const beganMs = performance.now();
+    if (task === "stop") await Promise.race([overrides?.release(this.#unit), this.#over.promise]);
+    let unfinished = timedOut(`${task} timed out after ${timeoutMs} ms: systemd did not answer`);
+    while (!this.#isOver) {
+      try {
+        const step = await this.#step();
+        this.#missing = null;
+        if (step.kind !== "wait" && step.kind !== "request") return this.#verdict(step);
+        unfinished = timedOut(`${task} timed out after ${timeoutMs} ms: ${step.reason}`);
+        if (this.#isUnitMissing()) return this.#verdict({ kind: "failed", reason: step.reason });
+        if (step.kind === "request" && this.#requests.count === 1) continue;
+      } catch (error) {
+        if (this.#isOver || this.#result?.timedOut === true) break;
+        unfinished = this.#unknown(error);
+        if (!this.#mayAnswerLater()) break;
+      }
+      const shareMs = (performance.now() - beganMs) * POLL.share;
+      await sleep(Math.min(Math.max(shareMs, POLL.minMs), POLL.maxMs));
+    }
+    return unfinished;
+  }
+
+  /** Decides the next step, and sends its request if it is one. */
+  async #step(): Promise<UnitStep> {
+    const { task, targetRc } = this.#request.operation;
+    if (task === "monitor" && targetRc === OCF_EXIT.ok) {
+      // `is-active` costs systemd much less than `show`, and settles the usual case
+      const state = (await this.#systemctl(["is-active", this.#unit])).stdout.trim();
+      const activity = activityOf(state);
+      if (activity === null) throw this.#noAnswer(state);
+      if (activity === "running") return { kind: "running" };
+      if (activity === "changing")
+        return { kind: "wait", reason: `${this.#unit} is still ${state}` };
+    }
+    const observation = await this.#observer.observe();
+    const step = this.#decide(observation, this.#requests);
+    if (step.kind !== "request") return step;
+    for (const call of step.calls) {
+      const result = await this.#systemctl(call);
+      this.#refusal = result.code === 0 ? null : result;
+    }
+    this.#requests = afterRequest(this.#requests, observation, this.#refusal === null);
+    return step;
+  }
+
+  #verdict(step: Exclude<UnitStep, { kind: "wait" | "request" }>): RunOutcome {
+    const { operation } = this.#request;
+    if (step.kind !== "failed") {
+      const isDown = operation.task === "monitor" && step.kind === "stopped";
+      return done(isDown ? OCF_EXIT.notRunning : OCF_EXIT.ok);
+    }
+    // If systemd refused the request, its message says more than the unit's state
+    if (this.#refusal === null || this.#requests.isAccepted)
+      return done(OCF_EXIT.error, step.reason);
+    this.#missing = operation.task === "stop" ? null : whatIsMissing(this.#refusal);
+    const outcome = outcomeOf(this.#refusal, operation, () => OCF_EXIT.error);
+    return done(this.#isUnitMissing() ? OCF_EXIT.notInstalled : OCF_EXIT.error, outcome.exitReason);
+  }
+
+  /** True if systemd refused a start or reload because the unit or a dependency does not exist. */
+  #isUnitMissing(): boolean {
+    return this.#request.operation.task !== "stop" && this.#refusal?.code === OCF_EXIT.notInstalled;
   }
 
   /**
@@ -143,123 +232,80 @@ class UnitRun {
     if (isProbe && rc === OCF_EXIT.notRunning) void overrides.release(this.#unit);
   }
 
-  async #watch(first: RunningProcess): Promise<RunOutcome> {
-    const seen = await this.#settle(first);
-    if ("status" in seen) return seen;
-    return done(seen.activity === "running" ? OCF_EXIT.ok : OCF_EXIT.notRunning);
+  async #show(units: readonly string[]): Promise<ReadonlyMap<string, UnitStatus>> {
+    const { code, stdout } = await this.#systemctl(showArguments(units));
+    const statuses = code === 0 ? parseUnitStatuses(units, stdout) : null;
+    // The rest of the output is not reported, because command lines may contain secrets
+    if (statuses === null) throw this.#noAnswer(/^ActiveState=(.*)/m.exec(stdout)?.[1] ?? "");
+    return statuses;
+  }
+
+  /** Reading /proc can block, and must not keep the operation from timing out. */
+  async #processes(status: UnitStatus): Promise<UnitProcesses> {
+    const read = readUnitProcesses(status, this.#options.cgroups);
+    const processes = await Promise.race([read, this.#over.promise]);
+    if (processes === null) throw operationEnded();
+    return processes;
+  }
+
+  #noAnswer(state: string): QuorateError {
+    const output = `${state} ${this.#result?.stderr ?? ""}`.trim().replaceAll(/\s+/g, " ");
+    const answer = output === "" ? `nothing, exit code ${this.#result?.code}` : output;
+    const message = `systemctl printed ${answer.slice(0, REASON_LENGTH_MAX)}`;
+    return new QuorateError("QUORATE_SPAWN_FAILED", message);
+  }
+
+  /** A missing `systemctl` is waited for in wait-for-missing-agent.ts. */
+  #mayAnswerLater(): boolean {
+    return this.#result?.spawnError === null && existsSync(this.#options.bootedMark);
   }
 
   /**
-   * Verifies the unit's state after the change. `systemctl` can succeed without doing anything (for
-   * example in a chroot), and a service can exit right after starting.
+   * Returns the outcome for an unknown state. A missing `systemctl` gives "not installed", unless
+   * the task is a stop or systemd is running, because the unit may then be active.
    */
-  async #change(first: RunningProcess, change: "start" | "stop" | "reload"): Promise<RunOutcome> {
-    const result = await first.result;
-    this.#timedOut = result.timedOut;
-    // `systemctl stop` fails for a unit that is not installed, although such a unit is usually
-    // stopped. In that case, ignore the failure and check the unit's state.
-    if (change !== "stop" || result.code !== OCF_EXIT.notInstalled) {
-      const outcome = this.#outcomeOf(result, (code) => ocfCodeOfLsb(change, code));
-      if (outcome.status !== "done" || outcome.rc !== OCF_EXIT.ok) return outcome;
-    }
-    const seen = await this.#settle(this.#ask());
-    if ("status" in seen) return seen;
-    if (seen.activity === (change === "stop" ? "stopped" : "running")) return done(OCF_EXIT.ok);
-    return done(OCF_EXIT.error, `${this.#unit} is ${seen.state} after its ${change}`);
+  #unknown(error: unknown): RunOutcome {
+    const { operation } = this.#request;
+    const result = this.#result;
+    const unknown = (why: string): RunOutcome =>
+      done(OCF_EXIT.error, `cannot determine the state of ${this.#unit}: ${why}`);
+    this.#missing = result === null ? null : whatIsMissing(result);
+    if (result === null || result.spawnError === null) return unknown(reasonOf(error));
+    const outcome = outcomeOf(result, operation, (code) => code);
+    if (outcome.rc !== OCF_EXIT.notInstalled) return outcome;
+    const why = "systemctl is not installed";
+    const mayRun = operation.task === "stop" || existsSync(this.#options.bootedMark);
+    return mayRun ? unknown(why) : { ...outcome, exitReason: why };
   }
 
-  /**
-   * Polls until the unit is running or stopped. Returns a failure outcome if neither is confirmed.
-   */
-  async #settle(first: RunningProcess): Promise<Settled | RunOutcome> {
-    let silentSinceMs: number | null = null;
-    let state = "";
-    let process = first;
-    for (;;) {
-      const result = await process.result;
-      this.#timedOut = result.timedOut;
-      if (result.timedOut && ACTIVITY.has(state)) return this.#unsettled(state);
-      if (result.code === null) return this.#outcomeOf(result, (code) => code);
-      state = result.stdout.trim();
-      const activity = ACTIVITY.get(state);
-      if (activity === "running" || activity === "stopped") return { activity, state };
-      const nowMs = performance.now() - this.#limit.extensionMs(); // excludes machine pauses
-      silentSinceMs = activity === undefined ? (silentSinceMs ?? nowMs) : null;
-      this.#missing = activity === undefined ? whatIsMissing(result) : null;
-      const over = this.#killed || this.#limit.leftMs() <= SETTLE_MS;
-      if (silentSinceMs !== null && (over || nowMs - silentSinceMs >= SILENCE_MS_MAX))
-        return done(OCF_EXIT.error, this.#unknown(result));
-      if (over) return this.#unsettled(state);
-      await sleep(SETTLE_MS);
-      process = this.#ask();
-    }
-  }
-
-  #unsettled(state: string): RunOutcome {
-    const { timeoutMs } = this.#request.operation;
-    return {
-      status: "timeout",
-      rc: OCF_EXIT.error,
-      exitReason: `${this.#unit} was still ${state} after ${timeoutMs} ms`,
-    };
-  }
-
-  #unknown({ stdout, stderr, code }: RunResult): string {
-    const output = `${stdout}\n${stderr}`
-      .split("\n")
-      .map((line) => line.trim())
-      .filter((line) => line !== "")
-      .join(" ");
-    const answer =
-      output === "" ? `nothing, exit code ${code}` : output.slice(0, REASON_LENGTH_MAX);
-    return `cannot determine the state of ${this.#unit}: systemctl printed ${answer}`;
-  }
-
-  #ask(): RunningProcess {
-    return this.#systemctl(["is-active", this.#unit]);
-  }
-
-  #systemctl(args: readonly string[]): RunningProcess {
-    const timeoutMs = Math.max(1, Math.ceil(this.#limit.leftMs()));
-    const env = { PATH: AGENT_PATH, LC_ALL: "C", ...runMarker(this.#request) };
+  async #systemctl(args: readonly string[]): Promise<RunResult> {
+    if (this.#isOver) throw operationEnded();
     this.#process = spawnWithRetry({
       command: this.#options.systemctl,
       args,
-      env,
-      timeoutMs,
+      env: { PATH: AGENT_PATH, LC_ALL: "C", ...runMarker(this.#request) },
+      timeoutMs: Math.max(1, Math.ceil(this.#limit.leftMs())),
+      outputLimit: SHOW_OUTPUT_MAX,
       cwd: "/",
     });
-    return this.#process;
-  }
-
-  /**
-   * Converts a `systemctl` result into an outcome. A missing `systemctl` normally gives "not
-   * installed". It gives an error instead if the task is a stop or systemd is running, because the
-   * unit may then be active.
-   */
-  #outcomeOf(result: RunResult, code: (exitCode: number) => number): RunOutcome {
-    const { operation } = this.#request;
-    this.#missing = whatIsMissing(result);
-    const outcome = outcomeOf(result, operation, code);
-    if (result.spawnError === null || outcome.rc !== OCF_EXIT.notInstalled) return outcome;
-    if (!mayRun(operation, this.#options.bootedMark))
-      return { ...outcome, exitReason: "systemctl is not installed" };
-    return done(
-      OCF_EXIT.error,
-      `cannot determine the state of ${this.#unit}: systemctl is not installed`,
-    );
+    this.#result = await this.#process.result;
+    return this.#result;
   }
 
   #lingeringGroup(): number | null {
     const pid = this.#process?.pid ?? 0;
-    return this.#timedOut && pid > 0 && groupAlive(pid) ? pid : null;
+    return this.#result?.timedOut === true && pid > 0 && groupAlive(pid) ? pid : null;
   }
-}
-
-function mayRun({ task }: Operation, bootedMark: string): boolean {
-  return task === "stop" || existsSync(bootedMark);
 }
 
 function done(rc: number, exitReason = ""): RunOutcome {
   return { status: "done", rc, exitReason };
+}
+
+function timedOut(exitReason: string): RunOutcome {
+  return { status: "timeout", rc: OCF_EXIT.error, exitReason };
+}
+
+function operationEnded(): QuorateError {
+  return new QuorateError("QUORATE_TIMEOUT", "the operation has ended");
 }

@@ -1,4 +1,5 @@
 /** Uses a fake `systemctl` that, like systemd, reads drop-ins only at a reload. */
+import { execFileSync } from "node:child_process";
 import {
   chmodSync,
   existsSync,
@@ -7,12 +8,13 @@ import {
   readFileSync,
   readdirSync,
   rmSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Operation } from "@quorate/executor";
-import { silentLogger } from "@quorate/runtime";
+import { readUnitProblems, silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createSystemdRunner } from "./systemd-agent.ts";
 import { UnitOverrides, knownUnits } from "./unit-overrides.ts";
@@ -23,6 +25,7 @@ beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "quorate-overrides-"));
   mkdirSync(join(dir, "system"));
   mkdirSync(join(dir, "loaded"));
+  mkdirSync(join(dir, "run"));
   writeFileSync(join(dir, "state"), "inactive");
   writeFileSync(join(dir, "calls"), "");
   const text = `#!/bin/sh
@@ -30,12 +33,19 @@ case "$*" in
   daemon-reload)
     sleep 0.1; rm -rf ${dir}/loaded; cp -r ${dir}/system ${dir}/loaded; echo reload >> ${dir}/calls;;
   show*)
-    for unit; do :; done
-    file=$unit.d/50-quorate.conf
-    path=${dir}/system/$file
-    case $file in *x2d*) path=$(printf '"%s"' "$path" | sed 's/\\\\/&&/g');; esac
-    [ -e "${dir}/loaded/$file" ] && printf 'DropInPaths=/etc/x.conf %s\\n' "$path" || echo DropInPaths=
-    [ "$unit" = web.socket ] && echo "Triggers=web.service" || echo Triggers=;;
+    shift 3
+    for unit; do
+      paths=/etc/x.conf
+      for file in ${dir}/loaded/"$unit".d/*; do
+        path=${dir}/system/$unit.d/\${file##*/}
+        case $file in *x2d*) path=$(printf '"%s"' "$path" | sed 's/\\\\/&&/g');; esac
+        [ -e "$file" ] && paths="$paths $path"
+      done
+      [ "$unit" = web.socket ] && echo "Triggers=web.service"
+      cat ${dir}/loaded/"$unit".d/* 2>/dev/null | grep ^Restart= | tail -n 1
+      printf 'Id=%s\\nDropInPaths=%s\\nActiveState=%s\\n\\n' "$unit" "$paths" "$(cat ${dir}/state)"
+    done;;
+  reset-failed*) ;;
   is-active*) cat ${dir}/state;;
   *start*) ls ${dir}/loaded >> ${dir}/calls; echo start >> ${dir}/calls; echo active > ${dir}/state;;
   *stop*) ls ${dir}/loaded >> ${dir}/calls; echo stop >> ${dir}/calls; echo inactive > ${dir}/state;;
@@ -50,13 +60,18 @@ afterEach(() => rmSync(dir, { recursive: true, force: true, maxRetries: 10 }));
 /** Creates a new `UnitOverrides` object, as after an executor restart. */
 function another(): UnitOverrides {
   const systemctl = join(dir, "systemctl");
-  return new UnitOverrides({ systemctl, folder: join(dir, "system"), log: silentLogger });
+  return new UnitOverrides({
+    systemctl,
+    folder: join(dir, "system"),
+    run: join(dir, "run"),
+    log: silentLogger,
+  });
 }
 
 const calls = (): string[] => readFileSync(join(dir, "calls"), "utf8").split("\n").slice(0, -1);
 const loaded = (): string[] => readdirSync(join(dir, "loaded")).toSorted();
 const textOf = (unit: string): string =>
-  readFileSync(join(dir, "loaded", `${unit}.d`, "50-quorate.conf"), "utf8");
+  readFileSync(join(dir, "loaded", `${unit}.d`, "zzzz-quorate.conf"), "utf8");
 
 async function run(task: string, intervalMs = 0): Promise<number> {
   const runner = createSystemdRunner({
@@ -138,7 +153,7 @@ test("removes stale drop-ins at executor startup and when a probe finds the unit
   const operation = { agent: { class: "systemd", provider: null, type: "web" } };
   const record = Buffer.from(JSON.stringify({ operation }));
   const known = knownUnits({ range: () => [["history/r/start/0", record]] });
-  await overrides.releaseUnknown(known);
+  await overrides.adopt(known);
   expect(loaded()).toEqual(["web.service.d"]);
   expect(await run("monitor")).toBe(7);
   await expect.poll(loaded).toEqual([]);
@@ -161,4 +176,37 @@ test("keeps unrelated drop-ins, and does not reject if systemctl fails", async (
   rmSync(join(dir, "systemctl"));
   await overrides.hold("web.service");
   await overrides.release("web.service");
+});
+
+function addDropIn(name: string, text: string): string {
+  mkdirSync(join(dir, "system/web.service.d"), { recursive: true });
+  writeFileSync(join(dir, "system/web.service.d", name), text);
+  return join(dir, "system/web.service.d", name);
+}
+
+test("overrides the Restart= of `systemctl edit`, and reports a drop-in that wins", async () => {
+  const problems = (): readonly string[] => readUnitProblems(join(dir, "run"));
+  addDropIn("override.conf", "Restart=always\n");
+  await overrides.hold("web.service");
+  expect(problems()).toEqual([]);
+  const later = addDropIn("zzzzz.conf", "Restart=on-failure\n");
+  execFileSync(join(dir, "systemctl"), ["daemon-reload"]);
+  utimesSync(dir, 1, 1);
+  await overrides.hold("web.service");
+  expect(problems()).toEqual([expect.stringContaining(`Remove Restart=on-failure from ${later},`)]);
+  await overrides.release("web.service");
+  expect(problems()).toEqual([]);
+});
+
+test("replaces the drop-in of an earlier release at executor startup", async () => {
+  addDropIn("50-quorate.conf", "Restart=no\n");
+  await overrides.adopt(new Set(["web.service"]));
+  expect(readdirSync(join(dir, "loaded/web.service.d"))).toEqual(["zzzz-quorate.conf"]);
+});
+
+test("a socket leaves the drop-in of its service alone if that is a resource too", async () => {
+  await overrides.hold("web.service");
+  await overrides.hold("web.socket");
+  await overrides.release("web.socket");
+  expect(textOf("web.service")).toMatch(/^Restart=no$/m);
 });

@@ -19,16 +19,28 @@ import {
   renameSync,
   rmSync,
   rmdirSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError } from "@quorate/core";
-import { AGENT_PATH } from "@quorate/ocf";
+import {
+  AGENT_PATH,
+  DROP_IN_FILE,
+  OLD_DROP_IN_FILE,
+  SHOW_OUTPUT_MAX,
+  TRIGGERED_DROP_IN,
+  type UnitStatus,
+  parseUnitStatuses,
+  resourceDropIn,
+  restartProblem,
+  showArguments,
+  unitOf,
+} from "@quorate/ocf";
 import type { OperationResult } from "@quorate/executor";
-import { type Logger, type Store, runProcess } from "@quorate/runtime";
-import { unitOf } from "./unit-name.ts";
+import { type Logger, type Store, recordUnitProblem, runProcess } from "@quorate/runtime";
 
-const FILE = "50-quorate.conf";
 const ASK_MS = 10_000;
 /**
  * Timeout for `systemctl daemon-reload`, which rereads all units and takes seconds on a large
@@ -36,31 +48,17 @@ const ASK_MS = 10_000;
  */
 const RELOAD_MS = 60_000;
 
-const ORDER = `# Written by Quorate while the cluster runs this unit, and removed before the cluster stops it
-[Unit]
-# At shutdown, leave the cluster first, so that it can move resources away in order
-Before=quorate-leave.service
-`;
-const NO_RESTART = `
-[Service]
-# The cluster, not systemd, detects and recovers from a crash
-Restart=no
-`;
+/** The pauses before a failed call is repeated. Calls fail while systemd re-executes itself. */
+const RETRY_PAUSES_MS = [50, 100, 200, 400, 800, 1_600];
 
 export interface UnitOverridesOptions {
   /** The `systemctl` executable. */
   readonly systemctl: string;
   /** The directory for runtime units, which a reboot clears: /run/systemd/system. */
   readonly folder: string;
+  /** Quorate's run directory, in which the problems of units are recorded. */
+  readonly run: string;
   readonly log: Logger;
-}
-
-/**
- * Removes the quotes that systemctl puts around unit names that contain a backslash, such as
- * `a\x2db.mount`.
- */
-function unquoted(word: string): string {
-  return /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word;
 }
 
 /** Returns the systemd units that appear in this node's operation history. */
@@ -72,13 +70,6 @@ export function knownUnits(store: Pick<Store, "range">): ReadonlySet<string> {
   return new Set(operations.map(({ agent }) => unitOf(agent.type)));
 }
 
-interface Loaded {
-  /** True if systemd has loaded the drop-in. */
-  readonly isHeld: boolean;
-  /** The units that this socket, timer or path unit activates. */
-  readonly triggers: readonly string[];
-}
-
 export class UnitOverrides {
   readonly #options: UnitOverridesOptions;
   /**
@@ -87,9 +78,10 @@ export class UnitOverrides {
    */
   readonly #changes = new Map<string, Promise<void>>();
   /**
-   * Units whose drop-in is known to be loaded, so that recurring monitors need not query systemd.
+   * The units whose drop-in was checked, each with the `#loadMark` of that time. Recurring monitors
+   * query systemd again only after it has reloaded its unit files.
    */
-  readonly #held = new Set<string>();
+  readonly #checked = new Map<string, number>();
   #reload: Promise<void> = Promise.resolve();
   #nextReload: Promise<void> | null = null;
 
@@ -98,40 +90,57 @@ export class UnitOverrides {
   }
 
   /**
-   * Installs the drop-in for a unit that the cluster runs. Never rejects, because the unit also
-   * works without the drop-in.
+   * Installs the drop-in for a unit that the cluster runs, and records a problem if systemd would
+   * restart the unit all the same. Never rejects, because the unit also works without the drop-in.
    */
   hold(unit: string): Promise<void> {
-    if (this.#held.has(unit) && existsSync(this.#fileOf(unit))) return Promise.resolve();
+    const isChecked = this.#checked.get(unit) === this.#loadMark();
+    if (isChecked && existsSync(this.#fileOf(unit))) return Promise.resolve();
     return this.#afterOthers(unit, async () => {
-      const { isHeld, triggers } = await this.#ask(unit);
-      const text = unit.endsWith(".service") ? `${ORDER}${NO_RESTART}` : ORDER;
+      let { status, loadMark } = await this.#ask(unit);
       const changes = [
-        this.#write(unit, text),
-        ...triggers.map((name) => this.#write(name, ORDER)),
+        this.#write(unit, resourceDropIn(unit)),
+        ...this.#triggered(status).map((name) => this.#write(name, TRIGGERED_DROP_IN)),
       ];
-      if (changes.includes(true) || !isHeld) await this.#reloadOnce();
-      this.#held.add(unit);
+      if (changes.includes(true) || !status.dropInPaths.includes(this.#fileOf(unit))) {
+        await this.#reloadOnce();
+        ({ status, loadMark } = await this.#ask(unit));
+      }
+      recordUnitProblem(this.#options.run, unit, restartProblem(status));
+      this.#checked.set(unit, loadMark);
     });
   }
 
   /** Removes the drop-in of a unit that is stopped or about to be stopped. Never rejects. */
   release(unit: string): Promise<void> {
     return this.#afterOthers(unit, async () => {
-      this.#held.delete(unit);
-      const { isHeld, triggers } = await this.#ask(unit);
-      const changes = [unit, ...triggers].map((name) => this.#remove(name));
-      if (changes.includes(true) || isHeld) await this.#reloadOnce();
+      this.#checked.delete(unit);
+      const { status } = await this.#ask(unit);
+      const changes = [unit, ...this.#triggered(status)].map((name) => this.#remove(name));
+      const isLoaded = this.#filesOf(unit).some((file) => status.dropInPaths.includes(file));
+      if (changes.includes(true) || isLoaded) await this.#reloadOnce();
+      recordUnitProblem(this.#options.run, unit, null);
     });
   }
 
-  /** Removes drop-ins that a previous executor left for units not in `known` (see `knownUnits`). */
-  async releaseUnknown(known: ReadonlySet<string>): Promise<void> {
+  /** True if the cluster runs the unit on this node as a resource. */
+  isResource(unit: string): boolean {
+    return this.#read(this.#fileOf(unit)) === resourceDropIn(unit);
+  }
+
+  /**
+   * Takes over the drop-ins of a previous executor. Those of units not in `known` (see
+   * `knownUnits`) are removed, and those of an earlier release are replaced.
+   */
+  async adopt(known: ReadonlySet<string>): Promise<void> {
     const { folder } = this.#options;
     const names = existsSync(folder) ? readdirSync(folder) : [];
     const units = names.filter((name) => name.endsWith(".d")).map((name) => name.slice(0, -2));
-    const left = units.filter((unit) => existsSync(this.#fileOf(unit)) && !known.has(unit));
-    await Promise.all(left.map((unit) => this.release(unit)));
+    const ours = units.filter((unit) => this.#filesOf(unit).some((file) => existsSync(file)));
+    const isOld = (unit: string): boolean => existsSync(this.#fileOf(unit, OLD_DROP_IN_FILE));
+    const removed = ours.filter((unit) => !known.has(unit)).map((unit) => this.release(unit));
+    const old = ours.filter((unit) => known.has(unit) && isOld(unit));
+    await Promise.all([...removed, ...old.map((unit) => this.hold(unit))]);
   }
 
   #afterOthers(unit: string, change: () => Promise<void>): Promise<void> {
@@ -143,43 +152,62 @@ export class UnitOverrides {
     return done;
   }
 
-  #fileOf(unit: string): string {
-    return join(this.#options.folder, `${unit}.d`, FILE);
+  /**
+   * Returns a value that changes whenever systemd loads its unit files. systemd then recreates the
+   * directories of its generators, which lie beside the directory of runtime units.
+   */
+  #loadMark(): number {
+    return statSync(dirname(this.#options.folder), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   }
 
-  /** Returns true if the file changed. */
+  /**
+   * Returns the units that a socket, timer or path unit starts, except resources, which have their
+   * own drop-in, and the short-lived instances that serve one connection each.
+   */
+  #triggered({ triggers, accepts }: UnitStatus): readonly string[] {
+    return accepts ? [] : triggers.filter((name) => !this.isResource(name));
+  }
+
+  #fileOf(unit: string, name: string = DROP_IN_FILE): string {
+    return join(this.#options.folder, `${unit}.d`, name);
+  }
+
+  #filesOf(unit: string): readonly string[] {
+    return [this.#fileOf(unit), this.#fileOf(unit, OLD_DROP_IN_FILE)];
+  }
+
+  #read(file: string): string | null {
+    return existsSync(file) ? readFileSync(file, "utf8") : null;
+  }
+
+  /** Returns true if a file changed. */
   #write(unit: string, text: string): boolean {
     const file = this.#fileOf(unit);
-    if (existsSync(file) && readFileSync(file, "utf8") === text) return false;
+    const old = this.#fileOf(unit, OLD_DROP_IN_FILE);
+    if (this.#read(file) === text && !existsSync(old)) return false;
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(`${file}.new`, text);
     renameSync(`${file}.new`, file);
+    rmSync(old, { force: true });
     return true;
   }
 
-  /** Returns true if the file existed. */
+  /** Returns true if a file existed. */
   #remove(unit: string): boolean {
-    const file = this.#fileOf(unit);
-    if (!existsSync(file)) return false;
-    rmSync(file);
-    const folder = dirname(file);
+    const files = this.#filesOf(unit).filter((file) => existsSync(file));
+    if (files.length === 0) return false;
+    for (const file of files) rmSync(file);
+    const folder = dirname(this.#fileOf(unit));
     if (readdirSync(folder).length === 0) rmdirSync(folder);
     return true;
   }
 
-  async #ask(unit: string): Promise<Loaded> {
-    const words = ["show", "--property=DropInPaths,Triggers", unit];
-    const lines = (await this.#systemctl(words, ASK_MS)).split("\n");
-    const valuesOf = (name: string): string[] => {
-      const line = lines.find((text) => text.startsWith(`${name}=`)) ?? "";
-      return line
-        .slice(name.length + 1)
-        .split(" ")
-        .map(unquoted)
-        .filter((word) => word !== "");
-    };
-    const isHeld = valuesOf("DropInPaths").includes(this.#fileOf(unit));
-    return { isHeld, triggers: valuesOf("Triggers") };
+  async #ask(unit: string): Promise<{ status: UnitStatus; loadMark: number }> {
+    const loadMark = this.#loadMark();
+    const output = await this.#systemctl(showArguments([unit]), ASK_MS);
+    const status = parseUnitStatuses([unit], output)?.get(unit);
+    if (status !== undefined) return { status, loadMark };
+    throw new QuorateError("QUORATE_SPAWN_FAILED", `systemctl printed no known state of ${unit}`);
   }
 
   /**
@@ -199,12 +227,17 @@ export class UnitOverrides {
   async #systemctl(args: readonly string[], timeoutMs: number): Promise<string> {
     const { systemctl: command } = this.#options;
     const env = { PATH: AGENT_PATH, LC_ALL: "C" };
-    const result = await runProcess({ command, args, env, timeoutMs, excludesPauses: true }).result;
-    if (result.code === 0) return result.stdout;
-    const why = result.timedOut ? `timed out after ${timeoutMs} ms` : result.stderr.trim();
-    throw new QuorateError(
-      "QUORATE_SPAWN_FAILED",
-      `systemctl ${args.join(" ")}: ${result.spawnError ?? why}`,
-    );
+    const limits = { timeoutMs, excludesPauses: true, outputLimit: SHOW_OUTPUT_MAX };
+    for (let attempt = 0; ; attempt += 1) {
+      const result = await runProcess({ command, args, env, ...limits }).result;
+      if (result.code === 0) return result.stdout;
+      const pauseMs = RETRY_PAUSES_MS[attempt];
+      if (result.code === null || pauseMs === undefined) {
+        const why = result.timedOut ? `timed out after ${timeoutMs} ms` : result.stderr.trim();
+        const message = `systemctl ${args[0]}: ${result.spawnError ?? why}`;
+        throw new QuorateError("QUORATE_SPAWN_FAILED", message);
+      }
+      await sleep(pauseMs);
+    }
   }
 }

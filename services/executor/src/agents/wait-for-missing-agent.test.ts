@@ -34,7 +34,11 @@ function makeRunner(onAttemptEnded: () => void): AgentRunner {
   const host = { node: "n", ocfRoot: "/usr/lib/ocf", stateDirectory: dir };
   const byClass: Readonly<Record<string, AgentRunner>> = {
     ocf: createOcfRunner({ directories: [dir], host }),
-    ...createInitRunners({ scripts: join(dir, "p"), systemctl: join(dir, "p/t") }),
+    ...createInitRunners({
+      scripts: join(dir, "p"),
+      systemctl: join(dir, "p/t"),
+      bootedMark: join(dir, "no-systemd"),
+    }),
   };
   const run: AgentRunner = (request) => {
     const attempt = byClass[request.operation.agent.class]!(request);

@@ -26,6 +26,8 @@ export interface OwnSource {
   readonly configTrouble: () => readonly ServiceConfigProblems[];
   /** Returns the fault if a Pacemaker runs or is enabled on this node. */
   readonly pacemaker: () => PacemakerFault | null;
+  /** Returns the executor's findings about units that systemd restarts by itself. */
+  readonly unitProblems?: () => readonly string[];
   /** The watchdog service's last report on the SBD devices that it cannot use. */
   readonly sbdProblem?: string | null;
 }
@@ -42,6 +44,7 @@ export function ownFindings({
   stalls,
   configTrouble,
   pacemaker,
+  unitProblems,
   sbdProblem = null,
 }: OwnSource): readonly Finding[] {
   const of = (kind: string, severity: Finding["severity"], text: string): Finding => {
@@ -50,6 +53,7 @@ export function ownFindings({
   const full = disk.finding();
   const { connected, usesOwn, ownServer } = bus();
   const [busProblem] = busProblems();
+  const [unitProblem] = unitProblems?.() ?? [];
   const { inOtherCluster, twoNodes } = engine;
   return [
     ...(full === null ? [] : [of("disk", full.severity, full.text)]),
@@ -68,6 +72,7 @@ export function ownFindings({
         ]
       : []),
     ...(busProblem === undefined ? [] : [of("bus-config", "warning", busProblem)]),
+    ...(unitProblem === undefined ? [] : [of("unit-restart", "warning", unitProblem)]),
     ...(inOtherCluster.length === 0
       ? []
       : [

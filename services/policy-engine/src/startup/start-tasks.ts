@@ -1,7 +1,13 @@
 /** Startup, step 4: starts the background tasks, and builds the status from their results. */
 import { randomUUID } from "node:crypto";
 import { type DiskStall, BackgroundTasks, PolicyLoop, diskStalls } from "@quorate/policy-engine";
-import { readConfigProblems, systemTimers, witnessesOf, runProcess } from "@quorate/runtime";
+import {
+  readConfigProblems,
+  readUnitProblems,
+  systemTimers,
+  witnessesOf,
+  runProcess,
+} from "@quorate/runtime";
 import { detectPlatform, inspectPacemaker } from "@quorate/machine";
 import { reasonOf } from "@quorate/core";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
@@ -62,6 +68,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
           bus: busState,
           busProblems: () => busConfig?.problems() ?? [],
           configTrouble: () => readConfigProblems(config.paths),
+          unitProblems: () => readUnitProblems(config.paths.run),
         }),
       deviceChecks: {
         intervalMs: config.fencing.rehearsalMinutes * 60_000,

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { lstat, mkdir, readFile, readdir, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { DROP_IN_FILE, OLD_DROP_IN_FILE } from "@quorate/ocf";
 import { isPacemakerRunning } from "@quorate/runtime";
 import type { UnitState } from "@quorate/setup";
 import { DISTRIBUTION_BUS, stopDistributionBus } from "../../bootstrap/bootstrap-machine.ts";
@@ -154,12 +155,14 @@ async function shareAgentState(): Promise<void> {
 /** Renames the drop-ins of running `systemd` resources, so that Pacemaker will remove them. */
 async function passOnUnitOverrides(): Promise<void> {
   for (const folder of await readdir(RUNTIME_UNITS)) {
-    const file = join(RUNTIME_UNITS, folder, "50-quorate.conf");
-    if (!existsSync(file)) continue;
-    const text = (await readFile(file, "utf8")).replace("quorate-leave.service", PACEMAKER);
-    if (folder.endsWith(".service.d"))
-      await writeFile(join(dirname(file), "50-pacemaker.conf"), text);
-    await rm(file);
+    for (const name of [OLD_DROP_IN_FILE, DROP_IN_FILE]) {
+      const file = join(RUNTIME_UNITS, folder, name);
+      if (!existsSync(file)) continue;
+      const text = (await readFile(file, "utf8")).replace("quorate-leave.service", PACEMAKER);
+      if (folder.endsWith(".service.d"))
+        await writeFile(join(dirname(file), "50-pacemaker.conf"), text);
+      await rm(file);
+    }
   }
 }
 

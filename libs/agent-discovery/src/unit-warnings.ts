@@ -1,15 +1,16 @@
 /**
- * Warns if a resource's daemon is also enabled in systemd on this machine. Such a daemon starts at
- * boot, outside the cluster's control.
+ * Warns if systemd on this machine starts a resource's daemon at boot, outside the cluster's
+ * control, or if the resource's unit is unfit for a cluster.
  */
 import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { enabledUnits } from "@quorate/machine/agents";
+import { inspectUnits } from "@quorate/machine/agents";
+import { runProcess } from "@quorate/runtime/agents";
 import type { CliEnvironment } from "@quorate/cli";
 import { remoteAgentsOf } from "./remote-agents.ts";
 
 /** Returns the warnings for `resources`, which are primitives and templates of the CIB `root`. */
-export async function enabledUnitWarnings(
+export async function unitWarnings(
   environment: CliEnvironment,
   root: XmlElement,
   resources: readonly XmlElement[],
@@ -21,11 +22,20 @@ export async function enabledUnitWarnings(
     const [definition = resource] = definitionsOf(root, [resource]);
     const standard = attribute(definition, "class") ?? "";
     const type = attribute(definition, "type") ?? "";
-    for (const unit of await enabledUnits({ standard, type }, etcDirectory)) {
-      const message =
-        `${attribute(resource, "id")}: ${unit} is enabled on this machine. A node that boots ` +
-        "starts a second copy, and the cluster then restarts the resource. " +
-        `Run on every node: systemctl disable --now ${unit}`;
+    const { enabled, hazards } = await inspectUnits({ standard, type }, runProcess, etcDirectory);
+    const texts = [
+      ...enabled.map(
+        (unit) =>
+          `${unit} is enabled on this machine. A node that boots starts a second copy, and the ` +
+          `cluster then restarts the resource. Run on every node: systemctl disable --now ${unit}`,
+      ),
+      ...hazards.map(
+        ({ text, remedy, isForEveryNode }) =>
+          `${text}. ${isForEveryNode ? "On every node" : "To fix this"}: ${remedy}`,
+      ),
+    ];
+    for (const text of texts) {
+      const message = `${attribute(resource, "id")}: ${text}`;
       issues.push({ severity: "warning", path: "", place: resource.place, message });
     }
   }
