@@ -92,6 +92,9 @@ const CI = [
 ].map((suite) => ({ ...suite, tier: "ci" }));
 
 const ANSIBLE = machines("ansible", "the Ansible role", 350, ["systemd/ansible"]);
+const UNITS = machines("unit-resources", "systemd units as resources", 900, [
+  "systemd/unit-resources/*",
+]);
 
 /** @type {Suite[]} */
 const SYSTEM = [
@@ -163,6 +166,8 @@ const SYSTEM = [
     ]),
     env: { QUORATE_TEST_DEBIAN: "13" },
   },
+  UNITS,
+  onDebian13(UNITS),
   ANSIBLE,
   onDebian13(ANSIBLE),
   onDebian13(machines("debian-package", "the Debian package", 240, ["systemd/debian-package"])),
