@@ -99,9 +99,9 @@ class ScriptRun {
       if (!says(status, OCF_EXIT.ok)) return stop;
       await sleep(POLL_MS);
     }
-    const { agent, timeoutMs } = this.#request.operation;
+    const { agent } = this.#request.operation;
     const exitReason =
-      `stop timed out after ${timeoutMs} ms: the init script ${agent.type} succeeded, ` +
+      `the init script ${agent.type} accepted the stop, ` +
       "but its status action does not report the service as stopped";
     return { ...stop, outcome: { status: "timeout", rc: OCF_EXIT.error, exitReason } };
   }

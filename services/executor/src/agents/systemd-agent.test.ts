@@ -173,7 +173,7 @@ describe.concurrent("recurring monitors and probes", () => {
     expect(outcome).toEqual({
       status: "timeout",
       rc: 1,
-      exitReason: "monitor timed out after 3000 ms: web.service is still deactivating",
+      exitReason: "web.service is still deactivating",
     });
     writeFileSync(join(dir, "systemctl"), "#!/bin/sh\nsleep 735");
     expect(await run(dir, "monitor", { timeoutMs: 200 })).toMatchObject({

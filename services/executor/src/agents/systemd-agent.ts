@@ -152,17 +152,17 @@ class UnitRun {
   }
 
   async #follow(): Promise<RunOutcome> {
-    const { task, timeoutMs } = this.#request.operation;
+    const { task } = this.#request.operation;
     const { overrides } = this.#options;
     const beganMs = performance.now();
     if (task === "stop") await Promise.race([overrides?.release(this.#unit), this.#over.promise]);
-    let unfinished = timedOut(`${task} timed out after ${timeoutMs} ms: systemd did not answer`);
+    let unfinished = timedOut("systemd did not answer");
     while (!this.#isOver) {
       try {
         const step = await this.#step();
         this.#missing = null;
         if (step.kind !== "wait" && step.kind !== "request") return this.#verdict(step);
-        unfinished = timedOut(`${task} timed out after ${timeoutMs} ms: ${step.reason}`);
+        unfinished = timedOut(step.reason);
         if (this.#isUnitMissing()) return this.#verdict({ kind: "failed", reason: step.reason });
         if (step.kind === "request" && this.#requests.count === 1) continue;
       } catch (error) {
