@@ -66,6 +66,13 @@ function isStatusOfTarget(device: FenceDevice, target: NodeName): boolean {
   return !mayIgnorePlug && (name !== null || mayUseNodeName);
 }
 
+/** True if `pcmk_host_list` or `pcmk_host_map` names some nodes, but not the target. */
+export function namesOnlyOthers(device: FenceDevice, target: NodeName): boolean {
+  const { hostMap, hostList } = readDeviceOptions(device);
+  const named = [...hostMap.keys(), ...hostList];
+  return named.length > 0 && sameName(named, target) === null;
+}
+
 /** Returns the device's name for the node: its `pcmk_host_map` entry, or else the node name. */
 export function nameAt(device: FenceDevice, target: NodeName): string {
   const { hostMap } = readDeviceOptions(device);

@@ -35,6 +35,7 @@ import {
   coversNode,
   hasDynamicHosts,
   nameAt,
+  namesOnlyOthers,
   plugByAnswer,
   plugFor,
 } from "../devices/devices-for-node.ts";
@@ -162,7 +163,10 @@ export function startRun(
     phase.next === "identify" && !isList && request.target !== null
       ? nameAt(progress.device, request.target)
       : progress.plug;
-  const mustKnow = phase.next === "identify" && progress.hasNoList;
+  const mustKnow =
+    phase.next === "identify" &&
+    !isList &&
+    (progress.hasNoList || namesOnlyOthers(progress.device, request.target!));
   const run: DeviceRun = {
     device: progress.device,
     action: asked.action,
