@@ -85,6 +85,7 @@ function check(reply: FenceReply, device: MeasuredDevice, { action, condition }:
     status: () => reply.powered !== device.hasPower(),
     list: () => !reply.targets.includes(device.plug),
     monitor: () => false,
+    metadata: () => false,
   }[action]();
   if (isWrong)
     throw new Error(`${action}, ${condition}: falsely reported as done: ${reply.detail}`);
