@@ -4,14 +4,7 @@
  * each one. A fencing that fails or has an unknown outcome is retried through another gateway after
  * a growing pause.
  */
-import {
-  type Authority,
-  type BootId,
-  DEVICE_DESCRIPTION_LEVEL,
-  type MonotonicMs,
-  type NodeName,
-  type Time,
-} from "@quorate/core";
+import { type Authority, type BootId, type NodeName, type Time } from "@quorate/core";
 import {
   type FenceAction,
   type FenceDevice,
@@ -19,7 +12,6 @@ import {
   type GapQuery,
   deviceGap,
   fencePlan,
-  needsReading,
 } from "@quorate/fencing-gateway";
 import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
@@ -30,13 +22,12 @@ import { cancelRequest } from "./cancel-request.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
 import { lacksUnfencing } from "./implied-unfencing.ts";
+import { ReadingWait, isUnread } from "./reading-wait.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 import { sbdGap, withoutUnwatchedSbd } from "./sbd-fencing.ts";
 import { watchdogGap, withWatchdog } from "./watchdog-countdown.ts";
 
 const PAUSE_MAX_MS = 30_000;
-/** How long a fencing waits for the metadata of an agent. Reading it takes at most 10 s. */
-const READING_WAIT_MS = 15_000;
 
 interface Fencing {
   readonly operation: FenceOperation;
@@ -74,9 +65,8 @@ export class DcFencing {
   #waiting: Waiting[] = [];
   readonly #backoff = new RetryBackoff(PAUSE_MAX_MS);
   readonly #gateways = new GatewaySelection();
+  readonly #readingWait = new ReadingWait();
   #counter = 0;
-  /** When a fencing began to wait for the metadata of an agent, or null if none is missing. */
-  #unreadSinceMs: MonotonicMs | null = null;
 
   /**
    * Records a fencing that a previous DC started, since the gateway may still be executing that
@@ -240,10 +230,7 @@ export class DcFencing {
    */
   #awaitsReading(replica: Replica, { target }: Waiting, { nowMs }: Time): boolean {
     const devices = fencePlan(planQuery(replica, target)).flat(2);
-    const isMissing = devices.some((device) => isUnread(replica, device));
-    if (isMissing) return nowMs - (this.#unreadSinceMs ??= nowMs) < READING_WAIT_MS;
-    this.#unreadSinceMs = null;
-    return false;
+    return this.#readingWait.leftMs(replica, devices, nowMs) > 0;
   }
 
   #find(fenceId: string): Fencing | undefined {
@@ -312,11 +299,6 @@ export class DcFencing {
       reason: waiting.reason,
     };
   }
-}
-
-function isUnread({ featureLevel }: Replica, device: FenceDevice): boolean {
-  const isMissing = needsReading(device) && device.context?.reading === undefined;
-  return isMissing && featureLevel >= DEVICE_DESCRIPTION_LEVEL;
 }
 
 /** Returns why a device of the target's plan cannot be used at the moment, or null if it can. */

@@ -59,6 +59,13 @@ export function withImpliedUnfencing(graph: Graph, replica: Replica): Graph {
   return { ...graph, actions: [...actions, ...added] };
 }
 
+/** Returns the devices that might have to unfence a node before the action may run. */
+export function devicesBefore(action: Action, { cib }: Replica): readonly FenceDevice[] {
+  const node = action.meta["migrate_target"] ?? action.node;
+  if (node === null || !needsAccess(action, node) || !isFencingEnabled(cib.root)) return [];
+  return fenceDevices(cib.root);
+}
+
 /**
  * True if a reservation cannot be relied on to cut the node off, because the node runs resources
  * and has not yet registered. The `off` might find nothing to remove, and an `on` that is still in

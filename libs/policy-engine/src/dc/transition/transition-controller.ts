@@ -22,7 +22,8 @@ import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { withoutFailedLeaving } from "../../state-queries/leave-request.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
-import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
+import { devicesBefore, withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
+import { ReadingWait } from "../fencing/reading-wait.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
 import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
@@ -78,6 +79,7 @@ export class TransitionController {
   readonly #delays = new StartDelays();
   readonly #pauses = new RestartPauses();
   readonly #fenceDelays = new FenceDelays();
+  readonly #readingWait = new ReadingWait();
   readonly #pendingNotifications: PendingNotifications;
   #run: TransitionRun | null = null;
   /** Running operations that are not part of the current transition. */
@@ -383,7 +385,11 @@ export class TransitionController {
     const context = { replica, time, emit: ports.emit };
     if (action.kind === "fence") return this.#fenceDelays.before(action, context);
     const pauseMs = this.#pauses.before(action, context);
-    return Math.max(this.#delays.waitMs(action, time.nowMs), pauseMs);
+    // A reading changes a node attribute, so a new transition then replaces this one
+    const devices = devicesBefore(action, replica);
+    const unreadMs =
+      devices.length === 0 ? 0 : this.#readingWait.leftMs(replica, devices, time.nowMs);
+    return Math.max(this.#delays.waitMs(action, time.nowMs), pauseMs, unreadMs);
   }
 
   #fence(order: Action): void {
