@@ -2,8 +2,8 @@
  * The simulator's command line.
  *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
- * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--idle] [--nodes N] [--verbose]` runs one
- * simulation per seed.
+ * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
+ * [--verbose]` runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
  *
@@ -50,6 +50,7 @@ const values = readToolOptions({
   directed: { type: "boolean", default: false },
   "two-nodes": { type: "boolean", default: false },
   sbd: { type: "boolean", default: false },
+  isolation: { type: "boolean", default: false },
   idle: { type: "boolean", default: false },
   nodes: { type: "string" },
   verbose: { type: "boolean", default: false },
@@ -91,6 +92,7 @@ async function replay(): Promise<number> {
         fencing,
         pauseToleranceMs,
         idleMode: values.idle,
+        isolation: values.isolation,
         ...(nodes === null ? {} : { nodes }),
         ...(watchdogTimeoutMs === undefined ? {} : { watchdogTimeoutMs }),
         ...(isPair ? { twoNodes: true } : {}),
@@ -133,6 +135,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
   const flags = [
     isPair ? " --two-nodes" : "",
     hasSbd ? " --sbd" : "",
+    values.isolation ? " --isolation" : "",
     values.idle ? " --idle" : "",
     timeout === undefined ? "" : ` --watchdog-timeout ${timeout}`,
     nodes === null ? "" : ` --nodes ${nodes}`,

@@ -34,6 +34,8 @@ const FIRST_FAILOVER = "a crashed node is fenced";
 const SEEDS = 150;
 /** The unit tests that run more seeds or random cases if QUORATE_TEST_ALL_SEEDS is 1. */
 const SEEDED_TESTS = [
+  "libs/sim/src/device-sets/device-sets.property.test.ts",
+  "libs/sim/src/isolation.test.ts",
   "libs/sim/src/scenario.test.ts",
   "libs/sim/src/unfencing.test.ts",
   "services/quorate/src/access/roles.property.test.ts",

@@ -21,6 +21,7 @@ import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 import { drawPlan } from "./world/fence-device-wiring.ts";
 import type { FencingOptions } from "./world/fence-devices.ts";
+import { ISOLATIONS, drawStorageFault, isUnlisted } from "./world/isolation-kinds.ts";
 import { QUICK_WATCHDOG, type WatchdogModel, drawWatchdog } from "./world/watchdog-model.ts";
 import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-faults.ts";
 
@@ -44,6 +45,8 @@ export interface ScenarioOptions {
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */
   readonly unfencing?: boolean;
+  /** Fences by isolation, with a kind of device that the seed selects. Default: no. */
+  readonly isolation?: boolean;
   /** Fence device settings. Omitted settings are chosen at random from the seed. */
   readonly fencing?: FencingOptions;
   /**
@@ -100,6 +103,7 @@ function play({
   mutation = null,
   profile: wanted = null,
   unfencing = false,
+  isolation: isolates = false,
   fencing = {},
   pauseToleranceMs = null,
   backgroundTasks: tasksWanted,
@@ -128,7 +132,10 @@ function play({
   const toleranceMs = pauseToleranceMs ?? drawTolerance(new Prng(seed ^ 0x70_1e7));
   const daemonPrng = new Prng(seed ^ 0xdae_303);
   const draw = daemonPrng.below(6);
-  const backgroundTasks = tasksWanted ?? (profile === "daemons" || (wanted === null && draw < 2));
+  const isolation = isolates ? ISOLATIONS[seed % ISOLATIONS.length]! : null;
+  const needsTasks = profile === "daemons" || (isolation !== null && isUnlisted(isolation));
+  const backgroundTasks = tasksWanted ?? (needsTasks || (wanted === null && draw < 2));
+  const plan = drawPlan(seed, nodes, unfencing || isolates ? "one" : fencing.layout);
   const isCalm = profile === "daemons" && draw < 3;
   const world = new World({
     seed,
@@ -144,7 +151,7 @@ function play({
     watchdogModel: chooseWatchdog(seed, wanted, watchdogTimeoutMs),
     watchdogs: fencesByWatchdog || (isDirected && pairPrng.below(4) === 0),
     fenceDevice: !sbd && (!fencesByWatchdog || new Prng(seed ^ 0xd06).below(3) === 0),
-    plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
+    plan: isolation === null ? plan : { ...plan, isolation },
     pauseToleranceMs: toleranceMs,
     // No device monitors in the `mixed` profile, where clock jumps may keep a fail count from
     // ever expiring
@@ -155,8 +162,9 @@ function play({
   // With unfencing, the only allowed device fault is `drops` (a broken connection), because an
   // outlet's status cannot confirm an unfencing
   world.power.onlyFault = fencing.fault ?? (unfencing ? "drops" : null);
+  if (isolates) world.power.onlyFault = fencing.fault ?? drawStorageFault(seed);
   const { layout, action } = world.power.plan;
-  const devices = `fence devices: ${layout} (${action})`;
+  const devices = `fence devices: ${isolation ?? layout} (${action})`;
   world.note(`${world.names.length} nodes, ${world.groups} groups, faults: ${profile}, ${devices}`);
   world.note(
     `pause-tolerance: ${toleranceMs} ms, monitored devices: ${world.monitoredDevices}, one login: ${hasOneLogin}`,

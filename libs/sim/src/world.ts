@@ -30,6 +30,7 @@ import type { Mutation } from "./faults/mutation.ts";
 import { simulatedCib } from "./world/cluster-cib.ts";
 import { type DevicePlan, devicePlan } from "./world/fence-device-wiring.ts";
 import { EventQueue } from "./world/event-queue.ts";
+import { withIsolation } from "./world/isolating-cib.ts";
 import { NaiveGateway } from "./world/gateway-mutations.ts";
 import { Network } from "./world/network.ts";
 import { SBD_DEVICE_ID, SbdDisks, withSbdDevice } from "./world/sbd-disks.ts";
@@ -185,7 +186,9 @@ export class World implements Environment {
     const { pauseToleranceMs = 0, monitoredDevices = false, twoNodes = false } = options;
     this.monitoredDevices = monitoredDevices;
     const features = { watchdogs, fenceDevice, pauseToleranceMs, monitoredDevices, twoNodes };
-    const cibText = simulatedCib({ ...shape, ...features });
+    const plain = simulatedCib({ ...shape, ...features });
+    const { isolation } = devices;
+    const cibText = isolation === undefined ? plain : withIsolation(plain, isolation);
     this.cibText = edit(sbd ? withSbdDevice(cibText, this.extraWaitMs) : cibText);
     this.network = new Network(this.queue, this.prng);
     this.nodes = new Map(this.names.map((name) => [name, new SimNode(name, this, this.names)]));
@@ -197,6 +200,7 @@ export class World implements Environment {
       health,
       twoNodes,
       liedAbout: (bootId, by) => this.power.liedAbout(bootId, by),
+      isBlocked: (name) => this.power.isBlocked(name),
       initialNodes: Object.fromEntries(
         [...this.nodes].map(([name, { disk }]) => [
           name,
@@ -230,7 +234,10 @@ export class World implements Environment {
     this.survivors = new FencingSurvivors(this);
     this.tolerance = new Tolerance(this);
     this.takeovers = twoNodes ? new Takeovers(this, this.tolerance.silences) : null;
-    this.checker.needsUnfencing = this.cibText.includes(`value="unfencing"`);
+    const { storage } = this.power;
+    const hasKeys = fenceDevice && storage?.needsUnfencing === true;
+    this.checker.needsUnfencing = hasKeys || this.cibText.includes(`value="unfencing"`);
+    if (storage !== null) storage.onRestored = (name, boot) => this.checker.restored(name, boot);
   }
 
   /**

@@ -99,6 +99,8 @@ export class Checker {
   readonly #suspected = new Map<string, number>();
 
   readonly #liedAbout: LiedAbout;
+  /** True if an isolating device keeps the machine from its storage. */
+  readonly #isBlocked: (node: NodeName) => boolean;
 
   constructor(options: {
     now: () => number;
@@ -106,10 +108,12 @@ export class Checker {
     health: Health;
     initialNodes: MemberList;
     liedAbout?: LiedAbout;
+    isBlocked?: (node: NodeName) => boolean;
     twoNodes?: boolean;
   }) {
     this.#unwritten = options.twoNodes === true ? new UnwrittenCommits() : null;
     this.#liedAbout = options.liedAbout ?? (() => false);
+    this.#isBlocked = options.isBlocked ?? (() => false);
     this.lists = new MemberLists(options.initialNodes, options.now);
     this.#health = options.health;
     this.#now = options.now;
@@ -297,7 +301,10 @@ export class Checker {
     );
   }
 
-  /** Invariant 3: a node that the log records as fenced is off, or has rebooted. */
+  /**
+   * Invariant 3: a node that the log records as fenced is off, or has rebooted. If the log records
+   * an isolation, the node may instead have lost its storage.
+   */
   #committed(command: Command): void {
     if (command.kind === "fenceStarted") {
       this.#fenceIntents.set(command.fenceId, command);
@@ -307,6 +314,7 @@ export class Checker {
     const intent = this.#fenceIntents.get(command.fenceId);
     const node = this.#nodes().find(({ name }) => name === intent?.target);
     if (this.#liedAbout(intent?.bootId ?? null, command.device?.split(",") ?? [])) return;
+    if (command.isIsolated === true && node !== undefined && this.#isBlocked(node.name)) return;
     if (intent !== undefined && node?.powered === true && node.bootId === intent.bootId) {
       throw new Violation(
         `invariant 3: fencing of ${node.name} is in the log as succeeded, but it still runs`,
@@ -314,11 +322,18 @@ export class Checker {
     }
   }
 
-  /** Invariant 2: an exclusive resource actually runs on at most one node. */
+  /** Invariant 3: a boot that a fencing has isolated never gets its storage back. */
+  restored(node: NodeName, bootId: BootId): void {
+    if ([...this.#fenceIntents.values()].some((intent) => intent.bootId === bootId))
+      throw new Violation(`invariant 3: ${node} gets its storage back in the boot that was fenced`);
+    this.activity();
+  }
+
+  /** Invariant 2: an exclusive resource actually runs on at most one node that has its storage. */
   activity(): void {
     const where = new Map<string, NodeName>();
     for (const node of this.#nodes()) {
-      if (!node.powered || this.#liedAbout(node.bootId)) continue;
+      if (!node.powered || this.#liedAbout(node.bootId) || this.#isBlocked(node.name)) continue;
       for (const resource of node.active) {
         if (!/^g\d/.test(resource)) continue;
         const other = where.get(resource);

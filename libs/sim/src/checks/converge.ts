@@ -8,6 +8,7 @@ import type { Administrator } from "../faults/administrator.ts";
 import { valuesOf } from "../faults/clients.ts";
 import type { World } from "../world.ts";
 import type { CibHistory } from "./cib-history.ts";
+import { isolatedNodes } from "./isolated-nodes.ts";
 import { outOfReach } from "./unfenceable-nodes.ts";
 import { unfinishedTasks } from "./background-tasks.ts";
 
@@ -99,6 +100,10 @@ function poll(world: World): void {
     world.note(`${node.name} is restarted: it survived its fencing`);
     node.powerOff();
   }
+  for (const node of isolatedNodes(world)) {
+    world.note(`${node.name} is restarted: it was isolated`);
+    node.powerOff();
+  }
   for (const node of outOfReach(world)) {
     world.note(`${node.name} is restarted: no remaining member can fence it`);
     node.powerOff();
@@ -163,6 +168,7 @@ function whyNotConverged({ world, history }: Healed): string {
     for (const part of ["ip", "fs"]) {
       const on = [...world.nodes.values()].filter(({ active }) => active.has(`g${group}-${part}`));
       if (on.length !== 1) return `g${group}-${part} runs on ${on.length} nodes`;
+      if (world.power.isBlocked(on[0]!.name)) return `g${group}-${part} runs without its storage`;
     }
   }
   const short = shortLease(world);

@@ -11,6 +11,7 @@ import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
+import type { FenceDevices } from "../world/fence-devices.ts";
 import type { Network } from "../world/network.ts";
 import { Violation } from "./violation.ts";
 
@@ -24,6 +25,7 @@ const NOTICED_MS = 6_000;
 interface Observed {
   readonly queue: EventQueue;
   readonly network: Network;
+  readonly power: Pick<FenceDevices, "isBlocked">;
   readonly nodes: ReadonlyMap<NodeName, Machine>;
 }
 
@@ -47,7 +49,8 @@ export class FencingSurvivors {
     for (const { node, bootId, state } of peers) {
       if (bootId === null) continue;
       const record = engine.replica.nodes.get(node);
-      const isMissed = record?.condition === "fenced" && record.bootId === bootId;
+      const isIsolated = record?.isIsolated === true && this.#world.power.isBlocked(node);
+      const isMissed = record?.condition === "fenced" && record.bootId === bootId && !isIsolated;
       if (!isMissed || state !== "alive" || !connectedQuorum || !this.#isCalm) {
         this.#heard.delete(bootId);
         continue;

@@ -1,4 +1,5 @@
 /** All directed mutations. `npm run sim -- --directed` tries them. */
+import { DEVICE_MUTATIONS } from "./device-mutations.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
 import { RESET_MUTATIONS } from "./reset-mutations.ts";
@@ -14,4 +15,5 @@ export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
   ...TWO_NODE_MUTATIONS,
   ...SPLIT_MUTATIONS,
   ...VOTE_MUTATIONS,
+  ...DEVICE_MUTATIONS,
 ];

@@ -1,5 +1,6 @@
 /** The power wiring of a simulated cluster: its fence devices, and which nodes can reach them. */
 import { type NodeName, Prng } from "@quorate/core";
+import type { Isolation } from "./isolation-kinds.ts";
 
 /**
  * - `one`: one device switches all nodes.
@@ -27,6 +28,8 @@ export interface DevicePlan {
    * circuit, at least one device supplies the machine.
    */
   readonly circuits: readonly (readonly string[])[];
+  /** If set, the one device of the layout `one` cuts storage instead of power. */
+  readonly isolation?: Isolation;
 }
 
 /** The names of all machines that a run may use. Each machine has a power outlet. */

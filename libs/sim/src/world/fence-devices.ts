@@ -8,6 +8,7 @@ import type { DevicePlan, Layout } from "./fence-device-wiring.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { Logins } from "./fence-device-logins.ts";
 import { Outlets, type PowerSwitch } from "./outlets.ts";
+import { StorageAccess } from "./storage-access.ts";
 
 /**
  * - `login`: refuses every request immediately.
@@ -81,6 +82,8 @@ export class FenceDevices {
   readonly #prng: Prng;
   readonly #machines: PowerSwitch;
   readonly #outlets: Outlets;
+  /** Null unless the device isolates. */
+  readonly storage: StorageAccess | null;
   readonly #faults = new Map<string, DeviceFault>();
   readonly #staleMs = new Map<string, number>();
   /**
@@ -124,6 +127,18 @@ export class FenceDevices {
     this.#isFencing = options.isFencing;
     this.plan = plan;
     this.#outlets = new Outlets({ plan, machines, now: () => queue.nowMs });
+    const { isolation } = plan;
+    this.storage = isolation === undefined ? null : new StorageAccess(isolation, machines);
+  }
+
+  /** The things that the devices switch. */
+  get #switched(): Pick<Outlets, "isOn" | "set"> {
+    return this.storage ?? this.#outlets;
+  }
+
+  /** True if an isolating device keeps the machine from its storage. */
+  isBlocked(node: NodeName): boolean {
+    return this.storage?.isBlocked(node) === true;
   }
 
   get isFaulty(): boolean {
@@ -165,6 +180,7 @@ export class FenceDevices {
   }
 
   isUnplugged(node: NodeName): boolean {
+    if (this.storage !== null) return false;
     return this.plan.devices.every(
       ({ id, feeds }) => !feeds.includes(node) || this.isOff(id, node),
     );
@@ -205,6 +221,7 @@ export class FenceDevices {
   /** Switches on all of the machine's outlets by hand. */
   plugIn(node: NodeName): void {
     this.#outlets.plugIn(node);
+    this.storage?.plugIn(node);
   }
 
   /**
@@ -218,7 +235,7 @@ export class FenceDevices {
 
   /** True if the machine's outlet on this device is off. */
   isOff(device: string, node: NodeName): boolean {
-    return !this.#outlets.isOn(device, node);
+    return !this.#switched.isOn(device, node);
   }
 
   /**
@@ -233,6 +250,9 @@ export class FenceDevices {
 
   run(gateway: NodeName, run: DeviceRun, reply: Answer): void {
     const { action, target, device } = run;
+    const { storage } = this;
+    if (action === "metadata" && storage !== null)
+      return this.#queue.after(5, () => reply(storage.metadata()));
     const isReached = this.isReachedFrom(gateway, device.id);
     if (isReached && this.#logins?.open(run, this.#queue.nowMs) === false) {
       const refusal = { kind: "failed", detail: "another user is logged in" } as const;
@@ -241,7 +261,8 @@ export class FenceDevices {
     const answer: Answer = (result) => {
       this.logOut(run);
       const isOff = action === "status" && result.kind === "done" && result.powered === false;
-      if (isOff && target !== null) this.#shownOffAtMs.set(target, this.#queue.nowMs);
+      if (isOff && target !== null && storage === null)
+        this.#shownOffAtMs.set(target, this.#queue.nowMs);
       reply(result);
     };
     const isQuery = action === "status" && target !== null && !this.#isFencing(gateway, target);
@@ -350,9 +371,9 @@ export class FenceDevices {
     // With crossed cables, this command switches on another machine's supply that was already
     // verified as off, so the earlier "off" report becomes false
     if (isCrossed && action === "on" && !this.#outlets.isOn(id, meant)) this.#noteLie(meant, id);
-    if (action === "off" || action === "on") this.#outlets.set(id, meant, action === "on");
+    if (action === "off" || action === "on") this.#switched.set(id, meant, action === "on");
     const isStale = this.#faults.get(device.id) === "stale";
-    const isOn = this.#outlets.isOn(id, meant, isStale ? this.#staleMs.get(device.id) : 0);
+    const isOn = this.#switched.isOn(id, meant, isStale ? this.#staleMs.get(device.id) : 0);
     if (isCrossed && !isOn && this.#outlets.isOn(device.id, target))
       this.#noteLie(target, device.id);
     return isOn;

@@ -1,0 +1,76 @@
+/** The directed mutations of the rules for isolating devices, and for a confirmed fencing. */
+import { AGENT_TABLE, GatewayLoop } from "@quorate/fencing-gateway";
+import { DcFencing, PeerFencing } from "@quorate/policy-engine";
+import { type Undo, replace } from "../faults/patch-methods.ts";
+import { confirmDuringAttempt } from "./confirmation-scenarios.ts";
+import { type DirectedMutation, STILL_RUNS } from "./directed-mutation.ts";
+import { isolateHungNode } from "./isolation-scenarios.ts";
+
+const REPAIRED = /^a command reaches the repaired n1/;
+
+export const DEVICE_MUTATIONS: readonly DirectedMutation[] = [
+  {
+    name: "on-after-isolation",
+    fault: "a gateway completes a reboot with `on` although its device only isolates",
+    patch: rebootLikePowerSwitch,
+    scenario: () => isolateHungNode("unlisted-port"),
+    want: /^invariant 3: n1 gets its storage back in the boot that was fenced/,
+  },
+  {
+    name: "no-implied-unfencing",
+    fault: "nodes are unfenced only for a device with provides=unfencing",
+    patch: forgetUnfencingOfMpath,
+    scenario: () => isolateHungNode("implied"),
+    want: /^start of \S+ on n\d before its unfencing/,
+  },
+  {
+    name: "isolation-ends-boot",
+    fault: "the log records an isolation as the end of the boot",
+    patch: () =>
+      replace(DcFencing, "onReply", (original) => {
+        return function (this: DcFencing, ...input) {
+          return original.apply(this, input).map((effect) => {
+            if (effect.kind !== "propose" || effect.command.kind !== "fenceEnded") return effect;
+            const { isIsolated: _dropped, ...command } = effect.command;
+            return { ...effect, command };
+          });
+        };
+      }),
+    scenario: () => isolateHungNode("provides"),
+    want: STILL_RUNS,
+  },
+  {
+    name: "confirmation-cancels-nothing",
+    fault: "a DC lets a gateway continue its attempt after `fence confirm`",
+    patch: () => replace(DcFencing, "onConfirmed", () => () => []),
+    scenario: () => confirmDuringAttempt("retries", {}),
+    want: REPAIRED,
+  },
+  {
+    name: "confirmation-cancels-no-takeover",
+    fault: "one of two nodes lets its gateway continue the attempt after `fence confirm`",
+    patch: () => replace(PeerFencing, "cancel", () => () => {}),
+    scenario: () => confirmDuringAttempt("retries", { nodes: 2, twoNodes: true }),
+    want: REPAIRED,
+  },
+];
+
+/** The gateway takes an unlisted agent for a power switch, unless the DC has renamed its reboot. */
+function rebootLikePowerSwitch(): Undo {
+  return replace(GatewayLoop, "ask", (original) => {
+    return function (this: GatewayLoop, request, answer) {
+      const devices = request.devices.map(({ id, agent, parameters }) => {
+        const { pcmk_reboot_action: _dropped, ...rest } = parameters;
+        return { id, agent, parameters: rest };
+      });
+      original.call(this, { ...request, devices }, answer);
+    };
+  });
+}
+
+function forgetUnfencingOfMpath(): Undo {
+  const traits = AGENT_TABLE.get("fence_mpath")!;
+  const table = AGENT_TABLE as Map<string, typeof traits>;
+  table.set("fence_mpath", { ...traits, needsUnfencing: false });
+  return () => void table.set("fence_mpath", traits);
+}

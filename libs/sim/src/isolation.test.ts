@@ -1,0 +1,120 @@
+/** A device that cuts storage leaves the fenced node running, and the cluster carries on. */
+import { DEVICE_DESCRIPTION_LEVEL } from "@quorate/core";
+import { describe, expect, test } from "vitest";
+import { Checker } from "./checks/checker.ts";
+import { isolateHungNode, isolatingStage, writersOf } from "./directed/isolation-scenarios.ts";
+import type { Stage } from "./directed/stage.ts";
+import { during, replace } from "./faults/patch-methods.ts";
+import { runScenario } from "./scenario.ts";
+import { World } from "./world.ts";
+import { ISOLATIONS } from "./world/isolation-kinds.ts";
+
+const FIVE = { nodes: 5, groups: 2, pauseToleranceMs: 3_000 };
+
+function expectIsolated(stage: Stage, name: string): void {
+  const { nodes, fences } = stage.node("n3").engine!.replica;
+  const { powered, bootId } = stage.node(name);
+  expect(nodes.get(name)).toMatchObject({ condition: "fenced", isIsolated: true, bootId });
+  expect([powered, stage.world.power.isBlocked(name)]).toEqual([true, true]);
+  expect(fences.filter(({ contradicted }) => contradicted)).toEqual([]);
+}
+
+function awaitMove(stage: Stage, resource: string, from: string): void {
+  const hasMoved = (): boolean => writersOf(stage, resource).some((name) => name !== from);
+  stage.await(`${resource} has not moved`, 30_000, hasMoved);
+}
+
+describe.each(ISOLATIONS)("%s", (isolation) => {
+  test("a node that returns from a partition stays isolated, and later failovers work", () => {
+    const stage = isolatingStage(isolation, FIVE);
+    const [n1, n2] = [stage.node("n1"), stage.node("n2")];
+    stage.cutOff(n1);
+    stage.run(10_000);
+    stage.world.network.heal();
+    stage.run(8_000);
+    expectIsolated(stage, "n1");
+    awaitMove(stage, "g0-fs", "n1");
+
+    n2.powerOff();
+    awaitMove(stage, "g1-fs", "n2");
+    expectIsolated(stage, "n1");
+
+    n1.reboot();
+    stage.await("g0 has not returned", 30_000, () => writersOf(stage, "g0-fs").includes("n1"));
+  });
+
+  test("after a failed stop, slow starts complete although the node sends heartbeats", () => {
+    const stage = isolatingStage(isolation, FIVE);
+    const n1 = stage.node("n1");
+    for (const { agents } of stage.nodes) {
+      const run = agents.run.bind(agents);
+      agents.run = (call, fault, done) => {
+        const { task } = call.operation;
+        const slowly = (rc: number): void => stage.world.queue.after(4_000, () => done(rc));
+        const failsToStop = task === "stop" && agents === n1.agents;
+        run(call, failsToStop ? () => 1 : fault, task === "start" ? slowly : done);
+      };
+    }
+    n1.kill("g0-fs");
+    awaitMove(stage, "g0-fs", "n1");
+    stage.run(5_000);
+    expectIsolated(stage, "n1");
+    expect(n1.active).toContain("g0-ip");
+    expect(writersOf(stage, "g0-ip")).toEqual(writersOf(stage, "g0-fs"));
+  });
+});
+
+test.each(["implied", "unlisted-key"] as const)(
+  "%s: `upgrade finish` unfences the nodes, and restarts none of their resources",
+  (isolation) => {
+    const featureLevel = DEVICE_DESCRIPTION_LEVEL - 1;
+    const asOlderRelease = replace(World, "sendPacket", (original) => {
+      return function (this: World, from, to, packet) {
+        const hello = packet.kind === "hello" ? { hello: { ...packet.hello, featureLevel } } : {};
+        // The older release starts resources without unfencing
+        this.checker.needsUnfencing = false;
+        original.call(this, from, to, { ...packet, ...hello });
+      };
+    });
+    let stage!: Stage;
+    during(asOlderRelease, () => void (stage = isolatingStage(isolation, { groups: 3 })));
+    stage.run(2_000);
+    expect(stage.dc.engine!.replica.featureLevel).toBe(featureLevel);
+    expect(stage.nodes.map(({ isUnfenced }) => isUnfenced)).toEqual([false, false, false]);
+
+    const tasks: string[] = [];
+    const noteTasks = replace(Checker, "spawned", (original) => {
+      return function (this: Checker, node, request) {
+        tasks.push(request.operation.task);
+        original.call(this, node, request);
+      };
+    });
+    during(noteTasks, () => {
+      const level = DEVICE_DESCRIPTION_LEVEL;
+      stage.send(stage.dc, (about) => ({ kind: "featureLevel", level, by: "root", ...about }));
+      stage.run(10_000);
+    });
+    expect(new Set(tasks)).toEqual(new Set(["monitor"]));
+    const commands = stage.world.power.commands.map(({ action, target }) => `${action} ${target}`);
+    expect(commands.toSorted()).toEqual(["on n1", "on n2", "on n3"]);
+    expect([0, 1, 2].flatMap((n) => writersOf(stage, `g${n}-fs`))).toEqual(["n1", "n2", "n3"]);
+
+    stage.node("n1").suspend(30_000);
+    awaitMove(stage, "g0-fs", "n1");
+    expectIsolated(stage, "n1");
+  },
+);
+
+// directed-mutations.test.ts has the other kinds of devices
+test("unlisted-key: a node that hangs with its resources loses its storage", () => {
+  expect(() => isolateHungNode("unlisted-key")).not.toThrow();
+});
+
+const SEEDS = process.env["QUORATE_TEST_ALL_SEEDS"] === "1" ? 24 : ISOLATIONS.length;
+
+test.each(Array.from({ length: SEEDS }, (_, at) => 3_000 + at))(
+  "seed %i: random faults break no invariant, and the cluster converges",
+  (seed) => {
+    expect(runScenario({ seed, isolation: true }).violation).toBeNull();
+  },
+);
