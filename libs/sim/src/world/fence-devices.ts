@@ -253,6 +253,9 @@ export class FenceDevices {
     const { storage } = this;
     if (action === "metadata" && storage !== null)
       return this.#queue.after(5, () => reply(storage.metadata()));
+    // A key outlasts a reboot, so this `on` has nothing left to do, even if the device ignores it
+    if (action === "on" && storage?.isOn(device.id, target!) === true)
+      this.#machines.unfence(target!);
     const isReached = this.isReachedFrom(gateway, device.id);
     if (isReached && this.#logins?.open(run, this.#queue.nowMs) === false) {
       const refusal = { kind: "failed", detail: "another user is logged in" } as const;
