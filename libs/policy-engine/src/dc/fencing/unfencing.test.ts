@@ -237,3 +237,14 @@ test("a node is not unfenced while it is being fenced", () => {
   harness.pass(60_000);
   expect(harness.output).toEqual([]);
 });
+
+test("an unfencing waits until its target responds again", () => {
+  const harness = new Harness();
+  harness.members = ["a"];
+  harness.ask();
+  harness.pass(1_000);
+  expect(harness.output).toEqual([]);
+  harness.members = ["a", "b"];
+  harness.pass(0);
+  expect(harness.output).toEqual(["on b by scsi at b"]);
+});

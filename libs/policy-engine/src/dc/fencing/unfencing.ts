@@ -136,6 +136,8 @@ export class Unfencing {
     for (const order of this.#orders) {
       const { target } = order;
       if (!this.#backoff.isOver(target, time.nowMs) || context.isFencing(target)) continue;
+      // The unfencing of an unresponsive member would fail at once, and be planned again at once
+      if (!context.members.includes(target)) continue;
       if (this.#running.some((running) => running.target === target)) continue;
       this.#orders = this.#orders.filter((other) => other !== order);
       steps.push(this.#begin(order, context, time));
