@@ -1,4 +1,6 @@
 /** The console's HTTP interface, in front of a real policy-engine. */
+import { once } from "node:events";
+import { request as httpRequest } from "node:http";
 import { join } from "node:path";
 import { connectClient } from "@quorate/client";
 import { runProcess, silentLogger } from "@quorate/runtime";
@@ -73,6 +75,15 @@ const post = (path: string, body: unknown, cookie = "", headers = {}) =>
   });
 const cookieOf = (response: Response) => response.headers.get("set-cookie")!.split(";")[0];
 const version = async () => (await cluster.client("root").cibQuery("nodes")).version;
+
+/** Starts a POST without a Content-Length, as a proxy that streams bodies does. */
+function postChunks(path: string, chunks: readonly string[], cookie = "") {
+  const headers = { cookie, "x-quorate-console": "1" };
+  const request = httpRequest(`${base}/api/${path}`, { method: "POST", headers });
+  onTestFinished(() => void request.destroy());
+  for (const chunk of chunks) request.write(chunk);
+  return request;
+}
 
 async function logIn(role: RoleName) {
   const { ticket } = await cluster.client(role).createTicket();
@@ -236,6 +247,38 @@ describe("requests", () => {
     { name: "for an unknown node", status: 404, body: { kind: "standby", node: "n9" } },
   ])("a request $name gets $status", async ({ status, headers, body = STANDBY }) => {
     expect((await post("preview", body, admin, headers)).status).toBe(status);
+  });
+
+  test("a login with a chunked body works", async () => {
+    const { ticket } = await cluster.client("observer").createTicket();
+    const request = postChunks("login", ['{"ticket":', JSON.stringify(ticket), "}"]);
+    const [{ statusCode, headers }] = await once(request.end(), "response");
+    expect(statusCode).toBe(200);
+    expect((await get("session", headers["set-cookie"][0].split(";")[0])).status).toBe(200);
+  });
+
+  test.each([
+    { bytes: 65_536, status: 200 },
+    { bytes: 65_537, status: 413 },
+  ])("a chunked body of $bytes bytes gets $status", async ({ bytes, status }) => {
+    const chunks = JSON.stringify(STANDBY)
+      .padEnd(bytes)
+      .match(/.{1,1000}/g)!;
+    const [response] = await once(postChunks("preview", chunks, admin).end(), "response");
+    expect(response.statusCode).toBe(status);
+  });
+
+  test("an oversized chunked body is refused before it ends", async () => {
+    const [response] = await once(postChunks("login", [" ".repeat(70_000)]), "response");
+    expect([response.statusCode, response.headers.connection]).toEqual([413, "close"]);
+  });
+
+  test("a POST with neither a length nor chunks has an empty body", async () => {
+    const request = postChunks("logout", [], await logIn("observer"));
+    request.removeHeader("content-length");
+    request.removeHeader("transfer-encoding");
+    const [response] = await once(request.end(), "response");
+    expect(response.statusCode).toBeLessThan(300);
   });
 
   test.each(["events?before=x", "events?type=*a*a*a", "versions?limit=0", "incident", "why"])(

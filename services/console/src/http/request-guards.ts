@@ -1,7 +1,6 @@
 /** The checks that a request passes before a route sees it, and the headers of every response. */
 import { QuorateError } from "@quorate/core";
 import type { Context, MiddlewareHandler } from "hono";
-import { bodyLimit } from "hono/body-limit";
 import { HTTPException } from "hono/http-exception";
 import type * as z from "zod/mini";
 
@@ -41,13 +40,42 @@ export const refuseCrossSite: MiddlewareHandler = (c, next) => {
   throw new QuorateError("QUORATE_FORBIDDEN", "the request does not come from the console's page");
 };
 
-export const limitBody: MiddlewareHandler = bodyLimit({
-  maxSize: BODY_BYTES_MAX,
-  onError(c) {
+/**
+ * Reads the body into memory, and refuses it as soon as it exceeds the limit. Hono's `bodyLimit`
+ * does not work here: for a body of unknown length it passes the Node.js adapter's request to the
+ * constructor of the global `Request`, which rejects it.
+ */
+export const limitBody: MiddlewareHandler = async (c, next) => {
+  const { url, method, headers, body, signal } = c.req.raw;
+  if (body === null) return next();
+  const isTooLong = Number(headers.get("content-length")) > BODY_BYTES_MAX;
+  const bytes = isTooLong ? null : await readUpToLimit(body);
+  if (bytes === null) {
     c.header("connection", "close");
     throw new HTTPException(413, { message: `a request may have at most ${BODY_BYTES_MAX} bytes` });
-  },
-});
+  }
+  c.req.raw = new Request(url, { method, headers, body: bytes, signal });
+  return next();
+};
+
+/** Returns null if the body exceeds the limit. */
+async function readUpToLimit(
+  body: ReadableStream<Uint8Array>,
+): Promise<Buffer<ArrayBuffer> | null> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  try {
+    // Cancelling the stream would close the connection before the refusal is sent.
+    for await (const chunk of body.values({ preventCancel: true })) {
+      length += chunk.byteLength;
+      if (length > BODY_BYTES_MAX) return null;
+      chunks.push(chunk);
+    }
+  } catch (cause) {
+    throw new QuorateError("QUORATE_USAGE", "the request's body is incomplete", { cause });
+  }
+  return Buffer.concat(chunks);
+}
 
 /** @throws QuorateError QUORATE_USAGE */
 export async function readBody<T>(c: Context, schema: z.ZodMiniType<T>): Promise<T> {
