@@ -114,8 +114,9 @@ const SYSTEM = [
     name: "more-simulation",
     summary: `${SEEDS} more seeds of simulated clusters`,
   },
-  clusters("failures", "lost nodes, lost quorum, hung disks", 290, [
+  clusters("failures", "lost nodes, lost quorum, hung disks", 320, [
     "detours",
+    "failing-disk",
     "hangs",
     "node-loss",
     "pause-settings",
@@ -155,7 +156,9 @@ const SYSTEM = [
     "remote-commands",
   ]),
   clusters("console", "the web console in Chromium", 130, ["console/*"]),
-  clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 60, ["debian-servers/*"]),
+  clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 180, [
+    "debian-servers/*",
+  ]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),
   machines("containers", "nodes in containers", 110, ["containers/*"]),

@@ -40,6 +40,8 @@ const WRITER = `
     }
   }
   const later = await store.write([{ put: "later", value: text(1) }]).catch(({ code }) => code);
+  // Closing the store at once would handle lmdb's own promises, and hide their rejection.
+  await new Promise((resolve) => setImmediate(resolve));
   await store.close();
   const again = openStore(path);
   const stored = [...again.range("")].length;
@@ -47,6 +49,28 @@ const WRITER = `
   const [{ code, message, details }] = errors;
   console.log(JSON.stringify({ code, message, details, confirmed, last, stored, later, unhandled }));
   process.exit();`;
+
+/**
+ * Writes a batch that exceeds the file size limit, and two that fit while it is being
+ * committed. Prints their outcomes, and the keys after reopening.
+ */
+const OVERTAKER = `
+  import { setImmediate as nextTurn } from "node:timers/promises";
+  import { openStore } from ${STORE};
+  const [path] = process.argv.slice(1);
+  const store = openStore(path);
+  const write = (put, bytes) =>
+    store.write([{ put, value: Buffer.alloc(bytes) }]).then(() => "done", ({ code }) => code);
+  const outcomes = [await write("first", 1), write("large", 1_000_000)];
+  for (const key of ["second", "third"]) {
+    await nextTurn();
+    // Let a commit that has begun fail, before this thread can learn of it.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    outcomes.push(write(key, 1));
+  }
+  console.log((await Promise.all(outcomes)).join(" "));
+  await store.close();
+  console.log([...openStore(path).range("")].map(([key]) => key).join(" "));`;
 
 /** Opens each store and prints the outcome. */
 const OPENER = `
@@ -105,6 +129,7 @@ function onDisk(size: string, script: string): ReturnType<typeof shell> {
   return shell("unshare", "--mount", "--propagation", "private", "sh", "-c", all);
 }
 const canMount = process.getuid?.() === 0 && onDisk("64k", "true").status === 0;
+const hasExt4 = canMount && shell("sh", "-c", "losetup --find && mkfs.ext4 -V").status === 0;
 
 function expectNothingLost([line = "{}"]: readonly string[]): void {
   const said = JSON.parse(line) as { readonly confirmed: number };
@@ -151,6 +176,31 @@ test.runIf(canMount)(
 
 test("acknowledged writes survive hitting the file size limit", () => {
   expectNothingLost(shell("sh", "-c", `ulimit -f 300; ${write} ${quote(join(root, "s"))}`).lines);
+});
+
+test("a batch is not stored after an earlier one has failed", () => {
+  const script = `ulimit -f 300; ${program(OVERTAKER)} ${quote(join(root, "order"))}`;
+  expect(shell("sh", "-c", script).lines).toEqual([
+    `done${" QUORATE_STORE_FAILED".repeat(3)}`,
+    "first",
+  ]);
+});
+
+test.runIf(hasExt4)("a commit that fails with EPERM is not reported as corruption", () => {
+  const script = `
+    import { execFileSync } from "node:child_process";
+    import { openStore } from ${STORE};
+    const [path] = process.argv.slice(1);
+    const store = openStore(path);
+    execFileSync("chattr", ["+i", path + "/data.mdb"]);
+    setTimeout(() => {}, 60_000); // a service is kept alive by its sockets
+    const written = store.write([{ put: "k", value: Buffer.alloc(1) }]);
+    await written.catch(({ code }) => console.log(code));
+    process.exit();`;
+  const ext4 = `truncate -s 8M "$disk/image"; mkfs.ext4 -q "$disk/image"; mkdir "$disk/ext4"`;
+  const mount = `${ext4}; mount -o loop "$disk/image" "$disk/ext4"`;
+  const { lines } = onDisk("10m", `${mount}; ${program(script)} "$disk/ext4/store"`);
+  expect(lines).toEqual(["QUORATE_STORE_FAILED"]);
 });
 
 test.runIf(canMount)("on a full disk a store opens; one without its lock file is refused", () => {

@@ -12,6 +12,7 @@ import { crc32 } from "node:zlib";
 import { QuorateError, assert, isQuorateError } from "@quorate/core";
 import { type RootDatabase, open } from "lmdb";
 import { FULL_DISK, diskErrorOf, isNearlyFull } from "./disk-error.ts";
+import { createGroupCommit } from "./group-commit.ts";
 import { checkDataFile, linkDataFile, reserveLockFile } from "./store-file.ts";
 import { type StoreReserve, keepReserve } from "./disk-space-reserve.ts";
 
@@ -33,8 +34,8 @@ export interface Store {
   /**
    * Applies the changes atomically, after all earlier batches, and resolves once the changes are
    * fsynced. Rejects with QUORATE_STORE_FAILED on a disk error. After such an error it is unknown
-   * whether the batch is on disk, so all later writes fail and the process should exit. Batches
-   * that resolved earlier are safe.
+   * whether the batch is on disk, so all later writes fail without reaching the disk, until the
+   * store is opened again. Batches that resolved earlier are safe.
    */
   write(batch: readonly StoreChange[]): Promise<void>;
   /**
@@ -103,21 +104,9 @@ export function openStore(path: string, options: StoreOptions = {}): Store {
   const { reserveBytes = 0, lockDirectory = path } = options;
   const db = openEnvironment(path, lockDirectory);
   const reserve = reserveBytes === 0 ? null : reserveOf(db, path, reserveBytes);
-  /** Resolves with the error of the first write that failed. */
-  let failure: Promise<QuorateError> | null = null;
-
-  async function commit(batch: readonly StoreChange[]): Promise<void> {
-    try {
-      await db.batch(() => {
-        for (const change of batch) applyChange(db, change);
-      });
-    } catch (error) {
-      const cause = causeOf(error);
-      failure ??= cause.then((known) => storeError(path, "written", known));
-    }
-    // Also fail if an earlier batch failed, since the ordering guarantee no longer holds.
-    if (failure !== null) throw await failure;
-  }
+  const commits = createGroupCommit<readonly SealedChange[]>((group) => commit(db, path, group));
+  /** Set once a batch was refused for lack of space. Later batches must not overtake that one. */
+  let refusal: QuorateError | null = null;
 
   return {
     get(key) {
@@ -139,21 +128,29 @@ export function openStore(path: string, options: StoreOptions = {}): Store {
       }
     },
     async write(batch) {
-      for (const change of batch) if ("put" in change) checkKey(change.put);
-      if (failure !== null) throw await failure;
-      if (batch.length === 0) return;
-      if (reserve !== null && !reserve.hasRoom(bytesOf(batch))) {
-        failure = Promise.resolve(storeError(path, "written", fullDisk()));
-        throw await failure;
+      const sealed = batch.map(sealChange);
+      if (refusal !== null) throw refusal;
+      if (batch.length > 0 && reserve !== null && !reserve.hasRoom(bytesOf(batch))) {
+        refusal = storeError(path, "written", fullDisk());
+        throw refusal;
       }
-      await commit(batch);
+      await commits.add(sealed);
     },
     hasRoom: (bytes) => reserve === null || reserve.hasRoom(bytes),
-    close: () => db.close(),
+    async close() {
+      await commits.settled();
+      await db.close();
+    },
   };
 }
 
 type Environment = RootDatabase<Buffer, string>;
+
+interface SealedChange {
+  readonly key: string;
+  /** The checksum and the value, or null to remove the key. */
+  readonly record: Buffer | null;
+}
 
 function reading<T>(path: string, read: () => T): T {
   try {
@@ -182,10 +179,30 @@ function bytesOf(batch: readonly StoreChange[]): number {
   return batch.reduce((sum, change) => sum + ("put" in change ? change.value.byteLength : 0), 0);
 }
 
-function applyChange(db: Environment, change: StoreChange): void {
-  const done =
-    "put" in change ? db.put(change.put, seal(change.put, change.value)) : db.remove(change.remove);
-  done.catch(() => undefined); // the enclosing batch also rejects, and is awaited
+/** Checks and copies a change before its commit, where an exception would store half a batch. */
+function sealChange(change: StoreChange): SealedChange {
+  const key = "put" in change ? change.put : change.remove;
+  checkKey(key);
+  return { key, record: "put" in change ? seal(key, change.value) : null };
+}
+
+async function commit(
+  db: Environment,
+  path: string,
+  group: readonly (readonly SealedChange[])[],
+): Promise<void> {
+  const changes = group.flat();
+  if (changes.length === 0) return;
+  try {
+    await db.batch(() => {
+      // Inside a batch, these calls return a constant promise that never rejects.
+      for (const { key, record } of changes) {
+        void (record === null ? db.remove(key) : db.put(key, record));
+      }
+    });
+  } catch (error) {
+    throw storeError(path, "written", await causeOf(error));
+  }
 }
 
 function openEnvironment(path: string, lockDirectory: string): Environment {
@@ -201,6 +218,7 @@ function openEnvironment(path: string, lockDirectory: string): Environment {
         noSubdir: false,
         encoding: "binary",
         overlappingSync: false,
+        eventTurnBatching: false, // see group-commit.ts
         maxDbs: 1,
       });
       chmodSync(path, 0o700);
@@ -232,15 +250,21 @@ function makeDirectory(path: string): void {
   }
 }
 
-/** lmdb exposes the cause of a failed commit as a rejected promise. */
+/**
+ * lmdb exposes the cause of a failed commit as a rejected promise. It never reports EPERM and
+ * ENOENT, whose numbers it also uses for its own progress, so an unreported cause counts as EIO.
+ */
 async function causeOf(error: unknown): Promise<unknown> {
   const cause = error instanceof Error && "commitError" in error ? error.commitError : null;
   if (!(cause instanceof Promise)) return error;
+  const unreported = Object.assign(new Error("the commit failed", { cause: error }), {
+    code: "EIO",
+  });
   const told = cause.then(
-    () => error,
+    () => unreported,
     (reason: unknown) => reason,
   );
-  return Promise.race([told, sleep(CAUSE_TIMEOUT_MS, error, { ref: false })]);
+  return Promise.race([told, sleep(CAUSE_TIMEOUT_MS, unreported, { ref: false })]);
 }
 
 function storeError(
