@@ -119,6 +119,19 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * STEP_TIMEOUT_MS }
     await events.close();
   });
 
+  test("a read-only archive volume stops neither the bus nor, for long, the archive", async () => {
+    const problems = async (): Promise<readonly string[]> => {
+      const found = (await client!.status()).problems ?? [];
+      return found.map(({ kind }) => kind).filter((kind) => /^(bus|jetstream)/.test(kind));
+    };
+    const pid = run("docker inspect --format '{{.State.Pid}}' quorate-node2").stdout.trim();
+    const [inside, store] = [`nsenter --mount --pid --target ${pid}`, "/var/lib/quorate-nats"];
+    expect(run(`${inside} mount --bind -o ro ${store} ${store}`)).toMatchObject({ status: 0 });
+    await expect.poll(problems, LIMITS).toEqual(["jetstream"]);
+    expect(run(`${inside} umount ${store}`)).toMatchObject({ status: 0 });
+    await expect.poll(problems, LIMITS).toEqual([]);
+  });
+
   test("a stopped container leaves the cluster and is not fenced", async () => {
     const leaving = await placeOfGroup();
     const other = NODES.find((name) => name !== leaving);

@@ -1,7 +1,8 @@
 /**
  * Checks that the local nats-server has loaded the configuration and certificate that were written
  * for it. A rejected reload shows only in the server's own log, so this check compares the server's
- * certificate and tries to log in. Source: NATS client protocol (INFO, CONNECT, PING, PONG, -ERR).
+ * certificate and tries to log in. The server's greeting also tells whether JetStream is on.
+ * Source: NATS client protocol (INFO, CONNECT, PING, PONG, -ERR).
  */
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -38,7 +39,7 @@ export async function probeBusServer(options: BusProbeOptions): Promise<BusProbe
     const certificate = new X509Certificate(await readText(tlsFilesOf(paths).certFile));
     const valid = await readBusLogins(paths);
     for (const login of [...valid, ...revoked]) {
-      const outcome = await logIn(new URL(server), { login, certificate, timeoutMs });
+      const { outcome } = await logIn(new URL(server), { login, certificate, timeoutMs });
       if (outcome === "other-certificate") return stale("it presents a different certificate");
       if (outcome === "refused" && valid.includes(login)) {
         return stale("it refuses the current cluster key");
@@ -53,6 +54,25 @@ export async function probeBusServer(options: BusProbeOptions): Promise<BusProbe
   }
 }
 
+/**
+ * Resolves with whether the server runs JetStream, or with null if that is unknown. It logs in,
+ * because nats-server logs an error for a connection that ends after the greeting. Never rejects.
+ */
+export async function probeJetStream(
+  options: Omit<BusProbeOptions, "revoked">,
+): Promise<boolean | null> {
+  const { server, paths, timeoutMs = TIMEOUT_MS } = options;
+  try {
+    const certificate = new X509Certificate(await readText(tlsFilesOf(paths).certFile));
+    const [login] = await readBusLogins(paths);
+    if (login === undefined) return null;
+    const { outcome, greeting } = await logIn(new URL(server), { login, certificate, timeoutMs });
+    return outcome === "accepted" ? /"jetstream":\s*true/.test(greeting) : null;
+  } catch {
+    return null;
+  }
+}
+
 function stale(reason: string): BusProbe {
   return { kind: "stale", reason };
 }
@@ -63,6 +83,12 @@ interface Attempt {
   readonly timeoutMs: number;
 }
 
+interface Answer {
+  readonly outcome: "accepted" | "refused" | "other-certificate";
+  /** The server's INFO line. */
+  readonly greeting: string;
+}
+
 /**
  * Tries one login by speaking the NATS protocol directly, because the client library does not
  * expose the server's certificate.
@@ -70,27 +96,27 @@ interface Attempt {
 async function logIn(
   { hostname, port }: URL,
   { login, certificate, timeoutMs }: Attempt,
-): Promise<"accepted" | "refused" | "other-certificate"> {
+): Promise<Answer> {
   const plain = connectTcp({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port) });
   let socket = plain;
   const expire = (): void => void socket.destroy(new Error(`no answer within ${timeoutMs} ms`));
   const timer = setTimeout(expire, timeoutMs);
   try {
-    await receive(plain, /^INFO .*\r\n/);
+    const greeting = await receive(plain, /^INFO .*\r\n/);
     // The server's certificate is compared with the local certificate file instead of being
     // validated against a CA. No password is sent unless the two are identical.
     const secure = connectTls({ socket: plain, rejectUnauthorized: false });
     socket = secure;
     await once(secure, "secureConnect");
     if (secure.getPeerX509Certificate()?.raw.equals(certificate.raw) !== true) {
-      return "other-certificate";
+      return { outcome: "other-certificate", greeting };
     }
     const { user, password: pass } = login;
     const request = { name: "reload-check", user, pass, verbose: false, tls_required: true };
     secure.write(`CONNECT ${JSON.stringify(request)}\r\nPING\r\n`);
     const reply = await receive(secure, /^(?:PONG|-ERR .*)\r\n/m);
-    if (reply.startsWith("PONG")) return "accepted";
-    if (/authorization violation/i.test(reply)) return "refused";
+    if (reply.startsWith("PONG")) return { outcome: "accepted", greeting };
+    if (/authorization violation/i.test(reply)) return { outcome: "refused", greeting };
     throw new Error(reply.trim());
   } finally {
     clearTimeout(timer);

@@ -23,6 +23,7 @@ const REMEDIES: Readonly<Record<string, readonly [advice: string, command: strin
   fencing: ["Fix the fence device, then test it", "quorate fence rehearse"],
   bus: ["On that node", "systemctl restart quorate-nats-server"],
   "bus-config": ["On that node", "systemctl reload quorate-nats-server"],
+  jetstream: ["Fix the disk. Then, on that node", "systemctl restart quorate-nats-server"],
   config: ["On that node", "quorate config verify"],
   sbd: ["On that node", "quorate sbd list"],
   pacemaker: ["On that node", "systemctl disable pacemaker corosync"],

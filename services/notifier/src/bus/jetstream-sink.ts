@@ -60,6 +60,12 @@ interface OpenStream {
  * retries take several seconds.
  */
 const OFF_AFTER = 5;
+/**
+ * A server that runs out of space deletes its JetStream metadata. If all servers did, the stream is
+ * created anew over their old replicas, and accepts no events until the servers are restarted.
+ */
+const RESTART_ADVICE =
+  ". If it should be on, run `systemctl restart quorate-nats-server` on each node, one at a time";
 
 export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOptions): EventSink {
   let opened: OpenStream | null = null;
@@ -131,8 +137,8 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
   }
 
   function failureOutcome(error: unknown): DeliveryOutcome {
-    const reason = reasonOf(error);
     const code = isQuorateError(error) ? error.code : null;
+    const reason = reasonOf(error) + (code === "QUORATE_NOT_FOUND" ? RESTART_ADVICE : "");
     if (code === "QUORATE_WIRE_INVALID") return { kind: "refused", reason };
     opened = null; // reopen the stream and check its last event again
     timesOff = code === "QUORATE_NOT_FOUND" ? timesOff + 1 : 0;

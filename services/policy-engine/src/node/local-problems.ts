@@ -20,6 +20,8 @@ export interface OwnSource {
   readonly bus: () => BusState;
   /** Problems with the configuration of the local nats-server. */
   readonly busProblems: () => readonly string[];
+  /** True if the local nats-server should run JetStream, but does not. */
+  readonly isJetStreamOff: boolean;
   readonly disk: Pick<DiskWatch, "finding">;
   /** Returns the nodes that are blocked by a stalled write to their data disk. */
   readonly stalls: () => readonly DiskStall[];
@@ -34,12 +36,17 @@ export interface OwnSource {
 
 const SBD_ADVICE =
   "With too few SBD devices, the node is reset if it loses quorum. Run `quorate sbd list` there";
+const JETSTREAM_OFF =
+  "its nats-server stores no events: JetStream is off, because the disk with " +
+  "/var/lib/quorate-nats is or was full or read-only. Make it writable, with 64 MiB free. " +
+  "If this problem remains, run `systemctl restart quorate-nats-server` there";
 
 export function ownFindings({
   node,
   engine,
   bus,
   busProblems,
+  isJetStreamOff,
   disk,
   stalls,
   configTrouble,
@@ -73,6 +80,7 @@ export function ownFindings({
       : []),
     ...(busProblem === undefined ? [] : [of("bus-config", "warning", busProblem)]),
     ...(unitProblem === undefined ? [] : [of("unit-restart", "warning", unitProblem)]),
+    ...(isJetStreamOff ? [of("jetstream", "warning", JETSTREAM_OFF)] : []),
     ...(inOtherCluster.length === 0
       ? []
       : [

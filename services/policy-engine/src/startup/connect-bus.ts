@@ -5,8 +5,10 @@ import {
   connectServiceBus,
   openKeyRing,
   probeBusServer,
+  probeJetStream,
 } from "@quorate/runtime";
 import { type BusConfigSync, createBusConfigSync } from "../bus/bus-config-sync.ts";
+import { watchJetStream } from "../bus/jetstream-watch.ts";
 import { createBusServer } from "../bus/reload-nats-server.ts";
 import type { BusState } from "../status/status-warnings.ts";
 import type { StartOptions } from "./start-options.ts";
@@ -18,6 +20,8 @@ export interface BusConnection {
   /** Null unless the cluster is configured with `secure: true`. */
   readonly busConfig: BusConfigSync | null;
   readonly busState: () => BusState;
+  /** True if the local nats-server should run JetStream, but does not. */
+  readonly isJetStreamOff: () => boolean;
 }
 
 export async function connectBus(
@@ -59,5 +63,10 @@ export async function connectBus(
     usesOwn,
     ownServer: ownServer(),
   });
-  return { bus, ring, busConfig, busState };
+  // An administrator's own nats-server may run without JetStream on purpose.
+  const isManaged = config.secure && config.nats.user === "";
+  const probe = (): Promise<boolean | null> =>
+    probeJetStream({ server: ownServer(), paths: config.paths });
+  const isJetStreamOff = isManaged ? watchJetStream({ probe, clock }) : (): boolean => false;
+  return { bus, ring, busConfig, busState, isJetStreamOff };
 }

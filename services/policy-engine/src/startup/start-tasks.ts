@@ -23,7 +23,10 @@ import type { BusConnection } from "./connect-bus.ts";
 import { readNetwork, writeNetwork } from "@quorate/runtime";
 import type { NetworkFilePorts } from "@quorate/policy-engine";
 
-export interface TaskParts extends Pick<BusConnection, "busConfig" | "busState"> {
+export interface TaskParts extends Pick<
+  BusConnection,
+  "busConfig" | "busState" | "isJetStreamOff"
+> {
   readonly loop: PolicyLoop;
   readonly checkReadiness: CheckReadiness;
   readonly askGateway: FenceTestParts["askGateway"];
@@ -39,7 +42,7 @@ export interface StartedTasks {
 
 export function startTasks(options: StartOptions, parts: TaskParts): StartedTasks {
   const { config, live, clock, log, shutdown } = options;
-  const { loop, busConfig, busState, askGateway: ask } = parts;
+  const { loop, busConfig, busState, isJetStreamOff, askGateway: ask } = parts;
   const { node } = config;
   const { engine } = loop;
   const disk = createDiskWatch({ path: config.paths.data, node, log });
@@ -67,6 +70,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
           pacemaker,
           bus: busState,
           busProblems: () => busConfig?.problems() ?? [],
+          isJetStreamOff: isJetStreamOff(),
           configTrouble: () => readConfigProblems(config.paths),
           unitProblems: () => readUnitProblems(config.paths.run),
         }),
