@@ -8,7 +8,7 @@ import type { Administrator } from "../faults/administrator.ts";
 import { valuesOf } from "../faults/clients.ts";
 import type { World } from "../world.ts";
 import type { CibHistory } from "./cib-history.ts";
-import { isolatedNodes } from "./isolated-nodes.ts";
+import { isolatedNodes, membersWithClosedPort } from "./isolated-nodes.ts";
 import { outOfReach } from "./unfenceable-nodes.ts";
 import { unfinishedTasks } from "./background-tasks.ts";
 
@@ -103,6 +103,10 @@ function poll(world: World): void {
   for (const node of isolatedNodes(world)) {
     world.note(`${node.name} is restarted: it was isolated`);
     node.powerOff();
+  }
+  for (const { name } of membersWithClosedPort(world)) {
+    world.note(`the port of ${name} is opened: it has rejoined without its storage`);
+    world.power.storage!.set("pdu", name, true);
   }
   for (const node of outOfReach(world)) {
     world.note(`${node.name} is restarted: no remaining member can fence it`);
