@@ -159,6 +159,13 @@ test.each([
   },
 ])("$name", ({ commands, want }) => expect(intentOf(clusterAfter(...commands))).toEqual(want));
 
+test("a node that a recovery cut off is powered off, even if a reboot is requested", () => {
+  const replica = clusterAfter(LOSS, { ...ASK, order: { ...order, action: "reboot" } });
+  expect(intentOf(replica).action).toBe("reboot");
+  replica.nodes.set("b", { ...replica.nodes.get("b")!, isCutOff: true });
+  expect(intentOf(replica).action).toBe("off");
+});
+
 test("a withdrawn request leaves no trace", () => {
   const replica = clusterAfter(ASK, { ...ASK, requestId: "q2", value: null });
   expect(replica.nodes.get("b")?.order).toBeUndefined();

@@ -31,8 +31,8 @@ export function fenceRequest(
 /**
  * Returns the manually requested fence action if there is one, otherwise the action that the
  * scheduler planned. A node in standby is powered off rather than rebooted, because someone may be
- * working on the machine. So is a node that `quorate recover` cut off: with others like it, it
- * could boot into the previous cluster and start the resources there.
+ * working on the machine. A node that `quorate recover` cut off is powered off whatever was
+ * requested: with others like it, it could boot into the previous cluster and start the resources.
  */
 export function orderedAction(
   { cib, nodes }: Replica,
@@ -40,9 +40,9 @@ export function orderedAction(
   planned: FenceAction,
 ): FenceAction {
   if (planned === "on") return planned;
+  if (nodes.get(node)?.isCutOff === true) return "off";
   const asked = nodes.get(node)?.order?.action;
   if (asked !== undefined) return asked;
-  if (nodes.get(node)?.isCutOff === true) return "off";
   return parseBoolean(nodeAttribute(cib, node, "standby") ?? "") === true ? "off" : planned;
 }
 
