@@ -20,6 +20,8 @@ export interface DeviceContext {
   readonly providesUnfencing?: true;
   /** Absent unless every request reaches the same machine. */
   readonly soleTarget?: SoleTarget;
+  /** For `pcmk_host_check=status`: the only node whose fencing topology has the device. */
+  readonly inTopologyOf?: NodeName;
   /** The nodes that a location constraint with the score -INFINITY bans from the device. */
   readonly bannedFrom?: readonly NodeName[];
 }

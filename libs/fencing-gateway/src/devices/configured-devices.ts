@@ -90,7 +90,10 @@ const devicesIn = memoized((configuration): readonly ConfiguredDevice[] => {
       configuredLevels(root, node)?.some((ids) => ids.includes(device.id)) === true;
     const soleTarget = soleTargetOf(device, { nodes, isInTopologyOf });
     const bannedFrom = nodesBannedFrom(root, element, nodes);
+    const asksStatus = readDeviceOptions(device).hostCheck === "status";
+    const users = asksStatus ? nodes.filter(isInTopologyOf) : [];
     const context: DeviceContext = {
+      ...(users.length === 1 ? { inTopologyOf: users[0]! } : {}),
       ...(unfencing.has(element) ? { providesUnfencing: true } : {}),
       ...(soleTarget.kind === "any" ? {} : { soleTarget }),
       ...(bannedFrom.length === 0 ? {} : { bannedFrom }),
@@ -125,6 +128,8 @@ function forGateway(device: FenceDevice, root: XmlElement): FenceDevice {
   if (sole?.kind === "node" && sameName(names, sole.node) === null) {
     parameters["pcmk_host_list"] = sole.node;
     parameters["pcmk_host_check"] ||= hostCheck;
+  } else if (context?.inTopologyOf !== undefined && hostMap.size + hostList.length === 0) {
+    parameters["pcmk_host_list"] = context.inTopologyOf;
   }
   return { ...device, parameters };
 }

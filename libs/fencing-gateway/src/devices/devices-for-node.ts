@@ -66,11 +66,10 @@ function isStatusOfTarget(device: FenceDevice, target: NodeName): boolean {
   return !mayIgnorePlug && (name !== null || mayUseNodeName);
 }
 
-/** True if `pcmk_host_list` or `pcmk_host_map` names some nodes, but not the target. */
-export function namesOnlyOthers(device: FenceDevice, target: NodeName): boolean {
+/** True if `pcmk_host_list` or `pcmk_host_map` names the target. */
+export function namesNode(device: FenceDevice, target: NodeName): boolean {
   const { hostMap, hostList } = readDeviceOptions(device);
-  const named = [...hostMap.keys(), ...hostList];
-  return named.length > 0 && sameName(named, target) === null;
+  return sameName([...hostMap.keys(), ...hostList], target) !== null;
 }
 
 /** Returns the device's name for the node: its `pcmk_host_map` entry, or else the node name. */
@@ -87,10 +86,9 @@ export function plugByAnswer(
   question: "list" | "status",
   answer: Extract<DeviceResult, { readonly kind: "done" }>,
 ): PlugLookup {
-  const { hostArgument, hostMap, hostList } = readDeviceOptions(device);
-  const { fixedPlug } = hostArgument;
+  const { fixedPlug } = readDeviceOptions(device).hostArgument;
   const name = nameAt(device, target);
-  const isNamed = sameName([...hostMap.keys(), ...hostList], target) !== null;
+  const isNamed = namesNode(device, target);
   if (question === "list") {
     const list = answer.list ?? answer.targets.map((plug) => ({ plug, alias: "" }));
     return lookUpPlug(list, { name, fixedPlug, isNamed });

@@ -6,7 +6,7 @@ import { beginAttempt, startRun } from "./attempt.ts";
 test.each([
   { hosts: "node1", identifies: true },
   { hosts: "node1 node2", identifies: undefined },
-  { hosts: "", identifies: undefined },
+  { hosts: "", identifies: true },
 ])(
   "pcmk_host_check=status must prove node2's plug only if the list lacks it: '$hosts'",
   ({ hosts, identifies }) => {

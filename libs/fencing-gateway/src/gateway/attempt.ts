@@ -35,7 +35,7 @@ import {
   coversNode,
   hasDynamicHosts,
   nameAt,
-  namesOnlyOthers,
+  namesNode,
   plugByAnswer,
   plugFor,
 } from "../devices/devices-for-node.ts";
@@ -166,7 +166,7 @@ export function startRun(
   const mustKnow =
     phase.next === "identify" &&
     !isList &&
-    (progress.hasNoList || namesOnlyOthers(progress.device, request.target!));
+    (progress.hasNoList || !namesNode(progress.device, request.target!));
   const run: DeviceRun = {
     device: progress.device,
     action: asked.action,

@@ -118,9 +118,7 @@ class SiteDraw {
     const lists = [[], [machine], [machine], isKnown ? this.#nodes : [machine]];
     const hostList = machine === OUTSIDER ? [] : this.#pick(lists);
     const drawn = this.#hostCheck();
-    const trustsStatus = drawn === "status" && hostList.length === 0;
-    const claimsAll = drawn === "none" || (trustsStatus && agent.metadata !== undefined);
-    const hostCheck = claimsAll && !isKnown ? null : drawn;
+    const hostCheck = drawn === "none" && !isKnown ? null : drawn;
     return this.#device(unit, { ...NO_HOSTS, hostList, hostCheck });
   }
 

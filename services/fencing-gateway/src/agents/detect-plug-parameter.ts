@@ -3,6 +3,7 @@
  * distinguish between machines. Reading meta-data does not contact the device. Source: ClusterLabs
  * FenceAgentAPI.
  */
+import { type FenceDevice, readDeviceOptions } from "@quorate/fencing-gateway";
 import { parseMetaData } from "@quorate/ocf";
 
 const PLUGS: readonly string[] = ["plug", "port"];
@@ -13,15 +14,18 @@ const PLUGS: readonly string[] = ["plug", "port"];
 const ADDRESS_AS_PLUG = "port_as_ip";
 
 /**
- * True if the agent takes a plug parameter. Returns false if the meta-data is unreadable, so that
- * an unidentified machine is never powered off. `hostArgument` is the value of
- * `pcmk_host_argument`, or "".
+ * True if the agent's `status` can tell nodes apart. `metaData` is null if the agent printed none.
+ * Unreadable metadata counts against the agent, so that an unidentified machine is never powered
+ * off, unless the administrator has set `pcmk_host_check=status` for all nodes alike.
  */
-export function takesPlug(metaData: string, hostArgument: string): boolean {
-  const read = parseMetaData(metaData);
-  if (!read.ok) return false;
+export function takesPlug(metaData: string | null, device: FenceDevice): boolean {
+  const { isCheckGiven, hostMap, hostList, hostArgument } = readDeviceOptions(device);
+  const read = metaData === null ? null : parseMetaData(metaData);
+  if (read?.ok !== true) return isCheckGiven && hostMap.size + hostList.length === 0;
   const names = read.value.parameters.map(({ name }) => name);
   if (names.includes(ADDRESS_AS_PLUG)) return false;
+  const passed = hostArgument.name === null ? [] : [...PLUGS, hostArgument.name];
+  const selectors = isCheckGiven ? [...passed, "nodename"] : passed;
   // A small custom agent may list no parameters at all. Assume that such an agent takes a plug.
-  return names.length === 0 || [...PLUGS, hostArgument].some((name) => names.includes(name));
+  return names.length === 0 || selectors.some((name) => names.includes(name));
 }

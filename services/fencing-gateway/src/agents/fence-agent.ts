@@ -75,8 +75,8 @@ export function createFenceAgents(options: {
     if (!AGENT_NAME.test(device.agent)) return true;
     const asked = { args: [], env: ENVIRONMENT, stdin: "action=metadata\n", timeoutMs };
     const result = await runner.run(device.agent, { ...asked, signal });
-    const hostArgument = device.parameters["pcmk_host_argument"] ?? "";
-    return result === null || (result.code === 0 && takesPlug(result.stdout, hostArgument));
+    if (result === null) return true;
+    return !result.timedOut && takesPlug(result.code === 0 ? result.stdout : null, device);
   }
   async function ask(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {
     const startedMs = performance.now();
