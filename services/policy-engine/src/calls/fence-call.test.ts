@@ -195,9 +195,9 @@ test.each([
     name: "no device at all",
     given: { devices: "" },
     node: "b",
-    want: /no fence device can switch b/,
+    want: /no fence device can fence b/,
   },
-  { name: "no device for this node", given: {}, node: "c", want: /no fence device can switch c/ },
+  { name: "no device for this node", given: {}, node: "c", want: /no fence device can fence c/ },
 ])("refuses without writing to the log: $name", async ({ given, node, want }) => {
   const bench = new Bench(given);
   await expect(bench.fence(node, "off")).rejects.toMatchObject({
