@@ -12,7 +12,7 @@ import { nodesAllowedFor } from "./device-placement.ts";
 import { hasDynamicHosts, nameAt, plugFor } from "./devices-for-node.ts";
 import { fencePlan, gatewaysFor } from "./fence-plan.ts";
 import { type FencingGap, fencingGap } from "./fencing-gap.ts";
-import { switchesOneMachine } from "./sole-target.ts";
+import { hasPlugs } from "./sole-target.ts";
 
 export interface NodeFencePlan {
   readonly node: NodeName;
@@ -73,9 +73,9 @@ function describe(
   target: NodeName,
   action: "off" | "reboot",
 ): Omit<PlannedDevice, "gateways"> {
-  const { effect, addressing, falseOff } = describeDevice(device);
+  const { effect, falseOff } = describeDevice(device);
   const { fixedPlug } = readDeviceOptions(device).hostArgument;
-  const hasPlug = addressing !== "node-name" && !switchesOneMachine(device);
+  const hasPlug = hasPlugs(device);
   return {
     id: device.id,
     agent: device.agent,

@@ -59,6 +59,11 @@ export function switchesOneMachine(device: FenceDevice): boolean {
   return !["ip", "ipaddr"].includes(readDeviceOptions(device).hostArgument.name ?? "");
 }
 
+/** True if a plug selects the machine, unlike with a BMC or an agent that takes a node's name. */
+export function hasPlugs(device: FenceDevice): boolean {
+  return describeDevice(device).addressing !== "node-name" && !switchesOneMachine(device);
+}
+
 function severalText(fixedPlug: string | null, nodes: readonly NodeName[]): string {
   const names = nodes.join(", ");
   return fixedPlug === null

@@ -1222,7 +1222,17 @@ test("a failure names the device and its address, without credentials", () => {
   const devices = [agent("ipmilan", { ip: "admin:pw@10.0.0.12" })];
   const inputs = [asked(1, request("a", "off", { devices }))];
   const { details } = play(fresh(), { inputs, answers: () => "time" });
-  expect(details[0]).toMatch(/^d at 10\.0\.0\.12 plug node2: off/);
+  expect(details[0]).toMatch(/^d at 10\.0\.0\.12: off/);
+});
+
+test.each([
+  { name: "the plug of a switch", type: "apc", want: /^d plug node2: off/ },
+  { name: "no plug of an observer", type: "kdump", want: /^d: off/ },
+  { name: "an unmet condition", type: "heuristics_ping", want: /^d: its condition is not met: / },
+])("a failure names $name", ({ type, want }) => {
+  const marks = { devices: [agent(type)], isCondition: true };
+  const inputs = [asked(1, request("a", "off", marks))];
+  expect(play(fresh(), { inputs, answers: () => "bad" }).details[0]).toMatch(want);
 });
 
 test("the delay of a switch still applies after a device that only waited for a crash", () => {

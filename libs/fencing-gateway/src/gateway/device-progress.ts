@@ -3,7 +3,9 @@ import type { MonotonicMs } from "@quorate/core";
 import type { DeclaredActions } from "../agents/agent-readings.ts";
 import type { DeviceTimes } from "./device-action-timeouts.ts";
 import type { Plug } from "../devices/host-map.ts";
-import type { DeviceCommand } from "./power-command.ts";
+import { describeDevice } from "../devices/device-description.ts";
+import { hasPlugs } from "../devices/sole-target.ts";
+import { type DeviceCommand, wantedPower } from "./power-command.ts";
 import type { FenceDevice } from "../types.ts";
 
 export interface DeviceProgress {
@@ -115,8 +117,15 @@ export function describeProgress(progress: DeviceProgress, withAddress: boolean)
       : `${progress.command.action}${times}: ${progress.commandNote}`,
     ...(progress.statusNote === null ? [] : [`status: ${progress.statusNote}`]),
   ];
-  const plug = progress.plug === null ? "" : ` plug ${progress.plug}`;
-  return `${name}${plug}: ${notes.join("; ")}`;
+  const plug = progress.plug !== null && hasPlugs(progress.device) ? ` plug ${progress.plug}` : "";
+  const verdict = isConditionUnmet(progress) ? "its condition is not met: " : "";
+  return `${name}${plug}: ${verdict}${notes.join("; ")}`;
+}
+
+/** The agent's own message then misleads: it says that it timed out waiting for the power. */
+function isConditionUnmet({ device, command, tries, isAccepted }: DeviceProgress): boolean {
+  const isTested = tries > 0 && wantedPower(command.action) === false;
+  return isTested && !isAccepted && describeDevice(device).effect === "tests-condition";
 }
 
 /** Returns the device's network address, without any credentials that are written into it. */

@@ -11,6 +11,8 @@ const DETAIL_MAX = 200;
 const ADVICE = /Please use '-h' for usage$/;
 /** A warning of the Python interpreter, followed by the line of source code that caused it. */
 const PYTHON_WARNING = /^.*:\d+: \w*Warning: .*(?:\n {2}\S.*)?$/gm;
+/** The time with which the library of the fence agents begins each message. */
+const LOG_TIME = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} /;
 /**
  * Matches an error that quotes the whole command line, which may contain a password obtained from a
  * password script.
@@ -32,7 +34,7 @@ export function lastOutputLine(run: DeviceRun, { stdout, stderr }: RunResult): s
   const line = `${output}\n${errors}`
     .replaceAll(PYTHON_WARNING, "")
     .split("\n")
-    .map((one) => one.trim().replace(COMMAND, "$1"))
+    .map((one) => one.trim().replace(LOG_TIME, "").replace(COMMAND, "$1"))
     .findLast((one) => one !== "" && !ADVICE.test(one));
   if (line === undefined) return "";
   return `: ${secrets.reduce((text, secret) => text.replaceAll(secret, "***"), line).slice(0, DETAIL_MAX)}`;

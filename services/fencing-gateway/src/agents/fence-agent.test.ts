@@ -26,6 +26,7 @@ case "$behave" in
   noprogram) printf "ERROR: Cannot run command snmpget -c 'fromscript' 10.0.0.5\\n\\nERROR: Please use '-h' for usage\\n\\n" >&2; exit 1;;
   limits) echo "$PCMK_service/$login_timeout/$shell_timeout/$power_timeout" >&2; exit 1;;
   warns) printf 'ERROR: Connection timed out\\n/usr/sbin/fence_test:7: DeprecationWarning: pipes is deprecated\\n  from pipes import quote\\n' >&2; exit 1;;
+  logs) echo "2026-01-02 03:04:05,678 ERROR: Failed: Connection lost" >&2; exit 1;;
   usage) echo "fence_test: cannot open file" >&2; exit 2;;
 esac
 case "$action" in
@@ -109,6 +110,11 @@ test.each([
     name: "a command that could not be run is named without its passwords",
     behave: "noprogram",
     want: { kind: "unverified", detail: "exit 1: ERROR: Cannot run command snmpget" },
+  },
+  {
+    name: "an error is reported without the time of the agent's log",
+    behave: "logs",
+    want: { kind: "unverified", detail: "exit 1: ERROR: Failed: Connection lost" },
   },
   { name: "killed by a signal: unknown", behave: "crash", want: { kind: "unknown" } },
   {
