@@ -72,3 +72,16 @@ test.each([
     expect(`${isProven ? "proven" : "open"}: ${detail}`).toBe(want);
   },
 );
+
+test.each([
+  { isIsolated: true, want: /^proven: access off, because b is fenced$/ },
+  { isIsolated: false, want: /^open: access off, but b is running/ },
+])("the closed port of a running node, isolated $isIsolated", ({ isIsolated, want }) => {
+  const replica = cluster(device("switch", "b").replace("fence_x", "fence_ifmib"));
+  const record = replica.nodes.get("b")!;
+  if (isIsolated) replica.nodes.set("b", { ...record, condition: "fenced", isIsolated });
+  const [step] = planFenceTest(replica, null).steps;
+  const reply = { outcome: "succeeded", powered: false, detail: "" } as FenceReply;
+  const { isProven, detail } = judgeFenceTest(step!, reply, true);
+  expect(`${isProven ? "proven" : "open"}: ${detail}`).toMatch(want);
+});

@@ -21,6 +21,7 @@ import {
 } from "@quorate/fencing-gateway";
 import { type Replica, isStartedOn } from "@quorate/replica";
 import { planQuery } from "../state-queries/fence-planning.ts";
+import { isIsolated } from "../state-queries/isolated-nodes.ts";
 
 export interface FenceTestStep {
   readonly target: NodeName;
@@ -28,6 +29,8 @@ export interface FenceTestStep {
   readonly gateway: NodeName;
   /** Set if the target has other devices and no topology, so this one need not control it. */
   readonly isOptional?: true;
+  /** Set if a fencing has cut the target's access, so that it may run without it. */
+  readonly isIsolated?: true;
 }
 
 export interface DeviceCheckResult {
@@ -64,12 +67,19 @@ export function planFenceTest(replica: Replica, only: string | null): FenceTestP
       gap(null, `${cause}. ${remedy}`);
     }
     const members = view.members.map(({ node }) => node).filter((node) => node !== target);
+    const isolation = isIsolated(replica, target) ? ({ isIsolated: true } as const) : {};
     for (const step of own.filter(({ device }) => only === null || device.id === only)) {
       const { device } = step;
       const others = gatewaysFor([device], members);
       const gateway = others.find((node) => isStartedOn(replica, device.id, node)) ?? others[0];
       if (gateway === undefined) gap(device.id, "no other node is available to fence it");
-      else steps.push({ ...step, device: withSbdNotice(replica, target, device), gateway });
+      else
+        steps.push({
+          ...step,
+          ...isolation,
+          device: withSbdNotice(replica, target, device),
+          gateway,
+        });
     }
   }
   return { steps, gaps };
@@ -117,7 +127,7 @@ function withSbdNotice(
 
 /** `isAlive` is true if the target is known to be running. */
 export function judgeFenceTest(
-  { target: node, device, gateway, isOptional }: FenceTestStep,
+  { target: node, device, gateway, isOptional, isIsolated: isFenced }: FenceTestStep,
   { outcome, powered, detail, isNotCovered }: FenceReply,
   isAlive: boolean,
 ): DeviceCheckResult {
@@ -131,6 +141,9 @@ export function judgeFenceTest(
   const isolates = describeDevice(device).effect === "isolates";
   const power = `${isolates ? "access" : "power"} ${powered ? "on" : "off"}`;
   if (powered || !isAlive) return { ...about, isProven: true, detail: power };
+  if (isolates && isFenced === true) {
+    return { ...about, isProven: true, detail: `${power}, because ${node} is fenced` };
+  }
   const unfenced = isolates ? "it was not unfenced, or " : "";
   const wrong = `${power}, but ${node} is running: ${unfenced}the device controls a different machine`;
   return { ...about, isProven: false, detail: wrong };

@@ -98,7 +98,7 @@ class Bench {
     this.apply({ kind: "fenceStarted", atMs: 1, fenceId, ...about, reason: "b is unclean" });
   }
 
-  end(fenceId: string): void {
+  end(fenceId: string, more: { isIsolated?: true } = {}): void {
     this.apply({
       kind: "fenceEnded",
       atMs: 2,
@@ -106,6 +106,7 @@ class Bench {
       outcome: "succeeded",
       device: "pdu",
       detail: "",
+      ...more,
     });
   }
 }
@@ -260,4 +261,16 @@ test("unlessFenced accepts a fencing that ends while the request is in flight", 
   const bench = new Bench();
   bench.before = () => bench.done("other", "reboot");
   expect(await bench.fence("b", "off", true)).toMatchObject({ outcome: "succeeded" });
+});
+
+test("an isolation is not reported as a reboot", async () => {
+  const bench = new Bench();
+  bench.after = () => {
+    bench.begin("f1", "reboot");
+    bench.end("f1", { isIsolated: true });
+  };
+  expect((await bench.fence("b", "reboot")).detail).toBe(
+    "isolation of b, confirmed by pdu (b is unclean). It may still be running: " +
+      "reboot it to let it rejoin",
+  );
 });

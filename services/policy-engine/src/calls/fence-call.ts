@@ -71,17 +71,21 @@ function fencedBefore(node: NodeName): FenceNodeResponseProto {
 }
 
 function answerOf(record: FenceRecord): FenceNodeResponseProto {
-  const { target, action, device, detail, reason } = record;
+  const { action, detail } = record;
   const outcome = record.outcome === "pending" ? "unknown" : record.outcome;
-  const text =
-    outcome === "succeeded"
-      ? `${action} of ${target}, confirmed by ${device ?? "its device"} (${reason})`
-      : detail;
+  const text = outcome === "succeeded" ? successText(record) : detail;
   return {
     outcome: fenceOutcomeToProto(outcome),
     detail: text,
     action: fenceActionToProto(action),
   };
+}
+
+function successText({ target, action, device, reason, isIsolated }: FenceRecord): string {
+  const confirmed = `confirmed by ${device ?? "its device"} (${reason})`;
+  return isIsolated === true
+    ? `isolation of ${target}, ${confirmed}. It may still be running: reboot it to let it rejoin`
+    : `${action} of ${target}, ${confirmed}`;
 }
 
 /**
