@@ -52,6 +52,17 @@ export async function startSnmpd(options: SnmpdOptions): Promise<Snmpd> {
       ? []
       : [`createUser ${user.name} SHA ${user.auth} AES ${user.priv}`, `rwuser ${user.name} priv`]),
   ];
+  const { close } = await runSnmpd({ program, dir, lines });
+  return { value: (oid) => readRows(table).get(oid), close };
+}
+
+/** Runs snmpd with the given lines of configuration. `dir` must exist. */
+export async function runSnmpd(options: {
+  readonly program: string;
+  readonly dir: string;
+  readonly lines: readonly string[];
+}): Promise<{ readonly close: () => Promise<void> }> {
+  const { program, dir, lines } = options;
   const file = join(dir, "agent.conf");
   writeFileSync(file, `${lines.join("\n")}\n`);
   const env = { PATH: process.env["PATH"], SNMP_PERSISTENT_DIR: dir, MIBS: "" };
@@ -59,7 +70,6 @@ export async function startSnmpd(options: SnmpdOptions): Promise<Snmpd> {
   const child = spawn(program, args, { env, stdio: ["ignore", "pipe", "pipe"] });
   await isReady(child);
   return {
-    value: (oid) => readRows(table).get(oid),
     async close() {
       const exited = new Promise((resolve) => child.once("exit", resolve));
       child.kill("SIGKILL");

@@ -17,6 +17,7 @@ import { cleanUpAfter } from "./clean-up.ts";
 import { findChromium } from "./console/find-chromium.ts";
 import { makeContainerImages } from "./containers/make-images.ts";
 import { fetchDebianServers } from "./debian-servers/packages.ts";
+import { findFencePrograms } from "./fence-agents/programs.ts";
 import {
   hasClockJumps,
   needsAnsible,
@@ -102,6 +103,9 @@ async function runTests(): Promise<number> {
   if (files.some((file) => file.includes("debian-servers/"))) await fetchDebianServers();
   if (kind === "namespaces" && files.some((file) => file.includes("sbd/"))) {
     await findDebianProgram({ package: "sbd", name: "sbd" });
+  }
+  if (kind === "namespaces" && files.some((file) => file.includes("fence-agents/"))) {
+    await findFencePrograms();
   }
   if (ofMachines.length < files.length) bundlePrograms();
   if (kind === "namespaces" && files.some((file) => file.includes("containers/"))) {

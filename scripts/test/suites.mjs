@@ -162,6 +162,7 @@ const SYSTEM = [
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),
   machines("bus-disk", "the event archive's disk fails, under systemd", 240, ["systemd/bus-disk"]),
+  machines("fence-agents", "Debian's fence agents in a running cluster", 330, ["fence-agents/*"]),
   machines("containers", "nodes in containers", 110, ["containers/*"]),
   machines("administration", "init, join, import, roles, under systemd", 980, [
     "systemd/{access,adopt,founding,import,installation,power,secure,units,witness}",

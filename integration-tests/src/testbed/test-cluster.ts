@@ -62,6 +62,10 @@ export interface TestClusterOptions {
   readonly releaseOf?: (node: string) => Release;
   /** The provider of the resource agents. Default: `quorate`. */
   readonly agents?: AgentProvider;
+  /** The directories in which the nodes look for fence agents. Default: `/usr/sbin`. */
+  readonly fenceAgents?: readonly string[];
+  /** The timeout for one call of `cli`. Default: 30 s. */
+  readonly cliTimeoutMs?: number;
   /** Default: debug. */
   readonly logLevel?: string;
   /** Cluster properties, in addition to the defaults of `clusterCib`. */
@@ -178,7 +182,7 @@ async function bringUp(
         join(ocfRoot ?? "/usr/lib/ocf", "resource.d"),
         testAgents(dir),
       ],
-      fenceAgents: ["/usr/sbin"],
+      fenceAgents: options.fenceAgents ?? ["/usr/sbin"],
       initialDeadTimeMs: 60_000,
       logLevel: options.logLevel ?? "debug",
       firstLeader: "node1",
@@ -249,8 +253,9 @@ function agentsOf(
 
 function questions(
   cluster: Cluster,
-  { witnesses = [], settledMs = 2 * STEP_TIMEOUT_MS }: TestClusterOptions,
+  options: TestClusterOptions,
 ): Pick<TestCluster, "status" | "nodeOf" | "settled" | "cli" | "outletOf"> {
+  const { witnesses = [], settledMs = 2 * STEP_TIMEOUT_MS } = options;
   const someNode = (): string => {
     const on = [...cluster.machines].find(([, machine]) => machine.isOn());
     if (on === undefined) throw new Error("no machine is on");
@@ -290,7 +295,7 @@ function questions(
         command: process.execPath,
         args: [...cliArguments(), "--connect", socket, ...args],
         env: { PATH: process.env["PATH"] ?? "", HOME: cluster.layout.dir },
-        timeoutMs: CLI_TIMEOUT_MS,
+        timeoutMs: options.cliTimeoutMs ?? CLI_TIMEOUT_MS,
       }).result;
     },
     outletOf: (node) => cluster.layout.nodes.findIndex(({ name }) => name === node) + 1,
