@@ -135,6 +135,7 @@ export class Engine {
   /** The members last sent to the membership service in a `seed` effect. */
   #seeded = "";
   #hasWarnedOfList = false;
+  #isInTransition = false;
   #answeredNonMemberAtMs = Number.NEGATIVE_INFINITY;
   /**
    * The events up to this log index have been published. Installing a snapshot must not publish
@@ -303,6 +304,11 @@ export class Engine {
     const { tickedAtMs } = this.#observations;
     const names = [...this.replica.nodes.keys()];
     return names.filter((name) => this.#foreignContacts.isRecent(name, tickedAtMs));
+  }
+
+  /** True if the DC is executing a transition, according to the entries applied here. */
+  get isInTransition(): boolean {
+    return this.#isInTransition;
   }
 
   /**
@@ -699,6 +705,9 @@ export class Engine {
       this.#out.answer(command.requestId, outcome);
     if (this.#dc.leading) this.#dc.onApplied(index, command, outcome, time);
     if (command.kind === "view") this.#seed();
+    if (command.kind === "transitionStarted") this.#isInTransition = true;
+    // A DC that is deposed records no end of its transition, and its successor begins with a view
+    if (command.kind === "transitionEnded" || command.kind === "view") this.#isInTransition = false;
   }
 
   /** Passes the view's members to the membership service whenever the members change. */

@@ -51,6 +51,7 @@ export function clusterStatusToProto(status: ClusterStatus): ClusterStatusProto 
     featureLevelKnown: count32(status.featureLevelKnown ?? 0, at("feature_level_known")),
     timers: status.timers ?? null,
     twoNodes: status.twoNodes === undefined ? null : twoNodesToProto(status.twoNodes),
+    inTransition: status.isInTransition === true,
   };
 }
 
@@ -95,6 +96,7 @@ export function clusterStatusFromProto(
     ...(given.featureLevelKnown === 0 ? {} : { featureLevelKnown: given.featureLevelKnown }),
     ...(given.timers ? { timers: given.timers } : {}),
     ...(given.twoNodes ? { twoNodes: twoNodesFromProto(given.twoNodes) } : {}),
+    ...(given.inTransition ? { isInTransition: true } : {}),
   };
 }
 

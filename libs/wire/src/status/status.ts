@@ -57,6 +57,8 @@ export interface ClusterStatus {
   readonly timers?: StatusTimers;
   /** Present if the cluster has exactly two nodes and no witness. */
   readonly twoNodes?: TwoNodesStatus;
+  /** Set while the DC is executing actions, such as a stop. Never set by releases before 0.5.0. */
+  readonly isInTransition?: true;
 }
 
 /** The state of a cluster of two nodes, as the answering node sees it. */

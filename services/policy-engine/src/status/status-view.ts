@@ -196,6 +196,7 @@ export function clusterStatus(
     problems: known,
     notes: [...waitingNotes(engine, time.nowMs), ...(notes?.() ?? [])],
     featureLevelKnown: FEATURE_LEVEL,
+    ...(engine.isInTransition ? { isInTransition: true } : {}),
     pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft })),
     ...(twoNodes === null ? {} : { twoNodes }),
   };

@@ -74,7 +74,8 @@ async function awaitAllNodes(services: LocalServices, seconds: number): Promise<
     });
     const { present, expected } = status.votes;
     const votes = present < expected ? `only ${present} of ${expected} votes are present` : "";
-    lack = unmetCondition({ kind: "healthy" }, { ...status, resources: [] })?.text ?? votes;
+    const { isInTransition: _ignored, ...rest } = status;
+    lack = unmetCondition({ kind: "healthy" }, { ...rest, resources: [] })?.text ?? votes;
     return lack === "" || null;
   };
   if ((await pollUntil(poll, { seconds })) !== null) return;

@@ -36,7 +36,9 @@ export function unmetCondition(
   if (fencing !== undefined) return lack(`${fencing.target} is being fenced`);
   if (phase !== "off" && phase !== "ready") return lack(message);
   const wanted = status.resources.filter((one) => !isDisabled(one));
-  return toCondition(wanted.map(unmetResourceCondition).find((text) => text !== null) ?? null);
+  const unmet = wanted.map(unmetResourceCondition).find((text) => text !== null);
+  // A resource is shown as started until its stop has ended
+  return toCondition(unmet ?? (status.isInTransition ? "actions are still in progress" : null));
 }
 
 function toCondition(text: string | null): ReturnType<typeof unmetCondition> {

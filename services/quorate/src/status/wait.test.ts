@@ -54,6 +54,7 @@ test.each([
   { line: "wait healthy", first: GONE },
   { line: "wait healthy", first: status({ nodes: [node("n1"), node("n2", false)] }) },
   { line: "wait healthy", first: status({ resources: [leaf("a", { nodes: [] })] }) },
+  { line: "wait healthy", first: status({ isInTransition: true }) },
   { line: "wait node n2", first: status({ nodes: [node("n1"), node("n2", false)] }) },
   { line: "wait resource ip", first: status({ resources: [leaf("ip", { nodes: [] })] }) },
 ])("$line returns only once the condition holds", async ({ line, first }) => {

@@ -27,8 +27,8 @@ export function addWaitCommands(program: Command, cli: Cli): void {
   };
   add(
     "healthy",
-    "wait until there is quorum, all nodes are online, all enabled resources run, and " +
-      "two-node mode, if it is on, is ready",
+    "wait until there is quorum, all nodes are online, all enabled resources run, no " +
+      "action is in progress, and two-node mode, if it is on, is ready",
     () => ({
       kind: "healthy",
     }),
