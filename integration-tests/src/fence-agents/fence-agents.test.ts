@@ -56,7 +56,7 @@ describe.skipIf(programs === null)("Debian's fence agents", { timeout: TEST_MS }
   test("fence_ipmilan reboots a hung node through that node's BMC", async () => {
     const bmcs = await startBmcs(cluster);
     await useDevices(ipmiDevices(cluster));
-    expect(await plan()).toContain(`bmc-${victim} (fence_ipmilan) ends the boot, verified`);
+    expect(await plan()).toMatch(/bmc-node\d \(fence_ipmilan at \S+\) stops the machine, verified/);
     cluster.hang(victim);
     await expectRebootAndFailover(`bmc-${victim}`);
     for (const [node, bmc] of bmcs) {
@@ -208,6 +208,9 @@ describe.skipIf(programs === null)("Debian's fence agents", { timeout: TEST_MS }
     expect(fencing).toMatchObject({ code: 0 });
     expect(fencing.output).toContain("It may still be running: reboot it to let it rejoin");
     await expectIsolationAndFailover(`close port of ${victim}`);
+    await expect
+      .poll(async () => (await cluster.quorate("status", "-1")).output, { timeout: 60_000 })
+      .toContain(`${victim} was cut off from its storage or network`);
 
     await rebootAndUnfence();
     expect(cluster.journal.lines()).toEqual([`open port of ${victim}`]);

@@ -2,6 +2,7 @@
 import { type Cib, isSelfFencing } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Confirmation, FenceEffect } from "../agents/agent-traits.ts";
+import { addressOf } from "../gateway/device-progress.ts";
 import { deviceCommand, mayRestorePower } from "../gateway/power-command.ts";
 import type { FenceDevice } from "../types.ts";
 import { clusterNodes, nameOfNode } from "./cluster-nodes.ts";
@@ -33,6 +34,8 @@ export interface PlannedLevel {
 export interface PlannedDevice {
   readonly id: string;
   readonly agent: string;
+  /** The device's network address, or null if it has none. */
+  readonly address: string | null;
   readonly effect: FenceEffect;
   /** How the success of a reboot is known. */
   readonly confirmation: Confirmation;
@@ -79,6 +82,7 @@ function describe(
   return {
     id: device.id,
     agent: device.agent,
+    address: addressOf(device) || null,
     effect,
     confirmation: deviceCommand(action, device).verified ? "status" : "exit-code",
     restarts: mayRestorePower(device),

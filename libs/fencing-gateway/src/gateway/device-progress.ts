@@ -129,6 +129,6 @@ function isConditionUnmet({ device, command, tries, isAccepted }: DeviceProgress
 }
 
 /** Returns the device's network address, without any credentials that are written into it. */
-function addressOf({ parameters }: FenceDevice): string {
+export function addressOf({ parameters }: FenceDevice): string {
   return (parameters["ip"] ?? parameters["ipaddr"] ?? "").replace(/^.*@/s, "");
 }

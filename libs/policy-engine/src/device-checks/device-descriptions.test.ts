@@ -203,7 +203,7 @@ test.each([
   replica.cib = changeNodeState(replica.cib, "b", (state) => ({ ...state, children: [history] }));
   const { actions } = withImpliedUnfencing({ actions: [] }, replica);
   const texts = actions.map(
-    ({ node, after }) => `${node} after ${after.map((id) => actions[id].node)}`,
+    ({ node, after }) => `${node} after ${after.map((id) => actions[id].node).join(",")}`,
   );
   expect(texts).toEqual(want);
   expect(lacksUnfencing(replica, fenceDevices(replica.cib.root)[0], "b")).toBe(!isUsable);

@@ -47,15 +47,18 @@ node1
   level 2, all of:
     gateway (fence_heuristics_ping)
       only tests a condition; run by node2, node3
-    pdu (apc-pdu-snmp), plug 1,2
-      ends the boot, verified; run by node3
+    pdu (apc-pdu-snmp at 10.0.0.5), plug 1,2
+      stops the machine, verified; run by node3
 node2
   level 1:
-    vm2 (fence_gce), plug node2, if the device knows it as this node
-      ends the boot, verified; run by node1, node3
+    vm2 (fence_gce), looks up node2
+      stops the machine, verified; run by node1, node3
 node3
   CANNOT BE FENCED: no fence device can fence node3 while it runs: gateway
     cannot switch anything. Add a device that controls its power
+
+A device that looks a node up is used only if it knows the node. \`quorate fence
+  rehearse\` asks the devices.
 `);
 });
 

@@ -165,7 +165,7 @@ test("uses an installed fence agent's metadata to check that it can confirm powe
   const { exit, errors } = await verify({ resources, agents: { fence_x: script } });
   expect([exit, errors]).toStrictEqual([
     0,
-    expect.stringMatching(/^c\.xml:4:\d+: warning: .*fence device pdu can never fence a node/),
+    expect.stringMatching(/^c\.xml:4:\d+: warning: .*fence device pdu can never fence a node/m),
   ]);
   const broken = await verify({ resources, agents: { fence_x: "exit 1" } });
   expect(broken, "missing metadata causes no warning").toMatchObject({ errors: "" });

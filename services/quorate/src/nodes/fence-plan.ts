@@ -10,9 +10,12 @@ import {
 import { visibleLine, wrap } from "@quorate/terminal";
 
 const COLUMNS = 80;
+const LOOKUP_NOTE =
+  "A device that looks a node up is used only if it knows the node. " +
+  "`quorate fence rehearse` asks the devices.";
 
 const EFFECTS: Readonly<Record<FenceEffect, string>> = {
-  "ends-boot": "ends the boot",
+  "ends-boot": "stops the machine",
   isolates: "cuts off storage or a network",
   "observes-crash": "waits for a kernel crash",
   "tests-condition": "only tests a condition",
@@ -33,9 +36,10 @@ export async function showFencePlan(
   const isEnabled = isFencingEnabled(cib.root);
   if (outputAs === "json") cli.printJson({ isEnabled, nodes: plans });
   else {
-    if (!isEnabled) cli.printLine("Fencing is disabled (stonith-enabled=false). Otherwise:");
+    if (!isEnabled)
+      cli.printLine("FENCING IS DISABLED (stonith-enabled=false), so no plan is used");
     if (plans.length === 0) cli.printLine("The configuration has no nodes");
-    for (const line of plans.flatMap(planLines)) cli.printLine(line);
+    for (const line of [...plans.flatMap(planLines), ...noteLines(plans)]) cli.printLine(line);
   }
   return isEnabled && plans.every(({ gap }) => gap === null) ? EXIT.ok : EXIT.error;
 }
@@ -53,7 +57,7 @@ function planLines({ node, levels, hasWatchdog, gap }: NodeFencePlan): readonly 
 }
 
 function deviceLines(device: PlannedDevice): readonly string[] {
-  const { id, agent, effect, confirmation, restarts, gateways, caveat } = device;
+  const { id, agent, effect, confirmation, restarts, gateways, address } = device;
   const switches = effect === "ends-boot" || effect === "isolates";
   const facts = [
     EFFECTS[effect],
@@ -61,15 +65,27 @@ function deviceLines(device: PlannedDevice): readonly string[] {
     ...(effect === "ends-boot" && !restarts ? ["stays off"] : []),
   ];
   return [
-    ...paragraph(4, `${id} (${agent})${plugText(device)}`),
+    ...paragraph(
+      4,
+      `${id} (${agent}${address === null ? "" : ` at ${address}`})${plugText(device)}`,
+    ),
     ...paragraph(6, `${facts.join(", ")}; run by ${gateways.join(", ") || "no other node"}`),
-    ...(caveat === null ? [] : paragraph(6, `Caution: ${caveat}`)),
   ];
+}
+
+/** Returns the notes that hold for several nodes alike, each once. */
+function noteLines(plans: readonly NodeFencePlan[]): readonly string[] {
+  const devices = plans.flatMap(({ levels }) => levels.flatMap((level) => level.devices));
+  const notes = [
+    ...(devices.some(({ isLookedUp }) => isLookedUp) ? [LOOKUP_NOTE] : []),
+    ...new Set(devices.flatMap(({ caveat }) => (caveat === null ? [] : `Caution: ${caveat}.`))),
+  ];
+  return notes.flatMap((note) => ["", ...paragraph(0, note)]);
 }
 
 function plugText({ plug, isLookedUp }: PlannedDevice): string {
   if (plug === null) return "";
-  return isLookedUp ? `, plug ${plug}, if the device knows it as this node` : `, plug ${plug}`;
+  return isLookedUp ? `, looks up ${plug}` : `, plug ${plug}`;
 }
 
 function paragraph(indent: number, text: string): readonly string[] {
