@@ -104,14 +104,14 @@ class TwoNodeRaces {
     world.network.heal();
     const hasResult = (): boolean =>
       winner.disk.fencing.ledger.some(({ reply }) => reply?.outcome === "succeeded");
-    script.await("no device reports off", RECOVERY_MS, hasResult);
+    script.await("no device reports off", script.fencingEndMs, hasResult);
     if (isNoticed) script.await("the report counts", RECOVERY_MS, () => phase() !== "fencing");
     // The phase changes just before the finding is written to disk, so allow for that write
     script.run(isNoticed ? WRITE_MS : CONTRADICTION_MS / 2, () => {});
     world.note(`the policy-engine of ${winner.name} restarts`);
     winner.services.kill("policy-engine");
     winner.services.start("policy-engine");
-    script.await("a device is busy", RECOVERY_MS, () => !winner.disk.isFencing(loser.name));
+    script.await("a device is busy", script.fencingEndMs, () => !winner.disk.isFencing(loser.name));
     power.healAll();
     script.awaitReady();
     power.plugIn(loser.name);

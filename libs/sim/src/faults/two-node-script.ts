@@ -51,12 +51,18 @@ export class TwoNodeScript {
     return this.#world.pauseToleranceMs + RACE_DELAY_MS + FAILOVER_MS + sbdMs;
   }
 
+  /** `RECOVERY_MS`, plus the time by which a long watchdog timeout extends a fencing by SBD. */
+  get fencingEndMs(): number {
+    return RECOVERY_MS + (this.#world.hasSbd ? this.#world.extraWaitMs : 0);
+  }
+
   awaitReady(): void {
     const { groups } = this.#world;
     const isReady = (): boolean =>
       this.#nodes.every(({ engine }) => engine?.twoNodes?.phase === "ready") &&
       this.#nodes.reduce((sum, node) => sum + groupsOn(node), 0) === groups;
-    this.await("the cluster is not ready for a failover", RECOVERY_MS, isReady);
+    // A node that has rebooted runs nothing until its fencing has ended
+    this.await("the cluster is not ready for a failover", this.fencingEndMs, isReady);
     this.run(SETTLE_MS, () => {});
     const isProtected = ({ name }: SimNode): boolean =>
       this.#world.sbd?.survival.isProtected(name) ?? true;
