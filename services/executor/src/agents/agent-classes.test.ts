@@ -263,6 +263,21 @@ describe("classes lsb and service", () => {
     expect(await run(lsb, operation("monitor", agent("dead")))).toMatchObject({ rc: 7 });
   });
 
+  test("a probe asks the script again if its unit has become active meanwhile", async () => {
+    const bootedMark = join(dir, "run-systemd/system");
+    mkdirSync(bootedMark, { recursive: true });
+    const started = join(dir, "started");
+    const systemctl = script(
+      join(dir, "systemctl"),
+      `[ -e ${started} ] && state=active || state=activating; touch ${started}
+      printf 'Id=%s\\nActiveState=%s\\n\\n' "$4" $state "$5" inactive`,
+    );
+    const { lsb } = createInitRunners({ scripts: join(dir, "init.d"), systemctl, bootedMark });
+    script(join(dir, "init.d/slow"), `[ -e ${started} ] || exit 3`);
+    const probe = operation("monitor", agent("slow"), { targetRc: 7 });
+    expect(await run(lsb, probe)).toMatchObject({ rc: 0 });
+  });
+
   test("class service prefers the init script", async () => {
     const systemctl = script(
       join(dir, "systemctl"),

@@ -6,6 +6,8 @@
  * - Under systemd, many scripts only call `systemctl`. They report success when processes outlive
  *   the unit, so "stopped" is confirmed as for class `systemd`. They also fail when systemd
  *   re-executes itself, and are then run again.
+ * - Such a script reports a unit that is still starting as stopped. If the unit turns out to be
+ *   running, `status` is run once more.
  */
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -63,6 +65,7 @@ class ScriptRun {
 
   async #follow(): Promise<Ended> {
     const { task } = this.#request.operation;
+    let wasRunning = false;
     for (;;) {
       const ended = await this.#lastScript.ended;
       if (ended.outcome.status !== "done" || (ended.missing ?? null) !== null) return ended;
@@ -72,9 +75,12 @@ class ScriptRun {
       const unit = await this.#onUnit(PROBE);
       const isKnown = says(unit, OCF_EXIT.ok) || says(unit, OCF_EXIT.notRunning);
       const mark = this.#readSocketMark();
-      if (mark === this.#socketMark || this.#isOver() || unit.lingeringGroup !== null) {
+      const mayHaveStarted = task === "monitor" && !wasRunning && says(unit, OCF_EXIT.ok);
+      const isOutdated = mayHaveStarted || mark !== this.#socketMark;
+      if (!isOutdated || this.#isOver() || unit.lingeringGroup !== null) {
         return task === "monitor" && !isKnown ? unit : ended;
       }
+      wasRunning = says(unit, OCF_EXIT.ok);
       this.#socketMark = mark;
       this.#lastScript = this.#run(this.#options.script, {});
     }
