@@ -69,6 +69,16 @@ describe("the survivors of a stopped unit", () => {
     expect(names(survivorsOf(unit("a.service", "failed", properties), processes))).toBe(want);
   });
 
+  test("include a daemon that never wrote its PID file, unless the unit stopped long ago", () => {
+    const processes = { inGroup: [child], isPopulated: true, withMainPid: null };
+    const found = (state: string, wasActive: boolean): string => {
+      const status = unit("a.service", state, "KillMode=process;Type=forking;PIDFile=/run/a.pid");
+      return names(survivorsOf(status, processes, wasActive));
+    };
+    expect([found("failed", false), found("inactive", true)]).toEqual(["child", "child"]);
+    expect(found("inactive", false)).toBe("");
+  });
+
   test("include a main process outside the group, but not a later process with its pid", () => {
     const status = unit("a.service", "failed", MAIN);
     const empty = { inGroup: [], isPopulated: false };
@@ -102,6 +112,8 @@ test("the scope leaves out automounts, and triggers that are resources", () => {
     "a.service": "member",
     "b.timer": "trigger",
   });
+  const ofResources = widenScope(scopeOf(web.id), byId(web), () => true);
+  expect([...ofResources.keys()]).toEqual(["web.service"]);
 });
 
 describe("the next step", () => {

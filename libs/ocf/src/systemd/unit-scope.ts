@@ -26,8 +26,8 @@ export function scopeOf(unit: string): UnitScope {
 }
 
 /**
- * Adds the direct neighbours of the units in `scope`. A trigger or triggered unit that is a
- * resource itself (`isResource`) is left to the cluster.
+ * Adds the direct neighbours of the units in `scope`. A member, trigger or triggered unit that is
+ * a resource itself (`isResource`) is left to the cluster.
  */
 export function widenScope(
   scope: UnitScope,
@@ -42,7 +42,7 @@ export function widenScope(
   const unmanaged = (unit: string): boolean => !isResource(unit);
   for (const [unit, status] of statuses) {
     if (scope.get(unit) === "upholder") continue;
-    add(status.members, "member");
+    add(status.members.filter(unmanaged), "member");
     add(status.triggeredBy.filter(isTrigger).filter(unmanaged), "trigger");
     if (isTrigger(status.id)) add(status.triggers.filter(unmanaged), "triggered");
     add(status.upheldBy, "upholder");

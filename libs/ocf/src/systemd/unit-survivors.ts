@@ -26,11 +26,18 @@ export interface UnitProcesses {
 /** systemd and the kernel take their timestamps at different moments and resolutions. */
 const START_SLACK_MS = 1_000;
 
-/** Describes each process that keeps a stopped unit from counting as stopped. */
-export function survivorsOf(status: UnitStatus, processes: UnitProcesses): readonly string[] {
+/**
+ * Describes each process that keeps a stopped unit from counting as stopped. `wasActive` is true if
+ * the current operation has seen the unit in another state.
+ */
+export function survivorsOf(
+  status: UnitStatus,
+  processes: UnitProcesses,
+  wasActive = false,
+): readonly string[] {
   const { inGroup, isPopulated, withMainPid } = processes;
   const main = isMain(withMainPid, status.main, inGroup) ? [withMainPid] : [];
-  if (!mustLeaveNothing(status)) return main.map(describe);
+  if (!mustLeaveNothing(status, wasActive)) return main.map(describe);
   const all = [...main, ...inGroup.filter(({ pid }) => pid !== main[0]?.pid)];
   return all.length === 0 && isPopulated ? ["a process that is exiting"] : all.map(describe);
 }
@@ -58,13 +65,16 @@ function isMain(
   return process.startedMs <= main.knownSinceMs + START_SLACK_MS;
 }
 
-function mustLeaveNothing(status: UnitStatus): boolean {
+function mustLeaveNothing(status: UnitStatus, wasActive: boolean): boolean {
   const { id, activeState, killMode, serviceType, pidFile, main } = status;
   // After a clean unmount systemd kills nothing, and a helper may serve other mounts
   if (["mount", "swap"].includes(unitTypeOf(id))) return activeState === "failed";
   if (killMode !== "process" && killMode !== "none") return true;
-  // If systemd does not know which process is the daemon, it may be any of them
-  return isFromInitScript(status) || (serviceType === "forking" && pidFile === "" && main === null);
+  if (isFromInitScript(status)) return true;
+  // If systemd does not know which process is the daemon, it may be any of them. A PID file rules
+  // that out only for a unit that stopped cleanly, and whose main process systemd has forgotten.
+  const isForgotten = pidFile !== "" && activeState !== "failed" && !wasActive;
+  return serviceType === "forking" && main === null && !isForgotten;
 }
 
 function describe({ pid, name, isBlocked }: LiveProcess): string {

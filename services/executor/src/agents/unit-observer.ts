@@ -32,6 +32,7 @@ const QUERIES_MAX = 5;
 export class UnitObserver {
   readonly #ports: ObserverPorts;
   readonly #mains = new Map<string, UnitStatus["main"]>();
+  readonly #seenActive = new Set<string>();
   #scope: UnitScope;
 
   constructor(unit: string, ports: ObserverPorts) {
@@ -62,9 +63,10 @@ export class UnitObserver {
       assert(reported !== undefined, "systemd has reported every unit in the scope");
       const status = { ...reported, main: reported.main ?? this.#mains.get(unit) ?? null };
       this.#mains.set(unit, status.main);
+      if (status.activity !== "stopped") this.#seenActive.add(unit);
       const survivors =
         status.activity === "stopped" && relation !== "upholder"
-          ? survivorsOf(status, await this.#ports.processes(status))
+          ? survivorsOf(status, await this.#ports.processes(status), this.#seenActive.has(unit))
           : [];
       units.push({ relation, status, survivors });
     }
