@@ -29,8 +29,8 @@ export interface DeviceProgress {
    */
   readonly asks: number | null;
   /**
-   * True if `list` failed or is known not to work, so `status` is used instead to check whether the device can fence the
-   * target.
+   * True if `list` failed or is known not to work, so `status` is used instead to check whether
+   * the device can fence the target.
    */
   readonly hasNoList: boolean;
   /** Number of commands sent. */
@@ -105,7 +105,7 @@ export function unconfirmedOutcome(
   return progress.refused ? "failed" : "unknown";
 }
 
-/** With `withAddress`, the text also says where the device is, for the person who must repair it. */
+/** With `withAddress`, the text also says where the device is, so that it can be repaired. */
 export function describeProgress(progress: DeviceProgress, withAddress: boolean): string {
   const address = withAddress ? addressOf(progress.device) : "";
   const name = address === "" ? progress.device.id : `${progress.device.id} at ${address}`;

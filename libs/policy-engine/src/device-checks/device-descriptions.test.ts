@@ -41,7 +41,7 @@ function cluster({ resources, constraints = "", level = 6, nodes = ["a", "b", "c
   return replica;
 }
 
-/** Returns a function that lets ten minutes pass, and answers node a's next request with `reply`. */
+/** Returns a function that lets ten minutes pass, and answers node a's request with `reply`. */
 function readerOf(replica) {
   const clock = { nowMs: 0 };
   const context = fakeTaskContext({ node: "a", replica, clock });
@@ -59,7 +59,7 @@ function readerOf(replica) {
 
 const effectOf = ({ cib }) => describeDevice(fenceDevices(cib.root)[0]).effect;
 
-test("metadata describes an unlisted agent from level 6 on, also after it became unreadable", () => {
+test("metadata describes an unlisted agent from level 6 on, also once it is unreadable", () => {
   const replica = cluster({ resources: device("d", "fence_own"), level: 5 });
   const read = readerOf(replica);
   const fabric = { outcome: "succeeded", declared: declared("status") };

@@ -145,6 +145,7 @@ export function judgeFenceTest(
     return { ...about, isProven: true, detail: `${power}, because ${node} is fenced` };
   }
   const unfenced = isolates ? "it was not unfenced, or " : "";
-  const wrong = `${power}, but ${node} is running: ${unfenced}the device controls a different machine`;
+  const cause = `${unfenced}the device controls a different machine`;
+  const wrong = `${power}, but ${node} is running: ${cause}`;
   return { ...about, isProven: false, detail: wrong };
 }

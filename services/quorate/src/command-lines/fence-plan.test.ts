@@ -36,7 +36,7 @@ async function run(line) {
   return { code, out };
 }
 
-test("shows levels, devices, plugs and gateways, and fails if a node cannot be fenced", async () => {
+test("shows levels, devices, plugs and gateways, and fails for a node without any", async () => {
   const { code, out } = await run("fence plan");
   expect(code).toBe(1);
   expect(`\n${out}`).toBe(`
