@@ -30,7 +30,10 @@ export function startChild(command: ChildCommand): Child {
     if (wrapped !== null) {
       forked = wrapped;
       const streams = await wrapped.streams;
-      if (streams !== null || isKilled) return follow(wrapped, streams);
+      if (streams !== null) return follow(wrapped, streams);
+      // The pid is known from the start, so a kill may come before the command has replaced Perl
+      const { signal } = await wrapped.exited;
+      if (isKilled || signal === "SIGKILL" || signal === "SIGTERM") return follow(wrapped, null);
     }
     const direct = startWithoutPerl(command);
     forked = direct;
