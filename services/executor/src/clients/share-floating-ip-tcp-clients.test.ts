@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
@@ -81,8 +81,12 @@ async function seconds(count: number): Promise<void> {
 
 async function expectKnown(text: string | null, node = "b"): Promise<void> {
   const known = (): string | null => {
-    const file = join(dir, node, ADDRESS);
-    return existsSync(file) ? readFileSync(file, "utf8") : null;
+    try {
+      return readFileSync(join(dir, node, ADDRESS), "utf8");
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
+      throw error;
+    }
   };
   for (const limit = Date.now() + LIMIT_MS; known() !== text && Date.now() < limit;) await turn();
   expect(known()).toBe(text);
