@@ -16,11 +16,8 @@ export function clusterFindings(replica: Replica): readonly Finding[] {
   if (!isFencingEnabled(replica.cib.root)) return [];
   const gaps = configurationGaps(replica);
   return [...replica.nodes.keys()].flatMap((node) => {
-    const text =
-      unfencedText(replica, node) ??
-      isolatedText(replica, node) ??
-      gaps.get(node) ??
-      unprovenText(replica, node);
+    if (isIsolated(replica, node)) return [isolationFinding(node)];
+    const text = unfencedText(replica, node) ?? gaps.get(node) ?? unprovenText(replica, node);
     return text === null ? [] : [{ kind: "fencing", node, resource: null, ...text }];
   });
 }
@@ -43,12 +40,11 @@ function configurationGaps(replica: Replica): ReadonlyMap<NodeName, Judgement> {
   return gaps;
 }
 
-function isolatedText(replica: Replica, node: NodeName): Judgement {
-  if (!isIsolated(replica, node)) return null;
+function isolationFinding(node: NodeName): Finding {
   const text =
     `${node} was cut off from its storage or network, and may still hold addresses and run ` +
     "processes. Reboot it, so that it can rejoin";
-  return { severity: "warning", text };
+  return { kind: "node-isolated", severity: "warning", node, resource: null, text };
 }
 
 type Judgement = Pick<Finding, "severity" | "text"> | null;

@@ -13,7 +13,7 @@ const LOST: ReadonlySet<NodeCondition | undefined> = new Set(["lost", "fencing",
  * Problems of these kinds are about the lost node itself, so the node's loss does not mask (hide)
  * them.
  */
-const OF_LOST_NODES: ReadonlySet<string> = new Set(["fencing", "old-store"]);
+const OF_LOST_NODES: ReadonlySet<string> = new Set(["fencing", "node-isolated", "old-store"]);
 
 /**
  * Returns a predicate that is true for a problem that is missing from `found` but may not be over.

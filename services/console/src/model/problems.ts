@@ -21,6 +21,7 @@ type Problem = NonNullable<ClusterStatus["problems"]>[number];
 const REMEDIES: Readonly<Record<string, readonly [advice: string, command: string]>> = {
   "no-failover": ["Show the cause and its fix", "quorate readiness"],
   fencing: ["Fix the fence device, then test it", "quorate fence rehearse"],
+  "node-isolated": ["On that node", "systemctl reboot"],
   bus: ["On that node", "systemctl restart quorate-nats-server"],
   "bus-config": ["On that node", "systemctl reload quorate-nats-server"],
   jetstream: ["Fix the disk. Then, on that node", "systemctl restart quorate-nats-server"],
