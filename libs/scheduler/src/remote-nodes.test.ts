@@ -507,3 +507,20 @@ test("reasons name the container and the connection", () => {
   );
   expect(excluded("r", "g")).toBe("g: a connection resource cannot run on a remote node");
 });
+
+test.each([
+  { nodes: "n1 n2!", allowed: false, isFenced: false },
+  { nodes: "n1 n2!", allowed: true, isFenced: true },
+  { nodes: "n1", allowed: false, isFenced: true },
+])("without quorum, $nodes, fence-remote-without-quorum=$allowed: fenced is $isFenced", (given) => {
+  const { fencing } = schedule(
+    load({
+      nodes: given.nodes,
+      resources: "r:remote@n1! a@r",
+      options: `no-quorum-policy=freeze fence-remote-without-quorum=${given.allowed}`,
+      noQuorum: true,
+    }),
+    NOW_MS,
+  );
+  expect(fencing.some(({ node }) => node === "r")).toBe(given.isFenced);
+});

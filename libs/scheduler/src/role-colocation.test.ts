@@ -19,9 +19,9 @@ const NODES = [
 /**
  * Builds a CIB with the promotable clones `c` (of `p`) and `d` (of `q`) and the given constraints.
  */
-function clones(constraints: string): Cib {
+function clones(constraints: string, promotedMax: number): Cib {
   const clone = (id: string, primitive: string): string =>
-    `<clone id="${id}"><meta_attributes id="${id}-meta"><nvpair id="${id}-promotable" name="promotable" value="true"/></meta_attributes><primitive id="${primitive}" class="ocf" provider="test" type="Dummy"/></clone>`;
+    `<clone id="${id}"><meta_attributes id="${id}-meta"><nvpair id="${id}-promotable" name="promotable" value="true"/><nvpair id="${id}-max" name="promoted-max" value="${id === "c" ? promotedMax : 1}"/></meta_attributes><primitive id="${primitive}" class="ocf" provider="test" type="Dummy"/></clone>`;
   const states = NODES.map(([node, ofP, ofQ]) => {
     const history = ["p", "q"].map((id) => {
       const [task, rc] = id === "q" && node === "n3" ? ["monitor", 7] : ["start", 0];
@@ -29,7 +29,7 @@ function clones(constraints: string): Cib {
         rc-code="${rc}" op-status="0" transition-key="1:1:${rc}:x" op-digest="${operationDigest({}, { recurringTimeoutMs: null })}"/></lrm_resource>`;
     });
     return `<node_state id="${node}" uname="${node}" in_ccm="true" crmd="online" join="member" expected="member"><transient_attributes id="${node}"><instance_attributes id="t-${node}">
-      <nvpair id="p-${node}" name="master-p" value="${ofP}"/><nvpair id="q-${node}" name="master-q" value="${ofQ}"/></instance_attributes></transient_attributes>
+      <nvpair id="h-${node}" name="hall" value="${node === "n1" ? "south" : "north"}"/><nvpair id="p-${node}" name="master-p" value="${ofP}"/><nvpair id="q-${node}" name="master-q" value="${ofQ}"/></instance_attributes></transient_attributes>
       <lrm id="${node}"><lrm_resources>${history.join("")}</lrm_resources></lrm></node_state>`;
   });
   const parsed =
@@ -44,8 +44,8 @@ function clones(constraints: string): Cib {
 /**
  * Returns the nodes of `p` after the transition. `n1* n3` means promoted on n1 and running on n3.
  */
-function placesOfP(constraints: string): string {
-  const cib = clones(constraints);
+function placesOfP(constraints: string, promotedMax = 1): string {
+  const cib = clones(constraints, promotedMax);
   const { after } = simulateGraph(cib, schedule(cib, NOW_MS), NOW_MS);
   const instances = readState(after, NOW_MS).resources.filter(
     (resource) => resource.configId === "p" && resource.runningOn.length > 0,
@@ -106,4 +106,14 @@ describe("resource-discovery=exclusive", () => {
       want: "",
     },
   ])("$name", ({ location, want }) => expect(placesOfP(location)).toBe(want));
+});
+
+// Since Pacemaker 3.0.2. Earlier versions promote only on the node of the primary.
+test.each([
+  { score: "INFINITY", want: "n1 n2* n3*" },
+  { score: "-INFINITY", want: "n1* n2 n3" },
+])("promoted with promoted by a node attribute, $score: $want", ({ score, want }) => {
+  const colocation = `<rsc_colocation id="co" rsc="c" rsc-role="Promoted" with-rsc="d"
+    with-rsc-role="Promoted" score="${score}" node-attribute="hall"/>`;
+  expect(placesOfP(colocation, 2)).toBe(want);
 });

@@ -54,6 +54,7 @@ export const CLUSTER = {
   "enable-acl": { kind: "boolean", defaultValue: false },
   "enable-startup-probes": { kind: "boolean", defaultValue: true },
   "fence-reaction": { kind: ["stop", "panic"], defaultValue: "stop" },
+  "fence-remote-without-quorum": { kind: "boolean", defaultValue: false },
   "have-watchdog": { kind: "boolean", defaultValue: false },
   "join-finalization-timeout": { kind: "time", defaultValue: 1_800_000 },
   "join-integration-timeout": { kind: "time", defaultValue: 180_000 },
@@ -106,8 +107,11 @@ export const CLUSTER = {
 
 export type ClusterOptionName = keyof typeof CLUSTER;
 
-/** Maps options that Pacemaker 3 renamed to their new names. If both are set, the new name wins. */
-export const NEWER_NAMES: ReadonlyMap<ClusterOptionName, string> = new Map([
+/**
+ * The options that Pacemaker 3 renamed, each with its new name. If an option is set under several
+ * names, the one that comes last here wins.
+ */
+export const NEWER_NAMES: readonly (readonly [name: ClusterOptionName, newer: string])[] = [
   ["fence-reaction", "fencing-reaction"],
   ["stonith-action", "fencing-action"],
   ["stonith-enabled", "fencing-enabled"],
@@ -115,13 +119,14 @@ export const NEWER_NAMES: ReadonlyMap<ClusterOptionName, string> = new Map([
   ["stonith-timeout", "fencing-timeout"],
   ["stonith-watchdog-timeout", "fencing-watchdog-timeout"],
   ["stop-orphan-actions", "stop-removed-actions"],
+  ["stop-orphan-actions", "cancel-removed-actions"],
   ["stop-orphan-resources", "stop-removed-resources"],
-]);
+];
 
 /** The cluster options under both their old and new names. */
 export const CLUSTER_OPTIONS: OptionTable = {
   ...CLUSTER,
-  ...Object.fromEntries([...NEWER_NAMES].map(([name, newer]) => [newer, CLUSTER[name]])),
+  ...Object.fromEntries(NEWER_NAMES.map(([name, newer]) => [newer, CLUSTER[name]])),
 };
 
 export const META = {

@@ -50,9 +50,10 @@ export type OperationValue<N extends OperationOptionName> = MeaningOf<(typeof OP
  * older name.
  */
 export function clusterValue<N extends ClusterOptionName>(cib: Cib, name: N): ClusterValue<N> {
-  const newer = NEWER_NAMES.get(name);
-  const written = newer === undefined ? null : clusterOption(cib, newer);
-  return readClusterOption(name, written ?? clusterOption(cib, name));
+  let written = clusterOption(cib, name);
+  for (const [older, newer] of NEWER_NAMES)
+    if (older === name) written = clusterOption(cib, newer) ?? written;
+  return readClusterOption(name, written);
 }
 
 /** Parses the text of a cluster option. Times are in milliseconds. */

@@ -98,29 +98,27 @@ function compareWithGroup(
 
 /**
  * Applies a colocation whose primary is a specific role of another clone. The colocation is
- * satisfied if that clone has an instance in that role on the dependent's node.
+ * satisfied if that clone has an instance in that role on the dependent's node, or on a node with
+ * the same value of the colocation's node attribute.
  */
 function compareWithRole(dependent: Resource, clone: Resource, colocation: Colocation): void {
-  const { score, primaryRole } = colocation;
+  const { score, primaryRole, attribute } = colocation;
   const [place] = assignedNodes(dependent);
   if (place === undefined) return;
+  const isByNode = attribute === "#uname" || attribute === "#id";
+  const wanted = colocationValue(dependent, place, attribute);
   const there = clone.children.some(
-    (instance) => instance.nextRole === primaryRole && assignedNodes(instance).includes(place),
+    (instance) =>
+      instance.nextRole === primaryRole &&
+      assignedNodes(instance).some((node) =>
+        isByNode ? node === place : colocationValue(instance, node, attribute) === wanted,
+      ),
   );
-  if (there)
-    adjust(
-      dependent,
-      colocation,
-      score,
-      `${clone.id} is ${primaryRole.toLowerCase()} on that node`,
-    );
+  const where = isByNode ? "that node" : `a node with the same ${attribute}`;
+  const role = `${primaryRole.toLowerCase()} on ${where}`;
+  if (there) adjust(dependent, colocation, score, `${clone.id} is ${role}`);
   else if (score >= INFINITY)
-    adjust(
-      dependent,
-      colocation,
-      -INFINITY,
-      `${clone.id} is not ${primaryRole.toLowerCase()} on that node`,
-    );
+    adjust(dependent, colocation, -INFINITY, `${clone.id} is not ${role}`);
 }
 
 /**

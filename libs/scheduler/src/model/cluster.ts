@@ -149,7 +149,13 @@ export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] =
     );
   }
   if (!cluster.options.fencingEnabled || !cluster.haveFenceDevice) return false;
-  return cluster.haveQuorum || cluster.options.noQuorumPolicy === "ignore" || node.online;
+  if (cluster.haveQuorum || cluster.options.noQuorumPolicy === "ignore") return true;
+  return node.online && (cluster.options.fenceRemoteWithoutQuorum || !mayHaveMoved(cluster, node));
+}
+
+/** True for a remote node whose connection may have been recovered in another partition. */
+function mayHaveMoved({ nodeByIndex }: Cluster, { connection }: Node): boolean {
+  return connection?.scores.listed().some((index) => nodeByIndex[index]?.online === false) === true;
 }
 
 /**

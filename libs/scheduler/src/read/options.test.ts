@@ -66,3 +66,8 @@ test("accepts Pacemaker 3 option names, which override the older names", () => {
     "off",
   ]);
 });
+
+test("cancel-removed-actions overrides stop-orphan-actions", () => {
+  const options = read({ "cancel-removed-actions": "false", "stop-orphan-actions": "true" });
+  expect(options.stopOrphanActions).toBe(false);
+});

@@ -24,6 +24,7 @@ export interface Options {
   readonly concurrentFencing: boolean;
   readonly fencingEnabled: boolean;
   readonly startupFencing: boolean;
+  readonly fenceRemoteWithoutQuorum: boolean;
   /** `node-pending-timeout`; 0 means that a joining node is never fenced for taking too long. */
   readonly nodePendingTimeoutMs: number;
   readonly haveWatchdog: boolean;
@@ -96,6 +97,7 @@ export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: 
     concurrentFencing: read("concurrent-fencing"),
     fencingEnabled,
     startupFencing: read("startup-fencing"),
+    fenceRemoteWithoutQuorum: read("fence-remote-without-quorum"),
     nodePendingTimeoutMs: wholeSeconds(read("node-pending-timeout")),
     haveWatchdog: read("have-watchdog"),
     fencingAction: read("stonith-action") === "reboot" ? "reboot" : "off",

@@ -13,6 +13,7 @@ export const CLUSTER_DESCRIPTIONS: Descriptions = {
   "dc-version": "The software version of the DC",
   "enable-acl": "Apply the CIB's access control lists to users who are not administrators",
   "enable-startup-probes": "Check on each node whether a resource already runs before starting it",
+  "fence-remote-without-quorum": "In a simulation: fence remote nodes even without quorum",
   "have-watchdog": "Whether the nodes have a watchdog",
   "last-lrm-refresh": "When operation history was last cleaned up, in seconds since 1970",
   "maintenance-mode": "Leave all resources as they are: start, stop and monitor nothing",

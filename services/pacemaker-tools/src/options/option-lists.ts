@@ -59,7 +59,7 @@ const GENERATED: readonly string[] = [
 
 function clusterOption(name: string, option: Option): DescribedParameter {
   const instead = OPTIONS_WITHOUT_EFFECT.get(name);
-  const [older] = [...NEWER_NAMES].find(([, newer]) => newer === name) ?? [];
+  const [older] = NEWER_NAMES.find(([, newer]) => newer === name) ?? [];
   const own = { name, ...contentOf(option), isGenerated: GENERATED.includes(name) };
   if (instead !== undefined) {
     const about = `Accepted, but has no effect in Quorate${instead === "" ? "" : `: ${instead}`}`;
