@@ -5,7 +5,7 @@
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { Message } from "@quorate/raft";
-import type { Command } from "@quorate/replica";
+import type { Command, Replica } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
 import { removalNoticeFor } from "../consensus/recovered-state.ts";
 import type { Hello } from "../io/store-identity.ts";
@@ -13,6 +13,7 @@ import { RecentContacts } from "../liveness/fence-confirmation-guard.ts";
 import { isCaughtUpMember, twoNodePeer } from "../state-queries/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { DistrustedDevices } from "./distrusted-devices.ts";
+import { LogEnd } from "./log-end.ts";
 import { PeerVote } from "./peer-vote.ts";
 import { SoleVoterStart } from "./sole-voter-start.ts";
 import { Takeover } from "./takeover.ts";
@@ -22,6 +23,7 @@ export class TwoNodeMode {
   readonly takeover: Takeover;
   readonly #context: TwoNodeContext;
   readonly #distrusted: DistrustedDevices;
+  readonly #logEnd: LogEnd;
   readonly #vote: PeerVote;
   readonly #start: SoleVoterStart;
   readonly #rivals = new RecentContacts();
@@ -33,6 +35,7 @@ export class TwoNodeMode {
     this.#context = context;
     this.#distrusted = new DistrustedDevices(context);
     this.takeover = new Takeover(context, this.#distrusted);
+    this.#logEnd = new LogEnd(context);
     this.#vote = new PeerVote(context);
     this.#start = new SoleVoterStart(context);
   }
@@ -56,15 +59,21 @@ export class TwoNodeMode {
   }
 
   /**
-   * True if `no-quorum-policy` does not apply. The peer starts nothing before it has fenced this
-   * node, and this node is about to do the same. A sole voter lacks quorum only until its
-   * membership service has the new member list.
+   * True if `no-quorum-policy` does not apply. The peer can commit nothing without this node, so it
+   * starts none of this node's resources before it has fenced this node. A sole voter lacks quorum
+   * only until its membership service has the new member list.
    */
   get keepsResources(): boolean {
-    return (
-      this.#peer !== null &&
-      (this.#isSoleVoter || (this.otherVoter !== null && this.takeover.canFence(this.#peer)))
-    );
+    return this.#peer !== null && (this.#isSoleVoter || this.#holdsEveryEntry);
+  }
+
+  /** The state after the whole log if this node may restart resources in place, otherwise null. */
+  stateForRestarts(): Replica | null {
+    return this.#holdsEveryEntry ? this.#logEnd.state : null;
+  }
+
+  get #holdsEveryEntry(): boolean {
+    return this.otherVoter !== null && this.takeover.isEligible();
   }
 
   status(): TwoNodeStatus | null {
@@ -95,6 +104,7 @@ export class TwoNodeMode {
     const { config, replica, store, out } = this.#context;
     const wasActive = this.#peer !== null;
     this.#isReplayed = true;
+    if (this.#context.observations.raft.leader !== null) this.#logEnd.forget();
     this.#peer = twoNodePeer(replica, { ...config, members: membersOf(store.identity) ?? {} });
     const isPair = this.#peer !== null;
     if (isPair !== wasActive) out.raft({ kind: "pair", isPair });
