@@ -386,6 +386,7 @@ test("each call is allowed for the expected roles", () => {
     PreflightService Preflight: administrator node
     RecoveryService PlanRecovery: -
     RecoveryService Recover: -
+    AlarmService PollAlarms: -
     WatchdogService MayLive: -
     MembershipService Watch: -
     MembershipService ReportProgress: -

@@ -99,3 +99,5 @@ export { DISK_STALL_MS, DiskWait } from "./disk-stall-tracker.ts";
 export { SECRET_MASK, isSecretName, maskValue, parameterSecrets } from "./secrets.ts";
 export type { MaskedValue, ValueContext } from "./secrets.ts";
 export { CONSOLES_DOCUMENT, isConsoleUrl, parseConsoleUrls } from "./console-urls.ts";
+export { CANNOT_COMMIT, STABLE_UPTIME_MS } from "./alarm-status.ts";
+export type { AlarmStatus, DirectAlarm } from "./alarm-status.ts";

@@ -1,4 +1,7 @@
-/** Tracks whether this notifier is active. Only the notifier on the DC's node delivers events. */
+/**
+ * Tracks whether this notifier is active. Only one notifier delivers committed events: that on the
+ * DC's node, or its substitute.
+ */
 import {
   type Log,
   type MonotonicMs,
@@ -11,7 +14,7 @@ import {
 export interface ActivePorts {
   readonly timers: Timers;
   readonly log: Log;
-  /** Queries the local policy-engine for the current DC, which is null if none is known. */
+  /** Queries which node delivers: the DC or its substitute, or null if no DC is known. */
   readonly dc: (onAnswer: (failure: unknown, dc: NodeName | null) => void) => void;
   /** Queries whether a node is online. Answers false if the query fails. */
   readonly isOnline: (node: NodeName, onAnswer: (isOnline: boolean) => void) => void;
@@ -92,7 +95,7 @@ export class ActiveWatch {
     this.#isStandby = dc !== null && dc !== this.#node;
     this.#previousDc = dc ?? previousDc;
     const set = (): void =>
-      this.#set(dc === this.#node, dc === null ? "no DC is known" : `the DC is ${dc}`);
+      this.#set(dc === this.#node, dc === null ? "no DC is known" : `${dc} delivers`);
     if (dc !== this.#node || previousDc === null || previousDc === this.#node) return set();
     const { isOnline, timers } = this.#ports;
     isOnline(previousDc, (online) => (online ? void timers.after(HAND_OVER_MS, set) : set()));

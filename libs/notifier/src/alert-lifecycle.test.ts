@@ -36,7 +36,8 @@ test("treats a failover as one alert, from the loss of the node until it rejoins
     "web/fencing.failed/node2 over",
     "web/resource.failed//ip over",
     "-",
-    "web/node.lost/node2 over, web/fencing.failed/node2 over",
+    "web/node.lost/node2 over, web/fencing.failed/node2 over, " +
+      "web/cluster.problem/node2//cannot-commit over",
   ]);
 });
 
@@ -87,7 +88,7 @@ test.each<{ name: string; given: Given; want: string }>([
 test.each<{ given: Given; want: string[] }>([
   { given: { type: "fencing.started" }, want: ["error"] },
   { given: { type: "fencing.failed" }, want: ["critical"] },
-  { given: { type: "node.joined" }, want: ["error", "critical"] },
+  { given: { type: "node.joined" }, want: ["error", "critical", "critical"] },
   { given: { type: "resource.failed", severity: "warning" }, want: ["error"] },
   { given: { type: "cluster.problem", severity: "critical" }, want: ["critical"] },
   { given: { type: "cluster.problem-ended" }, want: ["warning", "critical"] },
@@ -117,7 +118,10 @@ test("sends a resolving event to recipients of the events that opened or updated
   expect(endedBy(event({ type: "node.lost" }))).toEqual([]);
   const joined = event({ type: "node.joined", node: "a" });
   const route = { name: "pager", match: ["fencing.*"], severityMin: "error" } as const;
+  const fenced = event({ type: "fencing.succeeded" });
   expect(wants(route, joined)).toBe(false);
   expect(wants({ ...route, wantsEnds: true }, joined)).toBe(true);
-  expect(wants({ ...route, wantsEnds: true, match: ["resource.*"] }, joined)).toBe(false);
+  expect(wants({ ...route, wantsEnds: true, match: ["resource.*"] }, fenced)).toBe(false);
+  // Any recipient may have a direct alarm open, such as one about a resource
+  expect(wants({ ...route, wantsEnds: true, match: ["resource.*"] }, joined)).toBe(true);
 });

@@ -3,6 +3,7 @@
  * PagerDuty and Alertmanager.
  */
 import {
+  CANNOT_COMMIT,
   type ClusterEvent,
   EVENT_CATALOGUE,
   type EventSeverity,
@@ -50,6 +51,16 @@ const RESOLVES: ReadonlyMap<string, readonly string[]> = new Map([
   ["notifier.delivery-recovered", ["notifier.delivery-failing"]],
 ]);
 
+/**
+ * The committed events that close a node's direct alarms, in case the node has rebooted or is gone
+ * and cannot close them itself.
+ */
+const CLOSES_DIRECT: ReadonlySet<string> = new Set([
+  "node.joined",
+  "node.removed",
+  "quorum.restored",
+]);
+
 /** The severities that a custom alert, raised by a script, can have. */
 const ALARM_SEVERITIES: readonly EventSeverity[] = ["warning", "error", "critical"];
 
@@ -86,6 +97,28 @@ const KEY_LENGTH_MAX = 250;
  * event of the same type with severity `info`.
  */
 export function alertUpdatesOf(event: ClusterEvent, cluster: string): readonly AlertUpdate[] {
+  const { type, node, data } = event;
+  const seenBy = event.index === 0 ? data["seenBy"] : undefined;
+  if (seenBy !== undefined) return [directAlert(cluster, seenBy, type === "cluster.problem-ended")];
+  const closed = closesDirectAlarms(event) ? [directAlert(cluster, node ?? "", true)] : [];
+  return [...committedUpdates(event, cluster), ...closed];
+}
+
+export function closesDirectAlarms({ type }: ClusterEvent): boolean {
+  return CLOSES_DIRECT.has(type);
+}
+
+/**
+ * All direct alarms of a node are one alert, under the name of that node. An alert under the name
+ * of a peer would stay open, because the cluster may never have lost that peer.
+ */
+function directAlert(cluster: string, node: string, isOver: boolean): AlertUpdate {
+  const name = "cluster.problem";
+  const key = [cluster, name, node, "", CANNOT_COMMIT].join("/").slice(0, KEY_LENGTH_MAX);
+  return { key, name, severity: "critical", node, resource: null, isOver };
+}
+
+function committedUpdates(event: ClusterEvent, cluster: string): readonly AlertUpdate[] {
   const { type, severity, data } = event;
   if (isNoAlert(event)) return [];
   const isOver = RESOLVES.has(type) || (usualSeverity(type) === null && severity === "info");

@@ -16,6 +16,7 @@ import {
 import type { Alarm } from "./delivery-problem-events.ts";
 import type { DeliveryCore, DeliveryEffect, DeliveryInput } from "./delivery-core.ts";
 import type { Position } from "./outbox-position.ts";
+import { withRemedy } from "./remedy.ts";
 import type { Delivery, DeliveryOutcome } from "./sink.ts";
 
 /** Calls to the local policy-engine. Each `onDone` is called once, within a time limit. */
@@ -147,7 +148,8 @@ export class DeliveryLoop {
     const startedMs = timers.nowMs();
     const id = eventId(event);
     this.#inProgress += 1;
-    const delivery = { event, id, after, ...(next === undefined ? {} : { next }) };
+    const later = next === undefined ? {} : { next: next.map(withRemedy) };
+    const delivery = { event: withRemedy(event), id, after, ...later };
     deliver(recipient, delivery, (outcome) => {
       const tookMs = Math.round(timers.nowMs() - startedMs);
       const fields = { sink: recipient, event: id, type: event.type.slice(0, TYPE_SHOWN_MAX) };

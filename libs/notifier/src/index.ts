@@ -41,3 +41,6 @@ export { DeliveryLoop } from "./delivery-loop.ts";
 export type { DeliveryPorts, OutboxPort } from "./delivery-loop.ts";
 export { matchesQuery } from "./event-query.ts";
 export type { EventQuery } from "./event-query.ts";
+export { AlarmPoller } from "./direct/alarm-poller.ts";
+export { AlarmSender } from "./direct/alarm-sender.ts";
+export { adviceFor } from "./troubleshooting-advice.ts";

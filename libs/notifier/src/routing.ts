@@ -1,7 +1,7 @@
 /** Decides which events each recipient gets. */
 import { type ClusterEvent, EVENT_SEVERITIES, type EventSeverity } from "@quorate/core";
 import type { HoldRules } from "./hold-rules.ts";
-import { endedBy } from "./alert-lifecycle.ts";
+import { closesDirectAlarms, endedBy } from "./alert-lifecycle.ts";
 
 export interface Route {
   /** The recipient's name, which is also the name of its cursor. */
@@ -65,7 +65,8 @@ export function wants(route: Route, event: ClusterEvent): boolean {
   if (UNQUEUED.has(event.type)) return false;
   if (isAddressed(event)) return isMeant(route, event);
   if (hasMissed(route, event) || isAsked(route, event)) return true;
-  return route.wantsEnds === true && endedBy(event).some((begun) => isAsked(route, begun));
+  if (route.wantsEnds !== true) return false;
+  return closesDirectAlarms(event) || endedBy(event).some((begun) => isAsked(route, begun));
 }
 
 /**
@@ -73,7 +74,7 @@ export function wants(route: Route, event: ClusterEvent): boolean {
  * held back for a summary, because the alert would then stay open forever.
  */
 export function isEndFor({ wantsEnds }: Route, event: ClusterEvent): boolean {
-  return wantsEnds === true && endedBy(event).length > 0;
+  return wantsEnds === true && (closesDirectAlarms(event) || endedBy(event).length > 0);
 }
 
 export function isAddressed({ type }: ClusterEvent): boolean {

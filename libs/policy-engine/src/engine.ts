@@ -97,6 +97,8 @@ export class Engine {
    */
   readonly leases: LeaseQuorum;
   readonly hibernation: Hibernation;
+  /** The last result of each resource on this node, including recurring monitors. */
+  readonly lastResults: Map<string, OperationResult> = new Map();
   /**
    * The configuration. The engine's components share this object, so that they see the changes that
    * the `list` method makes.
@@ -437,6 +439,7 @@ export class Engine {
 
   #noteOwn(result: OperationResult): void {
     const { resource, intervalMs } = result.operation;
+    if (result.status !== "cancelled") this.lastResults.set(resource, result);
     if (intervalMs === 0 && result.status !== "cancelled") this.#ownResults.set(resource, result);
   }
 

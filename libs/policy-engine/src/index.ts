@@ -178,3 +178,4 @@ export type { ReadinessInput, Votes } from "./explain/readiness.ts";
 export { namesText } from "./explain/readiness-report.ts";
 export type { NodeReadiness, Obstacle, Readiness, Verdict } from "./explain/readiness-report.ts";
 export { Hibernation } from "./consensus/hibernation.ts";
+export { alarmPorts } from "./alarm-ports.ts";

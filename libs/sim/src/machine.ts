@@ -1,7 +1,13 @@
 /** The interface of a simulated node that its services, its clients and the checkers use. */
 import type { BootId, ClusterEvent, Log, NodeName, SessionId, Time } from "@quorate/core";
 import type { Position } from "@quorate/notifier";
-import type { Answer, Engine, PolicyLoop, RequestCommand } from "@quorate/policy-engine";
+import type {
+  Answer,
+  BackgroundTasks,
+  Engine,
+  PolicyLoop,
+  RequestCommand,
+} from "@quorate/policy-engine";
 import type { Agents } from "./daemons/agents.ts";
 import type { Process } from "./daemons/process.ts";
 import type { NodeDisk } from "./world/disk.ts";
@@ -60,6 +66,7 @@ export interface EngineCalls {
   readonly process: Process;
   readonly engine: Engine | null;
   readonly loop: PolicyLoop | null;
+  readonly tasks: BackgroundTasks | null;
   /**
    * Submits a client's request. `onAnswer` is never called if the policy-engine exits before the
    * outcome is known.

@@ -1,7 +1,6 @@
 /** Runs the delivery loop (@quorate/notifier) with real sinks and a real outbox. */
-import { type ClusterEvent, type WallMs, reasonOf } from "@quorate/core";
+import type { ClusterEvent, WallMs } from "@quorate/core";
 import {
-  type Delivery,
   type DeliveryCore,
   type DeliveryInput,
   DeliveryLoop,
@@ -11,6 +10,7 @@ import {
 } from "@quorate/notifier";
 import { type Clock, type Logger, crash, settle, systemTimers } from "@quorate/runtime";
 import type { OutboxClient } from "./cluster/outbox-client.ts";
+import { deliverTo } from "./recipients/deliver-to.ts";
 import type { Recipient } from "./recipients/recipient.ts";
 
 export interface DeliveryHostOptions {
@@ -42,7 +42,7 @@ export class DeliveryHost {
       log,
       outbox: portOf(outbox, node),
       deliver: (recipient, delivery, onOutcome) =>
-        void this.#deliver(recipient, delivery).then(onOutcome),
+        void deliverTo(this.#sinks.get(recipient), delivery).then(onOutcome),
       recheckActive,
       onTried: (recipient, event, outcome) => this.#onTried(recipient, event, outcome),
       onCrash: crash,
@@ -80,16 +80,6 @@ export class DeliveryHost {
   /** Resolves when no delivery or commit is in progress, or after `withinMs`. */
   settle(withinMs: number): Promise<void> {
     return settle(() => this.#loop.isBusy, withinMs);
-  }
-
-  async #deliver(recipient: string, delivery: Delivery): Promise<DeliveryOutcome> {
-    const sink = this.#sinks.get(recipient);
-    if (sink === undefined) return { kind: "misconfigured", reason: "no such sink" };
-    try {
-      return await sink.deliver(delivery);
-    } catch (error) {
-      return { kind: "failed", reason: reasonOf(error) };
-    }
   }
 }
 

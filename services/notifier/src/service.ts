@@ -1,6 +1,6 @@
 /**
  * The notifier service. Connects the core in `@quorate/notifier` to the policy-engine's outbox and
- * to the sinks. Every node runs a notifier, but only the notifier on the DC's node delivers events.
+ * to the sinks. One node delivers the committed events, and every node sends its direct alarms.
  */
 import { mkdir } from "node:fs/promises";
 import { DELIVERY_DEFAULTS, type EventSink, createDeliveryCore } from "@quorate/notifier";
@@ -26,6 +26,7 @@ import { ActiveRole } from "./cluster/run-only-on-dc.ts";
 import { watchActive } from "./cluster/active-notifier-watch.ts";
 import { agentEnvironment } from "./programs/agent-environment.ts";
 import { createClusterClient } from "./cluster/cluster-client.ts";
+import { DirectAlarms } from "./direct-alarms.ts";
 import { DeliveryHost } from "./run-delivery-loop.ts";
 import { watchDepartedServers } from "./bus/remove-departed-servers.ts";
 import { JETSTREAM_SINK, createJetStreamSink } from "./bus/jetstream-sink.ts";
@@ -165,8 +166,18 @@ async function startNotifier({
   let activation = Promise.resolve();
   const onChange = async (isActive: boolean): Promise<void> =>
     isActive ? (activation = active.begin()) : active.end();
-  const watch = watchActive({ outbox, node, log, clock, onChange });
+  const direct = new DirectAlarms({
+    node,
+    cluster: clusterClient,
+    registry,
+    clock,
+    log,
+    onSubstitute: () => watch.onElection(),
+  });
+  const substitute = (): string | null => direct.substitute;
+  const watch = watchActive({ outbox, node, substitute, log, clock, onChange });
   intake.push(
+    () => direct.stop(),
     () => watch.close(),
     // Let a pending activation finish, or it would open streams after `pause` has closed them
     async () => void (await Promise.allSettled([activation])),

@@ -1,6 +1,7 @@
 /** The periodic tasks that run beside the policy loop and write to the log as its clients. */
 import type { Finding } from "@quorate/core";
 import { AgentReader } from "./agent-reader.ts";
+import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
@@ -12,6 +13,7 @@ import type { TaskContext } from "./task-context.ts";
 export interface BackgroundPorts {
   /** Returns this node's current findings, such as a full disk. */
   readonly findOwnProblems: () => readonly Finding[];
+  readonly alarms: AlarmPorts;
   readonly deviceChecks: DeviceCheckPorts;
   readonly networkFile: NetworkFilePorts;
   /** If absent, the readiness is never evaluated. */
@@ -22,6 +24,7 @@ const TICK_MS = 1_000;
 const NETWORK_TICK_MS = 250;
 
 export class BackgroundTasks {
+  readonly alarms: AlarmWatch;
   readonly attributes: AttributeWriter;
   readonly problems: ProblemReporter;
   readonly readiness: ReadinessWatch;
@@ -29,15 +32,17 @@ export class BackgroundTasks {
 
   constructor(context: TaskContext, ports: BackgroundPorts) {
     const { timers } = context;
+    this.alarms = new AlarmWatch(context, ports.alarms);
     this.attributes = new AttributeWriter(context);
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
     this.problems = new ProblemReporter(
       context,
       this.attributes,
-      ports.findOwnProblems,
+      () => [...ports.findOwnProblems(), ...this.alarms.findings],
       () => this.readiness.findings,
     );
     const tasks = [
+      this.alarms,
       this.readiness,
       this.problems,
       new NearMissReporter(context),

@@ -26,7 +26,16 @@ interface Owed {
   isRefused: boolean;
 }
 
+export interface Arrival {
+  /** The simulation's time. */
+  readonly atMs: number;
+  readonly sink: string;
+  readonly event: ClusterEvent;
+}
+
 export class Recipients {
+  /** The events that have arrived, committed or direct, including duplicates. */
+  readonly received: Arrival[] = [];
   readonly #prng: Prng;
   /** Committed events that have not been delivered yet, by sink and id. */
   readonly #owed = new Map<string, Owed>();
@@ -40,6 +49,11 @@ export class Recipients {
 
   constructor(prng: Prng) {
     this.#prng = prng;
+  }
+
+  /** The events that have arrived and ask an administrator to act. */
+  get alarms(): readonly Arrival[] {
+    return this.received.filter(({ event }) => event.data["remedy"] !== undefined);
   }
 
   /** Records that the event is in the log. */
@@ -59,11 +73,21 @@ export class Recipients {
    * Simulates a delivery, and returns the outcome that the notifier sees. While the recipients have
    * a fault, one delivery in four still succeeds.
    */
-  deliver(sink: string, event: ClusterEvent): DeliveryOutcome {
+  deliver(sink: string, event: ClusterEvent, atMs = 0): DeliveryOutcome {
     const hasFault = this.fault !== "none" && this.#prng.below(4) > 0;
     if (hasFault && this.fault === "picky") return this.#refused(sink, event);
-    if (!hasFault || this.fault === "mute") this.#arrived(sink, event);
+    if (!hasFault || this.fault === "mute") {
+      this.received.push({ atMs, sink, event });
+      this.#arrived(sink, event);
+    }
     return hasFault ? { kind: "failed", reason: "no answer" } : { kind: "delivered" };
+  }
+
+  /** Simulates the delivery of a direct alarm, to which invariant 6 does not apply. */
+  deliverDirect(sink: string, event: ClusterEvent, atMs: number): DeliveryOutcome {
+    if (this.fault === "picky") return { kind: "refused", reason: "not taken" };
+    if (this.fault !== "away") this.received.push({ atMs, sink, event });
+    return this.fault === "none" ? { kind: "delivered" } : { kind: "failed", reason: "no answer" };
   }
 
   #refused(sink: string, event: ClusterEvent): DeliveryOutcome {

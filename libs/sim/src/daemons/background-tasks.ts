@@ -8,6 +8,7 @@ import {
   type NetworkFilePorts,
   type PolicyLoop,
   ProxyHeartbeats,
+  alarmPorts,
   unanswered,
 } from "@quorate/policy-engine";
 import type { Machine } from "../machine.ts";
@@ -44,6 +45,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
     },
     {
       findOwnProblems: () => world.ownProblems.get(node.name) ?? [],
+      alarms: alarmPorts(loop, timers),
       deviceChecks: {
         intervalMs: DEVICE_CHECK_INTERVAL_MS,
         newId,

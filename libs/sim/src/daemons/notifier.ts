@@ -1,11 +1,13 @@
 /**
- * Runs the notifier loop with simulated recipients. Only the notifier on the DC's node delivers
- * events, which it reads from the outbox of the local policy-engine.
+ * Runs the notifier with simulated recipients. One node delivers the committed events, which it
+ * reads from the outbox of its policy-engine. Every node sends its own direct alarms.
  */
-import { type ClusterEvent, QuorateError } from "@quorate/core";
+import { type AlarmStatus, type ClusterEvent, QuorateError, type Timers } from "@quorate/core";
 import {
   ActiveWatch,
   type Alarm,
+  AlarmPoller,
+  AlarmSender,
   DELIVERY_DEFAULTS,
   type DeliveryCore,
   DeliveryLoop,
@@ -21,6 +23,8 @@ import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
 
 const REOPEN_MS = 500;
+/** How long the delivery of a direct alarm takes. */
+const DIRECT_MS = 25;
 /** The timeout of a call to the policy-engine. */
 const CALL_MS = 3_000;
 /**
@@ -37,6 +41,7 @@ export class Notifier {
     limits: { ...DELIVERY_DEFAULTS, retryMs: RETRY_MS },
   });
   readonly #loop: DeliveryLoop;
+  #substitute: string | null = null;
 
   constructor(node: Machine, world: Environment, process: Process) {
     this.#node = node;
@@ -64,6 +69,38 @@ export class Notifier {
       onCrash: (error) => world.fail(error),
     });
     process.after(world.prng.below(1_000), () => watch.check());
+    if (world.backgroundTasks) this.#startDirectAlarms(timers, watch);
+  }
+
+  #startDirectAlarms(timers: Timers, watch: ActiveWatch): void {
+    const { name, log } = this.#node;
+    const { recipients, queue } = this.#world;
+    const sender = new AlarmSender(name, {
+      timers,
+      log,
+      routes: () => SINKS,
+      silences: () => [],
+      deliver: (sink, { event }, onOutcome) =>
+        this.#process.after(DIRECT_MS, () =>
+          onOutcome(recipients.deliverDirect(sink, event, queue.nowMs)),
+        ),
+    });
+    new AlarmPoller(name, {
+      timers,
+      poll: (uptimeMs, onAnswer) => this.#pollAlarms(uptimeMs, onAnswer),
+      onStatus: ({ substitute }) => {
+        if (substitute === this.#substitute) return;
+        this.#substitute = substitute;
+        watch.onElection();
+      },
+      onAlarms: (alarms) => sender.update(alarms),
+    }).start();
+  }
+
+  #pollAlarms(uptimeMs: number, onAnswer: (status: AlarmStatus | null) => void): void {
+    const status = this.#node.reachableEngine?.tasks?.alarms.poll(uptimeMs) ?? null;
+    const isHung = status === null && this.#node.engine !== null;
+    this.#process.after(isHung ? CALL_MS : 0.2, () => onAnswer(status));
   }
 
   #askDc(onAnswer: (failure: unknown, dc: string | null) => void): void {
@@ -77,7 +114,7 @@ export class Notifier {
     const { replica, raftStatus, connectedQuorum } = engine;
     const { dc } = replica.view;
     const isKnown = connectedQuorum && raftStatus.leader === dc;
-    this.#process.after(0.2, () => onAnswer(null, isKnown ? dc : null));
+    this.#process.after(0.2, () => onAnswer(null, isKnown ? (this.#substitute ?? dc) : null));
   }
 
   /** Activates or deactivates delivery. Returns an error, or null on success. */
@@ -143,7 +180,7 @@ export class Notifier {
     if (this.#world.mutated("cursor-before-delivery"))
       this.#commit(recipient, positionOf(event), () => {});
     this.#process.after(5 + prng.below(40), () => {
-      const outcome = recipients.deliver(recipient, event);
+      const outcome = recipients.deliver(recipient, event, this.#world.queue.nowMs);
       this.#process.after(prng.below(20), () => onOutcome(outcome));
     });
   }

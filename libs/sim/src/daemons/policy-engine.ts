@@ -151,6 +151,11 @@ export class PolicyEngine {
     return this.#loop;
   }
 
+  /** The background tasks, or null if they do not run. */
+  get tasks(): BackgroundTasks | null {
+    return this.#tasks;
+  }
+
   /** Kills the process. */
   end(): void {
     this.process.end();

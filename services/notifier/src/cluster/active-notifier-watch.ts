@@ -6,6 +6,8 @@ import type { OutboxClient } from "./outbox-client.ts";
 export interface ActiveWatchOptions {
   readonly outbox: Pick<OutboxClient, "dc" | "isOnline" | "followElections">;
   readonly node: string;
+  /** Returns the node that delivers in place of the DC, or null. */
+  readonly substitute?: () => string | null;
   readonly log: Logger;
   readonly clock: Clock;
   /**
@@ -21,7 +23,9 @@ export interface ActiveWatchOptions {
  */
 const ELECTION_DELAY_MS = 500;
 
-export function watchActive(options: ActiveWatchOptions): Pick<ActiveWatch, "check" | "close"> {
+export function watchActive(
+  options: ActiveWatchOptions,
+): Pick<ActiveWatch, "check" | "onElection" | "close"> {
   const { outbox, node, log, clock, onChange } = options;
   let isFollowing = false;
   let isDelivering = false;
@@ -31,7 +35,7 @@ export function watchActive(options: ActiveWatchOptions): Pick<ActiveWatch, "che
     reportsElections: () => isFollowing,
     dc: (onAnswer) =>
       void outbox.dc().then(
-        (dc) => onAnswer(null, dc),
+        (dc) => onAnswer(null, dc === null ? null : (options.substitute?.() ?? dc)),
         (error: unknown) => onAnswer(error, null),
       ),
     isOnline: (name, onAnswer) => void outbox.isOnline(name).then(onAnswer, () => onAnswer(false)),
@@ -52,6 +56,7 @@ export function watchActive(options: ActiveWatchOptions): Pick<ActiveWatch, "che
   });
   return {
     check: () => watch.check(),
+    onElection: () => watch.onElection(),
     close() {
       watch.close();
       elections.close();

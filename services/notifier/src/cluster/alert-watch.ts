@@ -63,7 +63,7 @@ export class AlertWatch {
   async begin(): Promise<readonly AlertRecipient[]> {
     this.#alerts = null;
     try {
-      this.#alerts = await this.#read();
+      this.#alerts = await this.read();
     } catch (error) {
       this.#options.log.warn({ reason: reasonOf(error) }, "could not read the alerts from the CIB");
     }
@@ -119,7 +119,7 @@ export class AlertWatch {
 
   async #compare(at: Position | null): Promise<void> {
     const before = this.#alerts;
-    const alerts = await this.#read();
+    const alerts = await this.read();
     if (this.#stream === null || JSON.stringify(alerts) === JSON.stringify(before)) return;
     const known = new Set(before?.map(({ name }) => name));
     const isNew = ({ name }: AlertRecipient): boolean => before !== null && !known.has(name);
@@ -130,7 +130,7 @@ export class AlertWatch {
     this.#alerts = alerts;
   }
 
-  async #read(): Promise<readonly AlertRecipient[]> {
+  async read(): Promise<readonly AlertRecipient[]> {
     const configuration = await this.#options.outbox.configuration();
     this.#nodeIds = nodeIdsOf(configuration);
     return alertRecipients(configuration);

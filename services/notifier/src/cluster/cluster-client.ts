@@ -1,11 +1,14 @@
 /** Access to the state that notifiers share through the cluster: documents and recipient status. */
+import type { AlarmStatus } from "@quorate/core";
 import { createLocalRpcClient, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
+  AlarmServiceClient,
   DocumentServiceClient,
   type GetDocumentResponseProto,
   NotifyServiceClient,
   PolicyServiceClient,
   type PutDocumentRequestProto,
+  alarmStatusFromProto,
   recipientStatusFromProto,
 } from "@quorate/wire";
 
@@ -13,6 +16,7 @@ export interface ClusterClient {
   /** Returns the recipients that were last reported as failing or unsubscribed. */
   troubled(): Promise<readonly string[]>;
   featureLevel(): Promise<number>;
+  pollAlarms(uptimeMs: number): Promise<AlarmStatus>;
   /** Returns version 0 if the document does not exist. */
   document(name: string): Promise<GetDocumentResponseProto>;
   putDocument(change: PutDocumentRequestProto): Promise<void>;
@@ -26,7 +30,10 @@ export function createClusterClient(runDirectory: string): ClusterClient {
   const policy = createLocalRpcClient(PolicyServiceClient, address);
   const documents = createLocalRpcClient(DocumentServiceClient, address);
   const notify = createLocalRpcClient(NotifyServiceClient, address);
+  const alarms = createLocalRpcClient(AlarmServiceClient, address);
   return {
+    pollAlarms: async (uptimeMs) =>
+      alarmStatusFromProto(await unaryCall(alarms, "pollAlarms", { uptimeMs }, CALL_MS)),
     async troubled() {
       try {
         const { recipients } = await unaryCall(notify, "listRecipients", {}, CALL_MS);
@@ -46,7 +53,7 @@ export function createClusterClient(runDirectory: string): ClusterClient {
       await unaryCall(documents, "putDocument", change, CALL_MS);
     },
     close() {
-      for (const client of [policy, documents, notify]) client.close();
+      for (const client of [policy, documents, notify, alarms]) client.close();
     },
   };
 }

@@ -5,7 +5,7 @@
  */
 import { type ClusterEvent, type EventSeverity, eventId } from "@quorate/core";
 import { type Fact, readableFacts, timeInWords } from "../cluster/format-event-data.ts";
-import { nextStep } from "./troubleshooting-advice.ts";
+import { nextStep } from "./next-step.ts";
 
 const COLOURS: Readonly<Record<EventSeverity, string>> = {
   info: "#2563a8",

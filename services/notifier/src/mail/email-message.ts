@@ -1,7 +1,7 @@
 /** Composes the alert mail for an event, with its message and all its data fields. */
 import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
 import { composeHtml } from "./email-html.ts";
-import { nextStep } from "./troubleshooting-advice.ts";
+import { nextStep } from "./next-step.ts";
 import type { Fact } from "../cluster/format-event-data.ts";
 
 export interface EmailMessage {
@@ -67,7 +67,9 @@ function factsOf(event: ClusterEvent, cluster: string): readonly Fact[] {
     ["Time", new Date(event.atMs).toISOString()],
     ["Node", event.node],
     ["Resource", event.resource],
-    ...Object.entries(event.data).toSorted(([a], [b]) => (a < b ? -1 : 1)),
+    ...Object.entries(event.data)
+      .filter(([name]) => name !== "remedy")
+      .toSorted(([a], [b]) => (a < b ? -1 : 1)),
     ["Event id", eventId(event)],
   ];
   return facts.filter((fact): fact is Fact => fact[1] !== null && fact[1] !== "");

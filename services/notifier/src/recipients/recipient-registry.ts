@@ -40,6 +40,12 @@ export class RecipientRegistry {
     return this.#all;
   }
 
+  /** Reads the current recipients, whether or not this notifier is active. */
+  async read(): Promise<readonly Recipient[]> {
+    const alerts = await this.#watch.read();
+    return [...this.#options.configured, ...alerts.map((alert) => this.#agentOf(alert))];
+  }
+
   /** Sets the listener that is called on activation and whenever the recipients change. */
   onChange(listener: () => void): void {
     this.#onChange = listener;

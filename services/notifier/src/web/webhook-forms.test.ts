@@ -155,6 +155,7 @@ test("pagerduty: one alert from the loss of a node until it is back", async () =
   expect(await actions(JOINED)).toEqual([
     "resolve web/node.lost/node2",
     "resolve web/fencing.failed/node2",
+    "resolve web/cluster.problem/node2//cannot-commit",
   ]);
   expect(await actions(FAILOVER), "a late end of the failover reopens nothing").toEqual([]);
   expect(await actions({ ...JOINED, type: "cib.changed" }), "a change is no alert").toEqual([]);
@@ -191,7 +192,7 @@ test("alertmanager: resolves an alert with the labels that opened it", async () 
 test("alertmanager: never sends an end time in the future, even if the DC's clock is ahead", async () => {
   const event = { ...JOINED, atMs: Date.now() + 3_600_000 };
   const alerts = (await allSent<Alerts>({ form: "alertmanager", event })).flat();
-  expect(alerts.map(({ endsAt }) => Date.parse(endsAt) <= Date.now())).toEqual([true, true]);
+  expect(alerts.map(({ endsAt }) => Date.parse(endsAt) <= Date.now())).toEqual([true, true, true]);
 });
 
 test("fails the delivery of a resolving event if a request fails", async () => {

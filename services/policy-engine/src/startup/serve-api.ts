@@ -12,6 +12,7 @@ import {
 } from "@quorate/runtime";
 import { CibServiceService, EventServiceService, PolicyServiceService } from "@quorate/wire";
 import type { CallerOf } from "../listeners/access-guard.ts";
+import { createAlarmService } from "../calls/alarm-service.ts";
 import { answerAttributeCall } from "../calls/attribute-calls.ts";
 import { createCibService } from "../calls/cib-service.ts";
 import { controlAddresses, openControlListeners } from "../listeners/control-listeners.ts";
@@ -153,6 +154,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     createSessionService({ ...parts, logins }),
     recovery,
     watchdog,
+    createAlarmService(tasks, log),
     createKeyService({ keys, log }),
     documents,
     alerts,

@@ -1,6 +1,12 @@
 /** Startup, step 4: starts the background tasks, and builds the status from their results. */
 import { randomUUID } from "node:crypto";
-import { type DiskStall, BackgroundTasks, PolicyLoop, diskStalls } from "@quorate/policy-engine";
+import {
+  type DiskStall,
+  BackgroundTasks,
+  PolicyLoop,
+  alarmPorts,
+  diskStalls,
+} from "@quorate/policy-engine";
 import {
   readConfigProblems,
   readUnitProblems,
@@ -74,6 +80,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
           configTrouble: () => readConfigProblems(config.paths),
           unitProblems: () => readUnitProblems(config.paths.run),
         }),
+      alarms: alarmPorts(loop, clock),
       deviceChecks: {
         intervalMs: config.fencing.rehearsalMinutes * 60_000,
         newId: randomUUID,

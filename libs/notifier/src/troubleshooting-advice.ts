@@ -1,6 +1,6 @@
 /**
- * Provides the advice in the mail about an error or critical event: what to do next, with a command
- * to type. The advice is added here rather than to the event's message, so that custom events and
+ * Provides the advice for an error or critical event: what to do next, with a command to type.
+ * The advice is added here rather than to the event's message, so that custom events and
  * events raised by older versions get advice too.
  */
 import type { ClusterEvent, EventType } from "@quorate/core";
@@ -66,17 +66,16 @@ const ADVICE: Readonly<Partial<Record<EventType, Advice>>> = {
     "Run `quorate status -1` to see what is still wrong, and `quorate events` for the details.",
 };
 
-/** Returns the advice, with commands in backticks, or null for info and warning events. */
-export function nextStep(event: ClusterEvent): string | null {
-  const { type, severity, node, resource, data } = event;
-  if (severity !== "error" && severity !== "critical") return null;
+/** Returns the advice, with commands in backticks. */
+export function adviceFor(event: ClusterEvent): string {
+  const { type, node, resource, data } = event;
   const advice = Object.hasOwn(ADVICE, type) ? ADVICE[type as EventType] : undefined;
   const names = {
     node: shellWord(node, "NODE"),
     resource: shellWord(resource, "RESOURCE"),
     recipient: shellWord(data["recipient"] ?? null, "RECIPIENT"),
   };
-  return `Next step: ${advice?.(names, event) ?? GENERAL_ADVICE}`;
+  return advice?.(names, event) ?? GENERAL_ADVICE;
 }
 
 function shellWord(name: string | null, placeholder: string): string {

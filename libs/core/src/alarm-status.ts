@@ -1,0 +1,33 @@
+/** What a policy-engine reports to the notifier of its own node. Source: ADR 0035. */
+import type { ClusterEvent } from "./event.ts";
+import type { NodeName } from "./ids.ts";
+
+/** The kind of the problem that begins and ends a node's direct alarms. */
+export const CANNOT_COMMIT = "cannot-commit";
+
+/** An event that cannot be committed. Alarms that differ only in their text are one alarm. */
+export interface DirectAlarm extends Pick<
+  ClusterEvent,
+  "type" | "severity" | "node" | "resource" | "message" | "data"
+> {
+  /** What an administrator should do, with the command in backticks. */
+  readonly remedy: string;
+}
+
+export interface AlarmStatus {
+  /** False while the node cannot write to the log, even if it is too early for an alarm. */
+  readonly canCommit: boolean;
+  /** The alarms that are due now, the most important first. */
+  readonly alarms: readonly DirectAlarm[];
+  /** The node that delivers committed events because the DC's notifier does not work, or null. */
+  readonly substitute: NodeName | null;
+  /** The value of `pause-tolerance`. */
+  readonly toleranceMs: number;
+  /** How long the policy-engine has been running. */
+  readonly uptimeMs: number;
+  /** Changes whenever the alert agents, the cluster's recipients or the silences may have. */
+  readonly settingsVersion: string;
+}
+
+/** A service that never stays up this long is in a crash loop, and counts as not running. */
+export const STABLE_UPTIME_MS = 5_000;

@@ -1,0 +1,193 @@
+/**
+ * Answers the polls of this node's notifier: decides when the node has been unable to write to the
+ * log for long enough to raise direct alarms, and notices when the polls stop. Source: ADR 0035.
+ */
+import { clusterValue } from "@quorate/cib";
+import {
+  type AlarmStatus,
+  type Finding,
+  type MonotonicMs,
+  type NodeName,
+  STABLE_UPTIME_MS,
+} from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import type { MembershipReport } from "@quorate/membership";
+import type { Replica } from "@quorate/replica";
+import { type Outage, directAlarms } from "../problems/direct-alarms.ts";
+import type { DiskStall } from "../problems/disk-stalls.ts";
+import { ownProblems } from "../problems/store-problems-in-attributes.ts";
+import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import type { TaskContext } from "./task-context.ts";
+
+/** This node's observations that are not in the log. */
+export interface AlarmPorts {
+  readonly twoNodes: () => Outage["twoNodes"];
+  /** The time left of the node's announced pause, or 0. */
+  readonly pauseLeftMs: (node: NodeName) => number;
+  /** The last result of each resource on this node. */
+  readonly results: () => Iterable<OperationResult>;
+  /** Unlike the report that the engine has processed, this one does not wait for the disk. */
+  readonly latestReport: () => MembershipReport | null;
+  readonly stalls: () => readonly DiskStall[];
+}
+
+const NOTIFIER_PROBLEM = "notifier";
+/** Added to `pause-tolerance`, because quorum returns a round trip after a pause has ended. */
+const MARGIN_MS = 1_000;
+const NO_QUORUM_MS_MIN = 1_000;
+/** Covers a restart of a policy-engine or a nats-server, and the election that follows. */
+const NO_DC_MS_MIN = 15_000;
+/** Added to `pause-tolerance` for the election that follows a pause. */
+const ELECTION_MS = 5_000;
+/** Nodes that are switched on together may finish booting this far apart. */
+const BOOT_MS = 60_000;
+/** Covers a restart of the notifier, and the time until it counts as stable. */
+const NOTIFIER_SILENCE_MS = 20_000;
+/** The membership service reports more often than this, even in idle mode. */
+const REPORT_AGE_MS_MAX = 8_000;
+/** A longer gap between two updates means that this process was paused. It is not counted. */
+const GAP_MS_MAX = 1_200;
+
+export class AlarmWatch {
+  readonly #context: TaskContext;
+  readonly #ports: AlarmPorts;
+  readonly #startedAtMs: MonotonicMs;
+  #updatedAtMs: MonotonicMs;
+  #hadQuorum = false;
+  /** How long the node has been unable to commit, or null if it can. */
+  #outageMs: number | null = null;
+  /** How long the node has had no quorum, or null if it has. */
+  #noQuorumMs: number | null = null;
+  /** Set once an alarm is due, until the outage ends. */
+  #isAlarmed = false;
+  #notifierSilentMs = 0;
+  #report: MembershipReport | null = null;
+  #reportAgeMs = 0;
+  /** The results from before the outage. Ordinary events report those. */
+  #earlierResults: ReadonlySet<OperationResult> = new Set();
+
+  constructor(context: TaskContext, ports: AlarmPorts) {
+    this.#context = context;
+    this.#ports = ports;
+    this.#startedAtMs = context.timers.nowMs();
+    this.#updatedAtMs = this.#startedAtMs;
+  }
+
+  /** Reports a notifier that is dead, hung or in a crash loop. */
+  get findings(): readonly Finding[] {
+    if (this.#notifierSilentMs < NOTIFIER_SILENCE_MS) return [];
+    const { node } = this.#context;
+    const text =
+      `${node}: its notifier does not work, so it cannot send alerts. ` +
+      "Run `systemctl restart quorate-notifier` there";
+    return [{ kind: NOTIFIER_PROBLEM, severity: "warning", node, resource: null, text }];
+  }
+
+  tick(): void {
+    const { timers, engine } = this.#context;
+    const nowMs = timers.nowMs();
+    const elapsedMs = Math.min(nowMs - this.#updatedAtMs, GAP_MS_MAX);
+    this.#updatedAtMs = nowMs;
+    this.#notifierSilentMs += elapsedMs;
+    const report = this.#ports.latestReport();
+    this.#reportAgeMs = report === this.#report ? this.#reportAgeMs + elapsedMs : 0;
+    this.#report = report;
+    this.#hadQuorum ||= engine.connectedQuorum;
+    if (this.#canCommit()) {
+      [this.#outageMs, this.#noQuorumMs, this.#isAlarmed] = [null, null, false];
+      this.#earlierResults = new Set(this.#ports.results());
+      return;
+    }
+    // The fault began at some time since the last update, so only the time from now on is certain
+    const extended = (ms: number | null): number => (ms === null ? 0 : ms + elapsedMs);
+    this.#outageMs = extended(this.#outageMs);
+    this.#noQuorumMs = engine.connectedQuorum ? null : extended(this.#noQuorumMs);
+    if (this.#isPlanned()) this.#outageMs = 0;
+    else this.#isAlarmed ||= this.#isOverdue();
+  }
+
+  /** Answers a poll of a notifier that has been running for `notifierUptimeMs`. */
+  poll(notifierUptimeMs: number): AlarmStatus {
+    this.tick();
+    if (notifierUptimeMs >= STABLE_UPTIME_MS) this.#notifierSilentMs = 0;
+    const { replica } = this.#context.engine;
+    const { adminEpoch, epoch } = replica.cib.version;
+    const documents = [...replica.documents.values()].map(({ version }) => version);
+    return {
+      canCommit: this.#outageMs === null,
+      alarms: this.#isAlarmed ? directAlarms(this.#outage()) : [],
+      substitute: substituteOf(replica),
+      toleranceMs: this.#toleranceMs,
+      uptimeMs: Math.round(this.#updatedAtMs - this.#startedAtMs),
+      settingsVersion: [adminEpoch, epoch, ...documents].join("."),
+    };
+  }
+
+  get #toleranceMs(): number {
+    return Math.max(clusterValue(this.#context.engine.replica.cib, "pause-tolerance"), 0);
+  }
+
+  get #isMembershipDown(): boolean {
+    return this.#reportAgeMs > REPORT_AGE_MS_MAX;
+  }
+
+  #canCommit(): boolean {
+    const { node, engine } = this.#context;
+    const { connectedQuorum, raftStatus, replica } = engine;
+    if (!connectedQuorum || raftStatus.leader === null) return false;
+    if (raftStatus.leader !== replica.view.dc || this.#isMembershipDown) return false;
+    return !this.#ports.stalls().some((stall) => stall.node === node);
+  }
+
+  #isOverdue(): boolean {
+    const exceeds = (ms: number | null, leastMs: number): boolean =>
+      ms !== null && ms >= Math.max(this.#toleranceMs, leastMs) + MARGIN_MS;
+    if (!this.#hadQuorum) return exceeds(this.#outageMs, BOOT_MS);
+    const noDcMs = Math.max(this.#toleranceMs + ELECTION_MS, NO_DC_MS_MIN);
+    return exceeds(this.#noQuorumMs, NO_QUORUM_MS_MIN) || exceeds(this.#outageMs, noDcMs);
+  }
+
+  /** True if the node is not in a cluster or is leaving it, or if announced pauses explain all. */
+  #isPlanned(): boolean {
+    const { node, engine } = this.#context;
+    const { view, nodes, cib } = engine.replica;
+    if (view.id === 0 || !nodes.has(node)) return true;
+    const isThisBoot = nodes.get(node)?.bootId === engine.report?.bootId;
+    if (isThisBoot && isAskedToLeave(cib, node)) return true;
+    const isPausing = (name: NodeName): boolean => this.#ports.pauseLeftMs(name) > 0;
+    const silent = this.#silentPeers();
+    return isPausing(node) || (silent.length > 0 && silent.every(isPausing));
+  }
+
+  #silentPeers(): readonly NodeName[] {
+    const { report, replica } = this.#context.engine;
+    const silent = (report?.peers ?? []).filter(({ mutual }) => !mutual).map(({ node }) => node);
+    return silent.filter((node) => {
+      const condition = replica.nodes.get(node)?.condition;
+      return condition !== "left" && condition !== "fenced";
+    });
+  }
+
+  #outage(): Outage {
+    const { node, engine } = this.#context;
+    const stalled = this.#ports.stalls().map((stall) => stall.node);
+    const withQuorum = stalled.length > 0 ? "disk" : "no-dc";
+    const cause = engine.connectedQuorum ? withQuorum : "no-quorum";
+    return {
+      node,
+      cause: this.#isMembershipDown ? "membership" : cause,
+      silent: this.#isMembershipDown ? [] : this.#silentPeers(),
+      stalled,
+      twoNodes: this.#ports.twoNodes(),
+      results: [...this.#ports.results()].filter((result) => !this.#earlierResults.has(result)),
+    };
+  }
+}
+
+/** Returns the first member with a working notifier, if that of the DC does not work. */
+function substituteOf(replica: Replica): NodeName | null {
+  const problems = ownProblems(replica).filter(({ kind }) => kind === NOTIFIER_PROBLEM);
+  const isBroken = (name: NodeName | null): boolean => problems.some(({ node }) => node === name);
+  if (!isBroken(replica.view.dc)) return null;
+  return replica.view.members.find(({ node }) => !isBroken(node))?.node ?? null;
+}

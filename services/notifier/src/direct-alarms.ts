@@ -1,0 +1,93 @@
+/**
+ * Runs the direct alarms (@quorate/notifier) with real sinks. Every node does, so every node keeps
+ * its own copy of the cluster's alert agents and silences, for when the policy-engine is down.
+ */
+import { type AlarmStatus, reasonOf } from "@quorate/core";
+import {
+  AlarmPoller,
+  AlarmSender,
+  SILENCES_DOCUMENT,
+  type Silence,
+  parseSilences,
+} from "@quorate/notifier";
+import { type Clock, type Logger, systemTimers } from "@quorate/runtime";
+import type { ClusterClient } from "./cluster/cluster-client.ts";
+import { deliverTo } from "./recipients/deliver-to.ts";
+import type { RecipientRegistry } from "./recipients/recipient-registry.ts";
+import type { Recipient } from "./recipients/recipient.ts";
+
+export interface DirectAlarmsOptions {
+  readonly node: string;
+  readonly cluster: Pick<ClusterClient, "pollAlarms" | "document">;
+  readonly registry: Pick<RecipientRegistry, "all" | "read">;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** Called when `substitute` has changed. */
+  readonly onSubstitute: () => void;
+}
+
+export class DirectAlarms {
+  readonly #options: DirectAlarmsOptions;
+  readonly #poller: AlarmPoller;
+  #recipients: readonly Recipient[];
+  #silences: readonly Silence[] = [];
+  #settingsVersion: string | null = null;
+  #isReading = false;
+  #substitute: string | null = null;
+
+  constructor(options: DirectAlarmsOptions) {
+    const { node, cluster, registry, clock, log } = options;
+    this.#options = options;
+    this.#recipients = registry.all();
+    const timers = systemTimers(clock);
+    const sender = new AlarmSender(node, {
+      timers,
+      log,
+      routes: () => this.#recipients.map(({ route }) => route),
+      silences: () => this.#silences,
+      deliver: (name, delivery, onOutcome) => {
+        const sink = this.#recipients.find(({ route }) => route.name === name)?.sink;
+        void deliverTo(sink, delivery).then(onOutcome);
+      },
+    });
+    this.#poller = new AlarmPoller(node, {
+      timers,
+      poll: (uptimeMs, onAnswer) =>
+        void cluster.pollAlarms(uptimeMs).then(onAnswer, () => onAnswer(null)),
+      onStatus: (status) => this.#onStatus(status),
+      onAlarms: (alarms) => sender.update(alarms),
+    });
+    this.#poller.start();
+  }
+
+  /** The node that delivers committed events in place of the DC, or null. */
+  get substitute(): string | null {
+    return this.#substitute;
+  }
+
+  stop(): void {
+    this.#poller.stop();
+  }
+
+  #onStatus({ substitute, settingsVersion }: AlarmStatus): void {
+    if (settingsVersion !== this.#settingsVersion && !this.#isReading)
+      void this.#readSettings(settingsVersion);
+    if (substitute === this.#substitute) return;
+    this.#substitute = substitute;
+    this.#options.onSubstitute();
+  }
+
+  /** After a failure, the previous settings stay in use until the next poll. */
+  async #readSettings(version: string): Promise<void> {
+    const { registry, cluster, log } = this.#options;
+    this.#isReading = true;
+    try {
+      this.#recipients = await registry.read();
+      this.#silences = parseSilences((await cluster.document(SILENCES_DOCUMENT)).text);
+      this.#settingsVersion = version;
+    } catch (error) {
+      log.debug({ reason: reasonOf(error) }, "could not read the recipients for direct alarms");
+    }
+    this.#isReading = false;
+  }
+}
