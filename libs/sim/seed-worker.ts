@@ -1,22 +1,30 @@
-/** The worker thread of run.ts. Answers each job with one result. */
+/** The worker thread of run.ts and run-matrix.ts. Answers each job with one result. */
 import { parentPort } from "node:worker_threads";
 import {
   type FoundMutation,
   type MutationSearch,
   type ScenarioOptions,
   type ScenarioResult,
+  type Trial,
+  type TrialResult,
   findMutation,
   runScenario,
+  runTrial,
 } from "@quorate/sim";
 
 /**
- * A job for the worker: either run one seed, or search for a seed that detects a mutation
- * (deliberate bug).
+ * A job for the worker: run one seed, search for a seed that detects a mutation (deliberate bug),
+ * or run one trial of the failure matrix.
  */
-export type Order = ScenarioOptions | MutationSearch;
-export type Report = ScenarioResult | FoundMutation;
+export type Order =
+  | ScenarioOptions
+  | MutationSearch
+  | { readonly trial: Trial; readonly keepsNotes: boolean };
+export type Report = ScenarioResult | FoundMutation | TrialResult;
 
-parentPort?.on("message", (order: Order) => {
-  const report: Report = "seed" in order ? runScenario(order) : findMutation(order);
-  parentPort?.postMessage(report);
-});
+parentPort?.on("message", (order: Order) => parentPort?.postMessage(perform(order)));
+
+function perform(order: Order): Report {
+  if ("trial" in order) return runTrial(order.trial, order);
+  return "seed" in order ? runScenario(order) : findMutation(order);
+}

@@ -18,11 +18,13 @@ import type { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import type { Tolerance } from "./checks/pause-tolerance.ts";
 import type { Takeovers } from "./checks/takeovers.ts";
 import type { Mutation } from "./faults/mutation.ts";
+import type { Bus, BusClient } from "./world/bus.ts";
 import type { EventQueue } from "./world/event-queue.ts";
 import type { NaiveGateway } from "./world/gateway-mutations.ts";
 import type { Network } from "./world/network.ts";
 import type { FenceDevices } from "./world/fence-devices.ts";
 import type { SbdDisks } from "./world/sbd-disks.ts";
+import type { Timing } from "./world/timing.ts";
 import type { WatchdogModel } from "./world/watchdog-model.ts";
 
 export interface Environment {
@@ -44,6 +46,7 @@ export interface Environment {
   readonly snapshots: SnapshotLimits;
   /** The nodes compare their replicas with each other once per this many log entries. */
   readonly comparedEvery: number;
+  readonly timing: Timing;
   readonly watchdogs: boolean;
   readonly watchdogModel: WatchdogModel;
   /** If true, the fence devices have monitors, and a failed start bans a resource from its node. */
@@ -83,12 +86,19 @@ export interface Environment {
    * normally.
    */
   agentFault(operation: Operation): number | null;
+  /** True if a lasting fault keeps the operation from ending within its timeout. */
+  timesOut(node: NodeName, operation: Operation): boolean;
   /** Reboots a machine whose watchdog has expired, or whose watchdog service resets it. */
   resetByWatchdog(name: NodeName): void;
 
   // The network
   readonly network: Network;
-  sendBeat(from: NodeName, effect: Extract<MembershipEffect, { kind: "sendBeat" }>): void;
+  readonly bus: Bus;
+  sendBeat(
+    from: NodeName,
+    effect: Extract<MembershipEffect, { kind: "sendBeat" }>,
+    client: BusClient,
+  ): void;
   sendPacket(from: NodeName, to: NodeName, packet: Packet): void;
   sendReport(from: NodeName, to: NodeName, report: ExecutorReport): void;
   sendExecutorRequest(

@@ -20,6 +20,8 @@ export interface Machine {
   readonly powered: boolean;
   /** True if the node has been unfenced since it booted. */
   readonly isUnfenced: boolean;
+  /** False while the process table is full. */
+  readonly canSpawn: boolean;
   readonly disk: NodeDisk;
   readonly clock: MachineClock;
   readonly agents: Agents;

@@ -2,7 +2,7 @@
  * The daemons of one simulated node, and the local connections between them. Each daemon has its
  * own process, so a single daemon can be killed, hang or restart.
  */
-import type { SessionId } from "@quorate/core";
+import { type SessionId, isQuorateError } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { MembershipLoop, MembershipReport } from "@quorate/membership";
 import { type EngineInput, type EngineInstance, EngineSupervisor } from "@quorate/policy-engine";
@@ -18,10 +18,18 @@ import type { Environment } from "./environment.ts";
 
 export const DAEMONS = ["membership", "policy-engine", "executor", "gateway", "notifier"] as const;
 export type Daemon = (typeof DAEMONS)[number];
+export type NodeProgram = Daemon | "watchdog" | "nats-server";
 
 const PROGRESS_MS = 500;
 /** The delay before systemd restarts a policy engine that failed to start. */
 const RESTART_MS = 500;
+/** The time from the exit of a daemon until its next process works. */
+export const RESPAWN_MS = 1_000;
+const HAS_STORE: ReadonlySet<NodeProgram> = new Set([
+  "policy-engine",
+  "executor",
+  "gateway",
+] as const);
 
 interface EngineRun extends EngineInstance {
   readonly engine: PolicyEngine;
@@ -40,6 +48,8 @@ export class NodeServices {
   executor: (Running & SimExecutor) | null = null;
   gateway: (SimGateway & { readonly process: Process }) | null = null;
   engine: PolicyEngine | null = null;
+  /** The programs that never start on this node. */
+  readonly broken: Set<NodeProgram> = new Set();
   readonly #node: Host;
   readonly #world: Environment;
   #notifier: Process | null = null;
@@ -104,14 +114,21 @@ export class NodeServices {
     const supervisor = this.#newProcess();
     this.#supervisor = supervisor;
     const session = this.#newSession();
-    this.#startMembership(session);
-    this.#startExecutor(session);
-    this.#startGateway();
+    for (const daemon of DAEMONS) if (!this.canStart(daemon)) this.#killed.add(daemon);
+    if (this.canStart("membership")) this.#startMembership(session);
+    if (this.canStart("executor")) this.#startExecutor(session);
+    if (this.canStart("gateway")) this.#startGateway();
     const timers = supervisor.timers(() => this.#node.time(), this.#world.prng);
     timers.every(PROGRESS_MS, () => this.#reportProgress());
-    this.#startEngine(supervisor);
-    this.watchdog?.start();
-    this.#startNotifier();
+    if (this.canStart("policy-engine")) this.#startEngine(supervisor);
+    if (this.canStart("watchdog")) this.watchdog?.start();
+    if (this.canStart("notifier")) this.#startNotifier();
+  }
+
+  canStart(program: NodeProgram): boolean {
+    const { canSpawn, disk } = this.#node;
+    const lacksStore = HAS_STORE.has(program) && disk.faults.has("read-only");
+    return canSpawn && !lacksStore && !this.broken.has(program);
   }
 
   killAll(): void {
@@ -157,7 +174,7 @@ export class NodeServices {
   start(daemon: Daemon): void {
     const { clock } = this.#node;
     if (clock.isPaused) return clock.whenRunning(() => this.start(daemon));
-    if (this.#supervisor === null || !this.#killed.delete(daemon)) return;
+    if (this.#supervisor === null || !this.canStart(daemon) || !this.#killed.delete(daemon)) return;
     switch (daemon) {
       case "membership":
         this.#startMembership(this.#newSession());
@@ -199,13 +216,27 @@ export class NodeServices {
       ...running,
       result: (result) => this.#toEngine({ kind: "localResult", result }),
       progress: (diskWaitMs) => void (this.#executorProgress = diskWaitMs),
+      onCrash: (error) => this.#onCrash("executor", running.process, error),
     });
     this.executor = { ...running, ...executor };
   }
 
   #startGateway(): void {
     const process = this.#newProcess();
-    this.gateway = { process, ...startGateway(this.#node, this.#world, process) };
+    const onCrash = (error: unknown): void => this.#onCrash("gateway", process, error);
+    const parts = { node: this.#node, world: this.#world, process, onCrash };
+    this.gateway = { process, ...startGateway(parts) };
+  }
+
+  /** A daemon that cannot write exits, and systemd restarts it. Any other error is a bug. */
+  #onCrash(daemon: Daemon, process: Process, error: unknown): void {
+    const isStoreFailure = isQuorateError(error) && error.code === "QUORATE_STORE_FAILED";
+    if (!isStoreFailure) return this.#world.fail(error);
+    process.after(0, () => {
+      this.#world.note(`${this.#node.name}: the ${daemon} exits: ${error.message}`);
+      this.kill(daemon);
+      this.#supervisor?.after(RESPAWN_MS, () => this.start(daemon));
+    });
   }
 
   #startNotifier(): void {
@@ -263,7 +294,9 @@ export class NodeServices {
   }
 
   #openStore(engine: PolicyEngine, onStarted: (failure: unknown) => void): void {
-    const { damage } = this.#node.disk.log;
+    const { disk } = this.#node;
+    if (disk.faults.has("read-only")) return onStarted(disk.writeFailure);
+    const { damage } = disk.log;
     if (damage === null) return engine.start(onStarted);
     this.#world.note(`${this.#node.name}: the policy-engine does not start: ${damage}`);
     engine.end();

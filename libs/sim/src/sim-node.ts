@@ -3,7 +3,15 @@
  * resources and synced data survive a process crash. Only synced data survives a power cut.
  */
 import type { Engine, EngineInput, Packet, RequestCommand } from "@quorate/policy-engine";
-import type { Authority, BootId, Log, NodeName, SessionId, Time } from "@quorate/core";
+import {
+  type Authority,
+  type BootId,
+  type Log,
+  type NodeName,
+  type SessionId,
+  type Time,
+  isQuorateError,
+} from "@quorate/core";
 import {
   type ExecutorReply,
   type ExecutorRequest,
@@ -14,6 +22,7 @@ import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat } from "@quorate/membership";
 import { Agents } from "./daemons/agents.ts";
 import type { PolicyEngine } from "./daemons/policy-engine.ts";
+import { Process } from "./daemons/process.ts";
 import type { Machine } from "./machine.ts";
 import type { Environment } from "./environment.ts";
 import { NodeDisk } from "./world/disk.ts";
@@ -44,6 +53,9 @@ export class SimNode implements Machine {
   /** The services' log, which is included in the trace printed for a failing seed. */
   readonly log: Log;
   powered = false;
+  canSpawn = true;
+  /** Has an effect only after `Bus.modelServers`. */
+  natsServer: Process | null = null;
   /** True if the node has been unfenced since it booted. */
   isUnfenced = false;
   /** True while the machine is being serviced or is retired, and cannot be powered on. */
@@ -137,9 +149,10 @@ export class SimNode implements Machine {
 
   /** True if the node's services are impaired by a daemon fault, a hang or a disk fault. */
   get isImpaired(): boolean {
-    const { slowMs, isFull, isStalled } = this.#disk;
+    const { slowMs, isFull, isStalled, faults } = this.#disk;
     const isStuck = this.hasDaemonFault || this.services.processes.some((one) => one.isSuspended);
-    return isStuck || slowMs > 0 || isFull || isStalled;
+    const hasLastingFault = faults.size > 0 || !this.canSpawn;
+    return isStuck || slowMs > 0 || isFull || isStalled || hasLastingFault;
   }
 
   get isHeld(): boolean {
@@ -171,7 +184,18 @@ export class SimNode implements Machine {
     if (this.powered || this.unplugged) return;
     this.powered = true;
     this.#bootId = `boot-${this.name}-${this.#world.nextNumber()}`;
+    this.startNatsServer();
     this.start();
+  }
+
+  startNatsServer(): void {
+    if (this.powered && this.services.canStart("nats-server"))
+      this.natsServer ??= new Process(this.clock);
+  }
+
+  killNatsServer(): void {
+    this.natsServer?.end();
+    this.natsServer = null;
   }
 
   reboot(): void {
@@ -184,6 +208,8 @@ export class SimNode implements Machine {
     if (!this.powered) return;
     this.powered = false;
     this.isUnfenced = false;
+    this.canSpawn = true;
+    this.killNatsServer();
     this.crash();
     this.services.watchdog?.losePower();
     this.#disk.log.losePower();
@@ -315,13 +341,18 @@ export class SimNode implements Machine {
 
   onExecutorRequest(request: ExecutorRequest, reply: (reply: ExecutorReply) => void): void {
     const { executor } = this.services;
-    executor?.process.receive(() =>
-      executor.loop.request(request, "bus", (answer) => {
-        if (answer.kind === "claimed")
-          this.#world.checker.claimAnswered(this.name, answer.authority);
-        reply(answer);
-      }),
-    );
+    const onAnswer = (answer: ExecutorReply): void => {
+      if (answer.kind === "claimed") this.#world.checker.claimAnswered(this.name, answer.authority);
+      reply(answer);
+    };
+    executor?.process.receive(() => {
+      try {
+        executor.loop.request(request, "bus", onAnswer);
+      } catch (error) {
+        // The service leaves a request unanswered if its queue is full
+        if (!isQuorateError(error) || error.code !== "QUORATE_OVERLOADED") throw error;
+      }
+    });
   }
 
   onFenceRequest(request: FenceRequest, reply: (reply: FenceReply) => void): void {

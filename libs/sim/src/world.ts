@@ -16,6 +16,13 @@ import {
 import type { ExecutorReply, ExecutorReport, ExecutorRequest, Operation } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat, MembershipEffect } from "@quorate/membership";
+import {
+  encodeExecutorReply,
+  encodeExecutorReport,
+  encodeExecutorRequest,
+  encodeFenceReply,
+  encodeFenceRequest,
+} from "@quorate/wire";
 import { Recipients } from "./checks/event-delivery.ts";
 import { Checker, WALL_START_MS } from "./checks/checker.ts";
 import { Health } from "./checks/health.ts";
@@ -27,18 +34,22 @@ import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
 import type { Environment } from "./environment.ts";
 import type { Mutation } from "./faults/mutation.ts";
+import { Bus, type BusAddress, type BusClient, type Reply } from "./world/bus.ts";
+import type { BusMessage } from "./world/bus-connection.ts";
 import { simulatedCib } from "./world/cluster-cib.ts";
 import { type DevicePlan, devicePlan } from "./world/fence-device-wiring.ts";
 import { EventQueue } from "./world/event-queue.ts";
 import { withIsolation } from "./world/isolating-cib.ts";
 import { NaiveGateway } from "./world/gateway-mutations.ts";
+import { heartbeatBytes, packetBytes } from "./world/message-sizes.ts";
 import { Network } from "./world/network.ts";
 import { SBD_DEVICE_ID, SbdDisks, withSbdDevice } from "./world/sbd-disks.ts";
 import { FenceDevices } from "./world/fence-devices.ts";
+import { QUICK_TIMING, type Timing } from "./world/timing.ts";
+import { unchecked } from "./world/unchecked.ts";
 import { QUICK_WATCHDOG, type WatchdogModel, extraWaitMs } from "./world/watchdog-model.ts";
 
 const NOTES_MAX = 400;
-const BOOT_MS = { least: 500, more: 6_000 };
 /**
  * The simulation reports a message storm above this many simulation events per second and pair of
  * nodes. About 50 is normal.
@@ -88,12 +99,18 @@ export interface WorldOptions {
    * fence devices then need `fenceDevice`. Default: no.
    */
   readonly sbd?: boolean;
+  /** Default: `QUICK_TIMING`. */
+  readonly timing?: Timing;
+  /** If false, the checkers of the invariants are left out. Default: true. */
+  readonly checksInvariants?: boolean;
 }
 
 export class World implements Environment {
   readonly queue: EventQueue = new EventQueue();
   readonly prng: Prng;
   readonly network: Network;
+  readonly bus: Bus;
+  readonly timing: Timing;
   /** The nodes that bootstrapped the cluster. */
   readonly initialNodes: readonly NodeName[];
   /** The machines in service: members, and machines about to be added. */
@@ -163,6 +180,8 @@ export class World implements Environment {
     const { timeoutMs: watchdogTimeoutMs } = this.watchdogModel;
     this.sbd = sbd ? new SbdDisks(this.queue, { seed, watchdogTimeoutMs }) : null;
     this.watchdogs = watchdogs;
+    this.timing = options.timing ?? QUICK_TIMING;
+    const { checksInvariants: checks = true } = options;
     this.backgroundTasks = options.backgroundTasks ?? false;
     this.idleMode = options.idleMode ?? false;
     this.witnesses = witnesses;
@@ -191,28 +210,33 @@ export class World implements Environment {
     const cibText = isolation === undefined ? plain : withIsolation(plain, isolation);
     this.cibText = edit(sbd ? withSbdDevice(cibText, this.extraWaitMs) : cibText);
     this.network = new Network(this.queue, this.prng);
+    this.bus = new Bus(this.queue, this.network, () => this.nodes);
     this.nodes = new Map(this.names.map((name) => [name, new SimNode(name, this, this.names)]));
-    const health = new Health(this);
+    const health = checks ? new Health(this) : unchecked();
     this.#health = health;
-    this.checker = new Checker({
-      now: () => this.queue.nowMs,
-      nodes: () => [...this.nodes.values()],
-      health,
-      twoNodes,
-      liedAbout: (bootId, by) => this.power.liedAbout(bootId, by),
-      isBlocked: (name) => this.power.isBlocked(name),
-      initialNodes: Object.fromEntries(
-        [...this.nodes].map(([name, { disk }]) => [
-          name,
-          { storeId: disk.log.identity.storeId, votes: true },
-        ]),
-      ),
-    });
-    this.heard = new ReachableNodes({
-      now: () => this.queue.nowMs,
-      nodes: () => [...this.nodes.values()],
-      network: this.network,
-    });
+    this.checker = !checks
+      ? unchecked()
+      : new Checker({
+          now: () => this.queue.nowMs,
+          nodes: () => [...this.nodes.values()],
+          health,
+          twoNodes,
+          liedAbout: (bootId, by) => this.power.liedAbout(bootId, by),
+          isBlocked: (name) => this.power.isBlocked(name),
+          initialNodes: Object.fromEntries(
+            [...this.nodes].map(([name, { disk }]) => [
+              name,
+              { storeId: disk.log.identity.storeId, votes: true },
+            ]),
+          ),
+        });
+    this.heard = !checks
+      ? unchecked()
+      : new ReachableNodes({
+          now: () => this.queue.nowMs,
+          nodes: () => [...this.nodes.values()],
+          network: this.network,
+        });
     this.power = new FenceDevices({
       queue: this.queue,
       prng: this.prng,
@@ -225,15 +249,15 @@ export class World implements Environment {
           return node?.powered === true ? node.bootId : null;
         },
         off: (name) => this.#switchOff(this.nodes.get(name)!),
-        on: (name) => this.nodes.get(name)?.boot(),
+        on: (name) => this.#switchOn(name),
         unfence: (name) => this.#unfence(name),
       },
     });
     const mutated = (fault: Mutation): boolean => this.mutated(fault);
     this.gateways = new NaiveGateway({ devices: this.power, mutated });
-    this.survivors = new FencingSurvivors(this);
-    this.tolerance = new Tolerance(this);
-    this.takeovers = twoNodes ? new Takeovers(this, this.tolerance.silences) : null;
+    this.survivors = checks ? new FencingSurvivors(this) : unchecked();
+    this.tolerance = checks ? new Tolerance(this) : unchecked();
+    this.takeovers = twoNodes && checks ? new Takeovers(this, this.tolerance.silences) : null;
     const { storage } = this.power;
     const hasKeys = fenceDevice && storage?.needsUnfencing === true;
     this.checker.needsUnfencing = hasKeys || this.cibText.includes(`value="unfencing"`);
@@ -358,15 +382,27 @@ export class World implements Environment {
     return task === "start" && this.prng.below(1_000) < this.agentFaults ? 1 : null;
   }
 
+  timesOut(name: NodeName, { task, agent, resource, intervalMs }: Operation): boolean {
+    const { canSpawn, services } = this.nodes.get(name)!;
+    if (agent.class !== "stonith") return !canSpawn;
+    // The executor asks the local gateway to check the device
+    if (task !== "start" && intervalMs === 0) return false;
+    const [device = ""] = resource.split(":");
+    const isDead = device === SBD_DEVICE_ID ? this.sbd?.isDead : this.power.isDead(device);
+    const isGatewayOut = services.gateway?.process.isHung ?? !services.canStart("gateway");
+    return isDead === true || isGatewayOut || !canSpawn;
+  }
+
   sendBeat(
     from: NodeName,
     { to, link, beat }: Extract<MembershipEffect, { kind: "sendBeat" }>,
+    client: BusClient,
   ): void {
     this.tolerance.silences.onHeartbeatSent(beat);
     let sent = this.mutated("suspicion-outlives-life") ? this.#accusePresent(beat) : beat;
     if (this.mutated("stale-suspicion-counts") && beat.suspects.includes(to))
       sent = { ...beat, hears: [...beat.hears, to] };
-    this.network.send(from, to, () => {
+    const deliver = (): void => {
       const node = this.nodes.get(to);
       if (node === undefined) return;
       const wasBuffered = node.bufferedSinceMs !== null;
@@ -374,7 +410,11 @@ export class World implements Environment {
       if (wasBuffered && isOfNewSession && this.mutated("suspicion-outlives-restart")) return;
       this.tolerance.suspicions.arrived(to, beat, wasBuffered);
       node.onBeat(link, sent);
-    });
+    };
+    const bytes = (): number => heartbeatBytes(beat);
+    if (link !== "nats") return this.network.sendDatagram(from, to, bytes, deliver);
+    const message = { bytes, traffic: "message" } as const;
+    this.bus.publish({ node: from, client }, { node: to, client: "membership" }, message, deliver);
   }
 
   /**
@@ -396,11 +436,18 @@ export class World implements Environment {
     if (handsOver && this.mutated("no-hand-over")) return;
     const { storeId: _, ...unsigned } = packet;
     const sent = this.mutated("any-store-votes") ? (unsigned as Packet) : packet;
-    this.network.send(from, to, () => this.nodes.get(to)?.onPacket(sent));
+    const message = { bytes: () => packetBytes(packet), traffic: "message" } as const;
+    this.bus.publish(engineOn(from), engineOn(to), message, () =>
+      this.nodes.get(to)?.onPacket(sent),
+    );
   }
 
   sendReport(from: NodeName, to: NodeName, report: ExecutorReport): void {
-    this.network.send(from, to, () =>
+    const message = {
+      bytes: () => encodeExecutorReport(report).length,
+      traffic: "message",
+    } as const;
+    this.bus.publish({ node: from, client: "executor" }, engineOn(to), message, () =>
       this.nodes.get(to)!.onInput({ kind: "executorReport", report }),
     );
   }
@@ -419,7 +466,7 @@ export class World implements Environment {
       this.survivors.commanded(request, engine.replica);
     }
     const sent = { request, sentAtMs: this.queue.nowMs, isPromised: this.pauseToleranceMs > 0 };
-    const deliver = (): void => {
+    const deliver = (sendReply: Reply): void => {
       this.tolerance.starts.arrived(node, { ...sent, pausedAtMs: target.bufferedSinceMs });
       target.onExecutorRequest(request, (reply) => {
         const passedBy =
@@ -428,10 +475,11 @@ export class World implements Environment {
           (this.mutated("start-before-claim") ||
             (this.mutated("stale-term-obeyed") && reply.reason === "stale-authority"));
         if (passedBy) target.forceRun(request.operation, request.authority);
-        this.network.send(node, from, () => onReply(reply), "command");
+        sendReply(command(encodeExecutorReply, reply), () => onReply(reply));
       });
     };
-    this.network.send(from, node, deliver, "command");
+    const message = command(encodeExecutorRequest, request);
+    this.bus.request(engineOn(from), { node, client: "executor" }, message, deliver);
   }
 
   sendFenceRequest(
@@ -463,16 +511,22 @@ export class World implements Environment {
     if (this.mutated("power-check-is-fencing") && request.action !== "status" && shownOffMs < 500)
       return this.queue.after(1, () => answer(trusted(request)));
     const sent = { sentAtMs: this.queue.nowMs, isPromised: this.pauseToleranceMs > 0 };
-    const deliver = (): void => {
+    const deliver = (sendReply: Reply): void => {
       const node = this.nodes.get(gateway)!;
       const arrival = { ...sent, pausedAtMs: node.bufferedSinceMs };
       this.tolerance.starts.orderArrived(gateway, request, arrival);
       node.onFenceRequest(request, (reply) =>
-        this.network.send(gateway, from, () => answer(reply), "command"),
+        sendReply(command(encodeFenceReply, reply), () => answer(reply)),
       );
     };
-    this.network.send(from, gateway, deliver, "command");
-    clock.after(request.timeoutMs + FENCE_SLACK_MS, () => answer(null));
+    const to = { node: gateway, client: "gateway" } as const;
+    const isSent = this.bus.request(
+      engineOn(from),
+      to,
+      command(encodeFenceRequest, request),
+      deliver,
+    );
+    clock.after(isSent ? request.timeoutMs + FENCE_SLACK_MS : 1, () => answer(null));
   }
 
   #firstGateway(asked: NodeName, { fenceId }: FenceRequest): NodeName {
@@ -526,7 +580,18 @@ export class World implements Environment {
     this.#health.onReset(name);
     this.sbd?.survival.onReset(name);
     node.powerOff();
-    this.queue.after(BOOT_MS.least + this.prng.below(BOOT_MS.more), () => node.powerOn());
+    this.queue.after(this.#drawBootMs(), () => node.powerOn());
+  }
+
+  #switchOn(name: NodeName): void {
+    const node = this.nodes.get(name);
+    if (this.timing.bootsAtOnce) return node?.boot();
+    this.queue.after(this.#drawBootMs(), () => void (this.power.isUnplugged(name) || node?.boot()));
+  }
+
+  #drawBootMs(): number {
+    const { least, more } = this.timing.bootMs;
+    return least + this.prng.below(more);
   }
 
   #switchOff(node: SimNode): void {
@@ -538,6 +603,14 @@ export class World implements Environment {
         () => node.powerOn(),
       );
   }
+}
+
+function engineOn(node: NodeName): BusAddress {
+  return { node, client: "policy-engine" };
+}
+
+function command<T>(encode: (content: T) => Uint8Array, content: T): BusMessage {
+  return { bytes: () => encode(content).length, traffic: "command" };
 }
 
 /** Deliberate bug: fakes a successful reply to a fence request. */

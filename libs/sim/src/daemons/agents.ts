@@ -17,12 +17,16 @@ export interface AgentRun {
  * resources.
  */
 const SLOW_MS = 4_500;
+const NOT_RUNNING = 7;
+const RUNNING_PROMOTED = 8;
 
 export class Agents {
   readonly #clock: MachineClock;
   readonly #prng: Prng;
   /** The resources that are really running. */
   readonly active: Set<string> = new Set();
+  /** The running resources that are promoted. */
+  readonly promoted: Set<string> = new Set();
   /** The chance, per thousand, that an agent run is slow and takes up to `SLOW_MS`. */
   slow = 0;
   /** The key of the agent run in progress on each resource. */
@@ -65,17 +69,23 @@ export class Agents {
   /** Simulates a crash of the resource. */
   lose(resource: string): void {
     this.active.delete(resource);
+    this.promoted.delete(resource);
   }
 
   /** Simulates a power loss. */
   clear(): void {
     this.active.clear();
+    this.promoted.clear();
     this.#running.clear();
   }
 
   #work(resource: string, task: string): number {
     if (task === "start") this.active.add(resource);
-    if (task === "stop") this.active.delete(resource);
-    return task === "monitor" && !this.active.has(resource) ? 7 : 0;
+    if (task === "stop") this.lose(resource);
+    const needsProcess = task === "monitor" || task === "promote" || task === "demote";
+    if (needsProcess && !this.active.has(resource)) return NOT_RUNNING;
+    if (task === "promote") this.promoted.add(resource);
+    if (task === "demote") this.promoted.delete(resource);
+    return task === "monitor" && this.promoted.has(resource) ? RUNNING_PROMOTED : 0;
   }
 }

@@ -25,7 +25,6 @@ export interface EngineProcess {
   readonly timers: Timers;
 }
 
-const DEVICE_CHECK_INTERVAL_MS = 60_000;
 /**
  * The least number of machines to list in the network configuration. The administrator never grows
  * a cluster to this size.
@@ -47,7 +46,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
       findOwnProblems: () => world.ownProblems.get(node.name) ?? [],
       alarms: alarmPorts(loop, timers),
       deviceChecks: {
-        intervalMs: DEVICE_CHECK_INTERVAL_MS,
+        intervalMs: world.timing.deviceCheckIntervalMs,
         newId,
         askGateway: (gateway, request, onReply) =>
           world.sendFenceRequest(node.name, gateway, request, {
@@ -74,8 +73,8 @@ function networkFile({
     readInitial: (onRead) => onRead(null, { nodes, links: [], ports: DEFAULT_PORTS }),
     write: (network, written) =>
       afterSync({ process, disk, prng }, () => {
-        if (!disk.isFull) disk.networkFile = networkText(network);
-        written(disk.isFull ? new Error("the disk is full") : null);
+        if (!disk.refusesLog) disk.networkFile = networkText(network);
+        written(disk.refusesLog ? new Error("the disk is full") : null);
       }),
   };
 }
@@ -93,7 +92,11 @@ export function startProxyHeartbeats(
       ...membership,
       send(beat) {
         for (const to of world.names.filter((name) => name !== node.name))
-          world.sendBeat(node.name, { kind: "sendBeat", to, link: beat.link, beat });
+          world.sendBeat(
+            node.name,
+            { kind: "sendBeat", to, link: beat.link, beat },
+            "policy-engine",
+          );
       },
     },
   );

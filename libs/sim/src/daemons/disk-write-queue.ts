@@ -44,14 +44,15 @@ export class Writer {
   /** Simulates a process exit: the write in progress may or may not reach the disk. */
   end(): void {
     const [current] = this.#writes.splice(0);
-    if (current !== undefined && this.#prng.below(2) === 0) current.apply();
+    if (current === undefined || this.#disk.writeFailure !== null) return;
+    if (this.#prng.below(2) === 0) current.apply();
   }
 
   #begin(): void {
     afterSync({ process: this.#process, disk: this.#disk, prng: this.#prng }, () => {
       const write = this.#writes.shift();
       if (write === undefined) return;
-      const failure = write.apply();
+      const failure = this.#disk.writeFailure ?? write.apply();
       if (this.#writes.length > 0) this.#begin();
       write.written(failure);
     });

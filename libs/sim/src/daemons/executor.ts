@@ -3,6 +3,7 @@ import {
   type AgentPort,
   ExecutorLoop,
   type ExecutorPorts,
+  type RunOutcome,
   type StoredRecord,
   createExecutorCore,
   recordedAuthority,
@@ -12,7 +13,7 @@ import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
 import { Writer } from "./disk-write-queue.ts";
 
-export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress"> {
+export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress" | "onCrash"> {
   readonly node: Machine;
   readonly world: Environment;
   readonly process: Process;
@@ -27,6 +28,7 @@ export interface SimExecutor {
 
 /** The longest time that a killed agent takes to exit. */
 const REAPED_MS = 50;
+const TIMED_OUT: RunOutcome = { status: "timeout", rc: 1, exitReason: "timed out" };
 
 export function startExecutor({
   node,
@@ -35,6 +37,7 @@ export function startExecutor({
   session,
   result,
   progress,
+  onCrash,
 }: ExecutorParts): SimExecutor {
   const { name, bootId, disk } = node;
   const { checker, prng } = world;
@@ -74,7 +77,7 @@ export function startExecutor({
     report: (to, report) => world.sendReport(name, to, report),
     result: (found) => process.after(0.2, () => result(found)),
     progress,
-    onCrash: (error) => world.fail(error),
+    onCrash,
   });
   loop.start();
   return {
@@ -98,6 +101,15 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
       const { callId, session, operation } = request;
       world.checker.spawned(node, request);
       world.tolerance.spawned(node, operation);
+      if (world.timesOut(node.name, operation)) {
+        let hasEnded = false;
+        const end = (): void => {
+          if (!hasEnded) onEnded(TIMED_OUT, false);
+          hasEnded = true;
+        };
+        process.after(operation.timeoutMs, end);
+        return { kill: () => process.after(0, end), mayBeLeft: () => false };
+      }
       const key = `${session}/${callId}`;
       process.after(0, () => onSpawned(callId, "1"));
       const fault = (): number | null => world.agentFault(operation);
@@ -107,7 +119,7 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
           if (!losesInput()) onEnded({ status: "done", rc, exitReason: "" }, false);
         });
       });
-      // Simulated agents always finish within their timeout, so killing is a no-op
+      // The agent finishes within its timeout, so killing is a no-op
       return { kill: () => {}, mayBeLeft: () => false };
     },
     /** Kills an agent that a previous executor process left running. */

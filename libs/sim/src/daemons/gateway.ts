@@ -23,8 +23,16 @@ export interface SimGateway {
 const CHANCES = 1_000;
 /** The time from aborting a device command until the fence device releases the command's login. */
 const LOGOUT_MS = 20;
+const NOT_SPAWNED: DeviceResult = { kind: "failed", detail: "the agent could not be started" };
 
-export function startGateway(node: Machine, world: Environment, process: Process): SimGateway {
+export interface GatewayParts {
+  readonly node: Machine;
+  readonly world: Environment;
+  readonly process: Process;
+  readonly onCrash: (error: unknown) => void;
+}
+
+export function startGateway({ node, world, process, onCrash }: GatewayParts): SimGateway {
   const { name, disk } = node;
   const { prng } = world;
   const writer = new Writer(process, disk, prng);
@@ -47,6 +55,10 @@ export function startGateway(node: Machine, world: Environment, process: Process
       run(run, onResult) {
         checkLedger(disk.fencing, run);
         if (isSbd(run.device)) return world.sbd!.drive(run, { node, process }, onResult);
+        if (!node.canSpawn) {
+          process.after(1, () => onResult(NOT_SPAWNED));
+          return () => {};
+        }
         checks.began(run);
         let isAnswered = false;
         const answer = (result: DeviceResult): void => {
@@ -65,7 +77,7 @@ export function startGateway(node: Machine, world: Environment, process: Process
       },
     },
     chance: () => prng.below(CHANCES) / CHANCES,
-    onCrash: (error) => world.fail(error),
+    onCrash,
   });
   loop.start();
   return {

@@ -61,7 +61,7 @@ export function startMembership({
         if (!process.isAlive || !isReached(effect)) return;
         world.checker.accused(name, effect.beat.suspects);
         accuser.sent(effect.beat, world.queue.nowMs);
-        world.sendBeat(name, effect);
+        world.sendBeat(name, effect, "membership");
       },
       report: (report) => void (process.isAlive && onReport(report)),
       readRoster: (onRead) => onRead(world.mutated("roster-not-read") ? known : disk.log.roster),

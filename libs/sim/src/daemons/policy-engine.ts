@@ -83,7 +83,7 @@ export class PolicyEngine {
     this.#writer = new Writer(this.process, node.disk, world.prng);
     this.#store = node.disk.log.open(
       (batch, written) => this.#write(batch, written),
-      () => !node.disk.isFull,
+      () => !node.disk.refusesLog,
     );
   }
 
@@ -112,7 +112,10 @@ export class PolicyEngine {
   }
 
   post(input: EngineInput): void {
-    if (input.kind === "membership") this.#proxy?.onReport(input.report);
+    if (input.kind === "membership") {
+      this.#proxy?.onReport(input.report);
+      this.#host.world.bus.onReport(this.#host.node.name, input.report);
+    }
     const isLost = this.#writer.isBusy && this.#host.world.mutated("engine-loses-input");
     if (!isLost) this.#loop?.post(input);
   }
@@ -288,8 +291,8 @@ export class PolicyEngine {
     const { node, world } = this.#host;
     const { disk } = node;
     afterSync({ process: this.process, disk, prng: world.prng }, () => {
-      if (!disk.isFull) disk.log.roster = roster;
-      written(disk.isFull ? new Error("the disk is full") : null);
+      if (!disk.refusesLog) disk.log.roster = roster;
+      written(disk.refusesLog ? new Error("the disk is full") : null);
     });
   }
 
@@ -385,7 +388,7 @@ function engineConfig(
     comparedEvery: world.comparedEvery * Math.ceil(world.initialNodes.length / 8),
     commandDeadTimeMs: 5_000,
     admitProgressMs: 2_000,
-    initialDeadTimeMs: 8_000,
+    initialDeadTimeMs: world.timing.initialDeadTimeMs,
     claimTimeoutMs: 5_000,
     nodeActionLimit: 4,
     hasWatchdog: world.watchdogs,

@@ -17,6 +17,7 @@ export class Process {
   /** The callbacks queued while the process is stopped, or null while it runs. */
   #due: (() => void)[] | null = null;
   #messages = 0;
+  #isHung = false;
 
   constructor(clock: MachineClock) {
     this.#clock = clock;
@@ -77,7 +78,18 @@ export class Process {
     if (this.#isAlive) this.#due ??= [];
   }
 
+  /** Suspends the process for good. */
+  hang(): void {
+    this.suspend();
+    this.#isHung = true;
+  }
+
+  get isHung(): boolean {
+    return this.#isHung;
+  }
+
   resume(): void {
+    if (this.#isHung) return;
     const due = this.#due ?? [];
     this.#due = null;
     this.#messages = 0;

@@ -14,7 +14,6 @@ import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
 import { Process } from "./process.ts";
 
-const LEASE_MS = 3_000;
 /** A device may fire this much later than its timeout, because its timer is coarse. */
 const LATE_MS_MAX = 500;
 
@@ -59,7 +58,7 @@ export class Watchdog {
     const session = `watchdog-${this.#world.nextNumber()}`;
     const { timeoutMs, canResetAtOnce } = this.#world.watchdogModel;
     const loop = new WatchdogLoop(
-      { leaseMs: LEASE_MS, timeoutMs },
+      { leaseMs: this.#world.timing.watchdogLeaseMs, timeoutMs },
       {
         timers: process.timers(() => this.#node.time(), prng),
         log: this.#node.log,
@@ -188,6 +187,7 @@ export class Watchdog {
   }
 
   get #firstNoticeMs(): number {
-    return resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: this.#world.watchdogModel.timeoutMs });
+    const { timing, watchdogModel } = this.#world;
+    return resetsWithinMs({ leaseMs: timing.watchdogLeaseMs, timeoutMs: watchdogModel.timeoutMs });
   }
 }

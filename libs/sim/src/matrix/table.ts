@@ -97,6 +97,17 @@ export type MachineFaultId =
   | "power-loss-with-fence-device";
 export type FaultId = MachineFaultId | `${Program}-${ProgramFault}`;
 
+/** The sizes and rhythms of the faults. */
+export const FAULT_PARAMETERS = {
+  /** The time from the fault to the crash of the service. */
+  crashDelayMs: 1_000,
+  flapping: { downMs: 1_000, upMs: 4_000 },
+  /** `downMs` is added to the tolerance. */
+  flappingSlowly: { downMs: 20_000, upMs: 20_000 },
+  /** How long each process of a crash loop lives. */
+  crashLoopMs: { least: 100, most: 3_000 },
+} as const;
+
 type Reaction = Omit<Fault, "text">;
 
 const TOLERATED: Reaction = { severity: "tolerated", waits: [] };

@@ -2,12 +2,24 @@
  * The disk of one node, with a store for each service. A write that was in progress at a power loss
  * may or may not survive.
  */
-import type { NodeName, Prng } from "@quorate/core";
+import { type NodeName, type Prng, QuorateError } from "@quorate/core";
 import type { StoredRecord } from "@quorate/executor";
 import type { LedgerEntry, StoredFencing } from "@quorate/fencing-gateway";
 import type { RecordDisk } from "./simulated-log-store.ts";
 
+/**
+ * A fault that affects every store, and that nothing ends.
+ * - `full`: writes fail, because the stores have used up their reserves.
+ * - `read-only`: writes fail, and no store can be opened.
+ * - `slow`: each write takes `SLOW_WRITE_MS`.
+ * - `hung`: no write completes.
+ */
+export type DiskFault = "full" | "read-only" | "slow" | "hung";
+
+export const SLOW_WRITE_MS = { least: 1_000, most: 3_000 } as const;
+
 export class NodeDisk {
+  readonly faults: Set<DiskFault> = new Set();
   /** The policy-engine's store. Replaced when the administrator discards it. */
   log: RecordDisk;
   readonly executor: Map<string, string> = new Map();
@@ -42,7 +54,18 @@ export class NodeDisk {
   }
 
   get isStalled(): boolean {
-    return this.#stalls.size > 0;
+    return this.#stalls.size > 0 || this.faults.has("hung");
+  }
+
+  /** The error with which every store's writes fail, or null. */
+  get writeFailure(): QuorateError | null {
+    if (!this.faults.has("full") && !this.faults.has("read-only")) return null;
+    return new QuorateError("QUORATE_STORE_FAILED", `the disk is ${[...this.faults].join(", ")}`);
+  }
+
+  /** True if the policy-engine cannot write. */
+  get refusesLog(): boolean {
+    return this.isFull || this.writeFailure !== null;
   }
 
   /** Stalls the disk: no write completes until the returned function is called. */
@@ -57,6 +80,7 @@ export class NodeDisk {
 
   endStalls(): void {
     this.#stalls.clear();
+    if (this.isStalled) return;
     for (const complete of this.#waiting.splice(0)) complete();
   }
 
@@ -67,6 +91,8 @@ export class NodeDisk {
 
   /** How long a write takes until it is synced. */
   syncMs(prng: Prng): number {
+    if (this.faults.has("slow"))
+      return SLOW_WRITE_MS.least + prng.below(SLOW_WRITE_MS.most - SLOW_WRITE_MS.least);
     if (this.slowMs > 0 && prng.below(3) === 0) return 1 + prng.below(this.slowMs);
     return prng.below(40) === 0 ? 20 + prng.below(60) : 0.5 + prng.below(30) / 10;
   }

@@ -85,6 +85,8 @@ export class FenceDevices {
   /** Null unless the device isolates. */
   readonly storage: StorageAccess | null;
   readonly #faults = new Map<string, DeviceFault>();
+  /** The devices that never answer again. */
+  readonly #dead = new Set<string>();
   readonly #staleMs = new Map<string, number>();
   /**
    * The fence devices that falsely reported a running machine as off, keyed by the machine's boot
@@ -142,7 +144,7 @@ export class FenceDevices {
   }
 
   get isFaulty(): boolean {
-    return this.#faults.size > 0;
+    return this.#faults.size > 0 || this.#dead.size > 0;
   }
 
   /** True if any device has had a fault or given a wrong or delayed power status in this run. */
@@ -191,6 +193,16 @@ export class FenceDevices {
     this.#faults.set(device, fault);
     const { least, most } = STALE_MS;
     if (fault === "stale") this.#staleMs.set(device, least + this.#prng.below(most - least));
+  }
+
+  /** Makes every device that feeds the machine unreachable, for good. */
+  destroyDevicesOf(node: NodeName): void {
+    this.#hasEverFailed = true;
+    for (const { id, feeds } of this.plan.devices) if (feeds.includes(node)) this.#dead.add(id);
+  }
+
+  isDead(device: string): boolean {
+    return this.#dead.has(device);
   }
 
   heal(device: string): void {
@@ -288,7 +300,7 @@ export class FenceDevices {
     if (this.#stalled !== null) return this.#stall(this.#stalled, { gateway, run }, reply);
     const answer = this.#noted(gateway, run, reply);
     const isHung = run.target !== null && this.hung.has(run.target);
-    const isReached = this.isReachedFrom(gateway, run.device.id);
+    const isReached = this.isReachedFrom(gateway, run.device.id) && !this.isDead(run.device.id);
     const fault = isHung || !isReached ? "unreachable" : this.#faults.get(run.device.id);
     const after = (delayMs: number, act: () => void): void => this.#queue.after(delayMs, act);
     const soonMs = fault === "slow" ? 500 + this.#prng.below(2_500) : 5 + this.#prng.below(20);

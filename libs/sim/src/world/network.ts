@@ -24,6 +24,18 @@ export const CALM: NetworkFaults = { drop: 0, duplicate: 0, slow: 0, slowMs: 0 }
  */
 export type Traffic = "message" | "command";
 
+/**
+ * A lasting fault of the link between one node and all others. `heal` does not end it.
+ * - `deaf`, `mute`, `down`: no packet arrives at the node, leaves it, or does either.
+ * - `no-tcp`, `no-udp`: a firewall drops one protocol.
+ * - `small-mtu`: packets above `PACKET_BYTES_MAX` are dropped without notice.
+ */
+export type LinkFault = "deaf" | "mute" | "down" | "no-tcp" | "no-udp" | "small-mtu";
+
+export const PACKET_BYTES_MAX = 1_400;
+/** The headers of IP and TCP. */
+const HEADER_BYTES = 52;
+
 export class Network {
   readonly #queue: EventQueue;
   readonly #prng: Prng;
@@ -33,6 +45,7 @@ export class Network {
   /** Nodes whose switch port is down. */
   readonly #dark = new Set<NodeName>();
   #outageMs = 0;
+  readonly #linkFaults = new Map<NodeName, LinkFault[]>();
   /** Receive buffers of paused machines. */
   readonly #buffers = new Map<NodeName, { readonly room: number; readonly held: (() => void)[] }>();
 
@@ -64,7 +77,43 @@ export class Network {
 
   /** True if every node reaches every other node. */
   get isWhole(): boolean {
-    return this.cut.size === 0 && this.#dark.size === 0;
+    return this.cut.size === 0 && this.#dark.size === 0 && this.#linkFaults.size === 0;
+  }
+
+  /** Gives the node's link a fault, until the returned function is called. */
+  breakLink(node: NodeName, fault: LinkFault): () => void {
+    this.#linkFaults.set(node, [...(this.#linkFaults.get(node) ?? []), fault]);
+    return () => {
+      const faults = this.#linkFaults.get(node)!;
+      faults.splice(faults.indexOf(fault), 1);
+      if (faults.length === 0) this.#linkFaults.delete(node);
+    };
+  }
+
+  /** A TCP connection needs both directions. */
+  carriesTcp(one: NodeName, other: NodeName): boolean {
+    if (one === other) return true;
+    return !this.isCut(one, other) && !this.isCut(other, one) && !this.#meets(one, other, "no-tcp");
+  }
+
+  /** Like `send`, for a UDP packet. */
+  sendDatagram(from: NodeName, to: NodeName, bytes: () => number, deliver: () => void): void {
+    if (!this.#meets(from, to, "no-udp") && !this.isTooLarge(from, to, bytes))
+      this.send(from, to, deliver);
+  }
+
+  isTooLarge(from: NodeName, to: NodeName, bytes: () => number): boolean {
+    return this.#meets(from, to, "small-mtu") && bytes() + HEADER_BYTES > PACKET_BYTES_MAX;
+  }
+
+  /** True if the link of either node has the fault. */
+  #meets(from: NodeName, to: NodeName, fault: LinkFault): boolean {
+    if (this.#linkFaults.size === 0 || from === to) return false;
+    return this.#has(from, fault) || this.#has(to, fault);
+  }
+
+  #has(node: NodeName, fault: LinkFault): boolean {
+    return this.#linkFaults.get(node)?.includes(fault) === true;
   }
 
   /**
@@ -104,6 +153,9 @@ export class Network {
   isCut(from: NodeName, to: NodeName): boolean {
     const dark = this.#dark;
     if (dark.size > 0 && from !== to && (dark.has(from) || dark.has(to))) return true;
+    const isOneWay = (): boolean => this.#has(from, "mute") || this.#has(to, "deaf");
+    if (this.#linkFaults.size > 0 && from !== to && (isOneWay() || this.#meets(from, to, "down")))
+      return true;
     return this.cut.size > 0 && this.cut.has(`${from}>${to}`);
   }
 

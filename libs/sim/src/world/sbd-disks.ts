@@ -75,6 +75,8 @@ export class SbdDisks {
   /** By node and path. */
   readonly #faults = new Map<string, PathFault>();
   #messages = 0;
+  /** True if no node will ever reach a disk again. */
+  isDead = false;
 
   constructor(
     queue: EventQueue,
@@ -97,7 +99,7 @@ export class SbdDisks {
   }
 
   hasFault(node: NodeName, path: string): boolean {
-    return this.#faults.has(`${node}${path}`) || this.#miswired.has(node);
+    return this.isDead || this.#faults.has(`${node}${path}`) || this.#miswired.has(node);
   }
 
   /**
@@ -224,7 +226,7 @@ export class SbdDisks {
     const { node, process, access, timeoutMs } = request;
     const { name, bootId } = node;
     const key = `${name}${access.path}`;
-    const fault = this.#faults.get(key);
+    const fault = this.isDead ? "errors" : this.#faults.get(key);
     const isWrite = access.kind === "write";
     const prng = isBootList(access) ? this.#listPrng : this.#prng;
     const latencyMs = (): number => 1 + prng.below(fault === "slow" ? SLOW_MS_MAX : LATENCY_MS_MAX);

@@ -1,0 +1,154 @@
+/** Gives a node one fault of the table. Nothing that heals random faults ends it. */
+import { type NodeName, Prng } from "@quorate/core";
+import type { Process } from "../daemons/process.ts";
+import { type NodeProgram, RESPAWN_MS } from "../node-services.ts";
+import type { SimNode } from "../sim-node.ts";
+import type { World } from "../world.ts";
+import type { DiskFault } from "../world/disk.ts";
+import type { LinkFault } from "../world/network.ts";
+import {
+  FAULT_PARAMETERS,
+  type FaultId,
+  type MachineFaultId,
+  PROGRAMS,
+  PROGRAM_FAULTS,
+  type Program,
+  type ProgramFault,
+} from "./table.ts";
+
+export interface LastingFault {
+  readonly fault: FaultId;
+  readonly node: NodeName;
+}
+
+interface Target {
+  readonly world: World;
+  readonly node: SimNode;
+  readonly pauseToleranceMs: number;
+}
+
+type Inject = (target: Target) => void;
+
+const FOR_EVER_MS = 1e9;
+/** bin/quorate-bus-server checks its disk this often. */
+const BUS_DISK_CHECK_MS = 5_000;
+
+const MACHINE_FAULTS: Readonly<Record<MachineFaultId, Inject>> = {
+  "power-loss": losePower,
+  freeze: ({ node }) =>
+    node.pause({ lastsMs: FOR_EVER_MS, stopsClock: false, buffered: 0, readsFirst: false }),
+  deaf: breakLink("deaf"),
+  mute: breakLink("mute"),
+  "bus-blocked": breakLink("no-tcp"),
+  "udp-blocked": breakLink("no-udp"),
+  "large-packets-dropped": breakLink("small-mtu"),
+  "link-flapping": (target) => flap(target, FAULT_PARAMETERS.flapping),
+  "link-flapping-slowly": (target) => {
+    const { downMs, upMs } = FAULT_PARAMETERS.flappingSlowly;
+    flap(target, { downMs: downMs + target.pauseToleranceMs, upMs });
+  },
+  "disk-full": refuseWrites("full"),
+  "disk-read-only": refuseWrites("read-only"),
+  "disk-slow": ({ node }) => void node.disk.faults.add("slow"),
+  "disk-hung": ({ node }) => void node.disk.faults.add("hung"),
+  "process-table-full": ({ node }) => void (node.canSpawn = !node.powered),
+  "fence-device-dead": destroyFenceDevice,
+  "power-loss-with-fence-device": (target) => {
+    destroyFenceDevice(target);
+    losePower(target);
+  },
+};
+
+export function injectLastingFault(
+  world: World,
+  { fault, node: name }: LastingFault,
+  pauseToleranceMs: number = world.pauseToleranceMs,
+): void {
+  world.note(`LASTING FAULT of ${name}: ${fault}`);
+  world.bus.modelServers();
+  const target = { world, node: world.nodes.get(name)!, pauseToleranceMs };
+  for (const program of PROGRAMS)
+    for (const how of PROGRAM_FAULTS)
+      if (fault === `${program}-${how}`) return breakProgram(target, program, how);
+  MACHINE_FAULTS[fault as MachineFaultId](target);
+}
+
+/** The machine's own power supply fails, so its fence device still reports "on". */
+function losePower({ node }: Target): void {
+  node.unplugged = true;
+  node.powerOff();
+}
+
+function breakLink(fault: LinkFault): Inject {
+  return ({ world, node }) => void world.network.breakLink(node.name, fault);
+}
+
+function flap(target: Target, rhythm: { readonly downMs: number; readonly upMs: number }): void {
+  const { world, node } = target;
+  world.queue.after(rhythm.downMs, world.network.breakLink(node.name, "down"));
+  world.queue.after(rhythm.downMs + rhythm.upMs, () => flap(target, rhythm));
+}
+
+/** The nats-server is restarted without JetStream: see docs/jetstream.md. */
+function refuseWrites(fault: DiskFault): Inject {
+  return ({ world: { prng }, node }) => {
+    node.disk.faults.add(fault);
+    node.natsServer?.after(prng.below(BUS_DISK_CHECK_MS), () => {
+      node.killNatsServer();
+      node.clock.after(RESPAWN_MS, () => node.startNatsServer());
+    });
+  };
+}
+
+/** With SBD, the device is the shared disks. */
+function destroyFenceDevice({ world: { sbd, power }, node }: Target): void {
+  if (sbd !== null) sbd.isDead = true;
+  power.destroyDevicesOf(node.name);
+}
+
+function breakProgram({ world, node }: Target, program: Program, how: ProgramFault): void {
+  const name = program === "fencing-gateway" ? "gateway" : program;
+  const { process, kill, start } = controlsOf(node, name);
+  if (how === "hung") return process()?.hang();
+  if (how === "dead") {
+    node.services.broken.add(name);
+    return kill();
+  }
+  const prng = new Prng(world.prng.below(2 ** 31));
+  const { least, most } = FAULT_PARAMETERS.crashLoopMs;
+  const crash = (): void => {
+    if (!node.clock.isPaused) kill();
+    world.queue.after(RESPAWN_MS, start);
+    world.queue.after(RESPAWN_MS + least + prng.below(most - least), crash);
+  };
+  crash();
+}
+
+interface Controls {
+  readonly process: () => Process | null;
+  readonly kill: () => void;
+  readonly start: () => void;
+}
+
+function controlsOf(node: SimNode, program: NodeProgram): Controls {
+  const { services } = node;
+  const { watchdog } = services;
+  if (program === "nats-server") {
+    const start = (): void => node.startNatsServer();
+    return { process: () => node.natsServer, kill: () => node.killNatsServer(), start };
+  }
+  if (program === "watchdog") {
+    const process = (): Process | null => watchdog?.process ?? null;
+    const canStart = (): boolean => node.up && process() === null && services.canStart(program);
+    return {
+      process,
+      kill: () => watchdog?.crash(),
+      start: () => void (canStart() && watchdog?.start()),
+    };
+  }
+  return {
+    process: () => services.processOf(program),
+    kill: () => services.kill(program),
+    start: () => services.start(program),
+  };
+}
