@@ -354,7 +354,7 @@ export class NodeServices {
     const node = this.#node;
     const world = this.#world;
     world.checker.suspicions(node.name, original);
-    world.heard.reported(original);
+    world.heard.sample();
     if (node.bufferedSinceMs !== null) world.tolerance.suspicions.reported(original);
     world.survivors.reported(node, original);
     const report = this.#mutate(original);

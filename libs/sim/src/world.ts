@@ -230,13 +230,7 @@ export class World implements Environment {
             ]),
           ),
         });
-    this.heard = !checks
-      ? unchecked()
-      : new ReachableNodes({
-          now: () => this.queue.nowMs,
-          nodes: () => [...this.nodes.values()],
-          network: this.network,
-        });
+    this.heard = checks ? new ReachableNodes(this) : unchecked();
     this.power = new FenceDevices({
       queue: this.queue,
       prng: this.prng,

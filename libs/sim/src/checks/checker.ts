@@ -19,6 +19,7 @@ import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Machine } from "../machine.ts";
 import { decode } from "../world/codec.ts";
+import { FatalFailures } from "./fatal-failures.ts";
 import type { Health } from "./health.ts";
 import { MemberLists } from "./member-lists.ts";
 import { isSameCluster } from "./recoveries.ts";
@@ -52,6 +53,21 @@ type LiedAbout = (bootId: BootId | null, devices?: readonly string[]) => boolean
  */
 const NOBODY: Authority = { term: 0, view: 0 };
 
+/** A fencing that one of two nodes has begun without quorum. */
+interface Takeover {
+  readonly id: string;
+  readonly atMs: number;
+  readonly peer: Machine;
+  /** The boot that is being fenced, and the last one from which the node had heartbeats. */
+  readonly bootIds: readonly (BootId | null)[];
+}
+
+/** When a view was decided, and which nodes a DC declares lost in it for their silence. */
+interface Decision {
+  readonly atMs: number;
+  readonly silent: readonly NodeName[];
+}
+
 export class Checker {
   readonly #now: () => number;
   readonly #health: Health;
@@ -73,20 +89,18 @@ export class Checker {
   /** For each Raft term, the highest log index that was first applied during that term. */
   readonly #newestIn = new Map<number, number>();
   readonly lists: MemberLists;
+  readonly fatalFailures: FatalFailures = new FatalFailures();
   /** If true, no resource may start on a node before it is unfenced. */
   needsUnfencing = false;
   /** Called when a CIB change is committed. */
   onChange: (requestId: string, index: number) => void = () => {};
   /** Called when a sole voter's process ends before an entry has reached its disk. */
   onUnwritten: (index: number) => void = () => {};
-  /**
-   * The virtual time at which each view was proposed, keyed by the command's JSON. The nodes' own
-   * clocks may be wrong.
-   */
-  readonly #proposedAtMs = new Map<string, number>();
-  /** When each node began its last fencing without quorum. */
-  readonly #takeovers = new Map<NodeName, { readonly id: string; readonly atMs: number }>();
-  readonly #decidedAtMs = new Map<number, number>();
+  /** The proposed views by their JSON, with virtual times: the nodes' own clocks may be wrong. */
+  readonly #proposals = new Map<string, Decision>();
+  readonly #takeovers = new Map<NodeName, Takeover>();
+  /** The committed views by their index. */
+  readonly #decisions = new Map<number, Decision>();
   readonly #states = new Map<number, Readonly<Record<string, string>>>();
   readonly #events = new Map<string, string>();
   readonly #fenceIntents = new Map<
@@ -97,6 +111,8 @@ export class Checker {
   readonly #claimed = new Map<NodeName, Authority>();
   /** When each observer last suspected each target node, keyed by `observer>target`. */
   readonly #suspected = new Map<string, number>();
+  /** The last boot of each target that each observer has heard, with the same keys. */
+  readonly #heardBoots = new Map<string, BootId | null>();
 
   readonly #liedAbout: LiedAbout;
   /** True if an isolating device keeps the machine from its storage. */
@@ -213,21 +229,47 @@ export class Checker {
   }
 
   /** Called for each request to a fencing-gateway. */
-  asked(from: NodeName, { fenceId }: FenceRequest): void {
+  asked(from: NodeName, { fenceId, target, targetBootId, action }: FenceRequest): void {
     const id = /^takeover\.[^.]+\.\d+/.exec(fenceId)?.[0];
-    if (id !== undefined && this.#takeovers.get(from)?.id !== id)
-      this.#takeovers.set(from, { id, atMs: this.#now() });
+    if (id === undefined || (action !== "off" && action !== "reboot")) return;
+    const peer = this.#nodes().find(({ name }) => name === target)!;
+    if (this.#takeovers.get(from)?.id === id) {
+      if (this.#runningTakeover(from) === null) this.#health.onNextLevel(from, peer.name);
+      return;
+    }
+    const bootIds = [targetBootId, this.#heardBoots.get(`${from}>${peer.name}`) ?? null];
+    this.#takeovers.set(from, { id, atMs: this.#now(), peer, bootIds });
+    if (!this.hasFenceIntent(peer.bootId)) this.#health.onTakeover(from, peer.name);
   }
 
-  /** Called when a leader proposes the command. */
+  /** True if a committed entry orders the fencing of this boot. */
+  hasFenceIntent(bootId: BootId): boolean {
+    return [...this.#fenceIntents.values()].some((intent) => intent.bootId === bootId);
+  }
+
+  /** Called when a leader, or one of two nodes that takes over, proposes the command. */
   proposed(command: Command, { name, engine }: Machine): void {
     if (command.kind !== "view") return;
-    // A takeover continues if the peer reboots with a stale store, which could be another machine.
-    // Judge it by the time at which its fencing began
-    const isTakeover = engine?.raftStatus.role !== "leader";
-    const isPeerStale = this.#nodes().some((peer) => (peer.engine?.staleStoreWhy ?? "") !== "");
-    const takeover = isTakeover && isPeerStale ? this.#takeovers.get(name) : undefined;
-    this.#proposedAtMs.set(JSON.stringify(command), takeover?.atMs ?? this.#now());
+    const silent = command.gone.flatMap(({ node, silentMs }) =>
+      silentMs === undefined ? [] : node,
+    );
+    const decision =
+      engine?.raftStatus.role === "leader"
+        ? { atMs: this.#now(), silent }
+        : { atMs: this.#runningTakeover(name)?.atMs ?? this.#now(), silent: [] };
+    this.#proposals.set(JSON.stringify(command), decision);
+  }
+
+  /**
+   * Returns the node's takeover if that may continue, as it does when the link returns. It must end
+   * when the peer reboots, unless the peer's store is stale and may be another machine's.
+   */
+  #runningTakeover(node: NodeName): Takeover | null {
+    const takeover = this.#takeovers.get(node);
+    if (takeover === undefined) return null;
+    const { bootId, engine } = takeover.peer;
+    const isStale = (engine?.staleStoreWhy ?? "") !== "";
+    return isStale || takeover.bootIds.includes(bootId) ? takeover : null;
   }
 
   /**
@@ -253,8 +295,7 @@ export class Checker {
       this.#newestIn.set(term, Math.max(this.#newestIn.get(term) ?? 0, index));
       if (command.kind === "cib") this.onChange(command.requestId, index);
       this.lists.committed(index, command, replica);
-      if (command.kind === "view")
-        this.#decidedAtMs.set(index, this.#proposedAtMs.get(text) ?? this.#now());
+      if (this.#proposals.has(text)) this.#decisions.set(index, this.#proposals.get(text)!);
       this.#committed(command);
     } else if (known !== text)
       throw new Violation(`invariant 1: entry ${index} on ${node} ${difference(text, known)}`);
@@ -324,7 +365,7 @@ export class Checker {
 
   /** Invariant 3: a boot that a fencing has isolated never gets its storage back. */
   restored(node: NodeName, bootId: BootId): void {
-    if ([...this.#fenceIntents.values()].some((intent) => intent.bootId === bootId))
+    if (this.hasFenceIntent(bootId))
       throw new Violation(`invariant 3: ${node} gets its storage back in the boot that was fenced`);
     this.activity();
   }
@@ -425,8 +466,10 @@ export class Checker {
   }
 
   suspicions(observer: NodeName, report: MembershipReport): void {
-    for (const { node, state } of report.peers)
+    for (const { node, state, bootId } of report.peers) {
       if (state === "suspected") this.#suspected.set(`${observer}>${node}`, this.#now());
+      this.#heardBoots.set(`${observer}>${node}`, bootId);
+    }
   }
 
   /**
@@ -452,11 +495,13 @@ export class Checker {
       // The simulation never corrupts memory, so replicas must not differ
       if (event.type === "quorum.replica-differed")
         throw new Violation(`invariant 1: ${event.message}`);
-      if (known === undefined && event.type === "node.lost" && event.node !== null)
-        this.#onLost(event.node, event);
+      if (known !== undefined) continue;
+      const machine = this.#nodes().find(({ name }) => name === event.node);
+      if (machine === undefined) continue;
+      if (event.type === "node.lost") this.#onLost(machine.name, event);
       // A takeover commits the loss and the fence intent together, before either event is published
-      if (known === undefined && event.type === "fencing.started" && event.node !== null)
-        this.#health.onFenceIntent(event.node);
+      if (event.type === "fencing.started") this.#health.onFenceIntent(machine.name);
+      if (event.type === "resource.failed") this.fatalFailures.committed(event, machine);
     }
   }
 
@@ -465,9 +510,9 @@ export class Checker {
    * not used, because another leader may commit the proposal much later.
    */
   #onLost(node: NodeName, { index, message }: ClusterEvent): void {
-    const decidedAtMs = this.#decidedAtMs.get(index) ?? this.#now();
-    this.#health.onLost({ node, atMs: decidedAtMs }, message);
-    if (/silent on|not heard by/.test(message)) this.#checkLoss(node, decidedAtMs);
+    const { atMs, silent } = this.#decisions.get(index) ?? { atMs: this.#now(), silent: [] };
+    this.#health.onLost({ node, atMs }, message);
+    if (silent.includes(node)) this.#checkLoss(node, atMs);
   }
 
   /**

@@ -7,6 +7,7 @@ import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
 import type { FenceDevices } from "../world/fence-devices.ts";
+import type { FatalFailures } from "./fatal-failures.ts";
 import type { MemberLists } from "./member-lists.ts";
 import type { SbdSurvival } from "./sbd-survival.ts";
 import { Violation } from "./violation.ts";
@@ -14,6 +15,8 @@ import { Violation } from "./violation.ts";
 const SAMPLE_MS = 100;
 /** How long after a fault has ended it may still affect a node. */
 const AFTERMATH_MS = 12_000;
+/** Two healthy nodes know each other's boot and store within this time. */
+const NOTICED_MS = 3_000;
 /**
  * The maximum time from declaring a node lost until its fencing starts, if there are no other
  * faults.
@@ -28,8 +31,10 @@ interface Observed {
   /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
-  readonly checker: { readonly lists: MemberLists };
+  readonly checker: { readonly lists: MemberLists; readonly fatalFailures: FatalFailures };
   readonly extraWaitMs: number;
+  /** Null unless the cluster is in two-node mode. */
+  readonly takeovers: object | null;
   readonly sbd: { readonly survival: SbdSurvival } | null;
 }
 
@@ -42,8 +47,8 @@ export class Health {
   readonly #world: Observed;
   /** When each node last had a fault. */
   readonly #faultyAtMs = new Map<NodeName, number>();
-  /** When each node last could not reach a leader. */
-  readonly #unledAtMs = new Map<NodeName, number>();
+  /** When each node last could not have renewed the lease of its watchdog. */
+  readonly #leaselessAtMs = new Map<NodeName, number>();
   /** An id of each node's service processes at the last sample, used to detect restarts. */
   readonly #lives = new Map<NodeName, string | null>();
   #losses: Loss[] = [];
@@ -59,19 +64,37 @@ export class Health {
 
   /** Invariant 8: a working node that a majority can reach is never declared lost. */
   onLost({ node, atMs }: Loss, why: string): void {
-    const soundMs = atMs - (this.#faultyAtMs.get(node) ?? atMs);
-    if (soundMs > AFTERMATH_MS) {
-      const sound = `it had been healthy for ${Math.round(soundMs)} ms`;
-      throw new Violation(`invariant 8: ${why}; ${sound}`);
-    }
+    this.#checkFaulty(node, atMs, why);
     this.#losses.push({ node, atMs });
   }
 
-  /** Invariant 8: a healthy node that can reach a leader is never reset by its watchdog. */
+  /** Invariant 8: one of two nodes does not fence a peer that works and that it reaches. */
+  onTakeover(node: NodeName, peer: NodeName): void {
+    this.#checkFaulty(peer, this.#world.queue.nowMs, `${node} fences ${peer}`);
+  }
+
+  /** Invariant 8: a takeover tries no further fencing level once it can know of the peer's reboot. */
+  onNextLevel(node: NodeName, peer: NodeName): void {
+    const faultyAtMs = Math.max(this.#faultyAtMs.get(node)!, this.#faultyAtMs.get(peer)!);
+    const soundMs = Math.round(this.#world.queue.nowMs - faultyAtMs);
+    if (soundMs <= NOTICED_MS || this.#isFaulty(peer)) return;
+    const what = `${node} fences ${peer} after its reboot`;
+    throw new Violation(`invariant 8: ${what}; it had been healthy for ${soundMs} ms`);
+  }
+
+  #checkFaulty(node: NodeName, atMs: number, what: string): void {
+    // The node may have rebooted since the last sample
+    if (this.#isFaulty(node)) this.#faultyAtMs.set(node, this.#world.queue.nowMs);
+    const soundMs = atMs - (this.#faultyAtMs.get(node) ?? atMs);
+    if (soundMs <= AFTERMATH_MS) return;
+    throw new Violation(`invariant 8: ${what}; it had been healthy for ${Math.round(soundMs)} ms`);
+  }
+
+  /** Invariant 8: a healthy node whose lease can be renewed is never reset by its watchdog. */
   onReset(node: NodeName): void {
     const { nowMs } = this.#world.queue;
     const faultyAtMs = this.#faultyAtMs.get(node) ?? nowMs;
-    const soundMs = nowMs - Math.max(faultyAtMs, this.#unledAtMs.get(node) ?? 0);
+    const soundMs = nowMs - Math.max(faultyAtMs, this.#leaselessAtMs.get(node) ?? 0);
     if (soundMs <= AFTERMATH_MS + this.#world.extraWaitMs) return;
     const sound = `it had been healthy for ${Math.round(soundMs)} ms`;
     throw new Violation(`invariant 8: the watchdog of ${node} resets it; ${sound}`);
@@ -90,16 +113,27 @@ export class Health {
     const { nodes, queue } = this.#world;
     for (const name of nodes.keys())
       if (this.#isFaulty(name)) this.#faultyAtMs.set(name, queue.nowMs);
-    for (const name of nodes.keys()) if (!this.#isLed(name)) this.#unledAtMs.set(name, queue.nowMs);
+    for (const name of nodes.keys())
+      if (!this.#canRenewLease(name)) this.#leaselessAtMs.set(name, queue.nowMs);
     this.#losses = this.#losses.filter((loss) => this.#isOpen(loss));
   }
 
-  #isLed(name: NodeName): boolean {
-    const { nodes, network } = this.#world;
-    return [...nodes.values()].some(({ name: other, engine }) => {
-      const isReached = !network.isCut(name, other) && !network.isCut(other, name);
-      return engine?.raftStatus.role === "leader" && isReached;
-    });
+  /**
+   * True if the node reaches a leader, and the policy-engines of a majority answer it. One of two
+   * voters needs no answer, unless it may be fenced through SBD.
+   */
+  #canRenewLease(name: NodeName): boolean {
+    const { nodes, network, checker, sbd } = this.#world;
+    const reached = [...nodes.values()].filter(
+      ({ name: other }) => !network.isCut(name, other) && !network.isCut(other, name),
+    );
+    if (!reached.some(({ engine }) => engine?.raftStatus.role === "leader")) return false;
+    const { voters } = checker.lists;
+    if (voters.length === 2 && sbd === null && this.#world.takeovers !== null) return true;
+    const answering = reached.filter(
+      (other) => voters.includes(other.name) && other.reachableEngine !== null,
+    );
+    return 2 * answering.length > voters.length;
   }
 
   /**
@@ -114,6 +148,7 @@ export class Health {
     const before = this.#lives.get(name);
     this.#lives.set(name, life);
     if (life === null || life !== before || !network.isCalm || node.isImpaired) return true;
+    if (checker.fatalFailures.has(node)) return true;
     const { voters } = checker.lists;
     const seen = node.engine?.replica.nodes;
     const isReached = (other: NodeName): boolean =>

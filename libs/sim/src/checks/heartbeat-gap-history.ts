@@ -11,6 +11,7 @@ import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
 import type { FenceDevices } from "../world/fence-devices.ts";
+import type { FatalFailures } from "./fatal-failures.ts";
 import type { MemberLists } from "./member-lists.ts";
 import type { SbdSurvival } from "./sbd-survival.ts";
 
@@ -41,7 +42,7 @@ export interface Observed {
   /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
-  readonly checker: { readonly lists: MemberLists };
+  readonly checker: { readonly lists: MemberLists; readonly fatalFailures: FatalFailures };
   readonly sbd: { readonly survival: SbdSurvival } | null;
 }
 
@@ -89,6 +90,8 @@ export class Silences {
   readonly #tolerances = new WeakMap<XmlElement, number>();
   readonly #lastHeartbeatMs = new Map<NodeName, number>();
   readonly #lastRealHeartbeatMs = new Map<NodeName, number>();
+  /** The peers that each node listed as heard in its last full heartbeat. */
+  readonly #lastHeard = new Map<NodeName, readonly NodeName[]>();
   #sampledAtMs = 0;
   #voters = "";
   /**
@@ -119,9 +122,10 @@ export class Silences {
     return history;
   }
 
-  onHeartbeatSent({ from, state }: Beat): void {
+  onHeartbeatSent({ from, state, hears, mode }: Beat): void {
     const { nowMs } = this.#world.queue;
     const isProxy = state === "daemon-down";
+    if (!isProxy && mode !== "ring") this.#lastHeard.set(from, hears);
     if (!isProxy) this.#lastRealHeartbeatMs.set(from, nowMs);
     if (nowMs - (this.#lastRealHeartbeatMs.get(from) ?? NEVER) <= PROXY_ACCEPTED_MS)
       this.#lastHeartbeatMs.set(from, nowMs);
@@ -198,13 +202,14 @@ export class Silences {
 
   /** True if the node has a fault other than a silence or a disk stall. */
   #hasFailed(node: Machine): boolean {
-    const { network, power } = this.#world;
+    const { network, power, checker } = this.#world;
     const { name, bootId, session, engineSession, disk } = node;
     const history = this.of(name);
     const before = history.life;
     history.life = engineSession === null ? null : `${session}/${engineSession}`;
     if (history.life === null || history.life !== before) return true;
     if (node.hasDaemonFault || !network.isCalm || disk.slowMs > 0 || disk.isFull) return true;
+    if (checker.fatalFailures.has(node)) return true;
     const record = this.newest?.nodes.get(name);
     if (record?.condition !== "member" || record.bootId !== bootId) return true;
     // The fencing for an earlier fault, such as a failed stop, waits for the node's SBD mailboxes
@@ -220,15 +225,19 @@ export class Silences {
       return true;
     const isHeard = (other: NodeName): boolean => {
       const isMember = engine?.replica.nodes.get(other)?.condition === "member";
-      return isMember && this.#sendsHeartbeats(nodes.get(other)!);
+      return isMember && this.#confirms(nodes.get(other)!, name);
     };
     return 2 * voters.filter(isHeard).length <= voters.length;
   }
 
-  /** While membership is down, the policy-engine sends proxy heartbeats for a limited time. */
-  #sendsHeartbeats({ name, up, isHeld, session }: Machine): boolean {
+  /**
+   * True if the node sends heartbeats that show that it hears `peer`. While membership is down, the
+   * policy-engine's proxy heartbeats keep the last real one valid for a limited time.
+   */
+  #confirms({ name, up, isHeld, session }: Machine, peer: NodeName): boolean {
     if (!up || isHeld) return false;
     if (session !== null) return true;
+    if (name !== peer && this.#lastHeard.get(name)?.includes(peer) !== true) return false;
     return this.#world.queue.nowMs - (this.#lastHeartbeatMs.get(name) ?? NEVER) <= PROXY_GAP_MS;
   }
 

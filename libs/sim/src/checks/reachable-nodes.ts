@@ -1,26 +1,18 @@
 /**
  * Checks that a node is not declared lost if the DC receives the node's heartbeats and the node has
  * not failed since it booted. Having been suspected before a reboot, or having booted late, does
- * not justify declaring the node lost.
+ * not justify declaring the node lost. The check uses the simulated world, the messages that reach
+ * the DC, and the entries of the log, but neither the DC's state nor the reasons that it gives.
  */
-import { type Command, type Replica, hasFenceIntent } from "@quorate/replica";
+import type { Command } from "@quorate/replica";
 import type { BootId, NodeName, SessionId } from "@quorate/core";
-import type { MembershipReport } from "@quorate/membership";
-import { CALM, type Network } from "../world/network.ts";
+import type { PeerReport } from "@quorate/membership";
+import type { EngineInput } from "@quorate/policy-engine";
+import type { Machine } from "../machine.ts";
+import type { EventQueue } from "../world/event-queue.ts";
+import type { Network } from "../world/network.ts";
+import type { Checker } from "./checker.ts";
 import { Violation } from "./violation.ts";
-
-/** The real state of a node, as opposed to the state that the cluster believes. */
-export interface NodeLife {
-  readonly name: NodeName;
-  readonly powered: boolean;
-  readonly bootId: BootId;
-  /** The id of the node's membership process, or null while the node's daemons are down. */
-  readonly session: SessionId | null;
-  /**
-   * True if the node's services run but are impaired, so that they may act on outdated information.
-   */
-  readonly isImpaired: boolean;
-}
 
 /** Messages delayed by a bad network or a hung node may arrive this long after the fault. */
 const AFTERMATH_MS = 6_000;
@@ -35,79 +27,83 @@ const SUSPECTED_PAUSE_MS = 400;
  */
 const RESUMING_MS = 300;
 
+/** The parts of the simulation that this checker reads. */
+interface Observed {
+  readonly queue: EventQueue;
+  readonly network: Network;
+  readonly nodes: ReadonlyMap<NodeName, Machine>;
+  readonly checker: Pick<Checker, "hasFenceIntent">;
+}
+
 export class ReachableNodes {
-  readonly #now: () => number;
-  readonly #nodes: () => readonly NodeLife[];
-  readonly #network: Network;
+  readonly #world: Observed;
   /**
-   * The id of each target's membership process as each observer's policy-engine knows it, keyed by
-   * `observer>target`.
+   * For each policy-engine, what its membership service has told it about the peers. The engine may
+   * act on any of these reports in its current step.
    */
-  readonly #heard = new Map<string, SessionId | null>();
-  /**
-   * The first session (membership process id) seen for each boot. A different session in the same
-   * boot means that the node's daemons restarted.
-   */
-  readonly #first = new Map<BootId, SessionId | null>();
+  readonly #told = new Map<NodeName, readonly (readonly PeerReport[])[]>();
+  /** The first membership process of each boot. Another one shows that the daemons restarted. */
+  readonly #first = new Map<BootId, SessionId>();
   readonly #resumedAtMs = new Map<NodeName, number>();
   #faultyAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: { now: () => number; nodes: () => readonly NodeLife[]; network: Network }) {
-    this.#now = options.now;
-    this.#nodes = options.nodes;
-    this.#network = options.network;
+  constructor(world: Observed) {
+    this.#world = world;
   }
 
-  reported({ peers }: MembershipReport): void {
-    const { isWhole, faults } = this.#network;
-    const isCalm = isWhole && faults.message === CALM && faults.command === CALM;
-    if (!isCalm || this.#nodes().some(({ isImpaired }) => isImpaired))
-      this.#faultyAtMs = this.#now();
-    for (const { bootId, session } of peers) {
-      if (bootId !== null && !this.#first.has(bootId)) this.#first.set(bootId, session);
+  /** Looks for faults. Call whenever a membership service reports. */
+  sample(): void {
+    const { network, nodes, queue } = this.#world;
+    if (!network.isWhole || !network.isCalm) this.#faultyAtMs = queue.nowMs;
+    for (const { isImpaired, bootId, session } of nodes.values()) {
+      if (isImpaired) this.#faultyAtMs = queue.nowMs;
+      if (session !== null && !this.#first.has(bootId)) this.#first.set(bootId, session);
     }
   }
 
   /**
-   * Records the end of a pause. `reported` alone would miss a pause during which no node makes a
+   * Records the end of a pause. `sample` alone would miss a pause during which no node makes a
    * membership report.
    */
   resumed(node: NodeName, pausedMs: number): void {
-    if (pausedMs >= SUSPECTED_PAUSE_MS) this.#resumedAtMs.set(node, this.#now());
+    if (pausedMs >= SUSPECTED_PAUSE_MS) this.#resumedAtMs.set(node, this.#world.queue.nowMs);
   }
 
-  /** Records that the observer's policy-engine has processed the report. */
-  read(observer: NodeName, { peers }: MembershipReport): void {
-    for (const { node, session, state } of peers) {
-      this.#heard.set(`${observer}>${node}`, state === "alive" ? session : null);
-    }
+  /** Call before each step of the node's policy-engine. */
+  beforeStep(node: NodeName, inputs: readonly EngineInput[]): void {
+    const reports = inputs.flatMap((one) => (one.kind === "membership" ? [one.report.peers] : []));
+    const previous = inputs[0]?.kind === "membership" ? [] : [this.#told.get(node)?.at(-1) ?? []];
+    this.#told.set(node, [...previous, ...reports]);
   }
 
   /**
-   * Checks the nodes that a proposed membership view declares lost. The check runs at proposal
-   * time, because a node may really fail before the view is committed.
+   * Checks the nodes that a DC's view declares lost. The check runs at proposal time, because a
+   * node may really fail before the view is committed.
    */
-  proposed(dc: NodeName, command: Command, known: Pick<Replica, "fencedBootIds">): void {
-    if (command.kind !== "view" || this.#now() - this.#faultyAtMs < AFTERMATH_MS) return;
+  proposed(dc: Machine, command: Command): void {
+    const { queue, nodes, checker } = this.#world;
+    if (command.kind !== "view" || queue.nowMs - this.#faultyAtMs < AFTERMATH_MS) return;
+    // One of two nodes records the loss only after the fencing, which takeovers.ts has checked
+    if (dc.engine?.raftStatus.role !== "leader") return;
     for (const { node, reason, how } of command.gone) {
-      const life = this.#nodes().find(({ name }) => name === node);
-      if (how !== "lost" || reason.includes("being fenced") || life?.powered !== true) continue;
-      const isResuming = this.#now() - (this.#resumedAtMs.get(node) ?? -Infinity) < RESUMING_MS;
-      if (isResuming && reason.startsWith("not heard by")) continue;
-      // Skip a node that the cluster has already decided to fence. The node is still running only
-      // because a device falsely reported it as off
-      if (hasFenceIntent(known, { node, bootId: life.bootId })) continue;
-      // The DC acted on an earlier membership report, from when the node was silent before its
-      // reboot
-      if (reason.startsWith("silent on")) continue;
-      // One of two nodes records the loss only after the fencing, which takeovers.ts has checked
-      if (reason.startsWith("no heartbeat reached")) continue;
-      const { session, bootId } = life;
-      const isHeard = session !== null && this.#heard.get(`${dc}>${node}`) === session;
-      if (!isHeard || this.#first.get(bootId) !== session) continue;
+      const machine = nodes.get(node);
+      if (how !== "lost" || machine?.powered !== true) continue;
+      // A fence intent is final, even if a device has falsely reported the node as off
+      if (checker.hasFenceIntent(machine.bootId) || !this.#reaches(dc.name, machine)) continue;
       throw new Violation(
-        `reachable node lost: ${dc} reaches ${node}, but declares it lost: ${reason}`,
+        `reachable node lost: ${dc.name} reaches ${node}, but declares it lost: ${reason}`,
       );
     }
+  }
+
+  #reaches(dc: NodeName, { name, bootId, session }: Machine): boolean {
+    if (session === null || this.#first.get(bootId) !== session) return false;
+    const resumedAtMs = this.#resumedAtMs.get(name) ?? Number.NEGATIVE_INFINITY;
+    const isResuming = this.#world.queue.nowMs - resumedAtMs < RESUMING_MS;
+    return (this.#told.get(dc) ?? [[]]).every((peers) => {
+      const peer = peers.find(({ node }) => node === name);
+      if (peer?.state !== "alive" || peer.session !== session) return false;
+      return !isResuming || !peer.majoritySuspects;
+    });
   }
 }

@@ -231,14 +231,8 @@ export class PolicyEngine {
       },
       step(inputs, time) {
         checkTicksCoalesced(node.name, inputs);
-        const reports = inputs.flatMap((input) =>
-          input.kind === "membership" ? input.report : [],
-        );
-        // Before the step, pass only the first membership report to the checker, because the engine
-        // may make a decision before it reads the later reports
-        for (const report of reports.slice(0, 1)) world.heard.read(node.name, report);
+        world.heard.beforeStep(node.name, inputs);
         const effects = engine.step(inputs, time);
-        for (const report of reports.slice(-1)) world.heard.read(node.name, report);
         world.takeovers?.afterEngineStep(node);
         if (world.checker.afterEngineStep(node.name, engine)) world.onLeader(node.name);
         return effects;
@@ -312,7 +306,7 @@ export class PolicyEngine {
     const { node, world } = this.#host;
     return {
       encode: (command) => {
-        world.heard.proposed(node.name, command, this.running.replica);
+        world.heard.proposed(node, command);
         world.checker.proposed(command, node);
         world.tolerance.proposed(command);
         return codec.encode(command);

@@ -1,4 +1,5 @@
 /** All directed mutations. `npm run sim -- --directed` tries them. */
+import { CHECKER_MUTATIONS } from "./checker-mutations.ts";
 import { DEVICE_MUTATIONS } from "./device-mutations.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
@@ -16,4 +17,5 @@ export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
   ...SPLIT_MUTATIONS,
   ...VOTE_MUTATIONS,
   ...DEVICE_MUTATIONS,
+  ...CHECKER_MUTATIONS,
 ];
