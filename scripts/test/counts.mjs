@@ -35,7 +35,8 @@ export function countVitest(output) {
  * @param {string} output @returns {Counts}
  */
 export function countSeeds(output) {
-  const [, seeds = 0, failed = 0] = lastMatch(output, /^(\d+) seeds, (\d+) with a violation/gm);
+  const summary = /^(\d+) (?:seeds|of \d+ trials), (\d+) with a violation/gm;
+  const [, seeds = 0, failed = 0] = lastMatch(output, summary);
   return { ...NO_TESTS, passed: Number(seeds) - Number(failed), failed: Number(failed) };
 }
 

@@ -114,6 +114,13 @@ const SYSTEM = [
     name: "more-simulation",
     summary: `${SEEDS} more seeds of simulated clusters`,
   },
+  {
+    name: "matrix",
+    summary: "every lasting fault, and 500 pairs",
+    seconds: 500,
+    command: () => program("libs/sim/run-matrix.ts", "--cells", "--pairs", "500"),
+    count: countSeeds,
+  },
   clusters("failures", "lost nodes, lost quorum, hung disks", 320, [
     "detours",
     "failing-disk",

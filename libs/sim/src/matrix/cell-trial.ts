@@ -15,9 +15,10 @@ export function cellTrial(
   const settings = { ...DEFAULT_SETTINGS, pauseToleranceMs };
   const { nodes, hasWitness } = SHAPES[shape];
   const hasTwoWorkers = nodes === 2 || hasWitness;
+  const name = `--fault ${fault} --shape ${shape} --victim ${victim}`;
   return {
-    name: `--fault ${fault} --shape ${shape} --victim ${victim}`,
-    seed,
+    name,
+    seed: mix(seed, name),
     shape,
     pauseToleranceMs,
     isActiveDc: victim === "active-dc" || (victim === "standby" && hasTwoWorkers),
@@ -27,4 +28,11 @@ export function cellTrial(
     withinMs: boundMs(bound, settings),
     settlesWithinMs: boundMs(settlingBound(cell), settings),
   };
+}
+
+/** Gives each cell its own timing, which stays the same when the table grows. */
+function mix(seed: number, name: string): number {
+  let mixed = seed;
+  for (let at = 0; at < name.length; at++) mixed = (31 * mixed + name.charCodeAt(at)) % 2 ** 31;
+  return mixed;
 }

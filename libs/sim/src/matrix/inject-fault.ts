@@ -5,7 +5,7 @@ import { type NodeProgram, RESPAWN_MS } from "../node-services.ts";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 import type { DiskFault } from "../world/disk.ts";
-import type { LinkFault } from "../world/network.ts";
+import { type LinkFault, PACKET_BYTES_MAX } from "../world/network.ts";
 import {
   FAULT_PARAMETERS,
   type FaultId,
@@ -41,7 +41,7 @@ const MACHINE_FAULTS: Readonly<Record<MachineFaultId, Inject>> = {
   mute: breakLink("mute"),
   "bus-blocked": breakLink("no-tcp"),
   "udp-blocked": breakLink("no-udp"),
-  "large-packets-dropped": breakLink("small-mtu"),
+  "large-packets-dropped": dropLargePackets,
   "link-flapping": (target) => flap(target, FAULT_PARAMETERS.flapping),
   "link-flapping-slowly": (target) => {
     const { downMs, upMs } = FAULT_PARAMETERS.flappingSlowly;
@@ -81,6 +81,17 @@ function losePower({ node }: Target): void {
 
 function breakLink(fault: LinkFault): Inject {
   return ({ world, node }) => void world.network.breakLink(node.name, fault);
+}
+
+/** A quiet cluster sends only small packets, so a client makes one larger change. */
+function dropLargePackets({ world, node: { name: node } }: Target): void {
+  world.network.breakLink(node, "small-mtu");
+  const client = [...world.nodes.values()].find(({ name, up }) => name !== node && up);
+  if (client === undefined) return;
+  const requestId = `large-${world.nextNumber()}`;
+  const setting = { node: client.name, name: "large", value: "x".repeat(PACKET_BYTES_MAX) };
+  const atMs = client.time().wallMs;
+  client.request(requestId, { kind: "attribute", ...setting, atMs, requestId }, () => {});
 }
 
 function flap(target: Target, rhythm: { readonly downMs: number; readonly upMs: number }): void {

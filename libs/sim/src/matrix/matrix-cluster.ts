@@ -97,7 +97,8 @@ export function settle(world: World, { shape, isActiveDc }: ClusterOptions): voi
     dcOf(world)?.onInput({ kind: "resign" });
     run(RESIGN_EVERY_MS);
   }
-  run(SETTLE_MS + prng.below(SETTLE_MS));
+  // The fault may strike at any time between two monitors
+  run(SETTLE_MS + prng.below(MONITOR_INTERVAL_MS));
   assert(activeOf(world) === active && isDcRight(), "a healthy cluster stays as it is");
 }
 

@@ -49,7 +49,7 @@ export type Wait = "tolerance" | "hold" | "operations" | "fence-timeout" | "watc
 export type Severity = "tolerated" | "degraded" | "fatal" | "unfenceable";
 
 export interface Fault {
-  /** Completes "what happens when ...". */
+  /** Completes "what happens to a node when ...". The faults of one program share their text. */
   readonly text: string;
   readonly severity: Severity;
   /** What the cluster waits for before it fences the node. */
@@ -167,12 +167,6 @@ const PROGRAM_REACTIONS: Readonly<Record<Program, Reaction>> = {
   "nats-server": TOLERATED,
 };
 
-const PROGRAM_TEXTS: Readonly<Record<ProgramFault, string>> = {
-  dead: "is dead and does not start",
-  hung: "hangs",
-  "crash-looping": "crashes within seconds of each start",
-};
-
 export const FAULTS = {
   ...MACHINE_FAULTS,
   ...Object.fromEntries(PROGRAMS.flatMap(faultsOfProgram)),
@@ -203,7 +197,7 @@ function faultsOfProgram(program: Program): readonly (readonly [FaultId, Fault])
   return PROGRAM_FAULTS.map((how) => [
     `${program}-${how}`,
     {
-      text: `its ${program} ${PROGRAM_TEXTS[how]}`,
+      text: `its ${program} is dead, hangs or keeps crashing`,
       ...PROGRAM_REACTIONS[program],
       endsWithBoot: how === "hung",
     },

@@ -1,0 +1,23 @@
+/** A selection of the failure matrix. `npm run sim:matrix` runs all of it. */
+import { expect, test } from "vitest";
+import { cellTrial } from "./cell-trial.ts";
+import { pairTrial } from "./pair-trial.ts";
+import type { FaultId, ShapeId, Victim } from "./table.ts";
+import { runTrial } from "./trial.ts";
+
+test.each<[FaultId, ShapeId, Victim]>([
+  ["power-loss", "two-witness", "active-dc"],
+  ["freeze", "two-sbd", "active"],
+  ["mute", "watchdog", "active"],
+  ["udp-blocked", "three", "active-dc"],
+  ["link-flapping", "two", "active"],
+  ["process-table-full", "three", "active"],
+  ["power-loss-with-fence-device", "two", "active"],
+  ["nats-server-hung", "three", "dc"],
+])("%s, %s, on the %s node", (fault, shape, victim) => {
+  expect(runTrial(cellTrial({ fault, shape, victim })).violation).toBeNull();
+});
+
+test.each([1, 2, 3, 4])("pair %i", (seed) => {
+  expect(runTrial(pairTrial(seed)).violation).toBeNull();
+});

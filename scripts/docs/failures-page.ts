@@ -1,0 +1,133 @@
+/**
+ * Generates docs/failures.md from the failure matrix. `npm run docs:failures` writes the page, and a
+ * test checks that it is current.
+ */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  CELLS,
+  type Cell,
+  DEFAULT_SETTINGS,
+  type Expectation,
+  FAULTS,
+  type Outcome,
+  type ShapeId,
+  type Victim,
+  type Wait,
+  expectationOf,
+  waitMs,
+} from "@quorate/sim";
+import { PROJECT } from "./project-files.ts";
+
+export const PAGE = "docs/failures.md";
+
+export interface Table {
+  readonly title: string;
+  /** The shapes that have the same outcomes. */
+  readonly shapes: readonly ShapeId[];
+  readonly columns: readonly (readonly [heading: string, victims: readonly Victim[]])[];
+}
+
+const ACTIVE = ["on the active node", ["active", "active-dc"]] as const;
+const MAJORITY_COLUMNS = [ACTIVE, ["on the DC", ["dc"]], ["on another node", ["standby"]]] as const;
+const PAIR_COLUMNS = [ACTIVE, ["on the standby", ["dc", "standby"]]] as const;
+
+export const TABLES: readonly Table[] = [
+  {
+    title: "Three or more nodes, or two and a witness",
+    shapes: ["three", "five", "two-witness"],
+    columns: MAJORITY_COLUMNS,
+  },
+  { title: "Three nodes with watchdogs only", shapes: ["watchdog"], columns: MAJORITY_COLUMNS },
+  { title: "Two nodes", shapes: ["two"], columns: PAIR_COLUMNS },
+  { title: "Two nodes with SBD", shapes: ["two-sbd"], columns: PAIR_COLUMNS },
+];
+
+const OUTCOMES: Readonly<Record<Outcome, string>> = {
+  restart: "restart",
+  failover: "failover",
+  "restart-or-failover": "restart or failover",
+  alarm: "**alarm**",
+};
+
+const SWITCHED_OFF: Readonly<Record<Expectation["mayBeOff"], string>> = {
+  nobody: "none",
+  victim: "the faulty one",
+  either: "either, never both",
+  all: "both",
+};
+
+const WAITS: Readonly<Record<Wait, readonly [symbol: string, meaning: string]>> = {
+  tolerance: ["T", "[`pause-tolerance`](pauses.md), which `quorate init` sets to 3, 10 or 30 s"],
+  hold: ["H", "the wait for a [stalled disk](pauses.md#when-a-disk-stalls)"],
+  operations: ["O", "the timeouts of the service's monitor and stop, together"],
+  "fence-timeout": ["F", "`stonith-timeout`"],
+  watchdog: [
+    "W",
+    "the time until a [watchdog](pauses.md#with-a-watchdog) has certainly reset its node",
+  ],
+};
+
+const HEAD = `# What happens when
+
+One node gets a fault that nobody repairs, and then a service crashes. The service runs again within the time in these
+tables, or your [recipients](notify.md) get an alarm that says what to do. It never runs twice, no second instance is
+promoted, and no healthy node is switched off unless the table says so.
+
+The *active* node runs the service. A *restart* leaves the service on its node, and a *failover* moves it after a fencing.
+A fault of a witness delays nothing. Network faults affect the traffic between the nodes; the fence devices and the
+recipients remain reachable. With SBD, the fence device is the shared disks.
+
+The times are upper limits from the crash, for a service that is monitored every 10 s and starts at once. Add your
+service's own stop and start. [benchmarks.md](benchmarks.md#failover) has typical times, and \`quorate budget\` the limits of
+your configuration.
+`;
+
+const TAIL = `
+## Several faults
+
+With faults on several nodes, the service runs again if a working majority remains and can fence the others. The limits
+add up. Otherwise an alarm is sent, as long as one notifier runs.
+
+Every row is checked in [the simulation](simulation.md#the-failure-matrix).
+`;
+
+export function failuresPage(): string {
+  const symbols = Object.entries(WAITS).map(([wait, [symbol, meaning]]) => [
+    symbol,
+    meaning,
+    `${waitMs(wait as Wait, DEFAULT_SETTINGS) / 1_000} s`,
+  ]);
+  const tables = TABLES.map((table) => `\n## ${table.title}\n\n${faultTable(table)}`);
+  return `${HEAD}\n${markdown([["", "stands for", "default"], ...symbols])}${tables.join("")}${TAIL}`;
+}
+
+export function outcomeText(cell: Cell): string {
+  const { outcome, bound } = expectationOf(cell);
+  const terms = [...bound.waits.map((wait) => WAITS[wait][0]), `${bound.plusMs / 1_000} s`];
+  return `${OUTCOMES[outcome]} within ${terms.join(" + ")}`;
+}
+
+/** Faults with the same outcomes share a row. */
+function faultTable({ shapes, columns }: Table): string {
+  const cells = CELLS.filter(({ shape, victim }) => shape === shapes[0] && victim === "active");
+  const outcomesOf = (cell: Cell): readonly string[] => [
+    ...columns.map(([, [victim]]) => outcomeText({ ...cell, victim: victim! })),
+    SWITCHED_OFF[expectationOf(cell).mayBeOff],
+  ];
+  const groups = Map.groupBy(cells, (cell) => outcomesOf(cell).join());
+  const rows = [...groups.values()].map((group) => [faultsText(group), ...outcomesOf(group[0]!)]);
+  const headings = ["fault", ...columns.map(([heading]) => heading), "node that may be fenced"];
+  return markdown([headings, ...rows]);
+}
+
+function faultsText(cells: readonly Cell[]): string {
+  return [...new Set(cells.map(({ fault }) => FAULTS[fault].text))].join("<br>");
+}
+
+function markdown([headings = [], ...rows]: readonly (readonly string[])[]): string {
+  const lines = [headings, headings.map(() => "---"), ...rows];
+  return lines.map((cells) => `| ${cells.join(" | ")} |\n`).join("");
+}
+
+if (import.meta.main) writeFileSync(join(PROJECT, PAGE), failuresPage());
