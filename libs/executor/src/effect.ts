@@ -111,4 +111,6 @@ export type ExecutorEffect =
    * Publishes a result to subscribers on this node. Emitted for every result, including unchanged
    * monitor results.
    */
-  | { readonly kind: "result"; readonly result: OperationResult };
+  | { readonly kind: "result"; readonly result: OperationResult }
+  /** Publishes earlier results again, without logging them. */
+  | { readonly kind: "repeat"; readonly results: readonly OperationResult[] };

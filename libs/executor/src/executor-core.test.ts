@@ -12,6 +12,7 @@ import type { ExecutorRequest, Operation } from "./types.ts";
  * - claim(T.V), close(T.V), ack(N), quorum+, quorum-, at(MS), tick, reboot, crash
  * - SEQ:task:resource[:interval[:timeout[:start-delay]]]
  * - SEQ:cancel:resource:interval, SEQ:forget:resource, local:task:resource
+ * - restart-N:task:resource (a step of restart number N), repeat
  * - ID=RC (the agent exits), ID=timeout, ID=lingers, ID=gone, ID=withheld
  *
  * Effects: `spawn`, `kill` and `reap` with the call id, `ok(SEQ)`, `no(reason)`, `report(N:
@@ -60,6 +61,7 @@ class Node {
       this.#boot += 1;
       return this.#restart();
     }
+    if (word === "repeat") return this.#request({ kind: "repeatResults" });
     if (word === "tick") return this.#step({ kind: "tick" });
     if (word.startsWith("quorum")) return this.#quorum(word.endsWith("+"));
     const [, name, argument] = /^(\w+)\((.*)\)$/.exec(word) ?? [];
@@ -128,6 +130,7 @@ class Node {
       meta: delay === undefined ? {} : { start_delay: delay },
     };
     if (number === "local") return this.#request({ kind: "executeLocal", operation });
+    if (number!.startsWith("restart-")) return this.#request({ kind: "restartLocal", operation });
     if (task === "cancel")
       return this.#request({
         kind: "cancel",
@@ -179,11 +182,101 @@ class Node {
         return `report(${effect.report.sequence}:${effect.report.results.map((result) => ` ${result.callId}=${result.status === "done" ? result.rc : result.status}`).join("")})`;
       case "result":
         return "";
+      case "repeat":
+        return `repeat(${effect.results.map(({ callId }) => callId).join(" ")})`;
     }
   }
 }
 
 const READY = "quorum+ claim(1.1)";
+
+describe("restarts in place", () => {
+  const STARTED = "1:start:a 1=0 ack(1)";
+  const STOPPED = `${STARTED} quorum- restart-1:stop:a 2=0`;
+  const REFUSED = /^no\(no-quorum,\d\)/;
+
+  test.each([
+    {
+      name: "the stop is kept from the DC, and the start is reported",
+      before: `${STARTED} quorum-`,
+      script: "restart-1:stop:a 2=0 restart-1:start:a 3=0 quorum+",
+      want: "* ok(1) * spawn2 | * | * ok(1) * spawn3 | * report(2: 3=0)",
+    },
+    {
+      name: "a stop is reported once quorum is back, after its permit is gone from the disk",
+      before: STOPPED,
+      script: "quorum+",
+      want: "* report(2: 2=0)",
+    },
+    {
+      name: "a repeated stop repeats its result only to the policy-engine",
+      before: STOPPED,
+      script: "restart-1:stop:a",
+      want: "repeat(2) ok(1)",
+    },
+    {
+      name: "the permit survives a restart of the executor",
+      before: `${STOPPED} crash`,
+      script: "repeat restart-2:start:a",
+      want: "repeat(2) ok(0) | * ok(0) * spawn3",
+    },
+    {
+      name: "a claim during the start shows that start",
+      before: `${STOPPED} restart-1:start:a`,
+      script: "claim(2.2)",
+      want: "* claimed(stop-a=0 start-a?)",
+    },
+    {
+      name: "a step waits for an operation of the DC",
+      before: `${STARTED} 2:migrate_to:a quorum-`,
+      script: "restart-1:stop:a",
+      want: "no(overloaded,3)",
+    },
+    {
+      name: "no step runs with quorum",
+      before: STARTED,
+      script: "restart-1:stop:a",
+      want: "no(invalid,2)",
+    },
+  ])("$name", ({ before, script, want }) => {
+    const node = new Node();
+    node.play(`${READY} ${before}`);
+    expect(node.play(script)).toBe(want);
+  });
+
+  test.each([
+    { name: "without a stop", before: `${STARTED} quorum-` },
+    { name: "after a stop by the DC", before: `${STARTED} 2:stop:a 2=0 quorum-` },
+    { name: "after a stop by no-quorum-policy", before: `${STARTED} quorum- local:stop:a 2=0` },
+    { name: "after a failed stop", before: `${STARTED} quorum- restart-1:stop:a 2=1` },
+    { name: "once quorum has been back", before: `${STOPPED} quorum+ quorum-` },
+    { name: "after a claim", before: `${STOPPED} claim(2.2)` },
+    { name: "after a claim and a crash", before: `${STOPPED} claim(1.1) crash` },
+    {
+      name: "after a claim during the stop",
+      before: `${STARTED} quorum- restart-1:stop:a claim(2.2) 2=0`,
+    },
+    { name: "after a reboot", before: `${STOPPED} reboot` },
+    { name: "twice for one stop", before: `${STOPPED} restart-1:start:a 3=1` },
+  ])("no start $name", ({ before }) => {
+    const node = new Node();
+    node.play(`${READY} ${before}`);
+    expect(node.play("restart-2:start:a")).toMatch(REFUSED);
+  });
+
+  test.each([
+    { step: "stop", name: "after a stop by the DC", before: `${STARTED} 2:stop:a 2=0` },
+    { step: "stop", name: "after a migration", before: `${STARTED} 2:migrate_to:a 2=0` },
+    { step: "stop", name: "after a probe that found nothing", before: "1:monitor:a 1=7" },
+    { step: "stop", name: "after a reboot", before: `${STARTED} reboot` },
+    { step: "promote", name: "after a restart", before: `${STOPPED} restart-1:start:a 3=0` },
+    { step: "monitor", name: "as a probe, which would reveal the stop", before: STOPPED },
+  ])("no $step $name", ({ step, before }) => {
+    const node = new Node();
+    node.play(`${READY} ${before} quorum-`);
+    expect(node.play(`restart-2:${step}:a`)).toMatch(REFUSED);
+  });
+});
 
 describe("command admission", () => {
   test.each([

@@ -3,15 +3,17 @@
  * repeats monitors and reports results to the DC. Pure: `step` takes one input and returns effects
  * to perform in order (effect.ts).
  *
- * See also command-admission.ts (command admission), resource-queues.ts (scheduling) and
- * store-records.ts (persistent state). Source: decision D4.
+ * See also command-admission.ts (command admission), restart-permits.ts (restarts without quorum),
+ * resource-queues.ts (scheduling) and store-records.ts (persistent state). Source: decision D4.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
+import { isFailure } from "./failure.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isTask } from "./history.ts";
 import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
+import { RestartPermits, isRestartStep } from "./restart-permits.ts";
 import { ReportWindow } from "./unacknowledged-results.ts";
 import { hasDelayedFirstRun, remainingDelayMs } from "./start-delay.ts";
 import {
@@ -24,7 +26,13 @@ import {
   operationKey,
   readStored,
 } from "./store-records.ts";
-import type { ExecutorReply, ExecutorRequest, Operation, OperationResult } from "./types.ts";
+import type {
+  ExecutorReply,
+  ExecutorRequest,
+  LocalRequest,
+  Operation,
+  OperationResult,
+} from "./types.ts";
 
 export interface ExecutorConfig {
   /** Maximum number of concurrent runs across all resources. Default 16. */
@@ -73,6 +81,7 @@ class Core implements ExecutorCore {
   readonly #stored: Stored;
   readonly #gate: Gate;
   readonly #history: History;
+  readonly #permits: RestartPermits;
   readonly #queues: ResourceQueues;
   readonly #recurring = new RecurringMonitors();
   readonly #reports = new ReportWindow();
@@ -102,6 +111,7 @@ class Core implements ExecutorCore {
       membershipLossMs: config.membershipLossMs,
     });
     this.#history = new History(sameBoot ? this.#stored.history : []);
+    this.#permits = new RestartPermits(sameBoot ? this.#stored.permits : [], this.#history);
     this.#queues = new ResourceQueues(config.parallelMax);
     this.#lastCallId = Math.max(
       0,
@@ -110,6 +120,7 @@ class Core implements ExecutorCore {
   }
 
   step(input: ExecutorInput, time: Time): ExecutorEffect[] {
+    if (this.#gate.hasQuorum(time.nowMs)) this.#revokePermits();
     this.#handle(input, time);
     this.#startRunnable(time);
     this.#report(time);
@@ -128,8 +139,9 @@ class Core implements ExecutorCore {
     this.#gate.quorum(connected, nowMs);
   }
 
-  mayBegin({ task }: Operation, nowMs: MonotonicMs): boolean {
-    return ALLOWED_WITHOUT_QUORUM.has(task) || this.#gate.hasQuorum(nowMs);
+  mayBegin(operation: Operation, nowMs: MonotonicMs): boolean {
+    if (ALLOWED_WITHOUT_QUORUM.has(operation.task) || isRestartStep(operation)) return true;
+    return this.#gate.hasQuorum(nowMs);
   }
 
   #handle(input: ExecutorInput, time: Time): void {
@@ -193,7 +205,9 @@ class Core implements ExecutorCore {
       case "claim":
         return this.#claim(request);
       case "executeLocal":
-        return this.#executeLocal(request.operation, from, time);
+      case "restartLocal":
+      case "repeatResults":
+        return this.#answerLocal(request, from, time);
       case "acknowledge":
       case "close": {
         const refusal = this.#gate.check(request);
@@ -215,6 +229,7 @@ class Core implements ExecutorCore {
     if (refusal !== null) return this.#refused(refusal);
     if (JSON.stringify(record) !== JSON.stringify(this.#gate.record))
       this.#persist([gateRecord(this.#gate.record)]);
+    this.#revokePermits();
     this.#reports.restart(session !== this.#gate.session);
     if (record.closed) this.#dismissClosers();
     const running = this.#queues
@@ -255,12 +270,14 @@ class Core implements ExecutorCore {
     return this.#accepted();
   }
 
-  #executeLocal(operation: Operation, from: "bus" | "local", time: Time): ExecutorReply {
+  #answerLocal(request: LocalRequest, from: "bus" | "local", time: Time): ExecutorReply {
     if (from !== "local")
       return this.#refused({
         reason: "invalid",
         message: "local operations are accepted only on the node's unix socket",
       });
+    if (request.kind === "repeatResults") return this.#repeatResults();
+    const { operation } = request;
     if (this.#gate.record.closed)
       return this.#refused({ reason: "closed", message: "this node is leaving the cluster" });
     if (this.#gate.hasQuorum(time.nowMs))
@@ -268,6 +285,7 @@ class Core implements ExecutorCore {
         reason: "invalid",
         message: "local operations are not accepted while this node has quorum",
       });
+    if (request.kind === "restartLocal") return this.#restartLocal(operation, time);
     if (!ALLOWED_WITHOUT_QUORUM.has(operation.task))
       return this.#refused({
         reason: "no-quorum",
@@ -278,23 +296,63 @@ class Core implements ExecutorCore {
     return this.#accepted();
   }
 
+  #restartLocal(operation: Operation, time: Time): ExecutorReply {
+    const { resource, task } = operation;
+    if (!isRestartStep(operation))
+      return this.#refused({ reason: "invalid", message: "not the transition key of a restart" });
+    const open = this.#openOperations().filter((other) => other.resource === resource);
+    if (open.some((other) => isSame(other, operation))) return this.#accepted();
+    const last = this.#history.last(operation);
+    if (last !== null && isSame(last.operation, operation)) {
+      this.#effects.push({ kind: "repeat", results: [last] });
+      return this.#accepted();
+    }
+    if (this.#queues.isFull(resource) || open.some(({ intervalMs }) => intervalMs === 0))
+      return this.#refused({ reason: "overloaded", message: `${resource} is busy` });
+    const objection = this.#permits.objection(operation);
+    if (objection !== null) {
+      const message = `${task} of ${resource} is not allowed without quorum: ${objection}`;
+      const outcome = { status: "cancelled", exitReason: message } as const;
+      this.#effects.push({ kind: "result", result: this.#withoutRun(operation, outcome, time) });
+      return this.#refused({ reason: "no-quorum", message });
+    }
+    this.#persist(this.#permits.admit(operation));
+    this.#submit(operation, null, time);
+    return this.#accepted();
+  }
+
+  /** Call before a DC can learn anything, or command anything. */
+  #revokePermits(): void {
+    const { records, stops } = this.#permits.revoke();
+    this.#persist(records);
+    for (const stop of stops) this.#reports.add(stop);
+  }
+
+  #repeatResults(): ExecutorReply {
+    const notable = this.#history
+      .all()
+      .filter((one) => isFailure(one) || isRestartStep(one.operation));
+    const all = new Set([...this.#reports.results, ...notable]);
+    const results = [...all].filter(({ status }) => status !== "cancelled");
+    this.#effects.push({ kind: "repeat", results: results.sort((a, b) => a.callId - b.callId) });
+    return this.#accepted();
+  }
+
+  /** The operations that are queued or running, also those of a previous executor process. */
+  #openOperations(): Operation[] {
+    const runs = this.#queues.runs().filter(({ cancelled }) => !cancelled);
+    const begun = [...this.#leftovers.values(), ...runs].map(({ operation }) => operation);
+    return [...begun, ...this.#queues.waiting()];
+  }
+
   /**
    * Queues an operation, unless the same operation (by transition key) is already known. A DC that
    * opens a new command session may resend operations.
    */
   #submit(operation: Operation, expiresAtMs: number | null, time: Time): void {
-    const same = ({ transitionKey, resource, task }: Operation): boolean =>
-      transitionKey === operation.transitionKey &&
-      resource === operation.resource &&
-      task === operation.task;
-    if (
-      this.#queues.waiting().some(same) ||
-      this.#queues.runs().some((run) => same(run.operation) && !run.cancelled)
-    )
-      return;
-    if ([...this.#leftovers.values()].some((flight) => same(flight.operation))) return;
+    if (this.#openOperations().some((other) => isSame(other, operation))) return;
     const last = this.#history.last(operation);
-    if (last !== null && same(last.operation)) return this.#reportAgain(last);
+    if (last !== null && isSame(last.operation, operation)) return this.#reportAgain(last);
     const problem = validationError(operation);
     if (problem !== null) return this.#failInvalid(operation, problem, time);
     const dueAtMs = this.#firstDueAtMs(operation, time);
@@ -339,19 +397,21 @@ class Core implements ExecutorCore {
    * would block all later commands.
    */
   #failInvalid(operation: Operation, problem: string, time: Time): void {
-    const times = { startedAtMs: time.wallMs, rcChangedAtMs: time.wallMs, execMs: 0, queueMs: 0 };
-    const result: OperationResult = {
-      operation,
-      callId: this.#nextCallId(),
-      status: "error",
-      rc: 1,
-      exitReason: problem,
-      ...times,
-    };
+    const result = this.#withoutRun(operation, { status: "error", exitReason: problem }, time);
     // Do not store an invalid recurring operation: an executor restart would resume it.
     if (operation.intervalMs === 0) this.#persist(this.#history.put(result));
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
+  }
+
+  /** Returns the result of an operation whose agent was never started. */
+  #withoutRun(
+    operation: Operation,
+    outcome: Pick<OperationResult, "status" | "exitReason">,
+    { wallMs }: Time,
+  ): OperationResult {
+    const times = { startedAtMs: wallMs, rcChangedAtMs: wallMs, execMs: 0, queueMs: 0 };
+    return { operation, callId: this.#nextCallId(), rc: 1, ...outcome, ...times };
   }
 
   #reportAgain(result: OperationResult): void {
@@ -439,7 +499,7 @@ class Core implements ExecutorCore {
     if (run.repeat) return this.#repeated(run, result, time);
     const removal = lingering ? [] : [flightRemoval(run.operation.resource)];
     this.#persist([...this.#history.put(result), ...removal]);
-    this.#reports.add(result);
+    if (!this.#permits.withholds(result)) this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
     if (run.operation.intervalMs > 0 && !run.cancelled)
       this.#recurring.set(run.operation, time.nowMs + run.operation.intervalMs);
@@ -587,7 +647,6 @@ class Core implements ExecutorCore {
    */
   #drop({ operation, acceptedAtMs }: Job, why: string, time: Time): void {
     const queueMs = Math.max(0, Math.round(time.nowMs - acceptedAtMs));
-    const times = { startedAtMs: time.wallMs, rcChangedAtMs: time.wallMs, execMs: 0, queueMs };
     const hung = changesState(operation.task) && this.#queues.isBlocked(operation.resource);
     const outcome = hung
       ? ({
@@ -595,13 +654,7 @@ class Core implements ExecutorCore {
           exitReason: "processes of an earlier operation on this resource have not exited",
         } as const)
       : ({ status: "cancelled", exitReason: why } as const);
-    const result: OperationResult = {
-      operation,
-      callId: this.#nextCallId(),
-      rc: 1,
-      ...outcome,
-      ...times,
-    };
+    const result = { ...this.#withoutRun(operation, outcome, time), queueMs };
     this.#persist(this.#history.put(result));
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
@@ -676,6 +729,10 @@ class Core implements ExecutorCore {
       message,
     };
   }
+}
+
+function isSame(a: Operation, b: Operation): boolean {
+  return a.transitionKey === b.transitionKey && a.resource === b.resource && a.task === b.task;
 }
 
 function validationError({ task, intervalMs, timeoutMs }: Operation): string | null {

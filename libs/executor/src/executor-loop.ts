@@ -210,6 +210,8 @@ export class ExecutorLoop {
       case "result":
         this.#logResult(effect.result);
         return this.#ports.result(effect.result);
+      case "repeat":
+        return effect.results.forEach((result) => this.#ports.result(result));
     }
   }
 

@@ -80,6 +80,13 @@ export class History {
     );
   }
 
+  /** Returns the resource's newest result that is not from a recurring operation, or null. */
+  newest(resource: ResourceId): OperationResult | null {
+    const isOwn = ({ operation }: OperationResult): boolean =>
+      operation.resource === resource && operation.intervalMs === 0;
+    return this.all().findLast(isOwn) ?? null;
+  }
+
   /** Returns when the resource's last state-changing operation ended, or null if there is none. */
   lastChangeAtMs(resource: ResourceId): WallMs | null {
     const ends = this.all()

@@ -12,6 +12,7 @@ export type {
 } from "./executor-loop.ts";
 export { isDefinite, isFailure } from "./failure.ts";
 export { CANCELLED_BY_DC, changesState } from "./history.ts";
+export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
 export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";
 export { recordedAuthority } from "./store-records.ts";
 export type {
@@ -19,6 +20,7 @@ export type {
   ExecutorReply,
   ExecutorReport,
   ExecutorRequest,
+  LocalRequest,
   Operation,
   OperationResult,
   RefusalReason,

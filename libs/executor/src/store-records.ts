@@ -1,8 +1,8 @@
 /**
  * The executor's persistent records. All records survive an executor crash. After a reboot, the
- * operation history and the records of in-flight runs are discarded.
+ * operation history, the records of in-flight runs and the restart permits are discarded.
  */
-import type { Authority, BootId, NodeName, SessionId, WallMs } from "@quorate/core";
+import type { Authority, BootId, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
 import type { StoredRecord } from "./effect.ts";
 import type { Operation, OperationResult } from "./types.ts";
 
@@ -32,6 +32,12 @@ export interface FlightRecord {
   readonly queueMs: number;
 }
 
+/** Allows a start after the stop with this transition key: see restart-permits.ts. */
+export interface PermitRecord {
+  readonly resource: ResourceId;
+  readonly transitionKey: string;
+}
+
 interface BootRecord {
   readonly format: 1;
   readonly bootId: BootId;
@@ -43,6 +49,7 @@ export interface Stored {
   readonly gate: GateRecord;
   readonly history: readonly OperationResult[];
   readonly flights: readonly FlightRecord[];
+  readonly permits: readonly PermitRecord[];
   /** Keys of the records to delete after a reboot. */
   readonly volatileKeys: readonly string[];
 }
@@ -53,6 +60,8 @@ const BOOT_KEY = "life";
 const GATE_KEY = "gate";
 const HISTORY_PREFIX = "history/";
 const FLIGHT_PREFIX = "flight/";
+const PERMIT_PREFIX = "permit/";
+const VOLATILE_PREFIXES = [HISTORY_PREFIX, FLIGHT_PREFIX, PERMIT_PREFIX];
 
 /**
  * Identifies an operation across runs. A new result replaces the previous one with the same key.
@@ -98,6 +107,14 @@ export function flightRemoval(resource: string): StoredRecord {
   return { key: FLIGHT_PREFIX + resource, value: null };
 }
 
+export function permitRecord(permit: PermitRecord): StoredRecord {
+  return { key: PERMIT_PREFIX + permit.resource, value: JSON.stringify(permit) };
+}
+
+export function permitRemoval(resource: string): StoredRecord {
+  return { key: PERMIT_PREFIX + resource, value: null };
+}
+
 /**
  * Parses all records of a store. The records are not validated, because the storage layer has
  * checksums.
@@ -107,6 +124,7 @@ export function readStored(records: Iterable<StoredRecord>): Stored {
   let gate = EMPTY_GATE;
   const history: OperationResult[] = [];
   const flights: FlightRecord[] = [];
+  const permits: PermitRecord[] = [];
   const volatileKeys: string[] = [];
   for (const { key, value } of records) {
     if (value === null) continue;
@@ -114,7 +132,8 @@ export function readStored(records: Iterable<StoredRecord>): Stored {
     if (key === GATE_KEY) gate = JSON.parse(value) as GateRecord;
     if (key.startsWith(HISTORY_PREFIX)) history.push(JSON.parse(value) as OperationResult);
     if (key.startsWith(FLIGHT_PREFIX)) flights.push(JSON.parse(value) as FlightRecord);
-    if (key.startsWith(HISTORY_PREFIX) || key.startsWith(FLIGHT_PREFIX)) volatileKeys.push(key);
+    if (key.startsWith(PERMIT_PREFIX)) permits.push(JSON.parse(value) as PermitRecord);
+    if (VOLATILE_PREFIXES.some((prefix) => key.startsWith(prefix))) volatileKeys.push(key);
   }
-  return { bootId, gate, history, flights, volatileKeys };
+  return { bootId, gate, history, flights, permits, volatileKeys };
 }

@@ -57,6 +57,18 @@ export interface OperationResult {
   readonly queueMs: number;
 }
 
+/** The requests that only the node's own policy-engine may send. */
+export type LocalRequest =
+  /** Stops, demotes or monitors a local resource while the node has no quorum. */
+  | { readonly kind: "executeLocal"; readonly operation: Operation }
+  /**
+   * One step of a restart in place, while the node has no quorum: see restart-permits.ts. A step
+   * that can never be allowed is published as cancelled.
+   */
+  | { readonly kind: "restartLocal"; readonly operation: Operation }
+  /** Publishes the unacknowledged results, the failures and the steps of restarts again. */
+  | { readonly kind: "repeatResults" };
+
 export type ExecutorRequest =
   /**
    * A DC takes control of the executor. The executor stores the DC's authority (term and view), and
@@ -104,11 +116,7 @@ export type ExecutorRequest =
       readonly session: SessionId;
       readonly reportSequence: number;
     }
-  /**
-   * Stops, demotes or monitors a local resource while the node has no quorum. Only the local
-   * policy-engine may send this request.
-   */
-  | { readonly kind: "executeLocal"; readonly operation: Operation }
+  | LocalRequest
   /**
    * Prepares the node to leave the cluster cleanly: no further operation starts. The executor
    * replies once it has recorded the request on disk and no operation is running.

@@ -42,6 +42,10 @@ export class ReportWindow {
     return this.#pending.length === 0;
   }
 
+  get results(): OperationResult[] {
+    return this.#pending.map(({ result }) => result);
+  }
+
   add(result: OperationResult): void {
     this.#lastSequence += 1;
     this.#pending.push({ sequence: this.#lastSequence, result });

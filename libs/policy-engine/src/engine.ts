@@ -12,6 +12,7 @@
  * - requests/client-requests.ts: client writes and reads
  * - dc/dc.ts: the DC, on the leader only
  * - local/no-quorum-controller.ts: behaviour without quorum
+ * - local/restart-controller.ts: restarts in place, on one of two nodes without quorum
  * - two-node/two-node.ts: continuing alone in a cluster of two
  */
 import { type Cib, clusterValue, serializeCib } from "@quorate/cib";
@@ -64,6 +65,7 @@ import { ReplicaMaintenance } from "./consensus/replica-maintenance.ts";
 import { StepOutput } from "./io/step-output.ts";
 import { NoQuorumController } from "./local/no-quorum-controller.ts";
 import { QuorumOutages } from "./local/quorum-outages.ts";
+import { RestartController } from "./local/restart-controller.ts";
 import { PauseAllowances, type Suspect } from "./liveness/pause-allowances.ts";
 import { EXPECTED_PAUSE_ATTRIBUTE } from "./state-queries/expected-pause.ts";
 import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
@@ -127,6 +129,8 @@ export class Engine {
   readonly #stores: PeerStores = new PeerStores();
   readonly #devices: DeviceWarningReporter = new DeviceWarningReporter();
   #witness: Witness;
+  /** Null unless this node is one of two, has no quorum, and keeps its resources. */
+  #restarts: RestartController | null = null;
   /** The last non-recurring result of each resource on this node. */
   readonly #ownResults = new Map<string, OperationResult>();
   /**
@@ -390,12 +394,15 @@ export class Engine {
         return this.#dc.onFenceReply(input.reply, time);
       case "localResult":
         this.#noQuorum.onResult(input.result, time);
+        this.#restarts?.onResult(input.result, time);
         return this.#noteOwn(input.result);
       case "scheduled":
+        this.#restarts?.onScheduled(input.token, input.decision.graph, time);
         if (input.token < 0) this.#noQuorum.onScheduled(input.token, input.decision, time);
         else this.#dc.onScheduled(input.token, input.decision, time);
         return;
       case "scheduleFailed":
+        this.#restarts?.onScheduleFailed(input.token, input.why);
         if (input.token < 0) this.#noQuorum.onScheduleFailed(input.token, input.why, time);
         else this.#dc.onScheduleFailed(input.token, input.why, time);
         return;
@@ -542,11 +549,25 @@ export class Engine {
   }
 
   #applyNoQuorumPolicy({ node, bootId }: MembershipReport, time: Time): void {
-    if (this.allowances.quorumWaitLeftMs > 0 || this.#twoNode.keepsResources) return;
+    if (this.allowances.quorumWaitLeftMs > 0) return;
+    if (this.#twoNode.keepsResources) return this.#restartInPlace(time);
+    this.#restarts = null;
     const { cib, nodes } = this.replica;
     this.#outages.onPolicyApplied(clusterValue(cib, "no-quorum-policy"));
     const isThisBoot = nodes.get(node)?.bootId === bootId;
     if (this.#noQuorum.tick(cib, this.#noQuorumToken, time, isThisBoot)) this.#noQuorumToken -= 1;
+  }
+
+  #restartInPlace(time: Time): void {
+    if (this.#twoNode.otherVoter === null) return;
+    const options = {
+      ...this.#config,
+      state: () => this.#twoNode.stateForRestarts(),
+      nextToken: () => this.#noQuorumToken--,
+      emit: (effect: EngineEffect) => this.#out.effect(effect),
+    };
+    this.#restarts ??= new RestartController(options, time.nowMs);
+    this.#restarts.tick(time);
   }
 
   // Messages from peers.
@@ -558,6 +579,7 @@ export class Engine {
     this.allowances.onReport(report);
     this.#twoNode.takeover.onReport(report, nowMs);
     this.#noQuorum.onQuorum(report.connectedQuorum);
+    if (report.connectedQuorum) this.#restarts = null;
     this.#outages.onQuorum(report.connectedQuorum, time);
     const { replica } = this;
     if (this.#consensus.leaderMayBeDead(report, this.#observations, { replica, nowMs }))

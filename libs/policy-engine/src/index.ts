@@ -169,6 +169,7 @@ export { DistrustedDevices } from "./two-node/distrusted-devices.ts";
 export { PeerFencing } from "./two-node/peer-fencing.ts";
 export { PeerWait } from "./two-node/peer-wait.ts";
 export { SoleVoterStart } from "./two-node/sole-voter-start.ts";
+export { Restartable } from "./local/restartable.ts";
 export { Takeover } from "./two-node/takeover.ts";
 export type { TwoNodePhase, TwoNodeStatus } from "./two-node/two-node-status.ts";
 export { TwoNodeMode } from "./two-node/two-node.ts";

@@ -19,7 +19,7 @@ import {
   type Written,
   isQuorateError,
 } from "@quorate/core";
-import type { ExecutorReply, Operation } from "@quorate/executor";
+import type { ExecutorReply, LocalRequest } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Snapshot } from "@quorate/raft";
@@ -61,8 +61,8 @@ export interface PolicyPorts {
   };
   /** Passes the view's members to this node's membership service. */
   readonly seed: (members: readonly NodeName[]) => void;
-  /** Sends an operation to this node's executor. */
-  readonly executeLocal: (operation: Operation) => void;
+  /** Sends a request to this node's executor. */
+  readonly executeLocal: (request: LocalRequest) => void;
   /** Starts a scheduler run. The result arrives as the input `scheduled` or `scheduleFailed`. */
   readonly schedule: (query: Of<"schedule">) => void;
   /** Reboots this machine, for self-fencing. */
@@ -310,7 +310,9 @@ export class PolicyLoop {
       case "schedule":
         return ports.schedule(effect);
       case "executeLocal":
-        return ports.executeLocal(effect.operation);
+      case "restartLocal":
+      case "repeatResults":
+        return ports.executeLocal(effect);
       case "log":
         return log[effect.level](effect.fields, effect.message);
     }

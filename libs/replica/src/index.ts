@@ -15,6 +15,7 @@ export type {
   ViewMember,
 } from "./state/command.ts";
 export { draft, ownAlarm } from "./state/event-draft.ts";
+export { withFailedMonitor } from "./state/failed-monitors.ts";
 export { STARTING_TASKS, currentStreak, streakKey } from "./state/failure-streaks.ts";
 export type { ResourceOnNode } from "./state/failure-streaks.ts";
 export { hasFenceIntent } from "./state/fence-intents.ts";

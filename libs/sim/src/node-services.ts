@@ -3,7 +3,7 @@
  * own process, so a single daemon can be killed, hang or restart.
  */
 import { type SessionId, isQuorateError } from "@quorate/core";
-import type { Operation } from "@quorate/executor";
+import type { LocalRequest } from "@quorate/executor";
 import type { MembershipLoop, MembershipReport } from "@quorate/membership";
 import { type EngineInput, type EngineInstance, EngineSupervisor } from "@quorate/policy-engine";
 import { type SimExecutor, startExecutor } from "./daemons/executor.ts";
@@ -264,7 +264,7 @@ export class NodeServices {
             this.#expected = members;
             this.#toMembership((loop) => loop.seed(members));
           },
-          executeLocal: (operation) => this.#executeLocal(operation),
+          executeLocal: (request) => this.#executeLocal(request),
           onIdleChange: () => this.#reportProgress(),
           isMembershipResponsive: () => this.membership?.process.isSuspended === false,
         });
@@ -323,9 +323,8 @@ export class NodeServices {
     engine?.process.do(() => engine.post(input));
   }
 
-  #executeLocal(operation: Operation): void {
+  #executeLocal(request: LocalRequest): void {
     const { executor } = this;
-    const request = { kind: "executeLocal", operation } as const;
     executor?.process.do(() => executor.loop.request(request, "local", () => {}));
   }
 

@@ -347,6 +347,8 @@ const executorRequest: Arbitrary<ExecutorRequest> = fc.oneof(
   record({ kind: fc.constant("forget"), ...session, sequence: fromOne, resource: name }),
   record({ kind: fc.constant("acknowledge"), ...session, reportSequence: nat }),
   record({ kind: fc.constant("executeLocal"), operation }),
+  record({ kind: fc.constant("restartLocal"), operation }),
+  record({ kind: fc.constant("repeatResults") }),
   record({ kind: fc.constant("close"), ...session }),
 );
 const refusal = fc.constantFrom(

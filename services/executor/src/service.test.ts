@@ -600,4 +600,34 @@ describe("an executor process with real agents", () => {
     watch.close();
     client.close();
   });
+
+  test("without quorum, restarts a resource in place for the local policy-engine", async () => {
+    await node.claim();
+    await node.execute("start");
+    await node.result();
+    node.setQuorum(false);
+    await until(() => node.log.join("").includes('"connectedQuorum":false'), "the loss of quorum");
+    const client = createRpcClient(ExecutorServiceClient, `unix:${node.dir}/run/executor.sock`);
+    const seen: string[] = [];
+    let open = false;
+    const watch = followStream({
+      open: () => client.watchResults({}),
+      onMessage: ({ result }) => {
+        const { operation, status, rc } = operationResultFromProto(result!);
+        seen.push(`${operation.task} ${status} ${rc}`);
+      },
+      onState: () => (open = true),
+      retryMs: 50,
+    });
+    await until(() => open, "the stream of results");
+    for (const [at, task] of ["start", "stop", "start"].entries()) {
+      const operation = { ...node.operation(task), transitionKey: `${at}:1:0:restart-s` };
+      const request = executorRequestToProto({ kind: "restartLocal", operation });
+      await unaryCall(client, "submit", { request }, WITHIN_MS);
+      await until(() => seen.length > at, `the result of the ${task}`);
+    }
+    expect(seen).toEqual(["start cancelled 1", "stop done 0", "start done 0"]);
+    watch.close();
+    client.close();
+  });
 });

@@ -203,6 +203,8 @@ class TestCluster {
       }
       case "events":
       case "executeLocal":
+      case "restartLocal":
+      case "repeatResults":
       case "fenceRequest":
       case "log":
       case "raftStatus":

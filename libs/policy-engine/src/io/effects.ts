@@ -6,7 +6,7 @@ import type { ClusterEvent, NodeName, WallMs } from "@quorate/core";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { Decision } from "@quorate/scheduler";
 import type { Command, CommandOutcome } from "@quorate/replica";
-import type { ExecutorRequest, Operation } from "@quorate/executor";
+import type { ExecutorRequest, LocalRequest } from "@quorate/executor";
 
 /** The part of a scheduler decision that the engine needs. The rest is only for display. */
 export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings">;
@@ -37,8 +37,8 @@ export type DcEffect =
       readonly wallMs: WallMs;
       readonly about?: DecisionAbout;
     }
-  /** Sends an operation directly to this node's executor. Used only without quorum. */
-  | { readonly kind: "executeLocal"; readonly operation: Operation }
+  /** Sends the request directly to this node's executor. Used only without quorum. */
+  | LocalRequest
   /** Self-fencing: reboots this machine because its resources could not be stopped. */
   | { readonly kind: "rebootMachine"; readonly why: string }
   | { readonly kind: "transferLeadership"; readonly to: NodeName }

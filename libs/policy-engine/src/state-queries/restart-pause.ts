@@ -33,6 +33,11 @@ export interface RestartPause {
   readonly waitMs: number;
 }
 
+/** Returns the pause before the restart that follows this many failures in a row. */
+export function pauseAfterMs(failures: number): number {
+  return failures < 2 ? 0 : Math.min(PAUSE_FIRST_MS * 2 ** (failures - 2), PAUSE_MAX_MS);
+}
+
 /** Returns null if the start need not wait. */
 export function restartPause(
   replica: Replica,
@@ -41,7 +46,7 @@ export function restartPause(
 ): RestartPause | null {
   const streak = currentStreak(replica, place);
   if (streak === null || streak.count < 2 || streak.startedAtMs !== null) return null;
-  const pauseMs = Math.min(PAUSE_FIRST_MS * 2 ** (streak.count - 2), PAUSE_MAX_MS);
+  const pauseMs = pauseAfterMs(streak.count);
   const untilMs = streak.failedAtMs + pauseMs;
   const waitMs = Math.min(pauseMs, untilMs - wallMs);
   return waitMs <= 0

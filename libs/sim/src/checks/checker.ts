@@ -23,6 +23,7 @@ import { FatalFailures } from "./fatal-failures.ts";
 import type { Health } from "./health.ts";
 import { MemberLists } from "./member-lists.ts";
 import { isSameCluster } from "./recoveries.ts";
+import { RestartsInPlace } from "./restarts-in-place.ts";
 import { UnwrittenCommits } from "./unwritten-commits.ts";
 import { Violation } from "./violation.ts";
 
@@ -114,6 +115,7 @@ export class Checker {
   /** The last boot of each target that each observer has heard, with the same keys. */
   readonly #heardBoots = new Map<string, BootId | null>();
 
+  readonly #restarts = new RestartsInPlace();
   readonly #liedAbout: LiedAbout;
   /** True if an isolating device keeps the machine from its storage. */
   readonly #isBlocked: (node: NodeName) => boolean;
@@ -297,6 +299,7 @@ export class Checker {
       this.lists.committed(index, command, replica);
       if (this.#proposals.has(text)) this.#decisions.set(index, this.#proposals.get(text)!);
       this.#committed(command);
+      this.#restarts.committed(command, replica);
     } else if (known !== text)
       throw new Violation(`invariant 1: entry ${index} on ${node} ${difference(text, known)}`);
     if (index % COMPARE_EVERY === 0) this.#compare(node, replica);
@@ -387,6 +390,7 @@ export class Checker {
 
   /** Invariant 3: the DC starts no resource that may still run on an unfenced lost node. */
   commanded(to: NodeName, request: ExecutorRequest, replica: Replica): void {
+    if (request.kind === "execute") this.#restarts.commanded(to, request.operation);
     if (
       request.kind !== "execute" ||
       request.operation.task !== "start" ||
@@ -439,7 +443,7 @@ export class Checker {
   /**
    * Invariant 4: an executor runs operations only for the DC (term and view) that most recently
    * took control of the executor. A node that is not connected to a quorum only stops, demotes and
-   * monitors. Operations on one resource never overlap on a node.
+   * monitors, except for restarts in place. Operations on one resource never overlap on a node.
    */
   spawned(
     node: Machine,
@@ -451,18 +455,27 @@ export class Checker {
     }
     const busy = node.runningOn(operation.resource);
     if (busy !== null) throw new Violation(`invariant 4: ${what} while ${busy} still works on it`);
-    if (!ALLOWED_WITHOUT_QUORUM.has(operation.task) && node.quorumLostForMs > SPAWN_LAG_MS)
-      throw new Violation(`invariant 4: ${what} without quorum`);
-    if (operation.transitionKey.includes("alone-")) {
-      if (!ALLOWED_WITHOUT_QUORUM.has(operation.task))
-        throw new Violation(`invariant 4: ${what}, decided without quorum`);
-      return;
+    const isOrdered = this.#restarts.isOrdered(node.name, operation);
+    if (!ALLOWED_WITHOUT_QUORUM.has(operation.task)) {
+      if (!isOrdered) this.#checkOwnDecision(node, operation, what);
+      else if (node.quorumLostForMs > SPAWN_LAG_MS)
+        throw new Violation(`invariant 4: ${what} without quorum`);
     }
+    this.#restarts.spawned(node, operation);
+    if (!isOrdered && /:(alone|restart)-/.test(operation.transitionKey)) return;
     const claimed = this.#claimed.get(node.name) ?? NOBODY;
     if (compareAuthority(authority, claimed) !== 0)
       throw new Violation(
         `invariant 4: ${what} for ${shown(authority)}, claimed is ${shown(claimed)}`,
       );
+  }
+
+  /** Invariant 4: an operation that needs quorum and comes from no DC is a restart in place. */
+  #checkOwnDecision(node: Machine, { task, resource }: Operation, what: string): void {
+    if (task !== "start") throw new Violation(`invariant 4: ${what}, decided without quorum`);
+    // The peer of a node that a device wrongly reported as off has continued alone
+    const why = this.#liedAbout(node.bootId) ? null : this.#restarts.objection(node, resource);
+    if (why !== null) throw new Violation(`invariant 4: ${what} without quorum: ${why}`);
   }
 
   suspicions(observer: NodeName, report: MembershipReport): void {

@@ -27,7 +27,7 @@ import {
   type Written,
 } from "@quorate/core";
 import type { Position } from "@quorate/notifier";
-import type { Operation } from "@quorate/executor";
+import type { LocalRequest } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import { checkTicksCoalesced } from "../checks/bounded-queues.ts";
 import type { Machine } from "../machine.ts";
@@ -51,7 +51,7 @@ const TURN_MS = 0.2;
  */
 export interface EngineNeighbours {
   readonly seed: (members: readonly NodeName[]) => void;
-  readonly executeLocal: (operation: Operation) => void;
+  readonly executeLocal: (request: LocalRequest) => void;
   readonly isMembershipResponsive: () => boolean;
   readonly onIdleChange: () => void;
 }
@@ -196,7 +196,7 @@ export class PolicyEngine {
       roster,
       nodes: this.#nodes(),
       seed,
-      executeLocal: (operation) => this.process.after(0.2, () => executeLocal(operation)),
+      executeLocal: (request) => this.process.after(0.2, () => executeLocal(request)),
       schedule: (question) => this.#schedule(question),
       reboot: () => node.reboot(),
       onStatus: () => {},

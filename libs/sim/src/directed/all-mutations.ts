@@ -4,6 +4,7 @@ import { DEVICE_MUTATIONS } from "./device-mutations.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
 import { RESET_MUTATIONS } from "./reset-mutations.ts";
+import { RESTART_MUTATIONS } from "./restart-mutations.ts";
 import { SBD_MUTATIONS } from "./sbd-mutations.ts";
 import { SPLIT_MUTATIONS } from "./split-mutations.ts";
 import { TWO_NODE_MUTATIONS } from "./two-node-mutations.ts";
@@ -14,6 +15,7 @@ export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
   ...SBD_MUTATIONS,
   ...RESET_MUTATIONS,
   ...TWO_NODE_MUTATIONS,
+  ...RESTART_MUTATIONS,
   ...SPLIT_MUTATIONS,
   ...VOTE_MUTATIONS,
   ...DEVICE_MUTATIONS,

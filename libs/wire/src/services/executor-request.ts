@@ -85,6 +85,10 @@ function kindToProto(request: ExecutorRequest): Kind {
     }
     case "executeLocal":
       return { $case: "executeLocal", value: { operation: operationToProto(request.operation) } };
+    case "restartLocal":
+      return { $case: "restartLocal", value: { operation: operationToProto(request.operation) } };
+    case "repeatResults":
+      return { $case: "repeatResults", value: {} };
     case "close":
       return { $case: "close", value: { head: headToProto(request) } };
   }
@@ -136,7 +140,10 @@ export function executorRequestFromProto(
         reportSequence: known.value.reportSequence,
       };
     case "executeLocal":
-      return { kind: "executeLocal", operation: operationFromProto(known.value.operation) };
+    case "restartLocal":
+      return { kind: known.$case, operation: operationFromProto(known.value.operation) };
+    case "repeatResults":
+      return { kind: "repeatResults" };
     case "close":
       return { kind: "close", ...headFromProto(known.value.head) };
   }

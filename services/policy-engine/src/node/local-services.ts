@@ -4,7 +4,7 @@
  */
 import type { EngineInput, ProxyHeartbeats } from "@quorate/policy-engine";
 import { type NodeName, reasonOf } from "@quorate/core";
-import type { Operation } from "@quorate/executor";
+import type { LocalRequest } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import {
   type LivenessSignals,
@@ -34,7 +34,7 @@ export interface LocalServices {
   /** Signals to the membership service that this service is alive, and whether it is idle. */
   reportProgress(): void;
   seed(members: readonly NodeName[]): void;
-  executeLocal(operation: Operation): void;
+  executeLocal(request: LocalRequest): void;
   /** Asks the executor for its recent agent runs. */
   listOperations(query: ListOperationsRequestProto): Promise<ListOperationsResponseProto>;
   close(): void;
@@ -158,13 +158,13 @@ export function createLocalServices({
       members = next;
       sendSeed();
     },
-    executeLocal: (operation) =>
+    executeLocal: (request) =>
       logFailure(
-        "executeLocal",
+        request.kind,
         unaryCall(
           executor,
           "submit",
-          { request: executorRequestToProto({ kind: "executeLocal", operation }) },
+          { request: executorRequestToProto(request) },
           CALL_TIMEOUT_MS,
         ),
       ),

@@ -75,7 +75,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
       roster,
       nodes: createNodePort(nodePort),
       seed: (members) => localServices.seed(members),
-      executeLocal: (operation) => localServices.executeLocal(operation),
+      executeLocal: (request) => localServices.executeLocal(request),
       schedule: ({ token, cib, wallMs, about = null }) => scheduler.ask(token, cib, wallMs, about),
       reboot: (why) => void rebootMachine({ reboot, why, log }),
       onStatus,
