@@ -8,7 +8,7 @@ export function alarmPorts(loop: PolicyLoop, clock: Pick<Timers, "nowMs">): Alar
   const { engine } = loop;
   return {
     twoNodes: () => engine.twoNodes,
-    pauseLeftMs: (node) => engine.allowances.expectedPauses.leftMs(node, clock.nowMs()),
+    pauseLeftMs: (node) => engine.liveness.expectedPauses.leftMs(node, clock.nowMs()),
     results: () => engine.lastResults.values(),
     latestReport: () => loop.latestReport,
     stalls: () => diskStalls(loop.latestReport, loop.diskWaitMs),

@@ -30,7 +30,6 @@ import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft"
 import { Hibernation } from "./consensus/hibernation.ts";
 import { RaftDriver } from "./consensus/raft-driver.ts";
 import { Dc } from "./dc/dc.ts";
-import { PauseRenewals } from "./dc/view/pause-renewals.ts";
 import type { CommandCodec, EngineEffect, EngineInput, EngineStored } from "./io/engine-io.ts";
 import type { EngineConfig } from "./io/engine-config.ts";
 import { DeviceWarningReporter } from "./device-checks/device-warning-reporter.ts";
@@ -66,9 +65,10 @@ import { StepOutput } from "./io/step-output.ts";
 import { NoQuorumController } from "./local/no-quorum-controller.ts";
 import { QuorumOutages } from "./local/quorum-outages.ts";
 import { RestartController } from "./local/restart-controller.ts";
-import { PauseAllowances, type Suspect } from "./liveness/pause-allowances.ts";
+import { Liveness, type Suspect } from "./liveness/liveness.ts";
 import { EXPECTED_PAUSE_ATTRIBUTE } from "./state-queries/expected-pause.ts";
 import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
+import { LogEnd } from "./two-node/log-end.ts";
 import type { TwoNodeStatus } from "./two-node/two-node-status.ts";
 import { TwoNodeMode } from "./two-node/two-node.ts";
 
@@ -89,10 +89,8 @@ export interface EngineOptions {
 
 export class Engine {
   readonly replica: Replica;
-  /**
-   * Tracks how much longer this node waits for each unresponsive peer, and for quorum to return.
-   */
-  readonly allowances: PauseAllowances;
+  /** Tracks how much longer this node waits for each unresponsive peer, and for quorum. */
+  readonly liveness: Liveness;
   /**
    * Renews watchdog leases. The policy loop calls this object between engine steps, so renewals
    * also work while the disk is stalled.
@@ -117,7 +115,6 @@ export class Engine {
   readonly #maintenance: ReplicaMaintenance;
   readonly #promotion: UnfinishedPromotion;
   readonly #dc: Dc;
-  readonly #pauseRenewals: PauseRenewals;
   readonly #noQuorum: NoQuorumController;
   readonly #outages: QuorumOutages;
   readonly #twoNode: TwoNodeMode;
@@ -162,9 +159,10 @@ export class Engine {
     this.replica = replica;
     if (stored.snapshot !== undefined)
       restoreReplica(replica, codec.decodeState(stored.snapshot.data));
-    const allowances = new PauseAllowances({ node: config.node, replica, rules: config });
-    this.allowances = allowances;
-    allowances.expectedPauses.refresh(time.nowMs);
+    const stores = this.#stores;
+    const liveness = new Liveness({ node: config.node, replica, rules: config, stores });
+    this.liveness = liveness;
+    liveness.expectedPauses.refresh(time.nowMs);
     const consensus = new RaftDriver({ config, store, stored, seed, out });
     this.#consensus = consensus;
     const observations = new LocalObservations(consensus.status);
@@ -181,17 +179,17 @@ export class Engine {
     const shared = { config, codec, replica, store, consensus, observations, out };
     this.#maintenance = new ReplicaMaintenance(shared);
     this.#promotion = new UnfinishedPromotion(shared);
-    this.#pauseRenewals = new PauseRenewals(shared);
-    const twoNode = new TwoNodeMode({ ...shared, allowances, stores: this.#stores });
+    const nextSchedulerToken = (): number => this.#noQuorumToken--;
+    const twoNode = new TwoNodeMode({ ...shared, liveness, stores, nextSchedulerToken });
     this.#twoNode = twoNode;
     this.leases = new LeaseQuorum({ ...shared, twoNode });
-    this.hibernation = new Hibernation({ ...shared, hasWork: (nowMs) => this.#hasWork(nowMs) });
+    this.hibernation = new Hibernation({ ...shared, hasWork: () => this.#hasWork });
     this.#intake = new Intake({
       ...shared,
       twoNode,
       levels: this.#levels,
       contacts: this.#contacts,
-      allowances,
+      liveness,
       members: this.#members,
       seed,
       isDc: () => this.#dc.leading,
@@ -199,10 +197,9 @@ export class Engine {
     this.#dc = new Dc({
       config,
       replica,
-      stores: this.#stores,
-      allowances,
+      stores,
+      liveness,
       distrusted: (target) => twoNode.distrusted(target),
-      startedAtMs: time.nowMs,
     });
     const { node, session, noQuorumGraceMs: graceMs, commandDeadTimeMs: retryMs } = config;
     this.#noQuorum = new NoQuorumController({ node, session, graceMs, retryMs }, time.nowMs);
@@ -248,14 +245,15 @@ export class Engine {
   get outlook(): Outlook {
     const { replica, report } = this;
     const own = this.#ownResults.values();
-    const suspects = this.suspects.map(({ node }) => node);
+    const suspects = this.suspects.flatMap(({ node, symptom }) =>
+      symptom === "silent" ? node : [],
+    );
     return outlookOf({ replica, node: this.#config.node, report, own, suspects });
   }
 
-  /** The silent members for which this node is still waiting. */
+  /** The unresponsive members for which this node is still waiting. */
   get suspects(): readonly Suspect[] {
-    const peer = this.#twoNode.takeover.awaitedPeer;
-    return peer === null ? this.allowances.suspects : [peer];
+    return this.#twoNode.takeover.suspects ?? this.liveness.suspects;
   }
 
   /** The state of two-node mode, or null if the mode is not active. */
@@ -340,6 +338,7 @@ export class Engine {
       isWitness: this.#witness.isWitness,
       hasWatchdog: this.#config.hasWatchdog ?? false,
       replica,
+      logEnd: new LogEnd({ codec: this.#codec, consensus: this.#consensus, replica }).state,
       bootstrapWhy,
       leader: this.raftStatus.leader,
       isStaleSoleVoter: this.raftStatus.hasStaleStore && this.electorate.voters.join() === node,
@@ -353,7 +352,7 @@ export class Engine {
   // Inputs.
 
   step(inputs: readonly EngineInput[], time: Time): readonly EngineEffect[] {
-    this.allowances.advance(time.nowMs, this.hibernation.isHibernating);
+    this.liveness.advance(time.nowMs, this.hibernation.isHibernating);
     for (const input of inputs) if (!this.#isOver) this.#take(input, time);
     if (!this.#isOver) {
       this.#twoNode.advance(time);
@@ -367,9 +366,9 @@ export class Engine {
     return this.#out.takeEffects(); // the first step also returns the constructor's effects
   }
 
-  #hasWork(nowMs: number): boolean {
+  get #hasWork(): boolean {
     if (this.#intake.hasPending || this.electorate.learners.length > 0) return true;
-    return this.#observations.leads && !this.#dc.isSettled(nowMs);
+    return this.#observations.leads && !this.#dc.isSettled;
   }
 
   #take(input: EngineInput, time: Time): void {
@@ -398,11 +397,13 @@ export class Engine {
         return this.#noteOwn(input.result);
       case "scheduled":
         this.#restarts?.onScheduled(input.token, input.decision.graph, time);
+        this.#twoNode.takeover.onScheduled(input.token, input.decision, time);
         if (input.token < 0) this.#noQuorum.onScheduled(input.token, input.decision, time);
         else this.#dc.onScheduled(input.token, input.decision, time);
         return;
       case "scheduleFailed":
         this.#restarts?.onScheduleFailed(input.token, input.why);
+        this.#twoNode.takeover.onScheduled(input.token, null, time);
         if (input.token < 0) this.#noQuorum.onScheduleFailed(input.token, input.why, time);
         else this.#dc.onScheduleFailed(input.token, input.why, time);
         return;
@@ -433,7 +434,10 @@ export class Engine {
     for (const effect of [...this.#dc.drain(), ...this.#noQuorum.drain()]) {
       if (effect.kind === "transferLeadership") this.#out.raft({ kind: "transfer", to: effect.to });
       else if (effect.kind !== "propose") this.#out.effect(effect);
-      else if (!this.#pauseRenewals.conflictsWith(effect.command))
+      else if (
+        effect.needsCurrentState !== true ||
+        !this.#consensus.isAheadOf(this.replica.applied)
+      )
         this.#consensus.propose(this.#codec.encode(effect.command));
     }
   }
@@ -476,7 +480,7 @@ export class Engine {
     this.#intake.expire(time);
     this.#intake.askToRead(nowMs);
     if (this.#observations.leads) this.#lead(time);
-    this.#dc.tick(time, { isHibernating });
+    this.#dc.tick(time, isHibernating);
     for (const message of this.#dc.leading
       ? this.#devices.newWarnings(this.replica.cib, nowMs)
       : []) {
@@ -549,7 +553,7 @@ export class Engine {
   }
 
   #applyNoQuorumPolicy({ node, bootId }: MembershipReport, time: Time): void {
-    if (this.allowances.quorumWaitLeftMs > 0) return;
+    if (this.liveness.quorumWaitLeftMs > 0) return;
     if (this.#twoNode.keepsResources) return this.#restartInPlace(time);
     this.#restarts = null;
     const { cib, nodes } = this.replica;
@@ -576,7 +580,7 @@ export class Engine {
     const { nowMs } = time;
     this.#observations.onReport(report, nowMs);
     this.#stores.onReport(report, nowMs);
-    this.allowances.onReport(report);
+    this.liveness.onReport(report);
     this.#twoNode.takeover.onReport(report, nowMs);
     this.#noQuorum.onQuorum(report.connectedQuorum);
     if (report.connectedQuorum) this.#restarts = null;
@@ -697,7 +701,7 @@ export class Engine {
     const events = this.#maintenance.install(snapshot, this.#publishedUpTo);
     if (events.length > 0) this.#out.effect({ kind: "events", events });
     this.#intake.settle(snapshot.index);
-    this.allowances.expectedPauses.refresh(time.nowMs);
+    this.liveness.expectedPauses.refresh(time.nowMs);
     this.#store.applyMemberList(this.replica.roster);
     this.#seed();
   }
@@ -722,7 +726,7 @@ export class Engine {
       this.#store.applyMemberList(this.replica.roster);
     }
     if (command.kind === "attribute" && command.name === EXPECTED_PAUSE_ATTRIBUTE)
-      this.allowances.expectedPauses.refresh(time.nowMs);
+      this.liveness.expectedPauses.refresh(time.nowMs);
     const { events } = outcome;
     if (events.length > 0 && index > this.#publishedUpTo)
       this.#out.effect({ kind: "events", events });

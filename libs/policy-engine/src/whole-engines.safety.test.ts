@@ -106,6 +106,8 @@ class Cluster {
       admitProgressMs: 2_000,
       initialDeadTimeMs: 8_000,
       claimTimeoutMs: 5_000,
+      deadTimeMs: 600,
+      beatIntervalMs: 100,
       nodeActionLimit: 4,
     };
     this.engines = new Map(
@@ -548,7 +550,8 @@ test("an unreachable node is eventually lost if no peer takes over", () => {
   const cluster = ready();
   cluster.transfersFail = true;
   cluster.mute.add(NAMES.find((name) => name !== cluster.leader)!);
-  cluster.runUntil(() => cluster.eventTypes.includes("node.lost"), 500);
+  // One ping interval, the command dead time, and the hold for a handover
+  cluster.runUntil(() => cluster.eventTypes.includes("node.lost"), 31_100 / TICK_MS);
 });
 
 test("a node is fenced through one of the view, whether or not its executor has answered the new claim", () => {

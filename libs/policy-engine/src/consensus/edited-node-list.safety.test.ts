@@ -51,6 +51,8 @@ function engineOf(listed: readonly string[], identity: StoredIdentity): Engine {
       admitProgressMs: 2_000,
       initialDeadTimeMs: 60_000,
       claimTimeoutMs: 5_000,
+      deadTimeMs: 600,
+      beatIntervalMs: 100,
       nodeActionLimit: 4,
     },
     codec: {

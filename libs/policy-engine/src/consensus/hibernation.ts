@@ -20,7 +20,7 @@ export interface HibernationOptions {
   readonly consensus: RaftDriver;
   readonly observations: Readonly<LocalObservations>;
   /** True if a client request is pending, or the DC is waiting for anything. */
-  readonly hasWork: (nowMs: MonotonicMs) => boolean;
+  readonly hasWork: () => boolean;
 }
 
 /** Long enough for the DC to ping every executor, and to notice a missing reply. */
@@ -74,7 +74,7 @@ export class Hibernation {
     const { config, replica } = this.#options;
     if (config.idleMode !== true) return;
     if (nowMs - (this.#reportedAtMs ?? nowMs) > REPORT_VALID_MS) this.#wake(nowMs);
-    if (this.#busyAtMs === null || replica.applied !== this.#applied || !this.#isSettled(nowMs))
+    if (this.#busyAtMs === null || replica.applied !== this.#applied || !this.#isSettled)
       this.#busyAtMs = nowMs;
     this.#applied = replica.applied;
     this.#quietMs = nowMs - this.#busyAtMs;
@@ -86,7 +86,7 @@ export class Hibernation {
     this.#busyAtMs = nowMs;
   }
 
-  #isSettled(nowMs: MonotonicMs): boolean {
+  get #isSettled(): boolean {
     const { config, replica, store, consensus, observations, hasWork } = this.#options;
     const { raft, leads } = observations;
     if (replica.featureLevel < IDLE_MODE_LEVEL || !store.isMember) return false;
@@ -95,7 +95,7 @@ export class Hibernation {
     // Fencing judges a node by the exact time of its last heartbeat, which idle mode does not have
     for (const [node, { condition }] of replica.nodes)
       if (condition !== "member" && config.witnesses?.includes(node) !== true) return false;
-    return !hasWork(nowMs);
+    return !hasWork();
   }
 }
 

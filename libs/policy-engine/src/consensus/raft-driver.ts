@@ -84,9 +84,9 @@ export class RaftDriver {
     else this.#options.out.raft({ kind: "propose", data: [data] });
   }
 
-  /** True while proposals that are not in the log wait for `proposeAgain`. */
-  get hasRejectedProposals(): boolean {
-    return this.#rejected.length > 0;
+  /** True if the log has entries after `index`, or proposals wait for `proposeAgain`. */
+  isAheadOf(index: LogIndex): boolean {
+    return this.lastIndex > index || this.#rejected.length > 0;
   }
 
   /** With `mayCampaign` false, this node never starts an election. */

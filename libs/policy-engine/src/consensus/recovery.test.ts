@@ -28,6 +28,8 @@ const RULES = {
   admitProgressMs: 2_000,
   initialDeadTimeMs: 8_000,
   claimTimeoutMs: 5_000,
+  deadTimeMs: 600,
+  beatIntervalMs: 100,
   nodeActionLimit: 4,
 };
 

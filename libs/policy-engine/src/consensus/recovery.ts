@@ -27,6 +27,8 @@ export interface RecoveryContext {
   /** True if quorate.yaml names a watchdog device. */
   readonly hasWatchdog: boolean;
   readonly replica: Replica;
+  /** The state after the last entry. A restart may forget that an entry was committed. */
+  readonly logEnd: Replica;
   /**
    * The reason why this store is not a cluster member, or an empty string if the store is a member.
    */
@@ -76,7 +78,8 @@ function whyNot(known: RecoveryContext, others: readonly NodeName[]): string | n
   if (hasFenceIntent(replica, report)) {
     return `${node} was to be fenced and may not run resources until it reboots: reboot it, then try again`;
   }
-  if (mayHavePromisedReset(known, report.bootId)) {
+  const states = [known.replica, known.logEnd];
+  if (states.some((replica) => mayHavePromisedReset({ ...known, replica }, report.bootId))) {
     return (
       `the other nodes may count ${node} as reset by its watchdog, which would not fire after a ` +
       `recovery: reboot ${node}, then try again`

@@ -23,7 +23,7 @@ import {
   hasFenceIntent,
 } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
-import type { PauseAllowances } from "../liveness/pause-allowances.ts";
+import type { Liveness } from "../liveness/liveness.ts";
 import { DeviceRetries } from "./fencing/device-retries.ts";
 import { FailureDates } from "./transition/failure-dates.ts";
 import type { LocalDistrust } from "./fencing/fence-operation.ts";
@@ -34,19 +34,16 @@ import { AttributeDampening } from "./attribute-dampening.ts";
 import { Executors } from "./transition/executors.ts";
 import { FencedNodeMonitor } from "./fencing/fenced-node-monitor.ts";
 import { LeadershipTransfer } from "./view/leadership-transfer.ts";
-import { PeerContactTimes } from "./view/peer-contact-times.ts";
-import { StaleReports } from "./view/stale-reports.ts";
+import { Readmission } from "./view/readmission.ts";
 import { Planner } from "./transition/scheduler-trigger.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { isPrivateNote, withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";
-import { excuseUnreached } from "./transition/executor-reachability.ts";
 import { type RunContext, TransitionController } from "./transition/transition-controller.ts";
 import type { PeerStores } from "../consensus/peer-store-id-tracker.ts";
 import { type ViewProposal, proposeView, viewDiffers } from "./view/view-policy.ts";
 import { LastHeartbeats } from "./fencing/watchdog-countdown.ts";
 import type { DcConfig } from "../io/engine-config.ts";
-import { stepGapMsMax } from "../liveness/clock-excluding-pauses.ts";
 
 /**
  * How long a new DC waits for executors to accept its leadership, and for simultaneous node losses
@@ -65,6 +62,7 @@ interface Leading {
   readonly executors: Executors;
   readonly planner: Planner;
   readonly transfer: LeadershipTransfer;
+  readonly readmission: Readmission;
   readonly dampening: AttributeDampening;
   readonly suspectMembers: SuspectMembers;
   readonly probes: GatewayProbes;
@@ -79,17 +77,12 @@ export class Dc {
   readonly #config: DcConfig;
   readonly #replica: Replica;
   readonly #stores: PeerStores;
-  readonly #allowances: PauseAllowances;
-  /** When this node's current membership process started listening. */
-  #listeningSinceMs: number;
+  readonly #liveness: Liveness;
   readonly #transitions: TransitionController;
   readonly #fencedNodes: FencedNodeMonitor = new FencedNodeMonitor();
-  readonly #contactTimes: PeerContactTimes = new PeerContactTimes();
   readonly #lastHeartbeats: LastHeartbeats = new LastHeartbeats();
-  readonly #staleReports: StaleReports = new StaleReports();
   readonly #recentChecks: RecentChecks = new Map();
   #report: MembershipReport | null = null;
-  #tickedAtMs: MonotonicMs | null = null;
   #leading: Leading | null = null;
   #effects: DcEffect[] = [];
   #token = 0;
@@ -102,16 +95,14 @@ export class Dc {
     config: DcConfig;
     replica: Replica;
     stores: PeerStores;
-    allowances: PauseAllowances;
+    liveness: Liveness;
     distrusted: LocalDistrust;
-    startedAtMs: number;
   }) {
     this.#config = options.config;
     this.#replica = options.replica;
     this.#stores = options.stores;
-    this.#allowances = options.allowances;
+    this.#liveness = options.liveness;
     this.#cibBefore = options.replica.cib;
-    this.#listeningSinceMs = options.startedAtMs;
     const { node, session, nodeActionLimit } = options.config;
     this.#transitions = new TransitionController({
       node,
@@ -156,40 +147,23 @@ export class Dc {
     const replica = this.#replica;
     const emit = this.#emit;
     this.#cibBefore = replica.cib;
-    const allowances = this.#allowances;
+    const liveness = this.#liveness;
+    const rules = this.#config;
     const recentChecks = this.#recentChecks;
     const name = this.#transitions.nameOf(term);
-    const executors = new Executors({
-      node,
-      term,
-      replica,
-      rules: this.#config,
-      ports: {
-        emit,
-        want: this.#want,
-        transitions: this.#transitions,
-        nextToken: () => ++this.#requestToken,
-        allowsPauses: () => allowances.allowsPauses,
-      },
-    });
+    const nextToken = (): number => ++this.#requestToken;
+    const ports = { emit, want: this.#want, transitions: this.#transitions, nextToken };
     this.#leading = {
       term,
       sinceMs: time.nowMs,
-      executors,
-      suspectMembers: new SuspectMembers({
-        node,
-        name,
-        replica,
-        allowances,
-        recentChecks,
-        executors,
-        emit,
-      }),
+      executors: new Executors({ node, term, replica, liveness, rules, ports }),
+      readmission: new Readmission(node, nextToken),
+      suspectMembers: new SuspectMembers({ node, name, replica, liveness, recentChecks, emit }),
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
       failureDates: new FailureDates(),
       planner: new Planner({ session, emit, nextToken: () => ++this.#token }),
-      transfer: new LeadershipTransfer({ session, replica, rules: this.#config, emit }),
+      transfer: new LeadershipTransfer({ session, replica, liveness, rules, emit }),
       dampening: new AttributeDampening(),
       viewProposedAtMs: null,
     };
@@ -198,43 +172,29 @@ export class Dc {
   }
 
   stepDown(): void {
+    this.#leading?.executors.abandon();
     this.#leading = null;
     this.#transitions.abandon();
   }
 
   onMembership(report: MembershipReport, time: Time): void {
-    if (this.#report !== null && this.#report.session !== report.session) {
-      this.#listeningSinceMs = time.nowMs;
-    }
     this.#report = report;
-    this.#staleReports.step(time.nowMs);
-    this.#staleReports.onReport(time.nowMs);
     this.#fencedNodes.onReport(report, this.#replica, time.nowMs);
-    this.#contactTimes.onReport(report, this.#replica.nodes, time.nowMs);
     this.#lastHeartbeats.onReport(report, time.nowMs);
     this.#advance(time);
   }
 
   /** True if this node is the DC, has no work, and all executors answer. */
-  isSettled(nowMs: MonotonicMs): boolean {
+  get isSettled(): boolean {
     if (this.#leading === null || this.#transitions.running) return false;
     const { planner, executors, viewProposedAtMs } = this.#leading;
-    if (planner.wanted !== null || viewProposedAtMs !== null) return false;
-    return [...executors.links.values()].every((link) => link.isSettled(nowMs));
+    return planner.wanted === null && viewProposedAtMs === null && executors.isSettled;
   }
 
-  tick(time: Time, { isHibernating }: { isHibernating?: boolean } = {}): void {
-    this.#staleReports.step(time.nowMs);
-    const gapMs = time.nowMs - (this.#tickedAtMs ?? time.nowMs);
-    this.#tickedAtMs = time.nowMs;
+  tick(time: Time, isHibernating: boolean): void {
     const leading = this.#leading;
     if (leading === null) return;
-    // Do not blame an executor while its whole node is silent or this node has no quorum
-    const isExcused = (node: NodeName): boolean =>
-      this.#allowances.suspect(node) !== null || this.#report?.connectedQuorum === false;
-    // A stall of this process does not count towards executor timeouts
-    const heldUpMs = Math.max(gapMs - stepGapMsMax(isHibernating), 0);
-    leading.executors.tick((node) => (isExcused(node) ? gapMs : heldUpMs), time, isHibernating);
+    leading.executors.tick(time, isHibernating);
     for (const command of leading.deviceRetries.tick(time))
       this.#emit({ kind: "propose", command });
     leading.planner.tick(time);
@@ -250,8 +210,8 @@ export class Dc {
     reply: { readonly node: NodeName; readonly token: number; readonly reply: ExecutorReply },
     time: Time,
   ): void {
-    this.#allowances.onExecutorReply(reply.node);
     this.#leading?.executors.onReply(reply, time);
+    this.#leading?.readmission.onReply(reply.node, reply.token, reply.reply, time.nowMs);
     this.#advance(time);
   }
 
@@ -280,7 +240,7 @@ export class Dc {
     if (effect.kind !== "fenceRequest" || this.#leading === null) return effect;
     const { gateway, request } = effect;
     const cutsPower = request.action === "off" || request.action === "reboot";
-    const mayBePaused = gateway !== this.#config.node && this.#allowances.allowsPauses;
+    const mayBePaused = gateway !== this.#config.node && this.#liveness.allowsPauses;
     return cutsPower && mayBePaused ? this.#leading.probes.hold(effect) : effect;
   }
 
@@ -294,6 +254,7 @@ export class Dc {
       const { term, suspectMembers } = leading;
       const restrict = (graph: Graph): HeldPlan => suspectMembers.unresponsive.restrict(graph);
       this.#transitions.start({ decision, trigger, term, restrict }, time);
+      leading.readmission.onDecision();
     }
     this.#advance(time);
   }
@@ -361,6 +322,7 @@ export class Dc {
     leading.viewProposedAtMs = null;
     if (command.dc !== this.#config.node) return;
     leading.executors.onView(index, command.members, time);
+    leading.readmission.onView(command.gone, this.#replica);
     this.#want(reasonOf(command.gone));
   }
 
@@ -391,36 +353,29 @@ export class Dc {
    * the scheduler if needed.
    */
   #advance(time: Time): void {
-    this.#staleReports.step(time.nowMs);
     const leading = this.#leading;
     const report = this.#report;
     if (leading === null) return;
-    const { planner, executors, suspectMembers } = leading;
-    suspectMembers.unresponsive.noteUnclaimed(executors.unclaimed);
-    if (report === null || !report.connectedQuorum || this.#staleReports.isLatestStale) return;
-    const givenUp = this.#considerTransfer(leading, report, time);
-    const uncommandable = suspectMembers.lostExecutors(givenUp, report, time);
+    const { planner, executors, suspectMembers, readmission } = leading;
+    const liveness = this.#liveness;
+    const { unclaimed } = executors;
+    suspectMembers.unresponsive.noteUnclaimed(unclaimed);
+    if (report === null || !report.connectedQuorum || liveness.clock.isReportStale) return;
+    liveness.update();
+    this.#considerTransfer(leading, report, time);
     const proposal = proposeView({
       replica: this.#replica,
       report,
-      nowMs: time.nowMs,
-      startedAtMs: this.#listeningSinceMs,
-      leadingSinceMs: leading.sinceMs,
-      reachableSinceMs: (node) => this.#contactTimes.of(node),
-      addedAtMs: (node) => this.#contactTimes.addedAt(node),
+      liveness,
       storeOf: (node) => this.#stores.of(node, time.nowMs),
-      reportedAtMs: this.#staleReports.reportedAtMs,
-      hasSentSinceReport: (node) =>
-        this.#stores.hasSentSince(node, this.#staleReports.reportedAtMs),
-      ownView: leading.executors.authority !== null,
-      uncommandable,
+      ownView: executors.authority !== null,
+      answered: readmission.answered,
       contradicted: this.#fencedNodes.contradicted,
-      closed: leading.executors.closed,
-      allowances: this.#allowances,
+      closed: executors.closed,
       rules: this.#config,
     });
     this.#awaited = proposal.awaited;
-    const change = suspectMembers.update(report, proposal.gone, time);
+    const change = suspectMembers.update(report, unclaimed, time);
     if (change !== null) planner.want(change);
     const isViewChanging = this.#changeView(leading, proposal, time);
     if (!isViewChanging) {
@@ -430,6 +385,8 @@ export class Dc {
     const authority = executors.authority ?? { term: leading.term, view: 0 };
     suspectMembers.checkPower(authority, this.#transitions.devicesInUse, time);
     if (isViewChanging) return;
+    for (const request of readmission.ask(proposal.candidates, authority, time.nowMs))
+      this.#emit({ kind: "executorRequest", ...request });
     if (this.#transitions.running || !planner.isDue(time) || !this.#mayDecide(leading)) return;
     const transition = this.#transitions.nextTransition;
     const input = leading.dampening.asBefore(this.#transitions.schedulerInput(time));
@@ -439,34 +396,26 @@ export class Dc {
     planner.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
   }
 
-  /**
-   * Transfers leadership if another node would be a better DC. Returns the unresponsive nodes that
-   * a different DC could not reach either.
-   */
+  /** Transfers leadership if another node would be a better DC. */
   #considerTransfer(
-    { executors, transfer, sinceMs, suspectMembers }: Leading,
+    { executors, transfer, sinceMs }: Leading,
     report: MembershipReport,
     time: Time,
-  ): ReadonlyMap<NodeName, string> {
-    const reach = { replica: this.#replica, report, leading: executors, rules: this.#config };
-    const unreached = excuseUnreached(reach, time.nowMs);
-    const uncommandable = suspectMembers.unreachable;
+  ): void {
     const isOver = hasFenceIntent(this.#replica, report);
     const mustBeFenced = isOver && this.#transitions.fencingIdle;
     const leaves = this.#transitions.isLeaving(report.node);
     const isDue = executors.isUrgent && time.nowMs - sinceMs > CLAIM_GRACE_MS;
     const missing = isDue ? executors.missing : [];
-    return transfer.consider(
-      { report, mustBeFenced, leaves, uncommandable, unreached, missing },
-      time,
-    );
+    transfer.consider({ report, mustBeFenced, leaves, missing }, time);
   }
 
-  #changeView(leading: Leading, { members, gone, awaited }: ViewProposal, time: Time): boolean {
+  #changeView(leading: Leading, proposal: ViewProposal, time: Time): boolean {
     if (leading.viewProposedAtMs !== null) return true;
     const { node: dc } = this.#config;
+    const { members, gone } = proposal;
     const isOwn = leading.executors.authority !== null;
-    if (isOwn && !viewDiffers({ members, gone, awaited }, this.#replica, dc)) return false;
+    if (isOwn && !viewDiffers(proposal, this.#replica, dc)) return false;
     leading.viewProposedAtMs = time.nowMs;
     this.#emit({
       kind: "propose",

@@ -45,6 +45,8 @@ function engineWith(initialCib: string): Engine {
       admitProgressMs: 2_000,
       initialDeadTimeMs: 8_000,
       claimTimeoutMs: 5_000,
+      deadTimeMs: 600,
+      beatIntervalMs: 100,
       nodeActionLimit: 4,
     },
     codec: utf8,

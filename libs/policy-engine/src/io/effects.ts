@@ -23,7 +23,11 @@ export interface DecisionAbout {
 }
 
 export type DcEffect =
-  | { readonly kind: "propose"; readonly command: Command }
+  /**
+   * With `needsCurrentState`, the proposal is dropped if the log has entries that the replica lacks,
+   * because they may contradict it.
+   */
+  | { readonly kind: "propose"; readonly command: Command; readonly needsCurrentState?: true }
   | ({ readonly kind: "executorRequest" } & OutgoingRequest)
   | { readonly kind: "fenceRequest"; readonly gateway: NodeName; readonly request: FenceRequest }
   /**

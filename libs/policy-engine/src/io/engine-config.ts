@@ -10,15 +10,15 @@ export interface ViewRules {
   readonly witnesses?: readonly NodeName[];
 }
 
-export interface AllowanceRules {
+export interface LivenessRules {
   readonly commandDeadTimeMs: number;
   readonly initialDeadTimeMs: number;
-  /** The membership service's dead time and heartbeat interval. Defaults: 600 and 100. */
-  readonly deadTimeMs?: number;
-  readonly beatIntervalMs?: number;
+  /** The membership service's dead time and heartbeat interval. */
+  readonly deadTimeMs: number;
+  readonly beatIntervalMs: number;
 }
 
-export interface DcConfig extends ViewRules, AllowanceRules {
+export interface DcConfig extends ViewRules, LivenessRules {
   readonly node: NodeName;
   /** Identifies this policy-engine process. Transition keys contain this id and the term. */
   readonly session: SessionId;

@@ -29,7 +29,7 @@ import {
   documentsRefusal,
 } from "@quorate/replica";
 import type { StepOutput } from "../io/step-output.ts";
-import type { PauseAllowances } from "../liveness/pause-allowances.ts";
+import type { Liveness } from "../liveness/liveness.ts";
 import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { refusalOf } from "./rejection-entry.ts";
@@ -45,7 +45,7 @@ export interface IntakeOptions {
   readonly observations: Readonly<LocalObservations>;
   readonly levels: KnownLevels;
   readonly contacts: RecentContacts;
-  readonly allowances: Pick<PauseAllowances, "suspects" | "endWait">;
+  readonly liveness: Pick<Liveness, "of" | "setEvidence">;
   readonly members: MemberChanges;
   readonly seed: number;
   readonly out: StepOutput;
@@ -245,11 +245,12 @@ export class Intake {
     if (command.kind !== "fenceConfirmed") return command;
     const danger = this.#dangerOf(command, askedOn, time);
     if (danger !== null) return refusedConfirmation(command, danger);
-    const { allowances } = this.#options;
-    if (!allowances.suspects.some(({ node }) => node === command.target)) return command;
+    const { liveness } = this.#options;
+    const isMember = replica.nodes.get(command.target)?.condition === "member";
+    if (!isMember || liveness.of(command.target)?.symptom !== "silent") return command;
     // Only a node that was declared lost can be confirmed off. End the wait for the node, so that
     // the DC has declared it lost by the time the request is resent
-    allowances.endWait(command.target, `powered off according to ${command.by}`);
+    liveness.setEvidence(command.target, `powered off according to ${command.by}`);
     return null;
   }
 

@@ -71,6 +71,8 @@ export class Cluster {
       admitProgressMs: 2_000,
       initialDeadTimeMs: 8_000,
       claimTimeoutMs: 5_000,
+      deadTimeMs: 600,
+      beatIntervalMs: 100,
       nodeActionLimit: 4,
       snapshots: { entries: 20, bytes: 100_000 },
       comparedEvery: 25,

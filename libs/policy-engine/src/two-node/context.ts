@@ -7,7 +7,7 @@ import type { EngineConfig } from "../io/engine-config.ts";
 import type { CommandCodec } from "../io/engine-io.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import type { StepOutput } from "../io/step-output.ts";
-import type { PauseAllowances } from "../liveness/pause-allowances.ts";
+import type { Liveness } from "../liveness/liveness.ts";
 
 export interface TwoNodeContext {
   readonly config: EngineConfig;
@@ -17,6 +17,8 @@ export interface TwoNodeContext {
   readonly stores: PeerStores;
   readonly consensus: RaftDriver;
   readonly observations: Readonly<LocalObservations>;
-  readonly allowances: PauseAllowances;
+  readonly liveness: Liveness;
   readonly out: StepOutput;
+  /** Returns a token for a scheduler run that no other part of the engine uses. */
+  readonly nextSchedulerToken: () => number;
 }

@@ -16,7 +16,7 @@ import {
   requestTimes,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
-import type { Suspect } from "../liveness/pause-allowances.ts";
+import type { Suspect } from "../liveness/liveness.ts";
 import { deviceQueryTimeoutMs } from "../state-queries/device-query-timeout.ts";
 import { type DeviceQuery, deviceQueries } from "./device-query.ts";
 import type { Setback } from "./fence-race.ts";

@@ -12,12 +12,14 @@ import {
 } from "@quorate/replica";
 import type { TwoNodeContext } from "./context.ts";
 
+type LogContext = Pick<TwoNodeContext, "codec" | "consensus" | "replica">;
+
 export class LogEnd {
-  readonly #context: TwoNodeContext;
+  readonly #context: LogContext;
   /** A copy of the replica, with the term of the last entry that was applied to the copy. */
   #ahead: { readonly replica: Replica; readonly term: number } | null = null;
 
-  constructor(context: TwoNodeContext) {
+  constructor(context: LogContext) {
     this.#context = context;
   }
 

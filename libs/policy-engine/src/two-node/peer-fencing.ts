@@ -44,8 +44,7 @@ export interface PeerFencingOptions {
 
 /**
  * Returns the levels with which the peer can be fenced without quorum. `distrusted` lists devices
- * that have wrongly reported the peer as off. Like a DC, the node fences nothing in maintenance
- * mode.
+ * that have wrongly reported the peer as off.
  */
 export function peerFencePlan(
   replica: Replica,
@@ -53,7 +52,7 @@ export function peerFencePlan(
   distrusted: readonly string[],
 ): readonly FenceLevel[] {
   const { cib, nodes } = replica;
-  if (!isFencingEnabled(cib.root) || clusterValue(cib, "maintenance-mode")) return [];
+  if (!isFencingEnabled(cib.root)) return [];
   const disproved = new Set([...disprovedDevices(replica, target), ...distrusted]);
   const devices = devicesInEffect(replica).filter(({ id }) => !disproved.has(id));
   const bootId = nodes.get(target)?.bootId ?? null;

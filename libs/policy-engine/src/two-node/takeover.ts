@@ -10,20 +10,20 @@ import { type Command, hasFenceIntent } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
 import type { TargetStatus } from "../dc/fencing/fence-operation.ts";
 import { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
-import { StaleReports } from "../dc/view/stale-reports.ts";
-import type { Suspect } from "../liveness/pause-allowances.ts";
+import type { DecisionInBrief } from "../io/effects.ts";
+import { secondsText } from "../liveness/format-seconds.ts";
+import type { Suspect } from "../liveness/liveness.ts";
 import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { DeviceWatch } from "./device-watch.ts";
 import type { DistrustedDevices } from "./distrusted-devices.ts";
 import { FIRST, RETRY_PAUSES_MS, type RaceRole, raceDelayMs, raceRole } from "./fence-race.ts";
+import { FencingOrder } from "./fencing-order.ts";
 import { LogEnd } from "./log-end.ts";
 import { type FenceEnded, PeerFencing, peerFencePlan } from "./peer-fencing.ts";
-import { PeerWait } from "./peer-wait.ts";
+import { RaceDelay } from "./race-delay.ts";
 import { type Loss, takeoverEntries } from "./takeover-entries.ts";
 
-/** The membership service reports every second. An older report shows that it hangs or is down. */
-const REPORT_AGE_MS_MAX = 1_500;
 /** After a successful fencing, heartbeats of the fenced boot must stop within this time. */
 const LAST_HEARTBEAT_MS = 3_000;
 
@@ -49,6 +49,14 @@ interface Tactics {
   readonly hasIntent: boolean;
 }
 
+/** What this node adds to the peer's liveness record while no DC can act on it. */
+interface Wait {
+  record: Suspect;
+  readonly delay: RaceDelay;
+  /** When the record's deadline passed, and how long the peer had been silent by then. */
+  overdue: Pick<Loss, "atMs" | "silentMs"> | null;
+}
+
 export interface TakeoverProgress {
   readonly isFencing: boolean;
   /** The wait for the peer, or null if this node is not going to fence it. */
@@ -60,11 +68,11 @@ export interface TakeoverProgress {
 export class Takeover {
   readonly #context: TwoNodeContext;
   readonly #logEnd: LogEnd;
-  readonly #wait: PeerWait;
+  readonly #order: FencingOrder;
   readonly #devices: DeviceWatch;
   readonly #distrusted: DistrustedDevices;
   readonly #heartbeats = new LastHeartbeats();
-  readonly #staleReports = new StaleReports();
+  #wait: Wait | null = null;
   #phase: Phase = { kind: "idle" };
   #tactics: Tactics | null = null;
   #suspect: Suspect | null = null;
@@ -75,7 +83,7 @@ export class Takeover {
   constructor(context: TwoNodeContext, distrusted: DistrustedDevices) {
     this.#context = context;
     this.#logEnd = new LogEnd(context);
-    this.#wait = new PeerWait(context);
+    this.#order = new FencingOrder(context);
     this.#devices = new DeviceWatch(`${context.config.session}/peer`);
     this.#distrusted = distrusted;
   }
@@ -93,10 +101,11 @@ export class Takeover {
     return { isFencing: this.ignoresPeer, suspect: this.#suspect, failure };
   }
 
-  /** The wait for a silent peer that this node has not yet tried to fence, or null. */
-  get awaitedPeer(): Suspect | null {
+  /** The peer until this node tries to fence it, or null while a DC is in charge of the peer. */
+  get suspects(): readonly Suspect[] | null {
+    if (this.#wait === null) return null;
     const { isFencing, suspect, failure } = this.progress;
-    return this.#wait.isSilent && !isFencing && failure === null ? suspect : null;
+    return suspect?.isUnresponsive === true && !isFencing && failure === null ? [suspect] : [];
   }
 
   /** True if this node may continue alone once its peer is off (rules 1 and 2). */
@@ -107,14 +116,12 @@ export class Takeover {
     return isCaughtUpMember(replica, report) && isCaughtUpMember(this.#logEnd.state, report);
   }
 
-  /** True if this node is eligible, and has a device with which to fence the peer. */
+  /** True if this node is eligible, has a device for the peer, and the scheduler does not object. */
   canFence(peer: NodeName): boolean {
-    return this.isEligible() && this.#tacticsFor(peer).plan.length > 0;
+    return this.#hasMeans(peer) && !this.#order.isDeclined;
   }
 
   onReport(report: MembershipReport, nowMs: MonotonicMs): void {
-    this.#staleReports.step(nowMs);
-    this.#staleReports.onReport(nowMs);
     this.#heartbeats.onReport(report, nowMs);
   }
 
@@ -122,7 +129,14 @@ export class Takeover {
     const phase = this.#phase;
     if (phase.kind === "fencing") phase.fencing.onReply(reply, this.#statusOf(phase, time), time);
     const off = this.#devices.onReply(reply, time.nowMs);
-    if (off !== null) this.#wait.end(off.episode, `powered off according to ${off.devices}`);
+    const { node, episode } = this.#wait?.record ?? {};
+    if (off !== null && off.episode === episode)
+      this.#context.liveness.setEvidence(node!, `powered off according to ${off.devices}`);
+  }
+
+  /** `decision` is null if the scheduler failed. */
+  onScheduled(token: number, decision: DecisionInBrief | null, time: Time): void {
+    if (this.#wait !== null) this.#order.onDecision(token, this.#wait.record.node, decision, time);
   }
 
   /** Takes an administrator's word that the peer is off. Returns false if that is not enough. */
@@ -140,48 +154,77 @@ export class Takeover {
    * one of two voters.
    */
   advance(peer: NodeName | null, time: Time): void {
-    this.#staleReports.step(time.nowMs);
-    const seen = this.#context.observations.report?.peers.find(({ node }) => node === peer);
-    this.#wait.update(seen, time.nowMs);
+    this.#followRecord(peer, time);
     if (peer === null) this.#phase = { kind: "idle" };
     if (this.#phase.kind === "idle") this.#awaitPeer(peer, time);
     if (this.#phase.kind === "fencing") this.#awaitResult(this.#phase, time);
     if (this.#phase.kind === "fenced") this.#shrink(this.#phase, time);
   }
 
+  /** With a leader and heartbeats, an unresponsive executor is the DC's business. */
+  #followRecord(peer: NodeName | null, { wallMs }: Time): void {
+    const { liveness, observations } = this.#context;
+    const hasLeader = observations.raft.leader !== null;
+    liveness.setPair(peer, hasLeader);
+    const record = peer === null ? null : liveness.of(peer);
+    if (record === null || (hasLeader && record.symptom !== "silent")) {
+      this.#wait = null;
+      return;
+    }
+    if (this.#wait?.record.episode !== record.episode) {
+      this.#wait = { record, delay: new RaceDelay(), overdue: null };
+      this.#wait.delay.postpone(liveness.nowMs);
+    }
+    const wait = this.#wait;
+    wait.record = record;
+    const silentMs = record.symptom === "silent" ? record.silentMs : null;
+    if (record.leftMs === 0) wait.overdue ??= { atMs: wallMs, silentMs };
+  }
+
   #awaitPeer(peer: NodeName | null, time: Time): void {
-    if (peer === null || !this.#wait.isOpen) {
+    const wait = this.#wait;
+    if (peer === null || wait === null) {
       this.#failure = null;
       this.#logEnd.forget();
+      this.#order.forget();
       this.#devices.forgetFailures();
+    } else if (this.#hasMeans(peer)) {
+      // Every election opens a record, and needs no decision
+      if (wait.record.isUnresponsive) this.#order.request(peer, this.#logEnd.state.cib, time);
+      if (this.canFence(peer)) return this.#countDown(wait, time);
+      wait.delay.postpone(this.#context.liveness.nowMs);
     }
-    if (peer !== null && this.#wait.isOpen && this.canFence(peer))
-      return this.#countDown(peer, time);
     this.#suspect = null;
     this.#outage = null;
     this.#devices.stop();
   }
 
-  #countDown(peer: NodeName, time: Time): void {
+  #hasMeans(peer: NodeName): boolean {
+    return this.isEligible() && this.#tacticsFor(peer).plan.length > 0;
+  }
+
+  #countDown({ record: { node: peer }, delay }: Wait, time: Time): void {
     const { nowMs } = time;
-    const [wait, devices] = [this.#wait, this.#devices];
+    const { config, liveness, out } = this.#context;
+    const devices = this.#devices;
     const { plan, role, hasIntent } = this.#tacticsFor(peer);
-    if (hasIntent && this.#failure === null) wait.endSilence("it was being fenced");
-    devices.follow({ node: peer, episode: wait.episode }, plan, this.#logEnd.state);
-    const yields = role.yields && !wait.isEnded;
+    if (hasIntent && this.#failure === null) liveness.setEvidence(peer, "it was being fenced");
+    const record = liveness.of(peer)!;
+    devices.follow(record, plan, this.#logEnd.state);
+    const yields = role.yields && record.endedBy === null;
     const hasStalled = devices.takeStall();
-    if (yields && (hasStalled || !devices.isAnswering)) wait.holdDelay();
-    const suspect = wait.suspect(peer, raceDelayMs(role, devices.setback), nowMs);
+    if (yields && (hasStalled || !devices.isAnswering)) delay.postpone(liveness.nowMs);
+    const leftMs = delay.leftMs(record, raceDelayMs(role, devices.setback), liveness.nowMs);
+    const suspect = { ...record, leftMs };
+    const isRacing = yields && record.leftMs === 0;
     this.#suspect = suspect;
-    this.#noteOutage(peer, yields && wait.isPeerOverdue ? devices.failure : null);
-    const isDue = suspect.leftMs === 0 && (!yields || devices.isCurrent(nowMs));
-    if (isDue && this.#isReportCurrent(peer, nowMs))
+    this.#noteOutage(peer, isRacing ? devices.failure : null);
+    const isDue = leftMs === 0 && (!yields || devices.isCurrent(nowMs));
+    if (isDue && liveness.isCondemned(peer) && this.#order.isOrderedFor(this.#logEnd.state.cib))
       return this.#fence(suspect, role.yields ? devices.usableLevels : plan, time);
-    // Every election opens a wait for a peer that sends heartbeats, and needs no query
-    if (!wait.isSilent && !(yields && wait.isPeerOverdue)) return;
+    if (record.symptom !== "silent" && !isRacing) return;
     const round = { suspect, yields, replica: this.#logEnd.state, authority: this.#authority };
     const request = devices.nextQuery(round, nowMs);
-    const { config, out } = this.#context;
     if (request !== null) out.effect({ kind: "fenceRequest", gateway: config.node, request });
   }
 
@@ -191,20 +234,14 @@ export class Takeover {
     this.#outage = outage;
   }
 
-  /** False if the peer may have resumed since the last membership report. */
-  #isReportCurrent(peer: NodeName, nowMs: MonotonicMs): boolean {
-    const { isLatestStale, reportedAtMs } = this.#staleReports;
-    if (isLatestStale || nowMs - reportedAtMs > REPORT_AGE_MS_MAX) return false;
-    return !this.#context.stores.hasSentSince(peer, reportedAtMs);
-  }
-
-  #fence({ node: target }: Suspect, plan: readonly FenceLevel[], time: Time): void {
+  #fence(suspect: Suspect, plan: readonly FenceLevel[], time: Time): void {
     const { config, out } = this.#context;
     const { node, session } = config;
     // Raft has yet to process the peer's latest entries, which may make this node ineligible
     if (out.hasRaftMessages) return;
-    const loss = { ...this.#lossOf(target, time), reason: this.#wait.reason };
-    const { reason } = loss;
+    const target = suspect.node;
+    const reason = describeLoss(suspect, node);
+    const loss = { ...this.#lossOf(target, time), reason };
     // The gateway answers a known id from its ledger. A counter would restart with this object
     const fenceId = `takeover.${session}.${Math.round(time.nowMs)}.${target}`;
     this.#devices.stop();
@@ -287,7 +324,12 @@ export class Takeover {
     const count = this.#failure?.count ?? 0;
     this.#failure = { count: count + 1, detail };
     this.#phase = { kind: "idle" };
-    this.#wait.restartDelay(RETRY_PAUSES_MS[Math.min(count, RETRY_PAUSES_MS.length - 1)]!);
+    if (this.#wait === null) return;
+    // The peer's fencing may have failed too, so the next attempts race like the first ones
+    const { liveness } = this.#context;
+    const pauseMs = RETRY_PAUSES_MS[Math.min(count, RETRY_PAUSES_MS.length - 1)]!;
+    this.#wait.delay.postpone(liveness.nowMs + pauseMs);
+    liveness.setEvidence(this.#wait.record.node, null);
   }
 
   #logFailure(peer: NodeName, detail: string): void {
@@ -311,8 +353,9 @@ export class Takeover {
 
   #lossOf(peer: NodeName, { wallMs: atMs }: Time): Omit<Loss, "reason"> {
     const { node, bootId } = this.#context.observations.report!;
-    const silentMs = this.#wait.isSilent ? (this.#suspect?.silentMs ?? null) : null;
-    return { self: { node, bootId }, peer, atMs, silentMs };
+    const { record, overdue = null } = this.#wait ?? {};
+    const silentMs = record?.symptom === "silent" ? record.silentMs : null;
+    return { self: { node, bootId }, peer, ...(overdue ?? { atMs, silentMs }) };
   }
 
   /** No DC has had a newer authority, because every committed view is in this node's log. */
@@ -333,4 +376,10 @@ export class Takeover {
     this.#tactics = { position, plan, role, hasIntent: hasFenceIntent(state, boot) };
     return this.#tactics;
   }
+}
+
+function describeLoss({ symptom, silentMs, endedBy }: Suspect, self: NodeName): string {
+  const duration = secondsText(silentMs);
+  if (symptom !== "silent") return `no leader could be elected with it for ${duration}`;
+  return `no heartbeat reached ${self} for ${duration}${endedBy === null ? "" : `; ${endedBy}`}`;
 }

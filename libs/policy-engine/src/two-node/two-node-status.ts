@@ -103,7 +103,7 @@ function messageOf(phase: TwoNodePhase, facts: TwoNodeFacts, leftMs: number): st
     case "cannot-fence":
       return (
         `${peer} does not respond, and cannot be fenced: no device can cut its power, fencing ` +
-        `is disabled, or the cluster is in maintenance mode. ${confirm}`
+        `is disabled, or no resource is managed, as in maintenance mode. ${confirm}`
       );
     case "conflict":
       return (

@@ -384,6 +384,8 @@ function engineConfig(
     admitProgressMs: 2_000,
     initialDeadTimeMs: world.timing.initialDeadTimeMs,
     claimTimeoutMs: 5_000,
+    deadTimeMs: 600,
+    beatIntervalMs: 100,
     nodeActionLimit: 4,
     hasWatchdog: world.watchdogs,
     idleMode: world.idleMode,

@@ -1,7 +1,8 @@
 /** The directed mutations of the rules for pauses and outages. */
 import { Isolation, Peer } from "@quorate/membership";
-import { PauseAllowances, StaleReports } from "@quorate/policy-engine";
-import { type Undo, replace, together } from "../faults/patch-methods.ts";
+import { LivenessClock } from "@quorate/policy-engine";
+import { withoutTolerance } from "../faults/liveness-patches.ts";
+import { type Undo, pin, replace } from "../faults/patch-methods.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import {
   beginOutageDuringProxyHeartbeats,
@@ -34,20 +35,14 @@ export const PAUSE_MUTATIONS: readonly DirectedMutation[] = [
   {
     name: "old-report-counts",
     fault: "a DC declares a member lost on a membership report of any age",
-    patch: () =>
-      replace(StaleReports, "step", (original) => {
-        return function (this: StaleReports, nowMs) {
-          original.call(this, nowMs);
-          this.onReport(Math.max(this.reportedAtMs, nowMs - 2_500));
-        };
-      }),
+    patch: () => pin(LivenessClock, "isReportCurrent", true),
     scenario: hangMembershipOfDc,
     want: /^view by minority: n\d was declared lost/,
   },
   {
     name: "unseen-member-not-awaited",
     fault: "a restarted DC ignores pause-tolerance for a member that it has not seen",
-    patch: tolerateOnlyExecutors,
+    patch: () => withoutTolerance(({ bootId }) => bootId === null),
     scenario: restartOthersDuringPause,
     want: /^invariant 10: n3 is declared lost \(not seen within/,
   },
@@ -63,23 +58,4 @@ function ignoreGapBeforeFirstHeartbeat(): Undo {
       original.call(this, peers, nowMs);
     };
   });
-}
-
-function tolerateOnlyExecutors(): Undo {
-  let isForExecutor = false;
-  return together(
-    replace(PauseAllowances, "toleratesExecutor", (original) => {
-      return function (this: PauseAllowances, ...query) {
-        isForExecutor = true;
-        const isTolerated = original.apply(this, query);
-        isForExecutor = false;
-        return isTolerated;
-      };
-    }),
-    replace(PauseAllowances, "toleratesSilence", (original) => {
-      return function (this: PauseAllowances, ...query) {
-        return isForExecutor && original.apply(this, query);
-      };
-    }),
-  );
 }

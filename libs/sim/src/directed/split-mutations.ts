@@ -2,12 +2,13 @@
 import { TWO_NODE_LEVEL } from "@quorate/core";
 import {
   type Engine,
-  PeerWait,
+  FencingOrder,
   RACE_DELAY_MS,
+  RaceDelay,
   Takeover,
   TwoNodeMode,
 } from "@quorate/policy-engine";
-import { type Undo, replace } from "../faults/patch-methods.ts";
+import { type Undo, pin, replace, together } from "../faults/patch-methods.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { misread, withAttributes, wrapInEngine } from "./patch-engine.ts";
 import * as scenarios from "./split-scenarios.ts";
@@ -43,7 +44,11 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
   {
     name: "takeover-in-maintenance",
     fault: "one of two nodes fences its peer in maintenance mode",
-    patch: () => misplan(["name", "maintenance-mode"], { value: "false" }),
+    patch: () =>
+      together(
+        pin(FencingOrder, "isDeclined", false),
+        replace(FencingOrder, "isOrderedFor", () => () => true),
+      ),
     scenario: scenarios.splitInMaintenance,
     want: IS_FENCED,
   },
@@ -80,7 +85,7 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
     name: "stake-tie-not-broken",
     fault: "neither node yields if both have the same stake",
     patch: () =>
-      misread(Takeover, "canFence", (engine) => {
+      misread(Takeover, "advance", (engine) => {
         const ofPeer = engine.report?.node === "n1" ? "g1-fs" : "g0-fs";
         return withAttributes(["id", ofPeer], { class: "stonith" })(engine);
       }),
@@ -91,9 +96,9 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
     name: "device-delay-overruled",
     fault: "the race delay is added although the fence device has different delays",
     patch: () =>
-      replace(PeerWait, "suspect", (original) => {
-        return function (this: PeerWait, peer, _delayMs, nowMs) {
-          return original.call(this, peer, peer === "n1" ? RACE_DELAY_MS : 0, nowMs);
+      replace(RaceDelay, "leftMs", (original) => {
+        return function (this: RaceDelay, peer, _delayMs, nowMs) {
+          return original.call(this, peer, peer.node === "n1" ? RACE_DELAY_MS : 0, nowMs);
         };
       }),
     scenario: scenarios.splitWithDeviceDelay,
@@ -103,7 +108,7 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
 
 /** Falsifies the CIB from which a takeover computes its fence plan and its role in the race. */
 function misplan(...change: Parameters<typeof withAttributes>): Undo {
-  return misread(Takeover, "canFence", withAttributes(...change));
+  return misread(Takeover, "advance", withAttributes(...change));
 }
 
 /** Empties the list of witnesses while an engine decides whether the mode is active. */

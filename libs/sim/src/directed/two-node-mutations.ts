@@ -3,8 +3,9 @@ import type { MembershipReport } from "@quorate/membership";
 import {
   DistrustedDevices,
   LeaseQuorum,
+  Liveness,
   PeerStores,
-  PeerWait,
+  RaceDelay,
   Takeover,
 } from "@quorate/policy-engine";
 import { type Undo, pin, replace, together } from "../faults/patch-methods.ts";
@@ -18,12 +19,7 @@ export const TWO_NODE_MUTATIONS: readonly DirectedMutation[] = [
   {
     name: "delay-not-restarted",
     fault: "the race delay does not start again after a failed fencing",
-    // Waiting for the device's next answer would restart the delay too
-    patch: () =>
-      together(
-        replace(PeerWait, "restartDelay", () => () => {}),
-        replace(PeerWait, "holdDelay", () => () => {}),
-      ),
+    patch: () => replace(RaceDelay, "postpone", () => () => {}),
     scenario: scenarios.failFencingOfYieldingNode,
     want: /^n2 fences again without its delay/,
   },
@@ -31,9 +27,9 @@ export const TWO_NODE_MUTATIONS: readonly DirectedMutation[] = [
     name: "leaderless-peer-not-fenced",
     fault: "a peer that sends heartbeats is never fenced, although no leader can be elected",
     patch: () =>
-      replace(PeerWait, "update", (original) => {
-        return function (this: PeerWait, peer, nowMs) {
-          original.call(this, peer?.state === "alive" ? undefined : peer, nowMs);
+      replace(Liveness, "setPair", (original) => {
+        return function (this: Liveness, peer) {
+          original.call(this, peer, true);
         };
       }),
     scenario: scenarios.killPolicyEngineOfPeer,

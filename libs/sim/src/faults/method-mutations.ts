@@ -5,44 +5,37 @@
 import { CoreLoop } from "@quorate/core";
 import { Isolation, LocalProgress, MembershipLoop } from "@quorate/membership";
 import {
-  PauseAllowances,
+  Liveness,
+  LivenessRecord,
   AttributeWriter,
   DeviceChecker,
   DeviceRetries,
   ExpectedPauses,
   FailureDates,
   GatewayProbes,
-  LeadershipTransfer,
   LeaseQuorum,
   NetworkSync,
-  PauseRenewals,
   PowerChecks,
   ProblemReporter,
   ProxyHeartbeats,
+  QuorumLoss,
+  RaftDriver,
   UnresponsiveNodes,
 } from "@quorate/policy-engine";
 import { type Mutation, faultOf } from "./mutation.ts";
+import { withoutHold, withoutTolerance } from "./liveness-patches.ts";
 import { type Undo, pin, replace } from "./patch-methods.ts";
 import { SBD_PATCHES } from "./sbd-patches.ts";
 
 const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   ...SBD_PATCHES,
-  "tolerance-ignored": () => replace(PauseAllowances, "suspect", () => () => null),
-  "tolerance-never-ends": () => replace(PauseAllowances, "advance", () => () => {}),
-  "quorum-not-awaited": () => pin(PauseAllowances, "quorumWaitLeftMs", 0),
-  "outage-suspicion-counts": () =>
-    replace(
-      PauseAllowances,
-      "onReport",
-      (original) =>
-        function (this: PauseAllowances, report) {
-          // Treat every peer as reachable as soon as quorum returns
-          const peers = report.peers.map((peer) => ({ ...peer, mutual: true, suspectedBy: [] }));
-          original.call(this, { ...report, peers });
-        },
-    ),
-  "start-in-outage-counts": () => replace(PauseAllowances, "awaitsReturn", () => () => false),
-  "disk-wait-is-hang": () => replace(PauseAllowances, "isWaitingForDisk", () => () => false),
+  "tolerance-ignored": withoutTolerance,
+  "tolerance-never-ends": () =>
+    replace(LivenessRecord, "deadline", () => () => ({ atMs: Infinity, hold: null })),
+  "quorum-not-awaited": () => pin(Liveness, "quorumWaitLeftMs", 0),
+  "outage-suspicion-counts": () => replace(QuorumLoss, "awaitedSinceMs", () => () => null),
+  "start-in-outage-counts": () => withoutHold("boot", "outage"),
+  "disk-wait-is-hang": () => withoutHold("disk"),
   "announcement-ignored": () => replace(ExpectedPauses, "refresh", () => () => {}),
   "power-not-checked": () => replace(PowerChecks, "advance", () => () => []),
   "any-status-is-off": () =>
@@ -63,7 +56,7 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
           return original.call(this, context, { ...time, nowMs: 1_000 * time.nowMs });
         },
     ),
-  "command-waits-in-pause": () => pin(PauseAllowances, "allowsPauses", false),
+  "command-waits-in-pause": () => pin(Liveness, "allowsPauses", false),
   "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
   "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
   "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),
@@ -80,9 +73,8 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
           this.post(input);
         },
     ),
-  "expiry-erases-renewal": () => replace(PauseRenewals, "conflictsWith", () => () => false),
-  "successor-not-awaited": () =>
-    replace(LeadershipTransfer, "hasStartingSuccessor", () => () => false),
+  "expiry-erases-renewal": () => replace(RaftDriver, "isAheadOf", () => () => false),
+  "successor-not-awaited": () => withoutHold("handover"),
   "accuses-during-outage": () => replace(Isolation, "explainsSilence", () => () => false),
   "isolated-node-accuses": () => replace(Isolation, "excuses", () => () => false),
   "own-pause-is-hang": () => replace(LocalProgress, "excludePause", () => () => {}),

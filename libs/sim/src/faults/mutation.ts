@@ -344,7 +344,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "pauses",
   },
   "successor-not-awaited": {
-    fault: "the DC gives up an unreachable node while its only possible successor restarts",
+    fault: "the DC gives up an unreachable node before another node can take over",
     profile: null,
   },
   "accuses-during-outage": {

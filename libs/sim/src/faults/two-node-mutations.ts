@@ -4,9 +4,10 @@ import {
   DistrustedDevices,
   Engine,
   LeaseQuorum,
+  Liveness,
   PeerFencing,
   PeerVote,
-  PeerWait,
+  RaceDelay,
   RaftDriver,
   SoleVoterStart,
   Takeover,
@@ -15,6 +16,7 @@ import {
 import { GatewayLoop } from "@quorate/fencing-gateway";
 import { hasCaughtUpMark, hasFenceIntent } from "@quorate/replica";
 import type { FencingOptions } from "../world/fence-devices.ts";
+import { withoutTolerance } from "./liveness-patches.ts";
 import { type Undo, pin, replace, together } from "./patch-methods.ts";
 import type { Profile } from "./profile.ts";
 
@@ -61,15 +63,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     fault: "one of two nodes fences the other without waiting",
     profile: "pauses",
     twoNodes: true,
-    patch: () =>
-      replace(
-        PeerWait,
-        "suspect",
-        (original) =>
-          function (this: PeerWait, ...query) {
-            return { ...original.apply(this, query), leftMs: 0 };
-          },
-      ),
+    patch: withoutTolerance,
   },
   "no-race-delay": {
     fault: "the node with less at stake waits no longer than its peer",
@@ -77,10 +71,10 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     twoNodes: true,
     patch: () =>
       replace(
-        PeerWait,
-        "suspect",
+        RaceDelay,
+        "leftMs",
         (original) =>
-          function (this: PeerWait, node, _delayMs, nowMs) {
+          function (this: RaceDelay, node, _delayMs, nowMs) {
             return original.call(this, node, 0, nowMs);
           },
       ),
@@ -89,7 +83,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     fault: "one of two nodes keeps waiting for a peer that is shown as off",
     profile: "failover",
     twoNodes: true,
-    patch: () => replace(PeerWait, "end", () => () => {}),
+    patch: () => ignoreEvidence("powered off"),
   },
   "takeover-after-failure": {
     fault: "a failed fencing lets one of two nodes continue alone",
@@ -136,7 +130,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     fencing: { layout: "one" },
     profile: "failover",
     twoNodes: true,
-    patch: () => replace(PeerWait, "endSilence", () => () => {}),
+    patch: () => ignoreEvidence("it was being fenced"),
   },
   "absent-learner-promoted": {
     fault: "a node that has left a cluster of two gets its vote back at once",
@@ -189,7 +183,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     twoNodes: true,
     patch: () =>
       together(
-        replace(PeerWait, "holdDelay", () => () => {}),
+        pin(DeviceWatch, "isAnswering", true),
         replace(DeviceWatch, "isCurrent", () => () => true),
       ),
   },
@@ -247,6 +241,14 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
       ),
   },
 };
+
+function ignoreEvidence(ignored: string): Undo {
+  return replace(Liveness, "setEvidence", (original) => {
+    return function (this: Liveness, node, evidence) {
+      if (evidence?.startsWith(ignored) !== true) original.call(this, node, evidence);
+    };
+  });
+}
 
 function dropRaftInputs(dropped: "doubt" | "stepDown"): Undo {
   return replace(

@@ -30,6 +30,7 @@ export function nodeStatusToProto(node: NodeStatus): NodeStatusProto {
     attributes: mapToProto(node.attributes),
     reason: node.reason,
     version: node.version,
+    suspectHold: node.suspect?.hold,
     suspectLeftMs: optionalMilliseconds(node.suspect?.leftMs ?? null, at("suspect_left_ms")),
     expectedPauseLeftMs: optionalMilliseconds(
       node.expectedPauseLeftMs ?? null,
@@ -39,7 +40,8 @@ export function nodeStatusToProto(node: NodeStatus): NodeStatusProto {
 }
 
 export function nodeStatusFromProto(proto: NodeStatusProto): NodeStatus {
-  const { suspectLeftMs, expectedPauseLeftMs } = proto;
+  const { suspectLeftMs, suspectHold, expectedPauseLeftMs } = proto;
+  const hold = typeof suspectHold === "string" ? { hold: suspectHold } : {};
   return {
     name: text(proto.name, at("name")),
     online: proto.online,
@@ -60,7 +62,7 @@ export function nodeStatusFromProto(proto: NodeStatusProto): NodeStatus {
     attributes: mapFromProto(proto.attributes),
     ...(proto.reason === undefined || proto.reason === null ? {} : { reason: proto.reason }),
     ...(proto.version === undefined || proto.version === null ? {} : { version: proto.version }),
-    ...(typeof suspectLeftMs === "number" ? { suspect: { leftMs: suspectLeftMs } } : {}),
+    ...(typeof suspectLeftMs === "number" ? { suspect: { leftMs: suspectLeftMs, ...hold } } : {}),
     ...(typeof expectedPauseLeftMs === "number" ? { expectedPauseLeftMs } : {}),
   };
 }

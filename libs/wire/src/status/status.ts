@@ -156,7 +156,7 @@ export interface NodeStatus {
    * Present while the node is unresponsive but not yet declared lost. `leftMs` is the time until
    * the node is declared lost.
    */
-  readonly suspect?: { readonly leftMs: number };
+  readonly suspect?: { readonly leftMs: number; readonly hold?: string };
   /**
    * The time until the node's announced pause (`quorate node expect-pause`) expires. Absent if none
    * is announced.

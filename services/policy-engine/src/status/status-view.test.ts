@@ -138,6 +138,8 @@ function statusWith({
       admitProgressMs: 2_000,
       initialDeadTimeMs: 60_000,
       claimTimeoutMs: 5_000,
+      deadTimeMs: 600,
+      beatIntervalMs: 100,
       nodeActionLimit: 4,
     },
     codec: logCodec,

@@ -125,7 +125,7 @@ export function clusterStatus(
   source: StatusSource,
   time: { nowMs: number; wallMs: number },
 ): ClusterStatus {
-  const { engine, node, witnesses, initialDeadTimeMs, startedAtMs, bus, disk, stalls } = source;
+  const { engine, node, witnesses, initialDeadTimeMs, bus, disk, stalls } = source;
   const { problems, closedAddress, configTrouble, proofIntervalMs, notes } = source;
   const { replica, report } = engine;
   const { outlook } = engine;
@@ -144,10 +144,9 @@ export function clusterStatus(
     engine.electorate.voters.includes(name),
   );
   const twoNodes = twoNodesStatus({ engine, node, witnesses: witnesses() });
-  const secondsLeft = Math.max(
-    0,
-    Math.round((initialDeadTimeMs - (time.nowMs - startedAtMs)) / 1000),
-  );
+  // The time runs only with quorum
+  const secondsLeft = (name: NodeName): number =>
+    Math.round((engine.liveness.of(name)?.leftMs ?? initialDeadTimeMs) / 1000);
   return {
     ...brief,
     lastChange:
@@ -197,7 +196,7 @@ export function clusterStatus(
     notes: [...waitingNotes(engine, time.nowMs), ...(notes?.() ?? [])],
     featureLevelKnown: FEATURE_LEVEL,
     ...(engine.isInTransition ? { isInTransition: true } : {}),
-    pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft })),
+    pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft: secondsLeft(name) })),
     ...(twoNodes === null ? {} : { twoNodes }),
   };
 }

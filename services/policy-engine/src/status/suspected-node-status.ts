@@ -6,45 +6,62 @@ import { clusterValue, noticeOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import { leaseBounds } from "@quorate/watchdog";
-import { type Engine, secondsText } from "@quorate/policy-engine";
+import { type Engine, type HoldReason, type Suspect, secondsText } from "@quorate/policy-engine";
 import type { NodeStatus } from "@quorate/wire";
 import { isTakingOver } from "./two-nodes-status.ts";
 
 export type WaitingSource = Pick<
   Engine,
-  "allowances" | "replica" | "report" | "suspects" | "twoNodes"
+  "liveness" | "replica" | "report" | "suspects" | "twoNodes"
 >;
+
+const HOLD_TEXTS: Readonly<Record<HoldReason, string>> = {
+  announcement: "a pause is announced",
+  boot: "it may still be booting",
+  outage: "the network has only just returned",
+  pause: "its heartbeats have only just resumed",
+  restart: "its services are starting",
+  disk: "it waits for its data disk",
+  handover: "another DC may reach it",
+  election: "its policy-engine may return",
+};
 
 /**
  * Extends the status of a node with details that are not replicated, such as the time left until
  * that node is declared lost.
  */
 export function withWaiting(status: NodeStatus, engine: WaitingSource, nowMs: number): NodeStatus {
-  const { allowances } = engine;
-  const announcedMs = Math.round(allowances.expectedPauses.leftMs(status.name, nowMs));
+  const { liveness } = engine;
+  const announcedMs = Math.round(liveness.expectedPauses.leftMs(status.name, nowMs));
   const known = announcedMs > 0 ? { ...status, expectedPauseLeftMs: announcedMs } : status;
   const suspect = engine.suspects.find(({ node }) => node === status.name);
   if (suspect !== undefined) {
-    const { silentMs, leftMs } = suspect;
-    const reason = `silent for ${secondsText(silentMs)}; ${secondsText(leftMs)} left until it is declared lost`;
-    return { ...known, state: "suspect", reason, suspect: { leftMs: Math.round(leftMs) } };
+    const { leftMs, hold } = suspect;
+    const record = { leftMs: Math.round(leftMs), ...(hold === null ? {} : { hold }) };
+    return { ...known, state: "suspect", reason: describeSuspect(suspect), suspect: record };
   }
   if (!isBackTooLate(status.name, engine)) return known;
   return { ...known, reason: "reachable again, still to be fenced" };
 }
 
+function describeSuspect({ symptom, silentMs, leftMs, hold }: Suspect): string {
+  const what = `${symptom === "silent" ? "silent" : "not answering"} for ${secondsText(silentMs)}`;
+  const why = hold === null ? "" : `, because ${HOLD_TEXTS[hold]}`;
+  return `${what}; ${secondsText(leftMs)} left until it is declared lost${why}`;
+}
+
 /** Returns a note for each announced pause. */
-export function waitingNotes({ allowances, replica }: WaitingSource, nowMs: number): string[] {
+export function waitingNotes({ liveness, replica }: WaitingSource, nowMs: number): string[] {
   return [...replica.nodes.keys()].flatMap((node) => {
-    const leftMs = allowances.expectedPauses.leftMs(node, nowMs);
+    const leftMs = liveness.expectedPauses.leftMs(node, nowMs);
     if (leftMs === 0) return [];
     return `${node} may pause for another ${secondsText(leftMs)} (quorate node expect-pause)`;
   });
 }
 
 export function waitingWarnings(engine: WaitingSource): string[] {
-  const { allowances, replica } = engine;
-  const leftMs = isTakingOver(engine.twoNodes) ? 0 : allowances.quorumWaitLeftMs;
+  const { liveness, replica } = engine;
+  const leftMs = isTakingOver(engine.twoNodes) ? 0 : liveness.quorumWaitLeftMs;
   const policy = clusterValue(replica.cib, "no-quorum-policy");
   const quorum = `This node waits another ${secondsText(leftMs)} for quorum before it applies no-quorum-policy=${policy}`;
   return [...(leftMs > 0 ? [quorum] : []), ...watchdogWarnings(engine)];

@@ -16,7 +16,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Replica } from "@quorate/replica";
-import type { Suspect } from "../../liveness/pause-allowances.ts";
+import type { Suspect } from "../../liveness/liveness.ts";
 import { planQuery } from "../../state-queries/fence-planning.ts";
 import { probeRequest } from "./gateway-probes.ts";
 import { GatewaySelection } from "./gateway-selection.ts";

@@ -108,8 +108,13 @@ test.each([
   },
   {
     name: "an idle executor is pinged every second",
-    script: "claim claimed:S tick:999 tick:1 tick:999",
-    want: "claim(5) | claimed |  | acknowledge(0,S) | ",
+    script: "claim claimed:S tick:999 tick:1 accepted:0 tick:999",
+    want: "claim(5) | claimed |  | acknowledge(0,S) |  | ",
+  },
+  {
+    name: "an unanswered ping is repeated sooner",
+    script: "claim claimed:S tick:1000 tick:299 tick:1",
+    want: "claim(5) | claimed | acknowledge(0,S) |  | acknowledge(0,S)",
   },
   {
     name: "a gap causes one resend, however many refusals follow",
@@ -216,14 +221,14 @@ test.each([
   },
 ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 
-test("any reply resets the silence, however late; sending a request does not", () => {
+test("the answer to a ping is no round trip while a command is outstanding", () => {
   let token = 0;
-  const link = new ExecutorLink({ node: "n", authority: FIRST, nextToken: () => ++token }, 0);
-  link.claim(FIRST, "dc", 0);
-  link.tick("dc", 4_000);
-  expect(link.silentMs(4_000)).toBe(4_000);
-  link.receive(0, { kind: "accepted", sequence: 0 }, 4_100);
-  expect(link.silentMs(4_200)).toBe(100);
+  const link = new ExecutorLink({ node: "n", authority: FIRST, nextToken: () => ++token });
+  const accepted = (sequence) => link.isAnsweredBy({ kind: "accepted", sequence });
+  expect(accepted(0)).toBe(true);
+  link.send("a", { kind: "forget", resource: "r" }, 0);
+  const refused = link.isAnsweredBy({ kind: "refused", reason: "overloaded" });
+  expect([accepted(0), accepted(1), refused]).toEqual([false, true, true]);
 });
 
 test.each([

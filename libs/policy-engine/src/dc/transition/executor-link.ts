@@ -81,7 +81,6 @@ export class ExecutorLink {
   #pending: Pending[] = [];
   #reportSequence = 0;
   #sentAtMs = Number.NEGATIVE_INFINITY;
-  #receivedAtMs: MonotonicMs;
   readonly #nextToken: () => number;
   /**
    * Replies with a token below this value answer requests from before the latest claim of the
@@ -109,15 +108,11 @@ export class ExecutorLink {
    */
   #closeTokens: readonly number[] = [];
 
-  constructor(
-    { node, authority, nextToken, mayBePaused = () => false }: ExecutorLinkOptions,
-    nowMs: MonotonicMs,
-  ) {
+  constructor({ node, authority, nextToken, mayBePaused = () => false }: ExecutorLinkOptions) {
     this.node = node;
     this.#authority = authority;
     this.#nextToken = nextToken;
     this.#mayBePaused = mayBePaused;
-    this.#receivedAtMs = nowMs;
   }
 
   get claimed(): boolean {
@@ -132,17 +127,12 @@ export class ExecutorLink {
     return this.#authority;
   }
 
-  /** Time since the executor last answered anything. */
-  silentMs(nowMs: MonotonicMs): number {
-    return nowMs - this.#receivedAtMs;
-  }
-
   /**
-   * Subtracts `heldUpMs` from the executor's measured silence, for a delay that was not the
-   * executor's fault.
+   * True if the reply, given before `receive`, completes a round trip. The answer to a ping does
+   * not while a command is outstanding: a path may carry small messages only.
    */
-  excuse(heldUpMs: number, nowMs: MonotonicMs): void {
-    this.#receivedAtMs = Math.min(this.#receivedAtMs + heldUpMs, nowMs);
+  isAnsweredBy(reply: ExecutorReply): boolean {
+    return reply.kind !== "accepted" || reply.sequence >= (this.#pending[0]?.sequence ?? 0);
   }
 
   /**
@@ -239,20 +229,18 @@ export class ExecutorLink {
     ];
   }
 
-  /** True if the executor has accepted this DC and all commands, and answers pings. */
-  isSettled(nowMs: MonotonicMs): boolean {
-    const isBusy = !this.claimed || this.#pending.length > 0 || this.#isClosing;
-    return !isBusy && this.silentMs(nowMs) < PING_MS + 2 * RESEND_MS;
+  /** True if the executor has accepted this DC and all commands. */
+  get isSettled(): boolean {
+    return this.claimed && this.#pending.length === 0 && !this.#isClosing;
   }
 
-  /**
-   * Call instead of `tick` in idle mode, where pings are `factor` times rarer. Returns false if
-   * `tick` must run. Time without an unanswered request does not count as silence.
-   */
+  /** True if no `tick` is needed in idle mode, where pings are `factor` times rarer. */
   skipsPing(factor: number, nowMs: MonotonicMs): boolean {
-    if (this.#repliedAtMs < this.#sentAtMs) return false;
-    this.#receivedAtMs = nowMs;
-    return nowMs - this.#sentAtMs < factor * PING_MS;
+    return !this.#awaitsReply && nowMs - this.#sentAtMs < factor * PING_MS;
+  }
+
+  get #awaitsReply(): boolean {
+    return this.#repliedAtMs < this.#sentAtMs;
   }
 
   /** Repeats unanswered requests, and pings an idle executor. */
@@ -268,7 +256,8 @@ export class ExecutorLink {
       this.#sentAtMs = nowMs;
       return [...this.#commandsFrom(0, nowMs), ...this.#closing()];
     }
-    if (this.#pending.length === 0 && idle >= (this.#isClosing ? RESEND_MS : PING_MS)) {
+    const pauseMs = this.#isClosing || this.#awaitsReply ? RESEND_MS : PING_MS;
+    if (this.#pending.length === 0 && idle >= pauseMs) {
       this.#sentAtMs = nowMs;
       // The executor answers a `close` request only after its last agent exits, so also send a ping
       // to check that the executor is alive
@@ -277,16 +266,12 @@ export class ExecutorLink {
     return [];
   }
 
-  /**
-   * Handles the reply to the request with this token. A reply to an outdated request only shows
-   * that the executor is alive.
-   */
+  /** Handles the reply to the request with this token, unless that request is outdated. */
   receive(
     token: number,
     reply: ExecutorReply,
     nowMs: MonotonicMs,
   ): { readonly events: readonly LinkEvent[]; readonly send: readonly OutgoingRequest[] } {
-    this.#receivedAtMs = nowMs;
     if (token < this.#firstToken) return { events: [], send: [] };
     this.#repliedAtMs = nowMs;
     switch (reply.kind) {

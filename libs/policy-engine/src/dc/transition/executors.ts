@@ -13,8 +13,9 @@ import {
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { NodeCondition, Replica, ViewMember } from "@quorate/replica";
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
+import type { DcConfig } from "../../io/engine-config.ts";
+import type { Liveness } from "../../liveness/liveness.ts";
 import { type CommandBody, ExecutorLink, type LinkEvent } from "./executor-link.ts";
-import { type ReachRules, timeoutFor } from "./executor-reachability.ts";
 import type { TransitionController } from "./transition-controller.ts";
 
 export interface ExecutorsPorts {
@@ -28,18 +29,19 @@ export interface ExecutorsPorts {
   >;
   /** Returns a request token that is unique across all leadership terms of this process. */
   readonly nextToken: () => number;
-  /** Whether a paused node may resume as a member. */
-  readonly allowsPauses: () => boolean;
 }
 
 export interface ExecutorsOptions {
   readonly node: NodeName;
   readonly term: number;
   readonly replica: Replica;
-  readonly rules: ReachRules;
+  readonly liveness: Liveness;
+  readonly rules: Pick<DcConfig, "commandDeadTimeMs" | "claimTimeoutMs">;
   readonly ports: ExecutorsPorts;
 }
 
+/** Idle mode ends if a ping has gone unanswered for this long. */
+const SETTLED_WAIT_MS_MAX = 600;
 const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
 
 type Claimed = Extract<ExecutorReply, { kind: "claimed" }>;
@@ -51,8 +53,6 @@ interface SeenReport {
 
 export class Executors {
   readonly links: Map<NodeName, ExecutorLink> = new Map();
-  /** Nodes whose executor has timed out, with the reason. */
-  readonly uncommandable: Map<NodeName, string> = new Map();
   /**
    * Nodes that may leave the view, because their executors have stopped accepting commands in the
    * current term and view.
@@ -108,7 +108,7 @@ export class Executors {
     for (const { node } of view) {
       // The node has rebooted, so commands for its previous boot are void
       if (replica.nodes.get(node)?.session === null) this.#drop(node, time);
-      const link = this.links.get(node) ?? this.#newLink(node, authority, time);
+      const link = this.links.get(node) ?? this.#newLink(node, authority);
       this.links.set(node, link);
       this.closed.delete(node);
       this.#request([link.claim(authority, dc, time.nowMs)]);
@@ -121,24 +121,26 @@ export class Executors {
     return members.filter(({ node }) => !this.#joined.has(node)).map(({ node }) => node);
   }
 
-  /**
-   * Repeats unanswered requests and detects timeouts. `excusedMs` returns how much of the time
-   * since the last tick does not count against a node's executor.
-   */
-  tick(excusedMs: (node: NodeName) => number, time: Time, isHibernating: boolean = false): void {
-    const { node, rules } = this.#options;
+  /** True if every executor has accepted this DC and all commands, and answers pings. */
+  get isSettled(): boolean {
+    const { liveness } = this.#options;
+    return [...this.links.values()].every(
+      ({ node, isSettled }) =>
+        isSettled && (liveness.of(node)?.silentMs ?? 0) < SETTLED_WAIT_MS_MAX,
+    );
+  }
+
+  /** Repeats unanswered requests, and pings idle executors. */
+  tick({ nowMs }: Time, isHibernating: boolean): void {
     for (const link of this.links.values()) {
-      if (isHibernating && link.skipsPing(this.links.size, time.nowMs)) continue;
-      link.excuse(excusedMs(link.node), time.nowMs);
-      this.#request(link.tick(node, time.nowMs));
-      const silentMs = link.silentMs(time.nowMs);
-      const { uncommandable } = this;
-      if (silentMs <= timeoutFor(link, rules)) uncommandable.delete(link.node);
-      else {
-        const reason = `its executor did not answer for ${Math.round(silentMs)} ms`;
-        uncommandable.set(link.node, reason);
-      }
+      if (isHibernating && link.skipsPing(this.links.size, nowMs)) continue;
+      this.#request(link.tick(this.#options.node, nowMs));
     }
+  }
+
+  /** Call when this node stops being the DC. Time in which nobody asks does not count. */
+  abandon(): void {
+    for (const node of this.links.keys()) this.#options.liveness.withdrawRequests(node);
   }
 
   send({ node, tag, body }: { node: NodeName; tag: string; body: CommandBody }, time: Time): void {
@@ -161,6 +163,7 @@ export class Executors {
   ): void {
     const link = this.links.get(node);
     if (link === undefined) return;
+    if (link.isAnsweredBy(reply)) this.#options.liveness.onAnswer(node);
     const { events, send } = link.receive(token, reply, time.nowMs);
     this.#request(send);
     for (const item of events) this.#onLinkEvent(link, item, time);
@@ -202,17 +205,17 @@ export class Executors {
     this.#options.ports.want(`${node} joined`);
   }
 
-  #newLink(node: NodeName, authority: Authority, time: Time): ExecutorLink {
-    const { nextToken, allowsPauses } = this.#options.ports;
-    const mayBePaused = (): boolean => node !== this.#options.node && allowsPauses();
-    return new ExecutorLink({ node, authority, nextToken, mayBePaused }, time.nowMs);
+  #newLink(node: NodeName, authority: Authority): ExecutorLink {
+    const { node: dc, liveness, ports } = this.#options;
+    const mayBePaused = (): boolean => node !== dc && liveness.allowsPauses;
+    return new ExecutorLink({ node, authority, nextToken: ports.nextToken, mayBePaused });
   }
 
   #drop(node: NodeName, time: Time): void {
     this.links.delete(node);
     this.#joined.delete(node);
     this.#joining.delete(node);
-    this.uncommandable.delete(node);
+    this.#options.liveness.withdrawRequests(node);
     this.closed.delete(node);
     this.#reportsProposed.delete(node);
     this.#options.ports.transitions.onNodeGone(node, time);
@@ -276,7 +279,6 @@ export class Executors {
     const { replica, ports } = this.#options;
     const { node } = link;
     const { bootId, session, history } = reply;
-    this.uncommandable.delete(node);
     if (replica.view.members.find((member) => member.node === node)?.bootId !== bootId) return;
     const known = replica.nodes.get(node)?.session === session;
     if (known && this.#joined.has(node)) return;
@@ -291,7 +293,11 @@ export class Executors {
   }
 
   #request(requests: readonly OutgoingRequest[]): void {
-    const { emit } = this.#options.ports;
-    for (const request of requests) emit({ kind: "executorRequest", ...request });
+    const { liveness, rules, ports } = this.#options;
+    for (const request of requests) {
+      const isClaim = request.request.kind === "claim";
+      liveness.onRequest(request.node, isClaim ? rules.claimTimeoutMs : rules.commandDeadTimeMs);
+      ports.emit({ kind: "executorRequest", ...request });
+    }
   }
 }

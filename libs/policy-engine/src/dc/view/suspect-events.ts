@@ -2,7 +2,8 @@
 import type { MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
-import type { PauseAllowances, Suspect } from "../../liveness/pause-allowances.ts";
+import type { DcEffect } from "../../io/effects.ts";
+import type { Liveness, Suspect } from "../../liveness/liveness.ts";
 import {
   EXPECTED_PAUSE_ATTRIBUTE,
   parseExpectedPause,
@@ -21,7 +22,7 @@ export interface SuspectEventsOptions {
   /** Identifies this DC's leadership term. */
   readonly name: SessionId;
   readonly replica: Replica;
-  readonly allowances: PauseAllowances;
+  readonly liveness: Liveness;
 }
 
 export class SuspectEvents {
@@ -38,8 +39,8 @@ export class SuspectEvents {
     this.#options = options;
   }
 
-  /** Returns the commands to propose, given the current suspects. */
-  update(suspects: readonly Suspect[], report: MembershipReport, time: Time): readonly Command[] {
+  /** Returns the proposals that are due, given the silent suspects. */
+  update(suspects: readonly Suspect[], report: MembershipReport, time: Time): readonly DcEffect[] {
     const commands: Command[] = [];
     for (const [node, sinceMs] of this.#reported) {
       if (suspects.some((suspect) => suspect.node === node)) continue;
@@ -52,7 +53,8 @@ export class SuspectEvents {
       this.#reported.set(suspect.node, time.nowMs - suspect.silentMs);
       commands.push(this.#suspected(suspect, time));
     }
-    return [...commands, ...this.#expiries(time)];
+    const proposals = commands.map((command): DcEffect => ({ kind: "propose", command }));
+    return [...proposals, ...this.#expiries(time)];
   }
 
   /** Returns the event for an applied attribute change that announces a pause, otherwise null. */
@@ -92,13 +94,15 @@ export class SuspectEvents {
     };
   }
 
-  #expiries({ nowMs, wallMs: atMs }: Time): readonly Command[] {
+  /** A removal must not erase a renewal that is in the log but not yet applied. */
+  #expiries({ nowMs, wallMs: atMs }: Time): readonly DcEffect[] {
     if (nowMs - this.#expiryAtMs < EXPIRY_RETRY_MS) return [];
-    const expired = this.#options.allowances.expectedPauses.expired(nowMs);
+    const expired = this.#options.liveness.expectedPauses.expired(nowMs);
     if (expired.length > 0) this.#expiryAtMs = nowMs;
-    return expired.map(({ node }): Command => {
+    return expired.map(({ node }): DcEffect => {
       const change = { node, name: EXPECTED_PAUSE_ATTRIBUTE, value: null };
-      return { kind: "attribute", atMs, requestId: this.#nextId(), ...change };
+      const command = { kind: "attribute", atMs, requestId: this.#nextId(), ...change } as const;
+      return { kind: "propose", command, needsCurrentState: true };
     });
   }
 

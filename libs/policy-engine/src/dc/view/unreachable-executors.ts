@@ -7,6 +7,7 @@
 import type { NodeName, WallMs } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Command, REACHED, UNREACHED, ownAlarm } from "@quorate/replica";
+import { isStarting } from "../../liveness/peer-symptoms.ts";
 
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 
@@ -54,31 +55,20 @@ export function mayBeReached(
 }
 
 /**
- * True if the node's services are restarting: the node's membership service has announced a pause,
- * or is running again but has no report from the executor yet.
+ * Returns the peers that may have a path to the node `unreached`. Nothing is known about the paths
+ * of a peer whose services are starting.
  */
-export function isStarting({ state, majoritySuspects, progress, links }: PeerReport): boolean {
-  if (state !== "alive" || majoritySuspects) return false;
-  const isAway = links.length > 0 && links.every(({ up }) => !up);
-  return isAway || progress?.executorAgeMs === null;
-}
-
-/**
- * Returns the candidates for DC: peers that have a two-way connection to this node and can also
- * reach the node `unreached`.
- */
-export function successorsFor(
-  report: MembershipReport,
+export function bridgesTo(
   unreached: PeerReport,
-  uncommandable: ReadonlyMap<NodeName, string>,
-): readonly NodeName[] {
+  { peers }: MembershipReport,
+): readonly PeerReport[] {
   // Version 0.1.0 does not report `heardBy`
   const { heardBy = [] } = unreached;
-  return report.peers
-    .filter(({ state, mutual }) => state === "alive" && mutual)
-    .filter(({ progress }) => progress?.diskWaitMs === undefined)
-    .map(({ node }) => node)
-    .filter((node) => node !== unreached.node && !uncommandable.has(node))
-    .filter((node) => !unreached.suspectedBy.includes(node))
-    .filter((node) => heardBy.length === 0 || heardBy.includes(node));
+  const hasPath = ({ node, state, mutual }: PeerReport): boolean =>
+    state === "alive" && mutual && (heardBy.length === 0 || heardBy.includes(node));
+  return peers
+    .filter(({ node }) => node !== unreached.node && !unreached.suspectedBy.includes(node))
+    .filter(
+      (peer) => peer.progress?.diskWaitMs === undefined && (hasPath(peer) || isStarting(peer)),
+    );
 }

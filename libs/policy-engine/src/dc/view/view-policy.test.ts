@@ -1,547 +1,245 @@
 import { describe, expect, test } from "vitest";
-import type { MembershipReport, PeerReport } from "@quorate/membership";
-import { parseCib } from "@quorate/cib";
-import { type NodeRecord, type Replica, createReplica } from "@quorate/replica";
+import { applyCommand } from "@quorate/replica";
+import { LivenessBench, RULES, SILENT } from "../../testbed/liveness-bench.ts";
 import { proposeView, viewDiffers } from "./view-policy.ts";
 
-const RULES = { commandDeadTimeMs: 5_000, admitProgressMs: 2_000, initialDeadTimeMs: 60_000 };
-const ME = "a";
-
-/** A replica with `a` (this node) and `b`. By default b is a member with boot id b1. */
-function known(b: Partial<NodeRecord> = {}, inView = true): Replica {
-  const parsed = parseCib(
-    `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
-  );
-  if (!parsed.ok) throw new Error("the test CIB is invalid");
-  const replica = createReplica(["a", "b"], parsed.value.cib);
-  const record = (bootId: string): NodeRecord => ({
-    condition: "member",
-    bootId,
-    session: "s",
-    reportSequence: 0,
-    reason: "",
-    sinceMs: 0,
-  });
-  replica.nodes.set("a", record("a1"));
-  replica.nodes.set("b", { ...record("b1"), ...b });
-  replica.view = {
-    id: 7,
-    dc: ME,
-    members: [{ node: "a", bootId: "a1" }, ...(inView ? [{ node: "b", bootId: "b1" }] : [])],
-    atMs: 0,
-  };
-  return replica;
-}
-
-function peer(change: Partial<PeerReport> = {}): PeerReport {
-  return {
-    node: "b",
-    state: "alive",
-    bootId: "b1",
-    session: "mb",
-    suspectedBy: [],
-    majoritySuspects: false,
-    mutual: true,
-    progress: { policyEngineAgeMs: 10, executorAgeMs: 10 },
-    links: [{ link: "nats", silentMs: 612.4, up: true }],
-    ...change,
-  };
-}
-
-interface Given {
-  readonly replica?: Replica;
-  readonly peers?: readonly PeerReport[];
-  readonly nowMs?: number;
-  readonly uncommandable?: Readonly<Record<string, string>>;
-  /** True if this DC committed the current view. Default: false. */
-  readonly ownView?: boolean;
-  readonly leadingSinceMs?: number;
-  readonly reachableSinceMs?: (node: string) => number;
-  readonly addedAtMs?: (node: string) => number;
-  readonly storeOf?: () => "known" | "other" | null;
-  readonly allowances?: NonNullable<Parameters<typeof proposeView>[0]["allowances"]>;
-  readonly reportedAtMs?: number;
-  readonly hasSentSinceReport?: () => boolean;
-}
-
-/** Returns the verdict for b: "member BOOT", "lost: REASON", "awaited" or "out". */
-function verdict({
-  replica = known(),
-  peers = [peer()],
-  nowMs = 1_000,
-  uncommandable = {},
-  ownView = false,
-  ...since
-}: Given): string {
-  const report: MembershipReport = {
-    node: ME,
-    bootId: "a1",
-    session: "ma",
-    sequence: 1,
-    connectedQuorum: true,
-    peers,
-  };
-  const { members, gone, awaited } = proposeView({
-    replica,
-    report,
-    nowMs,
-    startedAtMs: 0,
-    ownView,
-    uncommandable: new Map(Object.entries(uncommandable)),
-    rules: RULES,
-    ...since,
-  });
-  expect(members[0]).toEqual({ node: "a", bootId: "a1" });
-  const member = members.find(({ node }) => node === "b");
-  if (member !== undefined) return `member ${member.bootId}`;
-  if (gone[0] !== undefined) return `${gone[0].how}: ${gone[0].reason}`;
-  return awaited.includes("b") ? "awaited" : "out";
-}
-
-const SILENT = { state: "suspected", majoritySuspects: true, suspectedBy: ["a", "c"] } as const;
+const UNSEEN = { state: "pending", bootId: null, mutual: false, progress: null, links: [] };
 const HEARD = [
   { link: "nats", silentMs: 80, up: true },
   { link: "udp:san", silentMs: 3, up: true },
 ];
-const UNSEEN = "lost: not seen within 60000 ms of the start (initial-dead-time)";
-const SILENCE = "lost: silent on nats for 612 ms; suspected by a, c";
+const MEMBER = "member boot-n3";
+const SILENCE = "lost: silent on nats for 612 ms; suspected by n1, n2";
+const NOT_SEEN = "lost: not seen within 60000 ms of the start (initial-dead-time)";
+const NOT_READY = "lost: it sent heartbeats, but was not ready for commands within 60000 ms";
+
+/** With `record`, n3 is outside the view, and its node record has these changes. */
+function cluster({ record, options, n3 = {}, n2 } = {}) {
+  const bench = new LivenessBench(options);
+  const { replica } = bench;
+  if (record !== undefined) {
+    replica.view = { ...replica.view, members: replica.view.members.slice(0, 2) };
+    replica.nodes.set("n3", { ...replica.nodes.get("n3"), ...record });
+  }
+  bench.see(n3, { n2 });
+  return bench;
+}
+
+function propose({ replica, report, liveness }, input) {
+  const none = { answered: new Map(), contradicted: new Set(), closed: new Set() };
+  const known = { replica, report, liveness, storeOf: () => "known", ownView: true, rules: RULES };
+  return proposeView({ ...none, ...known, ...input });
+}
+
+/** Returns the verdict for n3: "member BOOT", "lost: REASON", "candidate", "awaited" or "out". */
+function verdict(bench, input = {}) {
+  const { members, gone, awaited, candidates } = propose(bench, input);
+  expect(members[0]).toEqual({ node: "n1", bootId: "boot-n1" });
+  const member = members.find(({ node }) => node === "n3");
+  if (member !== undefined) return `member ${member.bootId}`;
+  if (gone[0] !== undefined) return `${gone[0].how}: ${gone[0].reason}`;
+  if (candidates.length > 0) return "candidate";
+  return awaited.includes("n3") ? "awaited" : "out";
+}
 
 describe("a member of the view", () => {
-  test.each<{ name: string; given: Given; want: string }>([
-    { name: "that is reachable stays", given: {}, want: "member b1" },
-    {
-      name: "that a majority suspects is lost, with the evidence",
-      given: { peers: [peer(SILENT)] },
-      want: SILENCE,
-    },
-    {
-      name: "that a majority cannot reach is lost, even if the DC can",
-      given: { peers: [peer({ majoritySuspects: true, suspectedBy: ["c", "d"], links: HEARD })] },
-      want: "lost: not heard by a majority (c, d); a received a heartbeat 3 ms ago on udp:san",
-    },
-    {
-      name: "that never sent this DC a heartbeat is lost when a majority suspects it",
-      given: { peers: [peer({ ...SILENT, links: [{ link: "nats", silentMs: null, up: false }] })] },
-      want: "lost: silent on nats since a started listening; suspected by a, c",
-    },
-    {
-      name: "that only this node suspects stays",
-      given: { peers: [peer({ state: "suspected", suspectedBy: ["a"] })] },
-      want: "member b1",
-    },
-    {
-      name: "that is reachable one way only stays until a majority suspects it",
-      given: { peers: [peer({ mutual: false })] },
-      want: "member b1",
-    },
-    {
-      name: "whose executor does not answer is lost, with the given reason",
-      given: { uncommandable: { b: "no answer for 5001 ms" } },
-      want: "lost: no answer for 5001 ms",
-    },
-    {
-      name: "whose executor shows no progress for the command dead time is lost",
-      given: { peers: [peer({ progress: { policyEngineAgeMs: 1, executorAgeMs: 5_001 } })] },
-      want: "lost: its executor shows no progress for 5001 ms",
-    },
-    {
-      name: "whose executor is late within that time stays",
-      given: { peers: [peer({ progress: { policyEngineAgeMs: 1, executorAgeMs: 5_000 } })] },
-      want: "member b1",
-    },
-    {
-      name: "whose policy-engine alone is late stays",
-      given: { peers: [peer({ progress: { policyEngineAgeMs: 9_000, executorAgeMs: 1 } })] },
-      want: "member b1",
-    },
-    {
-      name: "whose executor has not reported yet stays",
-      given: { peers: [peer({ progress: { policyEngineAgeMs: 1, executorAgeMs: null } })] },
-      want: "member b1",
-    },
-    {
-      name: "that is leaving stays until it has left",
-      given: { peers: [peer({ state: "leaving", bootId: "b2" })] },
-      want: "member b1",
-    },
-    {
-      name: "that has rebooted and is ready is admitted with its new boot id",
-      given: { peers: [peer({ bootId: "b2" })] },
-      want: "member b2",
-    },
-    {
-      name: "that has rebooted and is not ready keeps its old entry",
-      given: { ownView: true, peers: [peer({ bootId: "b2", mutual: false })] },
-      want: "member b1",
-    },
-    {
-      name: "that has rebooted and is not ready is awaited at a cold start",
-      given: { peers: [peer({ bootId: "b2", progress: null })], nowMs: 64_999 },
-      want: "awaited",
-    },
-    {
-      name: "that has rebooted and is not ready keeps its old entry after the cold start",
-      given: { peers: [peer({ bootId: "b2", mutual: false })], nowMs: 65_000 },
-      want: "member b1",
-    },
-    {
-      name: "of this DC, unseen since the membership service restarted, stays",
-      given: { ownView: true, peers: [peer({ state: "pending", bootId: null })], nowMs: 60_000 },
-      want: "member b1",
-    },
-    {
-      name: "of this DC, missing from the membership report, stays",
-      given: { ownView: true, peers: [], nowMs: 60_000 },
-      want: "member b1",
-    },
-    {
-      name: "of this DC, unseen and suspected by a majority, is lost",
-      given: { ownView: true, peers: [peer({ ...SILENT, state: "pending", bootId: null })] },
-      want: SILENCE,
-    },
-    {
-      name: "of this DC, unseen and with a silent executor, is lost",
-      given: { ownView: true, peers: [], uncommandable: { b: "no answer for 5001 ms" } },
-      want: "lost: no answer for 5001 ms",
-    },
-    {
-      name: "unseen since this process started is awaited",
-      given: { peers: [peer({ state: "pending", bootId: null })], nowMs: 59_999 },
-      want: "awaited",
-    },
-    {
-      name: "unseen within initial-dead-time is lost",
-      given: { peers: [peer({ state: "pending", bootId: null })], nowMs: 60_000 },
-      want: "lost: not seen within 60000 ms of the start (initial-dead-time)",
-    },
-    ...[
-      { heardBy: ["c"], leadingSinceMs: 89_990, want: "awaited" },
-      { heardBy: ["c"], leadingSinceMs: 30_000, want: UNSEEN },
-      { heardBy: [], leadingSinceMs: 89_990, want: UNSEEN },
-    ].map(({ heardBy, leadingSinceMs, want }) => ({
-      name: `unseen at 90 s, heard by [${heardBy.join()}], with a DC since ${leadingSinceMs} ms`,
-      given: {
-        peers: [peer({ state: "pending", bootId: null, heardBy })],
-        nowMs: 90_000,
-        leadingSinceMs,
-      },
-      want,
-    })),
-    { name: "that membership does not know is awaited", given: { peers: [] }, want: "awaited" },
-    {
-      name: "that was just added and has sent no heartbeat yet stays",
-      given: { peers: [], nowMs: 90_000, addedAtMs: () => 89_600 },
-      want: "member b1",
-    },
-    {
-      name: "whose addition is replayed at a cold start is awaited",
-      given: {
-        peers: [peer({ state: "pending", bootId: null })],
-        nowMs: 5_000,
-        addedAtMs: () => 4_600,
-      },
-      want: "awaited",
-    },
-    {
-      name: "that was added a moment ago, and that a majority suspects, is lost",
-      given: {
-        peers: [peer({ ...SILENT, state: "pending", bootId: null })],
-        nowMs: 90_000,
-        addedAtMs: () => 89_600,
-      },
-      want: SILENCE,
-    },
-  ])("$name", ({ given, want }) => expect(verdict(given)).toBe(want));
+  test.each([
+    ["that is reachable stays", {}, MEMBER],
+    ["that a majority suspects is lost, with the evidence", SILENT, SILENCE],
+    [
+      "that a majority cannot reach is lost, even if the DC can",
+      { majoritySuspects: true, suspectedBy: ["n2", "n4"], links: HEARD },
+      "lost: not heard by a majority (n2, n4); n1 received a heartbeat 3 ms ago on udp:san",
+    ],
+    [
+      "that never sent this DC a heartbeat is lost when a majority suspects it",
+      { ...UNSEEN, ...SILENT, links: [{ link: "nats", silentMs: null, up: false }] },
+      "lost: silent on nats since n1 started listening; suspected by n1, n2",
+    ],
+    ["that only this node suspects stays", { state: "suspected", suspectedBy: ["n1"] }, MEMBER],
+    ["that is reachable one way only stays", { mutual: false }, MEMBER],
+    ["that is leaving stays until it has left", { state: "leaving", bootId: "new" }, MEMBER],
+    ["that has rebooted and is ready is admitted", { bootId: "new" }, "member new"],
+    ["that has rebooted and is not ready stays", { bootId: "new", mutual: false }, MEMBER],
+    ["that is unseen since membership restarted stays", UNSEEN, MEMBER],
+  ])("%s", (_, n3, want) => expect(verdict(cluster({ n3 }))).toBe(want));
+
+  test("is lost when its executor has not answered for the command dead time", () => {
+    const bench = cluster();
+    bench.liveness.onRequest("n3", 5_000);
+    bench.run(4_950);
+    expect(verdict(bench)).toBe(MEMBER);
+    bench.run(50);
+    expect(verdict(bench)).toBe("lost: its executor did not answer for 5000 ms");
+  });
+
+  test("is lost if it has rebooted and never becomes ready", () => {
+    const progress = { policyEngineAgeMs: null, executorAgeMs: 1 };
+    const bench = cluster({ n3: { bootId: "new", progress } });
+    bench.run(25_000);
+    expect(verdict(bench)).toMatch(/^lost: it sent heartbeats, but was not ready/);
+  });
+
+  test("has its silence reported with the time since membership's report", () => {
+    const bench = cluster({ n3: SILENT });
+    bench.isReporting = false;
+    bench.run(300);
+    expect(verdict(bench)).toBe("lost: silent on nats for 912 ms; suspected by n1, n2");
+  });
 
   test("is not affected by a fence intent for another node with the same boot id", () => {
-    const replica = known();
-    replica.fencedBootIds.add("b1 c");
-    expect(verdict({ replica })).toBe("member b1");
+    const bench = cluster();
+    bench.replica.fencedBootIds.add("boot-n3 n2");
+    expect(verdict(bench)).toBe(MEMBER);
   });
 
   test("is removed at once after a fence intent, and stays out", () => {
-    const replica = known();
-    replica.fencedBootIds.add("b1 b");
-    expect(verdict({ replica })).toBe("lost: it is being fenced");
-    replica.view = { ...replica.view, members: [{ node: "a", bootId: "a1" }] };
-    expect(verdict({ replica })).toBe("out");
+    const [inside, outside] = [cluster(), cluster({ record: { condition: "fencing" } })];
+    for (const { replica } of [inside, outside]) replica.fencedBootIds.add("boot-n3 n3");
+    const answered = new Map([["n3", "boot-n3"]]);
+    expect(verdict(inside)).toBe("lost: it is being fenced");
+    expect(verdict(outside, { answered })).toBe("out");
   });
 
   test.each([
-    { name: "stays", change: { suspectedBy: ["a"] }, want: "member b2" },
-    { name: "is lost when a majority suspects it", change: SILENT, want: SILENCE },
-  ])(
-    "with a new boot, while this DC has seen only the previous fenced boot, $name",
-    ({ change, want }) => {
-      const replica = known({ bootId: "b2" });
-      replica.fencedBootIds.add("b1 b");
-      replica.view = {
-        ...replica.view,
-        members: [
-          { node: "a", bootId: "a1" },
-          { node: "b", bootId: "b2" },
-        ],
-      };
-      expect(verdict({ replica, peers: [peer({ state: "suspected", ...change })] })).toBe(want);
-    },
-  );
-});
-
-describe("a node that is not in the view", () => {
-  test.each<{ name: string; given: Given; want: string }>([
-    {
-      name: "lost, and reachable again with the same boot id, is admitted",
-      given: { replica: known({ condition: "lost" }, false) },
-      want: "member b1",
-    },
-    {
-      name: "fenced and rebooted is admitted",
-      given: { replica: known({ condition: "fenced" }, false), peers: [peer({ bootId: "b2" })] },
-      want: "member b2",
-    },
-    {
-      name: "lost, and reachable for the DC but not for a majority, stays out",
-      given: {
-        replica: known({ condition: "lost" }, false),
-        peers: [peer({ majoritySuspects: true, suspectedBy: ["c", "d"], links: HEARD })],
-      },
-      want: "out",
-    },
-    {
-      name: "reachable one way only stays out",
-      given: { replica: known({ condition: "fenced" }, false), peers: [peer({ mutual: false })] },
-      want: "out",
-    },
-    {
-      name: "without progress of its executor stays out",
-      given: {
-        replica: known({ condition: "fenced" }, false),
-        peers: [peer({ progress: { policyEngineAgeMs: 1, executorAgeMs: 2_001 } })],
-      },
-      want: "out",
-    },
-    {
-      name: "without progress of its policy-engine stays out",
-      given: {
-        replica: known({ condition: "fenced" }, false),
-        peers: [peer({ progress: { policyEngineAgeMs: null, executorAgeMs: 1 } })],
-      },
-      want: "out",
-    },
-    {
-      name: "without any progress report stays out",
-      given: { replica: known({ condition: "left" }, false), peers: [peer({ progress: null })] },
-      want: "out",
-    },
-    {
-      name: "pending and half ready is awaited",
-      given: {
-        replica: known({ condition: "pending", bootId: null }, false),
-        peers: [peer({ mutual: false })],
-      },
-      want: "awaited",
-    },
-    {
-      name: "pending and never seen is awaited",
-      given: {
-        replica: known({ condition: "pending", bootId: null }, false),
-        peers: [peer({ state: "pending", bootId: null })],
-      },
-      want: "awaited",
-    },
-    {
-      name: "pending and never seen is lost after initial-dead-time",
-      given: {
-        replica: known({ condition: "pending", bootId: null }, false),
-        peers: [peer({ state: "pending", bootId: null })],
-        nowMs: 60_000,
-      },
-      want: "lost: not seen within 60000 ms of the start (initial-dead-time)",
-    },
-    {
-      name: "fenced and silent stays out",
-      given: {
-        replica: known({ condition: "fenced" }, false),
-        peers: [peer({ state: "pending", bootId: null })],
-        nowMs: 90_000,
-      },
-      want: "out",
-    },
-    {
-      name: "known as member (of the view before) and silent is lost",
-      given: { replica: known({}, false), peers: [peer(SILENT)] },
-      want: SILENCE,
-    },
-    {
-      name: "lost and silent stays as it is",
-      given: { replica: known({ condition: "lost" }, false), peers: [peer(SILENT)] },
-      want: "out",
-    },
-  ])("$name", ({ given, want }) => expect(verdict(given)).toBe(want));
-});
-
-test.each([
-  {
-    name: "the same members under the same DC",
-    members: "a:a1 b:b1",
-    dc: "a",
-    gone: false,
-    want: false,
-  },
-  { name: "another DC", members: "a:a1 b:b1", dc: "b", gone: false, want: true },
-  { name: "one member fewer", members: "a:a1", dc: "a", gone: false, want: true },
-  { name: "a new boot id", members: "a:a1 b:b2", dc: "a", gone: false, want: true },
-  {
-    name: "a node to be declared lost that is out already",
-    members: "a:a1 b:b1",
-    dc: "a",
-    gone: true,
-    want: true,
-  },
-])("the view differs: $name: $want", ({ members, dc, gone, want }) => {
-  const list = members
-    .split(" ")
-    .map((text) => ({ node: text.split(":")[0]!, bootId: text.split(":")[1]! }));
-  expect(
-    viewDiffers(
-      { members: list, gone: gone ? [{ node: "c", reason: "x", how: "lost" }] : [], awaited: [] },
-      known(),
-      dc,
-    ),
-  ).toBe(want);
-});
-
-test.each([
-  { name: "in the boot that the view records", boot: "c1", want: "member b1" },
-  {
-    name: "rebooted, as at a cold start",
-    boot: "c2",
-    want: "lost: not seen within 60000 ms of the start (initial-dead-time)",
-  },
-])("a member that cannot reach a new DC, but reaches a peer that is $name", ({ boot, want }) => {
-  const replica = known();
-  replica.nodes.set("c", { ...replica.nodes.get("b")!, bootId: "c1" });
-  const members = [...replica.view.members, { node: "c", bootId: "c1" }];
-  replica.view = { ...replica.view, members };
-  const unseen = peer({ state: "suspected", bootId: null, suspectedBy: ["a"], heardBy: ["c"] });
-  const peers = [unseen, peer({ node: "c", bootId: boot })];
-  expect(verdict({ replica, peers, nowMs: 60_000 })).toBe(want);
-});
-
-test.each([
-  {
-    name: "arrives late and completes the quorum gets time to start",
-    leadingSinceMs: 99_500,
-    want: "awaited",
-  },
-  {
-    name: "keeps rebooting does not block the start forever",
-    leadingSinceMs: 34_000,
-    want: "lost: it sent heartbeats, but was not ready for commands within 65000 ms of the start (initial-dead-time plus command-dead-time)",
-  },
-])("a node that $name", ({ leadingSinceMs, want }) => {
-  const peers = [peer({ bootId: "b2", progress: null })];
-  const reachableSinceMs = (): number => 99_400;
-  const replica = known({}, false);
-  expect(verdict({ replica, peers, nowMs: 100_000, leadingSinceMs, reachableSinceMs })).toBe(want);
-});
-
-// Seed 399065912: the DC's membership service died after its first report
-test("a node that was not ready in an old report is still awaited", () => {
-  const peers = [peer({ bootId: "b2", progress: null })];
-  const given = { replica: known({}, false), peers, nowMs: 100_000 };
-  expect(verdict({ ...given, reportedAtMs: 1_000 })).toBe("awaited");
-  expect(verdict({ ...given, reportedAtMs: 99_000 })).toMatch(/^lost: it sent heartbeats/);
-});
-
-describe("a lost node that returns with a new boot id", () => {
-  const lostNode = (): Replica => known({ condition: "lost" }, false);
-  test.each<{ name: string; store: "known" | "other" | null; want: string }>([
-    {
-      name: "with the store that the cluster knows is admitted",
-      store: "known",
-      want: "member b2",
-    },
-    { name: "with another store may be another machine", store: "other", want: "out" },
-    { name: "waits until its store is identified", store: null, want: "out" },
-  ])("$name", ({ store, want }) =>
-    expect(
-      verdict({ replica: lostNode(), peers: [peer({ bootId: "b2" })], storeOf: () => store }),
-    ).toBe(want),
-  );
-
-  test("is admitted with any store after its fencing", () => {
-    const replica = known({ condition: "fenced" }, false);
-    expect(verdict({ replica, peers: [peer({ bootId: "b2" })], storeOf: () => "other" })).toBe(
-      "member b2",
-    );
+    ["stays", { state: "suspected", suspectedBy: ["n1"] }, MEMBER],
+    ["is lost when a majority suspects it", SILENT, SILENCE],
+  ])("whose previous, fenced boot is the last that this DC has seen %s", (_, n3, want) => {
+    const bench = cluster({ n3: { ...n3, bootId: "old" } });
+    bench.replica.fencedBootIds.add("old n3");
+    expect(verdict(bench, { ownView: false })).toBe(want);
   });
 });
 
-test("a suspected member that has sent a packet since the report stays until the next report", () => {
-  const peers = [peer({ state: "suspected", majoritySuspects: true, suspectedBy: ["a"] })];
-  expect(verdict({ peers, hasSentSinceReport: () => true })).toBe("member b1");
-  expect(verdict({ peers, hasSentSinceReport: () => false })).toMatch(/^lost: silent on nats/);
+describe("a new DC", () => {
+  const VOUCHED = { ...UNSEEN, heardBy: ["n2"] };
+
+  test.each([
+    ["awaits an unseen member", { n3: UNSEEN }, "awaited"],
+    ["awaits it although it is suspected", { n3: { ...SILENT, bootId: null } }, "awaited"],
+    ["awaits one that has rebooted", { n3: { bootId: "new", progress: null } }, "awaited"],
+    ["keeps one that another member reaches", { n3: VOUCHED }, MEMBER],
+    ["awaits it if that member has rebooted", { n3: VOUCHED, n2: { bootId: "new" } }, "awaited"],
+  ])("at a cold start %s", (_, given, want) =>
+    expect(verdict(cluster(given), { ownView: false })).toBe(want),
+  );
+
+  test.each([[UNSEEN], [{ bootId: "new", progress: null }]])("later keeps %o", (n3) => {
+    const bench = cluster();
+    bench.run(60_000);
+    bench.see(n3);
+    expect(verdict(bench, { ownView: false })).toBe(MEMBER);
+  });
+
+  test("counts no time without quorum towards the cold start", () => {
+    const bench = cluster();
+    bench.see(UNSEEN, { hasQuorum: false });
+    bench.run(600_000);
+    bench.see(UNSEEN);
+    expect(verdict(bench, { ownView: false })).toBe("awaited");
+  });
 });
 
-test("a member is not declared lost on a report that is more than three seconds old", () => {
-  const peers = [peer({ state: "suspected", majoritySuspects: true, suspectedBy: ["a"] })];
-  expect(verdict({ peers, nowMs: 5_000, reportedAtMs: 1_999 })).toBe("member b1");
-  expect(verdict({ peers, nowMs: 5_000, reportedAtMs: 2_000 })).toMatch(/^lost: silent on nats/);
+describe("a node that the cluster awaits", () => {
+  const PENDING = { condition: "pending", bootId: null };
+
+  test("is admitted as soon as it is ready", () =>
+    expect(verdict(cluster({ record: PENDING }))).toBe(MEMBER));
+
+  // No resource starts during the wait, so it must end
+  test.each([
+    ["that is never seen", UNSEEN, NOT_SEEN],
+    ["whose executor never starts", { progress: { executorAgeMs: null } }, NOT_READY],
+    ["that is reachable in one direction only", { mutual: false }, NOT_READY],
+    ["that is shutting down", { state: "leaving" }, NOT_READY],
+    ["that died before it was admitted", SILENT, SILENCE],
+  ])("%s is lost after the initial dead time", (_, n3, want) => {
+    for (const record of [PENDING, {}]) {
+      const bench = cluster({ record, n3 });
+      bench.run(59_950);
+      expect(verdict(bench)).toBe("awaited");
+      bench.run(50);
+      expect(verdict(bench)).toBe(want);
+    }
+  });
+
+  test("gets time to start its services if it boots at the last moment", () => {
+    const bench = cluster({ record: {}, n3: UNSEEN });
+    bench.run(59_000);
+    bench.see({ bootId: "new", progress: { policyEngineAgeMs: 1, executorAgeMs: null } });
+    bench.run(20_000);
+    expect(verdict(bench)).toBe("awaited");
+  });
+
+  test("does not block the start by rebooting again and again", () => {
+    const bench = cluster({ record: {}, n3: UNSEEN });
+    while (verdict(bench) === "awaited" && bench.nowMs < 600_000) {
+      bench.see({ bootId: `boot${bench.nowMs}`, progress: { executorAgeMs: null } });
+      bench.run(15_000);
+    }
+    expect(bench.nowMs).toBe(60_000);
+  });
+
+  test("gets a longer tolerance, unless it is confirmed off", () => {
+    const n3 = { ...SILENT, bootId: null };
+    const bench = cluster({ record: {}, n3, options: { "pause-tolerance": "90s" } });
+    bench.run(89_000);
+    expect(verdict(bench)).toBe("awaited");
+    bench.liveness.setEvidence("n3", "powered off");
+    expect(verdict(bench)).toMatch(/^lost: .*; powered off$/);
+  });
+});
+
+describe("a former member", () => {
+  const answered = (bootId) => ({ answered: new Map([["n3", bootId]]) });
+
+  test.each(["lost", "fenced", "left"])("that is %s needs a round trip to rejoin", (condition) => {
+    const bench = cluster({ record: { condition }, n3: { bootId: "new" } });
+    const verdicts = [{}, answered("boot-n3"), answered("new")].map((one) => verdict(bench, one));
+    expect(verdicts).toEqual(["candidate", "candidate", "member new"]);
+  });
+
+  test.each([
+    ["that a majority suspects", { majoritySuspects: true, suspectedBy: ["n2", "n4"] }],
+    ["that is silent", SILENT],
+    ["that is unseen", UNSEEN],
+    ["that is reachable one way only", { mutual: false }],
+    ["whose executor is late", { progress: { policyEngineAgeMs: 1, executorAgeMs: 2_001 } }],
+    ["without a policy-engine", { progress: { policyEngineAgeMs: null, executorAgeMs: 1 } }],
+    ["without any progress report", { progress: null }],
+  ])("%s stays out", (_, n3) =>
+    expect(verdict(cluster({ record: { condition: "lost" }, n3 }), answered("boot-n3"))).toBe(
+      "out",
+    ),
+  );
+
+  test.each([
+    ["lost", "known", "member new"],
+    ["lost", "other", "out"],
+    ["lost", null, "out"],
+    ["fenced", "other", "member new"],
+  ])("that is %s, and returns with a new boot id and a store that is %s: %s", (...row) => {
+    const [condition, store, want] = row;
+    const bench = cluster({ record: { condition }, n3: { bootId: "new" } });
+    expect(verdict(bench, { ...answered("new"), storeOf: () => store })).toBe(want);
+  });
 });
 
 test.each([
-  { nowMs: 89_000, endedBy: null, want: "awaited" },
-  { nowMs: 90_000, endedBy: null, want: UNSEEN },
-  { nowMs: 89_000, endedBy: "powered off", want: UNSEEN },
-])(
-  "with a tolerance of 90 s, a member unseen for $nowMs ms ($endedBy) is $want",
-  ({ nowMs, endedBy, want }) => {
-    const allowances = {
-      suspect: () => null,
-      endedBy: () => endedBy,
-      toleratesExecutor: () => false,
-      toleratesSilence: (_: string, silentMs: number) => silentMs < 90_000,
-      awaitsReturn: () => false,
-    };
-    const peers = [peer({ state: "pending", bootId: null })];
-    expect(verdict({ peers, nowMs, allowances })).toBe(want);
-  },
-);
-
-test.each([
-  { endedBy: null, want: "awaited" },
-  { endedBy: "powered off", want: UNSEEN },
-])("just after quorum returned, an unseen member ($endedBy) is $want", ({ endedBy, want }) => {
-  const allowances = {
-    suspect: () => null,
-    endedBy: () => endedBy,
-    toleratesExecutor: () => false,
-    toleratesSilence: () => false,
-    awaitsReturn: () => true,
-  };
-  const peers = [peer({ state: "pending", bootId: null })];
-  expect(verdict({ peers, nowMs: 600_000, allowances })).toBe(want);
+  ["the same members under the same DC", {}, "n1", false],
+  ["another DC", {}, "n2", true],
+  ["one member fewer", SILENT, "n1", true],
+  ["a new boot id", { bootId: "new" }, "n1", true],
+])("the view differs with %s, or not", (_, n3, dc, want) => {
+  const bench = cluster({ n3 });
+  expect(viewDiffers(propose(bench), bench.replica, dc)).toBe(want);
 });
 
-test("the reported silence includes the time since membership's report", () => {
-  const given = { peers: [peer(SILENT)], nowMs: 5_000, reportedAtMs: 4_700 };
-  expect(verdict(given)).toBe("lost: silent on nats for 912 ms; suspected by a, c");
-});
-
-// Seed 399471766: the other voters have just rebooted, and do not suspect b yet
-test.each([
-  { ledMs: 9_999, isAwaited: false, bootId: "b1", want: /^awaited/ },
-  { ledMs: 10_000, isAwaited: true, bootId: "b1", want: /^awaited/ },
-  { ledMs: 10_000, isAwaited: false, bootId: "b1", want: /^lost/ },
-  { ledMs: 0, isAwaited: true, bootId: "b2", want: /^lost/ },
-])("a silent member outside the view keeps its allowance: %o", (row) => {
-  const { ledMs, isAwaited, bootId, want } = row;
-  const allowances = {
-    toleratesSilence: (_, silentMs) => silentMs < 10_000,
-    awaitsReturn: () => isAwaited,
-  };
-  const peers = [peer({ state: "suspected", mutual: false, suspectedBy: ["a"], bootId })];
-  const times = { leadingSinceMs: 600_000, nowMs: 600_000 + ledMs };
-  expect(verdict({ replica: known({}, false), peers, allowances, ...times })).toMatch(want);
+test("the view differs if a node that is out already is declared lost", () => {
+  const bench = cluster({ record: {}, n3: UNSEEN });
+  bench.run(60_000);
+  const proposal = propose(bench);
+  expect(viewDiffers(proposal, bench.replica, "n1")).toBe(true);
+  applyCommand(bench.replica, 2, { kind: "view", atMs: 2, dc: "n1", ...proposal });
+  expect(viewDiffers(propose(bench), bench.replica, "n1")).toBe(false);
 });

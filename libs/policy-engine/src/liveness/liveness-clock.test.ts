@@ -1,19 +1,19 @@
 import { expect, test } from "vitest";
-import { StaleReports } from "./stale-reports.ts";
+import { LivenessClock } from "./liveness-clock.ts";
 
 /**
  * Runs one step at each given time, with a membership report where marked `r`. Returns the times at
  * which the latest report is stale.
  */
 function staleTimes(steps: string): string {
-  const reports = new StaleReports();
+  const clock = new LivenessClock();
   return steps
     .split(" ")
     .filter((step) => {
       const nowMs = Number.parseInt(step, 10);
-      reports.step(nowMs);
-      if (step.endsWith("r")) reports.onReport(nowMs);
-      return reports.isLatestStale;
+      clock.advance(nowMs, false);
+      if (step.endsWith("r")) clock.onReport();
+      return clock.isReportStale;
     })
     .join(" ");
 }

@@ -1,0 +1,282 @@
+/**
+ * Decides when a node is lost, for clusters of every size. Turns membership reports and unanswered
+ * requests into one record per node (liveness-record.ts). Every node keeps the records, so that a
+ * new DC continues a wait. A deadline only delays the loss, and never proves that a node is off.
+ * Source: decision D14, docs/adr/0034-liveness-record.md.
+ */
+import { type Cib, clusterValue } from "@quorate/cib";
+import type { MonotonicMs, NodeName } from "@quorate/core";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
+import type { Replica } from "@quorate/replica";
+import type { LivenessRules } from "../io/engine-config.ts";
+import { ExpectedPauses } from "../state-queries/expected-pause.ts";
+import { LivenessClock } from "./liveness-clock.ts";
+import { type HoldReason, type Limits, LivenessRecord } from "./liveness-record.ts";
+import { hasBusHeartbeats, isStarting, isWaitingForDisk } from "./peer-symptoms.ts";
+import { QuorumLoss } from "./quorum-loss.ts";
+
+/** The state of an open record. */
+export interface Suspect {
+  readonly node: NodeName;
+  readonly episode: number;
+  /**
+   * The first that applies. `silent`: a majority suspects the node, or its only peer does.
+   * `absent`: its current boot is not in the view. `unanswered`: it leaves a request unanswered, or
+   * reports that its executor hangs.
+   */
+  readonly symptom: "silent" | "absent" | "unanswered";
+  /** How long the node has been silent, or else without a round trip. */
+  readonly silentMs: number;
+  /** The time until the deadline, or 0. */
+  readonly leftMs: number;
+  readonly hold: HoldReason | null;
+  readonly endedBy: string | null;
+  /** True if the node is silent, or has had the time that every executor gets. */
+  readonly isUnresponsive: boolean;
+  /** True if the node is not silent, and neither a pause, a restart nor its disk explains it. */
+  readonly isUnexplained: boolean;
+  readonly isWaitingForDisk: boolean;
+}
+
+export interface LivenessOptions {
+  readonly node: NodeName;
+  readonly replica: Replica;
+  readonly rules: LivenessRules;
+  /** Tells whether a node's policy-engine has sent a packet after the given time. */
+  readonly stores: { hasSentSince(node: NodeName, sinceMs: MonotonicMs): boolean };
+}
+
+export class Liveness {
+  readonly expectedPauses: ExpectedPauses;
+  readonly clock: LivenessClock = new LivenessClock();
+  readonly #options: LivenessOptions;
+  readonly #quorumLoss: QuorumLoss = new QuorumLoss();
+  readonly #records = new Map<NodeName, LivenessRecord>();
+  /** The nodes that owe an answer, with the least time that they get for it. */
+  readonly #asked = new Map<NodeName, number>();
+  #report: MembershipReport | null = null;
+  #pair: { readonly peer: NodeName; readonly hasLeader: boolean } | null = null;
+  #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
+  #nowMs = 0;
+  #listeningSinceMs = 0;
+  #episodes = 0;
+
+  constructor(options: LivenessOptions) {
+    this.#options = options;
+    this.expectedPauses = new ExpectedPauses(options.replica);
+  }
+
+  /** The time of the records. It stands still while this node is paused or cannot judge others. */
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
+  /** Call first in each step. */
+  advance(nowMs: MonotonicMs, isHibernating: boolean): void {
+    const elapsedMs = this.clock.advance(nowMs, isHibernating);
+    if (this.#mayJudge) this.#nowMs += elapsedMs;
+    this.#quorumLoss.advance(elapsedMs);
+  }
+
+  onReport(report: MembershipReport): void {
+    this.clock.onReport();
+    if (report.session !== this.#report?.session) this.#listeningSinceMs = this.#nowMs;
+    this.#report = report;
+    this.#quorumLoss.onReport(report, this.#nowMs, this.#options.rules.initialDeadTimeMs);
+    this.update();
+  }
+
+  /**
+   * Names the other voter in two-node mode, or null. No majority can suspect that peer, and an
+   * election is the round trip that it owes while there is no leader.
+   */
+  setPair(peer: NodeName | null, hasLeader: boolean): void {
+    this.#pair = peer === null ? null : { peer, hasLeader };
+    this.update();
+  }
+
+  /** Notes a request to the node's executor. Only the first unanswered one starts the count. */
+  onRequest(node: NodeName, answerWithinMs: number): void {
+    this.#asked.set(node, answerWithinMs);
+    this.#update(node);
+  }
+
+  onAnswer(node: NodeName): void {
+    this.#quorumLoss.onAnswer(node);
+    this.withdrawRequests(node);
+  }
+
+  /** Stops counting the node's unanswered requests. */
+  withdrawRequests(node: NodeName): void {
+    if (this.#asked.delete(node)) this.#update(node);
+  }
+
+  /** Call in every step of a DC that cannot reach the node, with whether another DC could. */
+  noteHandover(node: NodeName, isPossible: boolean): void {
+    this.#records.get(node)?.noteCause("handover", isPossible ? this.#nowMs : null, this.#nowMs);
+  }
+
+  /** Sets the evidence that a silent node is dead, which moves its deadline to now, or drops it. */
+  setEvidence(node: NodeName, endedBy: string | null): void {
+    const record = this.#records.get(node);
+    if (record !== undefined && record.silentSinceMs !== null) record.endedBy = endedBy;
+  }
+
+  /** Brings the records up to date with the replica. */
+  update(): void {
+    for (const node of this.#options.replica.nodes.keys()) this.#update(node);
+  }
+
+  /** Returns the node's open record, or null if it has none or this node cannot judge. */
+  of(node: NodeName): Suspect | null {
+    const record = this.#records.get(node);
+    if (record === undefined || !this.#mayJudge) return null;
+    const nowMs = this.#nowMs;
+    const limits = this.#limits(node, record);
+    const { atMs, hold } = record.deadline(limits);
+    const { episode, endedBy, silentSinceMs } = record;
+    const isSilent = silentSinceMs !== null;
+    const silentMs = nowMs - (silentSinceMs ?? record.sinceMs);
+    const isLate = silentMs >= (this.#asked.get(node) ?? limits.commandDeadTimeMs);
+    const explains = (reason: "pause" | "restart" | "disk"): boolean =>
+      record.isExplainedBy(reason, limits, nowMs);
+    const otherSymptom = this.#isAbsent(node) ? "absent" : "unanswered";
+    return {
+      node,
+      episode,
+      symptom: isSilent ? "silent" : otherSymptom,
+      silentMs,
+      leftMs: Math.max(atMs - nowMs, 0),
+      hold,
+      endedBy,
+      isUnresponsive: isSilent || isLate,
+      isUnexplained: !explains("pause") && !explains("restart") && !explains("disk"),
+      isWaitingForDisk: explains("disk"),
+    };
+  }
+
+  /** The unresponsive members of the view whose deadlines have not passed, sorted by name. */
+  get suspects(): readonly Suspect[] {
+    if (this.#records.size === 0) return [];
+    const { node: self, replica } = this.#options;
+    return replica.view.members
+      .flatMap(({ node }) => (node === self ? [] : (this.of(node) ?? [])))
+      .filter(({ node }) => replica.nodes.get(node)?.condition === "member")
+      .filter(({ isUnresponsive, leftMs }) => isUnresponsive && leftMs > 0);
+  }
+
+  /** True if the node's deadline has passed, and it cannot have resumed since the last report. */
+  isCondemned(node: NodeName): boolean {
+    if (this.of(node)?.leftMs !== 0 || !this.clock.isReportCurrent) return false;
+    return !this.#options.stores.hasSentSince(node, this.clock.reportedAtMs);
+  }
+
+  /** True if this node has not listened for long enough to have seen every node that is up. */
+  get isColdStart(): boolean {
+    return this.#nowMs - this.#listeningSinceMs < this.#options.rules.initialDeadTimeMs;
+  }
+
+  /** True if a paused node may resume as a member, and then read messages that were buffered. */
+  get allowsPauses(): boolean {
+    return this.#toleranceMs > 0 || this.expectedPauses.isAnnounced;
+  }
+
+  /** The time left until this node applies `no-quorum-policy`, or 0 if the node has quorum. */
+  get quorumWaitLeftMs(): number {
+    const { node, replica, rules } = this.#options;
+    const announcedMs = this.expectedPauses.leftMs(node, this.clock.nowMs);
+    const limits = { toleranceMs: this.#toleranceMs, announcedMs, deadTimeMs: rules.deadTimeMs };
+    return this.#quorumLoss.waitLeftMs(replica, limits);
+  }
+
+  /** Without quorum, the fault may be in this node's own link. */
+  get #mayJudge(): boolean {
+    return this.#report !== null && (this.#report.connectedQuorum || this.#pair !== null);
+  }
+
+  /** A measured silence can begin one heartbeat interval before a pause, and end one after it. */
+  get #toleranceMs(): number {
+    const { replica, rules } = this.#options;
+    const { cib } = replica;
+    if (this.#tolerance?.cib !== cib)
+      this.#tolerance = { cib, ms: clusterValue(cib, "pause-tolerance") };
+    return this.#tolerance.ms > 0 ? this.#tolerance.ms + 2 * rules.beatIntervalMs : 0;
+  }
+
+  #limits(node: NodeName, { bootId }: LivenessRecord): Limits {
+    const { node: self, replica, rules } = this.#options;
+    const { commandDeadTimeMs, initialDeadTimeMs } = rules;
+    // One of two nodes cannot tell its own pause or lost link from its peer's
+    const paused = this.#pair === null ? [node] : [node, self];
+    const announcedMs = Math.max(
+      ...paused.map((name) => this.expectedPauses.leftMs(name, this.clock.nowMs)),
+    );
+    // The resources of a boot that has ended are down, so its successor gets no time for a pause
+    const hasRebooted = bootId !== null && bootId !== replica.nodes.get(node)?.bootId;
+    const answerMs = this.#asked.get(node) ?? commandDeadTimeMs;
+    return {
+      toleranceMs: this.#toleranceMs,
+      roundTripMs: Math.max(hasRebooted ? 0 : this.#toleranceMs, answerMs),
+      announcedUntilMs: announcedMs > 0 && !hasRebooted ? this.#nowMs + announcedMs : -Infinity,
+      commandDeadTimeMs,
+      initialDeadTimeMs,
+    };
+  }
+
+  /** Opens, updates or closes the node's record. */
+  #update(node: NodeName): void {
+    if (!this.#mayJudge) return;
+    const { rules } = this.#options;
+    const nowMs = this.#nowMs;
+    const peer = this.#peer(node);
+    const isPeer = this.#pair?.peer === node;
+    const owesVote = isPeer && this.#pair?.hasLeader === false;
+    const isUnseen = owesVote && peer?.state === "pending";
+    const isSilent = isPeer ? peer?.state === "suspected" || isUnseen : peer?.majoritySuspects;
+    const ageMs = peer?.state === "alive" ? (peer.progress?.executorAgeMs ?? 0) : 0;
+    const isHung = ageMs > rules.commandDeadTimeMs;
+    const isAbsent = this.#isAbsent(node);
+    if (isSilent !== true && !isHung && !isAbsent && !owesVote && !this.#asked.has(node))
+      return void this.#records.delete(node);
+
+    const silentSinceMs = isSilent === true ? nowMs - rules.deadTimeMs : null;
+    const sinceMs = silentSinceMs ?? (isHung ? nowMs - rules.commandDeadTimeMs : nowMs);
+    const record = this.#recordOf(node, { bootId: peer?.bootId ?? null, sinceMs });
+    const note = (reason: "boot" | "restart" | "disk" | "election", isPresent: boolean): void =>
+      record.noteCause(reason, isPresent ? nowMs : null, nowMs);
+    record.noteSilence(silentSinceMs, nowMs);
+    record.noteCause("outage", this.#quorumLoss.awaitedSinceMs(node, isSilent === true), nowMs);
+    note("boot", isUnseen || (isAbsent && !this.#isInView(node)));
+    // Only heartbeats tell whether the other causes last
+    if (isSilent === true || peer === undefined) return;
+    note("restart", isStarting(peer));
+    note("disk", isWaitingForDisk(peer));
+    note("election", owesVote && hasBusHeartbeats(peer));
+  }
+
+  #recordOf(node: NodeName, seen: Pick<LivenessRecord, "bootId" | "sinceMs">): LivenessRecord {
+    const known = this.#records.get(node);
+    if (known !== undefined) known.bootId ??= seen.bootId;
+    if (known !== undefined && (seen.bootId ?? known.bootId) === known.bootId) return known;
+    this.#episodes += 1;
+    const record = new LivenessRecord({ ...seen, episode: this.#episodes }, known);
+    this.#records.set(node, record);
+    return record;
+  }
+
+  /** True if the cluster expects the node, but has not admitted its current boot. */
+  #isAbsent(node: NodeName): boolean {
+    const { condition, bootId } = this.#options.replica.nodes.get(node) ?? {};
+    if (condition !== "pending" && condition !== "member") return false;
+    const peer = this.#peer(node);
+    return !this.#isInView(node) || (peer?.state === "alive" && peer.bootId !== bootId);
+  }
+
+  #isInView(node: NodeName): boolean {
+    return this.#options.replica.view.members.some((member) => member.node === node);
+  }
+
+  #peer(node: NodeName): PeerReport | undefined {
+    return this.#report?.peers.find((peer) => peer.node === node);
+  }
+}

@@ -1,0 +1,18 @@
+/** What a peer's heartbeats say about why its services do not answer. */
+import type { PeerReport } from "@quorate/membership";
+
+/** True if the node's membership service has announced a restart, or another service is down. */
+export function isStarting({ state, majoritySuspects, progress, links }: PeerReport): boolean {
+  if (state !== "alive" || majoritySuspects) return false;
+  const isAway = links.length > 0 && links.every(({ up }) => !up);
+  return isAway || progress?.executorAgeMs === null || progress?.policyEngineAgeMs === null;
+}
+
+export function isWaitingForDisk({ state, progress }: PeerReport): boolean {
+  return state === "alive" && progress?.diskWaitMs !== undefined;
+}
+
+/** False if heartbeats are sent over the bus, and do not arrive there. */
+export function hasBusHeartbeats({ links }: PeerReport): boolean {
+  return !links.some(({ link, up }) => link === "nats" && !up);
+}

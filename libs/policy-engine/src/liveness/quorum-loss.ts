@@ -1,0 +1,78 @@
+/**
+ * This node's own losses of quorum: how long it waits before it applies `no-quorum-policy`, and
+ * which peers it has not reached since quorum returned. Source: decision D14.
+ */
+import { type NodeName, OUTAGE_EVENTS_LEVEL } from "@quorate/core";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
+import type { MembershipReport } from "@quorate/membership";
+import type { Replica } from "@quorate/replica";
+
+/** How long a node that resumes from an announced pause waits for quorum without fencing. */
+const UNFENCED_RESUME_MS = 2_000;
+
+export interface QuorumWaitLimits {
+  readonly toleranceMs: number;
+  /** The time left of this node's announced pause. */
+  readonly announcedMs: number;
+  readonly deadTimeMs: number;
+}
+
+export class QuorumLoss {
+  /** How long this process has run without quorum, or null while it has quorum. */
+  #durationMs: number | null = null;
+  #hadQuorum = false;
+  /**
+   * Switch ports recover seconds apart, and the bus later than the heartbeats. These are the peers
+   * that some voter still misses, and those whose executors have not answered, with the time of the
+   * records (liveness.ts) at which quorum returned.
+   */
+  readonly #unheard = new Map<NodeName, number>();
+  readonly #unanswered = new Map<NodeName, number>();
+
+  advance(elapsedMs: number): void {
+    if (this.#durationMs !== null) this.#durationMs += elapsedMs;
+  }
+
+  /** A peer is awaited for `limitMs`. A further outage does not renew that time. */
+  onReport({ connectedQuorum, peers }: MembershipReport, nowMs: number, limitMs: number): void {
+    if (!connectedQuorum) return void (this.#durationMs ??= 0);
+    const isBack = this.#durationMs !== null;
+    const isOver = (sinceMs = Infinity): boolean => nowMs - sinceMs >= limitMs;
+    for (const { node, mutual, suspectedBy, majoritySuspects } of peers) {
+      if (isBack && !this.#unheard.has(node)) this.#unheard.set(node, nowMs);
+      if (isBack && this.#hadQuorum) this.#unanswered.set(node, nowMs);
+      // A single broken path can leave a peer suspected by a minority indefinitely
+      const isMissed = isOver(this.#unheard.get(node)) ? majoritySuspects : true;
+      if (!isMissed || (mutual && suspectedBy.length === 0)) this.#unheard.delete(node);
+      if (isOver(this.#unanswered.get(node))) this.#unanswered.delete(node);
+    }
+    this.#durationMs = null;
+    this.#hadQuorum = true;
+  }
+
+  onAnswer(node: NodeName): void {
+    this.#unanswered.delete(node);
+  }
+
+  /** Returns when quorum returned, if the outage may still explain the node's symptom. */
+  awaitedSinceMs(node: NodeName, isSilent: boolean): number | null {
+    return this.#unheard.get(node) ?? (isSilent ? null : (this.#unanswered.get(node) ?? null));
+  }
+
+  /**
+   * Measures the wait as the majority measures this node's silence, so that the node starts to stop
+   * its resources no later than the majority declares it lost.
+   */
+  waitLeftMs({ cib, featureLevel }: Replica, limits: QuorumWaitLimits): number {
+    if (this.#durationMs === null) return 0;
+    const { toleranceMs, announcedMs, deadTimeMs } = limits;
+    const silentMs = this.#durationMs + deadTimeMs;
+    if (isFencingEnabled(cib.root)) return Math.max(toleranceMs - silentMs, announcedMs);
+    // Without fencing, a resource may run twice until this node stops its copy, so keep the wait
+    // short. A DC of an older version does not wait for this node at all, and the majority may time
+    // an announced pause differently.
+    if (featureLevel < OUTAGE_EVENTS_LEVEL) return 0;
+    const resumeMs = Math.min(announcedMs, UNFENCED_RESUME_MS - silentMs);
+    return Math.max(toleranceMs - silentMs, resumeMs, 0);
+  }
+}
