@@ -81,3 +81,8 @@ test("a peer without a policy-engine is fenced although its heartbeats have gaps
   // The gap was an outage, whose hold is granted once
   stage.await("the peer is not fenced", 35_000, () => !peer.powered);
 });
+
+test("one of two nodes continues alone if SBD resets its peer, which boots with the same fault", () => {
+  const trial = cellTrial({ fault: "disk-hung", shape: "two-sbd", victim: "active-dc" });
+  expect(runTrial(trial).violation).toBe(null);
+});

@@ -88,7 +88,7 @@ export class Liveness {
 
   /**
    * Names the other voter in two-node mode, or null. No majority can suspect that peer, and an
-   * election is the round trip that it owes while there is no leader.
+   * election is the round trip that it owes until a leader has committed an entry.
    */
   setPair(peer: NodeName | null, hasLeader: boolean): void {
     this.#pair = peer === null ? null : { peer, hasLeader };

@@ -163,8 +163,10 @@ export class Takeover {
 
   /** With a leader and heartbeats, an unresponsive executor is the DC's business. */
   #followRecord(peer: NodeName | null, { wallMs }: Time): void {
-    const { liveness, observations } = this.#context;
-    const hasLeader = observations.raft.leader !== null;
+    const { liveness, observations, consensus, replica } = this.#context;
+    const { leader, term } = observations.raft;
+    // A link that drops large packets lets elections succeed, but no leader can commit
+    const hasLeader = leader !== null && consensus.termAt(replica.applied) === term;
     liveness.setPair(peer, hasLeader);
     const record = peer === null ? null : liveness.of(peer);
     if (record === null || (hasLeader && record.symptom !== "silent")) {
@@ -259,7 +261,7 @@ export class Takeover {
     const { loss, fencing } = phase;
     fencing.tick(this.#statusOf(phase, time), time);
     const { started, ended } = fencing;
-    if (ended === null) return this.#abandonIfRebooted(phase, time);
+    if (ended === null) return this.#endSbdWaitIfRebooted(phase, time);
     if (ended.outcome !== "succeeded") {
       if (this.#statusOf(phase, time) === "sameBoot") return this.#fail(loss.peer, ended.detail);
       this.#context.out.log("info", "the peer has rebooted: fencing ends", { node: loss.peer });
@@ -280,12 +282,18 @@ export class Takeover {
     );
   }
 
-  /** An SBD wait can outlast the peer's reboot. The two nodes then elect a leader as usual. */
-  #abandonIfRebooted(phase: Extract<Phase, { kind: "fencing" }>, time: Time): void {
-    if (!phase.fencing.awaitsOnlySbd || this.#statusOf(phase, time) === "sameBoot") return;
-    const node = phase.loss.peer;
-    this.#context.out.log("info", "the peer has rebooted: no longer waiting for SBD", { node });
-    this.#phase = { kind: "idle" };
+  /**
+   * An SBD wait can outlast the peer's reboot, which proves as much as the wait. This node must not
+   * rely on an election instead, because the fault may have survived the reboot.
+   */
+  #endSbdWaitIfRebooted(phase: Extract<Phase, { kind: "fencing" }>, time: Time): void {
+    const { loss, fencing } = phase;
+    if (!fencing.awaitsOnlySbd || this.#statusOf(phase, time) === "sameBoot") return;
+    const { started } = fencing;
+    const head = { kind: "fenceEnded", atMs: time.wallMs, fenceId: started.fenceId } as const;
+    const detail = `${loss.peer} has rebooted during the wait for SBD`;
+    const ended = { ...head, outcome: "succeeded", device: "its new boot id", detail } as const;
+    this.#phase = { kind: "fenced", loss, proof: [started, ended] };
   }
 
   /** A new boot counts only with the peer's known store, because it could be another machine. */
@@ -380,6 +388,6 @@ export class Takeover {
 
 function describeLoss({ symptom, silentMs, endedBy }: Suspect, self: NodeName): string {
   const duration = secondsText(silentMs);
-  if (symptom !== "silent") return `no leader could be elected with it for ${duration}`;
+  if (symptom !== "silent") return `nothing could be committed with it for ${duration}`;
   return `no heartbeat reached ${self} for ${duration}${endedBy === null ? "" : `; ${endedBy}`}`;
 }

@@ -101,10 +101,10 @@ export const TWO_NODE_MUTATIONS: readonly DirectedMutation[] = [
   },
   {
     name: "sbd-wait-ends-for-any-store",
-    fault: "one of two nodes abandons the SBD wait when its peer is back with another store",
+    fault: "one of two nodes ends the SBD wait when its peer is back with another store",
     patch: () => replace(PeerStores, "of", () => () => "known"),
     scenario: scenarios.replacePeerDuringSbdWait,
-    want: /no fencing has the outcome succeeded/,
+    want: /^a new boot with another store ends/,
   },
 ];
 

@@ -3,6 +3,7 @@
  * runs the only group, so n2 yields in a fence race.
  */
 import { DistrustedDevices, RACE_DELAY_MS } from "@quorate/policy-engine";
+import { Violation } from "../checks/violation.ts";
 import { replace } from "../faults/patch-methods.ts";
 import { FAILOVER_MS } from "../faults/two-node-script.ts";
 import type { SimNode } from "../sim-node.ts";
@@ -120,7 +121,7 @@ export function splitBrieflyWithSbd(): void {
   stage.run(2_000);
 }
 
-/** A node with an empty store cannot vote, so the takeover must be completed. */
+/** A new boot with another store may be another machine, so it proves nothing. */
 export function replacePeerDuringSbdWait(): void {
   const { stage, n1, n2 } = start({ sbd: true });
   n2.powerOff();
@@ -128,4 +129,6 @@ export function replacePeerDuringSbdWait(): void {
   n2.swapDisk();
   n2.powerOn();
   stage.awaitFencing("succeeded", n1);
+  if (n1.engine!.replica.fences.some(({ detail }) => detail.includes("has rebooted")))
+    throw new Violation("a new boot with another store ends the wait for SBD");
 }
