@@ -36,6 +36,8 @@ export interface WhyQuestion {
   readonly trialsMax?: number;
   /** A node that is assumed to be lost. It is neither named as an obstacle nor part of a fix. */
   readonly lostNode?: string;
+  /** Nodes that do not respond, although the CIB does not show them as lost yet. */
+  readonly silent?: readonly string[];
 }
 
 export interface ResourceExplanation {
@@ -52,6 +54,8 @@ export interface ResourceExplanation {
   }[];
   /** Nodes that are lost and not known to be off. */
   readonly lost: readonly string[];
+  /** The nodes in `now` that do not respond. Absent if there are none. */
+  readonly silent?: readonly string[];
   /**
    * Whether the resource runs as requested:
    * - `there`: the resource already does.
@@ -83,7 +87,7 @@ export interface ResourceExplanation {
 export function explainResource(
   cib: Cib,
   nowMs: number,
-  { resource, node, trialsMax, lostNode }: WhyQuestion,
+  { resource, node, trialsMax, lostNode, silent = [] }: WhyQuestion,
 ): Result<ResourceExplanation, string> {
   const scheduled = schedule(cib, nowMs);
   const decision = lostNode === undefined ? scheduled : withoutNode(scheduled, lostNode);
@@ -102,13 +106,16 @@ export function explainResource(
   const inIt = (id: string): boolean => isPartOf(relations, id);
   const tied = new Set(relations.tied.flatMap(({ primitives }) => primitives));
   const annotate = ruleAnnotator(relations.constraints);
+  const now = nowOf(state, relations);
+  const unknown = silent.filter((name) => now.some((one) => one.nodes.includes(name)));
   return ok({
+    ...(unknown.length === 0 ? {} : { silent: unknown }),
     resource,
     kind: relations.kind,
     node,
     answer,
     promoted: context.promoted,
-    now: nowOf(state, relations),
+    now,
     lost: lostNodes(state),
     plan: decision.actions
       .filter((action) => inIt(action.resource))

@@ -10,6 +10,7 @@ import type { FoundChange } from "./what-if.ts";
 /** Formats an explanation. The first line gives the state and, if there is a problem, its cause. */
 export function explanationLines(explanation: ResourceExplanation): string[] {
   const { resource, answer, obstacles, assignments, node, promoted } = explanation;
+  if (explanation.silent !== undefined) return silentLines(explanation, explanation.silent);
   const [cause, ...others] = answer === "no" ? obstacles : ["", ...obstacles];
   const title = { there: "Notes:", coming: "Obstacles:", no: "Other obstacles:" }[answer];
   return [
@@ -22,6 +23,17 @@ export function explanationLines(explanation: ResourceExplanation): string[] {
     ...(promoted ? promotionLines(assignments) : candidateLines(assignments, node)),
     ...section("Failures:", failureLines(explanation)),
     ...changeLines(explanation),
+  ];
+}
+
+/** The CIB is outdated, so nothing that the scheduler derives from it is worth showing. */
+function silentLines({ resource, now }: ResourceExplanation, silent: readonly string[]): string[] {
+  const others = [...new Set(now.flatMap(({ nodes }) => nodes))].filter((n) => !silent.includes(n));
+  const verb = silent.length === 1 ? "does" : "do";
+  const rest = others.length === 0 ? "" : `; it also runs on ${others.join(", ")}`;
+  return [
+    `${resource}: was last seen on ${silent.join(", ")}, which ${verb} not respond${rest}`,
+    "  It may be DOWN there. It starts elsewhere only after a fencing: see `quorate status -1`.",
   ];
 }
 

@@ -10,14 +10,28 @@ export interface Audience {
 }
 
 const SUMMARY_LENGTH_MAX = 200;
+/** A shorter silence is the usual time that it takes to notice a loss. */
+const LONG_SILENCE_MS = 5_000;
 
 /** Masks the event's secrets, and adds `founding`, which is stored once and not in each event. */
 export function publishedEvent(stored: ClusterEvent, audience: Audience): ClusterEvent {
   const { founding, seesValues } = audience;
-  const event = withChanges(maskedEvent(stored), seesValues);
+  const event = withOutage(withChanges(maskedEvent(stored), seesValues));
   const again =
     event.original === undefined ? {} : { original: publishedEvent(event.original, audience) };
   return { ...event, ...(founding === null ? {} : { founding }), ...again };
+}
+
+/**
+ * Adds the whole outage to the message of a failover. The stored message counts from when the node
+ * was declared lost, which for one of two nodes may be as late as `quorate fence confirm`.
+ */
+function withOutage(event: ClusterEvent): ClusterEvent {
+  const { silentMs = "", elapsedMs = "", from = "" } = event.data;
+  const isLong = Number(silentMs) >= LONG_SILENCE_MS;
+  if (event.type !== "group.failover-completed" || !isLong) return event;
+  const seconds = Math.round((Number(silentMs) + Number(elapsedMs)) / 1_000);
+  return { ...event, message: `${event.message}, and ${seconds} s after ${from} fell silent` };
 }
 
 /** Adds the values of a CIB change to the message, or removes them from the event. */

@@ -16,7 +16,7 @@ import type { AgentSecrets } from "../node/agent-secrets.ts";
 
 export interface WhatIfParts {
   readonly config: QuorateConfig;
-  readonly engine: Pick<Engine, "replica" | "twoNodes">;
+  readonly engine: Pick<Engine, "replica" | "twoNodes" | "outlook" | "suspects">;
   readonly analyst: Pick<Analyst, "run">;
   readonly agentSecrets: AgentSecrets;
   /** Identifies the caller. If absent, every caller is an administrator. */
@@ -81,6 +81,7 @@ export function whatIfCalls(
         const { lines, ...found } = await analyst.run("explain", await cibFor(call), {
           resource,
           node,
+          silent: [...engine.outlook.missing.keys(), ...engine.suspects.map((one) => one.node)],
         });
         const { found: alternatives = [], together: combination = [] } = found.change ?? {};
         const json = withJson ? JSON.stringify(found) : null;
