@@ -126,7 +126,8 @@ metrics:
 notifier:
   # Recipients of events. `match` lists event types, with `*` for any text: node.*, fencing.*, group.failover-completed.
   # Every event also goes to the JetStream stream QUORATE_EVENTS_<cluster>, without an entry here.
-  # docs/notify.md has all kinds and their keys: email, webhook, program, syslog, snmp, nats, module; filters, quiet hours.
+  # docs/notify.md has all kinds and their keys: email, webhook, program, syslog, snmp, nats, module, heartbeat; filters.
+  # List the same recipients on every node, or add them once for all nodes with `quorate notify add`.
   sinks:                        # example; default: none
     - name: admins
       kind: email

@@ -149,7 +149,8 @@ const SYSTEM = [
     "pvfs2-guide",
     "resources",
   ]),
-  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 260, [
+  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 340, [
+    "alarms",
     "alert-agents",
     "live-warnings",
     "metrics",

@@ -19,7 +19,7 @@ export interface AlarmStatus {
   readonly canCommit: boolean;
   /** The alarms that are due now, the most important first. */
   readonly alarms: readonly DirectAlarm[];
-  /** The node that delivers committed events because the DC's notifier does not work, or null. */
+  /** The node that delivers committed events because the DC's notifier cannot, or null. */
   readonly substitute: NodeName | null;
   /** The value of `pause-tolerance`. */
   readonly toleranceMs: number;

@@ -615,9 +615,10 @@ export const EVENT_CATALOGUE = {
   },
   "cluster.document-changed": {
     severity: "info",
-    meaning: "The node addresses, the users, or the web console's addresses or logins changed.",
+    meaning:
+      "The node addresses, the users, the cluster-wide recipients, or the web console's addresses or logins changed.",
     facts: {
-      document: "`network`, `users`, `consoles` or `sessions`",
+      document: "`network`, `users`, `sinks`, `consoles` or `sessions`",
       by: "the user",
       changes: "what changed",
     },

@@ -1,6 +1,6 @@
 /**
- * Cluster events for users and programs. They are derived only from committed log entries (decision
- * D9).
+ * Cluster events for users and programs. They are derived from committed log entries, except for
+ * direct alarms (decision D9).
  */
 import type { LogIndex, NodeName, ResourceId, WallMs } from "./ids.ts";
 
@@ -20,7 +20,7 @@ export const EVENT_SEVERITIES = ["info", "warning", "error", "critical"] as cons
 export type EventSeverity = (typeof EVENT_SEVERITIES)[number];
 
 export interface ClusterEvent {
-  /** Index of the log entry that produced the event. */
+  /** Index of the log entry that produced the event, or 0 for a direct alarm. */
   readonly index: LogIndex;
   /** Position among the events of one entry, from 0. */
   readonly ordinal: number;

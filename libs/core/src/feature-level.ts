@@ -17,7 +17,7 @@
  *    its vote, or lose it by being fenced. The history of the configuration is kept, and a failed
  *    monitor stays in the operation history after the stop.
  * 6. The ledger records whether a fencing ended the node's boot or isolated the node. Fence agents
- *    outside the table of agents are described by their metadata.
+ *    outside the table of agents are described by their metadata. Recipients can be cluster-wide.
  */
 
 /**
@@ -54,3 +54,5 @@ export const MONITOR_FAILURE_LEVEL = 5;
 export const IDLE_MODE_LEVEL = 5;
 /** From this feature level on, every node acts on the descriptions of fence devices (ADR 0011). */
 export const DEVICE_DESCRIPTION_LEVEL = 6;
+/** From this feature level on, every notifier alerts the cluster-wide recipients (ADR 0035). */
+export const SHARED_SINKS_LEVEL = 6;

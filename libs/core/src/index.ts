@@ -58,6 +58,7 @@ export {
   OUTAGE_EVENTS_LEVEL,
   IDLE_MODE_LEVEL,
   SBD_LEVEL,
+  SHARED_SINKS_LEVEL,
   SNAPSHOTS_LEVEL,
   UNFENCING_LEVEL,
   TWO_NODE_LEVEL,
@@ -101,3 +102,11 @@ export type { MaskedValue, ValueContext } from "./secrets.ts";
 export { CONSOLES_DOCUMENT, isConsoleUrl, parseConsoleUrls } from "./console-urls.ts";
 export { CANNOT_COMMIT, STABLE_UPTIME_MS } from "./alarm-status.ts";
 export type { AlarmStatus, DirectAlarm } from "./alarm-status.ts";
+export {
+  SINKS_DOCUMENT,
+  isMaskedSink,
+  maskedSink,
+  parseSharedSinks,
+  sharedSinksText,
+} from "./shared-sinks.ts";
+export type { SharedSink } from "./shared-sinks.ts";

@@ -60,7 +60,7 @@ const ADVICE: Readonly<Partial<Record<EventType, Advice>>> = {
     "List the undelivered events with `quorate notify deadletters`. " +
     `After fixing the cause, run \`quorate notify retry --recipient ${recipient}\`.`,
   "notifier.recipient-ended": ({ recipient }) =>
-    `Remove the recipient from notifier.sinks, or fix it and run \`quorate notify test ${recipient}\`.`,
+    `Remove the recipient, or fix it and run \`quorate notify test ${recipient}\`.`,
   "notifier.events-dropped": () => "Run `quorate notify list` to see why events are piling up.",
   "notifier.summary": () =>
     "Run `quorate status -1` to see what is still wrong, and `quorate events` for the details.",

@@ -11,6 +11,8 @@ export function alarmPorts(loop: PolicyLoop, clock: Pick<Timers, "nowMs">): Alar
     pauseLeftMs: (node) => engine.liveness.expectedPauses.leftMs(node, clock.nowMs()),
     results: () => engine.lastResults.values(),
     latestReport: () => loop.latestReport,
+    storeless: () => engine.storeless,
+    isOutside: () => engine.bootstrapWhy !== "",
     stalls: () => diskStalls(loop.latestReport, loop.diskWaitMs),
   };
 }

@@ -183,3 +183,4 @@ export { namesText } from "./explain/readiness-report.ts";
 export type { NodeReadiness, Obstacle, Readiness, Verdict } from "./explain/readiness-report.ts";
 export { Hibernation } from "./consensus/hibernation.ts";
 export { alarmPorts } from "./alarm-ports.ts";
+export type { MissingRecipient } from "./background/recipient-coverage.ts";

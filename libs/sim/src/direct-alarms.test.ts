@@ -2,6 +2,7 @@
 import { alertUpdatesOf } from "@quorate/notifier";
 import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
+import { recoverBesideOthers } from "./faults/recovery.ts";
 import type { SimNode } from "./sim-node.ts";
 import { World, type WorldOptions } from "./world.ts";
 
@@ -36,7 +37,7 @@ function cluster(options: Partial<WorldOptions> = {}) {
     received,
     alarms: () => received().filter(({ data }) => data["remedy"] !== undefined),
     /** The alerts that a pager shows as open. */
-    pages() {
+    pages: () => {
       const open = new Set<string>();
       for (const { key, isOver } of received().flatMap((event) => alertUpdatesOf(event, "sim")))
         open[isOver ? "delete" : "add"](key);
@@ -50,7 +51,10 @@ test.each([
   { fault: "login", pauseToleranceMs: TOLERANCE_MS, idleMode: true },
   { fault: "unreachable", pauseToleranceMs: 0, idleMode: false },
 ] as const)("the active one of two nodes dies with its BMC: %o", ({ fault, ...options }) => {
-  const { world, run, ask, active, others, alarms, pages } = cluster({ ...TWO, ...options });
+  const { world, run, ask, active, others, alarms, pages, received } = cluster({
+    ...TWO,
+    ...options,
+  });
   const standby = others[0]!;
   world.power.fail("pdu", fault);
   active.powerOff();
@@ -70,6 +74,8 @@ test.each([
   ask(standby, { kind: "fenceConfirmed", target: active.name, by: "root" });
   run(10_000);
   expect([standby.active.has("g0-ip"), pages()]).toEqual([true, []]);
+  const { data } = received().find(({ type }) => type === "group.failover-completed")!;
+  expect(Number(data["silentMs"]) + Number(data["elapsedMs"])).toBeGreaterThan(139_000);
 });
 
 test.each([TWO, {}])("a pause or a split below the tolerance raises no alarm: %o", (shape) => {
@@ -137,6 +143,48 @@ test("a committed event closes the alarm of a node that has rebooted since", () 
   world.network.heal();
   run(30_000);
   expect(pages()).toEqual([]);
+});
+
+test("a peer that returns after a recovery is a problem until it has its vote again", () => {
+  const { world, run, ask, active, others, alarms, received } = cluster(TWO);
+  const peer = others[0]!;
+  for (const node of [active, peer]) node.powerOff();
+  peer.unplugged = true;
+  recoverBesideOthers(world, active);
+  peer.unplugged = false;
+  peer.powerOn();
+  run(40_000);
+  const problems = () => active.reachableEngine?.tasks?.problems.problems.map(({ kind }) => kind);
+  expect(active.engine?.replica.nodes.get(peer.name)?.condition).toBe("member");
+  expect(problems()).toEqual(["no-vote"]);
+  expect(alarms().at(-1)?.data["remedy"]).toContain(`\`quorate node replace ${peer.name}\``);
+
+  peer.services.kill("policy-engine");
+  peer.emptyStore();
+  peer.services.start("policy-engine");
+  run(5_000);
+  ask(active, { kind: "members", change: "replace", node: peer.name, by: "root" });
+  run(20_000);
+  expect([problems(), active.engine?.twoNodes?.phase]).toEqual([[], "ready"]);
+  expect(received().at(-1)).toMatchObject({ data: { problem: "no-vote" }, severity: "info" });
+});
+
+test("a recipient that only a lost node has is still reported as missing", () => {
+  const { run, dc, active, others, alarms } = cluster();
+  const owner = [active, ...others].find((node) => node !== dc)!;
+  const tasksOf = (node: SimNode) => node.reachableEngine!.tasks!;
+  for (const node of [active, ...others])
+    tasksOf(node).recipients.onOwnSinks(node === owner ? ["pager"] : []);
+  run(15_000);
+  expect(tasksOf(dc).alarms.poll(0).substitute).toBe(owner.name);
+  expect(alarms().map(({ data }) => data["problem"])).toEqual(["recipients", "recipients"]);
+  owner.unplugged = true;
+  owner.powerOff();
+  run(30_000);
+  expect(tasksOf(dc).alarms.poll(0).substitute).toBeNull();
+  expect(tasksOf(dc).recipients.missing).toMatchObject([
+    { name: "pager", presentOn: [owner.name] },
+  ]);
 });
 
 const FAULTS = {

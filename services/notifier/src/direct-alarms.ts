@@ -1,6 +1,6 @@
 /**
  * Runs the direct alarms (@quorate/notifier) with real sinks. Every node does, so every node keeps
- * its own copy of the cluster's alert agents and silences, for when the policy-engine is down.
+ * its own copy of the cluster's recipients and silences, for when the policy-engine is down.
  */
 import { type AlarmStatus, reasonOf } from "@quorate/core";
 import {
@@ -18,6 +18,8 @@ import type { Recipient } from "./recipients/recipient.ts";
 
 export interface DirectAlarmsOptions {
   readonly node: string;
+  /** The names of the sinks in quorate.yaml. */
+  readonly sinks: string[];
   readonly cluster: Pick<ClusterClient, "pollAlarms" | "document">;
   readonly registry: Pick<RecipientRegistry, "all" | "read">;
   readonly clock: Clock;
@@ -36,7 +38,7 @@ export class DirectAlarms {
   #substitute: string | null = null;
 
   constructor(options: DirectAlarmsOptions) {
-    const { node, cluster, registry, clock, log } = options;
+    const { node, sinks, cluster, registry, clock, log } = options;
     this.#options = options;
     this.#recipients = registry.all();
     const timers = systemTimers(clock);
@@ -53,7 +55,7 @@ export class DirectAlarms {
     this.#poller = new AlarmPoller(node, {
       timers,
       poll: (uptimeMs, onAnswer) =>
-        void cluster.pollAlarms(uptimeMs).then(onAnswer, () => onAnswer(null)),
+        void cluster.pollAlarms({ uptimeMs, sinks }).then(onAnswer, () => onAnswer(null)),
       onStatus: (status) => this.#onStatus(status),
       onAlarms: (alarms) => sender.update(alarms),
     });

@@ -6,6 +6,7 @@ import { type ClusterEvent, eventId, reasonOf } from "@quorate/core";
 import type { Alarm, DeliveryOutcome } from "@quorate/notifier";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { OutboxClient } from "./cluster/outbox-client.ts";
+import { deliverTo } from "./recipients/deliver-to.ts";
 import type { Recipient } from "./recipients/recipient.ts";
 
 export interface NotificationTesterOptions {
@@ -93,7 +94,7 @@ export class NotificationTester {
       const isCopy = recipient.route.isCopy === true;
       const outcome = isCopy
         ? this.#inOrder(recipient.route.name, delivery.id)
-        : recipient.sink.deliver(delivery);
+        : deliverTo(recipient.sink, delivery);
       return await Promise.race([outcome, late]);
     } catch (error) {
       return { kind: "failed", reason: reasonOf(error) };

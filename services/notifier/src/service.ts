@@ -3,6 +3,7 @@
  * to the sinks. One node delivers the committed events, and every node sends its direct alarms.
  */
 import { mkdir } from "node:fs/promises";
+import { SINKS_DOCUMENT } from "@quorate/core";
 import { DELIVERY_DEFAULTS, type EventSink, createDeliveryCore } from "@quorate/notifier";
 import {
   type Logger,
@@ -34,6 +35,7 @@ import { createOutboxClient } from "./cluster/outbox-client.ts";
 import { ProgramRunner } from "./programs/program-runner.ts";
 import { RecipientRegistry } from "./recipients/recipient-registry.ts";
 import type { Recipient } from "./recipients/recipient.ts";
+import { SharedRecipients } from "./recipients/shared-recipients.ts";
 import { recipientsOf } from "./recipients/sink-kinds.ts";
 import { sinkStatuses } from "./recipients/sink-status.ts";
 
@@ -152,7 +154,17 @@ async function startNotifier({
     clock,
     recheckActive: () => watch.check(),
   });
-  const registry = new RecipientRegistry({ configured, programs, deliveries, outbox, log });
+  const shared = new SharedRecipients(context);
+  closers.push(() => shared.close());
+  const registry = new RecipientRegistry({
+    configured,
+    shared,
+    readSinks: () => clusterClient.document(SINKS_DOCUMENT),
+    programs,
+    deliveries,
+    outbox,
+    log,
+  });
   closers.push(() => registry.close());
   const active = new ActiveRole({
     registry,
@@ -168,6 +180,7 @@ async function startNotifier({
     isActive ? (activation = active.begin()) : active.end();
   const direct = new DirectAlarms({
     node,
+    sinks: config.notifier.sinks.map(({ name }) => name),
     cluster: clusterClient,
     registry,
     clock,

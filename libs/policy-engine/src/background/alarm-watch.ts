@@ -17,6 +17,7 @@ import { type Outage, directAlarms } from "../problems/direct-alarms.ts";
 import type { DiskStall } from "../problems/disk-stalls.ts";
 import { ownProblems } from "../problems/store-problems-in-attributes.ts";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import { RECIPIENTS_PROBLEM } from "./recipient-coverage.ts";
 import type { TaskContext } from "./task-context.ts";
 
 /** This node's observations that are not in the log. */
@@ -28,6 +29,10 @@ export interface AlarmPorts {
   readonly results: () => Iterable<OperationResult>;
   /** Unlike the report that the engine has processed, this one does not wait for the disk. */
   readonly latestReport: () => MembershipReport | null;
+  /** The reachable nodes that have an empty store. */
+  readonly storeless: () => readonly NodeName[];
+  /** True if this store belongs to no cluster. The DC reports such a node if it is a member. */
+  readonly isOutside: () => boolean;
   readonly stalls: () => readonly DiskStall[];
 }
 
@@ -151,7 +156,7 @@ export class AlarmWatch {
   #isPlanned(): boolean {
     const { node, engine } = this.#context;
     const { view, nodes, cib } = engine.replica;
-    if (view.id === 0 || !nodes.has(node)) return true;
+    if (view.id === 0 || this.#ports.isOutside()) return true;
     const isThisBoot = nodes.get(node)?.bootId === engine.report?.bootId;
     if (isThisBoot && isAskedToLeave(cib, node)) return true;
     const isPausing = (name: NodeName): boolean => this.#ports.pauseLeftMs(name) > 0;
@@ -184,10 +189,19 @@ export class AlarmWatch {
   }
 }
 
-/** Returns the first member with a working notifier, if that of the DC does not work. */
+/**
+ * Returns the first member that can alert all recipients, or else the first whose notifier works.
+ * Returns null if no member would do better than the DC.
+ */
 function substituteOf(replica: Replica): NodeName | null {
-  const problems = ownProblems(replica).filter(({ kind }) => kind === NOTIFIER_PROBLEM);
-  const isBroken = (name: NodeName | null): boolean => problems.some(({ node }) => node === name);
-  if (!isBroken(replica.view.dc)) return null;
-  return replica.view.members.find(({ node }) => !isBroken(node))?.node ?? null;
+  const problems = ownProblems(replica);
+  const { dc, members } = replica.view;
+  for (const faults of [[NOTIFIER_PROBLEM, RECIPIENTS_PROBLEM], [NOTIFIER_PROBLEM]]) {
+    const isFit = (name: NodeName | null): boolean =>
+      !problems.some(({ kind, node }) => node === name && faults.includes(kind));
+    if (isFit(dc)) return null;
+    const fit = members.find(({ node }) => isFit(node));
+    if (fit !== undefined) return fit.node;
+  }
+  return null;
 }

@@ -8,7 +8,9 @@ import { NearMissReporter } from "./near-miss-reporter.ts";
 import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
 import { type EvaluateReadiness, ReadinessWatch } from "./readiness-watch.ts";
+import { RecipientCoverage } from "./recipient-coverage.ts";
 import type { TaskContext } from "./task-context.ts";
+import { VoteWatch } from "./vote-watch.ts";
 
 export interface BackgroundPorts {
   /** Returns this node's current findings, such as a full disk. */
@@ -28,6 +30,7 @@ export class BackgroundTasks {
   readonly attributes: AttributeWriter;
   readonly problems: ProblemReporter;
   readonly readiness: ReadinessWatch;
+  readonly recipients: RecipientCoverage;
   readonly #cancelTimers: readonly (() => void)[];
 
   constructor(context: TaskContext, ports: BackgroundPorts) {
@@ -35,14 +38,19 @@ export class BackgroundTasks {
     this.alarms = new AlarmWatch(context, ports.alarms);
     this.attributes = new AttributeWriter(context);
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
+    this.recipients = new RecipientCoverage(context, this.attributes);
+    const votes = new VoteWatch(context, ports.alarms.storeless);
     this.problems = new ProblemReporter(
       context,
       this.attributes,
-      () => [...ports.findOwnProblems(), ...this.alarms.findings],
+      () => [...ports.findOwnProblems(), ...this.alarms.findings, ...this.recipients.findings],
       () => this.readiness.findings,
+      () => votes.findings,
     );
     const tasks = [
       this.alarms,
+      this.recipients,
+      votes,
       this.readiness,
       this.problems,
       new NearMissReporter(context),

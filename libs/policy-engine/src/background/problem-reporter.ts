@@ -50,6 +50,7 @@ export class ProblemReporter {
   readonly #findOwn: () => readonly Finding[];
   /** Returns null until this DC has evaluated the readiness. */
   readonly #findUnready: () => readonly Finding[] | null;
+  readonly #findVoteless: () => readonly Finding[];
   readonly #ownDebounce: ProblemDebounce;
   #own: readonly Problem[] = [];
   /**
@@ -71,11 +72,13 @@ export class ProblemReporter {
     attributes: AttributeWriter,
     findOwn: () => readonly Finding[],
     findUnready: () => readonly Finding[] | null = () => [],
+    findVoteless: () => readonly Finding[] = () => [],
   ) {
     this.#context = context;
     this.#attributes = attributes;
     this.#findOwn = findOwn;
     this.#findUnready = findUnready;
+    this.#findVoteless = findVoteless;
     this.#wasDcAtMs = context.timers.nowMs();
     this.#ownDebounce = new ProblemDebounce(OWN_TIMES, [], this.#wasDcAtMs);
   }
@@ -120,6 +123,7 @@ export class ProblemReporter {
       ...this.#momentary.values(),
       ...schedulerFindings,
       ...clusterFindings(replica),
+      ...this.#findVoteless(),
       ...(this.#findUnready() ?? dc.announced.filter(({ kind }) => kind === NO_FAILOVER)),
     ];
     this.#momentary.clear();

@@ -17,6 +17,8 @@ import type { HeldProblem } from "./problem-debounce.ts";
 export const OWN_PROBLEMS = "#problems";
 /** The attribute in which the DC lists the open problems that it has raised events for. */
 export const ANNOUNCED_PROBLEMS = "#problems-told";
+/** The attribute that lists the names of the sinks in the node's quorate.yaml. */
+export const OWN_SINKS = "#sinks";
 
 const PROBLEMS_MAX = 50;
 const TEXT_MAX = 400;
@@ -104,10 +106,10 @@ export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly 
 }
 
 /**
- * True if the command updates a list of problems. Such a command triggers no scheduler run and
- * aborts no transition.
+ * True if the command updates a list of problems or sinks. Such a command triggers no scheduler run
+ * and aborts no transition.
  */
 export function isProblemNote(command: Command): boolean {
   if (command.kind !== "attribute") return false;
-  return command.name === OWN_PROBLEMS || command.name === ANNOUNCED_PROBLEMS;
+  return [OWN_PROBLEMS, ANNOUNCED_PROBLEMS, OWN_SINKS].includes(command.name);
 }

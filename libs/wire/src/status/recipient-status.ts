@@ -58,8 +58,13 @@ export interface RecipientStatus {
   readonly sink: string;
   readonly kind: string;
   readonly gets: EventFilter;
-  /** `failing`: deliveries currently fail. `ended`: the recipient has unsubscribed. */
-  readonly state: "ok" | "failing" | "ended";
+  /** Set if the recipient was added with `quorate notify add`. */
+  readonly isClusterWide?: true;
+  /**
+   * `failing`: deliveries currently fail. `ended`: the recipient has unsubscribed. `incomplete`:
+   * some nodes lack the recipient in their quorate.yaml.
+   */
+  readonly state: "ok" | "failing" | "ended" | "incomplete";
   /** When the state stopped being `ok`. Null while it is `ok`. */
   readonly sinceMs: WallMs | null;
   readonly reason: string;
@@ -93,6 +98,7 @@ const states: EnumTable<RecipientStatus["state"], RecipientStateProto> = enumTab
   ok: RecipientStateProto.OK,
   failing: RecipientStateProto.FAILING,
   ended: RecipientStateProto.ENDED,
+  incomplete: RecipientStateProto.INCOMPLETE,
 });
 
 export function eventFilterToProto(filter: EventFilter): EventFilterProto {
@@ -126,6 +132,7 @@ export function recipientStatusToProto(status: RecipientStatus): RecipientProto 
     deadLetters: count32(status.deadLetters, at("dead_letters")),
     silences: status.silences.map(silenceToProto),
     later: [...status.later],
+    isClusterWide: status.isClusterWide ?? null,
   };
 }
 
@@ -142,6 +149,7 @@ export function recipientStatusFromProto(proto: RecipientProto): RecipientStatus
     deadLetters: proto.deadLetters,
     silences: proto.silences.map(silenceFromProto),
     later: proto.later,
+    ...(proto.isClusterWide === true ? { isClusterWide: true } : {}),
   };
 }
 

@@ -8,18 +8,19 @@ import {
   readSecret,
 } from "@quorate/runtime";
 import { eventToCloudEvent } from "@quorate/wire";
-import type { SinkContext } from "../recipients/recipient.ts";
+import type { ReadSecret, SinkContext } from "../recipients/recipient.ts";
 
-export interface NatsOptions extends Pick<SinkContext, "cluster" | "timeoutMs"> {
+export interface NatsOptions extends Pick<SinkContext, "cluster" | "timeoutMs" | "readSecret"> {
   readonly config: NatsSinkConfig;
 }
 
-export function createNatsSink({ config, cluster, timeoutMs }: NatsOptions): EventSink {
+export function createNatsSink(options: NatsOptions): EventSink {
+  const { config, cluster, timeoutMs } = options;
   let nats: ExternalNats | null = null;
   return {
     async deliver({ event, id }) {
       try {
-        nats ??= await connect(config);
+        nats ??= await connect(config, options.readSecret ?? readSecret);
         const subject = subjectOf(config.subject, event, cluster);
         const text = JSON.stringify(eventToCloudEvent(event, cluster));
         const payload = new TextEncoder().encode(text);
@@ -38,9 +39,9 @@ export function createNatsSink({ config, cluster, timeoutMs }: NatsOptions): Eve
   };
 }
 
-async function connect(config: NatsSinkConfig): Promise<ExternalNats> {
+async function connect(config: NatsSinkConfig, read: ReadSecret): Promise<ExternalNats> {
   const { name, servers, stream, user, passwordFile, credsFile, tls } = config;
-  const password = passwordFile === null ? "" : await readSecret(passwordFile);
+  const password = passwordFile === null ? "" : await read(passwordFile);
   return createExternalNats({
     name: `quorate notifier, ${name}`,
     servers,
@@ -48,7 +49,7 @@ async function connect(config: NatsSinkConfig): Promise<ExternalNats> {
     user,
     password,
     inbox: "",
-    ...(credsFile !== null && { creds: await readSecret(credsFile) }),
+    ...(credsFile !== null && { creds: await read(credsFile) }),
     ...(tls !== undefined && { tls }),
   });
 }

@@ -1,24 +1,30 @@
 /**
- * Watches the CIB's `alerts` section, using the change events in the outbox. A newly added
- * recipient gets the events that follow the change.
+ * Watches the CIB's `alerts` section and the cluster-wide recipients, using the change events in
+ * the outbox.
  */
 import { type XmlElement, attribute, child, children } from "@quorate/cib";
-import { type ClusterEvent, reasonOf } from "@quorate/core";
+import { type ClusterEvent, SINKS_DOCUMENT, reasonOf } from "@quorate/core";
 import { type AlertRecipient, type Position, alertRecipients, positionOf } from "@quorate/notifier";
 import type { Logger } from "@quorate/runtime";
+import type { SinksDocument } from "../recipients/shared-recipients.ts";
 import type { OutboxClient } from "./outbox-client.ts";
 
-export interface AlertChange {
+export interface AlertSettings {
   readonly alerts: readonly AlertRecipient[];
-  /** The starting position of each new recipient. */
-  readonly starts: ReadonlyMap<string, Position>;
+  readonly sinks: SinksDocument;
+}
+
+export interface AlertChange extends AlertSettings {
+  /** The outbox position of the change, at which new recipients start. Null if it is unknown. */
+  readonly at: Position | null;
 }
 
 export interface AlertWatchOptions {
   readonly outbox: Pick<OutboxClient, "configuration" | "follow">;
+  readonly readSinks: () => Promise<SinksDocument>;
   readonly log: Logger;
   /**
-   * Called when the CIB's alerts have changed. If the returned promise rejects, the call is
+   * Called when the settings have changed. If the returned promise rejects, the call is
    * repeated.
    */
   readonly onChange: (change: AlertChange) => Promise<unknown>;
@@ -37,7 +43,7 @@ export class AlertWatch {
   readonly #options: AlertWatchOptions;
   #nodeIds: ReadonlyMap<string, string> = new Map();
   /** The alerts from the last read, or null if the CIB has not been read yet. */
-  #alerts: readonly AlertRecipient[] | null = null;
+  #alerts: AlertSettings | null = null;
   #stream: { close(): void } | null = null;
   /**
    * The earliest CIB change that has not been processed yet. `at` is the change's outbox position,
@@ -56,18 +62,18 @@ export class AlertWatch {
   }
 
   /**
-   * Reads the current alerts from the CIB. If the read fails, returns an empty list so that other
-   * recipients are not delayed. The alerts are then passed to `onChange` once a later read
+   * Reads the current settings. If the read fails, returns empty ones so that other
+   * recipients are not delayed. The settings are then passed to `onChange` once a later read
    * succeeds.
    */
-  async begin(): Promise<readonly AlertRecipient[]> {
+  async begin(): Promise<AlertSettings> {
     this.#alerts = null;
     try {
       this.#alerts = await this.read();
     } catch (error) {
       this.#options.log.warn({ reason: reasonOf(error) }, "could not read the alerts from the CIB");
     }
-    return this.#alerts ?? [];
+    return this.#alerts ?? { alerts: [], sinks: { version: 0, text: "" } };
   }
 
   /** Watches for changes after position `from`, until `stop` is called. */
@@ -121,23 +127,19 @@ export class AlertWatch {
     const before = this.#alerts;
     const alerts = await this.read();
     if (this.#stream === null || JSON.stringify(alerts) === JSON.stringify(before)) return;
-    const known = new Set(before?.map(({ name }) => name));
-    const isNew = ({ name }: AlertRecipient): boolean => before !== null && !known.has(name);
-    const starts = new Map(
-      alerts.filter(isNew).flatMap(({ name }) => (at === null ? [] : [[name, at]])),
-    );
-    await this.#options.onChange({ alerts, starts });
+    await this.#options.onChange({ ...alerts, at: before === null ? null : at });
     this.#alerts = alerts;
   }
 
-  async read(): Promise<readonly AlertRecipient[]> {
+  async read(): Promise<AlertSettings> {
     const configuration = await this.#options.outbox.configuration();
     this.#nodeIds = nodeIdsOf(configuration);
-    return alertRecipients(configuration);
+    return { alerts: alertRecipients(configuration), sinks: await this.#options.readSinks() };
   }
 }
 
 function isChange({ type, data }: ClusterEvent): boolean {
+  if (type === "cluster.document-changed") return data["document"] === SINKS_DOCUMENT;
   return type === "cib.changed" && SECTIONS.has(data["section"]);
 }
 

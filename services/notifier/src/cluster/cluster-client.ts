@@ -7,6 +7,7 @@ import {
   type GetDocumentResponseProto,
   NotifyServiceClient,
   PolicyServiceClient,
+  type PollAlarmsRequestProto,
   type PutDocumentRequestProto,
   alarmStatusFromProto,
   recipientStatusFromProto,
@@ -16,7 +17,7 @@ export interface ClusterClient {
   /** Returns the recipients that were last reported as failing or unsubscribed. */
   troubled(): Promise<readonly string[]>;
   featureLevel(): Promise<number>;
-  pollAlarms(uptimeMs: number): Promise<AlarmStatus>;
+  pollAlarms(request: PollAlarmsRequestProto): Promise<AlarmStatus>;
   /** Returns version 0 if the document does not exist. */
   document(name: string): Promise<GetDocumentResponseProto>;
   putDocument(change: PutDocumentRequestProto): Promise<void>;
@@ -32,13 +33,14 @@ export function createClusterClient(runDirectory: string): ClusterClient {
   const notify = createLocalRpcClient(NotifyServiceClient, address);
   const alarms = createLocalRpcClient(AlarmServiceClient, address);
   return {
-    pollAlarms: async (uptimeMs) =>
-      alarmStatusFromProto(await unaryCall(alarms, "pollAlarms", { uptimeMs }, CALL_MS)),
+    pollAlarms: async (request) =>
+      alarmStatusFromProto(await unaryCall(alarms, "pollAlarms", request, CALL_MS)),
     async troubled() {
       try {
         const { recipients } = await unaryCall(notify, "listRecipients", {}, CALL_MS);
         const statuses = recipients.map(recipientStatusFromProto);
-        return statuses.filter(({ state }) => state !== "ok").map(({ name }) => name);
+        const troubled = statuses.filter(({ state }) => state === "failing" || state === "ended");
+        return troubled.map(({ name }) => name);
       } catch {
         return []; // an older policy-engine lacks this call, so no recovery is reported
       }

@@ -3,7 +3,7 @@
  * is the DC.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { SILENCES_DOCUMENT, parseSilences } from "@quorate/notifier";
+import { type Alarm, SILENCES_DOCUMENT, parseSilences } from "@quorate/notifier";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { ClusterClient } from "./cluster-client.ts";
 import type { DeliveryHost } from "../run-delivery-loop.ts";
@@ -11,6 +11,7 @@ import { ControlEventWatch } from "./watch-test-and-silence-events.ts";
 import type { OutboxClient } from "./outbox-client.ts";
 import type { RecipientRegistry } from "../recipients/recipient-registry.ts";
 import { publishRecipients } from "../recipients/recipient-list.ts";
+import { sendHeartbeats } from "../heartbeats.ts";
 import { NotificationTester } from "../notification-tester.ts";
 
 export interface ActiveRoleOptions {
@@ -32,6 +33,8 @@ export class ActiveRole {
   #over = new AbortController();
   /** Aborted when the set of recipients changes. */
   #changed = new AbortController();
+  /** The recipients that were last reported as failing. */
+  #failing = new Set<string>();
 
   constructor(options: ActiveRoleOptions) {
     this.#options = options;
@@ -43,7 +46,7 @@ export class ActiveRole {
       onDelivered,
     });
     deliveries.onTried((recipient, event, outcome) => tests.tried(recipient, event, outcome));
-    registry.onChange(() => this.#publishRecipients());
+    registry.onChange(() => this.#onRecipients());
     this.#controlEvents = new ControlEventWatch({
       outbox,
       clock,
@@ -58,6 +61,7 @@ export class ActiveRole {
     const [cursors, troubled] = await Promise.all([outbox.cursors(), cluster.troubled()]);
     const areKnown = await this.#readSilences();
     this.#over = new AbortController();
+    this.#failing = new Set(troubled);
     await registry.activate();
     deliveries.post({ kind: "troubled", recipients: troubled });
     this.#controlEvents.start(cursors);
@@ -80,13 +84,16 @@ export class ActiveRole {
     this.#options.registry.deactivate();
   }
 
-  /** Publishes the recipient list, so that every node can show it. */
-  #publishRecipients(): void {
-    const { registry, cluster, node } = this.#options;
+  /** Publishes the recipient list, so that every node can show it, and restarts the heartbeats. */
+  #onRecipients(): void {
+    const { registry, cluster, outbox, node, clock, log } = this.#options;
     this.#changed.abort();
     this.#changed = new AbortController();
-    const { signal: end } = this.#changed;
+    const end = AbortSignal.any([this.#changed.signal, this.#over.signal]);
     void publishRecipients({ recipients: registry.all(), cluster, node, end });
+    const raise = (alarm: Alarm): Promise<void> => outbox.raise(alarm, node);
+    const parts = { node, clock, log, raise, failing: this.#failing, end };
+    for (const recipient of registry.all()) void sendHeartbeats(recipient, parts);
   }
 
   /**

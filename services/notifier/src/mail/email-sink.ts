@@ -9,7 +9,7 @@ import type { SmtpLimits } from "./smtp-timeouts.ts";
 
 export function emailRecipients(
   config: EmailSinkConfig,
-  { cluster, timeoutMs }: Pick<SinkContext, "cluster" | "timeoutMs">,
+  { cluster, timeoutMs, readSecret }: Pick<SinkContext, "cluster" | "timeoutMs" | "readSecret">,
   limits?: SmtpLimits,
 ): readonly Recipient[] {
   const { name, from, to, smtp } = config;
@@ -21,6 +21,7 @@ export function emailRecipients(
       return sendBySmtp({ ...message, from, to }, some, {
         smtp,
         timeoutMs,
+        readSecret,
         ...(limits && { limits }),
       });
     },

@@ -16,6 +16,7 @@ import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
 import { addressLiteral, fullName } from "./ehlo-name.ts";
 import type { OutcomeByMailbox } from "./combined-mail.ts";
 import { AnswerWatch, SMTP_LIMITS, type SmtpLimits } from "./smtp-timeouts.ts";
+import type { SinkContext } from "../recipients/recipient.ts";
 import { smtpOutcome } from "./smtp-outcome.ts";
 
 export interface Mail extends EmailMessage {
@@ -24,7 +25,7 @@ export interface Mail extends EmailMessage {
   readonly to: readonly string[];
 }
 
-export interface SmtpOptions {
+export interface SmtpOptions extends Pick<SinkContext, "readSecret"> {
   readonly smtp: EmailSinkConfig["smtp"];
   /**
    * Timeout for establishing the TCP connection. The timeouts for the server's replies are in
@@ -51,7 +52,8 @@ export async function sendBySmtp(
   let refused: readonly NodemailerError[] = [];
   let failure: unknown = null;
   try {
-    password = passwordFile === null ? null : await readSecret(passwordFile);
+    password =
+      passwordFile === null ? null : await (options.readSecret ?? readSecret)(passwordFile);
     refused = (await converse(mail, mailboxes, { ...options, password })).rejectedErrors ?? [];
   } catch (error) {
     refused = (error as NodemailerError).rejectedErrors ?? [];

@@ -10,9 +10,12 @@ import { type ClusterEvent, EVENT_SEVERITIES } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
 import { type SnmpSinkConfig, readSecret } from "@quorate/runtime";
 import snmp, { type Session, type User, type Varbind } from "net-snmp";
-import type { SinkContext } from "../recipients/recipient.ts";
+import type { ReadSecret, SinkContext } from "../recipients/recipient.ts";
 
-export interface SnmpOptions extends Pick<SinkContext, "cluster" | "timeoutMs" | "wallMs"> {
+export interface SnmpOptions extends Pick<
+  SinkContext,
+  "cluster" | "timeoutMs" | "wallMs" | "readSecret"
+> {
   readonly config: SnmpSinkConfig;
 }
 
@@ -27,10 +30,11 @@ const PACKETS = 3;
  */
 const ENGINE_STARTED_MS = Date.UTC(2020);
 
-export function createSnmpSink({ config, cluster, timeoutMs, wallMs }: SnmpOptions): EventSink {
+export function createSnmpSink(options: SnmpOptions): EventSink {
+  const { config, cluster, timeoutMs, wallMs } = options;
   return {
     async deliver({ event, id }) {
-      const session = await openSession(config, timeoutMs);
+      const session = await openSession(config, timeoutMs, options.readSecret ?? readSecret);
       try {
         const severity = EVENT_SEVERITIES.indexOf(event.severity) + 1;
         const varbinds = varbindsOf(event, { id, cluster, severity });
@@ -123,7 +127,11 @@ function dateAndTime(atMs: number): Buffer {
  * Opens a new session for every event, because the receiver may have restarted or changed its
  * address.
  */
-async function openSession(config: SnmpSinkConfig, timeoutMs: number): Promise<Session> {
+async function openSession(
+  config: SnmpSinkConfig,
+  timeoutMs: number,
+  read: ReadSecret,
+): Promise<Session> {
   const { host, port, version, communityFile, engineId } = config;
   const { address, family } = await lookup(host);
   const common = {
@@ -135,23 +143,26 @@ async function openSession(config: SnmpSinkConfig, timeoutMs: number): Promise<S
     transport: family === 6 ? "udp6" : "udp4",
   } as const;
   if (version === "v3") {
-    return snmp.createV3Session(address, await userOf(config), {
+    return snmp.createV3Session(address, await userOf(config, read), {
       ...common,
       version: snmp.Version3,
     });
   }
-  const community = communityFile === null ? "public" : await readSecret(communityFile);
+  const community = communityFile === null ? "public" : await read(communityFile);
   return snmp.createSession(address, community, { ...common, version: snmp.Version2c });
 }
 
-async function userOf({ user: name, auth, privacy }: SnmpSinkConfig): Promise<User> {
+async function userOf(
+  { user: name, auth, privacy }: SnmpSinkConfig,
+  read: ReadSecret,
+): Promise<User> {
   const { noAuthNoPriv, authNoPriv, authPriv } = snmp.SecurityLevel;
   if (typeof auth?.passwordFile !== "string") return { name, level: noAuthNoPriv };
   const authProtocol = snmp.AuthProtocols[auth.protocol];
-  const known = { name, authProtocol, authKey: await readSecret(auth.passwordFile) };
+  const known = { name, authProtocol, authKey: await read(auth.passwordFile) };
   if (typeof privacy?.passwordFile !== "string") return { ...known, level: authNoPriv };
   const privProtocol = snmp.PrivProtocols[privacy.protocol];
-  const privKey = await readSecret(privacy.passwordFile);
+  const privKey = await read(privacy.passwordFile);
   return { ...known, level: authPriv, privProtocol, privKey };
 }
 

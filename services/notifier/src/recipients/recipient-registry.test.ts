@@ -114,7 +114,14 @@ function createRegistry(): RecipientRegistry {
   const own = { node: "a", clock: systemClock, recheckActive: () => {} };
   const deliveries = new DeliveryHost({ core, recipients: [], ...own, ...common });
   const programs = { node: "a", runs, environment: () => ({ PATH: "/usr/bin:/bin" }) };
-  const registry = new RecipientRegistry({ configured: [], programs, deliveries, ...common });
+  const registry = new RecipientRegistry({
+    configured: [],
+    shared: { of: async () => [] },
+    readSinks: async () => ({ version: 0, text: "" }),
+    programs,
+    deliveries,
+    ...common,
+  });
   stop.push(async () => {
     registry.deactivate();
     registry.close();

@@ -7,7 +7,11 @@ export interface Recipient {
   readonly kind: string;
   readonly route: Route;
   readonly sink: EventSink;
+  /** Set for a dead man's switch: the interval of its heartbeats. */
+  readonly heartbeatMs?: number;
 }
+
+export type ReadSecret = (path: string) => Promise<string>;
 
 export interface SinkContext {
   readonly cluster: string;
@@ -15,5 +19,7 @@ export interface SinkContext {
   readonly timeoutMs: number;
   readonly wallMs: () => number;
   readonly log?: Logger;
+  /** Returns the secret that a sink's settings name by its file. Default: reads the file. */
+  readonly readSecret?: ReadSecret | undefined;
   readonly programs: ProgramHost;
 }

@@ -21,6 +21,11 @@ export async function recipientsOf(
   switch (config.kind) {
     case "email":
       return (await import("../mail/email-sink.ts")).emailRecipients(config, context);
+    case "heartbeat": {
+      const webhook = { ...config, kind: "webhook", secretFile: null } as const;
+      const sink = createWebhookSink({ config: webhook, ...context });
+      return [{ ...singleRecipient(config, sink), heartbeatMs: config.intervalSeconds * 1_000 }];
+    }
     case "module":
       return [singleRecipient(config, createModuleSink({ config, ...context }))];
     case "nats":

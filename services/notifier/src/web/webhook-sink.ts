@@ -9,7 +9,7 @@ import { createFailoverTraces } from "./failover-trace.ts";
 import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
 import { type Answer, httpOutcome, isAccepted } from "./http-outcome.ts";
 import { createHttpPoster } from "./http-post.ts";
-import type { SinkContext } from "../recipients/recipient.ts";
+import type { ReadSecret, SinkContext } from "../recipients/recipient.ts";
 import { type Content, contentsOf, tracksAlerts } from "./webhook-content.ts";
 import { timeLimit } from "../recipients/time-limit.ts";
 import { signedHeaders } from "./webhook-signature.ts";
@@ -44,7 +44,7 @@ export function createWebhookSink(options: WebhookOptions): EventSink {
       let secrets = target.secrets;
       const limit = timeLimit(timeoutMs);
       try {
-        const given = await readSecrets(config);
+        const given = await readSecrets(config, options.readSecret ?? readSecret);
         secrets = [...secrets, ...given.all];
         const context = { cluster, token: given.token };
         const form = config.form ?? DEFAULT_FORM;
@@ -107,9 +107,9 @@ interface Secrets {
   readonly all: readonly string[];
 }
 
-async function readSecrets(config: WebhookSinkConfig): Promise<Secrets> {
+async function readSecrets(config: WebhookSinkConfig, readOne: ReadSecret): Promise<Secrets> {
   const read = async (file: string | null | undefined): Promise<string | null> =>
-    typeof file === "string" ? readSecret(file) : null;
+    typeof file === "string" ? readOne(file) : null;
   const secret = await read(config.secretFile);
   const token = await read(config.tokenFile);
   const headers: Record<string, string> = {};

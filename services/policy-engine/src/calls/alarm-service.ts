@@ -8,12 +8,12 @@ import {
   alarmStatusToProto,
 } from "@quorate/wire";
 
-export function createAlarmService({ alarms }: BackgroundTasks, log: Logger): RpcService {
+export function createAlarmService(tasks: BackgroundTasks, log: Logger): RpcService {
   const implementation: AlarmServiceServer = {
-    pollAlarms: rpcHandler(
-      ({ uptimeMs }: PollAlarmsRequestProto) => alarmStatusToProto(alarms.poll(uptimeMs)),
-      log,
-    ),
+    pollAlarms: rpcHandler(({ uptimeMs, sinks }: PollAlarmsRequestProto) => {
+      tasks.recipients.onOwnSinks(sinks);
+      return alarmStatusToProto(tasks.alarms.poll(uptimeMs));
+    }, log),
   };
   return { definition: AlarmServiceService, implementation };
 }

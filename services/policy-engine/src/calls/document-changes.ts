@@ -1,6 +1,12 @@
 /** Submits a change of a replicated document, with a description of the change for its event. */
 import { SESSIONS_DOCUMENT, USERS_DOCUMENT, parseLogins, parseUsers } from "@quorate/access";
-import { CONSOLES_DOCUMENT, parseConsoleUrls, parseNetwork } from "@quorate/core";
+import {
+  CONSOLES_DOCUMENT,
+  SINKS_DOCUMENT,
+  parseConsoleUrls,
+  parseNetwork,
+  parseSharedSinks,
+} from "@quorate/core";
 import { SILENCES_DOCUMENT, inForce, parseSilences } from "@quorate/notifier";
 import type { Engine } from "@quorate/policy-engine";
 import type { Clock } from "@quorate/runtime";
@@ -50,7 +56,13 @@ function entriesOf(document: string, text: string | null, nowMs: number): Entrie
   if (document === SESSIONS_DOCUMENT) return loginEntries(text, nowMs);
   if (document === CONSOLES_DOCUMENT) return parseConsoleUrls(text);
   if (document === SILENCES_DOCUMENT) return silenceEntries(text, nowMs);
+  if (document === SINKS_DOCUMENT) return sinkEntries(text);
   return document === "network" ? networkEntries(text) : new Map();
+}
+
+function sinkEntries(text: string): Entries {
+  const all = (parseSharedSinks(text) ?? []).map(({ settings }) => settings);
+  return new Map(all.map(({ name, kind }) => [`recipient ${name}`, String(kind)]));
 }
 
 function userEntries(text: string): Entries {

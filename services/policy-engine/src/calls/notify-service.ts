@@ -4,8 +4,14 @@
  */
 import { randomUUID } from "node:crypto";
 import { type DeadLetter, type Replica, documentsRefusal } from "@quorate/replica";
-import type { Engine, Outbox } from "@quorate/policy-engine";
-import { type NodeName, QuorateError, retryStale } from "@quorate/core";
+import type { Engine, MissingRecipient, Outbox } from "@quorate/policy-engine";
+import {
+  type NodeName,
+  QuorateError,
+  SINKS_DOCUMENT,
+  parseSharedSinks,
+  retryStale,
+} from "@quorate/core";
 import {
   type ListedRecipient,
   RECIPIENTS_DOCUMENT,
@@ -52,6 +58,8 @@ export interface NotifyServiceParts {
   readonly engine: Pick<Engine, "replica">;
   readonly requests: Pick<Requests, "submit">;
   readonly outbox: Outbox;
+  /** Returns the recipients that only some nodes have. */
+  readonly missing: () => readonly MissingRecipient[];
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -70,7 +78,12 @@ export function createNotifyService(parts: NotifyServiceParts): {
 
   function list(): ListRecipientsResponseProto {
     const reports = recipientReports(engine.replica, clock.wallMs());
-    return { recipients: reports.map((report) => recipientStatusToProto(statusOf(report))) };
+    const shared = parseSharedSinks(textOf(SINKS_DOCUMENT))?.map(({ settings }) => settings.name);
+    const statuses = withMissing(reports.map(statusOf), parts.missing()).map(
+      (status): RecipientStatus =>
+        shared?.includes(status.sink) === true ? { ...status, isClusterWide: true } : status,
+    );
+    return { recipients: statuses.map(recipientStatusToProto) };
   }
 
   function listLetters(): ListDeadLettersResponseProto {
@@ -232,6 +245,26 @@ function statusOf({ kind, route, trouble, silences, ...report }: RecipientReport
     later: holdTexts(route.hold ?? {}),
     silences: silences.map(silenceStatusOf),
   };
+}
+
+/** Marks the recipients that some nodes lack, and adds those that the delivering node lacks. */
+function withMissing(
+  listed: readonly RecipientStatus[],
+  missing: readonly MissingRecipient[],
+): readonly RecipientStatus[] {
+  const unlisted = missing
+    .filter(({ name }) => !listed.some(({ sink }) => sink === name))
+    .map(({ name }) => {
+      const route = { name, match: [], severityMin: "info" } as const;
+      const counts = { waiting: 0, deadLetters: 0, silences: [] };
+      return statusOf({ kind: "unknown", route, state: "ok", trouble: null, ...counts });
+    });
+  return [...listed, ...unlisted].map((status) => {
+    const { missingOn, presentOn = [] } = missing.find(({ name }) => name === status.sink) ?? {};
+    if (missingOn === undefined || status.state !== "ok") return status;
+    const reason = `in quorate.yaml of ${presentOn.join(", ")}, but not of ${missingOn.join(", ")}`;
+    return { ...status, state: "incomplete", reason };
+  });
 }
 
 function silenceStatusOf(silence: Silence): SilenceStatus {

@@ -2,6 +2,8 @@
  * DocumentService: reads and writes the replicated documents other than the CIB, such as the user
  * list.
  */
+import { seesSecrets } from "@quorate/access";
+import { SINKS_DOCUMENT } from "@quorate/core";
 import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type DocumentServiceServer,
@@ -11,9 +13,13 @@ import {
   type PutDocumentRequestProto,
   type PutDocumentResponseProto,
 } from "@quorate/wire";
+import type { CallerOf } from "../listeners/access-guard.ts";
 import { type DocumentWriterParts, submitDocument } from "./document-changes.ts";
+import { checkSinksText, maskedSinksText } from "./shared-sinks-guard.ts";
 
 export interface DocumentServiceParts extends DocumentWriterParts {
+  /** Identifies the caller. If absent, every caller may see secrets. */
+  readonly callerOf?: CallerOf;
   readonly log: Logger;
 }
 
@@ -21,14 +27,19 @@ export function createDocumentService(parts: DocumentServiceParts): {
   readonly definition: typeof DocumentServiceService;
   readonly implementation: DocumentServiceServer;
 } {
-  const { engine, log } = parts;
+  const { engine, callerOf, log } = parts;
 
-  function get({ name }: GetDocumentRequestProto): GetDocumentResponseProto {
-    const kept = engine.replica.documents.get(name);
-    return { version: kept?.version ?? 0, text: kept?.text ?? "" };
+  function get({ name }: GetDocumentRequestProto, call: object): GetDocumentResponseProto {
+    const { version = 0, text = "" } = engine.replica.documents.get(name) ?? {};
+    const isMasked =
+      name === SINKS_DOCUMENT &&
+      callerOf !== undefined &&
+      !seesSecrets(engine.replica.cib, callerOf(call));
+    return { version, text: isMasked ? maskedSinksText(text) : text };
   }
 
   async function put(request: PutDocumentRequestProto): Promise<PutDocumentResponseProto> {
+    if (request.name === SINKS_DOCUMENT) checkSinksText(request.text, engine.replica.featureLevel);
     await submitDocument(parts, request);
     return { version: engine.replica.documents.get(request.name)?.version ?? 0 };
   }

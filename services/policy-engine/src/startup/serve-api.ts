@@ -124,7 +124,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     });
   const documents = createDocumentService(parts);
   const users = { ...parts, disk, agentSecrets };
-  const alerts = createNotifyService(parts);
+  const alerts = createNotifyService({ ...parts, missing: () => tasks.recipients.missing });
   const machines = createPreflightService({ preflight, log });
   const addresses = (): readonly string[] => controlAddresses({ config, engine });
   const login = { cluster: config.cluster, engine, requests, ring, addresses, clock, log };
@@ -137,7 +137,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       ...servicesFor(callerOf),
       createUserService({ ...users, callerOf }),
       createSessionService({ ...parts, logins, callerOf }),
-      documents,
+      createDocumentService({ ...parts, callerOf }),
       alerts,
       machines,
     ],

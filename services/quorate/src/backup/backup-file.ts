@@ -41,7 +41,8 @@ export function contentText(cib: Cib, isPartial: boolean): string {
   return `without passwords (${count} masked ${count === 1 ? "value" : "values"})`;
 }
 
-export function backupText(cib: Cib, origin: BackupOrigin): string {
+/** `more` holds further processing instructions. */
+export function backupText(cib: Cib, origin: BackupOrigin, more: readonly string[] = []): string {
   const { cluster, atMs, nodes, featureLevel, program, isPartial } = origin;
   const facts = {
     cluster,
@@ -59,6 +60,7 @@ export function backupText(cib: Cib, origin: BackupOrigin): string {
     `<!-- Configuration of a Quorate cluster, ${contentText(cib, isPartial)}. To ` +
       `restore: quorate restore FILE -->`,
     `<?${head}?>`,
+    ...more,
     serializeXml(root, { indent: true }),
   ].join("\n");
 }

@@ -26,10 +26,12 @@ import {
   withChangeFormat,
 } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
-import { QuorateError } from "@quorate/core";
+import { QuorateError, SHARED_SINKS_LEVEL, isMaskedSink } from "@quorate/core";
 import { ATTEMPTS_MAX, configurationOf, replaceCib } from "@quorate/service-crmsh";
 import type { Command } from "commander";
 import { backupText, contentText, originOf } from "./backup-file.ts";
+import { planRecipients, recipientsInstruction } from "./backup-recipients.ts";
+import { fetchSharedSinks, nameOf } from "../notify/shared-recipients.ts";
 import { restored } from "./merge-backup.ts";
 
 interface RestoreOptions {
@@ -78,17 +80,35 @@ async function backup(cli: Cli, file: string, version: string): Promise<number> 
   const names = nodes.map(({ name }) => name);
   const atMs = cli.environment.wallMs();
   const origin = { cluster, atMs, nodes: names, featureLevel, program: version, isPartial };
-  await replaceOutputFile(file, backupText(cib, origin), cli.environment);
+  const hasSinks = (featureLevel ?? 0) >= SHARED_SINKS_LEVEL;
+  const sinks = hasSinks ? (await fetchSharedSinks(client)).sinks : [];
+  const more = hasSinks ? [recipientsInstruction(sinks)] : [];
+  await replaceOutputFile(file, backupText(cib, origin, more), cli.environment);
   const content = `the configuration of ${cluster}, version ${formatVersion(cib.version)}`;
-  const has = `${content}, ${contentText(cib, isPartial)}`;
-  const isComplete = !isPartial && maskedValueErrors(cib.root).length === 0;
+  const isMasked = sinks.some(isMaskedSink);
+  const recipients = `; ${isMasked ? "without" : "with"} the recipients ${sinks.map(nameOf).join(", ")}`;
+  const has = `${content}, ${contentText(cib, isPartial)}${sinks.length === 0 ? "" : recipients}`;
+  const isComplete = !isPartial && !isMasked && maskedValueErrors(cib.root).length === 0;
   const advice = "Only an administrator can create a complete backup";
   if (file !== "-")
     cli.printText(
       `${file} contains ${has}${isComplete ? ". Only you can read it" : `. ${advice}`}`,
     );
   else if (!isComplete) cli.environment.writeError(`The backup contains ${has}. ${advice}\n`);
+  if (hasSinks && file !== "-") await noteLocalRecipients(cli, client);
   return EXIT.ok;
+}
+
+async function noteLocalRecipients(cli: Cli, client: QuorateClient): Promise<void> {
+  const local = (await client.listRecipients()).filter(
+    ({ kind, isClusterWide }) => isClusterWide !== true && !["jetstream", "alert"].includes(kind),
+  );
+  if (local.length === 0) return;
+  const names = [...new Set(local.map(({ sink }) => sink))].join(", ");
+  cli.printText(
+    `It lacks the recipients in quorate.yaml: ${names}. ` +
+      "To make them cluster-wide: quorate notify add /etc/quorate/quorate.yaml",
+  );
 }
 
 async function restore(cli: Cli, file: string, options: RestoreOptions): Promise<number> {
@@ -107,7 +127,9 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   if (issues.length > 0)
     throw new QuorateError("QUORATE_CIB_INVALID", `${name} lacks secrets; nothing was changed`);
-  const changes = changesBetween(running.root, root);
+  const recipients = await planRecipients(cli, { name, text }, status.featureLevel ?? 0);
+  const cibChanges = changesBetween(running.root, root);
+  const changes = [...cibChanges, ...recipients.changes];
   if (dryRun && options.outputAs === "json") {
     cli.printJson({ changes, leftOut: unknownNodes });
     return EXIT.ok;
@@ -117,10 +139,14 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
     const nodes = unknownNodes.join(", ");
     cli.printText(`Skipped the settings of nodes that are not in the cluster: ${nodes}`);
   }
+  if (recipients.skipped !== null) cli.printText(recipients.skipped);
   if (changes.length === 0) cli.print("No changes: the cluster already has this configuration");
   else if (dryRun) cli.print("Dry run: nothing was changed");
   if (changes.length === 0 || dryRun) return EXIT.ok;
-  const version = await configure(cli, client, { running, wanted: configurationOf(root) });
+  const wanted = configurationOf(root);
+  const version =
+    cibChanges.length === 0 ? running.version : await configure(cli, client, { running, wanted });
+  await recipients.apply();
   cli.print(`Restored. CIB version is now ${formatVersion(version)}`);
   return EXIT.ok;
 }

@@ -1,4 +1,4 @@
-/** `quorate notify`: lists, tests and silences recipients, and retries failed deliveries. */
+/** `quorate notify`: manages, tests and silences recipients, and retries failed deliveries. */
 import type { DeadLetterStatus, QuorateClient, RecipientStatus } from "@quorate/client";
 import {
   type Cli,
@@ -13,12 +13,14 @@ import {
 import { LOCAL_TIMES } from "@quorate/terminal";
 import type { Command } from "commander";
 import { deadLetterLines, recipientLines } from "./render-recipients.ts";
+import { addSharedRecipientCommands } from "./shared-recipients.ts";
 
 export function addNotifyCommands(program: Command, cli: Cli): void {
   const notify = program.command("notify").description("manage event notifications");
   withOutputAs(
     notify.command("list").description("list recipients with their filters and delivery state"),
   ).action(cli.action(({ outputAs }: Output) => list(cli, outputAs)));
+  addSharedRecipientCommands(notify, cli);
   withOutputAs(
     notify
       .command("test [recipient...]")
@@ -66,7 +68,7 @@ async function test(cli: Cli, names: readonly string[], outputAs: OutputAs): Pro
   if (all.length === 0) throw new CommandFailure(EXIT.notFound, NO_RECIPIENTS);
   const meant = namesOf(all, names);
   if (meant.length === 0) {
-    throw new CommandFailure(EXIT.notFound, "there are no recipients: notifier.sinks is empty");
+    throw new CommandFailure(EXIT.notFound, "there are no recipients: see `quorate notify add`");
   }
   const { user: by } = cli.environment;
   const width = Math.max(...meant.map(({ length }) => length));
@@ -230,7 +232,13 @@ async function silence(
   // stream is read by programs and not by people
   const people = async (): Promise<readonly string[]> => {
     const all = await client.listRecipients();
-    return [...new Set(all.filter(({ kind }) => kind !== "jetstream").map(({ sink }) => sink))];
+    return [
+      ...new Set(
+        all
+          .filter(({ kind }) => !["jetstream", "heartbeat"].includes(kind))
+          .map(({ sink }) => sink),
+      ),
+    ];
   };
   const recipients = options.all === true ? await people() : options.names;
   const events = { match, severityMin: "info", nodes, resources } as const;

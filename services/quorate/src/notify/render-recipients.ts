@@ -20,16 +20,22 @@ export function recipientLines(
   const names = width(recipients.map(({ name }) => name));
   const kinds = width(recipients.map(({ kind }) => kind));
   return recipients.flatMap((recipient) => {
-    const { name, kind, gets, later, reason, silences } = recipient;
+    const { name, kind, later, reason, silences } = recipient;
     const head = `${name.padEnd(names)}  ${kind.padEnd(kinds)}  ${stateText(recipient, times, nowMs)}`;
     const about = [
-      `gets ${filterText(gets)}`,
+      ...getsLines(recipient),
       ...(later.length === 0 ? [] : [`delayed: ${later.join("; ")}`]),
       ...(reason === "" ? [] : [reason]),
       ...silences.map((silence) => silenceText(silence, times, nowMs)),
     ];
     return [head, ...about.map((line) => `  ${line}`)];
   });
+}
+
+function getsLines({ kind, gets, isClusterWide }: RecipientStatus): readonly string[] {
+  if (kind === "unknown") return [];
+  const what = kind === "heartbeat" ? "heartbeats" : filterText(gets);
+  return [`gets ${what}${isClusterWide === true ? "; cluster-wide" : ""}`];
 }
 
 function stateText(
@@ -40,7 +46,12 @@ function stateText(
   const since = sinceMs === null ? "" : ` since ${moment(sinceMs, nowMs)}`;
   const untilMs = Math.max(...silences.filter(isOfAll).map((silence) => silence.untilMs));
   const ok = Number.isFinite(untilMs) ? `silenced until ${moment(untilMs, nowMs)}` : "ok";
-  const words = { ok, failing: `FAILING${since}`, ended: `ENDED${since}` };
+  const words = {
+    ok,
+    failing: `FAILING${since}`,
+    ended: `ENDED${since}`,
+    incomplete: "MISSING ON SOME NODES",
+  };
   const counts = [
     ...(waiting === 0 ? [] : [`${waiting} waiting`]),
     ...(deadLetters === 0 ? [] : [`${deadLetters} undelivered`]),

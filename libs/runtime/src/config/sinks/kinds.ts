@@ -5,6 +5,7 @@
 import { z } from "zod";
 import type { SinkFile, SinkFlaw, SinkKind } from "./common.ts";
 import { type EmailSinkConfig, emailKind } from "./email.ts";
+import { type HeartbeatSinkConfig, heartbeatKind } from "./heartbeat.ts";
 import { type ModuleSinkConfig, moduleKind } from "./module.ts";
 import { type NatsSinkConfig, natsKind } from "./nats.ts";
 import { type ProgramSinkConfig, programKind } from "./program.ts";
@@ -14,6 +15,7 @@ import { type WebhookSinkConfig, webhookKind } from "./webhook.ts";
 
 export type SinkConfig =
   | EmailSinkConfig
+  | HeartbeatSinkConfig
   | ModuleSinkConfig
   | NatsSinkConfig
   | ProgramSinkConfig
@@ -25,6 +27,7 @@ const KINDS: {
   readonly [K in SinkConfig["kind"]]: SinkKind<Extract<SinkConfig, { readonly kind: K }>>;
 } = {
   email: emailKind,
+  heartbeat: heartbeatKind,
   module: moduleKind,
   nats: natsKind,
   program: programKind,
@@ -35,6 +38,7 @@ const KINDS: {
 
 export const sinkSchema: z.ZodType<SinkConfig> = z.discriminatedUnion("kind", [
   KINDS.email.schema,
+  KINDS.heartbeat.schema,
   KINDS.module.schema,
   KINDS.nats.schema,
   KINDS.program.schema,

@@ -61,17 +61,26 @@ const header = text("name of a header", /^[\w!#$%&'*+.^`|~-]+$/);
 /** Headers that the notifier sets itself. */
 const OWN_HEADERS = /^(?:content-(?:length|type)|host|connection|transfer-encoding)$/i;
 
+/** The keys that say where a request goes. */
+export const httpKeys: {
+  readonly url: z.ZodType<string>;
+  readonly proxy: z.ZodOptional<z.ZodType<string>>;
+  readonly allowLinkLocal: z.ZodOptional<z.ZodType<boolean>>;
+} = {
+  url,
+  proxy: text('http or https URL, or "none"', /^(?:none|https?:\/\/\S+)$/).optional(),
+  allowLinkLocal: flag().optional(),
+};
+
 export const webhookKind: SinkKind<WebhookSinkConfig> = {
   schema: z.strictObject({
     kind: kindKey("webhook"),
     ...commonKeys,
-    url,
+    ...httpKeys,
     form: form.optional(),
     tokenFile: secretFile().optional(),
     headers: z.record(header, secretFile()).optional(),
     secretFile: secretFile().default(null),
-    proxy: text('http or https URL, or "none"', /^(?:none|https?:\/\/\S+)$/).optional(),
-    allowLinkLocal: flag().optional(),
   }),
   files: (sink) => [
     { path: ["secretFile"], file: sink.secretFile, kind: "secret" },
