@@ -100,6 +100,7 @@ export function healLinkDuringHungFencing(): void {
   const n1 = stage.node("n1");
   power.fail("left", "unreachable");
   power.onCommand = () => network.heal();
+  stage.world.queue.after(2_000, () => power.healAll());
   stage.cutOff(n1);
   const isAlone = (): boolean => n1.engine!.twoNodes?.phase === "sole-voter";
   stage.await("n1 does not continue alone", 45_000, isAlone);
