@@ -3,7 +3,8 @@
  *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
- * [--verbose]` runs one simulation per seed.
+ * [--production] [--random-options] [--lasting-fault NAME|random] [--verbose]`
+ * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
  *
@@ -14,11 +15,13 @@ import {
   DEVICE_FAULTS,
   DIRECTED_MUTATIONS,
   type DeviceFault,
+  FAULT_IDS,
   type FoundMutation,
   MUTATIONS,
   type Mutation,
   type MutationSearch,
   NAMED_PROFILES,
+  NO_EXTRAS,
   PROFILES,
   type Profile,
   type ScenarioOptions,
@@ -53,6 +56,9 @@ const values = readToolOptions({
   isolation: { type: "boolean", default: false },
   idle: { type: "boolean", default: false },
   nodes: { type: "string" },
+  production: { type: "boolean", default: false },
+  "random-options": { type: "boolean", default: false },
+  "lasting-fault": { type: "string" },
   verbose: { type: "boolean", default: false },
 });
 const seeds = whole("--seeds", values.seeds ?? (values.mutations ? "2000" : "300"), 1);
@@ -75,6 +81,10 @@ const watchdogTimeoutMs =
 const isPair = values["two-nodes"] || (mutation !== null && faultOf(mutation).twoNodes === true);
 const hasSbd = values.sbd || (mutation !== null && faultOf(mutation).sbd === true);
 const nodes = values.nodes === undefined ? null : whole("--nodes", values.nodes, 3);
+const lastingFault = oneOf("--lasting-fault", values["lasting-fault"], [
+  ...FAULT_IDS,
+  "random",
+] as const);
 const startedMs = performance.now();
 if (values.directed) process.exit(tryAllDirected());
 process.exit(values.mutations ? await findAll() : await replay());
@@ -97,13 +107,19 @@ async function replay(): Promise<number> {
         ...(watchdogTimeoutMs === undefined ? {} : { watchdogTimeoutMs }),
         ...(isPair ? { twoNodes: true } : {}),
         ...(hasSbd ? { sbd: true } : {}),
+        ...(mutation === null ? {} : NO_EXTRAS),
+        ...(values.production ? { production: true } : {}),
+        ...(values["random-options"] ? { randomOptions: true } : {}),
+        ...(lastingFault === null ? {} : { lastingFault }),
       };
     return undefined;
   }
   let done = 0;
+  const standings = { served: 0, alarmed: 0, down: 0 };
   let slowest: ScenarioResult | null = null;
   const take = (result: ScenarioResult): void => {
     done += 1;
+    if (result.standing !== null) standings[result.standing] += 1;
     if (result.violation !== null) failed.push(result.seed);
     if (result.restMs > (slowest?.restMs ?? 0)) slowest = result;
     if (result.violation === null ? seeds === 1 : failed.length <= SHOWN_MAX) printResult(result);
@@ -115,6 +131,9 @@ async function replay(): Promise<number> {
   } else {
     await share(orders(), { jobs, take: (report) => take(report as ScenarioResult) });
   }
+  const { served, alarmed } = standings;
+  if (served + alarmed > 0)
+    process.stdout.write(`lasting faults: ${served} with service, ${alarmed} with an alarm\n`);
   return mutation === null ? close(failed, slowest) : closeMutation(mutation, failed);
 }
 
@@ -139,6 +158,9 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     values.idle ? " --idle" : "",
     timeout === undefined ? "" : ` --watchdog-timeout ${timeout}`,
     nodes === null ? "" : ` --nodes ${nodes}`,
+    values.production ? " --production" : "",
+    values["random-options"] ? " --random-options" : "",
+    lastingFault === null ? "" : ` --lasting-fault ${lastingFault}`,
   ].join("");
   if (failed.length > 0)
     process.stdout.write(

@@ -49,8 +49,8 @@ export interface Environment {
   readonly timing: Timing;
   readonly watchdogs: boolean;
   readonly watchdogModel: WatchdogModel;
-  /** If true, the fence devices have monitors, and a failed start bans a resource from its node. */
-  readonly monitoredDevices: boolean;
+  /** If true, fail counts have an effect, and a failed start bans a resource from its node. */
+  readonly countsFailures: boolean;
   /** If true, the policy-engines run their background tasks and send proxy heartbeats. */
   readonly backgroundTasks: boolean;
   readonly idleMode: boolean;

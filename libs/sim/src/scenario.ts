@@ -17,11 +17,16 @@ import { injectTwoNodeFailures } from "./faults/two-node-failures.ts";
 import { injectTwoNodeRace, withLongFenceTimeout } from "./faults/two-node-races.ts";
 import { injectRecovery } from "./faults/recovery.ts";
 import { injectSbdFaults } from "./faults/sbd-faults.ts";
+import { UnhealedFault } from "./faults/unhealed-fault.ts";
+import type { Standing } from "./matrix/judge.ts";
+import type { FaultId } from "./matrix/table.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
+import { drawOptions } from "./world/cluster-options.ts";
 import { drawPlan } from "./world/fence-device-wiring.ts";
 import type { FencingOptions } from "./world/fence-devices.ts";
 import { ISOLATIONS, drawStorageFault, isUnlisted } from "./world/isolation-kinds.ts";
+import { PRODUCTION_TIMING, QUICK_TIMING } from "./world/timing.ts";
 import { QUICK_WATCHDOG, type WatchdogModel, drawWatchdog } from "./world/watchdog-model.ts";
 import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-faults.ts";
 
@@ -32,6 +37,8 @@ export interface ScenarioResult {
   readonly violation: string | null;
   /** The time from the end of the faults until convergence. */
   readonly restMs: number;
+  /** How the service stood before the lasting fault was repaired, if the run had one. */
+  readonly standing: Standing | null;
   readonly virtualMs: number;
   readonly entries: number;
   /** The trace of the run, newest last. */
@@ -79,15 +86,32 @@ export interface ScenarioOptions {
   readonly idleMode?: boolean;
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
+  /**
+   * Uses the timeouts of a real installation. This and the next two are drawn by default in the
+   * runs whose profile is chosen at random, and are off in the others.
+   */
+  readonly production?: boolean;
+  /** Draws cluster options and meta attributes. */
+  readonly randomOptions?: boolean;
+  /** Leaves one fault unhealed when the others end. Such a run has no administrator. */
+  readonly lastingFault?: FaultId | "random" | null;
 }
 
 const FAULTS_MS = 30_000;
 const ADMINISTRATED_ONE_OF = 4;
+/** The shares of the runs with random faults. */
+const PERCENT = { production: 30, randomOptions: 50, lastingFault: 0 };
+/** What `quorate init` sets on hardware, on virtual machines and in a cloud. */
+const PRODUCTION_TOLERANCES_MS = [3_000, 3_000, 3_000, 10_000, 10_000, 30_000];
+const PRODUCTION_WATCHDOG_TIMEOUT_MS = 5_000;
 /**
  * The fault profiles in which some runs have fence devices that are monitored, or that allow only
  * one login at a time.
  */
 const FRAIL_DEVICES: ReadonlySet<Profile> = new Set(["mixed", "pauses", "suspects"] as const);
+
+/** The options that switch off everything that is drawn besides the faults and the cluster's shape. */
+export const NO_EXTRAS: Extras = { production: false, randomOptions: false, lastingFault: null };
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
   const undo = applyPatch(options.mutation ?? null);
@@ -112,6 +136,7 @@ function play({
   watchdogTimeoutMs,
   idleMode = false,
   nodes: sizeWanted,
+  ...extras
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
@@ -129,15 +154,25 @@ function play({
   const nodes = twoNodes ? 2 : (sizeWanted ?? size);
   const devicePrng = new Prng(seed ^ 0xde_71ce);
   const isFrail = (): boolean => FRAIL_DEVICES.has(profile) && devicePrng.below(3) === 0;
-  const toleranceMs = pauseToleranceMs ?? drawTolerance(new Prng(seed ^ 0x70_1e7));
   const daemonPrng = new Prng(seed ^ 0xdae_303);
   const draw = daemonPrng.below(6);
   const isolation = isolates ? ISOLATIONS[seed % ISOLATIONS.length]! : null;
-  const needsTasks = profile === "daemons" || (isolation !== null && isUnlisted(isolation));
+  const isCalm = profile === "daemons" && draw < 3;
+  const hasRandomFaults = !isDirected && !isCalm && profile !== "recovery";
+  const { production, randomOptions, lastingFault } = {
+    ...drawExtras(seed, { isAllowed: wanted === null && hasRandomFaults, profile }),
+    ...(hasRandomFaults ? extras : {}),
+  };
+  // Direct alarms are among the background tasks
+  const needsTasks =
+    profile === "daemons" || lastingFault !== null || (isolation !== null && isUnlisted(isolation));
   const backgroundTasks = tasksWanted ?? (needsTasks || (wanted === null && draw < 2));
   const plan = drawPlan(seed, nodes, unfencing || isolates ? "one" : fencing.layout);
-  const isCalm = profile === "daemons" && draw < 3;
+  const toleranceMs = pauseToleranceMs ?? chooseTolerance(seed, production);
+  const productionTimeoutMs = production ? PRODUCTION_WATCHDOG_TIMEOUT_MS : undefined;
   const world = new World({
+    timing: production ? PRODUCTION_TIMING : QUICK_TIMING,
+    ...(randomOptions ? { options: drawOptions(new Prng(seed ^ 0x0b7_105)) } : {}),
     seed,
     backgroundTasks,
     idleMode,
@@ -148,7 +183,7 @@ function play({
     mutation,
     ...(profile === "takeover" && seed % 2 === 0 ? { edit: withLongFenceTimeout } : {}),
     ...(unfencing ? { edit: withUnfencing } : {}),
-    watchdogModel: chooseWatchdog(seed, wanted, watchdogTimeoutMs),
+    watchdogModel: chooseWatchdog(seed, wanted, watchdogTimeoutMs ?? productionTimeoutMs),
     watchdogs: fencesByWatchdog || (isDirected && pairPrng.below(4) === 0),
     fenceDevice: !sbd && (!fencesByWatchdog || new Prng(seed ^ 0xd06).below(3) === 0),
     plan: isolation === null ? plan : { ...plan, isolation },
@@ -157,6 +192,7 @@ function play({
     // ever expiring
     monitoredDevices: isFrail() && profile !== "mixed" && !sbd,
   });
+  if (production) world.sbd?.setMsgwait((2 * world.watchdogModel.timeoutMs) / 1_000);
   const hasOneLogin = isFrail();
   if (hasOneLogin) world.power.allowOneLogin();
   // With unfencing, the only allowed device fault is `drops` (a broken connection), because an
@@ -170,11 +206,15 @@ function play({
     `pause-tolerance: ${toleranceMs} ms, monitored devices: ${world.monitoredDevices}, one login: ${hasOneLogin}`,
   );
   if (world.watchdogs) world.note(`watchdogs: ${JSON.stringify(world.watchdogModel)}`);
+  if (production) world.note("production timeouts");
+  if (randomOptions) world.note(`options: ${JSON.stringify(world.options)}`);
+  let standing: Standing | null = null;
   const result = (violation: string | null, restMs = 0): ScenarioResult => ({
     seed,
     profile,
     violation,
     restMs,
+    standing,
     virtualMs: world.queue.nowMs,
     entries: world.checker.entries,
     notes: world.notes,
@@ -191,13 +231,19 @@ function play({
     }
     const clients = new Clients(world, new Prng(seed ^ 0xc11e));
     let administrator: Administrator | null = null;
+    let unhealed: UnhealedFault | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);
     else if (profile === "failover") injectTwoNodeFailures(world, pairPrng);
     else if (profile === "takeover") injectTwoNodeRace(world, pairPrng);
     else {
       editOneList(world, seed);
       breakOneConfig(world, seed);
-      administrator = drawAdministrator(world, { seed, profile });
+      if (lastingFault === null) administrator = drawAdministrator(world, { seed, profile });
+      else {
+        const fault = lastingFault === "random" ? null : lastingFault;
+        const prng = new Prng(seed ^ 0x1a57_1a9);
+        unhealed = new UnhealedFault(world, prng, { fault, withinMs: FAULTS_MS });
+      }
       injectSbdFaults(world, { seed, lastsMs: FAULTS_MS });
       disturb(world, { seed, profile, lastsMs: FAULTS_MS });
       const count = profile === "daemons" ? 3 + daemonPrng.below(6) : daemonPrng.below(3);
@@ -205,6 +251,8 @@ function play({
       injectFaults(world, { profile, prng: shape, lastsMs: FAULTS_MS });
       administrator?.stop();
     }
+    standing = unhealed?.judge() ?? null;
+    unhealed?.repair();
     clients.stop();
     const { violation, afterMs } = converge({ world, history: clients.history, administrator });
     return result(violation, afterMs);
@@ -214,6 +262,28 @@ function play({
       `unexpected error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
     );
   }
+}
+
+type Extras = Required<Pick<ScenarioOptions, keyof typeof PERCENT>>;
+
+/** Uses a separate PRNG, so that a run without extras does not depend on them. */
+function drawExtras(
+  seed: number,
+  { isAllowed, profile }: { isAllowed: boolean; profile: Profile },
+): Extras {
+  const prng = new Prng(seed ^ 0xe87_4a5);
+  const has = (percent: number): boolean => prng.below(100) < percent && isAllowed;
+  return {
+    production: has(PERCENT.production),
+    randomOptions: has(PERCENT.randomOptions),
+    lastingFault: has(PERCENT.lastingFault) && !needsAdministrator(profile) ? "random" : null,
+  };
+}
+
+function chooseTolerance(seed: number, isProduction: boolean): number {
+  const prng = new Prng(seed ^ 0x70_1e7);
+  if (!isProduction) return drawTolerance(prng);
+  return PRODUCTION_TOLERANCES_MS[prng.below(PRODUCTION_TOLERANCES_MS.length)]!;
 }
 
 function drawFencing(prng: Prng): "watchdog" | "sbd" | "power" {
@@ -232,6 +302,10 @@ function chooseWatchdog(
   return isDrawn ? drawn : QUICK_WATCHDOG;
 }
 
+function needsAdministrator(profile: Profile): boolean {
+  return profile === "members" || profile === "backups";
+}
+
 /**
  * Adds a simulated administrator to some runs. Uses a separate PRNG, so that the random sequence of
  * the remaining runs is unaffected.
@@ -241,8 +315,7 @@ function drawAdministrator(
   { seed, profile }: { seed: number; profile: Profile },
 ): Administrator | null {
   const prng = new Prng(seed ^ 0xad_314);
-  const isNeeded = profile === "members" || profile === "backups";
-  return isNeeded || prng.below(ADMINISTRATED_ONE_OF) === 0
+  return needsAdministrator(profile) || prng.below(ADMINISTRATED_ONE_OF) === 0
     ? new Administrator(world, prng, { onlyBackups: profile === "backups" })
     : null;
 }

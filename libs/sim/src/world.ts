@@ -37,6 +37,7 @@ import type { Mutation } from "./faults/mutation.ts";
 import { Bus, type BusAddress, type BusClient, type Reply } from "./world/bus.ts";
 import type { BusMessage } from "./world/bus-connection.ts";
 import { simulatedCib } from "./world/cluster-cib.ts";
+import { type ClusterOptions, FIXED_OPTIONS } from "./world/cluster-options.ts";
 import { type DevicePlan, devicePlan } from "./world/fence-device-wiring.ts";
 import { EventQueue } from "./world/event-queue.ts";
 import { withIsolation } from "./world/isolating-cib.ts";
@@ -101,6 +102,8 @@ export interface WorldOptions {
   readonly sbd?: boolean;
   /** Default: `QUICK_TIMING`. */
   readonly timing?: Timing;
+  /** With these, the scheduler also counts failures. Default: `FIXED_OPTIONS`. */
+  readonly options?: ClusterOptions;
   /** If false, the checkers of the invariants are left out. Default: true. */
   readonly checksInvariants?: boolean;
 }
@@ -111,6 +114,8 @@ export class World implements Environment {
   readonly network: Network;
   readonly bus: Bus;
   readonly timing: Timing;
+  readonly options: ClusterOptions;
+  readonly countsFailures: boolean;
   /** The nodes that bootstrapped the cluster. */
   readonly initialNodes: readonly NodeName[];
   /** The machines in service: members, and machines about to be added. */
@@ -205,7 +210,10 @@ export class World implements Environment {
     const { pauseToleranceMs = 0, monitoredDevices = false, twoNodes = false } = options;
     this.monitoredDevices = monitoredDevices;
     const features = { watchdogs, fenceDevice, pauseToleranceMs, monitoredDevices, twoNodes };
-    const plain = simulatedCib({ ...shape, ...features });
+    this.options = options.options ?? FIXED_OPTIONS;
+    this.countsFailures = monitoredDevices || options.options !== undefined;
+    const settings = { timing: this.timing, options: this.options };
+    const plain = simulatedCib({ ...shape, ...features, ...settings });
     const { isolation } = devices;
     const cibText = isolation === undefined ? plain : withIsolation(plain, isolation);
     this.cibText = edit(sbd ? withSbdDevice(cibText, this.extraWaitMs) : cibText);
@@ -221,6 +229,7 @@ export class World implements Environment {
           nodes: () => [...this.nodes.values()],
           health,
           twoNodes,
+          monitorFences: this.options.onFail === "fence",
           liedAbout: (bootId, by) => this.power.liedAbout(bootId, by),
           isBlocked: (name) => this.power.isBlocked(name),
           initialNodes: Object.fromEntries(
@@ -266,9 +275,10 @@ export class World implements Environment {
     return this.tolerance.silences.toleranceMs.least;
   }
 
-  /** See `extraWaitMs` in watchdog-model.ts. */
+  /** `extraWaitMs` of watchdog-model.ts, plus the time by which the lease is longer. */
   get extraWaitMs(): number {
-    return this.watchdogs ? extraWaitMs(this.watchdogModel) : 0;
+    const extraLeaseMs = this.timing.watchdogLeaseMs - QUICK_TIMING.watchdogLeaseMs;
+    return this.watchdogs ? extraWaitMs(this.watchdogModel) + extraLeaseMs : 0;
   }
 
   get hasSbd(): boolean {

@@ -90,7 +90,9 @@ export class Checker {
   /** For each Raft term, the highest log index that was first applied during that term. */
   readonly #newestIn = new Map<number, number>();
   readonly lists: MemberLists;
-  readonly fatalFailures: FatalFailures = new FatalFailures();
+  readonly fatalFailures: FatalFailures;
+  /** The node with a lasting fault (unhealed-fault.ts), whose effects the checkers cannot sample. */
+  lastinglyFaulty: NodeName | null = null;
   /** If true, no resource may start on a node before it is unfenced. */
   needsUnfencing = false;
   /** Called when a CIB change is committed. */
@@ -128,7 +130,9 @@ export class Checker {
     liedAbout?: LiedAbout;
     isBlocked?: (node: NodeName) => boolean;
     twoNodes?: boolean;
+    monitorFences?: boolean;
   }) {
+    this.fatalFailures = new FatalFailures(options.monitorFences === true);
     this.#unwritten = options.twoNodes === true ? new UnwrittenCommits() : null;
     this.#liedAbout = options.liedAbout ?? (() => false);
     this.#isBlocked = options.isBlocked ?? (() => false);

@@ -2,21 +2,19 @@
  * Checks invariants 5 and 7 after the faults end: the cluster converges, every resource runs
  * exactly once, and no acknowledged change is lost.
  */
+import { child, serializeXml } from "@quorate/cib";
 import { watchdogView } from "@quorate/policy-engine";
 import { replicaDigest } from "@quorate/replica";
 import type { Administrator } from "../faults/administrator.ts";
 import { valuesOf } from "../faults/clients.ts";
 import type { World } from "../world.ts";
+import { keepsFailures } from "../world/cluster-options.ts";
 import type { CibHistory } from "./cib-history.ts";
+import { convergenceMs, extraRecoveryMs } from "./deadlines.ts";
 import { isolatedNodes, membersWithClosedPort } from "./isolated-nodes.ts";
 import { outOfReach } from "./unfenceable-nodes.ts";
 import { unfinishedTasks } from "./background-tasks.ts";
 
-/**
- * The maximum time for the cluster to converge, which is four times the longest time measured over
- * many seeds. A policy-engine whose disk was full may pause for 30 s.
- */
-const CONVERGE_MS = 60_000;
 /**
  * The maximum time for the simulated administrator to finish the last task, which may have to wait
  * for the cluster.
@@ -49,7 +47,7 @@ export function converge(healed: Healed): Convergence {
   const { world, administrator } = healed;
   const healedAtMs = world.queue.nowMs;
   while (administrator !== null && administrator.task !== "") {
-    if (world.queue.nowMs > healedAtMs + TASK_MS + 2 * world.extraWaitMs)
+    if (world.queue.nowMs > healedAtMs + TASK_MS + extraRecoveryMs(world))
       return failed(`the administrator still ${administrator.task}`, TASK_MS);
     poll(world);
   }
@@ -63,8 +61,7 @@ function awaitConvergence(healed: Healed): Convergence {
   let looks = 0;
   let last = before;
   let missing = "";
-  // A node that its watchdog resets late may need a fencing of its own
-  const limitMs = CONVERGE_MS + 2 * world.extraWaitMs;
+  const limitMs = convergenceMs(world);
   while (world.queue.nowMs < beganAtMs + limitMs) {
     for (const node of administrator?.takeLateLeavers() ?? []) {
       world.note(`${node.name} is restarted: it obeyed an old request to leave`);
@@ -96,6 +93,13 @@ function failed(why: string, afterMs: number): Convergence {
 }
 
 function poll(world: World): void {
+  attend(world);
+  clearFailures(world);
+  world.run(world.queue.nowMs + POLL_MS);
+}
+
+/** Does what the cluster asks of an operator about machines and undeliverable events. */
+export function attend(world: World): void {
   for (const node of world.survivors.toRestart) {
     world.note(`${node.name} is restarted: it survived its fencing`);
     node.powerOff();
@@ -121,7 +125,21 @@ function poll(world: World): void {
     else if (!node.up) node.start();
   }
   retryLetters(world);
-  world.run(world.queue.nowMs + POLL_MS);
+}
+
+/** Acts like `quorate resource cleanup` for the failures that never expire. */
+function clearFailures(world: World): void {
+  const node = world.nodes.get(world.names[0]!)!;
+  const root = node.reachableEngine?.running.replica.cib.root;
+  if (!keepsFailures(world.options) || root === undefined) return;
+  const status = serializeXml(child(root, "status")!);
+  const failed = [...status.matchAll(/name="fail-count-(g\d-\w+)/g)].map(([, id]) => id!);
+  for (const resource of new Set(failed)) {
+    world.note(`an operator clears the failures of ${resource}`);
+    const requestId = `cleanup-${world.nextNumber()}`;
+    const about = { atMs: node.time().wallMs, requestId, by: "an operator" };
+    node.request(requestId, { kind: "cleanup", resource, node: null, ...about }, () => {});
+  }
 }
 
 /** Redelivers all dead letters (undeliverable events), like `quorate notify retry --all`. */

@@ -31,8 +31,13 @@ interface Observed {
   /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
-  readonly checker: { readonly lists: MemberLists; readonly fatalFailures: FatalFailures };
+  readonly checker: {
+    readonly lists: MemberLists;
+    readonly fatalFailures: FatalFailures;
+    readonly lastinglyFaulty: NodeName | null;
+  };
   readonly extraWaitMs: number;
+  readonly options: { readonly priorityFencingDelayMs: number };
   /** Null unless the cluster is in two-node mode. */
   readonly takeovers: object | null;
   readonly sbd: { readonly survival: SbdSurvival } | null;
@@ -131,7 +136,10 @@ export class Health {
     const { voters } = checker.lists;
     if (voters.length === 2 && sbd === null && this.#world.takeovers !== null) return true;
     const answering = reached.filter(
-      (other) => voters.includes(other.name) && other.reachableEngine !== null,
+      (other) =>
+        voters.includes(other.name) &&
+        other.reachableEngine !== null &&
+        other.name !== checker.lastinglyFaulty,
     );
     return 2 * answering.length > voters.length;
   }
@@ -148,11 +156,12 @@ export class Health {
     const before = this.#lives.get(name);
     this.#lives.set(name, life);
     if (life === null || life !== before || !network.isCalm || node.isImpaired) return true;
-    if (checker.fatalFailures.has(node)) return true;
+    if (checker.fatalFailures.has(node) || name === checker.lastinglyFaulty) return true;
     const { voters } = checker.lists;
     const seen = node.engine?.replica.nodes;
     const isReached = (other: NodeName): boolean =>
       nodes.get(other)!.up &&
+      other !== checker.lastinglyFaulty &&
       !network.isCut(name, other) &&
       !network.isCut(other, name) &&
       (other === name || seen?.get(other)?.condition === "member");
@@ -169,7 +178,8 @@ export class Health {
     if (isDisturbed || power.isFaulty || nodes.get(node)!.powered) return false;
     // SBD cannot fence a node that has never watched its mailboxes
     if (this.#world.sbd?.survival.isProtected(node) === false) return false;
-    if (queue.nowMs - atMs <= FENCE_START_MS) return true;
-    throw new Violation(`invariant 9: ${node} was lost, and not fenced for ${FENCE_START_MS} ms`);
+    const limitMs = FENCE_START_MS + this.#world.options.priorityFencingDelayMs;
+    if (queue.nowMs - atMs <= limitMs) return true;
+    throw new Violation(`invariant 9: ${node} was lost, and not fenced for ${limitMs} ms`);
   }
 }

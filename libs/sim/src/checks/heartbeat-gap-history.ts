@@ -42,7 +42,11 @@ export interface Observed {
   /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
-  readonly checker: { readonly lists: MemberLists; readonly fatalFailures: FatalFailures };
+  readonly checker: {
+    readonly lists: MemberLists;
+    readonly fatalFailures: FatalFailures;
+    readonly lastinglyFaulty: NodeName | null;
+  };
   readonly sbd: { readonly survival: SbdSurvival } | null;
 }
 
@@ -209,7 +213,7 @@ export class Silences {
     history.life = engineSession === null ? null : `${session}/${engineSession}`;
     if (history.life === null || history.life !== before) return true;
     if (node.hasDaemonFault || !network.isCalm || disk.slowMs > 0 || disk.isFull) return true;
-    if (checker.fatalFailures.has(node)) return true;
+    if (checker.fatalFailures.has(node) || checker.lastinglyFaulty !== null) return true;
     const record = this.newest?.nodes.get(name);
     if (record?.condition !== "member" || record.bootId !== bootId) return true;
     // The fencing for an earlier fault, such as a failed stop, waits for the node's SBD mailboxes

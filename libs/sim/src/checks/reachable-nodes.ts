@@ -32,7 +32,7 @@ interface Observed {
   readonly queue: EventQueue;
   readonly network: Network;
   readonly nodes: ReadonlyMap<NodeName, Machine>;
-  readonly checker: Pick<Checker, "hasFenceIntent">;
+  readonly checker: Pick<Checker, "hasFenceIntent" | "lastinglyFaulty">;
 }
 
 export class ReachableNodes {
@@ -53,8 +53,9 @@ export class ReachableNodes {
 
   /** Looks for faults. Call whenever a membership service reports. */
   sample(): void {
-    const { network, nodes, queue } = this.#world;
-    if (!network.isWhole || !network.isCalm) this.#faultyAtMs = queue.nowMs;
+    const { network, nodes, queue, checker } = this.#world;
+    if (!network.isWhole || !network.isCalm || checker.lastinglyFaulty !== null)
+      this.#faultyAtMs = queue.nowMs;
     for (const { isImpaired, bootId, session } of nodes.values()) {
       if (isImpaired) this.#faultyAtMs = queue.nowMs;
       if (session !== null && !this.#first.has(bootId)) this.#first.set(bootId, session);

@@ -59,10 +59,14 @@ export class Takeovers {
   }
 
   #sample(): void {
-    const { names, nodes, network, queue } = this.#world;
+    const { names, nodes, network, queue, checker } = this.#world;
     const machines = names.map((name) => nodes.get(name)!);
     const isWell = ({ up, isHeld, isImpaired, engine }: Machine): boolean =>
-      up && !isHeld && !isImpaired && engine?.twoNodes?.phase === "ready";
+      up &&
+      !isHeld &&
+      !isImpaired &&
+      checker.lastinglyFaulty === null &&
+      engine?.twoNodes?.phase === "ready";
     if (!network.isWhole || !network.isCalm || !machines.every(isWell))
       this.#disturbedAtMs = queue.nowMs;
     const { least } = this.#silences.toleranceMs;

@@ -9,7 +9,6 @@ import {
   AlarmPoller,
   AlarmSender,
   DELIVERY_DEFAULTS,
-  type DeliveryCore,
   DeliveryLoop,
   type DeliveryPorts,
   type OutboxPort,
@@ -27,19 +26,11 @@ const REOPEN_MS = 500;
 const DIRECT_MS = 25;
 /** The timeout of a call to the policy-engine. */
 const CALL_MS = 3_000;
-/**
- * The retry delays are short, so that a simulation run ends soon after the last delivery failure.
- */
-const RETRY_MS = { first: 500, max: 4_000 };
 
 export class Notifier {
   readonly #node: Machine;
   readonly #world: Environment;
   readonly #process: Process;
-  readonly #core: DeliveryCore = createDeliveryCore({
-    routes: SINKS,
-    limits: { ...DELIVERY_DEFAULTS, retryMs: RETRY_MS },
-  });
   readonly #loop: DeliveryLoop;
   #substitute: string | null = null;
 
@@ -59,7 +50,9 @@ export class Notifier {
       },
       onChange: (isActive, onDone) => onDone(this.#change(isActive)),
     });
-    this.#loop = new DeliveryLoop(this.#core, {
+    const retryMs = { ...DELIVERY_DEFAULTS.retryMs, max: world.timing.deliveryRetryMsMax };
+    const core = createDeliveryCore({ routes: SINKS, limits: { ...DELIVERY_DEFAULTS, retryMs } });
+    this.#loop = new DeliveryLoop(core, {
       timers,
       log,
       outbox: this.#outbox(),

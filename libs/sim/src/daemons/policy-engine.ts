@@ -174,7 +174,7 @@ export class PolicyEngine {
       config: engineConfig(node, world, this.session),
       codec: this.#codec(),
       stored: this.#asRead(found),
-      emptyCib: world.monitoredDevices ? EMPTY_CIB_WITH_FAIL_COUNTS : EMPTY_CIB,
+      emptyCib: world.countsFailures ? EMPTY_CIB_WITH_FAIL_COUNTS : EMPTY_CIB,
       seed: world.prng.below(2 ** 31),
       hash: (text) => `uuid-${text.length}-${text.slice(-40)}`,
       time: node.time(),

@@ -1,5 +1,5 @@
 /** Searches for a seed whose simulation run detects a mutation (deliberate bug). */
-import { runScenario } from "../scenario.ts";
+import { NO_EXTRAS, type ScenarioOptions, runScenario } from "../scenario.ts";
 import { type Mutation, faultOf } from "./mutation.ts";
 
 export interface MutationSearch {
@@ -15,10 +15,15 @@ export interface FoundMutation {
   readonly violation: string;
 }
 
+/** The kind of run in which the mutation is searched for. */
+export function scenarioFor(mutation: Mutation): Omit<ScenarioOptions, "seed"> {
+  const { profile, fencing = {}, twoNodes = false, sbd = false } = faultOf(mutation);
+  return { profile, fencing, twoNodes, ...(sbd ? { sbd } : {}), ...NO_EXTRAS };
+}
+
 /** Searches for a seed that fails with the mutation (deliberate bug) and passes without it. */
 export function findMutation({ mutation, start, seeds }: MutationSearch): FoundMutation {
-  const { profile, fencing = {}, twoNodes = false, sbd = false } = faultOf(mutation);
-  const options = { profile, fencing, twoNodes, ...(sbd ? { sbd } : {}) };
+  const options = scenarioFor(mutation);
   for (let seed = start; seed < start + seeds; seed++) {
     const { violation } = runScenario({ ...options, seed, mutation });
     if (violation !== null && runScenario({ ...options, seed }).violation === null)

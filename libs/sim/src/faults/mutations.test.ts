@@ -4,7 +4,8 @@
  */
 import { expect, test } from "vitest";
 import { runScenario } from "../scenario.ts";
-import { MUTATIONS, faultOf } from "./mutation.ts";
+import { scenarioFor } from "./find-mutation.ts";
+import { MUTATIONS } from "./mutation.ts";
 
 const FOUND = [
   { mutation: "vote-not-synced", seed: 5, want: /^invariant 1: n\d voted for n\d and for n\d in/ },
@@ -276,8 +277,7 @@ const passed = new Set<string>();
 test.each(FOUND)(
   "$mutation: seed $seed fails as expected, and passes without the mutation",
   ({ mutation, seed, want }) => {
-    const { profile, fencing = {}, twoNodes = false, sbd = false } = faultOf(mutation);
-    const options = { seed, profile, fencing, twoNodes, ...(sbd ? { sbd } : {}) };
+    const options = { seed, ...scenarioFor(mutation) };
     expect(runScenario({ ...options, mutation }).violation).toMatch(want);
     const scenario = JSON.stringify(options);
     if (passed.has(scenario)) return;

@@ -1,12 +1,13 @@
 /** Gives a node one fault of the table. Nothing that heals random faults ends it. */
 import { type NodeName, Prng } from "@quorate/core";
 import type { Process } from "../daemons/process.ts";
-import { type NodeProgram, RESPAWN_MS } from "../node-services.ts";
+import { DAEMONS, type NodeProgram, RESPAWN_MS } from "../node-services.ts";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 import type { DiskFault } from "../world/disk.ts";
 import { type LinkFault, PACKET_BYTES_MAX } from "../world/network.ts";
 import {
+  FAULTS,
   FAULT_PARAMETERS,
   type FaultId,
   type MachineFaultId,
@@ -25,7 +26,12 @@ interface Target {
   readonly world: World;
   readonly node: SimNode;
   readonly pauseToleranceMs: number;
+  /** What a repair must undo, besides the state that `repair` resets. */
+  readonly undos: Repair[];
+  isRepaired: boolean;
 }
+
+export type Repair = () => void;
 
 type Inject = (target: Target) => void;
 
@@ -63,14 +69,38 @@ export function injectLastingFault(
   world: World,
   { fault, node: name }: LastingFault,
   pauseToleranceMs: number = world.pauseToleranceMs,
-): void {
+): Repair {
   world.note(`LASTING FAULT of ${name}: ${fault}`);
   world.bus.modelServers();
-  const target = { world, node: world.nodes.get(name)!, pauseToleranceMs };
+  const node = world.nodes.get(name)!;
+  const target: Target = { world, node, pauseToleranceMs, undos: [], isRepaired: false };
+  const { bootId } = node;
+  if (FAULTS[fault].endsWithBoot === true)
+    target.undos.push(() => void (node.bootId === bootId && node.powerOff()));
+  inject(target, fault);
+  return () => repair(target);
+}
+
+function inject(target: Target, fault: FaultId): void {
   for (const program of PROGRAMS)
     for (const how of PROGRAM_FAULTS)
       if (fault === `${program}-${how}`) return breakProgram(target, program, how);
   MACHINE_FAULTS[fault as MachineFaultId](target);
+}
+
+/** Removes the cause, and starts the programs that are down. A machine that is off stays off. */
+function repair(target: Target): void {
+  const { world, node } = target;
+  target.isRepaired = true;
+  for (const undo of target.undos) undo();
+  node.unplugged = false;
+  node.services.broken.clear();
+  node.disk.faults.clear();
+  node.disk.endStalls();
+  world.power.replaceDeadDevices();
+  if (world.sbd !== null) world.sbd.isDead = false;
+  for (const program of [...DAEMONS, "watchdog", "nats-server"] as const)
+    controlsOf(node, program).start();
 }
 
 /** The machine's own power supply fails, so its fence device still reports "on". */
@@ -80,12 +110,12 @@ function losePower({ node }: Target): void {
 }
 
 function breakLink(fault: LinkFault): Inject {
-  return ({ world, node }) => void world.network.breakLink(node.name, fault);
+  return ({ world, node, undos }) => void undos.push(world.network.breakLink(node.name, fault));
 }
 
 /** A quiet cluster sends only small packets, so a client makes one larger change. */
-function dropLargePackets({ world, node: { name: node } }: Target): void {
-  world.network.breakLink(node, "small-mtu");
+function dropLargePackets({ world, node: { name: node }, undos }: Target): void {
+  undos.push(world.network.breakLink(node, "small-mtu"));
   const client = [...world.nodes.values()].find(({ name, up }) => name !== node && up);
   if (client === undefined) return;
   const requestId = `large-${world.nextNumber()}`;
@@ -95,7 +125,8 @@ function dropLargePackets({ world, node: { name: node } }: Target): void {
 }
 
 function flap(target: Target, rhythm: { readonly downMs: number; readonly upMs: number }): void {
-  const { world, node } = target;
+  const { world, node, isRepaired } = target;
+  if (isRepaired) return;
   world.queue.after(rhythm.downMs, world.network.breakLink(node.name, "down"));
   world.queue.after(rhythm.downMs + rhythm.upMs, () => flap(target, rhythm));
 }
@@ -117,7 +148,8 @@ function destroyFenceDevice({ world: { sbd, power }, node }: Target): void {
   power.destroyDevicesOf(node.name);
 }
 
-function breakProgram({ world, node }: Target, program: Program, how: ProgramFault): void {
+function breakProgram(target: Target, program: Program, how: ProgramFault): void {
+  const { world, node } = target;
   const name = program === "fencing-gateway" ? "gateway" : program;
   const { process, kill, start } = controlsOf(node, name);
   if (how === "hung") return process()?.hang();
@@ -128,6 +160,7 @@ function breakProgram({ world, node }: Target, program: Program, how: ProgramFau
   const prng = new Prng(world.prng.below(2 ** 31));
   const { least, most } = FAULT_PARAMETERS.crashLoopMs;
   const crash = (): void => {
+    if (target.isRepaired) return;
     if (!node.clock.isPaused) kill();
     world.queue.after(RESPAWN_MS, start);
     world.queue.after(RESPAWN_MS + least + prng.below(most - least), crash);

@@ -1,7 +1,9 @@
 /** The initial CIB of a simulated cluster: groups with a preferred node each, and fence devices. */
 import { type Cib, parseCib } from "@quorate/cib";
 import { type NodeName, assert } from "@quorate/core";
+import { type ClusterOptions, FIXED_OPTIONS } from "./cluster-options.ts";
 import type { DevicePlan, PlannedDevice } from "./fence-device-wiring.ts";
+import { QUICK_TIMING, type Timing } from "./timing.ts";
 
 export interface SimulatedCibOptions {
   readonly nodes: readonly NodeName[];
@@ -21,6 +23,10 @@ export interface SimulatedCibOptions {
   readonly monitoredDevices?: boolean;
   /** Sets the property `two-node`. Default: no. */
   readonly twoNodes?: boolean;
+  /** Default: `QUICK_TIMING`. */
+  readonly timing?: Timing;
+  /** Default: `FIXED_OPTIONS`. */
+  readonly options?: ClusterOptions;
 }
 
 export const OPTIONS_SET = "cib-bootstrap-options";
@@ -44,18 +50,44 @@ export function simulatedCib({
   pauseToleranceMs = 0,
   monitoredDevices = false,
   twoNodes = false,
+  timing = QUICK_TIMING,
+  options = FIXED_OPTIONS,
 }: SimulatedCibOptions): string {
   const numbers = Array.from({ length: groups }, (_, group) => group);
+  const timeout = `timeout="${seconds(timing.operationTimeoutMs)}"`;
+  const onFail = options.onFail === null ? "" : ` on-fail="${options.onFail}"`;
+  const monitor = `interval="${seconds(timing.monitorIntervalMs)}" ${timeout}${onFail}`;
   const primitive = (id: string): string =>
-    `<primitive id="${id}" class="ocf" provider="quorate" type="Simulated"><operations><op id="${id}-monitor" name="monitor" interval="2s" timeout="5s"/><op id="${id}-start" name="start" interval="0" timeout="5s"/><op id="${id}-stop" name="stop" interval="0" timeout="5s"/></operations></primitive>`;
+    `<primitive id="${id}" class="ocf" provider="quorate" type="Simulated"><operations><op id="${id}-monitor" name="monitor" ${monitor}/><op id="${id}-start" name="start" interval="0" ${timeout}/><op id="${id}-stop" name="stop" interval="0" ${timeout}/></operations></primitive>`;
   const group = (n: number): string =>
     `<group id="g${n}">${primitive(`g${n}-ip`)}${primitive(`g${n}-fs`)}</group>`;
   const home = (n: number): string => homeXml(n, nodes[n % nodes.length]!);
   const tolerance = pauseToleranceMs === 0 ? "" : toleranceXml(pauseToleranceMs);
   const watchdog = watchdogs ? '<nvpair id="o5" name="stonith-watchdog-timeout" value="-1"/>' : "";
   const mode = twoNodes ? '<nvpair id="o-two-node" name="two-node" value="true"/>' : "";
+  const { priorityFencingDelayMs: delayMs } = options;
+  const properties = pairsXml({
+    ...options.properties,
+    "stonith-timeout": seconds(timing.fenceTimeoutMs),
+    ...(delayMs === 0 ? {} : { "priority-fencing-delay": seconds(delayMs) }),
+  });
+  const defaults = pairsXml({
+    "resource-stickiness": options.stickiness,
+    "failure-timeout": seconds(options.failureTimeoutMs),
+    ...options.defaults,
+  });
   const topology = withoutTopology ? "" : topologyXml(plan);
-  return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="${OPTIONS_SET}"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/><nvpair id="o3" name="placement-strategy" value="balanced"/><nvpair id="o4" name="stonith-timeout" value="5s"/>${watchdog}${tolerance}${mode}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan, monitoredDevices) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1"><nvpair id="d2" name="resource-stickiness" value="10"/><nvpair id="d3" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults></configuration><status/></cib>`;
+  return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="${OPTIONS_SET}"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/>${properties}${watchdog}${tolerance}${mode}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan, monitoredDevices) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1">${defaults}</meta_attributes></rsc_defaults></configuration><status/></cib>`;
+}
+
+function pairsXml(pairs: Readonly<Record<string, string>>): string {
+  const xml = ([name, value]: [string, string]): string =>
+    `<nvpair id="set-${name}" name="${name}" value="${value}"/>`;
+  return Object.entries(pairs).map(xml).join("");
+}
+
+function seconds(timeMs: number): string {
+  return `${timeMs / 1_000}s`;
 }
 
 /**

@@ -201,6 +201,10 @@ export class FenceDevices {
     for (const { id, feeds } of this.plan.devices) if (feeds.includes(node)) this.#dead.add(id);
   }
 
+  replaceDeadDevices(): void {
+    this.#dead.clear();
+  }
+
   isDead(device: string): boolean {
     return this.#dead.has(device);
   }
