@@ -130,6 +130,7 @@ const SYSTEM = [
     "power-cut-events",
     "quorum",
     "recovery",
+    "unfenceable-peer",
     "waiting-clients",
   ]),
   clusters("nodes", "adding nodes, restarting services, keys", 370, [
