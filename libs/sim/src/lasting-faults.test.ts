@@ -86,3 +86,14 @@ test("one of two nodes continues alone if SBD resets its peer, which boots with 
   const trial = cellTrial({ fault: "disk-hung", shape: "two-sbd", victim: "active-dc" });
   expect(runTrial(trial).violation).toBe(null);
 });
+
+test("one of two nodes does not fence a peer that it still hears while that peer fences it", () => {
+  const stage = pair({ pauseToleranceMs: 0 });
+  stage.world.bus.modelServers();
+  stage.run(5_000);
+  stage.world.power.fail("pdu", "login");
+  stage.world.network.breakLink("n1", "mute");
+  stage.run(60_000);
+  expect(new Set(stage.world.power.commands.map(({ gateway }) => gateway))).not.toContain("n1");
+  expect(stage.node("n2").engine.twoNodes.phase).toBe("fence-failed");
+});

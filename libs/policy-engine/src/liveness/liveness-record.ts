@@ -5,7 +5,11 @@
  */
 import type { BootId } from "@quorate/core";
 
-/** How long a stalled disk, or a failing election between two nodes, holds off the loss. */
+/**
+ * How long a stalled disk, or a failing election between two nodes, holds off the loss. The race
+ * delay needs both nodes to reach their deadlines together, so no hold that only one of them may
+ * grant is longer than that of an election.
+ */
 export const DISK_HOLD_MS = 120_000;
 /** An announced restart of the membership service (15 s), and the time for the others to follow. */
 const RESTART_HOLD_MS = 25_000;
@@ -19,7 +23,7 @@ const RESTART_HOLD_MS = 25_000;
  * - `restart`: its services are starting.
  * - `disk`: it reports a stalled data disk.
  * - `handover`: another DC may be able to reach it.
- * - `election`: it is one of two nodes, and the bus works, but no leader is elected.
+ * - `election`: it is one of two nodes, and sends heartbeats, but nothing can be committed.
  */
 export type HoldReason = "announcement" | ObservedHold;
 type ObservedHold = "boot" | "outage" | "pause" | "restart" | "disk" | "handover" | "election";

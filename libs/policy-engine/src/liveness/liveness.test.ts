@@ -204,6 +204,16 @@ describe("an executor that does not answer", () => {
     expect(b.record()).toBe("25000 restart");
   });
 
+  test("gets the whole tolerance for the claim that follows its admission", () => {
+    const b = bench("30s");
+    const { view } = b.replica;
+    b.replica.view = { ...view, members: view.members.slice(0, 2) };
+    b.run(35_000);
+    b.replica.view = view;
+    b.ask();
+    expect(b.record()).toBe("30200");
+  });
+
   test("is condemned without a request if it reports that it hangs", () => {
     const b = bench(null);
     b.see({ progress: { policyEngineAgeMs: 9_000, executorAgeMs: 5_000 } });
@@ -288,7 +298,8 @@ describe("one of two nodes", () => {
 
   test.each([
     { name: "silent", n3: UNHEARD, want: "9600" },
-    { name: "cut off from the bus", n3: NO_BUS, want: "10200" },
+    // A shorter wait would end within the race delay of a peer that does not hear this node
+    { name: "cut off from the bus", n3: NO_BUS, want: "120000 election" },
     { name: "reachable over the bus", n3: {}, want: "120000 election" },
     { name: "unseen", n3: { state: "pending", bootId: null }, want: "60000 boot" },
   ])("gives a peer that is $name $want without a leader", ({ n3, want }) => {

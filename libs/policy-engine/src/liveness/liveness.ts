@@ -12,7 +12,7 @@ import type { LivenessRules } from "../io/engine-config.ts";
 import { ExpectedPauses } from "../state-queries/expected-pause.ts";
 import { LivenessClock } from "./liveness-clock.ts";
 import { type HoldReason, type Limits, LivenessRecord } from "./liveness-record.ts";
-import { hasBusHeartbeats, isStarting, isWaitingForDisk } from "./peer-symptoms.ts";
+import { isStarting, isWaitingForDisk } from "./peer-symptoms.ts";
 import { QuorumLoss } from "./quorum-loss.ts";
 
 /** The state of an open record. */
@@ -97,6 +97,8 @@ export class Liveness {
 
   /** Notes a request to the node's executor. Only the first unanswered one starts the count. */
   onRequest(node: NodeName, answerWithinMs: number): void {
+    // The view that admits a node also claims it, and that claim must not inherit an older record
+    if (!this.#asked.has(node)) this.#update(node);
     this.#asked.set(node, answerWithinMs);
     this.#update(node);
   }
@@ -251,7 +253,7 @@ export class Liveness {
     if (isSilent === true || peer === undefined) return;
     note("restart", isStarting(peer));
     note("disk", isWaitingForDisk(peer));
-    note("election", owesVote && hasBusHeartbeats(peer));
+    note("election", owesVote);
   }
 
   #recordOf(node: NodeName, seen: Pick<LivenessRecord, "bootId" | "sinceMs">): LivenessRecord {

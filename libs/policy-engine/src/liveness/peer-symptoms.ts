@@ -11,8 +11,3 @@ export function isStarting({ state, majoritySuspects, progress, links }: PeerRep
 export function isWaitingForDisk({ state, progress }: PeerReport): boolean {
   return state === "alive" && progress?.diskWaitMs !== undefined;
 }
-
-/** False if heartbeats are sent over the bus, and do not arrive there. */
-export function hasBusHeartbeats({ links }: PeerReport): boolean {
-  return !links.some(({ link, up }) => link === "nats" && !up);
-}
