@@ -16,6 +16,7 @@ export const SLOW_TESTS = [
   "libs/runtime/src/bus/jet-stream-server-removal.test.ts",
   "services/quorate/src/access/roles.property.test.ts",
   "libs/sim/src/two-nodes.test.ts",
+  "libs/sim/src/direct-alarms.test.ts",
   "services/executor/src/service.test.ts",
   "services/fencing-gateway/src/ssh/ssh-device.test.ts",
   "services/executor/src/agents/paused-machine.test.ts",

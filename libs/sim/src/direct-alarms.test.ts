@@ -214,7 +214,7 @@ test.each(Object.keys(FAULTS))("another node delivers if the DC's notifier is %s
 test.each(
   Object.keys(FAULTS).flatMap((fault) => [
     ["policy-engine", fault] as const,
-    ...(fault === "in a crash loop" ? [] : [["membership", fault] as const]),
+    ["membership", fault] as const,
   ]),
 )("the last node raises an alarm if its %s is %s", (daemon, fault) => {
   const { run, active, others, alarms } = cluster(TWO);

@@ -48,7 +48,7 @@ const ELECTION_MS = 5_000;
 const BOOT_MS = 60_000;
 /** Covers a restart of the notifier, and the time until it counts as stable. */
 const NOTIFIER_SILENCE_MS = 20_000;
-/** The membership service reports more often than this, even in idle mode. */
+/** The membership service reports every second, even in idle mode. */
 const REPORT_AGE_MS_MAX = 8_000;
 /** A longer gap between two updates means that this process was paused. It is not counted. */
 const GAP_MS_MAX = 1_200;
@@ -67,7 +67,9 @@ export class AlarmWatch {
   #isAlarmed = false;
   #notifierSilentMs = 0;
   #report: MembershipReport | null = null;
+  /** How long no stable membership service has reported. */
   #reportAgeMs = 0;
+  #membershipUptimeMs = 0;
   /** The results from before the outage. Ordinary events report those. */
   #earlierResults: ReadonlySet<OperationResult> = new Set();
 
@@ -94,9 +96,7 @@ export class AlarmWatch {
     const elapsedMs = Math.min(nowMs - this.#updatedAtMs, GAP_MS_MAX);
     this.#updatedAtMs = nowMs;
     this.#notifierSilentMs += elapsedMs;
-    const report = this.#ports.latestReport();
-    this.#reportAgeMs = report === this.#report ? this.#reportAgeMs + elapsedMs : 0;
-    this.#report = report;
+    this.#followMembership(elapsedMs);
     this.#hadQuorum ||= engine.connectedQuorum;
     if (this.#canCommit()) {
       [this.#outageMs, this.#noQuorumMs, this.#isAlarmed] = [null, null, false];
@@ -130,6 +130,16 @@ export class AlarmWatch {
 
   get #toleranceMs(): number {
     return Math.max(clusterValue(this.#context.engine.replica.cib, "pause-tolerance"), 0);
+  }
+
+  #followMembership(elapsedMs: number): void {
+    const [before, report] = [this.#report, this.#ports.latestReport()];
+    this.#report = report;
+    this.#reportAgeMs += elapsedMs;
+    if (report === before) return;
+    const isRestarted = report?.session !== before?.session;
+    this.#membershipUptimeMs = isRestarted ? 0 : this.#membershipUptimeMs + elapsedMs;
+    if (this.#membershipUptimeMs >= STABLE_UPTIME_MS) this.#reportAgeMs = 0;
   }
 
   get #isMembershipDown(): boolean {

@@ -52,7 +52,8 @@ export function directAlarms(outage: Outage): readonly DirectAlarm[] {
 
 function causeText({ node, cause, silent, stalled }: Outage): string {
   if (cause === "disk") return `The data disk of ${stalled.join(", ")} does not complete writes`;
-  if (cause === "membership") return `The membership service of ${node} does not answer`;
+  if (cause === "membership")
+    return `The membership service of ${node} does not answer, or keeps restarting`;
   if (cause === "no-dc") return `${node} receives heartbeats from a majority, but has no DC`;
   if (silent.length === 0) return `${node} has no quorum`;
   return `${node} cannot reach ${silent.join(", ")} and has no quorum`;

@@ -1,6 +1,7 @@
 /** Parses a YAML file with one recipient, a list of recipients, or a node's whole configuration. */
 import { parseConfigText } from "../config-source.ts";
 import { normalize } from "../lenient-parsing.ts";
+import { withPlainSpaces } from "../yaml-whitespace.ts";
 import { type SinkConfig, sinkSchema } from "./kinds.ts";
 import { checkSharedSettings, sinkFlawText } from "./shared.ts";
 
@@ -13,7 +14,7 @@ export interface RecipientFile {
 }
 
 export function parseRecipientFile(name: string, text: string): RecipientFile {
-  const { value, problems, lineOf } = parseConfigText(text);
+  const { value, problems, lineOf } = parseConfigText(withPlainSpaces(text)?.text ?? text);
   const [sinks, skipped]: [SinkConfig[], string[]] = [[], []];
   const errors = problems.map((problem) => `${name}:${problem}`);
   if (errors.length > 0) return { sinks, errors, skipped };
