@@ -59,7 +59,11 @@ const SWITCHED_OFF: Readonly<Record<Expectation["mayBeOff"], string>> = {
 
 const WAITS: Readonly<Record<Wait, readonly [symbol: string, meaning: string]>> = {
   tolerance: ["T", "[`pause-tolerance`](pauses.md), which `quorate init` sets to 3, 10 or 30 s"],
-  hold: ["H", "the wait for a [stalled disk](pauses.md#when-a-disk-stalls)"],
+  restart: ["R", "the wait for a service that is restarting"],
+  hold: [
+    "H",
+    "the wait for a [stalled disk](pauses.md#when-a-disk-stalls), or for two nodes to elect a leader",
+  ],
   operations: ["O", "the timeouts of the service's monitor and stop, together"],
   "fence-timeout": ["F", "`stonith-timeout`"],
   watchdog: [

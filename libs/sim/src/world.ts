@@ -156,6 +156,8 @@ export class World implements Environment {
    * trace.
    */
   #notes: (() => string)[] = [];
+  /** If false, only the newest lines of the trace are kept. */
+  keepsAllNotes = false;
   /** The chance, per thousand, that an agent's start fails. */
   agentFaults = 0;
   /** If true, every stop fails. */
@@ -345,7 +347,7 @@ export class World implements Environment {
   #keep(note: () => string): void {
     const { nowMs } = this.queue;
     this.#notes.push(() => `${nowMs.toFixed(0).padStart(7)} ${note()}`);
-    if (this.#notes.length > 2 * NOTES_MAX) this.#notes.splice(0, NOTES_MAX);
+    if (!this.keepsAllNotes && this.#notes.length > 2 * NOTES_MAX) this.#notes.splice(0, NOTES_MAX);
   }
 
   /** Ends the run with this error, even if the caller catches exceptions. */

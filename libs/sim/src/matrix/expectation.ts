@@ -50,7 +50,8 @@ export const DEFAULT_SETTINGS: Settings = {
 export const MONITOR_INTERVAL_MS = 10_000;
 /** Covers a monitor interval, an election, the race delay of two nodes, a fencing and a start. */
 export const RECOVERY_MS = 30_000;
-export const HOLD_MS = 120_000;
+const RESTART_HOLD_MS = 25_000;
+const HOLD_MS = 120_000;
 const DIRECT_ALARM_MS = 5_000;
 const LEASE_MARGIN_MS = 5_000;
 
@@ -98,6 +99,8 @@ export function waitMs(wait: Wait, settings: Settings): number {
   switch (wait) {
     case "tolerance":
       return settings.pauseToleranceMs;
+    case "restart":
+      return RESTART_HOLD_MS;
     case "hold":
       return HOLD_MS;
     case "operations":
@@ -122,7 +125,7 @@ function serviceWaits(cell: Cell): readonly Wait[] {
   const { waits } = settlingBound(cell);
   if (cell.victim !== "standby" || isTwoNodeMode(cell.shape)) return waits;
   // The DC and its majority work, so only a fencing in progress delays a start
-  return waits.filter((wait) => wait !== "hold" && wait !== "operations");
+  return waits.filter((wait) => wait !== "restart" && wait !== "hold" && wait !== "operations");
 }
 
 function whoMayBeOff({ fault, shape }: Cell): Expectation["mayBeOff"] {

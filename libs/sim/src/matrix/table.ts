@@ -38,7 +38,7 @@ export const VICTIMS = ["active", "active-dc", "dc", "standby", "witness"] as co
 export type Victim = (typeof VICTIMS)[number];
 
 /** A term of a time bound. expectation.ts has the durations. */
-export type Wait = "tolerance" | "hold" | "operations" | "fence-timeout" | "watchdog";
+export type Wait = "tolerance" | "restart" | "hold" | "operations" | "fence-timeout" | "watchdog";
 
 /**
  * - `tolerated`: the node keeps working, and must not be fenced.
@@ -113,7 +113,12 @@ type Reaction = Omit<Fault, "text">;
 const TOLERATED: Reaction = { severity: "tolerated", waits: [] };
 const FATAL: Reaction = { severity: "fatal", waits: ["tolerance"] };
 const SPLIT: Reaction = { ...FATAL, isSplit: true };
-const UNWRITABLE: Reaction = { severity: "degraded", waits: ["tolerance"], twoNodeWaits: ["hold"] };
+/** The executor exits only at its next write, and then looks like a service that restarts. */
+const UNWRITABLE: Reaction = {
+  severity: "degraded",
+  waits: ["tolerance", "restart"],
+  twoNodeWaits: ["hold"],
+};
 
 /** Network faults affect the traffic between nodes. Clients and fence devices remain reachable. */
 const MACHINE_FAULTS: Readonly<Record<MachineFaultId, Fault>> = {
@@ -127,6 +132,8 @@ const MACHINE_FAULTS: Readonly<Record<MachineFaultId, Fault>> = {
     text: "its link drops packets above 1,400 bytes",
     ...SPLIT,
     severity: "degraded",
+    // Votes are small, so elections succeed, but their winners commit nothing
+    twoNodeWaits: ["hold"],
   },
   "link-flapping": { text: "its link is down for 1 s in every 5 s", ...TOLERATED },
   "link-flapping-slowly": {

@@ -72,6 +72,7 @@ export function runTrial(
 ): TrialResult {
   const cluster = { ...trial, mutation };
   const world = createCluster(cluster);
+  world.keepsAllNotes = keepsNotes;
   let run: TrialRun | null = null;
   let violation: string | null = null;
   try {
