@@ -91,7 +91,8 @@ const TAIL = `
 ## Several faults
 
 With faults on several nodes, the service runs again if a working majority remains and can fence the others. The limits
-add up. Otherwise an alarm is sent, as long as one notifier runs.
+add up, and grow by 60 s if quorum was [interrupted](pauses.md#when-the-network-fails). Otherwise an alarm is sent,
+as long as one notifier runs.
 
 Every row is checked in [the simulation](simulation.md#the-failure-matrix).
 `;

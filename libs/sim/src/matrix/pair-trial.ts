@@ -1,5 +1,6 @@
 /** Draws two lasting faults from a seed, and says what the cluster owes its users after them. */
 import { Prng } from "@quorate/core";
+import { PRODUCTION_TIMING } from "../world/timing.ts";
 import { DEFAULT_SETTINGS, boundMs, isTwoNodeMode, settlingBound } from "./expectation.ts";
 import { FAULTS, FAULT_IDS, SHAPES, SHAPE_IDS, type ShapeId, canOccur } from "./table.ts";
 import type { Role, Trial, TrialFault } from "./trial.ts";
@@ -9,6 +10,8 @@ type Pair = readonly [TrialFault, TrialFault];
 /** The tolerances that `quorate init` sets. */
 const TOLERANCES_MS = [3_000, 3_000, 10_000, 30_000];
 const GAP_MS_MAX = 40_000;
+/** When quorum returns, the nodes that are still missing get this long: see docs/pauses.md. */
+const OUTAGE_HOLD_MS = PRODUCTION_TIMING.initialDeadTimeMs;
 
 export function pairTrial(seed: number): Trial {
   const prng = new Prng(seed ^ 0x9a12);
@@ -31,7 +34,7 @@ export function pairTrial(seed: number): Trial {
     faults,
     acceptsAlarm: !mustRecover(shape, faults),
     mayBeOff: whoMayBeOff(shape, faults),
-    withinMs: boundsMs[0]! + boundsMs[1]!,
+    withinMs: boundsMs[0]! + boundsMs[1]! + (interruptsQuorum(faults) ? OUTAGE_HOLD_MS : 0),
     settlesWithinMs: Math.max(...boundsMs),
   };
 }
@@ -90,6 +93,12 @@ function whoMayBeOff(shape: ShapeId, faults: Pair): Trial["mayBeOff"] {
   if (!faults.some(isSplit)) return "victim";
   // The winner of the split may have a serious fault of its own
   return serious.length === 2 ? "all" : "either";
+}
+
+/** True if the link of one node flaps while another node has a fault too. */
+function interruptsQuorum([first, second]: Pair): boolean {
+  const isFlapping = ({ fault }: TrialFault): boolean => fault.startsWith("link-flapping");
+  return first.role !== second.role && (isFlapping(first) || isFlapping(second));
 }
 
 function isSplit({ fault }: TrialFault): boolean {

@@ -126,7 +126,11 @@ const MACHINE_FAULTS: Readonly<Record<MachineFaultId, Fault>> = {
   freeze: { text: "it freezes", ...FATAL, endsWithBoot: true },
   deaf: { text: "it receives nothing from other nodes", ...SPLIT },
   mute: { text: "nothing that it sends reaches other nodes", ...SPLIT },
-  "bus-blocked": { text: "its bus ports are blocked, and heartbeats pass", ...SPLIT },
+  "bus-blocked": {
+    text: "its bus ports are blocked, and heartbeats pass",
+    ...SPLIT,
+    twoNodeWaits: ["hold"],
+  },
   "udp-blocked": { text: "its UDP heartbeats are blocked, and the bus works", ...TOLERATED },
   "large-packets-dropped": {
     text: "its link drops packets above 1,400 bytes",
