@@ -117,7 +117,7 @@ const SPLIT: Reaction = { ...FATAL, isSplit: true };
 const UNWRITABLE: Reaction = {
   severity: "degraded",
   waits: ["tolerance", "restart"],
-  twoNodeWaits: ["hold"],
+  twoNodeWaits: ["restart", "hold"],
 };
 
 /** Network faults affect the traffic between nodes. Clients and fence devices remain reachable. */
