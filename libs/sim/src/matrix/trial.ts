@@ -133,8 +133,18 @@ class TrialRun {
     }
     this.#runFor(FAULT_PARAMETERS.crashDelayMs);
     const settledAtMs = queue.nowMs + settlesWithinMs;
-    this.#crashService(() => queue.nowMs >= settledAtMs || this.#areVictimsBack);
+    const isSettled = (): boolean => queue.nowMs >= settledAtMs || this.#areVictimsBack;
+    const repeatedAtMs = queue.nowMs + this.#repeatsWithinMs;
+    this.#crashService(() => queue.nowMs >= repeatedAtMs && isSettled());
     if (this.#standing === "served") this.#crashService(() => true);
+  }
+
+  /** A slowly flapping link must fail a second time, after its node has had time to rejoin. */
+  get #repeatsWithinMs(): number {
+    const { faults, pauseToleranceMs } = this.#trial;
+    if (!faults.some(({ fault }) => fault === "link-flapping-slowly")) return 0;
+    const { downMs, upMs } = FAULT_PARAMETERS.flappingSlowly;
+    return 2 * (pauseToleranceMs + downMs) + upMs;
   }
 
   /** The nodes with a fault that may get them fenced. */
