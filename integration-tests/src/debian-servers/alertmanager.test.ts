@@ -110,6 +110,19 @@ describe.each(SUITES)("Alertmanager of %s", (suite) => {
     },
   );
 
+  test.each([
+    { end: "cluster.problem-ended", more: { index: 0, data: { seenBy: "node2" } } },
+    { end: "quorum.restored", more: {} },
+    { end: "node.joined", more: {} },
+  ])("the direct alarms of a node are one critical alert until $end", async ({ end, more }) => {
+    const direct = { index: 0, data: { seenBy: "node2" } };
+    await send("cluster.problem", "critical", direct);
+    await send("node.lost", "error", { ...direct, node: "node1" });
+    expect(await openAlerts()).toEqual(["cluster.problem critical"]);
+    await send(end, "info", more);
+    expect(await openAlerts()).toEqual([]);
+  });
+
   test("failover events that arrive after node.joined reopen no alert", async () => {
     await send("node.lost", "error");
     await send("node.joined", "info");

@@ -56,3 +56,5 @@ export const IDLE_MODE_LEVEL = 5;
 export const DEVICE_DESCRIPTION_LEVEL = 6;
 /** From this feature level on, every notifier alerts the cluster-wide recipients (ADR 0035). */
 export const SHARED_SINKS_LEVEL = 6;
+/** From this feature level on, every notifier polls for alarms, and can stand in for the DC's. */
+export const DIRECT_ALARMS_LEVEL = 6;

@@ -12,6 +12,7 @@ export function alarmPorts(loop: PolicyLoop, clock: Pick<Timers, "nowMs">): Alar
     results: () => engine.lastResults.values(),
     latestReport: () => loop.latestReport,
     storeless: () => engine.storeless,
+    isTermCommitted: () => engine.isTermCommitted,
     isOutside: () => engine.bootstrapWhy !== "",
     stalls: () => diskStalls(loop.latestReport, loop.diskWaitMs),
   };

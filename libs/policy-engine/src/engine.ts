@@ -233,6 +233,11 @@ export class Engine {
     return this.#observations.raft;
   }
 
+  /** True if an entry of the current term has been applied, so its leader is able to commit. */
+  get isTermCommitted(): boolean {
+    return this.#consensus.termAt(this.replica.applied) === this.raftStatus.term;
+  }
+
   get connectedQuorum(): boolean {
     return this.report?.connectedQuorum ?? false;
   }

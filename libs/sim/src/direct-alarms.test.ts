@@ -187,6 +187,30 @@ test("a recipient that only a lost node has is still reported as missing", () =>
   ]);
 });
 
+test("a node that was asked to leave, but stays up, reports the loss of its peer", () => {
+  const { run, ask, active, others, alarms } = cluster(TWO);
+  const standby = others[0]!;
+  ask(standby, { kind: "attribute", node: standby.name, name: "shutdown", value: "1" });
+  run(5_000);
+  active.unplugged = true;
+  active.powerOff();
+  run(55_000);
+  expect(alarms()).toEqual([]);
+  run(10_000);
+  expect(alarms()[0]?.data["seenBy"]).toBe(standby.name);
+});
+
+test("below the feature level of direct alarms, the DC has no substitute", () => {
+  const { run, dc } = cluster();
+  dc.services.kill("notifier");
+  run(26_000);
+  const { replica } = dc.engine!;
+  const substitute = () => dc.reachableEngine?.tasks?.alarms.poll(0).substitute;
+  expect(substitute()).not.toBeNull();
+  replica.featureLevel = 5;
+  expect(substitute()).toBeNull();
+});
+
 const FAULTS = {
   dead: (node, daemon) => node.services.kill(daemon),
   hung: (node, daemon) => node.services.processOf(daemon)?.suspend(),

@@ -85,3 +85,13 @@ test("a recipient that wants no such alarm gets no end either", () => {
   run(null, MINUTE_MS);
   expect(types()).toEqual([]);
 });
+
+test("a new notifier closes the alert that its predecessor may have left open", () => {
+  const { state, run } = sender({ wantsEnds: true });
+  run([], MINUTE_MS);
+  expect(state.received).toEqual([]);
+  run(null, MINUTE_MS);
+  expect(state.received.flatMap((event) => alertUpdatesOf(event, "web"))).toMatchObject([
+    { key: "web/cluster.problem/n1//cannot-commit", isOver: true },
+  ]);
+});

@@ -63,6 +63,8 @@ export class AlarmSender {
   readonly #progress = new Map<string, Progress>();
   #due: readonly ClusterEvent[] = [];
   #first: { readonly message: string; readonly atMs: WallMs } | null = null;
+  /** True until the first end, which also closes an alert that a previous process has left open. */
+  #isNew = true;
   #end: { readonly event: ClusterEvent; readonly atMs: MonotonicMs } | null = null;
   #count = 0;
 
@@ -98,16 +100,21 @@ export class AlarmSender {
   #endOutage(): void {
     const { timers } = this.#ports;
     if (this.#end !== null && timers.nowMs() - this.#end.atMs > END_MS_MAX) this.#end = null;
-    if (this.#first === null) return;
-    const lastedMs = Math.max(0, Math.round(timers.wallMs() - this.#first.atMs));
+    const first = this.#first;
+    if (first === null && !this.#isNew) return;
+    this.#isNew = false;
+    const lastedMs = first === null ? 0 : Math.max(0, Math.round(timers.wallMs() - first.atMs));
+    const state = `${this.#node} has quorum and a DC`;
     const event = this.#event({
       type: "cluster.problem-ended",
       severity: "info",
       node: this.#node,
       resource: null,
       message:
-        `Resolved ${Math.round(lastedMs / 1_000)} s after the alarm: ${this.#node} has quorum ` +
-        `and a DC again. The problem was: ${this.#first.message}`,
+        first === null
+          ? state
+          : `Resolved ${Math.round(lastedMs / 1_000)} s after the alarm: ${state} again. ` +
+            `The problem was: ${first.message}`,
       data: { problem: CANNOT_COMMIT, lastedMs: String(lastedMs) },
     });
     this.#end = { event, atMs: timers.nowMs() };
@@ -125,7 +132,7 @@ export class AlarmSender {
 
   #send(route: Route): void {
     const { timers, deliver } = this.#ports;
-    const progress = this.#progressOf(route.name);
+    const progress = this.#progressOf(route);
     if (progress.isBusy || timers.nowMs() < progress.retryAtMs) return;
     const event = this.#next(route, progress);
     if (event === null) return;
@@ -158,10 +165,10 @@ export class AlarmSender {
     return !isUrgent && quietUntil(quiet, localTime, atMs) !== null;
   }
 
-  #onOutcome({ name }: Route, event: ClusterEvent, outcome: DeliveryOutcome): void {
+  #onOutcome(route: Route, event: ClusterEvent, outcome: DeliveryOutcome): void {
     const { timers, log } = this.#ports;
-    const progress = this.#progressOf(name);
-    const fields = { sink: name, event: eventId(event), type: event.type };
+    const progress = this.#progressOf(route);
+    const fields = { sink: route.name, event: eventId(event), type: event.type };
     if (outcome.kind === "failed" || outcome.kind === "misconfigured") {
       const askedMs = outcome.kind === "failed" ? (outcome.retryAfterMs ?? 0) : 0;
       const pauseMs = Math.min(RETRY_MS.first * 2 ** progress.failures, RETRY_MS.max);
@@ -176,11 +183,11 @@ export class AlarmSender {
     else progress.sentAtMs = [...progress.sentAtMs, timers.nowMs()].slice(-RATE.alarms);
   }
 
-  #progressOf(recipient: string): Progress {
+  #progressOf({ name: recipient, wantsEnds = false }: Route): Progress {
     const progress = this.#progress.get(recipient) ?? {
       done: new WeakSet(),
       sentAtMs: [],
-      isOpen: false,
+      isOpen: wantsEnds,
       isBusy: false,
       failures: 0,
       retryAtMs: Number.NEGATIVE_INFINITY,

@@ -5,6 +5,7 @@
 import { clusterValue } from "@quorate/cib";
 import {
   type AlarmStatus,
+  DIRECT_ALARMS_LEVEL,
   type Finding,
   type MonotonicMs,
   type NodeName,
@@ -33,6 +34,8 @@ export interface AlarmPorts {
   readonly storeless: () => readonly NodeName[];
   /** True if this store belongs to no cluster. The DC reports such a node if it is a member. */
   readonly isOutside: () => boolean;
+  /** False for a leader that is elected but cannot replicate, as when large packets are lost. */
+  readonly isTermCommitted: () => boolean;
   readonly stalls: () => readonly DiskStall[];
 }
 
@@ -44,7 +47,7 @@ const NO_QUORUM_MS_MIN = 1_000;
 const NO_DC_MS_MIN = 15_000;
 /** Added to `pause-tolerance` for the election that follows a pause. */
 const ELECTION_MS = 5_000;
-/** Nodes that are switched on together may finish booting this far apart. */
+/** Nodes that are started or shut down together may finish this far apart. */
 const BOOT_MS = 60_000;
 /** Covers a restart of the notifier, and the time until it counts as stable. */
 const NOTIFIER_SILENCE_MS = 20_000;
@@ -83,7 +86,8 @@ export class AlarmWatch {
   /** Reports a notifier that is dead, hung or in a crash loop. */
   get findings(): readonly Finding[] {
     if (this.#notifierSilentMs < NOTIFIER_SILENCE_MS) return [];
-    const { node } = this.#context;
+    const { node, engine } = this.#context;
+    if (engine.replica.featureLevel < DIRECT_ALARMS_LEVEL) return [];
     const text =
       `${node}: its notifier does not work, so it cannot send alerts. ` +
       "Run `systemctl restart quorate-notifier` there";
@@ -149,7 +153,8 @@ export class AlarmWatch {
   #canCommit(): boolean {
     const { node, engine } = this.#context;
     const { connectedQuorum, raftStatus, replica } = engine;
-    if (!connectedQuorum || raftStatus.leader === null) return false;
+    if (!connectedQuorum || raftStatus.leader === null || !this.#ports.isTermCommitted())
+      return false;
     if (raftStatus.leader !== replica.view.dc || this.#isMembershipDown) return false;
     return !this.#ports.stalls().some((stall) => stall.node === node);
   }
@@ -157,18 +162,17 @@ export class AlarmWatch {
   #isOverdue(): boolean {
     const exceeds = (ms: number | null, leastMs: number): boolean =>
       ms !== null && ms >= Math.max(this.#toleranceMs, leastMs) + MARGIN_MS;
-    if (!this.#hadQuorum) return exceeds(this.#outageMs, BOOT_MS);
+    const { node, engine } = this.#context;
+    const isLeaving = isAskedToLeave(engine.replica.cib, node);
+    if (!this.#hadQuorum || isLeaving) return exceeds(this.#outageMs, BOOT_MS);
     const noDcMs = Math.max(this.#toleranceMs + ELECTION_MS, NO_DC_MS_MIN);
     return exceeds(this.#noQuorumMs, NO_QUORUM_MS_MIN) || exceeds(this.#outageMs, noDcMs);
   }
 
-  /** True if the node is not in a cluster or is leaving it, or if announced pauses explain all. */
+  /** True if the node is not in a cluster, or if announced pauses explain all. */
   #isPlanned(): boolean {
     const { node, engine } = this.#context;
-    const { view, nodes, cib } = engine.replica;
-    if (view.id === 0 || this.#ports.isOutside()) return true;
-    const isThisBoot = nodes.get(node)?.bootId === engine.report?.bootId;
-    if (isThisBoot && isAskedToLeave(cib, node)) return true;
+    if (engine.replica.view.id === 0 || this.#ports.isOutside()) return true;
     const isPausing = (name: NodeName): boolean => this.#ports.pauseLeftMs(name) > 0;
     const silent = this.#silentPeers();
     return isPausing(node) || (silent.length > 0 && silent.every(isPausing));
@@ -204,6 +208,7 @@ export class AlarmWatch {
  * Returns null if no member would do better than the DC.
  */
 function substituteOf(replica: Replica): NodeName | null {
+  if (replica.featureLevel < DIRECT_ALARMS_LEVEL) return null;
   const problems = ownProblems(replica);
   const { dc, members } = replica.view;
   for (const faults of [[NOTIFIER_PROBLEM, RECIPIENTS_PROBLEM], [NOTIFIER_PROBLEM]]) {
