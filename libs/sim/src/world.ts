@@ -412,8 +412,6 @@ export class World implements Environment {
       const node = this.nodes.get(to);
       if (node === undefined) return;
       const wasBuffered = node.bufferedSinceMs !== null;
-      const isOfNewSession = beat.echoes[to] === undefined;
-      if (wasBuffered && isOfNewSession && this.mutated("suspicion-outlives-restart")) return;
       this.tolerance.suspicions.arrived(to, beat, wasBuffered);
       node.onBeat(link, sent);
     };

@@ -1,5 +1,6 @@
 /** All directed mutations. `npm run sim -- --directed` tries them. */
 import { CHECKER_MUTATIONS } from "./checker-mutations.ts";
+import { COINCIDENCE_MUTATIONS } from "./coincidence-mutations.ts";
 import { DEVICE_MUTATIONS } from "./device-mutations.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
@@ -20,4 +21,5 @@ export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
   ...VOTE_MUTATIONS,
   ...DEVICE_MUTATIONS,
   ...CHECKER_MUTATIONS,
+  ...COINCIDENCE_MUTATIONS,
 ];

@@ -1,9 +1,10 @@
 /**
- * Tries the directed mutations of pauses, recoveries, resets and devices, and those that make a
- * node with SBD count as off while it runs. `npm run sim -- --directed` tries the others too.
+ * Tries the directed mutations of pauses, recoveries, resets, devices and coincidences, and those
+ * that make a node with SBD count as off while it runs. `npm run sim -- --directed` tries all.
  */
 import { expect, test } from "vitest";
 import { DIRECTED_MUTATIONS } from "./all-mutations.ts";
+import { COINCIDENCE_MUTATIONS } from "./coincidence-mutations.ts";
 import { DEVICE_MUTATIONS } from "./device-mutations.ts";
 import { STILL_RUNS, tryDirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
@@ -14,7 +15,7 @@ const UNSAFE_SBD = DIRECTED_MUTATIONS.filter(
 );
 
 test.each([
-  ...new Set([...PAUSE_MUTATIONS, ...RESET_MUTATIONS, ...DEVICE_MUTATIONS, ...UNSAFE_SBD]),
+  ...new Set([...PAUSE_MUTATIONS, ...RESET_MUTATIONS, ...DEVICE_MUTATIONS, ...COINCIDENCE_MUTATIONS, ...UNSAFE_SBD]),
 ])("$name: its scenario fails as expected, and passes without the mutation", (mutation) => {
   const violation = expect.stringMatching(mutation.want);
   expect(tryDirectedMutation(mutation)).toEqual({ isFound: true, violation });

@@ -11,7 +11,6 @@ import {
   DeviceChecker,
   DeviceRetries,
   ExpectedPauses,
-  FailureDates,
   GatewayProbes,
   LeaseQuorum,
   NetworkSync,
@@ -34,7 +33,6 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
     replace(LivenessRecord, "deadline", () => () => ({ atMs: Infinity, hold: null })),
   "quorum-not-awaited": () => pin(Liveness, "quorumWaitLeftMs", 0),
   "outage-suspicion-counts": () => replace(QuorumLoss, "awaitedSinceMs", () => () => null),
-  "start-in-outage-counts": () => withoutHold("boot", "outage"),
   "disk-wait-is-hang": () => withoutHold("disk"),
   "announcement-ignored": () => replace(ExpectedPauses, "refresh", () => () => {}),
   "power-not-checked": () => replace(PowerChecks, "advance", () => () => []),
@@ -60,7 +58,6 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
   "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
   "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),
-  "future-failure-stays": () => replace(FailureDates, "corrected", () => (cib) => cib),
   "lease-needs-leader": () => replace(LeaseQuorum, "request", () => () => {}),
   "lease-without-majority": () =>
     replace(LeaseQuorum, "request", () => (_request, ports) => ports.onGranted()),

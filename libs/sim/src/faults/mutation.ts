@@ -62,7 +62,6 @@ export type Mutation =
   | "tolerance-never-ends"
   | "quorum-not-awaited"
   | "outage-suspicion-counts"
-  | "start-in-outage-counts"
   | "disk-wait-is-hang"
   | "announcement-ignored"
   | "power-not-checked"
@@ -73,9 +72,7 @@ export type Mutation =
   | "command-waits-in-pause"
   | "order-waits-in-pause"
   | "stale-suspicion-counts"
-  | "suspicion-outlives-restart"
   | "unclaimed-node-ignored"
-  | "future-failure-stays"
   | "device-not-retried"
   | "lease-ignores-tolerance"
   | "lease-outlasts-notice"
@@ -257,10 +254,6 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     fault: "suspicions from a total outage count once quorum is back",
     profile: "outage",
   },
-  "start-in-outage-counts": {
-    fault: "a DC that started during an outage does not wait for unseen members",
-    profile: "outage",
-  },
   "disk-wait-is-hang": {
     fault: "an executor that waits for its disk counts as hung",
     profile: "stalls",
@@ -302,18 +295,9 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     fault: "suspicions that were buffered during a pause still count",
     profile: "pauses",
   },
-  "suspicion-outlives-restart": {
-    fault: "a resumed node counts the suspicions of a peer that has restarted since",
-    profile: "mixed",
-  },
   "unclaimed-node-ignored": {
     fault: "a new DC starts what the previous one may have sent to a paused node",
     profile: "pauses",
-  },
-  "future-failure-stays": {
-    fault: "a failure that was dated by a wrong clock does not expire",
-    profile: "clocks",
-    twoNodes: true,
   },
   "device-not-retried": {
     fault: "a fence device that failed stays banned",

@@ -106,11 +106,6 @@ const FOUND = [
     seed: 14,
     want: /^invariant 10: n\d is declared lost .* after a total outage/,
   },
-  {
-    mutation: "start-in-outage-counts",
-    seed: 399020744,
-    want: /^invariant 10: n\d is declared lost \(not seen within .* after a total outage/,
-  },
   { mutation: "disk-wait-is-hang", seed: 16, want: /^invariant 10: .* after a disk stall/ },
   { mutation: "announcement-ignored", seed: 4, want: /^invariant 10: .* after an announced pause/ },
   {
@@ -145,13 +140,11 @@ const FOUND = [
     seed: 6,
     want: /^invariant 10: .* counts a stale suspicion/,
   },
-  { mutation: "suspicion-outlives-restart", seed: 398006628, want: /^view by minority: / },
   {
     mutation: "unclaimed-node-ignored",
     seed: 9,
     want: /^invariant 2: g\d-ip runs on n\d and on n\d/,
   },
-  { mutation: "future-failure-stays", seed: 435001073, want: /^invariant 7: .* runs on 0 nodes/ },
   {
     mutation: "device-not-retried",
     seed: 36,
@@ -253,15 +246,9 @@ const FOUND = [
   { mutation: "mark-not-cleared", seed: 1, want: /^invariant 12: n\d should survive/ },
   { mutation: "delay-runs-in-outage", seed: 18, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-answer-counts", seed: 18, want: /^invariant 12: n\d should survive/ },
-  {
-    mutation: "stalled-answer-counts",
-    seed: 435_058_188,
-    want: /^invariant 12: n\d should survive/,
-  },
   { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
-  { mutation: "rebooted-peer-fenced", seed: 435009274, want: /^invariant 8: .* had been healthy/ },
 ] as const;
 
 test("every mutation has a seed here", () => {

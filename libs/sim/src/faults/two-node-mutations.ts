@@ -38,11 +38,9 @@ export type TwoNodeMutation =
   | "mark-not-cleared"
   | "delay-runs-in-outage"
   | "old-answer-counts"
-  | "stalled-answer-counts"
   | "no-time-to-retry"
   | "old-result-counts"
-  | "distrust-not-stored"
-  | "rebooted-peer-fenced";
+  | "distrust-not-stored";
 
 interface TwoNodeFault {
   readonly fault: string;
@@ -193,12 +191,6 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     twoNodes: true,
     patch: () => replace(DeviceWatch, "isCurrent", () => () => true),
   },
-  "stalled-answer-counts": {
-    fault: "the node with less at stake fences as soon as a stalled device has answered",
-    profile: null,
-    twoNodes: true,
-    patch: () => replace(DeviceWatch, "takeStall", () => () => false),
-  },
   "no-time-to-retry": {
     fault: "after an outage of the devices, the peer gets no time to end its stuck attempt",
     profile: "takeover",
@@ -225,20 +217,6 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     profile: "takeover",
     twoNodes: true,
     patch: keepDistrustInMemory,
-  },
-  "rebooted-peer-fenced": {
-    fault: "the next fencing level is tried although the peer has rebooted",
-    profile: null,
-    twoNodes: true,
-    patch: () =>
-      replace(
-        PeerFencing,
-        "onReply",
-        (onReply) =>
-          function (this: PeerFencing, reply, _target, time) {
-            onReply.call(this, reply, "sameBoot", time);
-          },
-      ),
   },
 };
 
