@@ -5,7 +5,6 @@ import {
   Engine,
   LeaseQuorum,
   Liveness,
-  PeerFencing,
   PeerVote,
   RaceDelay,
   RaftDriver,

@@ -15,8 +15,11 @@ import type { World } from "../world.ts";
 import { keepsFailures } from "../world/cluster-options.ts";
 
 const STEP_MS = 500;
-/** The service must answer, or the alarm must stay open, for this long. */
-const STEADY_MS = 2_000;
+/**
+ * How long a standing must last. An alarm may only precede a recovery, so it must outlast the race
+ * delay of two nodes and a fencing.
+ */
+const STEADY_MS: Readonly<Record<Standing, number>> = { served: 2_000, alarmed: 20_000, down: Infinity };
 
 export class UnhealedFault {
   readonly #world: World;
@@ -85,7 +88,7 @@ export class UnhealedFault {
       Math.round(Math.max(0, calmAtMs - queue.nowMs) + this.#boundMs),
     );
     let standing: Standing = "down";
-    for (let sinceMs = queue.nowMs; standing === "down" || queue.nowMs - sinceMs < STEADY_MS;) {
+    for (let sinceMs = queue.nowMs; queue.nowMs - sinceMs < STEADY_MS[standing];) {
       attend(world);
       world.run(queue.nowMs + STEP_MS);
       const seen = judge.observe(this.#look());
