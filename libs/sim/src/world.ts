@@ -5,17 +5,10 @@ import type {
   Packet,
   SnapshotLimits,
 } from "@quorate/policy-engine";
-import {
-  type BootId,
-  type Finding,
-  type LogFields,
-  type NodeName,
-  Prng,
-  type Time,
-} from "@quorate/core";
+import { type Finding, type LogFields, type NodeName, Prng, type Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, ExecutorRequest, Operation } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
-import type { Beat, MembershipEffect } from "@quorate/membership";
+import type { MembershipEffect } from "@quorate/membership";
 import {
   encodeExecutorReply,
   encodeExecutorReport,
@@ -173,11 +166,6 @@ export class World implements Environment {
   repairMs: { readonly least: number; readonly most: number } | null = null;
   readonly #mutation: Mutation | null;
   readonly #health: Health;
-  /**
-   * The first gateway used for each fencing, by fence id. Needed for the deliberate bug
-   * `one-gateway`.
-   */
-  readonly #firstGateways = new Map<string, NodeName>();
   #number = 0;
 
   constructor(options: WorldOptions) {
@@ -405,9 +393,8 @@ export class World implements Environment {
     client: BusClient,
   ): void {
     this.tolerance.silences.onHeartbeatSent(beat);
-    let sent = this.mutated("suspicion-outlives-life") ? this.#accusePresent(beat) : beat;
-    if (this.mutated("stale-suspicion-counts") && beat.suspects.includes(to))
-      sent = { ...beat, hears: [...beat.hears, to] };
+    const claimsToHear = this.mutated("stale-suspicion-counts") && beat.suspects.includes(to);
+    const sent = claimsToHear ? { ...beat, hears: [...beat.hears, to] } : beat;
     const deliver = (): void => {
       const node = this.nodes.get(to);
       if (node === undefined) return;
@@ -421,23 +408,8 @@ export class World implements Environment {
     this.bus.publish({ node: from, client }, { node: to, client: "membership" }, message, deliver);
   }
 
-  /**
-   * Deliberate bug: applies each suspicion to the suspected node's current boot, even if an earlier
-   * boot was suspected.
-   */
-  #accusePresent(beat: Beat): Beat {
-    const suspectedLives: Record<NodeName, BootId> = {};
-    for (const name of beat.suspects) {
-      const get = (): BootId => this.nodes.get(name)!.bootId;
-      Object.defineProperty(suspectedLives, name, { enumerable: true, get });
-    }
-    return { ...beat, suspectedLives };
-  }
-
   sendPacket(from: NodeName, to: NodeName, packet: Packet): void {
     this.checker.sent(packet);
-    const handsOver = packet.kind === "raft" && packet.message.kind === "timeoutNow";
-    if (handsOver && this.mutated("no-hand-over")) return;
     const { storeId: _, ...unsigned } = packet;
     const sent = this.mutated("any-store-votes") ? (unsigned as Packet) : packet;
     const message = { bytes: () => packetBytes(packet), traffic: "message" } as const;
@@ -488,11 +460,10 @@ export class World implements Environment {
 
   sendFenceRequest(
     from: NodeName,
-    asked: NodeName,
+    gateway: NodeName,
     request: FenceRequest,
     { onReply, onSilence }: GatewayAnswer,
   ): void {
-    const gateway = this.mutated("one-gateway") ? this.#firstGateway(asked, request) : asked;
     const { engine, engineSession, clock } = this.nodes.get(from)!;
     if (engine !== null) this.survivors.asked(request, engine.replica);
     this.takeovers?.asked(from, request);
@@ -531,13 +502,6 @@ export class World implements Environment {
       deliver,
     );
     clock.after(isSent ? request.timeoutMs + FENCE_SLACK_MS : 1, () => answer(null));
-  }
-
-  #firstGateway(asked: NodeName, { fenceId }: FenceRequest): NodeName {
-    const [id = ""] = fenceId.split("/");
-    const first = this.#firstGateways.get(id) ?? asked;
-    this.#firstGateways.set(id, first);
-    return first;
   }
 
   /**

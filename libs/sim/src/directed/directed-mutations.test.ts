@@ -15,7 +15,13 @@ const UNSAFE_SBD = DIRECTED_MUTATIONS.filter(
 );
 
 test.each([
-  ...new Set([...PAUSE_MUTATIONS, ...RESET_MUTATIONS, ...DEVICE_MUTATIONS, ...COINCIDENCE_MUTATIONS, ...UNSAFE_SBD]),
+  ...new Set([
+    ...PAUSE_MUTATIONS,
+    ...RESET_MUTATIONS,
+    ...DEVICE_MUTATIONS,
+    ...COINCIDENCE_MUTATIONS,
+    ...UNSAFE_SBD,
+  ]),
 ])("$name: its scenario fails as expected, and passes without the mutation", (mutation) => {
   const violation = expect.stringMatching(mutation.want);
   expect(tryDirectedMutation(mutation)).toEqual({ isFound: true, violation });

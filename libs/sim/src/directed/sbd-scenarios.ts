@@ -30,6 +30,22 @@ function withDelay(cib: string, seconds = 6): string {
   return cib.replace('<nvpair id="sbd-off"', `${delay}$&`);
 }
 
+/** The message is erased before the target reads it, but long after the gateway has written it. */
+export function eraseUnreadMessage(): void {
+  const { stage, node } = start();
+  const { world, disks } = stage;
+  const process = node.services.watchdog!.process!;
+  disks.onMessage = (path, sector) => {
+    process.suspend();
+    world.queue.after(100, () => {
+      disks.erase(path, sector);
+      process.resume();
+    });
+  };
+  stage.cutOff(node);
+  stage.run(10_000);
+}
+
 export function loseQuorumAndOneDisk(): void {
   // This seed draws three disks
   const stage = new Stage({ sbd: true, seed: 8 });

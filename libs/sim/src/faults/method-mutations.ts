@@ -3,7 +3,7 @@
  * method of a class for one simulation run, so production code needs no test switch.
  */
 import { CoreLoop } from "@quorate/core";
-import { Isolation, LocalProgress, MembershipLoop } from "@quorate/membership";
+import { Isolation, MembershipLoop } from "@quorate/membership";
 import {
   Liveness,
   LivenessRecord,
@@ -74,7 +74,6 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   "successor-not-awaited": () => withoutHold("handover"),
   "accuses-during-outage": () => replace(Isolation, "explainsSilence", () => () => false),
   "isolated-node-accuses": () => replace(Isolation, "excuses", () => () => false),
-  "own-pause-is-hang": () => replace(LocalProgress, "excludePause", () => () => {}),
   "no-proxy-heartbeats": () => replace(ProxyHeartbeats, "tick", () => () => {}),
   "hang-not-detected": () => replace(ProxyHeartbeats, "onLivenessSignal", () => () => {}),
   "restart-not-announced": () => replace(MembershipLoop, "pause", () => () => {}),

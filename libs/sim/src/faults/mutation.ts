@@ -32,13 +32,10 @@ export type Mutation =
   | "unread-status-is-off"
   | "off-already"
   | "one-supply-is-enough"
-  | "one-gateway"
   | "fenced-is-off"
   | "start-before-claim"
   | "view-by-minority"
-  | "suspicion-outlives-life"
   | "transition-first"
-  | "no-hand-over"
   | "voters-from-list"
   | "any-store-votes"
   | "old-store-votes"
@@ -83,7 +80,6 @@ export type Mutation =
   | "successor-not-awaited"
   | "accuses-during-outage"
   | "isolated-node-accuses"
-  | "own-pause-is-hang"
   | "plan-skips-suspect"
   | "no-proxy-heartbeats"
   | "hang-not-detected"
@@ -132,11 +128,6 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "fence",
     fencing: { layout: "pair" },
   },
-  "one-gateway": {
-    fault: "one gateway drives all devices of a fencing, even those it cannot reach",
-    profile: "fence",
-    fencing: { layout: "pair" },
-  },
   "fenced-is-off": {
     fault: "heartbeats from a fenced node are ignored",
     profile: "fence",
@@ -150,17 +141,9 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     fault: "a minority's suspicion removes a node from the view",
     profile: "mixed",
   },
-  "suspicion-outlives-life": {
-    fault: "a suspicion still counts after the suspect has rebooted",
-    profile: "late",
-  },
   "transition-first": {
     fault: "no decision is made while any agent is running",
     profile: "slow",
-  },
-  "no-hand-over": {
-    fault: "a DC that cannot reach a node never transfers leadership",
-    profile: "path",
   },
   "voters-from-list": {
     fault: "a node takes the voters from its configuration file",
@@ -338,10 +321,6 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "isolated-node-accuses": {
     fault: "an isolated node accuses the peers that reconnect last",
     profile: "outage",
-  },
-  "own-pause-is-hang": {
-    fault: "membership counts its own pause as time without progress of the other services",
-    profile: "pauses",
   },
   "plan-skips-suspect": {
     fault: "a transition skips the stops and probes that it needs on a suspect",

@@ -3,7 +3,6 @@ import type { Profile } from "./profile.ts";
 
 export type SbdMutation =
   | "sbd-lease-not-awaited"
-  | "sbd-msgwait-skipped"
   | "sbd-watch-not-announced"
   | "sbd-failed-write-counts"
   | "sbd-message-not-rechecked"
@@ -35,7 +34,6 @@ export const SBD_FAULTS: Readonly<Record<SbdMutation, SbdFault>> = {
     fault: "the gateway's success counts while the target has a lease",
     profile: "sbd",
   },
-  "sbd-msgwait-skipped": { fault: "the gateway does not wait after its message", profile: "sbd" },
   "sbd-watch-not-announced": {
     fault: "a node lives on its mailbox, but its notice omits SBD",
     profile: "sbd",

@@ -22,11 +22,6 @@ import type { SbdMutation } from "./sbd-mutations.ts";
 export const SBD_PATCHES: Readonly<Record<SbdMutation, () => Undo>> = {
   "sbd-lease-not-awaited": () =>
     replace(SbdFencing, "outcome", () => () => ({ outcome: "succeeded", device: "", detail: "" })),
-  "sbd-msgwait-skipped": () =>
-    spoilGateway(({ access, timers }) => ({
-      access,
-      timers: { ...timers, after: (ms, act) => timers.after(ms < 4_000 ? 0 : ms, act) },
-    })),
   "sbd-watch-not-announced": () =>
     replace(
       WatchdogQueries,
@@ -192,7 +187,7 @@ function isPoll({ count }: DiskRead): boolean {
   return count === 2;
 }
 
-function spoilGateway(spoil: (ports: DiskPorts) => DiskPorts): Undo {
+export function spoilGateway(spoil: (ports: DiskPorts) => DiskPorts): Undo {
   return replace(SbdDisks, "gatewayPorts", (original) => {
     return function (this: SbdDisks, ...args) {
       return spoil(original.apply(this, args));

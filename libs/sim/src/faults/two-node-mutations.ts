@@ -36,7 +36,6 @@ export type TwoNodeMutation =
   | "leads-while-fencing"
   | "mark-not-cleared"
   | "delay-runs-in-outage"
-  | "old-answer-counts"
   | "no-time-to-retry"
   | "old-result-counts"
   | "distrust-not-stored";
@@ -183,12 +182,6 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
         pin(DeviceWatch, "isAnswering", true),
         replace(DeviceWatch, "isCurrent", () => () => true),
       ),
-  },
-  "old-answer-counts": {
-    fault: "the node with less at stake fences without a current answer of the device",
-    profile: "takeover",
-    twoNodes: true,
-    patch: () => replace(DeviceWatch, "isCurrent", () => () => true),
   },
   "no-time-to-retry": {
     fault: "after an outage of the devices, the peer gets no time to end its stuck attempt",

@@ -19,7 +19,11 @@ const STEP_MS = 500;
  * How long a standing must last. An alarm may only precede a recovery, so it must outlast the race
  * delay of two nodes and a fencing.
  */
-const STEADY_MS: Readonly<Record<Standing, number>> = { served: 2_000, alarmed: 20_000, down: Infinity };
+const STEADY_MS: Readonly<Record<Standing, number>> = {
+  served: 2_000,
+  alarmed: 20_000,
+  down: Infinity,
+};
 
 export class UnhealedFault {
   readonly #world: World;
