@@ -706,6 +706,8 @@ export class Engine {
     const events = this.#maintenance.install(snapshot, this.#publishedUpTo);
     if (events.length > 0) this.#out.effect({ kind: "events", events });
     this.#intake.settle(snapshot.index);
+    // The snapshot may replace entries which show that executors have answered
+    for (const node of this.replica.nodes.keys()) this.liveness.withdrawRequests(node);
     this.liveness.expectedPauses.refresh(time.nowMs);
     this.#store.applyMemberList(this.replica.roster);
     this.#seed();
@@ -732,6 +734,8 @@ export class Engine {
     }
     if (command.kind === "attribute" && command.name === EXPECTED_PAUSE_ATTRIBUTE)
       this.liveness.expectedPauses.refresh(time.nowMs);
+    if (command.kind === "joined" && !this.#dc.leading)
+      this.liveness.withdrawRequests(command.node);
     const { events } = outcome;
     if (events.length > 0 && index > this.#publishedUpTo)
       this.#out.effect({ kind: "events", events });

@@ -172,7 +172,7 @@ export class Dc {
   }
 
   stepDown(): void {
-    this.#leading?.executors.abandon();
+    this.#liveness.suspendRequests();
     this.#leading = null;
     this.#transitions.abandon();
   }

@@ -47,7 +47,7 @@ export interface Deadline {
 }
 
 interface Hold {
-  readonly fromMs: number;
+  fromMs: number;
   /** When the cause disappeared, or infinity while it lasts. */
   causeEndedAtMs: number;
 }
@@ -55,7 +55,7 @@ interface Hold {
 export class LivenessRecord {
   /** A number that is unique to this record within this process. */
   readonly episode: number;
-  readonly sinceMs: number;
+  sinceMs: number;
   bootId: BootId | null;
   /** Evidence that the silent node is dead, which ends the wait. Heartbeats refute it. */
   endedBy: string | null = null;
@@ -91,6 +91,15 @@ export class LivenessRecord {
     if (hold !== undefined)
       hold.causeEndedAtMs = fromMs === null ? Math.min(hold.causeEndedAtMs, nowMs) : Infinity;
     else if (fromMs !== null) this.#holds.set(reason, { fromMs, causeEndedAtMs: Infinity });
+  }
+
+  /** Keeps `elapsedMs` from counting. */
+  postpone(elapsedMs: number): void {
+    this.sinceMs += elapsedMs;
+    for (const hold of this.#holds.values()) {
+      hold.fromMs += elapsedMs;
+      hold.causeEndedAtMs += elapsedMs;
+    }
   }
 
   /** True if the hold was granted, and its cause lasts or has only just disappeared. */

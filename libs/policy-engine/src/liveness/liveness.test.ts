@@ -214,6 +214,24 @@ describe("an executor that does not answer", () => {
     expect(b.record()).toBe("30200");
   });
 
+  test("continues its count in this DC's next term, unless it has answered another DC", () => {
+    const b = bench("10s");
+    const runTerm = () => {
+      b.ask();
+      const leftMs = b.leftMs();
+      b.run(4_000);
+      b.liveness.suspendRequests();
+      b.run(60_000);
+      return [leftMs, b.leftMs()];
+    };
+    expect([runTerm(), runTerm()]).toEqual([
+      [10_200, null],
+      [6_200, null],
+    ]);
+    b.liveness.withdrawRequests("n3");
+    expect(runTerm()).toEqual([10_200, null]);
+  });
+
   test("is condemned without a request if it reports that it hangs", () => {
     const b = bench(null);
     b.see({ progress: { policyEngineAgeMs: 9_000, executorAgeMs: 5_000 } });

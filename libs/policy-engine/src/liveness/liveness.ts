@@ -54,6 +54,10 @@ export class Liveness {
   readonly #records = new Map<NodeName, LivenessRecord>();
   /** The nodes that owe an answer, with the least time that they get for it. */
   readonly #asked = new Map<NodeName, number>();
+  /** The nodes that still owe an answer to an earlier term of this DC. */
+  readonly #owing = new Set<NodeName>();
+  /** Those of them that have no other symptom. Nobody asks them, so their time stands still. */
+  readonly #dormant = new Set<NodeName>();
   #report: MembershipReport | null = null;
   #pair: { readonly peer: NodeName; readonly hasLeader: boolean } | null = null;
   #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
@@ -74,8 +78,10 @@ export class Liveness {
   /** Call first in each step. */
   advance(nowMs: MonotonicMs, isHibernating: boolean): void {
     const elapsedMs = this.clock.advance(nowMs, isHibernating);
-    if (this.#mayJudge) this.#nowMs += elapsedMs;
     this.#quorumLoss.advance(elapsedMs);
+    if (!this.#mayJudge) return;
+    this.#nowMs += elapsedMs;
+    for (const node of this.#dormant) this.#records.get(node)?.postpone(elapsedMs);
   }
 
   onReport(report: MembershipReport): void {
@@ -108,9 +114,17 @@ export class Liveness {
     this.withdrawRequests(node);
   }
 
-  /** Stops counting the node's unanswered requests. */
+  /** Forgets the node's unanswered requests, for example because it has answered another DC. */
   withdrawRequests(node: NodeName): void {
-    if (this.#asked.delete(node)) this.#update(node);
+    const wasOwing = this.#owing.delete(node);
+    if (this.#asked.delete(node) || wasOwing) this.#update(node);
+  }
+
+  /** Call when this node stops being the DC. Its next term continues the counts. */
+  suspendRequests(): void {
+    for (const node of this.#asked.keys()) this.#owing.add(node);
+    this.#asked.clear();
+    this.update();
   }
 
   /** Call in every step of a DC that cannot reach the node, with whether another DC could. */
@@ -132,7 +146,7 @@ export class Liveness {
   /** Returns the node's open record, or null if it has none or this node cannot judge. */
   of(node: NodeName): Suspect | null {
     const record = this.#records.get(node);
-    if (record === undefined || !this.#mayJudge) return null;
+    if (record === undefined || !this.#mayJudge || this.#dormant.has(node)) return null;
     const nowMs = this.#nowMs;
     const limits = this.#limits(node, record);
     const { atMs, hold } = record.deadline(limits);
@@ -238,8 +252,13 @@ export class Liveness {
     const ageMs = peer?.state === "alive" ? (peer.progress?.executorAgeMs ?? 0) : 0;
     const isHung = ageMs > rules.commandDeadTimeMs;
     const isAbsent = this.#isAbsent(node);
-    if (isSilent !== true && !isHung && !isAbsent && !owesVote && !this.#asked.has(node))
-      return void this.#records.delete(node);
+    if (!this.#isInView(node)) this.#owing.delete(node);
+    this.#dormant.delete(node);
+    if (isSilent !== true && !isHung && !isAbsent && !owesVote && !this.#asked.has(node)) {
+      if (!this.#owing.has(node)) return void this.#records.delete(node);
+      this.#records.get(node)?.noteSilence(null, nowMs);
+      return void this.#dormant.add(node);
+    }
 
     const silentSinceMs = isSilent === true ? nowMs - rules.deadTimeMs : null;
     const sinceMs = silentSinceMs ?? (isHung ? nowMs - rules.commandDeadTimeMs : nowMs);

@@ -138,11 +138,6 @@ export class Executors {
     }
   }
 
-  /** Call when this node stops being the DC. Time in which nobody asks does not count. */
-  abandon(): void {
-    for (const node of this.links.keys()) this.#options.liveness.withdrawRequests(node);
-  }
-
   send({ node, tag, body }: { node: NodeName; tag: string; body: CommandBody }, time: Time): void {
     const link = this.links.get(node);
     if (link !== undefined) return this.#request(link.send(tag, body, time.nowMs));
