@@ -18,6 +18,7 @@
  *    monitor stays in the operation history after the stop.
  * 6. The ledger records whether a fencing ended the node's boot or isolated the node. Fence agents
  *    outside the table of agents are described by their metadata. Recipients can be cluster-wide.
+ *    A failed start leaves the history with its fail count.
  */
 
 /**
@@ -58,3 +59,5 @@ export const DEVICE_DESCRIPTION_LEVEL = 6;
 export const SHARED_SINKS_LEVEL = 6;
 /** From this feature level on, every notifier polls for alarms, and can stand in for the DC's. */
 export const DIRECT_ALARMS_LEVEL = 6;
+/** From this feature level on, a failed start leaves the history when its fail count is cleared. */
+export const CLEARED_FAILURE_LEVEL = 6;

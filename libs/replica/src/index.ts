@@ -50,6 +50,8 @@ export {
   changeNodeState,
   changeResourceHistory,
   historyOf,
+  lastFailureOf,
+  resourceHistory,
   nodeAttribute,
   nodeState,
   setNodeStatus,

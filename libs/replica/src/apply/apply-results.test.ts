@@ -112,3 +112,15 @@ test("a failed monitor whose fail count was cleared early ends with the stop", (
   report(once("stop"), 0);
   expect(hasFailure()).toBe(false);
 });
+
+test.each([
+  { level: 5, isKept: true },
+  { level: 6, isKept: false },
+])("at level $level, a failed start outlasts its fail count: $isKept", ({ level, isKept }) => {
+  const { report, apply, hasFailure } = clusterAt(level);
+  report({ task: "start", intervalMs: 0, targetRc: 0 }, 6);
+  apply({ kind: "attribute", node: "a", name: "fail-count-r#start_0", value: null });
+  expect(hasFailure(), "before the stop").toBe(true);
+  report({ task: "stop", intervalMs: 0, targetRc: 0 }, 0);
+  expect(hasFailure()).toBe(isKept);
+});

@@ -16,6 +16,7 @@ import { type OperationResult, isFailure } from "@quorate/executor";
 import { activeOn, hasFailedStart } from "../state/resource-activity.ts";
 import { attributeEvents } from "../events/attribute-events.ts";
 import { withCleanupMarks } from "../state/cleaned-history.ts";
+import { forgetClearedFailure } from "../state/cleared-failures.ts";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import {
@@ -96,6 +97,7 @@ function applyResult(
   );
   noteResult(replica, result, { node, atMs, failed: isFailure(result) });
   if (isFailure(result)) return [countFailure(replica, node, result, atMs)];
+  forgetClearedFailure(replica, node, resource);
   const events: EventDraft[] = [];
   const past: Readonly<
     Record<string, "started" | "stopped" | "promoted" | "demoted" | "migrated">
@@ -331,6 +333,8 @@ export function setTransientAttribute(
       ? withoutRecoveredFailures(after, (resource) => hasFailCount(after, resource))
       : after;
   });
+  const failed = failedResource(command.name);
+  if (failed !== null) forgetClearedFailure(replica, command.node, failed);
   applyFenceRequest(replica, command);
   return {
     events: previous === command.value ? [] : attributeEvents(replica, command, previous),

@@ -56,7 +56,8 @@ function failedMonitorOf(history: XmlElement): XmlElement | undefined {
   return failure === undefined || attribute(failure, "interval") === "0" ? undefined : failure;
 }
 
-function isRecovered(history: XmlElement, failure: XmlElement): boolean {
+/** True if the resource was stopped, started or promoted after the failure. */
+export function isRecovered(history: XmlElement, failure: XmlElement): boolean {
   const last = entryOf(history, "last_0");
   return (
     last !== undefined &&

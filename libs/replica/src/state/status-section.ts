@@ -95,6 +95,19 @@ export function historyOf(state: XmlElement): readonly XmlElement[] {
   return resources === null ? [] : children(resources, "lrm_resource");
 }
 
+/** The `lrm_resource` element of one resource on a node. */
+export function resourceHistory(cib: Cib, node: NodeName, resource: ResourceId): XmlElement | null {
+  const state = nodeState(cib, node);
+  const all = state === null ? [] : historyOf(state);
+  return all.find((history) => attribute(history, "id") === resource) ?? null;
+}
+
+/** The entry of an `lrm_resource` that records the resource's last failure. */
+export function lastFailureOf(history: XmlElement): XmlElement | null {
+  const id = `${attribute(history, "id")}_last_failure_0`;
+  return history.children.find((entry) => attribute(entry, "id") === id) ?? null;
+}
+
 export function withHistory(state: XmlElement, resources: readonly XmlElement[]): XmlElement {
   const lrm = makeElement("lrm", { id: attribute(state, "id") ?? "" }, [
     makeElement("lrm_resources", {}, resources),

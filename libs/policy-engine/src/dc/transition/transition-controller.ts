@@ -16,6 +16,7 @@ import type { FenceReply } from "@quorate/fencing-gateway";
 import type { Action, Graph } from "@quorate/transition";
 import { type Command, type Replica, isUnexpectedProbeResult } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
+import { clearedFailure } from "./cleared-failure.ts";
 import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
@@ -91,10 +92,13 @@ export class TransitionController {
   #ended: OpenOperation[] = [];
   /** True while the scheduler is running. */
   #asked = false;
+  /** The CIB from which the last decision was made. */
+  #planned: Cib;
   #transition = 0;
 
   constructor(options: TransitionControllerOptions) {
     this.#options = options;
+    this.#planned = options.replica.cib;
     this.#pendingNotifications = new PendingNotifications(options.replica);
   }
 
@@ -150,6 +154,7 @@ export class TransitionController {
     this.#asked = true;
     this.#ended = [];
     const { replica } = this.#options;
+    this.#planned = replica.cib;
     const known = withoutFailedLeaving(replica.cib, replica);
     return withPending(known, this.#leftover, wallMs);
   }
@@ -216,15 +221,17 @@ export class TransitionController {
    * Advances the transition, fencing and unfencing. Proposes the outcome of a finished transition.
    */
   advance(context: RunContext, time: Time): void {
-    const { ports } = this.#options;
+    const { ports, replica } = this.#options;
     this.#run?.tick(time);
     const transition = this.#run?.transition ?? this.#transition;
     this.#follow(this.#fencing.advance(this.#context(context), time, transition), time);
     this.#follow(this.#unfencing.advance(this.#unfencingContext(context), time), time, "unfenced");
-    const end = this.#run?.end ?? null;
-    if (end === null) return;
-    this.#close(end, time);
-    if (end.outcome === "failed") ports.want(end.detail);
+    const run = this.#run;
+    if (run === null || run.end === null) return;
+    this.#close(run.end, time);
+    if (run.end.outcome === "failed") ports.want(run.end.detail);
+    const cleared = clearedFailure(run.graph, { planned: this.#planned, current: replica.cib });
+    if (cleared !== null) ports.want(cleared);
   }
 
   /** Aborts the transition. Commands already sent to executors and gateways keep running. */

@@ -1,0 +1,27 @@
+/**
+ * Detects that a transition has removed a failure from the operation history. The transition was
+ * planned with the bans of that failure, so the scheduler must run again.
+ */
+import type { Cib } from "@quorate/cib";
+import { lastFailureOf, resourceHistory } from "@quorate/replica";
+import type { Graph } from "@quorate/transition";
+
+/**
+ * Returns the reason for a new decision, or null if none is needed. `planned` is the CIB from which
+ * the graph was made.
+ */
+export function clearedFailure(
+  graph: Graph,
+  { planned, current }: { readonly planned: Cib; readonly current: Cib },
+): string | null {
+  for (const { task, node, resource } of graph.actions) {
+    if (task !== "clear_failcount" || node === null || resource === null) continue;
+    const hasFailure = (cib: Cib): boolean => {
+      const history = resourceHistory(cib, node, resource);
+      return history !== null && lastFailureOf(history) !== null;
+    };
+    if (hasFailure(planned) && !hasFailure(current))
+      return `a failure of ${resource} on ${node} was cleared`;
+  }
+  return null;
+}
