@@ -18,7 +18,7 @@
  *    monitor stays in the operation history after the stop.
  * 6. The ledger records whether a fencing ended the node's boot or isolated the node. Fence agents
  *    outside the table of agents are described by their metadata. Recipients can be cluster-wide.
- *    A failed start leaves the history with its fail count.
+ *    A failed start leaves the history with its fail count. The history has restart digests.
  */
 
 /**
@@ -61,3 +61,5 @@ export const SHARED_SINKS_LEVEL = 6;
 export const DIRECT_ALARMS_LEVEL = 6;
 /** From this feature level on, a failed start leaves the history when its fail count is cleared. */
 export const CLEARED_FAILURE_LEVEL = 6;
+/** From this feature level on, the history says which parameters can change without a restart. */
+export const RELOAD_LEVEL = 6;

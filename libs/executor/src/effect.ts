@@ -1,5 +1,6 @@
 /** Inputs and effects of the executor core. The loop passes in one input at a time. */
 import type { Authority, NodeName, SessionId } from "@quorate/core";
+import type { ReloadSupport } from "@quorate/ocf";
 import type {
   ExecutorReply,
   ExecutorReport,
@@ -24,6 +25,7 @@ export interface RunOutcome {
   readonly status: "done" | "timeout" | "error";
   readonly rc: number;
   readonly exitReason: string;
+  readonly reload?: ReloadSupport;
 }
 
 export type ExecutorInput =

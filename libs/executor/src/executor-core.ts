@@ -535,6 +535,7 @@ class Core implements ExecutorCore {
       rcChangedAtMs: unchanged ? last.rcChangedAtMs : run.startedAtMs,
       execMs: Math.max(0, Math.round(time.nowMs - run.startedNowMs)),
       queueMs: run.queueMs,
+      ...(outcome.reload === undefined ? {} : { reload: outcome.reload }),
     };
   }
 
@@ -635,7 +636,7 @@ class Core implements ExecutorCore {
       callId,
       session: this.#incarnation,
       authority: this.#gate.record.authority,
-      operation,
+      operation: this.#history.forAgent(operation),
       active,
     });
   }

@@ -27,6 +27,10 @@ export function changesState(task: string): boolean {
   return STATE_CHANGES.has(task);
 }
 
+export function isReload(task: string): boolean {
+  return task === "reload" || task === "reload-agent";
+}
+
 export function isTask(task: string): boolean {
   return task === "monitor" || STATE_CHANGES.has(task) || STATELESS.has(task);
 }
@@ -52,7 +56,8 @@ export class History {
   /**
    * Returns the results that determine resource state, in call id order. These are the latest
    * successful non-recurring result of each resource, plus all results of failed operations,
-   * recurring operations and migrations (which come in pairs).
+   * recurring operations and migrations (which come in pairs). A reload says nothing about the
+   * resource's role, so the result before it is kept too.
    */
   relevant(): OperationResult[] {
     const passed = new Set<ResourceId>();
@@ -60,9 +65,10 @@ export class History {
       .toReversed()
       .filter((result) => {
         const { resource, task, intervalMs } = result.operation;
-        if (intervalMs > 0 || MIGRATIONS.has(task) || isFailure(result)) return true;
-        if (passed.has(resource)) return false;
-        passed.add(resource);
+        const isAlwaysKept = intervalMs > 0 || MIGRATIONS.has(task) || isFailure(result);
+        if (!isAlwaysKept && passed.has(resource)) return false;
+        if (isReload(task)) passed.delete(resource);
+        else if (!isAlwaysKept) passed.add(resource);
         return true;
       });
     return kept.toReversed();
@@ -85,6 +91,15 @@ export class History {
     const isOwn = ({ operation }: OperationResult): boolean =>
       operation.resource === resource && operation.intervalMs === 0;
     return this.all().findLast(isOwn) ?? null;
+  }
+
+  /** Returns the operation as the agent knows it: an agent of OCF 1.0 has no `reload-agent`. */
+  forAgent(operation: Operation): Operation {
+    if (!isReload(operation.task)) return operation;
+    const latest = this.all().findLast(
+      (result) => result.operation.resource === operation.resource && result.reload !== undefined,
+    );
+    return { ...operation, task: latest?.reload?.action ?? operation.task };
   }
 
   /** Returns when the resource's last state-changing operation ended, or null if there is none. */

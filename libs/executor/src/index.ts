@@ -11,8 +11,8 @@ export type {
   SpawnRequest,
 } from "./executor-loop.ts";
 export { isDefinite, isFailure } from "./failure.ts";
-export { CANCELLED_BY_DC, changesState } from "./history.ts";
 export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
+export { CANCELLED_BY_DC, changesState, isReload } from "./history.ts";
 export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";
 export { recordedAuthority } from "./store-records.ts";
 export type {

@@ -4,6 +4,7 @@
  * decision D4.
  */
 import type { Authority, BootId, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
+import type { ReloadSupport } from "@quorate/ocf";
 
 export interface AgentName {
   /** One of ocf, systemd, lsb, service or stonith. */
@@ -55,6 +56,8 @@ export interface OperationResult {
   readonly rcChangedAtMs: WallMs;
   readonly execMs: number;
   readonly queueMs: number;
+  /** Set if the operation left the resource active, and its agent can reload. */
+  readonly reload?: ReloadSupport;
 }
 
 /** The requests that only the node's own policy-engine may send. */

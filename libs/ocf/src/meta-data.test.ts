@@ -26,6 +26,7 @@ test("reads parameters and actions in the agent's order", () => {
     ok: true,
     value: {
       name: "Disk",
+      ocfVersion: "1.0",
       version: "2.1",
       shortDescription: "Mounts",
       longDescription: "Mounts a disk & more.",

@@ -9,6 +9,8 @@ export interface AgentMetaData {
   readonly name: string;
   /** The agent's own version, or "" if it has none. */
   readonly version: string;
+  /** The version of the OCF standard that the agent follows, or "" if it names none. */
+  readonly ocfVersion: string;
   readonly shortDescription: string;
   readonly longDescription: string;
   /** The agent's parameters, in the order in which the agent lists them. */
@@ -75,6 +77,7 @@ export function parseMetaData(xml: string): Result<AgentMetaData, Issue> {
   return ok({
     name,
     version: root.attributes["version"] ?? textOf(root, "version"),
+    ocfVersion: textOf(root, "version"),
     // Fence agents put the short description in an attribute
     shortDescription: textOf(root, "shortdesc") || (root.attributes["shortdesc"] ?? ""),
     longDescription: textOf(root, "longdesc"),

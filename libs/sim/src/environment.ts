@@ -2,7 +2,7 @@
  * The interface through which a simulated machine and its services use the rest of the simulation.
  */
 import type { Finding, LogFields, NodeName, Prng, Time } from "@quorate/core";
-import type { ExecutorReply, ExecutorReport, Operation } from "@quorate/executor";
+import type { ExecutorReply, ExecutorReport, Operation, OperationResult } from "@quorate/executor";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipEffect } from "@quorate/membership";
 import type {
@@ -54,6 +54,8 @@ export interface Environment {
   /** If true, the policy-engines run their background tasks and send proxy heartbeats. */
   readonly backgroundTasks: boolean;
   readonly idleMode: boolean;
+  /** How all resource agents reload, if they can. */
+  readonly reload: OperationResult["reload"];
   /** The problems that nodes find on their own machines. */
   readonly ownProblems: ReadonlyMap<NodeName, readonly Finding[]>;
 

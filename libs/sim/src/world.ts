@@ -6,7 +6,13 @@ import type {
   SnapshotLimits,
 } from "@quorate/policy-engine";
 import { type Finding, type LogFields, type NodeName, Prng, type Time } from "@quorate/core";
-import type { ExecutorReply, ExecutorReport, ExecutorRequest, Operation } from "@quorate/executor";
+import type {
+  ExecutorReply,
+  ExecutorReport,
+  ExecutorRequest,
+  Operation,
+  OperationResult,
+} from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipEffect } from "@quorate/membership";
 import {
@@ -86,6 +92,8 @@ export interface WorldOptions {
   readonly backgroundTasks?: boolean;
   /** Whether the nodes allow idle mode. Default: no. */
   readonly idleMode?: boolean;
+  /** How all resource agents reload. Default: they cannot. */
+  readonly reload?: OperationResult["reload"];
   /** Sets the property `two-node`. Default: no. */
   readonly twoNodes?: boolean;
   /**
@@ -153,6 +161,7 @@ export class World implements Environment {
   keepsAllNotes = false;
   /** The chance, per thousand, that an agent's start fails. */
   agentFaults = 0;
+  readonly reload: OperationResult["reload"];
   /** If true, every stop fails. */
   stopsFail = false;
   /** The chance, per thousand, that the watchdog daemon hangs just before it feeds the device. */
@@ -178,6 +187,7 @@ export class World implements Environment {
     this.timing = options.timing ?? QUICK_TIMING;
     const { checksInvariants: checks = true } = options;
     this.backgroundTasks = options.backgroundTasks ?? false;
+    this.reload = options.reload;
     this.idleMode = options.idleMode ?? false;
     this.witnesses = witnesses;
     this.prng = new Prng(seed);

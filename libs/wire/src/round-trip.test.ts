@@ -321,7 +321,7 @@ const operation: Arbitrary<Operation> = record({
   parameters: values,
   meta: values,
 });
-const result: Arbitrary<OperationResult> = record({
+const plainResult: Arbitrary<OperationResult> = record({
   operation,
   callId: nat,
   status: fc.constantFrom("done", "timeout", "error", "cancelled", "lost"),
@@ -332,6 +332,14 @@ const result: Arbitrary<OperationResult> = record({
   execMs: nat,
   queueMs: nat,
 });
+const reload: Arbitrary<NonNullable<OperationResult["reload"]>> = record({
+  action: name,
+  restartParameters: fc.array(name),
+});
+const result: Arbitrary<OperationResult> = fc.oneof(
+  plainResult,
+  fc.tuple(plainResult, reload).map(([plain, support]) => ({ ...plain, reload: support })),
+);
 const session = { authority, session: name };
 const executorRequest: Arbitrary<ExecutorRequest> = fc.oneof(
   record({ kind: fc.constant("claim"), authority, dc: name }),

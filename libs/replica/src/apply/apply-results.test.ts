@@ -31,10 +31,12 @@ function clusterAt(featureLevel: number) {
   const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 31, queueMs: 0 };
   replica.cib = changeNodeState(replica.cib, node, (state) => setNodeStatus(state, "member"));
   let callId = 0;
-  const report = (other: Partial<Operation>, rc: number) => {
+  const report = (other: Partial<Operation>, rc: number, more = {}) => {
     callId += 1;
     const outcome = { status: "done", rc, exitReason: rc === 0 ? "" : "gone" } as const;
-    const results = [{ operation: { ...operation, ...other }, callId, ...outcome, ...times }];
+    const results = [
+      { operation: { ...operation, ...other }, callId, ...outcome, ...times, ...more },
+    ];
     const about = { node, session, atMs: 5, reportSequence: callId };
     return applyCommand(replica, callId, { kind: "results", ...about, results }).events;
   };
@@ -123,4 +125,28 @@ test.each([
   expect(hasFailure(), "before the stop").toBe(true);
   report({ task: "stop", intervalMs: 0, targetRc: 0 }, 0);
   expect(hasFailure()).toBe(isKept);
+});
+
+const ONCE = { intervalMs: 0, targetRc: 0 };
+const RELOADS = { reload: { action: "reload-agent", restartParameters: ["ip"] } };
+
+test.each([5, 6])("restart digests are recorded from feature level 6: level %i", (level) => {
+  const { replica, report } = clusterAt(level);
+  report({ task: "start", ...ONCE }, 0, RELOADS);
+  expect(serializeCib(replica.cib).includes('op-force-restart=" ip "')).toBe(level === 6);
+});
+
+test.each([
+  { task: "start", rc: 0, want: ["start"] },
+  { task: "promote", rc: 0, want: ["promote"] },
+  { task: "monitor", rc: 8, want: ["promote"] },
+  { task: "demote", rc: 0, want: ["start"] },
+  { task: "notify", rc: 0, want: [] },
+])("a reload after $task (rc $rc) is recorded as $want", ({ task, rc, want }) => {
+  const { replica, report } = clusterAt(6);
+  report({ task, ...ONCE }, rc, RELOADS);
+  if (want.length > 0) report({}, 8);
+  report({ task: "reload-agent", ...ONCE }, 0, RELOADS);
+  const recorded = serializeCib(replica.cib).matchAll(/ operation="([^"]*)"/g);
+  expect(Array.from(recorded, ([, name]) => name)).toEqual(want);
 });

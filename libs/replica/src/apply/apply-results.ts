@@ -90,7 +90,7 @@ function applyResult(
   replica.cib = changeNodeState(replica.cib, node, (state) =>
     changeResourceHistory(state, resource, (history) =>
       withFailedMonitor(
-        recordResult(history, result),
+        recordResult(history, result, replica.featureLevel),
         keepsFailure && hasFailCount(state, resource) ? history : null,
       ),
     ),

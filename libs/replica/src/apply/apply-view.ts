@@ -117,7 +117,7 @@ export function applyJoined(
     const known = new Map(
       (keepsFailures ? historyOf(state) : []).map((one) => [attribute(one, "id"), one]),
     );
-    const history = historyElements(current.history).map((one) =>
+    const history = historyElements(current.history, replica.featureLevel).map((one) =>
       withFailedMonitor(one, known.get(attribute(one, "id")) ?? null),
     );
     const joined = setNodeStatus(withHistory(state, history), "member");
@@ -148,13 +148,16 @@ function forgetUndisplaced(replica: Replica, node: NodeName): void {
   }
 }
 
-function historyElements(history: readonly OperationResult[]): ReturnType<typeof historyOf> {
+function historyElements(
+  history: readonly OperationResult[],
+  featureLevel: number,
+): ReturnType<typeof historyOf> {
   let state = { name: "node_state", attributes: {}, children: [], place: null } as Parameters<
     typeof changeResourceHistory
   >[0];
   for (const result of [...history].sort((a, b) => a.callId - b.callId)) {
     state = changeResourceHistory(state, result.operation.resource, (before) =>
-      recordResult(before, result),
+      recordResult(before, result, featureLevel),
     );
   }
   return historyOf(state).filter(({ children }) => children.length > 0);

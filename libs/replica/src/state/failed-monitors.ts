@@ -22,7 +22,7 @@ export function withFailedMonitor(after: XmlElement, before: XmlElement | null):
   if (own !== undefined && own !== failure) return after;
   if (isRecovered(after, failure))
     return own === undefined ? { ...after, children: [...after.children, failure] } : after;
-  // A demote or reload has replaced the recovery, so the failure would be acted on a second time
+  // A demote has replaced the recovery, so the failure would be acted on a second time
   return isRecovered(before, failure) ? without(after, failure) : after;
 }
 

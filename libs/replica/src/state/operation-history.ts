@@ -4,13 +4,17 @@
  * scheduler and existing tools can read it.
  */
 import { type XmlElement, attribute, children, makeElement } from "@quorate/cib";
-import { type OperationResult, isDefinite, isFailure } from "@quorate/executor";
+import { FEATURE_LEVEL, RELOAD_LEVEL } from "@quorate/core";
+import { type OperationResult, isDefinite, isFailure, isReload } from "@quorate/executor";
 import { operationDigest } from "@quorate/ocf";
 
 export const FEATURE_SET = "3.19.0";
 
 /** Tasks whose results say nothing about the state of a resource. */
 const STATELESS: ReadonlySet<string> = new Set(["notify", "meta-data", "validate-all"]);
+
+/** The exit codes of a probe that finds a promoted instance. */
+const PROMOTED_CODES: ReadonlySet<string | null> = new Set(["8", "191"]);
 
 export function isStateless({ operation }: OperationResult): boolean {
   return STATELESS.has(operation.task);
@@ -51,7 +55,11 @@ export function isUnexpectedProbeResult({ status, rc, operation }: OperationResu
  * reason is that the scheduler pairs the entries of the source and target nodes, and skips
  * duplicate entries.
  */
-export function recordResult(resource: XmlElement | null, result: OperationResult): XmlElement {
+export function recordResult(
+  resource: XmlElement | null,
+  result: OperationResult,
+  featureLevel: number = FEATURE_LEVEL,
+): XmlElement {
   const { operation } = result;
   const base =
     resource ??
@@ -62,6 +70,37 @@ export function recordResult(resource: XmlElement | null, result: OperationResul
       type: operation.agent.type,
     });
   if (result.status === "cancelled" || isStateless(result)) return base;
+  const { reload: _reload, ...plain } = result;
+  if (featureLevel < RELOAD_LEVEL) return withEntry(base, plain);
+  return isReload(operation.task) ? withReload(base, result) : withEntry(base, result);
+}
+
+/**
+ * Records a reload as the start or promotion that it repeats with new parameters, so that the
+ * resource keeps its role. After a failed reload, the resource is therefore stopped whatever the
+ * exit code. The executor ends the recurring operations before a reload.
+ */
+function withReload(base: XmlElement, result: OperationResult): XmlElement {
+  const { operation } = result;
+  const last = base.children.find((op) => attribute(op, "id") === `${operation.resource}_last_0`);
+  // After a cleanup the role is unknown, and a probe has to find it out
+  if (last === undefined && !isFailure(result)) return base;
+  const isPromoted =
+    last !== undefined &&
+    (attribute(last, "operation") === "promote" || PROMOTED_CODES.has(attribute(last, "rc-code")));
+  const oneOff = base.children.filter(
+    (op) => attribute(op, "interval") === "0" || isLastFailure(op),
+  );
+  const repeated = { ...operation, task: isPromoted ? "promote" : "start" };
+  return withEntry({ ...base, children: oneOff }, { ...result, operation: repeated });
+}
+
+function isLastFailure(entry: XmlElement): boolean {
+  return attribute(entry, "id")?.endsWith("_last_failure_0") === true;
+}
+
+function withEntry(base: XmlElement, result: OperationResult): XmlElement {
+  const { operation } = result;
   const entries = new Map(children(base).map((op) => [attribute(op, "id") ?? "", op]));
   const id =
     operation.intervalMs > 0
@@ -115,7 +154,18 @@ function operationElement(result: OperationResult, id: string): XmlElement {
     "queue-time": String(result.queueMs),
     ...migrationEnds(result),
     "op-digest": digestOf(result),
+    ...restartDigest(result),
   });
+}
+
+/** Returns the attributes from which the scheduler decides between a reload and a restart. */
+function restartDigest({ operation, reload }: OperationResult): Record<string, string> {
+  if (reload === undefined) return {};
+  const only = new Set(reload.restartParameters);
+  return {
+    "op-force-restart": ` ${reload.restartParameters.join(" ")} `,
+    "op-restart-digest": operationDigest(operation.parameters, { only }),
+  };
 }
 
 /** Returns the source and target attributes, which the scheduler needs to interpret a migration. */

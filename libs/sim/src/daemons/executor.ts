@@ -116,7 +116,10 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
       agents.run({ key, operation }, fault, (rc) => {
         world.checker.activity();
         process.do(() => {
-          if (!losesInput()) onEnded({ status: "done", rc, exitReason: "" }, false);
+          const { reload } = world;
+          const isActive = agents.active.has(operation.resource) && operation.intervalMs === 0;
+          const support = reload !== undefined && isActive && rc === 0 ? { reload } : {};
+          if (!losesInput()) onEnded({ status: "done", rc, exitReason: "", ...support }, false);
         });
       });
       // The agent finishes within its timeout, so killing is a no-op

@@ -8,6 +8,7 @@ import {
   OperationResultProto,
   OperationStatusProto,
   type AgentNameProto,
+  type ReloadSupportProto,
 } from "../gen/quorate/executor/v1/operation.ts";
 import {
   count,
@@ -90,6 +91,7 @@ export function operationResultToProto(result: OperationResult): OperationResult
     rcChangedAtMs: milliseconds(result.rcChangedAtMs, inResult("rc_changed_at_ms")),
     execMs: milliseconds(result.execMs, inResult("exec_ms")),
     queueMs: milliseconds(result.queueMs, inResult("queue_ms")),
+    reload: result.reload === undefined ? null : reloadOf(result.reload),
   };
 }
 
@@ -97,6 +99,7 @@ export function operationResultFromProto(
   proto: OperationResultProto | null | undefined,
 ): OperationResult {
   const given = present(proto, inResult(""));
+  const reload = given.reload ?? null;
   return {
     operation: operationFromProto(given.operation),
     callId: given.callId,
@@ -107,5 +110,11 @@ export function operationResultFromProto(
     rcChangedAtMs: given.rcChangedAtMs,
     execMs: given.execMs,
     queueMs: given.queueMs,
+    ...(reload === null ? {} : { reload: reloadOf(reload) }),
   };
+}
+
+function reloadOf(reload: NonNullable<OperationResult["reload"]>): ReloadSupportProto {
+  const action = text(reload.action, inResult("reload.action"));
+  return { action, restartParameters: [...reload.restartParameters] };
 }

@@ -86,6 +86,22 @@ describe("class ocf", () => {
   const host = { node: "n", ocfRoot: "/usr/lib/ocf", stateDirectory: "/tmp" };
   const ocf = { class: "ocf", provider: "p", type: "t" };
 
+  test("reports that the agent can reload, and reads its metadata once", async () => {
+    const asked = join(dir, "asked");
+    const metaData = `<resource-agent name="t"><version>1.1</version><parameters>
+      <parameter name="ip"/><parameter name="size" reloadable="1"/></parameters>
+      <actions><action name="reload-agent"/></actions></resource-agent>`;
+    const body = `case $1 in meta-data) echo >> ${asked}; echo '${metaData}';; monitor) exit 7;; esac`;
+    script(join(dir, "reload/p/t"), body);
+    const runner = createOcfRunner({ directories: [join(dir, "reload")], host });
+    const found: unknown[] = [];
+    for (const task of ["monitor", "start", "reload-agent", "stop"])
+      found.push((await run(runner, operation(task, ocf))).reload);
+    const reload = { action: "reload-agent", restartParameters: ["ip"] };
+    expect(found).toEqual([undefined, reload, reload, undefined]);
+    expect(readFileSync(asked, "utf8")).toBe("\n");
+  });
+
   test("rereads the administrator's environment file for every run", async () => {
     script(join(dir, "env/p/t"), `[ "$https_proxy" = "$OCF_RESKEY_want" ] || exit 1`);
     const environment = join(dir, "default");

@@ -15,6 +15,7 @@ import { type AgentHelpers, NO_HELPERS } from "../tools/send-arp-fallback.ts";
 import { type AgentRunner, notInstalled, processRun } from "./agent-run.ts";
 import { captureHang } from "./capture-hang.ts";
 import { runMarker } from "./reap-leftover-agents.ts";
+import { createReloadReporter } from "./report-reload-support.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
 import { createPrivateValueHider } from "./redact-private-parameters.ts";
 
@@ -29,7 +30,8 @@ const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.+-]*$/;
  * such as announcing an address.
  */
 const LATE_MS = 60_000;
-const META_DATA_LIMITS = { timeoutMs: 2_000, outputLimit: 1_048_576 };
+const META_DATA_TIMEOUT_MS = 2_000;
+const META_DATA_BYTES_MAX = 1_048_576;
 
 export interface OcfRunnerOptions {
   readonly directories: readonly string[];
@@ -56,6 +58,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
     start,
   } = options;
   const hidePrivateValues = createPrivateValueHider();
+  const reportReloadSupport = createReloadReporter();
   return ({ operation, session, callId, active }) => {
     const { provider, type } = operation.agent;
     const command = findAgent(directories, agentCandidates(operation.agent));
@@ -80,13 +83,16 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
       lateMs: LATE_MS,
       cwd: "/",
     };
-    const askMetaData = (): Promise<RunResult> => {
+    const askMetaData = (limitMs: number = META_DATA_TIMEOUT_MS): Promise<RunResult> => {
       const call = { ...operation, task: "meta-data", intervalMs: 0, parameters: {} };
       const plain = { command: run.command, env: operationEnvironment(call, host), cwd: "/" };
-      return (start ?? runProcess)({ ...plain, args: [call.task], ...META_DATA_LIMITS }).result;
+      const limits = { timeoutMs: limitMs, outputLimit: META_DATA_BYTES_MAX };
+      return (start ?? runProcess)({ ...plain, args: [call.task], ...limits }).result;
     };
     const output = { command, parameters: operation.parameters, askMetaData };
-    return processRun(hidePrivateValues(spawnWithRetry(run, start), output), { operation, active });
+    const agent = hidePrivateValues(spawnWithRetry(run, start), output);
+    const question = { command, operation, askMetaData };
+    return reportReloadSupport(processRun(agent, { operation, active }), question);
   };
 }
 

@@ -61,7 +61,9 @@ export async function openOperationRecorder(options: RecorderOptions): Promise<O
       task,
       intervalMs,
       ...times,
-      ...outcome,
+      status: outcome.status,
+      rc: outcome.rc,
+      exitReason: outcome.exitReason,
       isFailure: failed,
       ...output,
     });

@@ -3,13 +3,22 @@
  * change the resulting CIB.
  */
 import { type Cib, attribute, emptyCib } from "@quorate/cib";
-import { Prng } from "@quorate/core";
+import { FEATURE_LEVEL, Prng } from "@quorate/core";
 import { type OperationResult, type StoredRecord, createExecutorCore } from "@quorate/executor";
 import { expect, test } from "vitest";
 import { applyCommand, createReplica, historyOf, nodeState } from "@quorate/replica";
 
 const TIME = { nowMs: 0, wallMs: 0 };
-const TASKS = ["start", "stop", "monitor", "promote", "demote", "migrate_to", "migrate_from"];
+const TASKS = [
+  "start",
+  "stop",
+  "monitor",
+  "promote",
+  "demote",
+  "migrate_to",
+  "migrate_from",
+  "reload-agent",
+];
 
 /** Returns a random stored history: the last result of each operation. */
 function someResults(prng: Prng): OperationResult[] {
@@ -70,6 +79,7 @@ function reported(results: readonly OperationResult[]): readonly OperationResult
 
 function believed(history: readonly OperationResult[]): string[] {
   const replica = createReplica(["a"], emptyCib());
+  replica.featureLevel = FEATURE_LEVEL;
   const member = { node: "a", bootId: "boot" };
   applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "a", members: [member], gone: [] });
   applyCommand(replica, 2, { kind: "joined", atMs: 1, ...member, session: "s", history });
