@@ -197,3 +197,15 @@ export type { DocumentPair } from "./history/changed-part.ts";
 export { configChangeText, configChanges } from "./history/config-changes.ts";
 export type { ConfigChange } from "./history/config-changes.ts";
 export { replaceOperation, revertedDocument } from "./history/revert.ts";
+export {
+  TIME_ZONE,
+  isTimeZone,
+  isTimeZoneWarning,
+  isUtc,
+  localDates,
+  timeOfClock,
+  timeZoneErrors,
+  timeZoneWarnings,
+  withoutTimeZone,
+  zoneOffsetMs,
+} from "./options/time-zone.ts";

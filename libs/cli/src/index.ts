@@ -5,6 +5,7 @@ export {
   withChangeFormat,
 } from "./change-output.ts";
 export { changesBetween } from "./cib/describe-changes.ts";
+export { inMachineTimeZone, timeZoneDefault } from "./cib/machine-time-zone.ts";
 export { checkText } from "./cib/validate-cib.ts";
 export type { Checked } from "./cib/validate-cib.ts";
 export { documentTimeMs, readCibFile, printEvaluationTime } from "./cib/cib-file.ts";

@@ -63,3 +63,5 @@ export const DIRECT_ALARMS_LEVEL = 6;
 export const CLEARED_FAILURE_LEVEL = 6;
 /** From this feature level on, the history says which parameters can change without a restart. */
 export const RELOAD_LEVEL = 6;
+/** From this feature level on, every node that could become DC reads rules in `time-zone`. */
+export const TIME_ZONE_LEVEL = 6;

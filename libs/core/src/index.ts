@@ -64,6 +64,7 @@ export {
   SHARED_SINKS_LEVEL,
   SNAPSHOTS_LEVEL,
   UNFENCING_LEVEL,
+  TIME_ZONE_LEVEL,
   TWO_NODE_LEVEL,
   VIEW_VOTES_LEVEL,
 } from "./feature-level.ts";

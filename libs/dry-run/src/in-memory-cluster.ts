@@ -13,6 +13,7 @@ import {
   replaceOperation,
   revertedDocument,
   serializeCib,
+  timeZoneErrors,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { isSameEpoch } from "@quorate/replica";
@@ -88,7 +89,7 @@ function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation
   const changed = applyOperation(cib, operation);
   if (!changed.ok || compareVersions(changed.value.version, cib.version) === 0) return;
   const linesOf = ({ root }: Cib): string[] =>
-    [...liveErrors(root), ...pauseToleranceErrors(root)].map(
+    [...liveErrors(root), ...pauseToleranceErrors(root), ...timeZoneErrors(root)].map(
       ({ path, message }) => `${path}: ${message}`,
     );
   const existing = new Set(linesOf(cib));

@@ -184,3 +184,4 @@ export type { NodeReadiness, Obstacle, Readiness, Verdict } from "./explain/read
 export { Hibernation } from "./consensus/hibernation.ts";
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
+export { withTimeZoneInForce } from "./state-queries/rule-times.ts";

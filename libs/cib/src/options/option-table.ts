@@ -1,7 +1,7 @@
 /**
  * The value kinds and defaults of cluster options, meta-attributes, operation options and alert
  * options. Covers Pacemaker 2.1 and 3.0 and Quorate's additions (`pause-tolerance`, `two-node`,
- * `quorate-*`). `read-option.ts` and `check-options.ts` both use these tables.
+ * `time-zone`, `quorate-*`). `read-option.ts` and `check-options.ts` both use these tables.
  */
 
 /**
@@ -101,6 +101,7 @@ export const CLUSTER = {
   "stop-orphan-actions": { kind: "boolean", defaultValue: true },
   "stop-orphan-resources": { kind: "boolean", defaultValue: true },
   "symmetric-cluster": { kind: "boolean", defaultValue: true },
+  "time-zone": { kind: "text", defaultValue: null },
   "transition-delay": { kind: "time", defaultValue: 0 },
   "two-node": { kind: "boolean", defaultValue: false },
 } as const;

@@ -8,10 +8,13 @@ import {
   parseCib,
   pauseToleranceErrors,
   runtimeWarnings,
+  timeZoneErrors,
+  timeZoneWarnings,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { type AgentReadings, fencingErrors, fencingWarnings } from "@quorate/fencing-gateway";
 import { watchdogErrors } from "@quorate/watchdog";
+import { machineTimeZone } from "./machine-time-zone.ts";
 
 export interface Checked {
   /** The parsed CIB, or null if the document is invalid. */
@@ -35,7 +38,10 @@ export function checkText(
   const errors = live
     ? [...liveErrors(cib.root), ...watchdogErrors(cib.root), ...fencingErrors(cib.root)]
     : [];
-  const ofLive = live ? [...errors, ...liveWarnings(cib.root)] : [];
+  const ofLive = live
+    ? [...errors, ...liveWarnings(cib.root), ...timeZoneWarnings(cib.root, machineTimeZone)]
+    : [];
   const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, readings)];
-  return { cib, issues: [...issues, ...pauseToleranceErrors(cib.root), ...warnings, ...ofLive] };
+  const ofValues = [...pauseToleranceErrors(cib.root), ...timeZoneErrors(cib.root)];
+  return { cib, issues: [...issues, ...ofValues, ...warnings, ...ofLive] };
 }

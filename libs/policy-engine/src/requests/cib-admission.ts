@@ -15,6 +15,7 @@ import {
   parseXml,
   pauseToleranceErrors,
   sbdUpgradeErrors,
+  timeZoneErrors,
 } from "@quorate/cib";
 import { type Issue, type Result, SBD_LEVEL, UNFENCING_LEVEL } from "@quorate/core";
 import { fencingErrors } from "@quorate/fencing-gateway";
@@ -59,6 +60,7 @@ function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly strin
     ...watchdogErrors(root, cib.root),
     ...fencingErrors(root),
     ...pauseToleranceErrors(root),
+    ...timeZoneErrors(root),
     ...(attribute(root, "validate-with") === PACEMAKER_3_SCHEMA ? [RELABELLED] : []),
   ].map(lineOf);
 }

@@ -35,6 +35,8 @@ export interface ShutdownLock {
 export interface Cluster {
   readonly root: XmlElement;
   readonly nowMs: number;
+  /** The property `time-zone`; null for UTC. */
+  readonly timeZone: string | null;
   readonly ids: IdIndex;
   /** Cache of parsed resource definitions, keyed by configuration element. */
   readonly definitions: Definitions;
@@ -115,11 +117,12 @@ export function noteRecheck(cluster: Cluster, atMs: number): void {
 
 /** Returns a rule context that provides only the current time. */
 export function plainContext(
-  cluster: { readonly nowMs: number },
+  cluster: Pick<Cluster, "nowMs" | "timeZone">,
   recheckAt: (atMs: number) => void,
 ): RuleContext {
   return {
     nowMs: cluster.nowMs,
+    timeZone: cluster.timeZone,
     recheckAt,
     attribute: null,
     resource: null,

@@ -1,8 +1,8 @@
 /**
  * Evaluates the date expressions of rules (see docs/scheduler-rules/1-state.md B14, B15, A11). All
- * times are UTC, in milliseconds since the epoch.
+ * times are milliseconds since the epoch. A `zone` of null means UTC.
  */
-import type { XmlElement } from "@quorate/cib";
+import { type XmlElement, timeOfClock, zoneOffsetMs } from "@quorate/cib";
 
 const DAY_MS = 86_400_000;
 
@@ -10,19 +10,20 @@ export function dateExpressionPasses(
   element: XmlElement,
   nowMs: number,
   recheckAt: (atMs: number) => void,
+  zone: string | null = null,
 ): boolean {
   const operation = (element.attributes["operation"] ?? "in_range").toLowerCase();
-  const start = parseDate(element.attributes["start"], nowMs);
+  const start = parseDate(element.attributes["start"], nowMs, zone);
   const duration = element.children.find((child) => child.name === "duration");
   const end =
-    parseDate(element.attributes["end"], nowMs) ??
-    (start !== null && duration !== undefined ? addDuration(start, duration) : null);
+    parseDate(element.attributes["end"], nowMs, zone) ??
+    (start !== null && duration !== undefined ? endOf(start, duration, zone) : null);
   const now = Math.floor(nowMs / 1000) * 1000;
   switch (operation) {
     case "date_spec":
     case "ds": {
       const spec = element.children.find((one) => one.name === "date_spec");
-      return spec === undefined || dateSpecPasses(spec, now);
+      return spec === undefined || dateSpecPasses(spec, now + zoneOffsetMs(zone, now));
     }
     case "gt":
       if (start !== null && now <= start) recheckAt(start + 1000);
@@ -54,6 +55,12 @@ function inRange({ start, end, now }: Bounds, recheckAt: (atMs: number) => void)
   if (now > end) return false;
   recheckAt(end + 1000);
   return true;
+}
+
+/** As in Pacemaker, a duration is added in the calendar of its start, whose offset it keeps. */
+function endOf(startMs: number, duration: XmlElement, zone: string | null): number {
+  const offsetMs = zoneOffsetMs(zone, startMs);
+  return addDuration(startMs + offsetMs, duration) - offsetMs;
 }
 
 /**
@@ -90,24 +97,30 @@ function addDuration(startMs: number, duration: XmlElement): number {
 /**
  * Parses a date, or returns null if the text is absent or invalid. The time of day follows the
  * first `T` or space, and the time zone follows the next space. Trailing text is ignored. A time
- * without a date refers to the day of `nowMs`.
+ * without a date refers to the day of `nowMs`. A time without an offset is in `zone`; a date
+ * without a time is midnight in UTC, as in Pacemaker.
  */
-export function parseDate(text: string | undefined, nowMs: number): number | null {
+export function parseDate(
+  text: string | undefined,
+  nowMs: number,
+  zone: string | null = null,
+): number | null {
   if (text === undefined || text === "") return null;
   if (text.toLowerCase() === "epoch") return 0;
-  const today = Math.floor(nowMs / DAY_MS) * DAY_MS;
-  if (text[2] === ":") return parseTime(today, text);
+  const today = Math.floor((nowMs + zoneOffsetMs(zone, nowMs)) / DAY_MS) * DAY_MS;
+  if (text[2] === ":") return parseTime(today, text, zone);
   const at = text.search(/[T ]/);
   const day = text.startsWith("T") ? today : parseDay(text.trimStart());
-  return day === null || at === -1 ? day : parseTime(day, text.slice(at + 1));
+  return day === null || at === -1 ? day : parseTime(day, text.slice(at + 1), zone);
 }
 
-function parseTime(dayMs: number, text: string): number | null {
+function parseTime(dayMs: number, text: string, zone: string | null): number | null {
   if (text === "") return dayMs;
   const clock = parseClock(text);
   if (clock === null) return null;
-  const [, sign = "", zone] = /\s+([-+]?)(\d.*)$/.exec(text.replace(/Z.*$/, "")) ?? [];
-  const offset = zone === undefined ? 0 : parseClock(zone);
+  const [, sign = "", given] = /\s+([-+]?)(\d.*)$/.exec(text.replace(/Z.*$/, "")) ?? [];
+  if (given === undefined) return timeOfClock(text.includes("Z") ? null : zone, dayMs + clock);
+  const offset = parseClock(given);
   return offset === null ? null : dayMs + clock - (sign === "-" ? -offset : offset);
 }
 
@@ -178,6 +191,7 @@ function weekOneMonday(year: number): number {
   return fourth - ((new Date(fourth).getUTCDay() + 6) % 7) * DAY_MS;
 }
 
+/** `nowMs` is the reading of the zone's clocks, as if that were UTC. */
 function dateSpecPasses(spec: XmlElement, nowMs: number): boolean {
   const date = new Date(nowMs);
   const yearDay = Math.floor((nowMs - Date.UTC(date.getUTCFullYear(), 0, 1)) / DAY_MS) + 1;

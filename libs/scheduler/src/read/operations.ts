@@ -122,7 +122,7 @@ function readOptions(
   else meta.delete("interval");
   const timeoutMs = timeoutOf(cluster, resource, task, meta, isProbe);
   meta.set("timeout", String(timeoutMs));
-  normalizeStartDelay(meta, { intervalMs, nowMs: cluster.nowMs });
+  normalizeStartDelay(meta, { intervalMs, nowMs: cluster.nowMs, timeZone: cluster.timeZone });
   return { meta, timeoutMs, parameters };
 }
 

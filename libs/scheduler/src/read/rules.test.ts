@@ -14,6 +14,7 @@ function xml(text: string): XmlElement {
 function context(attributes: Readonly<Record<string, string>>): RuleContext {
   return {
     nowMs: Date.UTC(2026, 0, 5, 9, 30),
+    timeZone: null,
     recheckAt: () => undefined,
     attribute: (name) => attributes[name],
     resource: { class: "ocf", provider: "heartbeat", type: "IPaddr2" },

@@ -12,6 +12,8 @@ import { parseBoolean, parseIntervalMs } from "@quorate/cib";
  */
 export interface RuleContext {
   readonly nowMs: number;
+  /** The zone of hours and dates; null for UTC. */
+  readonly timeZone: string | null;
   /** Called with each future time at which an evaluated date expression changes its result. */
   readonly recheckAt: (atMs: number) => void;
   readonly attribute: ((name: string) => string | undefined) | null;
@@ -55,7 +57,7 @@ function expressionPasses(element: XmlElement, context: RuleContext): boolean {
     case "rule":
       return rulePasses(element, context);
     case "date_expression":
-      return dateExpressionPasses(element, context.nowMs, context.recheckAt);
+      return dateExpressionPasses(element, context.nowMs, context.recheckAt, context.timeZone);
     case "rsc_expression":
       return resourceExpressionPasses(element, context);
     case "op_expression":

@@ -9,6 +9,8 @@ export interface Recurrence {
   /** 0 for a non-recurring operation. */
   readonly intervalMs: number;
   readonly nowMs: number;
+  /** The zone of an `interval-origin` without an offset. Default: UTC. */
+  readonly timeZone?: string | null;
 }
 
 /**
@@ -31,8 +33,8 @@ export function normalizeStartDelay(meta: Map<string, string>, recurrence: Recur
  * `origin`. The origin may be in the future, and the calculation uses whole seconds. Returns null
  * if `origin` is invalid or the interval is under a second.
  */
-function untilNextRun(origin: string, { intervalMs, nowMs }: Recurrence): number | null {
-  const originMs = parseDate(origin, nowMs);
+function untilNextRun(origin: string, { intervalMs, nowMs, timeZone }: Recurrence): number | null {
+  const originMs = parseDate(origin, nowMs, timeZone);
   const interval = Math.floor(intervalMs / 1000);
   if (originMs === null || interval === 0) return null;
   const sinceOrigin = Math.floor(nowMs / 1000) - Math.floor(originMs / 1000);

@@ -43,6 +43,7 @@ export const CLUSTER_DESCRIPTIONS: Descriptions = {
   "stop-orphan-actions": "Cancel a recurring operation when it is removed from the configuration",
   "stop-orphan-resources": "Stop a resource when it is removed from the configuration",
   "symmetric-cluster": "Let resources run on any node unless a constraint forbids it",
+  "time-zone": "The zone in which rules read hours and dates, such as Europe/Berlin; UTC if unset",
   "two-node": "Let one of two nodes fence the other and continue alone",
 };
 

@@ -6,6 +6,9 @@ import {
   descendants,
   makeElement,
   parseXml,
+  TIME_ZONE,
+  clusterValue,
+  makeCib,
 } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, readInputFile } from "@quorate/cli";
 import { dateExpressionPasses, parseDate } from "@quorate/scheduler";
@@ -21,7 +24,7 @@ const FLAGS = {
   date: differs(
     "-d, --date=DATETIME",
     "check at this time instead of now",
-    "a time without a zone is UTC, as in rules",
+    "a time without a zone is in the cluster's time-zone",
   ),
   text: works("-X, --xml-text=XML", "use this CIB (- for standard input)"),
   ...OUTPUT_FLAGS,
@@ -52,8 +55,8 @@ export const CRM_RULE: CrmTool = {
     if (!given.has("check") || ids.length === 0) {
       throw new CommandFailure(EXIT.usage, "no rule to check. Use --check --rule=ID");
     }
-    const atMs = timeOf(given.value("date"), context.cli.environment.wallMs());
     const root = await rootOf(given, context);
+    const atMs = timeOf(given.value("date"), context.cli.environment.wallMs(), zoneOf(root));
     const verdicts = ids.map((id) => ({ id, ...judge(root, id, atMs) }));
     const exit = verdicts.findLast((one) => one.exit !== EXIT.ok)?.exit ?? EXIT.ok;
     const checks = verdicts.map(({ id, exit: rc }) =>
@@ -69,8 +72,12 @@ export const CRM_RULE: CrmTool = {
   },
 };
 
-function timeOf(text: string | null, nowMs: number): number {
-  const atMs = text === null ? nowMs : parseDate(text, nowMs);
+function zoneOf(root: XmlElement): string | null {
+  return clusterValue(makeCib(root), TIME_ZONE);
+}
+
+function timeOf(text: string | null, nowMs: number, zone: string | null): number {
+  const atMs = text === null ? nowMs : parseDate(text, nowMs, zone);
   if (atMs !== null) return atMs;
   throw new CommandFailure(EXIT.usage, `--date=${text}: expected a date such as 2030-01-31`);
 }
@@ -94,7 +101,7 @@ function judge(root: XmlElement, id: string, atMs: number): Verdict {
     return { exit: UNSUPPORTED, text: "cannot be checked: it needs exactly one date expression" };
   }
   let willChange = false;
-  const passes = dateExpressionPasses(date, atMs, () => void (willChange = true));
+  const passes = dateExpressionPasses(date, atMs, () => void (willChange = true), zoneOf(root));
   const spec = child(date, "date_spec");
   if (spec !== null) return judgeYears(attribute(spec, "years"), { atMs, passes });
   if (passes) return IN_EFFECT;

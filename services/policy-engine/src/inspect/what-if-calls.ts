@@ -1,7 +1,7 @@
 /** The InspectService calls that run the scheduler: Budget, Simulate and Explain. */
 import { type Caller, isRestricted, readableCib } from "@quorate/access";
 import { type Cib, makeCib } from "@quorate/cib";
-import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
+import { type Engine, withoutPrivateAttributes, withTimeZoneInForce } from "@quorate/policy-engine";
 import { type Logger, type QuorateConfig, detectionTimers, rpcHandler } from "@quorate/runtime";
 import {
   type ExplainRequestProto,
@@ -36,7 +36,8 @@ export function whatIfCalls(
   /** A hypothetical rule could otherwise be used to guess a secret. */
   async function cibFor(call: object): Promise<Cib> {
     const source = engine.replica.cib;
-    const [cib, caller] = [withoutPrivateAttributes(source), callerOf(call)];
+    const cib = withTimeZoneInForce(withoutPrivateAttributes(source), engine.replica.featureLevel);
+    const caller = callerOf(call);
     if (!isRestricted(cib, caller)) return cib;
     const privateParameters = await agentSecrets(cib.root);
     const known = masked.get(source) ?? makeCib(readableCib(cib, caller, privateParameters).root!);

@@ -24,6 +24,7 @@ import { ownFindings } from "../node/local-problems.ts";
 import { watchPacemaker } from "../node/pacemaker-watch.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { createStatusReader } from "../status/status-reader.ts";
+import { timeZoneNotes } from "../status/time-zone-notes.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import { readNetwork, writeNetwork } from "@quorate/runtime";
@@ -109,6 +110,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     notes: () => [
       ...configNotes(live.present, engine.replica.documents.get("network")?.text ?? null),
       ...pauseNotes(engine.replica.cib),
+      ...timeZoneNotes(engine.replica),
     ],
   });
   return { tasks, disk, status, onSbdProblem };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Cib, applyOperation, clusterOption, parseCib, serializeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, onTestFinished, vi } from "vitest";
 import {
   applyInitialTolerance,
   markTolerancePending,
@@ -61,4 +61,14 @@ test("init does not change the timing of an existing cluster", async () => {
   expect(await init()).toContain("stays unset");
   await expect(init("5s")).rejects.toThrow("quorate property set pause-tolerance=5s");
   expect(clusterOption(cib, "pause-tolerance")).toBeNull();
+});
+
+test("only a new cluster gets the time zone of its machine", async () => {
+  vi.stubEnv("TZ", "Asia/Tokyo");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await init();
+  expect(clusterOption(cib, "time-zone")).toBeNull();
+  await markTolerancePending(dataDir);
+  await init();
+  expect(clusterOption(cib, "time-zone")).toBe("Asia/Tokyo");
 });

@@ -14,7 +14,7 @@ import {
   readClusterOption,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { CommandFailure, EXIT, fetchCib, timeZoneDefault } from "@quorate/cli";
 import { type Platform, platformText, recommendedPauseTolerance } from "@quorate/preflight";
 
 export interface ToleranceChoice {
@@ -50,7 +50,7 @@ export async function markTolerancePending(dataDir: string, given = ""): Promise
 }
 
 /**
- * Sets `pause-tolerance` in a new cluster, and returns the value in effect.
+ * Sets `pause-tolerance` and `time-zone` in a new cluster, and returns the tolerance in effect.
  * @throws CommandFailure if the value given with `--pause-tolerance` would change an existing
  *   cluster
  */
@@ -65,6 +65,8 @@ export async function applyInitialTolerance(
   if (current === null && (await exists(marker))) {
     const chosen = given ?? (await readText(marker));
     const value = chosen || recommendedPauseTolerance(platform);
+    const zone = timeZoneDefault(cib);
+    if (zone !== null) await client.cibApply(zone, by);
     await client.cibApply(addPauseToleranceOperation(cib.root, value), by);
     await rm(marker, { force: true });
     return { value, source: chosen ? "option" : "platform", platform };

@@ -23,7 +23,7 @@ import {
   writeBusFiles,
 } from "@quorate/runtime";
 import { Command } from "commander";
-import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeAll, beforeEach, expect, test, onTestFinished, vi } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { findNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
 import { cibFile } from "./initial-cib.ts";
@@ -624,6 +624,18 @@ test("can repeat an import made by a version without pause-tolerance", async () 
   writeFileSync(join(directory, "new", "cib.xml"), cibFile(cib!).text);
   expect((await run(WITH_CIB)).out).toContain("quorate property set pause-tolerance=11s");
   expect(importedTolerance()).toBeNull();
+});
+
+test.each([
+  { isRepeated: false, want: "Asia/Tokyo" },
+  { isRepeated: true, want: null },
+])("time-zone is $want if an earlier import exists: $isRepeated", async ({ isRepeated, want }) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("TZ", "UTC");
+  if (isRepeated) await run(WITH_CIB);
+  vi.stubEnv("TZ", "Asia/Tokyo");
+  expect((await run(WITH_CIB)).failure).toBeNull();
+  expect(importedProperty("time-zone")).toBe(want);
 });
 
 function setTwoNode(): void {

@@ -36,6 +36,7 @@ import {
 import type { ImportReport } from "./import-report.ts";
 import { readOldSbd } from "./import-sbd.ts";
 import { importTolerance } from "./deadtime-to-pause-tolerance.ts";
+import { importTimeZone } from "./time-zone-setting.ts";
 import { importTwoNode } from "./two-node-setting.ts";
 import { writeNewFiles } from "./write-new-files.ts";
 import { readOldBytes, readOldFile } from "./read-old-config.ts";
@@ -97,7 +98,8 @@ export async function importCluster(
   });
   await validateGeneratedConfig(ofNode);
   const twoNode = await importTwoNode(old, { cib, nodes: setup.nodes, directory: folder });
-  const { file, note, ...pauseTolerance } = await importTolerance(old, twoNode.cib, folder);
+  const zone = await importTimeZone(old, twoNode.cib, folder);
+  const { file, note, ...pauseTolerance } = await importTolerance(old, zone.cib, folder);
   const all = [...ofNode, ...(file === null ? [] : [file])];
   const written = await writeNewFiles(folder, all);
   return {
@@ -108,7 +110,14 @@ export async function importCluster(
     files: all.map(({ path }) => ({ path, isNew: written.includes(path) })),
     pauseTolerance,
     twoNodeSteps: twoNode.steps,
-    notes: [...old.notes, ...notes, ...twoNode.notes, note, ...leftOver(sources.cib, names)],
+    notes: [
+      ...old.notes,
+      ...notes,
+      ...twoNode.notes,
+      ...zone.notes,
+      note,
+      ...leftOver(sources.cib, names),
+    ],
     weakKey: weaknessOfKey(key),
     keyFile: files.key,
   };

@@ -10,6 +10,7 @@ import {
   makeElement,
   serializeXml,
   withSection,
+  isTimeZoneWarning,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, checkText, readInputFile } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
@@ -22,7 +23,10 @@ import type { CibNode, SetupFile } from "@quorate/setup";
  * @throws QuorateError QUORATE_CIB_INVALID
  */
 export async function readOldCib(cli: Cli, file: string): Promise<Cib> {
-  const { cib, issues } = checkText(await readInputFile(file, cli.environment), true);
+  const checked = checkText(await readInputFile(file, cli.environment), true);
+  const { cib } = checked;
+  // The import sets the time zone itself
+  const issues = checked.issues.filter((issue) => !isTimeZoneWarning(issue));
   const name = file === "-" ? "standard input" : file;
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   if (cib !== null && issues.every(({ severity }) => severity === "warning")) return cib;

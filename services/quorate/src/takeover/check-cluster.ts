@@ -1,7 +1,7 @@
 /** Finds what would prevent a takeover, or differ after it. Changes nothing. */
 import { randomBytes } from "node:crypto";
 import { type Cib, isTrue, serializeCib, withoutPlaces } from "@quorate/cib";
-import { checkText } from "@quorate/cli";
+import { checkText, inMachineTimeZone } from "@quorate/cli";
 import type { PreflightFinding } from "@quorate/client";
 import { DEFAULT_PORTS } from "@quorate/core";
 import { disruptions, withoutPastFailures } from "@quorate/dry-run";
@@ -93,7 +93,7 @@ export async function checkCluster(
 
 function configurationRows(cib: Cib): readonly PreflightFinding[] {
   // The validation of a live cluster repeats some warnings in other words
-  const issues = checkText(withoutPlaces(cib.root), true).issues.filter(
+  const issues = checkText(withoutPlaces(inMachineTimeZone(cib).root), true).issues.filter(
     ({ message }, _, all) =>
       !all.some(
         (other) => message === `${other.message.replace("cluster option ", "")} in a live cluster`,
@@ -117,7 +117,11 @@ async function planRow(
   maintenance: string | null,
 ): Promise<PreflightFinding> {
   const changesOf = async (cib: Cib): Promise<readonly string[]> =>
-    shortList(disruptions(await quorateOf(handover).plan({ ...live, cib }, "managed")));
+    shortList(
+      disruptions(
+        await quorateOf(handover).plan({ ...live, cib: inMachineTimeZone(cib) }, "managed"),
+      ),
+    );
   const atOnce = await changesOf(live.cib);
   const changes =
     atOnce.length > 0 ? atOnce : await changesOf(withoutPastFailures(live.cib, handover.nowMs()));

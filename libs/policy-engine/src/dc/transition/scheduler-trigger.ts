@@ -3,6 +3,7 @@ import type { Cib } from "@quorate/cib";
 import type { SessionId, Time } from "@quorate/core";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import { ownAlarm } from "@quorate/replica";
+import { nextDateSpecCheck } from "../../state-queries/rule-times.ts";
 
 const UNDECIDED_PAUSE_MS = 10_000;
 /**
@@ -24,7 +25,8 @@ export class Planner {
   #asked: { readonly token: number; readonly trigger: string } | null = null;
   /** The time of the next attempt after a scheduler failure, or null if the last run succeeded. */
   #undecidedUntilMs: number | null = null;
-  #recheckAtMs: number | null = null;
+  /** When a rule of the last decision may change its result, in wall time. */
+  #recheckAtMs: number = Number.POSITIVE_INFINITY;
   /**
    * The reason for a scheduler run that the rate limit on configuration changes is delaying, or
    * null if no run is delayed. Only the first reason is kept.
@@ -65,8 +67,8 @@ export class Planner {
       this.want(this.#changed);
       this.#changed = null;
     }
-    if (this.#recheckAtMs === null || wallMs < this.#recheckAtMs) return;
-    this.#recheckAtMs = null;
+    if (wallMs < this.#recheckAtMs) return;
+    this.#recheckAtMs = Number.POSITIVE_INFINITY;
     this.want("a time-based rule is due");
   }
 
@@ -84,6 +86,7 @@ export class Planner {
     this.#wanted = null;
     this.#changed = null;
     this.#askedAtMs = nowMs;
+    this.#recheckAtMs = nextDateSpecCheck(cib, wallMs) ?? Number.POSITIVE_INFINITY;
     emit({ kind: "schedule", token, cib, wallMs, about: { trigger, transition } });
   }
 
@@ -95,7 +98,10 @@ export class Planner {
     const trigger = this.#takeAnswer(token);
     if (trigger === null) return null;
     this.#undecidedUntilMs = null;
-    this.#recheckAtMs = decision.graph.recheckAtMs;
+    this.#recheckAtMs = Math.min(
+      this.#recheckAtMs,
+      decision.graph.recheckAtMs ?? this.#recheckAtMs,
+    );
     const { emit } = this.#options;
     for (const message of decision.warnings) {
       emit({ kind: "log", level: "warn", message, fields: {} });

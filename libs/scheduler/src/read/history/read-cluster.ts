@@ -21,7 +21,7 @@ import { evaluateParameterRules } from "../operations.ts";
 import { readOptionValues, typedOptions } from "../options.ts";
 import { ensureRemoteNode, linkRemoteNodes } from "../remote-nodes.ts";
 import { isTrue } from "../rules.ts";
-import { child, hasSelfFencing } from "@quorate/cib";
+import { child, clusterValue, hasSelfFencing } from "@quorate/cib";
 
 export interface KnownState {
   readonly cluster: Cluster;
@@ -32,7 +32,7 @@ const EMPTY: XmlElement = { name: "", attributes: {}, children: [], place: null 
 
 /** Reads the cluster state at wall-clock time `nowMs`. Missing sections count as empty. */
 export function readCluster(cib: Cib, nowMs: number): KnownState {
-  const cluster = emptyCluster(cib.root, nowMs);
+  const cluster = emptyCluster(cib, nowMs);
   const configuration = child(cib.root, "configuration") ?? EMPTY;
   const resources = child(configuration, "resources") ?? EMPTY;
   const { remoteNodes, connections } = outlineOf(cluster.definitions, configuration);
@@ -56,11 +56,13 @@ export function readCluster(cib: Cib, nowMs: number): KnownState {
   return { cluster, histories };
 }
 
-function emptyCluster(root: XmlElement, nowMs: number): Cluster {
+function emptyCluster(cib: Cib, nowMs: number): Cluster {
+  const { root } = cib;
+  const timeZone = clusterValue(cib, "time-zone");
   const configuration = child(root, "configuration") ?? EMPTY;
   const ids = new IdIndex(root);
   let recheck: number | null = null;
-  const context = plainContext({ nowMs }, (atMs) => {
+  const context = plainContext({ nowMs, timeZone }, (atMs) => {
     if (atMs > nowMs && (recheck === null || atMs < recheck)) recheck = atMs;
   });
   const haveQuorum = isTrue(root.attributes["have-quorum"]);
@@ -79,6 +81,7 @@ function emptyCluster(root: XmlElement, nowMs: number): Cluster {
   return {
     root,
     nowMs,
+    timeZone,
     ids,
     definitions,
     optionValues,

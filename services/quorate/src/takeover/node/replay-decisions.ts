@@ -1,7 +1,7 @@
 /** Compares Quorate's decisions with Pacemaker's, on the scheduler inputs saved on this node. */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { documentTimeMs } from "@quorate/cli";
+import { documentTimeMs, inMachineTimeZone } from "@quorate/cli";
 import { reasonOf } from "@quorate/core";
 import { actionsOfDecision, extraActions } from "@quorate/dry-run";
 import { readPacemakerCib } from "@quorate/preflight";
@@ -49,7 +49,7 @@ async function replay(file: string, major: number): Promise<Replayed> {
   if (!cib.ok) throw new Error("Quorate does not accept this CIB");
   const theirs = await pacemakerPlan(xml);
   const ours = actionsOfDecision(
-    schedule(cib.value, documentTimeMs(cib.value) ?? Date.now(), "acted"),
+    schedule(inMachineTimeZone(cib.value), documentTimeMs(cib.value) ?? Date.now(), "acted"),
   );
   const [onlyPacemaker, onlyQuorate] = [extraActions(theirs, ours), extraActions(ours, theirs)];
   return { file, failure: null, onlyPacemaker, onlyQuorate };
