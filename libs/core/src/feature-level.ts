@@ -65,3 +65,5 @@ export const CLEARED_FAILURE_LEVEL = 6;
 export const RELOAD_LEVEL = 6;
 /** From this feature level on, every node that could become DC reads rules in `time-zone`. */
 export const TIME_ZONE_LEVEL = 6;
+/** From this feature level on, the DC lists slow operations for the status of every node. */
+export const PENDING_OPERATIONS_LEVEL = 6;

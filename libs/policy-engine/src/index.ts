@@ -185,3 +185,4 @@ export { Hibernation } from "./consensus/hibernation.ts";
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
 export { withTimeZoneInForce } from "./state-queries/rule-times.ts";
+export { type PendingOperation, pendingOperations } from "./state-queries/pending-operations.ts";

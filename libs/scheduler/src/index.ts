@@ -3,6 +3,7 @@ export type { Injected, PretendedResult } from "./inject-operation.ts";
 export { moveOutlook, moveSubject } from "./move-progress.ts";
 export type { MoveOutlook } from "./move-progress.ts";
 export { dateExpressionPasses, parseDate } from "./read/dates.ts";
+export { PENDING_NAMES } from "./read/to-public-cluster-state.ts";
 export { FENCING_DISABLED_WARNING } from "./report/warnings.ts";
 export { readState, schedule } from "./schedule.ts";
 export { simulateGraph } from "./simulate.ts";

@@ -119,7 +119,7 @@ function stateText(resource: ResourceView, options: ResourceOptions): string {
     ...(resource.disabled ? ["disabled"] : []),
     ...holds(resource),
   ];
-  const [node] = resource.nodes;
+  const [node = resource.pendingNode] = resource.nodes;
   if (resource.nodes.length > 1)
     return `${words.join(" ")}${flags(notes)} [ ${resource.nodes.join(" ")} ]`;
   return `${words.join(" ")}${node === undefined ? "" : ` ${node}`}${flags(notes)}`;
@@ -236,9 +236,15 @@ function isFoldable(
   );
 }
 
+function isActiveOrStarting(instance: ResourceView): boolean {
+  return leavesOf(instance).some((leaf) => isActive(leaf) || leaf.pendingNode !== undefined);
+}
+
 function stoppedList(clone: ResourceView, options: ResourceOptions): string[] {
-  if (!options.inactive || clone.children.every(isActive)) return [];
-  const busy = new Set(clone.children.flatMap(({ nodes }) => nodes));
+  if (!options.inactive || clone.children.every(isActiveOrStarting)) return [];
+  const busy = new Set(
+    leavesOf(clone).flatMap(({ nodes, pendingNode }) => [...nodes, pendingNode]),
+  );
   const idle = options.nodes.map(({ name }) => name).filter((name) => !busy.has(name));
   return idle.length === 0
     ? []

@@ -12,6 +12,7 @@ import type {
 import { describe, expect, test } from "vitest";
 import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
 import { displayWidth, foldText } from "@quorate/terminal";
+import { renderResources } from "./render-resources.ts";
 import { renderStatus } from "./render-status.ts";
 
 const AT_MS = Date.UTC(2026, 10, 24, 12, 0, 0);
@@ -460,4 +461,17 @@ test("escapes newlines and terminal codes in text from agents and nodes", () => 
   expect(text.split("\n").filter((line) => /^ *\* (?:Online: \[ node9|node8)/.test(line))).toEqual(
     [],
   );
+});
+
+test("a starting resource is shown with its node, and not as stopped", () => {
+  const starting = { pendingTask: "Starting", pendingNode: "b" };
+  const instances = [primitive("w:0", "ocf:t:W", ["a"]), primitive("w:1", "ocf:t:W", [], starting)];
+  const nodes = [node("a"), node("b")];
+  const lines = renderResources([whole("ws", "clone", instances)], {
+    depth: 1,
+    inactive: true,
+    nodes,
+  });
+  expect(lines.join("\n")).toContain("Starting b");
+  expect(lines.join("\n")).not.toContain("Stopped");
 });

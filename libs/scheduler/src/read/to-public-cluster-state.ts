@@ -14,7 +14,8 @@ import type {
 } from "../types.ts";
 import { countsFailures, effectiveFailCount } from "./history/fail-counts.ts";
 
-const PENDING_NAMES: Readonly<Record<string, string>> = {
+/** The word that a status shows for each operation in progress. */
+export const PENDING_NAMES: Readonly<Record<string, string>> = {
   start: "Starting",
   stop: "Stopping",
   promote: "Promoting",

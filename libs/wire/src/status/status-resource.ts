@@ -62,6 +62,7 @@ export function resourceStatusToProto(resource: ResourceStatus): ResourceStatusP
     disabled: resource.disabled,
     orphan: resource.orphan,
     pendingTask: resource.pendingTask,
+    pendingNode: resource.pendingNode ?? null,
     children: resource.children.map(resourceStatusToProto),
   };
 }
@@ -80,6 +81,7 @@ export function resourceStatusFromProto(proto: ResourceStatusProto): ResourceSta
     disabled: proto.disabled,
     orphan: proto.orphan,
     pendingTask: proto.pendingTask ?? null,
+    ...(typeof proto.pendingNode === "string" ? { pendingNode: proto.pendingNode } : {}),
     children: proto.children.map(resourceStatusFromProto),
   };
 }

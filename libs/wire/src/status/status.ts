@@ -193,6 +193,8 @@ export interface ResourceStatus {
   readonly orphan: boolean;
   /** The operation in progress, for example "Starting". */
   readonly pendingTask: string | null;
+  /** The node of that operation. `role` and `nodes` change only when it has ended. */
+  readonly pendingNode?: string;
   readonly children: readonly ResourceStatus[];
 }
 

@@ -10,6 +10,7 @@ import { resourceElement } from "../simulate/render-xml.ts";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { type HistoryOperation, historyOf } from "../mon/history.ts";
 import { runningOn, runningText } from "../mon/node-lines.ts";
+import { pendingEntries } from "../mon/pending-history.ts";
 import { readMonView } from "../mon/read-view.ts";
 import { type MonView, nodeIds } from "../mon/view.ts";
 import { wantsXml, writeResult } from "../output.ts";
@@ -93,15 +94,18 @@ export async function listOperations(
   const names = view.nodes
     .filter(({ name, online }) => (node === null || name === node) && (which === "all" || online))
     .map(({ name }) => name);
+  const pending = pendingEntries(view.resources).map(({ operation }) => operation);
   const operations = names
-    .flatMap((name) => historyOf(view.cib, name))
+    .flatMap((name) => [
+      ...historyOf(view.cib, name).flatMap((one) => one.operations),
+      ...pending.filter((one) => one.node === name),
+    ])
     .filter(
       (one) =>
         resource === null ||
         one.resource.replace(/:\d+$/, "") === resource ||
         one.resource === resource,
     )
-    .flatMap((one) => one.operations)
     .filter((one, at, all) => all.findIndex((other) => isSame(one, other)) === at);
   if (wantsXml(given)) {
     const inner = operations.map((one) => makeElement("operation", operationAttributes(one)));
@@ -124,7 +128,9 @@ function isSame(one: HistoryOperation, other: HistoryOperation): boolean {
 }
 
 function stateOf(view: MonView, { node, resource, agent }: HistoryOperation): string {
-  const found = runningOn(view, node).find(({ id }) => id === resource);
+  const busy = pendingEntries(view.resources).filter(({ operation }) => operation.node === node);
+  const present = [...runningOn(view, node), ...busy.map((entry) => entry.resource)];
+  const found = present.find(({ id }) => id === resource);
   return found === undefined ? `${resource}\t(${agent}):\t Stopped` : runningText(found);
 }
 

@@ -225,7 +225,10 @@ function primitiveElement(
     resource_agent: [standard, provider, type]
       .filter((part) => part !== null && part !== "")
       .join(":"),
-    role: view.role,
+    role:
+      view.pendingNode !== undefined && view.pendingTask !== "Monitoring"
+        ? (view.pendingTask ?? view.role)
+        : view.role,
     ...(view.disabled ? { target_role: "Stopped" } : {}),
     active: String(view.nodes.length > 0),
     orphaned: String(view.orphan),

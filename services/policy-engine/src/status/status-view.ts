@@ -9,6 +9,7 @@ import {
   pauseText,
   deviceCheckWarnings,
   waitingRestarts,
+  pendingOperations,
 } from "@quorate/policy-engine";
 import {
   type FenceRecord as LedgerRecord,
@@ -35,6 +36,7 @@ import {
 import type { ServiceConfigProblems } from "@quorate/runtime";
 import { configWarnings } from "../node/config-warning.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
+import { type PendingStatus, pendingResources } from "./pending-resources.ts";
 import { type BusState, problemLines, statusWarnings } from "./status-warnings.ts";
 import { waitingNotes, waitingWarnings, withWaiting } from "./suspected-node-status.ts";
 import { twoNodesStatus } from "./two-nodes-status.ts";
@@ -132,9 +134,13 @@ export function clusterStatus(
   // Nodes are added to the CIB when the membership view changes. A new witness (vote-only node)
   // does not change the view, so add the witnesses here.
   const admitted = witnesses().filter((name) => replica.nodes.has(name));
-  const state = readState(withConfiguredNodes(outlook.cib, admitted), time.wallMs);
+  const { cib, probes } = engine.cleanedResources.restore(outlook.cib, replica, time.nowMs);
+  const state = readState(withConfiguredNodes(cib, admitted), time.wallMs);
   const brief = briefStatus(source, time.wallMs);
   const { haveQuorum } = brief;
+  // Without quorum, the DC's list may be outdated
+  const running = [...probes, ...(haveQuorum ? pendingOperations(replica) : [])];
+  const pending = pendingResources(state.resources, running);
   const fences = replica.fences.toReversed().map(fenceRecord);
   const known = currentProblems(problems(), state);
   const stalled = stalls?.now().map((one) => diskStallText(one, { node, path: stalls.path })) ?? [];
@@ -166,7 +172,7 @@ export function clusterStatus(
         nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses(), voters }),
       )
       .map((status) => withWaiting(status, engine, time.nowMs)),
-    resources: state.tree.map((tree) => resourceStatus(tree, { state, outlook })),
+    resources: state.tree.map((tree) => resourceStatus(tree, { state, outlook, pending })),
     failedOperations: state.failedOperations,
     failCounts: state.failCounts,
     fencingHistory: fences
@@ -345,7 +351,11 @@ function stateWords(node: NodeState): string {
   return node.online ? "online" : "OFFLINE";
 }
 
-function resourceStatus(tree: ResourceTree, known: Known): ResourceStatus {
+interface ResourceContext extends Known {
+  readonly pending: ReadonlyMap<string, PendingStatus>;
+}
+
+function resourceStatus(tree: ResourceTree, known: ResourceContext): ResourceStatus {
   const { state } = known;
   const own = state.resources.find(({ id }) => id === tree.id);
   const children = tree.children.map((inner) => resourceStatus(inner, known));
@@ -377,7 +387,10 @@ function resourceStatus(tree: ResourceTree, known: Known): ResourceStatus {
  * Returns a primitive's status. After a failed start, the role is shown as Unknown, although the
  * resource still has to be stopped.
  */
-function primitiveStatus(own: ResourceState, { outlook }: Known): ResourceStatus {
+function primitiveStatus(
+  own: ResourceState,
+  { outlook, pending }: ResourceContext,
+): ResourceStatus {
   const ids = [own.id, own.configId];
   const isUnstarted = (node: NodeName): boolean => hasFailedStart(outlook.cib, ids, node);
   const failed = own.failed && own.runningOn.length > 0 && own.runningOn.every(isUnstarted);
@@ -395,6 +408,7 @@ function primitiveStatus(own: ResourceState, { outlook }: Known): ResourceStatus
     disabled: own.disabled,
     orphan: own.orphan,
     pendingTask: own.pendingTask,
+    ...pending.get(own.id),
     children: [],
   };
 }

@@ -26,6 +26,7 @@ import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { devicesBefore, withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { ReadingWait } from "../fencing/reading-wait.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
+import { PendingPublisher } from "./publish-pending-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
 import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
 import { RestartPauses } from "../../state-queries/restart-pause.ts";
@@ -82,6 +83,7 @@ export class TransitionController {
   readonly #fenceDelays = new FenceDelays();
   readonly #readingWait = new ReadingWait();
   readonly #pendingNotifications: PendingNotifications;
+  readonly #publisher: PendingPublisher;
   #run: TransitionRun | null = null;
   /** Running operations that are not part of the current transition. */
   #leftover: readonly OpenOperation[] = [];
@@ -98,6 +100,7 @@ export class TransitionController {
 
   constructor(options: TransitionControllerOptions) {
     this.#options = options;
+    this.#publisher = new PendingPublisher(options.replica);
     this.#planned = options.replica.cib;
     this.#pendingNotifications = new PendingNotifications(options.replica);
   }
@@ -227,6 +230,9 @@ export class TransitionController {
     this.#follow(this.#fencing.advance(this.#context(context), time, transition), time);
     this.#follow(this.#unfencing.advance(this.#unfencingContext(context), time), time, "unfenced");
     const run = this.#run;
+    const open = (): readonly OpenOperation[] => [...this.#leftover, ...(run?.open ?? [])];
+    for (const command of this.#publisher.tick(this.nameOf(context.term), open, time))
+      ports.emit({ kind: "propose", command });
     if (run === null || run.end === null) return;
     this.#close(run.end, time);
     if (run.end.outcome === "failed") ports.want(run.end.detail);
