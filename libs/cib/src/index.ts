@@ -70,6 +70,7 @@ export {
 export { withCanonicalCase } from "./schema/letter-case.ts";
 export {
   sbdUpgradeErrors,
+  shutdownLockUpgradeErrors,
   unfinishedUpgradeErrors,
   liveErrors,
   runtimeWarnings,

@@ -18,7 +18,8 @@
  *    monitor stays in the operation history after the stop.
  * 6. The ledger records whether a fencing ended the node's boot or isolated the node. Fence agents
  *    outside the table of agents are described by their metadata. Recipients can be cluster-wide.
- *    A failed start leaves the history with its fail count. The history has restart digests.
+ *    A failed start leaves the history with its fail count. The history has restart digests and
+ *    shutdown locks.
  */
 
 /**
@@ -67,3 +68,5 @@ export const RELOAD_LEVEL = 6;
 export const TIME_ZONE_LEVEL = 6;
 /** From this feature level on, the DC lists slow operations for the status of every node. */
 export const PENDING_OPERATIONS_LEVEL = 6;
+/** From this feature level on, the operation history stores shutdown locks. */
+export const SHUTDOWN_LOCK_LEVEL = 6;

@@ -1,6 +1,11 @@
 import { expect, test } from "vitest";
 import { parseCib } from "../cib.ts";
-import { unfinishedUpgradeErrors, liveErrors, runtimeWarnings } from "./unsupported-features.ts";
+import {
+  unfinishedUpgradeErrors,
+  liveErrors,
+  runtimeWarnings,
+  shutdownLockUpgradeErrors,
+} from "./unsupported-features.ts";
 
 const primitive = (id: string, inner = ""): string =>
   `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${inner}</primitive>`;
@@ -60,18 +65,18 @@ test.each([
   {
     name: "shutdown-lock",
     value: "true",
-    want: [
-      "shutdown locks do not work in a live cluster yet; this release supports that only in simulation",
-    ],
+    want: [expect.stringContaining("not available until all nodes are upgraded")],
   },
   { name: "shutdown-lock", value: "false", want: [] },
   { name: "priority-fencing-delay", value: "15s", want: [] },
-])("the option $name=$value", ({ name, value, want }) => {
+])("the option $name=$value during an upgrade", ({ name, value, want }) => {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="o-1" name="${name}" value="${value}"/></cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
-  expect(liveErrors(parsed.value.cib.root).map(({ message }) => message)).toEqual(want);
+  const { root } = parsed.value.cib;
+  expect(liveErrors(root)).toEqual([]);
+  expect(shutdownLockUpgradeErrors(root).map(({ message }) => message)).toEqual(want);
 });
 
 test("warns about agents that need Corosync and about no-quorum-policy=ignore", () => {

@@ -99,6 +99,17 @@ export function sbdUpgradeErrors(root: XmlElement): Issue[] {
     .map((element) => liveIssue("error", element, message));
 }
 
+/** Returns an error if `shutdown-lock` is on, for a cluster below the feature level that has it. */
+export function shutdownLockUpgradeErrors(root: XmlElement): Issue[] {
+  const message =
+    "shutdown-lock is not available until all nodes are upgraded; then run `quorate upgrade finish`";
+  const options = child(child(root, "configuration") ?? root, "crm_config");
+  return [...(options === null ? [] : descendants(options))]
+    .filter((element) => attribute(element, "name") === "shutdown-lock")
+    .filter((element) => parseBoolean(attribute(element, "value") ?? "") === true)
+    .map((element) => liveIssue("error", element, message));
+}
+
 function liveProblem(element: XmlElement): string | null {
   const is = (name: string, value: string): boolean => attribute(element, name) === value;
   switch (element.name) {
@@ -109,8 +120,6 @@ function liveProblem(element: XmlElement): string | null {
         ? "remote nodes cannot run in a live cluster yet"
         : null;
     case "nvpair":
-      if (is("name", "shutdown-lock") && parseBoolean(attribute(element, "value") ?? "") === true)
-        return "shutdown locks do not work in a live cluster yet";
       return is("name", "remote-node")
         ? "guest nodes (meta attribute remote-node) cannot run in a live cluster yet"
         : null;

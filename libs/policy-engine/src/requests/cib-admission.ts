@@ -16,8 +16,15 @@ import {
   pauseToleranceErrors,
   sbdUpgradeErrors,
   timeZoneErrors,
+  shutdownLockUpgradeErrors,
 } from "@quorate/cib";
-import { type Issue, type Result, SBD_LEVEL, UNFENCING_LEVEL } from "@quorate/core";
+import {
+  type Issue,
+  type Result,
+  SBD_LEVEL,
+  UNFENCING_LEVEL,
+  SHUTDOWN_LOCK_LEVEL,
+} from "@quorate/core";
 import { fencingErrors } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
@@ -57,6 +64,7 @@ function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly strin
     ...liveErrors(root),
     ...(featureLevel < UNFENCING_LEVEL ? unfinishedUpgradeErrors(root) : []),
     ...(featureLevel < SBD_LEVEL ? sbdUpgradeErrors(root) : []),
+    ...(featureLevel < SHUTDOWN_LOCK_LEVEL ? shutdownLockUpgradeErrors(root) : []),
     ...watchdogErrors(root, cib.root),
     ...fencingErrors(root),
     ...pauseToleranceErrors(root),

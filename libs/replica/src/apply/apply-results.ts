@@ -29,6 +29,7 @@ import { dropRecurring, isStateless, recordResult } from "../state/operation-his
 import type { Applied, Displaced, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
 import { isOrderedWithoutQuorum } from "../state/no-quorum-operations.ts";
+import { withLockAfter } from "../state/shutdown-locks.ts";
 import { forgetFailures, noteResult } from "../state/failure-streaks.ts";
 import {
   changeNodeState,
@@ -90,7 +91,11 @@ function applyResult(
   replica.cib = changeNodeState(replica.cib, node, (state) =>
     changeResourceHistory(state, resource, (history) =>
       withFailedMonitor(
-        recordResult(history, result, replica.featureLevel),
+        withLockAfter(
+          recordResult(history, result, replica.featureLevel),
+          result,
+          replica.featureLevel,
+        ),
         keepsFailure && hasFailCount(state, resource) ? history : null,
       ),
     ),

@@ -33,6 +33,7 @@ import {
 } from "../state/replica.ts";
 import { hasFenceIntent } from "../state/fence-intents.ts";
 import { votersOf } from "../state/member-list.ts";
+import { withLocksOf } from "../state/shutdown-locks.ts";
 import { resourceIndex } from "../state/resource-index.ts";
 import {
   changeNodeState,
@@ -120,7 +121,8 @@ export function applyJoined(
     const history = historyElements(current.history, replica.featureLevel).map((one) =>
       withFailedMonitor(one, known.get(attribute(one, "id")) ?? null),
     );
-    const joined = setNodeStatus(withHistory(state, history), "member");
+    const replaced = withLocksOf(state, withHistory(state, history), replica.featureLevel);
+    const joined = setNodeStatus(replaced, "member");
     return keepsFailures
       ? withoutRecoveredFailures(joined, (resource) => hasFailCount(joined, resource))
       : joined;
@@ -184,7 +186,10 @@ function admitNode(
   replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });
   // A new boot id proves that the previous boot's resources have stopped, even without fencing.
   replica.cib = changeNodeState(replica.cib, node, (state) =>
-    setNodeStatus(newLife ? clearHistory(state) : state, "joining"),
+    setNodeStatus(
+      newLife ? withLocksOf(state, clearHistory(state), replica.featureLevel) : state,
+      "joining",
+    ),
   );
   return [
     draft("node.up", "info", atMs, `${node} is up and in the view`, {

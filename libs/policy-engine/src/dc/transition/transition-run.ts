@@ -234,6 +234,10 @@ export class TransitionRun {
       this.actionSucceeded(action.id, time);
       return;
     }
+    this.#deleteHistory(action, time);
+  }
+
+  #deleteHistory(action: Action, time: Time): void {
     this.#propose(action, {
       kind: "cleanup",
       atMs: time.wallMs,
@@ -245,10 +249,12 @@ export class TransitionRun {
   }
 
   /**
-   * Runs an action on the DC itself. Only `do_shutdown` and clearing a fail count need any work.
+   * Runs an action on the DC itself. Only `do_shutdown`, clearing a fail count and deleting a
+   * shutdown lock need any work.
    */
   #startClusterAction(action: Action, time: Time): void {
     if (action.task === LEAVE && action.node !== null) return this.#ports.leave(action.node, time);
+    if (action.task === "lrm_delete") return this.#deleteHistory(action, time);
     const names =
       action.task === "clear_failcount" && action.node !== null && action.resource !== null
         ? this.#failureAttributes(action.node, action.resource)
