@@ -102,7 +102,8 @@ export function sbdUpgradeErrors(root: XmlElement): Issue[] {
 /** Returns an error if `shutdown-lock` is on, for a cluster below the feature level that has it. */
 export function shutdownLockUpgradeErrors(root: XmlElement): Issue[] {
   const message =
-    "shutdown-lock is not available until all nodes are upgraded; then run `quorate upgrade finish`";
+    "shutdown-lock is not available until all nodes are upgraded; " +
+    "then run `quorate upgrade finish`";
   const options = child(child(root, "configuration") ?? root, "crm_config");
   return [...(options === null ? [] : descendants(options))]
     .filter((element) => attribute(element, "name") === "shutdown-lock")

@@ -24,6 +24,7 @@ function formatOf(timeZone: string): Intl.DateTimeFormat | null {
   try {
     FORMATS.set(
       timeZone,
+      // oxlint-disable-next-line no-restricted-globals -- the language and the zone are explicit
       new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" }),
     );
   } catch (error) {

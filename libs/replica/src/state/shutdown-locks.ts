@@ -1,5 +1,5 @@
 /**
- * Stores shutdown locks, which keep the resources of a cleanly stopped node from starting elsewhere.
+ * Stores shutdown locks, which keep a cleanly stopped node's resources from starting elsewhere.
  * A lock is the attribute `shutdown-lock` of the resource's history on that node, and holds the
  * time of the shutdown. It outlasts a reboot, and ends with a start, a cleanup or a fencing.
  */

@@ -20,7 +20,7 @@ export function pendingResources(
     const node = pending.get(id)?.pendingNode;
     return node === undefined ? runningOn : [...runningOn, node];
   };
-  /** The nodes of a cloned group's instance, or of the resource itself if it is in no such group. */
+  /** The nodes of a cloned group's instance, or else those of the resource itself. */
   const homeOf = (one: ResourceState): readonly NodeName[] =>
     one.parent !== null && /:\d+$/.test(one.parent)
       ? resources.filter(({ parent }) => parent === one.parent).flatMap(placesOf)
