@@ -69,7 +69,12 @@ export interface PacketLoss {
   readonly direction: "in" | "out";
   readonly peer: string | null;
   readonly percent: number;
+  /** Restricts the rule to some packets. Default: all. */
+  readonly only?: PacketKind;
 }
+
+/** `tcpPort` matches the source or the destination, and `longerThan` the IP packet's bytes. */
+export type PacketKind = "udp" | { readonly tcpPort: number } | { readonly longerThan: number };
 
 /**
  * A machine's IP addresses and mount points. With root they are read from the kernel, and without

@@ -3,11 +3,13 @@
  * accepts the programs.
  */
 import { expect, test } from "vitest";
-import type { PacketLoss } from "./machine.ts";
+import type { PacketKind, PacketLoss } from "./machine.ts";
 import { packetFilter } from "./packet-filter.ts";
 
 const IPV4 = 0x0800;
 const ARP = 0x0806;
+const TCP = 6;
+const UDP = 17;
 
 interface Packet {
   readonly type?: number;
@@ -15,13 +17,19 @@ interface Packet {
   readonly to: string;
   /** The kernel's random number for this packet, scaled to between 0 and 1. */
   readonly chance?: number;
+  readonly protocol?: number;
+  readonly ports?: readonly [source: number, destination: number];
+  readonly bytes?: number;
 }
 
 function isLost(losses: readonly PacketLoss[], packet: Packet): boolean {
   const [length, ...lines] = packetFilter(losses).split(",").slice(0, -1);
   expect(lines).toHaveLength(Number(length));
   const program = lines.map((line) => line.split(" ").map(Number));
-  const frame = new DataView(new ArrayBuffer(34));
+  const frame = new DataView(new ArrayBuffer(38));
+  frame.setUint16(16, packet.bytes ?? 100);
+  frame.setUint8(23, packet.protocol ?? TCP);
+  packet.ports?.forEach((port, index) => frame.setUint16(34 + 2 * index, port));
   frame.setUint16(12, packet.type ?? IPV4);
   packet.from.split(".").forEach((octet, index) => frame.setUint8(26 + index, Number(octet)));
   packet.to.split(".").forEach((octet, index) => frame.setUint8(30 + index, Number(octet)));
@@ -29,7 +37,8 @@ function isLost(losses: readonly PacketLoss[], packet: Packet): boolean {
   let word = 0;
   for (let at = 0; ; at += 1) {
     const [code, jt = 0, jf = 0, k = 0] = program[at]!;
-    if (code === 0x28) word = frame.getUint16(k);
+    if (code === 0x30) word = frame.getUint8(k);
+    else if (code === 0x28) word = frame.getUint16(k);
     else if (code === 0x20) word = k === 0xfffff038 ? random : frame.getUint32(k);
     else if (code === 0x15) at += word === k ? jt : jf;
     else if (code === 0x35) at += word >= k ? jt : jf;
@@ -82,4 +91,20 @@ test.each<{ name: string; losses: PacketLoss[]; packet: Packet; lost: boolean }>
   },
 ])("$name: $lost", ({ losses, packet, lost }) => {
   expect(isLost(losses, packet)).toBe(lost);
+});
+
+test.each<{ only: PacketKind; packet: Partial<Packet>; lost: boolean }>([
+  { only: "udp", packet: { protocol: UDP }, lost: true },
+  { only: "udp", packet: { protocol: TCP }, lost: false },
+  { only: { tcpPort: 4222 }, packet: { ports: [4222, 50_000] }, lost: true },
+  { only: { tcpPort: 4222 }, packet: { ports: [50_000, 4222] }, lost: true },
+  { only: { tcpPort: 4222 }, packet: { ports: [50_000, 80] }, lost: false },
+  { only: { tcpPort: 4222 }, packet: { protocol: UDP, ports: [4222, 4222] }, lost: false },
+  { only: { longerThan: 1400 }, packet: { bytes: 1400 }, lost: false },
+  { only: { longerThan: 1400 }, packet: { bytes: 1401 }, lost: true },
+])("only $only, and a packet with $packet: $lost", ({ only, packet, lost }) => {
+  const losses = [{ ...toB, only }];
+  expect(isLost(losses, { from: A, to: B, ...packet })).toBe(lost);
+  expect(isLost(losses, { from: A, to: C, ...packet })).toBe(false);
+  expect(isLost([...losses, toB], { from: A, to: B, ...packet })).toBe(true);
 });

@@ -48,10 +48,15 @@ export function makeGroupOfRun(name: string): boolean {
   return true;
 }
 
+/** Returns the path of this run's cgroup, which contains a cgroup for each machine. */
+export function currentGroupOfRun(): string {
+  const path = process.env[GROUP];
+  if (path === undefined) throw new Error("this test run has no control group");
+  return path;
+}
+
 export function makeControlGroup(name: string): ControlGroup {
-  const parent = process.env[GROUP];
-  if (parent === undefined) throw new Error("this test run has no control group");
-  const path = join(parent, name);
+  const path = join(currentGroupOfRun(), name);
   mkdirSync(path);
   return {
     path,

@@ -1,12 +1,14 @@
 /** A separate loop device for /var/lib/quorate, so that a test can stall its writes. */
 import { execFile, spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, rmSync, rmdirSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { loopDevicesIn } from "../../testbed/loop-devices.ts";
+import { until } from "../../testbed/until.ts";
 
 const run = promisify(execFile);
 const SIZE = "512M";
+const RELEASE_MS = 30_000;
 const IMAGE_SUFFIX = ".data.img";
 
 export interface DataDisk {
@@ -16,6 +18,10 @@ export interface DataDisk {
   freeze(): Promise<void>;
   /** Does nothing if the disk is not frozen. */
   thaw(): Promise<void>;
+  /** Makes the file system read-only, as ext4 does after an error. This lasts until `repair`. */
+  abort(): Promise<void>;
+  /** Checks the file system, and mounts it again. The machine must be off. */
+  repair(): Promise<void>;
   remove(): Promise<void>;
 }
 
@@ -31,18 +37,34 @@ export async function makeDataDisk(base: string): Promise<DataDisk> {
   rmdirSync(join(path, "lost+found"));
   chmodSync(path, 0o700);
   let isFrozen = false;
-  const thaw = async (): Promise<void> => {
-    if (!isFrozen) return;
-    isFrozen = false;
-    await run("fsfreeze", ["--unfreeze", path]);
+  // Changes wait for each other, because a power cut thaws the disk at any moment
+  let previous: Promise<unknown> = Promise.resolve();
+  const setFrozen = (wanted: boolean): Promise<void> => {
+    const change = previous.then(async () => {
+      if (isFrozen !== wanted) await run("fsfreeze", [wanted ? "--freeze" : "--unfreeze", path]);
+      isFrozen = wanted;
+    });
+    previous = change.catch(() => undefined); // the caller gets the error
+    return change;
   };
+  const thaw = (): Promise<void> => setFrozen(false);
   return {
     path,
-    async freeze() {
-      await run("fsfreeze", ["--freeze", path]);
-      isFrozen = true;
-    },
+    freeze: () => setFrozen(true),
     thaw,
+    async abort() {
+      await run("mount", ["-o", "remount,errors=remount-ro,abort", path]);
+    },
+    async repair() {
+      await run("umount", [path]);
+      // The kernel releases the mounts of a machine a moment after its power cut
+      const isReleased = (): boolean =>
+        loopDevicesIn(dirname(image)).every(({ file }) => file !== image);
+      await until(`${image} to be released`, isReleased, { timeoutMs: RELEASE_MS });
+      // The exit code 1 means that errors were corrected
+      await run("sh", ["-c", 'e2fsck -p "$1" || [ $? = 1 ]', "sh", image]);
+      await run("mount", ["-o", "loop", image, path]);
+    },
     async remove() {
       await thaw();
       await run("umount", ["--lazy", path]);

@@ -2,6 +2,7 @@
 import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "../../testbed/until.ts";
+import type { DataDisk } from "./data-disk.ts";
 import { type Host, makeDisk } from "./disk.ts";
 import { type PowerSupplyOptions, makePowerSupply } from "./power-supply.ts";
 import { type Result, runInside } from "./shell.ts";
@@ -36,6 +37,8 @@ export interface SystemdMachine extends Host {
    * Freezes all processes during `work`, while the clocks keep running. A power cut ends the pause.
    */
   pauseDuring(work: () => Promise<void>): Promise<void>;
+  /** The disk of /var/lib/quorate. Throws unless the machines have the option `dataDisks`. */
+  dataDisk(): DataDisk;
   /** Blocks all writes to the data disk during `work`. A power cut ends the stall. */
   stallDiskDuring(work: () => Promise<void>): Promise<void>;
   /** Reboots cleanly, and resolves when the machine is back. */
@@ -94,6 +97,11 @@ export async function makeMachine(options: MachineOptions): Promise<SystemdMachi
   const mustBeOff = (): void => {
     if (supply.isOn()) throw new Error(`${name} is on`);
   };
+  const dataDisk = (): DataDisk => {
+    const found = disk.dataDisk();
+    if (found === null) throw new Error(`${name} has no data disk: use the option dataDisks`);
+    return found;
+  };
   return {
     name,
     get address() {
@@ -109,14 +117,13 @@ export async function makeMachine(options: MachineOptions): Promise<SystemdMachi
     },
     powerCut: () => supply.cut(),
     pauseDuring: (work) => supply.freezeDuring(work),
+    dataDisk,
     async stallDiskDuring(work) {
-      const dataDisk = disk.dataDisk();
-      if (dataDisk === null) throw new Error(`${name} has no data disk: use the option dataDisks`);
-      await dataDisk.freeze();
+      await dataDisk().freeze();
       try {
         await work();
       } finally {
-        await dataDisk.thaw();
+        await dataDisk().thaw();
       }
     },
     async reboot() {

@@ -12,12 +12,16 @@ import {
   setPortLosses,
   unplug,
 } from "../../testbed/bridge.ts";
+import type { PacketLoss } from "../../testbed/machine.ts";
 import { mustRun } from "../../testbed/run-setup-command.ts";
 
 const SECOND_BRIDGE = "san0";
 
 /** Address of the test process, where the power switch listens. */
 export const TEST_ADDRESS = "10.77.0.250";
+
+/** The rules of `setLastingLosses`, by machine. Each boot creates a new port, which needs them. */
+const lastingLosses = new Map<string, readonly PacketLoss[]>();
 
 export async function makeLan(): Promise<void> {
   await makeBridge(`${TEST_ADDRESS}/24`);
@@ -34,6 +38,8 @@ export async function plugIntoLan(machine: string, pid: number): Promise<void> {
   const port = portOf(machine);
   await unplug(port); // the previous boot may have left this port behind
   await plugIn({ port, pid });
+  const losses = lastingLosses.get(machine) ?? [];
+  if (losses.length > 0) await setPortLosses(port, losses);
 }
 
 /**
@@ -62,6 +68,22 @@ export async function setUnreachablePeer(machine: string, peer: string | null): 
   const directions = peer === null ? [] : (["in", "out"] as const);
   const losses = directions.map((direction) => ({ direction, peer, percent: 100 }));
   await ifPlugged(setPortLosses(portOf(machine), losses));
+}
+
+/** Drops packets at the machine's port, also after a reboot. An empty list ends the loss. */
+export async function setLastingLosses(
+  machine: string,
+  losses: readonly PacketLoss[],
+): Promise<void> {
+  lastingLosses.set(machine, losses);
+  await ifPlugged(setPortLosses(portOf(machine), losses));
+}
+
+/** Returns how many packets the loss rules of the machine's port have dropped since it booted. */
+export function droppedPackets(machine: string): number {
+  const listed = mustRun("tc", ["-s", "-json", "qdisc", "show", "dev", portOf(machine)]);
+  const queues = JSON.parse(listed) as readonly { kind: string; drops: number }[];
+  return queues.find(({ kind }) => kind === "clsact")?.drops ?? 0;
 }
 
 /**

@@ -25,8 +25,11 @@ export interface PowerSwitch {
   close(): void;
 }
 
+export type Outlet = Pick<SystemdMachine, "isOn" | "powerOn" | "powerCut">;
+
 export async function startPowerSwitch(
-  machines: ReadonlyMap<string, SystemdMachine>,
+  machines: ReadonlyMap<string, Outlet>,
+  address: string = TEST_ADDRESS,
 ): Promise<PowerSwitch> {
   const commands: PowerCommand[] = [];
   let isFailing = false;
@@ -53,10 +56,10 @@ export async function startPowerSwitch(
   });
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
-    server.listen(PORT, TEST_ADDRESS, resolve);
+    server.listen(PORT, address, resolve);
   });
   return {
-    address: TEST_ADDRESS,
+    address,
     commands,
     async failDuring(work) {
       isFailing = true;
