@@ -11,8 +11,9 @@ class Log {
   readonly dampening = new AttributeDampening();
   #index = 1;
 
-  constructor() {
-    const empty = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
+  constructor(properties = "") {
+    const empty = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+      <crm_config><cluster_property_set id="o">${properties}</cluster_property_set></crm_config><nodes/>
       <resources/><constraints/></configuration><status/></cib>`;
     const parsed = parseCib(empty);
     if (!parsed.ok) throw new Error("the test CIB is invalid");
@@ -92,4 +93,11 @@ test("an attribute that is removed during the delay does not reappear", () => {
     value: null,
   });
   expect(log.values()).toBe("-,100,100 | -,100,100");
+});
+
+test("an attribute that a probe sets in maintenance mode is seen at once", () => {
+  const log = new Log('<nvpair id="m" name="maintenance-mode" value="true"/>');
+  log.set("a=", 0, 0);
+  expect(log.set("a=100", 0)).toBe(false);
+  expect(log.values()).toBe("100,100,100 | 100,100,100");
 });

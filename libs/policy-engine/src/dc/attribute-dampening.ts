@@ -7,8 +7,11 @@
  * Each change restarts the delay, as in Pacemaker, but only up to a limit, so that the scheduler
  * eventually sees a constantly changing attribute. The delays are not replicated: a new DC uses the
  * stored attribute values at once.
+ *
+ * Nothing is dampened in maintenance mode, in which no resource moves. The DC's first decision
+ * afterwards is thus the one that the stored CIB predicts, which `quorate takeover` relies on.
  */
-import { type Cib, attribute } from "@quorate/cib";
+import { type Cib, attribute, clusterValue } from "@quorate/cib";
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import {
   changeNodeState,
@@ -47,7 +50,7 @@ export class AttributeDampening {
   note(change: AttributeChange, cib: Cib, nowMs: MonotonicMs): boolean {
     const { node, name, value, dampenMs } = change;
     const known = this.#unsettled.get(name);
-    if (dampenMs <= 0) {
+    if (dampenMs <= 0 || clusterValue(cib, "maintenance-mode")) {
       known?.values.delete(node);
       return false;
     }
