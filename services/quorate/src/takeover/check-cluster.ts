@@ -3,15 +3,19 @@ import { randomBytes } from "node:crypto";
 import { type Cib, isTrue, serializeCib, withoutPlaces } from "@quorate/cib";
 import { checkText, inMachineTimeZone } from "@quorate/cli";
 import type { PreflightFinding } from "@quorate/client";
-import { DEFAULT_PORTS } from "@quorate/core";
+import { DEFAULT_PORTS, FEATURE_LEVEL } from "@quorate/core";
 import { disruptions, withoutPastFailures } from "@quorate/dry-run";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import {
+  type NodeNeed,
   type NodeReport,
   WITH_OUTAGE,
   evaluatePreflight,
   preflightNeeds,
+  preventsFailover,
   takeoverObstacles,
+  twoNodeGapText,
+  twoNodeGaps,
 } from "@quorate/preflight";
 import type { JournalNode } from "@quorate/setup";
 import { testFenceDevices } from "./check-fence-devices.ts";
@@ -35,7 +39,7 @@ export interface CheckOptions {
   readonly hasOwnFiles: boolean;
 }
 
-/** The name of the check whose errors `--force` does not override. */
+/** The name of the check whose errors cannot be overridden. */
 export const ESSENTIAL = "takeover";
 const TCP_PORTS = [DEFAULT_PORTS.nats, DEFAULT_PORTS.routes, DEFAULT_PORTS.control];
 
@@ -61,8 +65,8 @@ export async function checkCluster(
     return { cluster: "of Pacemaker", rows: [...rows, ...failed], nodes: [] };
   }
   const imported = imports[0]!;
-  rows.push(...importRows(handover, imports));
   const members = imported.nodes.map(({ name, address }) => ({ name, address, isWitness: false }));
+  rows.push(...importRows(handover, imports), ...failoverRows(cib, members, imported));
   const needs = preflightNeeds(cib, members);
   const ports = { tcp: TCP_PORTS, udp: [...new Set(imported.links.map(([, , port]) => port))] };
   const surveys = await handover.onAll(async (node) => {
@@ -151,7 +155,7 @@ function tryImports(handover: Handover, cib: Cib): Promise<readonly TriedImport[
 }
 
 function importRows(handover: Handover, all: readonly TriedImport[]): readonly PreflightFinding[] {
-  const { nodes, notes, twoNodeSteps } = all[0]!;
+  const { nodes, notes } = all[0]!;
   const rows: PreflightFinding[] = [];
   if (new Set(all.map((one) => JSON.stringify([one.cluster, one.nodes, one.links]))).size > 1) {
     const remedy = "make corosync.conf and /etc/hosts agree, or give --address NODE=ADDRESS";
@@ -169,11 +173,6 @@ function importRows(handover: Handover, all: readonly TriedImport[]): readonly P
   if (all.some(({ hasWatchdog }) => hasWatchdog)) {
     rows.push(refusal(null, "the settings of sbd name a disk or a watchdog", WITH_OUTAGE));
   }
-  for (const step of twoNodeSteps) {
-    const text = step.startsWith("NO FAILOVER: neither") ? "two nodes would not fail over" : step;
-    const remedy = "see docs/two-nodes.md, or use --force and add a witness afterwards";
-    rows.push({ check: "failover", node: null, level: "error", text, remedy });
-  }
   for (const { kind, subject, text: note } of notes) {
     if (kind !== "missing" && kind !== "changed") continue;
     // These options belong to `quorate import`
@@ -182,6 +181,26 @@ function importRows(handover: Handover, all: readonly TriedImport[]): readonly P
     rows.push({ check: "differs", node: null, level, text, remedy: null });
   }
   return rows;
+}
+
+/** A limit that the cluster has with Pacemaker too is a note, and any other is an error. */
+function failoverRows(
+  cib: Cib,
+  nodes: readonly NodeNeed[],
+  { twoNodeSteps }: TriedImport,
+): readonly PreflightFinding[] {
+  const gaps = twoNodeGaps({ cib, featureLevel: FEATURE_LEVEL, nodes }) ?? [];
+  return twoNodeSteps.map((step): PreflightFinding => {
+    const row = { check: "failover", node: null };
+    const shared = gaps.find((gap) => !preventsFailover(gap) && twoNodeGapText(gap) === step);
+    if (shared !== undefined) {
+      const text = `as with Pacemaker, there is no failover after a power loss: ${shared.text}`;
+      return { ...row, level: "ok", text, remedy: shared.remedy };
+    }
+    const text = step.startsWith("NO FAILOVER: neither") ? "two nodes would not fail over" : step;
+    const remedy = "see docs/two-nodes.md, or accept this and add a witness afterwards";
+    return { ...row, level: "error", text, remedy };
+  });
 }
 
 async function portRows(

@@ -15,7 +15,8 @@ import {
 } from "@quorate/setup";
 import { cibNodes } from "../import/initial-cib.ts";
 import { paintPreflight, renderPreflight } from "../nodes/render-preflight.ts";
-import { type CheckedCluster, ESSENTIAL, checkCluster } from "./check-cluster.ts";
+import { type Overrides, errorId, isAccepted } from "./accepted-errors.ts";
+import { type CheckedCluster, checkCluster } from "./check-cluster.ts";
 import { decisionRows, isSameDecision, replayOnAllNodes } from "./check-decisions.ts";
 import { type LiveCib, pacemakerOf, quorateOf } from "./cluster-managers.ts";
 import type { Handover } from "./handover.ts";
@@ -70,7 +71,11 @@ export async function check(cli: Cli, handover: Handover, replay: number): Promi
   return isReady ? EXIT.ok : EXIT.error;
 }
 
-export async function takeOver(cli: Cli, handover: Handover, isForced: boolean): Promise<number> {
+export async function takeOver(
+  cli: Cli,
+  handover: Handover,
+  overrides: Overrides,
+): Promise<number> {
   let journal = await connect(handover);
   if (isUnderWay(journal) && journal.direction === "undo") {
     throw unsafe("an undo is not finished. To continue it: quorate takeover undo");
@@ -81,10 +86,10 @@ export async function takeOver(cli: Cli, handover: Handover, isForced: boolean):
     handover.say("Checking the cluster");
     const live = await pacemakerOf(handover).read();
     const checked = await checkAgainst(handover, live, journal);
-    const errors = checked.rows.filter(
-      ({ level, check: name }) => level === "error" && (!isForced || name === ESSENTIAL),
-    );
-    if (errors.length > 0) throw refuse(handover, errors, journal);
+    const errors = presentable(handover, checked.rows).filter(({ level }) => level === "error");
+    const left = errors.filter((row) => !isAccepted(row, overrides));
+    if (left.length > 0) throw refuse(left, journal);
+    for (const row of errors) handover.say(`Accepted: ${findingText(row)}`);
     const maintenance = maintenanceToLeave(live, journal);
     const key = randomBytes(32).toString("hex");
     journal = isUnderWay(journal)
@@ -212,21 +217,20 @@ function maintenanceToLeave({ cib }: LiveCib, journal: Journal | null): string |
   return isUnderWay(journal) && isInMaintenance(cib) ? journal.maintenance : maintenanceValue(cib);
 }
 
-function refuse(
-  handover: Handover,
-  errors: readonly PreflightFinding[],
-  journal: Journal | null,
-): CommandFailure {
-  const lines = presentable(handover, errors).map(
-    ({ node, text, remedy }) =>
-      `  ${node === null ? "" : `${node}: `}${text}\n  -> ${remedy ?? ""}`,
-  );
-  const isForceable = errors.every(({ check: name }) => name !== ESSENTIAL);
+function findingText({ node, text }: PreflightFinding): string {
+  return node === null ? text : `${node}: ${text}`;
+}
+
+function refuse(errors: readonly PreflightFinding[], journal: Journal | null): CommandFailure {
+  const lines = errors.flatMap((row) => {
+    const id = errorId(row);
+    const override = id === null ? [] : [`     To go on in spite of this: --accept ${id}`];
+    return [`  ${findingText(row)}`, `  -> ${row.remedy ?? ""}`, ...override];
+  });
   return unsafe(
     [
       "the cluster is not ready for a takeover:",
       ...lines,
-      ...(isForceable ? ["To take it over anyway, use --force."] : []),
       isUnderWay(journal) ? "To go back: quorate takeover undo" : "Nothing was changed.",
     ].join("\n"),
   );

@@ -15,6 +15,7 @@ interface Options {
   readonly ssh: string;
   readonly timeout: number;
   readonly address?: readonly string[];
+  readonly accept?: readonly string[];
   readonly force?: boolean;
   readonly outputAs: "text" | "json";
   readonly json?: boolean;
@@ -35,14 +36,15 @@ interruption, run it again to continue, or run \`quorate takeover undo\`.`;
 export function addTakeoverCommands(program: Command, cli: Cli): void {
   const takeover = withSharedOptions(program.command("takeover"))
     .description("take over a running Pacemaker cluster without restarting its resources")
-    .option("--force", "go on although a machine or a fence device fails its check")
+    .option("--accept <id>", "go on in spite of this error of the check; repeatable", collect)
+    .option("--force", "accept every error that has an id")
     .addHelpText("after", HELP);
   // `takeover` parses the shared options, also those after the name of a subcommand
   const run = (work: Parameters<typeof withHandover>[2]): Promise<number> =>
     withHandover(cli, takeover.opts<Options>(), work);
   takeover.action(
-    cli.action(({ force = false }: Options) =>
-      run((runs, handover) => runs.takeOver(cli, handover, force)),
+    cli.action((options: Options) =>
+      run((runs, handover) => runs.takeOver(cli, handover, options)),
     ),
   );
   withSharedOptions(takeover.command("check"))
@@ -76,7 +78,7 @@ function withSharedOptions(command: Command): Command {
     .option(
       "--address <node=address>",
       "a node's address, if corosync.conf and DNS do not have it",
-      (value: string, before?: readonly string[]) => [...(before ?? []), value],
+      collect,
     );
 }
 
@@ -109,6 +111,10 @@ function withHandover(
       handover.close();
     }
   });
+}
+
+function collect(value: string, before: readonly string[] = []): readonly string[] {
+  return [...before, value];
 }
 
 function parseCount(text: string): number {

@@ -21,6 +21,7 @@ export const MASKED_UNITS: readonly string[] = [
   "corosync-qdevice.service",
   "corosync-notifyd.service",
   PACEMAKER,
+  "pcsd-ruby.service",
   "pcsd.service",
 ];
 const WATCHDOG = "quorate-watchdog";
