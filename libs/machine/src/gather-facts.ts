@@ -17,6 +17,7 @@ import {
 import { detectPlatform } from "./detect-platform.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./inspect-block-devices.ts";
 import { inspectPacemaker } from "./inspect-pacemaker.ts";
+import { wrongToolFacts } from "./inspect-tools.ts";
 import { type Run, createInspector } from "./read-only-command-runner.ts";
 import { nameFacts } from "./resolve-host-names.ts";
 
@@ -47,7 +48,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
   const places = agentPlacesOf({ node, paths });
   const names = needs.nodes.map(({ name }) => name);
   const [interfaces, platform] = await Promise.all([interfaceFacts(), detectPlatform(run)]);
-  const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents, units] =
+  const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents, units, wrongTools] =
     await Promise.all([
       nameFacts(inspector, unique([...names, node])),
       deviceFacts(inspector, namesOf(needs.devices)),
@@ -57,6 +58,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
       agentFacts(inspector, needs.agents, places),
       fenceAgentFacts(inspector, needs.fenceAgents, places),
       unitFacts(inspector, needs.agents, options),
+      wrongToolFacts(inspector, needs.agents, places),
     ]);
   if (inspector.isLate()) inspector.note("answers", "timed out before all checks could run");
   return {
@@ -76,6 +78,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     addresses,
     agents,
     ...units,
+    wrongTools,
     pacemaker: await inspectPacemaker(),
     fenceAgents,
     alertAgents: await alertAgentFacts(needs.alertAgents ?? []),

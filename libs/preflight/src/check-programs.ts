@@ -9,6 +9,7 @@ import type { PreflightRow } from "./report-row.ts";
 export function checkPrograms(input: PreflightInput): readonly PreflightRow[] {
   return [
     ...agentRows(input),
+    ...wrongToolRows(input),
     ...enabledUnitRows(input),
     ...unitHazardRows(input),
     ...fenceAgentRows(input),
@@ -35,6 +36,18 @@ function agentRows(input: PreflightInput): readonly PreflightRow[] {
           remedy,
         );
       });
+    }),
+  );
+}
+
+function wrongToolRows(input: PreflightInput): readonly PreflightRow[] {
+  return workers(input).flatMap(({ node, facts }) =>
+    (facts.wrongTools ?? []).flatMap(({ agent, path, isThere }) => {
+      const user = input.needs.agents.find((one) => one.name === agent && mayRunOn(one, node));
+      if (user === undefined) return [];
+      const fault = isThere ? "is Pacemaker's and does not reach Quorate" : "is not installed";
+      const remedy = `/usr/lib/quorate/deploy/crm-tools/install.sh${isThere ? " --divert" : ""}`;
+      return [row(node, "error", `${user.resource} needs ${path}, which ${fault}`, remedy)];
     }),
   );
 }

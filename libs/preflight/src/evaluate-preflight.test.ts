@@ -470,3 +470,12 @@ test("reports a Pacemaker that runs or is enabled", () => {
     "warning programs b: Pacemaker is enabled: after the next boot it would stop the resources on this node",
   ]);
 });
+
+test("an agent that would not reach Quorate's tools is an error", () => {
+  const tool = { agent: "ocf:heartbeat:Filesystem", path: "/usr/sbin/attrd_updater" };
+  const wrong = (isThere: boolean): Change => ({ wrongTools: [{ ...tool, isThere }] });
+  expect(evaluate({ a: wrong(false), b: wrong(true) })).toEqual([
+    "error programs a: web_fs needs /usr/sbin/attrd_updater, which is not installed",
+    "error programs b: web_fs needs /usr/sbin/attrd_updater, which is Pacemaker's and does not reach Quorate",
+  ]);
+});

@@ -16,6 +16,7 @@ export type {
   ProblemFacts,
   ProgramFacts,
   SpaceFacts,
+  WrongToolFacts,
 } from "./node-facts.ts";
 export { evaluatePreflight } from "./evaluate-preflight.ts";
 export { mayRunOn } from "./allowed-nodes.ts";

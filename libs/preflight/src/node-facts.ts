@@ -40,6 +40,8 @@ export interface NodeFacts {
   readonly unitHazards?: readonly UnitHazardFacts[];
   /** Absent or null if the node's Quorate version does not look for Pacemaker. */
   readonly pacemaker?: PacemakerFacts | null;
+  /** Releases up to 0.4.0 do not report this. */
+  readonly wrongTools?: readonly WrongToolFacts[];
   readonly fenceAgents: readonly FenceAgentFacts[];
   readonly alertAgents: readonly AlertAgentFacts[];
   /** The checks whose data could not be collected, with the reasons. */
@@ -143,6 +145,14 @@ export interface PacemakerFacts {
   readonly isRunning: boolean;
   /** True if systemd starts Pacemaker at boot. */
   readonly isEnabled: boolean;
+}
+
+/** A Pacemaker tool that is called by its path, and is not Quorate's there. */
+export interface WrongToolFacts {
+  /** The agent that calls the tool, or whose DRBD resource has a handler that does. */
+  readonly agent: string;
+  readonly path: string;
+  readonly isThere: boolean;
 }
 
 export interface ProgramFacts {
@@ -275,6 +285,7 @@ const nodeFacts = object<NodeFacts>({
   enabledUnits: list(object<EnabledUnitFacts>({ agent: string, unit: string })),
   unitHazards: list(object<UnitHazardFacts>({ agent: string, text: string, remedy: string })),
   pacemaker: orNull(object<PacemakerFacts>({ isRunning: flag, isEnabled: flag })),
+  wrongTools: list(object<WrongToolFacts>({ agent: string, path: string, isThere: flag })),
   fenceAgents: list(
     object<FenceAgentFacts>({
       agent: string,

@@ -168,7 +168,7 @@ describe.runIf(HAS_MACHINES)("coming from Pacemaker", { timeout: STEP_MS }, () =
 
   test("an undo that is killed in every step hands back later changes and the tools", () =>
     undisturbed(async () => {
-      await onEach("/usr/lib/quorate/deploy/crm-tools/install.sh --divert || test $? = 1");
+      await onEach("test -L /usr/sbin/cibadmin");
       await must("quorate property set batch-limit=17 maintenance-mode=true");
       await must("quorate crm crm_attribute --node node1 --lifetime reboot --name rack --update 7");
       const before = await attributes("quorate crm cibadmin");

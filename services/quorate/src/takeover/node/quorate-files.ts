@@ -10,8 +10,9 @@ import { importCluster } from "../../import/import-cluster.ts";
 import type { ImportReport } from "../../import/import-report.ts";
 import { localMachine } from "../../import/local-machine.ts";
 import { inPrivateDirectory } from "./pacemaker-tools.ts";
-import { installationDirectory, runProgram } from "./run-program.ts";
+import { runProgram } from "./run-program.ts";
 import { QUORATE_AGENT_STATE } from "./swap-services.ts";
+import { restoreTools } from "./swap-tools.ts";
 
 export interface ImportRequest {
   readonly node: string;
@@ -60,10 +61,7 @@ export async function writeQuorateFiles(
  * beside Pacemaker, and gives Pacemaker its tools back.
  */
 export async function retireQuorateFiles(): Promise<void> {
-  await runProgram("sh", [
-    join(installationDirectory(), "deploy/crm-tools/install.sh"),
-    "--remove",
-  ]);
+  await restoreTools();
   await setAside(CONFIG_DIRECTORY, GENERATED);
   const data = await entriesOf(DATA_DIRECTORY);
   await setAside(

@@ -23,6 +23,7 @@ import { pacemakerTool } from "./pacemaker-tools.ts";
 import { COROSYNC_CONF, existingNodeFiles } from "./quorate-files.ts";
 import { installationDirectory, runProgram } from "./run-program.ts";
 import { MASKED_UNITS, PACEMAKER, killModeText, unitFacts } from "./swap-services.ts";
+import { canInstallTools } from "./swap-tools.ts";
 
 export interface SurveyRequest {
   readonly node: string;
@@ -78,11 +79,12 @@ export async function surveyNode(request: SurveyRequest): Promise<Survey> {
     units: units.map(({ killMode: _mode, file: _file, ...state }) => state),
     automaticPackages: await automaticPackages(needs),
   };
-  // That Pacemaker runs is no finding here
+  // The takeover stops Pacemaker and replaces its tools, so these are no findings
+  const wrongTools = canInstallTools() ? [] : (facts.wrongTools ?? []);
   return {
     before,
     obstacles,
-    facts: { ...facts, pacemaker: { isRunning: false, isEnabled: false } },
+    facts: { ...facts, wrongTools, pacemaker: { isRunning: false, isEnabled: false } },
   };
 }
 

@@ -7,6 +7,7 @@ import { isPacemakerRunning } from "@quorate/runtime";
 import type { UnitState } from "@quorate/setup";
 import { DISTRIBUTION_BUS, stopDistributionBus } from "../../bootstrap/bootstrap-machine.ts";
 import { startUnits, unitsOf } from "../../bootstrap/systemd-units.ts";
+import { installTools } from "./swap-tools.ts";
 import { runProgram } from "./run-program.ts";
 
 export interface UnitFacts extends UnitState {
@@ -114,6 +115,7 @@ export async function startQuorate(): Promise<void> {
   const inUse = await stopDistributionBus();
   if (inUse !== null) throw new Error(inUse);
   await shareAgentState();
+  await installTools();
   await startUnits({ witness: false });
 }
 
