@@ -122,6 +122,9 @@ function makePlaces() {
   for (const unit of readdirSync(units)) {
     write(`usr/lib/systemd/system/${unit}`, readFileSync(join(units, unit)));
   }
+  const generator = "usr/lib/systemd/system-generators/quorate-orderings";
+  write(generator, read("deploy/crm-tools/quorate-orderings"));
+  chmodSync(join(root, generator), 0o755);
   const command = join(projectDir, "dist", "quorate.js");
   const script = (/** @type {string} */ shell) =>
     `${output(process.execPath, [command, "completion", shell])}\n`;

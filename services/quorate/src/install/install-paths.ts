@@ -16,6 +16,8 @@ export interface InstallPaths {
   /** The directory where the configuration expects Quorate's resource agents. */
   readonly agents: string;
   readonly units: string;
+  /** The symlink to the systemd generator. */
+  readonly generator: string;
   readonly commands: string;
   /** Directories that may contain the optional symlinks for Pacemaker's tools. */
   readonly tools: readonly string[];
@@ -38,6 +40,7 @@ export function installPaths(root: string): InstallPaths {
     previous: join(versions, "previous"),
     agents: join(root, "usr/share/quorate/ocf"),
     units: join(root, "etc/systemd/system"),
+    generator: join(root, "etc/systemd/system-generators/quorate-orderings"),
     commands: join(root, "usr/local/bin"),
     tools: [join(root, "usr/sbin"), join(root, "usr/local/sbin")],
     manuals: join(root, "usr/local/share/man"),

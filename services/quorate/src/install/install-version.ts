@@ -27,6 +27,7 @@ import { inspectPath, replaceDirectory, switchLink } from "./replace-symlink-ato
  * `--root` option does not apply to this path.
  */
 const CURRENT = "/usr/lib/quorate";
+const GENERATOR = "deploy/crm-tools/quorate-orderings";
 const DIGEST_LENGTH = 8;
 /** Matches the targets of symlinks created by npm or by this command. */
 const OUR_LINK = /(?:^|\/)quorate(?:-versions\/[^/]+)?\/(?:bin|dist\/man)\//;
@@ -137,6 +138,10 @@ async function useVersion(
     switchLink(paths.agents, `${CURRENT}/deploy/ocf`);
   const shipped = isSame ? directory : before;
   const units = await installUnits(directory, { units: paths.units, before: shipped });
+  // Releases up to 0.4.0, to which a rollback may return, have no generator
+  if (existsSync(join(directory, GENERATOR)))
+    switchLink(paths.generator, `${CURRENT}/${GENERATOR}`);
+  else rmSync(paths.generator, { force: true });
   const foreignFiles = [...linkCommands(directory, paths), ...(await installCompletions(paths))];
   const kept = new Set(
     [paths.current, paths.previous]

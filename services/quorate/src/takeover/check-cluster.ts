@@ -24,6 +24,7 @@ import type { Handover } from "./handover.ts";
 import { NodeFailure } from "./node-session.ts";
 import type { TriedImport } from "./node/node-calls.ts";
 import type { Endpoint } from "./node/port-test.ts";
+import type { SiteUnits } from "./node/site-units.ts";
 import { absentNodes, shortList } from "./shared-steps.ts";
 
 export interface CheckedCluster {
@@ -78,7 +79,8 @@ export async function checkCluster(
     const report: NodeReport = { node: node.name, facts: survey.facts, silence: "", clock };
     return { ...survey, report };
   });
-  for (const { before, obstacles } of surveys) {
+  for (const { before, obstacles, siteUnits } of surveys) {
+    rows.push(...unitRows(before.name, siteUnits));
     rows.push(...obstacles.map(({ text, remedy }) => refusal(before.name, text, remedy)));
   }
   rows.push(...(await portRows(handover, imported)));
@@ -201,6 +203,20 @@ function failoverRows(
     const remedy = "see docs/two-nodes.md, or accept this and add a witness afterwards";
     return { ...row, level: "error", text, remedy };
   });
+}
+
+function unitRows(node: string, { ordered, dependent }: SiteUnits): readonly PreflightFinding[] {
+  const rows: PreflightFinding[] = [];
+  if (ordered.length > 0) {
+    const text = `on ${node}, ordered before Quorate as before Pacemaker: ${ordered.join(", ")}`;
+    rows.push({ check: "units", node, level: "ok", text, remedy: null });
+  }
+  if (dependent.length > 0) {
+    const text = `tied to pacemaker.service, which will be masked: ${dependent.join(", ")}`;
+    const remedy = "after the takeover, tie them to quorate-leave.service instead";
+    rows.push({ check: "units", node, level: "warning", text, remedy });
+  }
+  return rows;
 }
 
 async function portRows(

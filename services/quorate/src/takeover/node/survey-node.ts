@@ -22,6 +22,7 @@ import { readJournalOwner } from "./journal-file.ts";
 import { pacemakerTool } from "./pacemaker-tools.ts";
 import { COROSYNC_CONF, existingNodeFiles } from "./quorate-files.ts";
 import { installationDirectory, runProgram } from "./run-program.ts";
+import { type SiteUnits, siteUnits } from "./site-units.ts";
 import { MASKED_UNITS, PACEMAKER, killModeText, unitFacts } from "./swap-services.ts";
 import { canInstallTools } from "./swap-tools.ts";
 
@@ -37,6 +38,7 @@ export interface Survey {
   readonly before: JournalNode;
   readonly facts: NodeFacts;
   readonly obstacles: readonly Obstacle[];
+  readonly siteUnits: SiteUnits;
 }
 
 /** Services that need Corosync, or that reset the machine when it stops. */
@@ -84,6 +86,7 @@ export async function surveyNode(request: SurveyRequest): Promise<Survey> {
   return {
     before,
     obstacles,
+    siteUnits: await siteUnits(),
     facts: { ...facts, wrongTools, pacemaker: { isRunning: false, isEnabled: false } },
   };
 }
