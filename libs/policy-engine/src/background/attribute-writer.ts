@@ -51,6 +51,7 @@ export class AttributeWriter {
     const key = keyOf(node, name);
     const isPending = this.#pending.has(key);
     if (!isPending && this.get(node, name) === value) return null;
+    if (this.#isStopped) return "the policy-engine is stopping";
     if (!isPending && this.#pending.size >= PENDING_MAX)
       return `${PENDING_MAX} attribute changes are already waiting for the cluster`;
     this.#pending.set(key, { ...setting, bootId: this.#bootIdOf(node) });

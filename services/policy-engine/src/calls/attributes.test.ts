@@ -103,6 +103,13 @@ async function call(line: string): Promise<string> {
   }
 }
 
+test("a stopping policy-engine confirms an unchanged value, and refuses a new one", async () => {
+  await call("attrd_updater -n pingd -U 1000");
+  transient.stop();
+  expect(await call("attrd_updater -n pingd -U 1000")).toBe("");
+  expect(await call("attrd_updater -n pingd -U 0")).toMatch(/^exit 69: .*is stopping/);
+});
+
 test.each([
   {
     name: "sets and queries a transient attribute",

@@ -7,7 +7,6 @@ const STOP_STEPS = [
   "open listener",
   "local listener",
   "control listeners",
-  "attribute listener",
   "background tasks",
   "timers",
   "policy loop",
@@ -18,6 +17,7 @@ const STOP_STEPS = [
  * it depends on.
  */
 const CLOSE_STEPS = [
+  "attribute listener", // agents use it while the executor of quorate-node waits for them
   "disk monitor",
   "network file",
   "local services",
