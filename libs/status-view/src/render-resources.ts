@@ -22,6 +22,8 @@ export interface ResourceOptions {
   readonly nodes: readonly { readonly name: string; readonly unclean: boolean }[];
   /** If true, each clone instance gets its own line. */
   readonly detail?: boolean;
+  /** If true, the line of a primitive does not name its nodes. */
+  readonly stateOnly?: boolean;
 }
 
 export function renderResources(
@@ -114,11 +116,12 @@ function stateText(resource: ResourceView, options: ResourceOptions): string {
   else if (!resource.failed || resource.role === "Promoted" || resource.role === "Unpromoted")
     words.push(resource.role);
   const notes = [
-    ...(onUnclean(resource, options) ? ["UNCLEAN"] : []),
+    ...(options.stateOnly !== true && onUnclean(resource, options) ? ["UNCLEAN"] : []),
     ...(isMonitoring ? [MONITORING] : []),
     ...(resource.disabled ? ["disabled"] : []),
     ...holds(resource),
   ];
+  if (options.stateOnly === true) return `${words.join(" ")}${flags(notes)}`;
   const [node = resource.pendingNode] = resource.nodes;
   if (resource.nodes.length > 1)
     return `${words.join(" ")}${flags(notes)} [ ${resource.nodes.join(" ")} ]`;

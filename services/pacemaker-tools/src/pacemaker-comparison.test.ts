@@ -122,6 +122,8 @@ crm_mon -1 -U all -I nodes,resources
 crm_mon -1 -m9
 crm_mon --output-as=xml
 crm_mon --output-as=xml -f -U all
+crm_mon -1 -X
+crm_mon -1 -X -r
 cibadmin -Q
 cibadmin -Q -o nodes
 cibadmin -Q -o tags
@@ -142,6 +144,7 @@ cibadmin -R -x new.xml
 cibadmin -E
 cibadmin --nope
 crm_resource -l
+crm_resource -L
 crm_resource -W -r web
 crm_resource -W -r nope
 crm_resource -W -r web --output-as=xml

@@ -3,6 +3,7 @@
  * element. Pure.
  */
 import { type XmlElement, makeElement, serializeXml } from "@quorate/cib";
+import { PACEMAKER_VERSION } from "@quorate/ocf";
 
 /**
  * The version of Pacemaker's XML output API that this output follows. Pacemaker 2.1.5 uses this
@@ -28,6 +29,12 @@ export function pacemakerResult(request: string, content: readonly XmlElement[],
     makeElement("status", status),
   ]);
   return serializeXml(result, { indent: true });
+}
+
+/** Builds the older document of `crm_mon --as-xml`, which has no status element. */
+export function legacyMonResult(content: readonly XmlElement[]): string {
+  const root = makeElement("crm_mon", { version: PACEMAKER_VERSION }, content);
+  return serializeXml(root, { indent: true });
 }
 
 /**

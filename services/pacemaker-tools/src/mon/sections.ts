@@ -14,6 +14,7 @@ export type Section =
   | "fencing-pending"
   | "fencing-succeeded"
   | "maint-mode"
+  | "moves"
   | "nodes"
   | "operations"
   | "options"
@@ -41,6 +42,8 @@ const ALL: readonly Section[] = [
   "tickets",
   "times",
 ];
+/** Sections that Pacemaker lacks. They are shown only if named, because programs parse the output. */
+const OWN: readonly Section[] = ["moves"];
 const SUMMARY: readonly Section[] = ["stack", "dc", "times", "counts"];
 const SHORT: readonly Section[] = [
   ...SUMMARY,
@@ -58,6 +61,7 @@ type Group = "all" | "default" | "fencing" | "none" | "summary";
 
 export const SECTION_NAMES: readonly string[] = [
   ...ALL,
+  ...OWN,
   "all",
   "default",
   "fencing",
@@ -113,5 +117,5 @@ function sectionsOf(word: string, full: boolean): readonly Section[] | null {
     summary: full ? [...SUMMARY, "options"] : SUMMARY,
   };
   if (Object.hasOwn(groups, word)) return groups[word as Group];
-  return ALL.find((name) => name === word) === undefined ? null : [word as Section];
+  return [...ALL, ...OWN].some((name) => name === word) ? [word as Section] : null;
 }

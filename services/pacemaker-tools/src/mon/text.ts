@@ -54,8 +54,9 @@ export function monText(view: MonView, options: MonOptions): string {
     ...section(0, "Cluster Summary", summaryLines(view, options)),
     ...(sections.has("maint-mode") ? warningLines(view) : []),
     ...(sections.has("nodes") ? section(0, "Node List", nodeLines(view, options)) : []),
-    ...(sections.has("resources")
-      ? [...resourceLines(view, options), ...moveLines(view, options)]
+    ...(sections.has("resources") ? resourceLines(view, options) : []),
+    ...(sections.has("moves")
+      ? renderMoves(movesInForce(view.cib.root), view.atMs, options.moment)
       : []),
     ...(sections.has("attributes")
       ? section(0, "Node Attributes", attributeLines(view, options))
@@ -195,14 +196,6 @@ function resourceLines(view: MonView, options: MonOptions): string[] {
   const title = inactive ? titles : "Active Resources";
   const none = byNode ? "No inactive resources" : inactive ? "No resources" : "No active resources";
   return section(0, title, lines.length > 0 ? lines : bullet(1, none));
-}
-
-/**
- * Lists the move constraints, but only for a live cluster. For a CIB file, the output must match
- * that of Pacemaker's crm_mon, which has no such section (`-L` lists bans instead).
- */
-function moveLines({ cib, live, atMs }: MonView, { moment }: MonOptions): string[] {
-  return live === null ? [] : renderMoves(movesInForce(cib.root), atMs, moment);
 }
 
 /** Matches internal node attributes, which are omitted from the Node Attributes section. */

@@ -27,7 +27,7 @@ export async function listResources(given: ResourceGiven, context: ToolContext):
     await writeResult(given, context, result);
     return EXIT.ok;
   }
-  const lines = renderResources(resources, { depth: 1, inactive: true, nodes });
+  const lines = renderResources(resources, { depth: 1, inactive: true, nodes, stateOnly: true });
   const shown = lines.length === 0 ? ["  * No resources"] : lines;
   await writeResult(given, context, `${["Full List of Resources:", ...shown].join("\n")}\n`);
   return EXIT.ok;

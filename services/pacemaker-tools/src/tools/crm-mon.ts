@@ -13,7 +13,7 @@ import { type MonOptions, monText } from "../mon/text.ts";
 import { readMonView } from "../mon/read-view.ts";
 import type { MonView } from "../mon/view.ts";
 import { monElements } from "../mon/xml.ts";
-import { pacemakerResult } from "../pacemaker-result.ts";
+import { legacyMonResult, pacemakerResult } from "../pacemaker-result.ts";
 import {
   type CrmTool,
   type GivenFlags,
@@ -49,7 +49,11 @@ const FLAGS = {
   hideHeaders: works("-D, --hide-headers", "leave out the summary"),
   node: works("--node=NODE", "show only this node, or nodes with this tag"),
   resource: works("--resource=RSC", "show only this resource, or resources with this tag"),
-  include: works("-I, --include=SECTIONS", "show these sections too; `list` names them"),
+  include: differs(
+    "-I, --include=SECTIONS",
+    "show these sections too; `list` names them",
+    "`moves` is an addition, and is not part of `all`",
+  ),
   exclude: works("-U, --exclude=SECTIONS", "leave these sections out"),
   simple: differs(
     "-s, --simple-status",
@@ -71,11 +75,7 @@ const FLAGS = {
   stylesheet: works("--html-stylesheet=URI", "link a style sheet"),
   title: works("--html-title=TITLE", "title of the page"),
   fancy: differs("--text-fancy", "more highly formatted text", "it has no effect"),
-  asXml: differs(
-    "-X, --as-xml",
-    "the same as --output-as=xml",
-    "the outermost element is `pacemaker-result` here too, not `crm_mon`",
-  ),
+  asXml: works("-X, --as-xml", "like --output-as=xml, with the root element `crm_mon`"),
   asHtml: works("-h, --as-html=FILE", "the same as --output-as=html --output-to=FILE"),
   webCgi: works("-w, --web-cgi", "the same as --output-as=html --html-cgi"),
   plain: works("-N, --disable-ncurses", "the same as --output-as=text"),
@@ -256,7 +256,9 @@ function outputOf(view: MonView, { format, options, given, context }: Output): s
     case "text":
       return monText(view, options);
     case "xml":
-      return pacemakerResult(context.request, monElements(view, options));
+      return given.has("asXml")
+        ? legacyMonResult(monElements(view, options))
+        : pacemakerResult(context.request, monElements(view, options));
     case "json": {
       const moves = movesInForce(view.cib.root);
       const status = view.live === null ? dataOf(view) : withDeviceChecks(view.live);

@@ -27,11 +27,7 @@ const COLOCATED =
   "cibadmin -Q -o constraints lists constraints, and `quorate why RESOURCE` explains their effect";
 
 const RESOURCE_FLAGS = {
-  list: differs(
-    "-L, --list",
-    "list all resources with their states (default)",
-    "it shows the nodes too",
-  ),
+  list: works("-L, --list", "list all resources with their states (default)"),
   listRaw: works("-l, --list-raw", "list the ids of all primitive instances"),
   operations: works("-O, --list-operations", "list operations on online nodes"),
   allOperations: works("-o, --list-all-operations", "list operations on all nodes"),

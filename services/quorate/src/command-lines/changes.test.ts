@@ -666,10 +666,18 @@ describe("remaining move constraints are shown until cleared", () => {
   * server0 is kept on node3 until 15:05: quorate resource clear server0
   * mail was kept away from node1 until 13:05 (expired): quorate resource clear mail
 `;
+  const crmMon = (flag: string): Promise<number> =>
+    runCrm(["crm_mon", "-1", flag], environment, { version: "1" });
+
+  test.each(["-r", "--include=all"])("but not by crm_mon %s, which is parsed", async (flag) => {
+    await run("resource move server0 node3 --keep");
+    expect(await crmMon(flag)).toBe(0);
+    expect(out).not.toContain("Moves in Force");
+  });
 
   test.each([
     { name: "quorate status", show: () => run("status") },
-    { name: "crm_mon", show: () => runCrm(["crm_mon", "-1"], environment, { version: "1" }) },
+    { name: "crm_mon --include=moves", show: () => crmMon("--include=moves") },
   ])("by $name", async ({ show }) => {
     await run("resource move server0 node3 --keep --lifetime 1h");
     change({
