@@ -73,7 +73,7 @@ function theirs(args: readonly string[]): Outcome {
 async function ours(args: readonly string[]): Promise<Outcome> {
   let out = "";
   const environment = fakeCliEnvironment({
-    env: { CIB_file: file },
+    env: { CIB_file: file, PCMK_schema_directory: schemas },
     cwd: directory,
     write: (text) => void (out += text),
   });

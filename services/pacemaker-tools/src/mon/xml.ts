@@ -16,8 +16,13 @@ import { type MonOptions, lastChange, shownAttributes } from "./text.ts";
 import { ticketsOf } from "./tickets.ts";
 import { type MonNode, type MonView, nodeIds } from "./view.ts";
 
+export interface XmlOptions extends MonOptions {
+  /** If true, the `stonith-*` attributes also appear under their names of Pacemaker 3.0.2. */
+  readonly hasFencingNames: boolean;
+}
+
 /** Returns the child elements of `<pacemaker-result>`, in the order that the schema requires. */
-export function monElements(view: MonView, options: MonOptions): readonly XmlElement[] {
+export function monElements(view: MonView, options: XmlOptions): readonly XmlElement[] {
   const { sections } = options;
   const ids = nodeIds(view.cib);
   const offline = new Set(view.nodes.filter(({ online }) => !online).map(({ name }) => name));
@@ -43,7 +48,8 @@ function some(name: string, inner: readonly XmlElement[]): XmlElement[] {
   return inner.length === 0 ? [] : [makeElement(name, {}, inner)];
 }
 
-function summaryElements(view: MonView, { sections, time }: MonOptions): XmlElement[] {
+function summaryElements(view: MonView, options: XmlOptions): XmlElement[] {
+  const { sections, time } = options;
   const { dc, counts } = view;
   const configured = {
     number: String(counts.instances),
@@ -75,13 +81,20 @@ function summaryElements(view: MonView, { sections, time }: MonOptions): XmlElem
           makeElement("resources_configured", configured),
         ]
       : []),
-    ...(sections.has("options") ? [optionsElement(view.state.options)] : []),
+    ...(sections.has("options") ? [optionsElement(view, options)] : []),
   ];
 }
 
-function optionsElement(options: Readonly<Record<string, string>>): XmlElement {
+function optionsElement(
+  { state: { options } }: MonView,
+  { hasFencingNames }: XmlOptions,
+): XmlElement {
   const read = (name: ClusterOptionName): string => String(readClusterOption(name, options[name]));
   return makeElement("cluster_options", {
+    ...(hasFencingNames && {
+      "fencing-enabled": read("stonith-enabled"),
+      "fencing-timeout-ms": read("stonith-timeout"),
+    }),
     "stonith-enabled": read("stonith-enabled"),
     "symmetric-cluster": read("symmetric-cluster"),
     "no-quorum-policy": read("no-quorum-policy"),

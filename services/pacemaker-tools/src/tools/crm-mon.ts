@@ -6,6 +6,7 @@ import { watchScreen, withDeviceChecks } from "@quorate/status-view";
 import type { ClusterStatus } from "@quorate/wire";
 import { generalFlags } from "../common-flags.ts";
 import { htmlPage } from "../mon/html.ts";
+import { allowsFencingNames } from "../mon/installed-schema.ts";
 import { SECTION_NAMES, type SectionChange, chooseSections } from "../mon/sections.ts";
 import { selected } from "../mon/filter-view.ts";
 import { NAGIOS, simpleStatus } from "../mon/simple-status.ts";
@@ -68,7 +69,8 @@ const FLAGS = {
   outputAs: differs(
     "--output-as=FORMAT",
     "console (default), text, xml, html or json",
-    "json is an addition, with the data of `quorate status`",
+    "json is an addition, with the data of `quorate status`. xml has the `fencing-*` attributes " +
+      "of Pacemaker 3.0.2, unless the installed schema, by which pcs validates it, lacks them",
   ),
   outputTo: works("--output-to=DEST", "write the output to this file (- for standard output)"),
   cgi: works("--html-cgi", "add HTTP headers, for a web server"),
@@ -255,10 +257,13 @@ function outputOf(view: MonView, { format, options, given, context }: Output): s
   switch (format) {
     case "text":
       return monText(view, options);
-    case "xml":
+    case "xml": {
+      const hasFencingNames = allowsFencingNames(context.cli.environment.env);
+      const content = monElements(view, { ...options, hasFencingNames });
       return given.has("asXml")
-        ? legacyMonResult(monElements(view, options))
-        : pacemakerResult(context.request, monElements(view, options));
+        ? legacyMonResult(content)
+        : pacemakerResult(context.request, content);
+    }
     case "json": {
       const moves = movesInForce(view.cib.root);
       const status = view.live === null ? dataOf(view) : withDeviceChecks(view.live);
