@@ -3,10 +3,10 @@
  * agent's environment. `npm run tool-calls` generates the list of calls, which is published in
  * docs/tool-calls.md.
  */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type RunResult, runProcess } from "@quorate/runtime";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { readCallList } from "../../scripts/tool-calls/pacemaker-tool-call-list.ts";
 import { insteadOf } from "../../scripts/tool-calls/is-pacemaker-call-supported.ts";
 import { installation } from "./testbed/installation.ts";
@@ -43,7 +43,8 @@ const RESOURCES = [
 const calls = Object.keys(readCallList());
 const works = calls.filter((call) => insteadOf(call) === null);
 const isRemoval = (call: string): boolean => /^crm_node .*NODE/.test(call);
-const others = works.filter((call) => !isAttributeCall(call));
+const DAEMON = "crm_mon -p FILE -d -i TIMESPEC -h FILE";
+const others = works.filter((call) => !isAttributeCall(call) && call !== DAEMON);
 
 let cluster: TestCluster;
 let folder: string;
@@ -134,6 +135,18 @@ async function prepareFiles(call: string): Promise<string> {
   expect(patch, patch.stderr).toMatchObject({ code: 1 });
   return patch.stdout;
 }
+
+test(DAEMON, async () => {
+  const words = ["crm_mon", "-p", "mon.pid", "-d", "-i", "1", "-h", "status.html"];
+  const page = join(folder, "status.html");
+  expect(await run(words)).toMatchObject({ code: 0, stderr: "" });
+  const pid = Number(readFileSync(join(folder, "mon.pid"), "utf8"));
+  onTestFinished(() => void process.kill(pid, "SIGKILL"));
+  rmSync(page);
+  await cluster.until("the page to be written again", () => Promise.resolve(existsSync(page)));
+  expect(readFileSync(page, "utf8")).toContain("thing");
+  expect((await run(words)).stderr).toContain(`already running as process ${pid}`);
+});
 
 describe("all other calls", () => {
   test.each([...others.filter((call) => !isRemoval(call)), ...others.filter(isRemoval)])(

@@ -215,7 +215,7 @@ describe("dangerous commands are guarded", () => {
     { line: "crm_resource -D -r bmc -t primitive", exit: 78, said: "share-with-web" },
     { line: "crm_resource -r files -p target-role -v Stoped", exit: 64, said: "no role Stoped" },
     { line: "crm_standby -v maybe", exit: 64, said: "on or off" },
-    { line: "crm_mon --daemonize", exit: 64, said: "systemd timer" },
+    { line: "crm_mon --daemonize", exit: 64, said: "needs --output-to" },
     { line: "crm_resource --restart -r web", exit: 64, said: "--restart is not supported" },
     { line: "crm_resource -L -W", exit: 64, said: "exclude each other" },
     { line: "crm_foo", exit: 64, said: "no tool crm_foo" },

@@ -75,6 +75,15 @@ test.each<Given & { readonly name: string; readonly want: readonly string[] }>([
   { name: "a fence agent", resources: device("fence_ipmilan"), want: [] },
   { name: "a built-in device", resources: device("apc-pdu-snmp"), want: [] },
   {
+    name: "ClusterMon with an external agent",
+    resources: `<primitive id="u" class="ocf" provider="pacemaker" type="ClusterMon">
+      <instance_attributes id="u-i"><nvpair id="u-x" name="extra_options" value="-r -E /bin/mail"/>
+      </instance_attributes></primitive>`,
+    want: [
+      "5: ClusterMon cannot start, because crm_mon runs no external agent; configure an alert instead",
+    ],
+  },
+  {
     name: "an unsupported class",
     resources: `<primitive id="u" class="upstart" type="x"/>`,
     want: ["5: resources of class upstart cannot be run"],

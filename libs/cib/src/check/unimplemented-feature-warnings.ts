@@ -34,7 +34,7 @@ function elementGap(element: XmlElement): string | null {
       return ruleGap(element);
     case "primitive":
     case "template":
-      return agentGap(element);
+      return agentGap(element) ?? externalAgentGap(element);
     case "acl_permission":
       return pathGap(element);
     default:
@@ -82,6 +82,19 @@ function agentGap(element: XmlElement): string | null {
   }
   if (standard === null || RUN_CLASSES.has(standard)) return null;
   return `resources of class ${standard} cannot be run in a live cluster`;
+}
+
+/** Warns about a ClusterMon resource that passes `--external-agent`, which crm_mon refuses. */
+function externalAgentGap(resource: XmlElement): string | null {
+  if (attribute(resource, "type") !== "ClusterMon") return null;
+  const isRefused = [...descendants(resource)].some(
+    (pair) =>
+      attribute(pair, "name") === "extra_options" &&
+      /(?:^|\s)(?:-[EeW]|--external-|--watch-fencing)/.test(attribute(pair, "value") ?? ""),
+  );
+  return isRefused
+    ? "ClusterMon cannot start, because crm_mon runs no external agent; configure an alert instead"
+    : null;
 }
 
 /** Fence device types built into the fencing-gateway. */

@@ -5,6 +5,7 @@ import { LOCAL_TIMES } from "@quorate/terminal";
 import { watchScreen, withDeviceChecks } from "@quorate/status-view";
 import type { ClusterStatus } from "@quorate/wire";
 import { generalFlags } from "../common-flags.ts";
+import { daemonize } from "../mon/daemon.ts";
 import { htmlPage } from "../mon/html.ts";
 import { allowsFencingNames } from "../mon/installed-schema.ts";
 import { SECTION_NAMES, type SectionChange, chooseSections } from "../mon/sections.ts";
@@ -82,12 +83,12 @@ const FLAGS = {
   webCgi: works("-w, --web-cgi", "the same as --output-as=html --html-cgi"),
   plain: works("-N, --disable-ncurses", "the same as --output-as=text"),
   quiet: works("-Q, --quiet", "leave out the times"),
-  daemonize: refused(
+  daemonize: differs(
     "-d, --daemonize",
-    "run in the background",
-    "run it from a systemd timer with --output-to",
+    "keep the file of --output-to up to date, in the background",
+    "the file is rewritten at each --interval, and not at events",
   ),
-  pidFile: refused("-p, --pid-file=FILE", "PID file of the daemon", "crm_mon has no daemon mode"),
+  pidFile: works("-p, --pid-file=FILE", "with --daemonize: write the process id to this file"),
   agent: refused("-E, --external-agent=FILE", "program to run on events", ALERTS),
   recipient: refused("-e, --external-recipient=RCPT", "recipient for the external agent", ALERTS),
   watchFencing: refused("-W, --watch-fencing", "pass fencing events to the external agent", ALERTS),
@@ -104,6 +105,8 @@ const USAGE: Usage<keyof typeof FLAGS> = {
   exclusive: [
     ["simple", "asXml", "asHtml"],
     ["simple", "outputTo", "asHtml"],
+    ["daemonize", "oneShot"],
+    ["daemonize", "simple"],
   ],
   repeatable: ["include", "exclude", "fencing", "bans"],
 };
@@ -121,6 +124,8 @@ export const CRM_MON: CrmTool = {
     const format = formatOf(given);
     const options = optionsOf(given, format);
     const intervalMs = intervalOf(given);
+    if (given.has("daemonize")) return runDaemon({ format, options, given, context });
+    if (given.has("pidFile")) throw new CommandFailure(EXIT.usage, "--pid-file needs --daemonize");
     if (given.has("simple")) return printSimple(given, context);
     const { environment } = context.cli;
     const follows = format === "text" && !given.has("oneShot") && context.cibFile === null;
@@ -253,6 +258,21 @@ interface Output {
   readonly context: ToolContext;
 }
 
+function runDaemon(output: Output): Promise<number> {
+  const { format, given, context } = output;
+  const file = given.value("asHtml") ?? given.value("outputTo") ?? "-";
+  if (file === "-") throw new CommandFailure(EXIT.usage, "--daemonize needs --output-to=FILE");
+  const renderFailure = (reason: string): string => {
+    const text = `The cluster status is unknown: ${reason}\n`;
+    if (format === "xml") return pacemakerResult(context.request, [], EXIT.error);
+    if (format === "json") return `${JSON.stringify({ error: reason })}\n`;
+    return format === "html" ? pageOf(text, given) : text;
+  };
+  const render = async (): Promise<string> => outputOf(await readView(given, context), output);
+  const [pidFile, intervalMs] = [given.value("pidFile"), intervalOf(given)];
+  return daemonize({ file, pidFile, intervalMs, render, renderFailure }, context);
+}
+
 function outputOf(view: MonView, { format, options, given, context }: Output): string {
   switch (format) {
     case "text":
@@ -269,16 +289,18 @@ function outputOf(view: MonView, { format, options, given, context }: Output): s
       const status = view.live === null ? dataOf(view) : withDeviceChecks(view.live);
       return `${JSON.stringify({ ...status, moves }, null, 2)}\n`;
     }
-    case "html": {
-      const isWeb = given.has("cgi") || given.has("webCgi");
-      const page = htmlPage(monText(view, options), {
-        title: given.value("title") ?? "Cluster Status",
-        stylesheet: given.value("stylesheet"),
-        reload: given.has("interval") ? Math.ceil(intervalOf(given) / 1_000) : null,
-      });
-      return isWeb ? `Content-Type: text/html\n\n${page}` : page;
-    }
+    case "html":
+      return pageOf(monText(view, options), given);
   }
+}
+
+function pageOf(text: string, given: Given): string {
+  const page = htmlPage(text, {
+    title: given.value("title") ?? "Cluster Status",
+    stylesheet: given.value("stylesheet"),
+    reload: given.has("interval") ? Math.ceil(intervalOf(given) / 1_000) : null,
+  });
+  return given.has("cgi") || given.has("webCgi") ? `Content-Type: text/html\n\n${page}` : page;
 }
 
 type FileStatus = Pick<
