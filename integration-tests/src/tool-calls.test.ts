@@ -44,7 +44,8 @@ const calls = Object.keys(readCallList());
 const works = calls.filter((call) => insteadOf(call) === null);
 const isRemoval = (call: string): boolean => /^crm_node .*NODE/.test(call);
 const DAEMON = "crm_mon -p FILE -d -i TIMESPEC -h FILE";
-const others = works.filter((call) => !isAttributeCall(call) && call !== DAEMON);
+const FAIL = "crm_resource --fail --resource ID";
+const others = works.filter((call) => !isAttributeCall(call) && ![DAEMON, FAIL].includes(call));
 
 let cluster: TestCluster;
 let folder: string;
@@ -146,6 +147,26 @@ test(DAEMON, async () => {
   await cluster.until("the page to be written again", () => Promise.resolve(existsSync(page)));
   expect(readFileSync(page, "utf8")).toContain("thing");
   expect((await run(words)).stderr).toContain(`already running as process ${pid}`);
+});
+
+test(FAIL, async () => {
+  const lastOperations = (): Promise<string> =>
+    run(["cibadmin", "-Q", "--xpath", "//lrm_rsc_op[@id='db_last_0']"]).then(
+      ({ stdout }) => stdout,
+    );
+  const callIds = async (): Promise<string> =>
+    String((await lastOperations()).match(/call-id="\d+"/g));
+  await run(["crm_resource", "--wait"]);
+  const before = await callIds();
+  expect(await run(["crm_resource", "--fail", "--resource", "db"])).toMatchObject({ code: 0 });
+  expect(await run(["crm_resource", "--wait"])).toMatchObject({ code: 0 });
+  expect(await callIds()).not.toBe(before);
+  const { stdout } = await run(["crm_mon", "-1rf"]);
+  expect(stdout).toMatch(/db: migration-threshold=\d+ fail-count=1 /);
+  expect(stdout).toContain("Simulated failure");
+  expect(stdout).not.toContain("FAILED");
+  await run(["crm_resource", "--cleanup"]);
+  await run(["crm_resource", "--wait"]);
 });
 
 describe("all other calls", () => {

@@ -70,3 +70,5 @@ export const TIME_ZONE_LEVEL = 6;
 export const PENDING_OPERATIONS_LEVEL = 6;
 /** From this feature level on, the operation history stores shutdown locks. */
 export const SHUTDOWN_LOCK_LEVEL = 6;
+/** From this feature level on, every node applies the request of `crm_resource --fail`. */
+export const FAILURE_REQUEST_LEVEL = 6;

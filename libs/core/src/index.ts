@@ -52,6 +52,7 @@ export {
   DOCUMENTS_LEVEL,
   STALE_STORE_LEVEL,
   EXPECTED_PAUSE_LEVEL,
+  FAILURE_REQUEST_LEVEL,
   FEATURE_LEVEL,
   FIRST_LEVEL,
   JOIN_TOKENS_LEVEL,
@@ -116,3 +117,4 @@ export {
   sharedSinksText,
 } from "./shared-sinks.ts";
 export type { SharedSink } from "./shared-sinks.ts";
+export { FAILURE_REQUEST } from "./failure-request.ts";

@@ -150,3 +150,19 @@ test.each([
   const recorded = serializeCib(replica.cib).matchAll(/ operation="([^"]*)"/g);
   expect(Array.from(recorded, ([, name]) => name)).toEqual(want);
 });
+
+test("a failure request is recorded once, for an active resource, from feature level 6", () => {
+  const request = { kind: "attribute", node: "a", name: "#fail-resource", value: "r" };
+  const start = { task: "start", intervalMs: 0, targetRc: 0 };
+  const { replica, report, apply } = clusterAt(6);
+  expect(apply(request).error?.message).toBe("r is not active on a");
+  report(start, 0);
+  expect(apply(request).events.map(({ type }) => type)).toEqual(["resource.failed"]);
+  expect(apply(request).events).toEqual([]);
+  expect(serializeCib(replica.cib)).toContain('name="fail-count-r#asyncmon_0" value="1"');
+  expect(serializeCib(replica.cib)).not.toContain("#fail-resource");
+  const older = clusterAt(5);
+  older.report(start, 0);
+  older.apply(request);
+  expect(older.hasFailure()).toBe(false);
+});

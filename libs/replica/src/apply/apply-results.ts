@@ -145,7 +145,7 @@ function asWithoutQuorum(event: EventDraft, { startedAtMs, execMs }: OperationRe
  * Counts a failure in the transient attribute `fail-count-RSC#TASK_INTERVAL`, as Pacemaker does.
  * Each instance of a unique clone has its own count.
  */
-function countFailure(
+export function countFailure(
   replica: Replica,
   node: NodeName,
   result: OperationResult,

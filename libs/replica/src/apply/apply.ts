@@ -15,6 +15,7 @@ import { applyLetters, keepDeadLetter } from "../events/dead-letters.ts";
 import { applyDocument } from "./apply-documents.ts";
 import type { EventDraft } from "../state/event-draft.ts";
 import { withGroup } from "../events/event-group.ts";
+import { applyFailureRequest, isFailureRequest } from "./apply-failure-request.ts";
 import { applyFeatureLevel } from "./apply-feature-level.ts";
 import { withIncident } from "../events/incidents.ts";
 import { noteReach } from "../state/unreachable-nodes.ts";
@@ -72,7 +73,9 @@ function dispatch(replica: Replica, index: LogIndex, command: Command): Applied 
     case "cleanup":
       return applyCleanup(replica, command);
     case "attribute":
-      return setTransientAttribute(replica, command);
+      return isFailureRequest(replica, command)
+        ? applyFailureRequest(replica, command)
+        : setTransientAttribute(replica, command);
     case "alarm":
       noteReach(replica, command);
       return {

@@ -6,6 +6,7 @@ import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { listOptions } from "../options/list-options.ts";
 import { reportingChange, reportingText } from "../output.ts";
 import { cleanUp, refresh } from "../resource/cleanup.ts";
+import { fail } from "../resource/fail.ts";
 import { listIds, listOperations, listResources, locate } from "../resource/list.ts";
 import { ban, clear, move } from "../resource/move.ts";
 import { deleteParameter, getParameter, setParameter } from "../resource/parameter.ts";
@@ -90,10 +91,11 @@ const RESOURCE_FLAGS = {
     COLOCATED,
   ),
   recursive: refused("--recursive", "follow colocations", COLOCATED),
-  fail: refused(
+  fail: differs(
     "-F, --fail",
-    "simulate a failure",
-    "monitors detect real failures; quorate simulate --op-inject shows what would happen",
+    "recover a primitive on --node, or on this node, as if it had failed",
+    "the resource must be active there. A change of the DC or of the membership keeps the fail " +
+      "count, but forgets a failure that has not been recovered yet",
   ),
   restart: refused(
     "--restart",
@@ -164,6 +166,7 @@ const COMMANDS: Readonly<Record<string, Work>> = {
   why: text(explain),
   cleanup: change(cleanUp),
   refresh: change(refresh),
+  fail: change(fail),
   set: setParameter,
   deleteParameter,
   move: change(move),
@@ -189,7 +192,17 @@ const USAGE: Usage<keyof typeof RESOURCE_FLAGS> = {
     expired: ["clear"],
     lifetime: ["move", "ban"],
     promoted: ["move", "ban", "clear"],
-    node: ["cleanup", "refresh", "move", "ban", "clear", "operations", "allOperations", "why"],
+    node: [
+      "cleanup",
+      "refresh",
+      "fail",
+      "move",
+      "ban",
+      "clear",
+      "operations",
+      "allOperations",
+      "why",
+    ],
     resource: [
       ...PARAMETER_COMMANDS,
       "operations",
@@ -200,6 +213,7 @@ const USAGE: Usage<keyof typeof RESOURCE_FLAGS> = {
       "why",
       "cleanup",
       "refresh",
+      "fail",
       "move",
       "ban",
       "clear",
