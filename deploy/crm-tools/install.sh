@@ -7,7 +7,7 @@ set -eu
 
 tools="crm crm_mon cibadmin crm_resource crm_standby crm_verify crm_node crm_attribute crm_failcount
 stonith_admin crmadmin crm_simulate crm_diff crm_shadow crm_ticket crm_rule pacemakerd attrd_updater
-crm_master"
+crm_master corosync-quorumtool corosync-cfgtool"
 self=$(readlink -f "$0")
 home=${self%/deploy/crm-tools/*}
 # Link through /usr/lib/quorate if possible, because an upgrade removes the versioned directory.

@@ -371,3 +371,45 @@ test("a patch does not overwrite a concurrent change", async () => {
   expect(await run(["cibadmin", "-P", "-X", patch]), errors).toBe(0);
   expect(serializeCib(cib)).not.toContain("<rsc_location");
 });
+
+test("crm_resource --fail is refused during an upgrade", async () => {
+  expect([await run(["crm_resource", "--fail", "-r", "web"]), changes()]).toEqual([69, []]);
+  expect(errors).toContain("quorate upgrade finish");
+});
+
+describe("the stand-ins of Corosync's tools show a degraded cluster", () => {
+  const links = (...up: readonly boolean[]): ClusterStatus["nodes"][number]["links"] =>
+    ["nats", "lan"].map((name, at) => ({ name, up: up[at] === true, silentMs: 0 }));
+  const degraded = (more: Partial<ClusterStatus>): Partial<CliEnvironment> => {
+    const states = [[], links(true, false), links(false, false)];
+    const nodes = states.map((own, at) => ({ ...status().nodes[at]!, links: own }));
+    const changed = { ...client, status: async () => ({ ...status(), nodes, ...more }) };
+    return { connect: async () => ({ ...changed, getDocument: async () => null }) };
+  };
+
+  test("corosync-quorumtool exits with 2 without quorum", async () => {
+    const votes = { present: 2, expected: 5, needed: 3 };
+    expect(await run(["corosync-quorumtool", "-s"], degraded({ haveQuorum: false, votes }))).toBe(
+      2,
+    );
+    expect(out).toMatch(/^Nodes: +2$[^]*^Quorate: +No$/m);
+    expect(out).toMatch(/^Total votes: +2\nQuorum: +3 Activity blocked$/m);
+    expect(out).toMatch(/ 1 +1 n1 \(local\)\n +2 +1 n2\n$/);
+  });
+
+  test("corosync-cfgtool shows each link that is down", async () => {
+    expect(await run(["corosync-cfgtool", "-sb"], degraded({}))).toBe(0);
+    expect(out).toMatch(
+      /LINK ID 0 udp\n.*\n\tstatus\t= n11\nLINK ID 1 tcp\n.*\n\tstatus\t= n31\n$/,
+    );
+  });
+
+  test.each(["corosync-quorumtool", "corosync-cfgtool"])("%s exits with 1 alone", async (tool) => {
+    broken = new QuorateError("QUORATE_DISCONNECTED", "no connection");
+    expect([await run([tool, "-s"]), out]).toEqual([1, ""]);
+  });
+
+  test("a change of the votes is refused", async () => {
+    expect([await run(["corosync-quorumtool", "-e", "1"]), calls]).toEqual([64, []]);
+  });
+});

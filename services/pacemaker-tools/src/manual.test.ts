@@ -18,6 +18,9 @@ The links go into \`/usr/sbin\`, where the kernel starts DRBD's handlers (\`crm-
 overwritten nor hidden; \`--remove\` deletes the links. To run the real pcs or crmsh on these tools, see
 [pcs-and-crmsh.md](pcs-and-crmsh.md).
 
+Of Corosync's tools there are read-only stand-ins for \`corosync-quorumtool -s\` and \`corosync-cfgtool -s\`, which the checks
+of Nagios and Zabbix call. There is no \`corosync-cmapctl\`.
+
 The common crmsh commands work too: \`crm status\`, \`crm configure ...\` ([how-tos.md](how-tos.md)),
 \`crm resource start|stop|move|cleanup ...\`, \`crm node standby|online ...\`. \`crm resource\` alone lists them.
 \`crm -w\` returns when the cluster has carried out the change.

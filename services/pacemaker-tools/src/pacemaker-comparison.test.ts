@@ -228,7 +228,8 @@ function flagsIn(help: string): string[] {
 }
 
 describe.runIf(crmMon !== null)("every flag in Pacemaker's help is recognised", () => {
-  test.each(TOOLS.map((tool) => ({ name: tool.name, tool })))("$name", ({ name, tool }) => {
+  const ofPacemaker = TOOLS.filter(({ name }) => !name.startsWith("corosync-"));
+  test.each(ofPacemaker.map((tool) => ({ name: tool.name, tool })))("$name", ({ name, tool }) => {
     copyFileSync(SAMPLE_CIB, file);
     const all = theirs([name, "--help-all"]);
     const help = all.exit === 0 ? all.out : theirs([name, "--help"]).out;

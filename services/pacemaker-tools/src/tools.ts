@@ -1,4 +1,6 @@
 /** All tools, in the order of docs/crm-tools.md. */
+import { COROSYNC_CFGTOOL } from "./corosync/corosync-cfgtool.ts";
+import { COROSYNC_QUORUMTOOL } from "./corosync/corosync-quorumtool.ts";
 import { CIBADMIN } from "./tools/cibadmin.ts";
 import { CRM_ATTRIBUTE } from "./tools/crm-attribute.ts";
 import { CRM_DIFF } from "./tools/crm-diff.ts";
@@ -34,6 +36,8 @@ export const TOOLS: readonly CrmTool[] = [
   CRM_TICKET,
   CRM_RULE,
   PACEMAKERD,
+  COROSYNC_QUORUMTOOL,
+  COROSYNC_CFGTOOL,
 ];
 
 export function toolNamed(name: string): CrmTool | null {

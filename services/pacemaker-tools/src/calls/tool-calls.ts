@@ -26,6 +26,8 @@ const NONE = "none";
  */
 const TOOLS: ReadonlySet<string> = new Set([
   "cibadmin",
+  "corosync-cfgtool",
+  "corosync-quorumtool",
   "crm_attribute",
   "crm_failcount",
   "crm_mon",
