@@ -188,9 +188,14 @@ const SYSTEM = [
   onDebian13(ANSIBLE),
   onDebian13(machines("debian-package", "the Debian package", 240, ["systemd/debian-package"])),
   {
-    ...machines("takeover", "from a running Pacemaker 3, and back", 600, ["systemd/takeover/*"]),
+    ...machines("takeover", "from a running Pacemaker 3, and back", 600, [
+      "systemd/takeover/takeover",
+    ]),
     env: { QUORATE_TEST_DEBIAN: "13" },
   },
+  machines("takeover-pcs", "from two nodes of Pacemaker 2.1, and back", 240, [
+    "systemd/takeover/pcs-pair",
+  ]),
   machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),

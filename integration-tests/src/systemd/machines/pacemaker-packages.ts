@@ -1,4 +1,5 @@
 /** Debian's Pacemaker with pcs, Redis and SSH, for tests that take over a running cluster. */
+import { DEBIAN_12, selectedDebian } from "../../../peers/debian-release.ts";
 import { makeLayer } from "./layer.ts";
 
 const PACKAGES = [
@@ -9,6 +10,8 @@ const PACKAGES = [
   "redis-server",
   "openssh-server",
   "openssh-client",
+  // For the cluster of two nodes, which runs Pacemaker 2.1
+  ...(selectedDebian() === DEBIAN_12 ? ["fence-agents", "ipmitool", "iputils-ping"] : []),
 ];
 /** The test configures these before it starts them. */
 const SERVICES = ["pacemaker", "corosync", "pcsd", "redis-server"];

@@ -18,7 +18,7 @@ const PAUSE_MS = 50;
 const ANSWER_MS = 20_000;
 
 /** Returns the function that stops the clients. Each client ends at its first failure. */
-export function startStrictClients(): () => Promise<ClientResults> {
+export function startStrictClients({ withRedis = true } = {}): () => Promise<ClientResults> {
   const failures: string[] = [];
   let isOver = false;
   const repeat = async (name: string, request: () => Promise<void>): Promise<number> => {
@@ -34,12 +34,15 @@ export function startStrictClients(): () => Promise<ClientResults> {
     }
     return count;
   };
-  const redis = redisCounter();
-  const running = Promise.all([repeat("web", fetchPage), repeat("redis", redis.increment)]);
+  const redis = withRedis ? redisCounter() : null;
+  const running = Promise.all([
+    repeat("web", fetchPage),
+    ...(redis === null ? [] : [repeat("redis", redis.increment)]),
+  ]);
   return async () => {
     isOver = true;
     const counts = await running;
-    redis.close();
+    redis?.close();
     return { failures, requests: Math.min(...counts) };
   };
 }
