@@ -465,10 +465,10 @@ describe("actions that need no agent", () => {
       want: "complete: 1 actions",
     },
     {
-      name: "other cluster actions complete at once",
-      graph: "lrm_delete@b start.r@a<0",
-      script: "",
-      want: "start(r on a as 7/1)",
+      name: "deleting a shutdown lock completes when its cleanup is committed",
+      graph: "lrm_delete.r@b start.r@a<0",
+      script: "applied:S/7/0",
+      want: "cleanup(r b S/7/0) | start(r on a as 7/1)",
     },
     {
       name: "a node has left when it is out of the view",
