@@ -15,7 +15,7 @@ export interface DirectAlarm extends Pick<
 }
 
 export interface AlarmStatus {
-  /** False while the node cannot write to the log, even if it is too early for an alarm. */
+  /** False while the node cannot write to the log, even before an alarm and shortly after it. */
   readonly canCommit: boolean;
   /** The alarms that are due now, the most important first. */
   readonly alarms: readonly DirectAlarm[];

@@ -122,6 +122,19 @@ test("the last of three nodes reports its peers, and the resources that it stops
   expect(pages()).toEqual([]);
 });
 
+test("a brief return of quorum does not end the alarm", () => {
+  const { run, others, received } = cluster();
+  const ends = () => received().filter(({ index, severity }) => index === 0 && severity === "info");
+  for (const node of others) node.powerOff();
+  run(15_000);
+  for (const node of others) node.powerOn();
+  run(10_000);
+  expect(received().map(({ type }) => type)).toContain("quorum.restored");
+  expect(ends()).toEqual([]);
+  run(15_000);
+  expect(ends()).toHaveLength(1);
+});
+
 test("a node without quorum reports a resource that fails", () => {
   const freeze = '<nvpair id="nqp" name="no-quorum-policy" value="freeze"/>$&';
   const edit = (cib: string): string => cib.replace('<nvpair id="o1"', freeze);

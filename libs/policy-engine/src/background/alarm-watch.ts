@@ -53,6 +53,8 @@ const BOOT_MS = 60_000;
 const NOTIFIER_SILENCE_MS = 20_000;
 /** The membership service reports every second, even in idle mode. */
 const REPORT_AGE_MS_MAX = 8_000;
+/** An alarm is resolved only once the node has been able to commit for this long. */
+const SETTLE_MS = 15_000;
 /** A longer gap between two updates means that this process was paused. It is not counted. */
 const GAP_MS_MAX = 1_200;
 
@@ -68,6 +70,8 @@ export class AlarmWatch {
   #noQuorumMs: number | null = null;
   /** Set once an alarm is due, until the outage ends. */
   #isAlarmed = false;
+  /** How much longer the node must be able to commit before the last alarm is resolved. */
+  #settleLeftMs = 0;
   #notifierSilentMs = 0;
   #report: MembershipReport | null = null;
   /** How long no stable membership service has reported. */
@@ -103,6 +107,7 @@ export class AlarmWatch {
     this.#followMembership(elapsedMs);
     this.#hadQuorum ||= engine.connectedQuorum;
     if (this.#canCommit()) {
+      this.#settleLeftMs = Math.max(this.#settleLeftMs - elapsedMs, 0);
       [this.#outageMs, this.#noQuorumMs, this.#isAlarmed] = [null, null, false];
       this.#earlierResults = new Set(this.#ports.results());
       return;
@@ -113,6 +118,7 @@ export class AlarmWatch {
     this.#noQuorumMs = engine.connectedQuorum ? null : extended(this.#noQuorumMs);
     if (this.#isPlanned()) this.#outageMs = 0;
     else this.#isAlarmed ||= this.#isOverdue();
+    if (this.#isAlarmed || this.#settleLeftMs > 0) this.#settleLeftMs = SETTLE_MS;
   }
 
   /** Answers a poll of a notifier that has been running for `notifierUptimeMs`. */
@@ -123,7 +129,7 @@ export class AlarmWatch {
     const { adminEpoch, epoch } = replica.cib.version;
     const documents = [...replica.documents.values()].map(({ version }) => version);
     return {
-      canCommit: this.#outageMs === null,
+      canCommit: this.#outageMs === null && this.#settleLeftMs === 0,
       alarms: this.#isAlarmed ? directAlarms(this.#outage()) : [],
       substitute: substituteOf(replica),
       toleranceMs: this.#toleranceMs,

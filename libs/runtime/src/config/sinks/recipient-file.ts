@@ -14,7 +14,8 @@ export interface RecipientFile {
 }
 
 export function parseRecipientFile(name: string, text: string): RecipientFile {
-  const { value, problems, lineOf } = parseConfigText(withPlainSpaces(text)?.text ?? text);
+  const source = parseConfigText(withPlainSpaces(text)?.text ?? text);
+  const { value, problems } = source;
   const [sinks, skipped]: [SinkConfig[], string[]] = [[], []];
   const errors = problems.map((problem) => `${name}:${problem}`);
   if (errors.length > 0) return { sinks, errors, skipped };
@@ -22,7 +23,7 @@ export function parseRecipientFile(name: string, text: string): RecipientFile {
     const settings = normalize(sinkSchema, entry);
     const checked = checkSharedSettings(settings);
     const where = (path: readonly (string | number)[]): string =>
-      `${name}:${lineOf([...at, ...path]) ?? 1}`;
+      `${name}:${source.lineOf([...at, ...path]) ?? 1}`;
     if (!checked.ok) {
       const isLocal = at[0] === "notifier" && sinkSchema.safeParse(settings).success;
       const lines = checked.error.map((flaw) => `${where(flaw.path)}: ${sinkFlawText(flaw)}`);
