@@ -57,9 +57,9 @@ test.each([
     parentId: null,
     xml: `<cluster_property_set id="window">${SINCE_2020}<nvpair id="m" name="maintenance-mode" value="true"/></cluster_property_set>`,
   },
-])("one of two nodes does not fence its peer if $name", ({ name: _, ...change }) => {
+])("one of two nodes does not fence its peer if $name", ({ section, parentId, xml }) => {
   const stage = pair();
-  const operation = { kind: "create", ...change };
+  const operation = { kind: "create", section, parentId, xml };
   stage.send(stage.dc, (about) => ({ kind: "cib", by: "root", operation, ...about }));
   stage.run(1_000);
   stage.node("n1").crash();

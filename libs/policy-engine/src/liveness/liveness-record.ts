@@ -152,7 +152,8 @@ export class LivenessRecord {
         return fromMs + RESTART_HOLD_MS;
       case "disk":
       case "election":
-        return fromMs + DISK_HOLD_MS;
+        // A stalled disk also keeps two nodes from electing, so the two holds share their time
+        return Math.min(fromMs, this.#holds.get("disk")?.fromMs ?? fromMs) + DISK_HOLD_MS;
     }
   }
 }

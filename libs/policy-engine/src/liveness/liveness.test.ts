@@ -327,6 +327,16 @@ describe("one of two nodes", () => {
     expect(b.record()).toBe(want);
   });
 
+  test("does not wait for an election after it has waited for the peer's disk", () => {
+    const b = bench("10s");
+    b.liveness.setPair("n3", true);
+    b.ask();
+    b.see(STALLED);
+    b.run(100_000);
+    b.liveness.setPair("n3", false);
+    expect(b.leftMs()).toBe(20_000);
+  });
+
   test("waits out the pause that was announced for itself", () => {
     const b = bench("10s");
     b.announce("n1", 120_000);
