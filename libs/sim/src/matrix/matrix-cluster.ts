@@ -27,6 +27,11 @@ const POLL_MS = 100;
 const SETUP_MS_MAX = 120_000;
 /** Lets the nodes enter idle mode, announce their watchdogs and claim their SBD slots. */
 const SETTLE_MS = 4_000;
+/**
+ * A new DC checks the fence devices, one node after the other, and writes the results to the log.
+ * These writes would reveal a fault that a quiet cluster finds only later.
+ */
+const DEVICE_CHECKS_MS = { first: 8_000, perNode: 3_000 };
 const RESIGN_EVERY_MS = 1_500;
 
 export function nodesOf(shape: ShapeId): readonly NodeName[] {
@@ -97,6 +102,8 @@ export function settle(world: World, { shape, isActiveDc }: ClusterOptions): voi
     dcOf(world)?.onInput({ kind: "resign" });
     run(RESIGN_EVERY_MS);
   }
+  if (SHAPES[shape].fencing !== "watchdog")
+    run(DEVICE_CHECKS_MS.first + DEVICE_CHECKS_MS.perNode * nodes.size);
   // The fault may strike at any time between two monitors
   run(SETTLE_MS + prng.below(MONITOR_INTERVAL_MS));
   assert(activeOf(world) === active && isDcRight(), "a healthy cluster stays as it is");
