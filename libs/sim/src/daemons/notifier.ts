@@ -106,7 +106,7 @@ export class Notifier {
     }
     const { replica, raftStatus, connectedQuorum } = engine;
     const { dc } = replica.view;
-    const isKnown = connectedQuorum && raftStatus.leader === dc;
+    const isKnown = connectedQuorum && raftStatus.leader === dc && engine.isTermCommitted;
     this.#process.after(0.2, () => onAnswer(null, isKnown ? (this.#substitute ?? dc) : null));
   }
 

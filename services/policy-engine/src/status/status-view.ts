@@ -97,6 +97,8 @@ export function briefStatus(
   const { leader } = raftStatus;
   const haveQuorum = connectedQuorum && leader !== null;
   const isStalledDc = leader === node && (diskWaitMs?.() ?? 0) > DC_STALL_MS_MAX;
+  // A leader that cannot commit is no DC. Its notifier would repeat old events in each term
+  const isDcKnown = replica.view.dc === leader && engine.isTermCommitted;
   const expected = electorate.voters.length;
   const needed = Math.floor(expected / 2) + 1;
   return {
@@ -104,7 +106,7 @@ export function briefStatus(
     stack: "NATS",
     node,
     atMs,
-    dc: haveQuorum && replica.view.dc === leader && !isStalledDc ? leader : null,
+    dc: haveQuorum && isDcKnown && !isStalledDc ? leader : null,
     haveQuorum,
     votes: { present: presentVoters(engine, node).length, expected, needed },
     featureLevel: replica.featureLevel,
