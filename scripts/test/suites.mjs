@@ -199,10 +199,10 @@ const SYSTEM = [
   machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),
-  machines("lasting-faults", "the failure matrix on three machines", 1400, [
+  machines("lasting-faults", "the failure matrix on three machines", 1650, [
     "systemd/lasting-faults/three-nodes",
   ]),
-  machines("lasting-faults-2", "the failure matrix on two machines", 2200, [
+  machines("lasting-faults-2", "the failure matrix on two machines", 3000, [
     "systemd/lasting-faults/two-nodes",
   ]),
   machines("disturbances", "short pauses, outages and disk stalls", 180, [

@@ -67,11 +67,9 @@ async function configure(
   }
   await first.must("quorate resource delete power");
   const sinks = `notifier: { sinks: [ { name: pager, kind: webhook, url: "${pager.url}" } ] }`;
-  for (const machine of cluster.machines.values()) {
-    await machine.must(`echo '${sinks}' >>/etc/quorate/quorate.yaml
-      systemctl reload quorate-notifier`);
-  }
-  await first.must("quorate notify test pager");
+  await first.must(`echo '${sinks}' >pager.yaml && quorate notify add pager.yaml`);
+  const test = (): Promise<string> => first.must("quorate notify test pager");
+  await until("a test page", test, RESTORE_WAIT);
 }
 
 async function restore(cluster: ObservedCluster): Promise<void> {

@@ -18,7 +18,7 @@ type Directions = readonly PacketLoss["direction"][];
 const BOTH: Directions = ["in", "out"];
 const BUS: readonly PacketKind[] = [{ tcpPort: 4222 }, { tcpPort: 6222 }];
 const PACKET_BYTES_MAX = 1_400;
-const DISCARD_PORT = 9;
+const CHANGE_MS = 20_000;
 
 export const cutLink: Injector = dropping(BOTH);
 export const deafen: Injector = dropping(["in"]);
@@ -28,10 +28,10 @@ export const blockBus: Injector = dropping(BOTH, BUS);
 
 export const dropLargePackets: Injector = (target, work) =>
   dropping(BOTH, [{ longerThan: PACKET_BYTES_MAX }])(target, async () => {
-    // An idle cluster may send no packet of this size
-    const peer = `/dev/udp/${target.peers[0]!.address}/${DISCARD_PORT}`;
-    await target.victim.must(`head -c ${PACKET_BYTES_MAX} /dev/zero >${peer}`);
-    await work();
+    // An idle cluster may send no packet of this size. The change may never be acknowledged
+    const text = `$(head -c ${PACKET_BYTES_MAX} /dev/urandom | base64 --wrap=0)`;
+    const change = `quorate resource set-meta bmc-${target.victim.name} description x${text}`;
+    await allOf([target.peers[0]!.run(change, CHANGE_MS), work()]);
   });
 
 export const flapLink: Injector = flapping(FAULT_PARAMETERS.flapping);
