@@ -4,7 +4,6 @@ import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type CliEnvironment, CommandFailure, EXIT, replacePublicFile } from "@quorate/cli";
 import { reasonOf } from "@quorate/core";
-import { runProcess } from "@quorate/runtime";
 import type { ToolContext } from "../tool.ts";
 
 export interface DaemonOptions {
@@ -49,6 +48,8 @@ async function startDaemon({ env, cwd }: CliEnvironment): Promise<number> {
   const defined = Object.entries(env).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   );
+  // Loaded on demand, because it would slow down the start of every command
+  const { runProcess } = await import("@quorate/runtime");
   const { code, stdout, stderr, spawnError } = await runProcess({
     command: "/usr/bin/setsid",
     args: [...DETACH, process.execPath, ...process.execArgv, ...process.argv.slice(1)],
