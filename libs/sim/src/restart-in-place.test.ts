@@ -15,7 +15,7 @@ const GROUP = ["g0-fs", "g0-ip"];
 const withDefault =
   (name: string, value: string) =>
   (cib: string): string =>
-    cib.replace('<nvpair id="d2"', `<nvpair id="d-${name}" name="${name}" value="${value}"/>$&`);
+    cib.replace('id="d1">', `$&<nvpair id="d-${name}" name="${name}" value="${value}"/>`);
 const onFail =
   (value: string) =>
   (cib: string): string =>

@@ -53,7 +53,7 @@ const FOUND = [
   },
   {
     mutation: "engine-loses-input",
-    seed: 9,
+    seed: 5,
     want: /^invariant 7: no convergence: .* runs on 0 nodes/,
   },
   { mutation: "executor-answers-early", seed: 1, want: /^invariant 4: n\d answers a claim for/ },

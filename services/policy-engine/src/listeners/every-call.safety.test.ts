@@ -186,6 +186,7 @@ test("each call is allowed only for the expected callers", async () => {
     PreflightService Preflight: administrator, node
     RecoveryService PlanRecovery: -
     RecoveryService Recover: -
+    AlarmService PollAlarms: -
     WatchdogService MayLive: -
     MembershipService Watch: -
     MembershipService ReportProgress: -
