@@ -97,3 +97,19 @@ test("one of two nodes does not fence a peer that it still hears while that peer
   expect(new Set(stage.world.power.commands.map(({ gateway }) => gateway))).not.toContain("n1");
   expect(stage.node("n2").engine.twoNodes.phase).toBe("fence-failed");
 });
+
+test("an SBD message for a boot that has ended does not delay the fencing of the next boot", () => {
+  const stage = pair({ sbd: true });
+  const [n1, n2] = stage.nodes;
+  const isIn = (phase) => () => n2.engine.twoNodes.phase === phase;
+  stage.disks.setMsgwait(180);
+  for (let round = 0; round < 2; round += 1) {
+    n1.powerOff();
+    stage.await("n2 does not fence", 15_000, isIn("fencing"));
+    stage.run(1_000);
+    n1.powerOn();
+    stage.await("n1 does not rejoin", 15_000, isIn("ready"));
+    stage.run(3_000);
+  }
+  expect(powered(stage)).toEqual(["n1", "n2"]);
+});

@@ -89,7 +89,7 @@ export class PeerFencing {
     return this.#operation.awaitsOnlySbd;
   }
 
-  /** Ends the gateway's attempt, because an administrator has confirmed that the peer is off. */
+  /** Ends the gateway's attempt, because the peer's boot is known to be over. */
   cancel(): void {
     const { node: gateway, authority } = this.#context;
     const request = cancelRequest(this.started, authority);

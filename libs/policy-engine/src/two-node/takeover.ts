@@ -289,6 +289,8 @@ export class Takeover {
   #endSbdWaitIfRebooted(phase: Extract<Phase, { kind: "fencing" }>, time: Time): void {
     const { loss, fencing } = phase;
     if (!fencing.awaitsOnlySbd || this.#statusOf(phase, time) === "sameBoot") return;
+    // The gateway would otherwise stay busy with the old boot, and delay a fencing of the new one
+    fencing.cancel();
     const { started } = fencing;
     const head = { kind: "fenceEnded", atMs: time.wallMs, fenceId: started.fenceId } as const;
     const detail = `${loss.peer} has rebooted during the wait for SBD`;
