@@ -99,10 +99,10 @@ test("one of two nodes does not fence a peer that it still hears while that peer
 });
 
 test("an SBD message for a boot that has ended does not delay the fencing of the next boot", () => {
-  const stage = pair({ sbd: true });
+  const watchdogModel = { timeoutMs: 30_000, canResetAtOnce: true, feedsOnClose: true };
+  const stage = pair({ sbd: true, watchdogModel });
   const [n1, n2] = stage.nodes;
   const isIn = (phase) => () => n2.engine.twoNodes.phase === phase;
-  stage.disks.setMsgwait(180);
   for (let round = 0; round < 2; round += 1) {
     n1.powerOff();
     stage.await("n2 does not fence", 15_000, isIn("fencing"));
