@@ -551,7 +551,7 @@ export class Engine {
       (name) =>
         this.#consensus.isUpToDate(name) &&
         !this.#stores.hasSwitchedStores(name) &&
-        this.#twoNode.mayPromote(name),
+        this.#twoNode.mayPromote(name, time),
     );
     if (node === undefined) return;
     const requestId = `promote-${node}-${this.replica.applied}`;

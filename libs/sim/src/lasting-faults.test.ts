@@ -1,4 +1,5 @@
 /** Faults that nobody repairs, and that once ended in neither a failover nor the right fencing. */
+import { noticeOf } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { Stage } from "./directed/stage.ts";
 import { cellTrial } from "./matrix/cell-trial.ts";
@@ -112,4 +113,14 @@ test("an SBD message for a boot that has ended does not delay the fencing of the
     stage.run(3_000);
   }
   expect(powered(stage)).toEqual(["n1", "n2"]);
+});
+
+test("a node that only SBD can fence gets its vote after it has announced its devices", () => {
+  const stage = pair({ sbd: true });
+  const [n1, n2] = stage.nodes;
+  n2.powerOff();
+  stage.await("n1 does not continue", 30_000, () => n1.engine.twoNodes.phase === "sole-voter");
+  n2.powerOn();
+  stage.await("n2 gets no vote", 9_000, () => n1.engine.electorate.voters.length === 2);
+  expect(noticeOf(n1.engine.replica.cib.root, "n2")).toMatchObject({ bootId: n2.bootId, sbd: {} });
 });

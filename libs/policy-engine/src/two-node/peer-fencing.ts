@@ -8,6 +8,7 @@ import {
   type FenceLevel,
   type FenceReply,
   isFencingEnabled,
+  isSbd,
   takeoverPlan,
 } from "@quorate/fencing-gateway";
 import type { Command, Replica } from "@quorate/replica";
@@ -57,6 +58,13 @@ export function peerFencePlan(
   const devices = devicesInEffect(replica).filter(({ id }) => !disproved.has(id));
   const bootId = nodes.get(target)?.bootId ?? null;
   return withoutUnwatchedSbd(takeoverPlan(cib, target, devices), replica, { target, bootId });
+}
+
+/** True if only SBD could fence the node, whose current boot has not announced its devices. */
+export function awaitsSbdNotice(replica: Replica, target: NodeName): boolean {
+  const { cib } = replica;
+  if (!isFencingEnabled(cib.root) || peerFencePlan(replica, target, []).length > 0) return false;
+  return takeoverPlan(cib, target, devicesInEffect(replica)).flat(2).some(isSbd);
 }
 
 export class PeerFencing {

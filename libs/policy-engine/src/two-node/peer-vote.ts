@@ -12,6 +12,7 @@ import {
 } from "@quorate/replica";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import type { TwoNodeContext } from "./context.ts";
+import { awaitsSbdNotice } from "./peer-fencing.ts";
 
 const OUT_OF_VIEW: ReadonlySet<NodeCondition | undefined> = new Set([
   "left",
@@ -21,6 +22,8 @@ const OUT_OF_VIEW: ReadonlySet<NodeCondition | undefined> = new Set([
 ] as const);
 /** A mark that is not applied within this time is proposed again. */
 const MARK_RETRY_MS = 1_000;
+/** A node that has not announced its SBD devices this long after its admission may never do so. */
+const SBD_NOTICE_MS = 10_000;
 
 export class PeerVote {
   readonly #context: TwoNodeContext;
@@ -47,15 +50,19 @@ export class PeerVote {
   /**
    * True if the learner may get its vote. The sole voter must be marked first, or it could not take
    * over if the learner failed right after the promotion. A sole voter with a fence intent gets no
-   * mark, and needs a second voter to hand over to.
+   * mark, and needs a second voter to hand over to. A voter that cannot be fenced yet would block
+   * the cluster if it failed.
    */
-  mayPromote(learner: NodeName): boolean {
+  mayPromote(learner: NodeName, { wallMs }: Time): boolean {
     const { replica, observations } = this.#context;
     const { report } = observations;
-    const isMember = replica.nodes.get(learner)?.condition === "member";
+    const record = replica.nodes.get(learner);
+    if (record?.condition !== "member") return false;
+    const isNew = Math.abs(wallMs - record.sinceMs) < SBD_NOTICE_MS;
+    if (isNew && awaitsSbdNotice(replica, learner)) return false;
     const isReady =
       report !== null && (hasCaughtUpMark(replica, report) || hasFenceIntent(replica, report));
-    return isMember && isReady && !isAskedToLeave(replica.cib, learner);
+    return isReady && !isAskedToLeave(replica.cib, learner);
   }
 
   #markIfDue(node: NodeName, { nowMs, wallMs: atMs }: Time): Command | null {

@@ -188,7 +188,7 @@ export class TwoNodeMode {
     return this.#peer === null ? [] : this.#distrusted.unreported(this.#peer, time);
   }
 
-  mayPromote(learner: NodeName): boolean {
-    return this.#peer === null || this.#vote.mayPromote(learner);
+  mayPromote(learner: NodeName, time: Time): boolean {
+    return this.#peer === null || this.#vote.mayPromote(learner, time);
   }
 }

@@ -69,9 +69,6 @@ function mustRecover(shape: ShapeId, faults: Pair): boolean {
   const serious = faults.filter(({ fault }) => FAULTS[fault].severity !== "tolerated");
   if (serious.length > 0 && faults.some(({ fault }) => FAULTS[fault].needs === "fence-device"))
     return false;
-  // A slow disk can get a rebooted node reset before it has announced its SBD slots
-  const hasSlowDisk = faults.some(({ fault }) => fault === "disk-slow");
-  if (shape === "two-sbd" && hasSlowDisk && serious.length === 2) return false;
   const { nodes, hasWitness } = SHAPES[shape];
   // The faulty one of two nodes may win a split
   if (first.role === second.role) return nodes > 2 || !faults.some(isSplit);
