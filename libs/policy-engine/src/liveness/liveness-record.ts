@@ -151,9 +151,13 @@ export class LivenessRecord {
       case "handover":
         return fromMs + RESTART_HOLD_MS;
       case "disk":
-      case "election":
-        // A stalled disk also keeps two nodes from electing, so the two holds share their time
-        return Math.min(fromMs, this.#holds.get("disk")?.fromMs ?? fromMs) + DISK_HOLD_MS;
+        return fromMs + DISK_HOLD_MS;
+      case "election": {
+        // The two holds share their time while the disk stalls. Afterwards the peer can race
+        const disk = this.#holds.get("disk");
+        const stalledFromMs = disk?.causeEndedAtMs === Infinity ? disk.fromMs : fromMs;
+        return Math.min(fromMs, stalledFromMs) + DISK_HOLD_MS;
+      }
     }
   }
 }

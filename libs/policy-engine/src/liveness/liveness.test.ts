@@ -335,6 +335,20 @@ describe("one of two nodes", () => {
     b.run(100_000);
     b.liveness.setPair("n3", false);
     expect(b.leftMs()).toBe(20_000);
+    // The peer can fence again, and counts from the loss of the leader
+    b.see({});
+    expect(b.leftMs()).toBe(120_000);
+  });
+
+  test("gives its peer time to answer after a long period without a leader", () => {
+    const b = bench("10s");
+    b.ask();
+    b.liveness.suspendRequests();
+    b.liveness.setPair("n3", false);
+    b.run(200_000);
+    b.liveness.setPair("n3", true);
+    b.ask();
+    expect(b.record()).toBe("10200");
   });
 
   test("waits out the pause that was announced for itself", () => {

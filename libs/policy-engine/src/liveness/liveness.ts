@@ -252,7 +252,8 @@ export class Liveness {
     const ageMs = peer?.state === "alive" ? (peer.progress?.executorAgeMs ?? 0) : 0;
     const isHung = ageMs > rules.commandDeadTimeMs;
     const isAbsent = this.#isAbsent(node);
-    if (this.#owing.has(node) && !this.#isInView(node)) this.#owing.delete(node);
+    // An election replaces the requests of earlier terms: its success is a round trip
+    if (this.#owing.has(node) && (owesVote || !this.#isInView(node))) this.#owing.delete(node);
     this.#dormant.delete(node);
     if (isSilent !== true && !isHung && !isAbsent && !owesVote && !this.#asked.has(node)) {
       if (!this.#owing.has(node)) return void this.#records.delete(node);
