@@ -282,3 +282,9 @@ test.each([
     actions.map((_, at) => at),
   ]);
 });
+
+test("a fencing does not wait for the batch limit", () => {
+  const [a, b, c] = ["a", "b", "c"].map((name, id) => makeAction({ id, name, after: [] }));
+  const actions = [a, b, { ...c, kind: "fence", task: "reboot" }];
+  expect(render(new Walk({ actions, batchLimit: 1, recheckAtMs: null }).begin())).toBe("a c");
+});

@@ -5,7 +5,8 @@
  *
  * Invariants:
  * - An action starts only after all actions in its `after` have succeeded.
- * - At most `batchLimit` actions are in flight, and at most `nodeLimit` per node.
+ * - At most `batchLimit` actions are in flight, and at most `nodeLimit` per node. A fencing waits
+ *   for neither limit (invariant 9).
  * - No action starts after a failure, unless the failed action has `canFail`.
  * - `ended` is emitted exactly once, when no action is in flight.
  *
@@ -29,6 +30,7 @@ export class Walk {
   readonly graph: Graph;
   readonly #batchLimit: number;
   readonly #nodeLimit: number;
+  readonly #hasFencing: boolean;
   /** Number of operations in flight on each node's executor. */
   readonly #busy = new Map<NodeName, number>();
   readonly #state: State[];
@@ -48,6 +50,7 @@ export class Walk {
     this.graph = graph;
     this.#nodeLimit = graph.nodeActionLimit ?? nodeLimit;
     this.#batchLimit = graph.batchLimit > 0 ? graph.batchLimit : BATCH_LIMIT_DEFAULT;
+    this.#hasFencing = graph.actions.some(isFencing);
     this.#state = graph.actions.map(() => "waiting");
     this.#missing = graph.actions.map((action) => action.after.length);
     this.#followers = graph.actions.map(() => []);
@@ -161,9 +164,13 @@ export class Walk {
    * start.
    */
   #takeReady(): Action | null {
-    if (this.#stopped !== null || this.#inFlight >= this.#batchLimit) return null;
+    if (this.#stopped !== null) return null;
+    const isFull = this.#inFlight >= this.#batchLimit;
+    if (isFull && !this.#hasFencing) return null;
     const at = this.#ready.findIndex((id) => {
-      const executor = executorOf(this.graph.actions[id]!);
+      const action = this.graph.actions[id]!;
+      if (isFull) return isFencing(action);
+      const executor = executorOf(action);
       return executor === null || (this.#busy.get(executor) ?? 0) < this.#nodeLimit;
     });
     return at === -1 ? null : this.graph.actions[this.#ready.splice(at, 1)[0]!]!;
@@ -206,4 +213,8 @@ export class Walk {
  */
 function executorOf({ kind, router, node }: Action): NodeName | null {
   return kind === "rsc" ? (router ?? node) : null;
+}
+
+function isFencing({ kind, task }: Action): boolean {
+  return kind === "fence" && task !== "on";
 }
