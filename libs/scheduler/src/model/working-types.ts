@@ -158,6 +158,8 @@ export interface Resource {
   managed: boolean;
   maintenance: boolean;
   blocked: boolean;
+  /** True if `on-fail=stop` keeps the resource stopped. */
+  stoppedOnFail: boolean;
   failed: boolean;
   failureIgnored: boolean;
   /** True if recovery from a failure must begin with a stop. */

@@ -151,6 +151,7 @@ export function createResource(
     managed,
     maintenance,
     blocked: false,
+    stoppedOnFail: false,
     failed: false,
     failureIgnored: false,
     mustStop: false,

@@ -100,6 +100,18 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [],
   },
   {
+    name: "on-fail=stop keeps it stopped",
+    given: {
+      resources: primitive(
+        "web",
+        {},
+        '<operations><op id="s" name="start" interval="0" on-fail="stop"/></operations>',
+      ),
+      ...FAILED,
+    },
+    want: [expect.stringMatching(/^critical resource-stopped: .*on-fail is stop.*cleanup web$/)],
+  },
+  {
     name: "it failed on the only node that is left",
     given: { nodes: "n1 n2-", resources: primitive("web"), ...FAILED },
     want: [

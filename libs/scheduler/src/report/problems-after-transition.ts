@@ -44,6 +44,13 @@ function findingsOf(cluster: Cluster, top: Resource): readonly Finding[] {
       `For details, run: quorate why ${failed.configId}`;
     return [about(top, "resource-failed", text)];
   }
+  const givenUp = leaves.find((leaf) => leaf.stoppedOnFail && !isToBeStopped(leaf));
+  if (givenUp !== undefined && (top.kind !== "clone" || leaves.every(isNowhere))) {
+    const text =
+      `${givenUp.configId} has failed, and stays stopped because on-fail is stop. ` +
+      `Repair it, then run: quorate resource cleanup ${givenUp.configId}`;
+    return [about(top, "resource-stopped", text)];
+  }
   const stopped = strandedOf(cluster, top, leaves);
   if (stopped !== null) {
     const text =

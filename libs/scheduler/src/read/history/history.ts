@@ -293,6 +293,7 @@ function react(replay: Replay, onFail: Replay["onFail"], active: boolean): void 
       return;
     case "stop":
       resource.nextRole = "Stopped";
+      resource.stoppedOnFail = true;
       return;
     case "restart-container":
       restartContainer(replay, active);
