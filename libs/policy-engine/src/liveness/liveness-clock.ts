@@ -5,7 +5,7 @@
  */
 import type { MonotonicMs } from "@quorate/core";
 
-/** Of a gap between two steps, at most this much counts. Idle mode steps only for reports. */
+/** The most that one gap between steps adds to the clock. Idle mode steps only for reports. */
 const STEP_MS_MAX = { awake: 500, hibernating: 1_000 };
 /** A longer gap is a pause. Even a busy process that takes over a large cluster has shorter gaps. */
 const PAUSE_MS_MIN = 2_000;

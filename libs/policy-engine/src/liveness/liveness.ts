@@ -56,7 +56,7 @@ export class Liveness {
   readonly #asked = new Map<NodeName, number>();
   /** The nodes that still owe an answer to an earlier term of this DC. */
   readonly #owing = new Set<NodeName>();
-  /** Those of them that have no other symptom. Nobody asks them, so their time stands still. */
+  /** The owing nodes without another symptom. Their records are frozen until the next request. */
   readonly #dormant = new Set<NodeName>();
   #report: MembershipReport | null = null;
   #pair: { readonly peer: NodeName; readonly hasLeader: boolean } | null = null;

@@ -1,4 +1,4 @@
-/** What a peer's heartbeats say about why its services do not answer. */
+/** Reads from a peer's heartbeats why its services do not answer. */
 import type { PeerReport } from "@quorate/membership";
 
 /** True if the node's membership service has announced a restart, or another service is down. */

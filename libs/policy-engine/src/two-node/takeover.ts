@@ -49,7 +49,7 @@ interface Tactics {
   readonly hasIntent: boolean;
 }
 
-/** What this node adds to the peer's liveness record while no DC can act on it. */
+/** The state of the wait for the peer while no DC can act on the peer's liveness record. */
 interface Wait {
   record: Suspect;
   readonly delay: RaceDelay;
