@@ -1,4 +1,4 @@
-/** What a policy-engine reports to the notifier of its own node. Source: ADR 0035. */
+/** The status that a policy-engine reports to its own node's notifier. Source: ADR 0035. */
 import type { ClusterEvent } from "./event.ts";
 import type { NodeName } from "./ids.ts";
 
@@ -10,7 +10,7 @@ export interface DirectAlarm extends Pick<
   ClusterEvent,
   "type" | "severity" | "node" | "resource" | "message" | "data"
 > {
-  /** What an administrator should do, with the command in backticks. */
+  /** The action that an administrator should take, with the command in backticks. */
   readonly remedy: string;
 }
 

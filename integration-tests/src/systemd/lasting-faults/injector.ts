@@ -1,4 +1,4 @@
-/** What the injectors of all faults share. */
+/** The definitions that all fault injectors share. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SystemdMachine } from "../machines/machine.ts";
 import type { Bmc } from "./bmc.ts";

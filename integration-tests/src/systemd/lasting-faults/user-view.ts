@@ -1,4 +1,4 @@
-/** What the users of a cluster see: answers, alarms, and machines that go off. */
+/** The users' view of a cluster: answers, alarms, and machines that go off. */
 import type { ReceivedEvent } from "../../../peers/webhook-sink.ts";
 import { watchHolders } from "../two-nodes/holder-watch.ts";
 import type { Lab } from "./lab.ts";

@@ -1,4 +1,4 @@
-/** What the manual promises for each cell of the failure matrix. */
+/** The documented outcome and time limit of each cell of the failure matrix. */
 import { type Cell, FAULTS, SHAPES, type ShapeId, type Wait } from "./table.ts";
 
 /**

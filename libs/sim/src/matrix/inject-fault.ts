@@ -26,7 +26,7 @@ interface Target {
   readonly world: World;
   readonly node: SimNode;
   readonly pauseToleranceMs: number;
-  /** What a repair must undo, besides the state that `repair` resets. */
+  /** The changes that a repair must undo, besides the state that `repair` resets. */
   readonly undos: Repair[];
   isRepaired: boolean;
 }

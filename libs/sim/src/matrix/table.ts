@@ -52,7 +52,7 @@ export interface Fault {
   /** Completes "what happens to a node when ...". The faults of one program share their text. */
   readonly text: string;
   readonly severity: Severity;
-  /** What the cluster waits for before it fences the node. */
+  /** The waits that precede the fencing of the node. */
   readonly waits: readonly Wait[];
   /** Replaces `waits` in two-node mode. */
   readonly twoNodeWaits?: readonly Wait[];
