@@ -263,3 +263,20 @@ test.each(
   const remedies = alarms().map(({ data }) => data["remedy"]);
   expect(remedies.slice(before).join()).toContain(`systemctl restart quorate-${daemon}`);
 });
+
+test("an executor that keeps restarting is a problem until one process stays", () => {
+  const { run, active, alarms, received } = cluster();
+  const restart = (): void => {
+    active.services.kill("executor");
+    active.services.start("executor");
+    run(6_000);
+  };
+  for (let count = 0; count < 4; count++) restart();
+  expect(alarms()).toEqual([]);
+  restart();
+  restart();
+  expect(alarms()).toMatchObject([{ severity: "critical", data: { problem: "executor" } }]);
+  expect(alarms()[0]?.data["remedy"]).toContain(`quorate node standby ${active.name}`);
+  run(50_000);
+  expect(received().at(-1)).toMatchObject({ data: { problem: "executor" }, severity: "info" });
+});

@@ -4,6 +4,7 @@ import { AgentReader } from "./agent-reader.ts";
 import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
+import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
 import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
@@ -40,16 +41,17 @@ export class BackgroundTasks {
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
     this.recipients = new RecipientCoverage(context, this.attributes);
     const votes = new VoteWatch(context, ports.alarms.storeless);
+    const executor = new ExecutorRestartWatch(context);
+    const watches = [this.alarms, this.recipients, executor];
     this.problems = new ProblemReporter(
       context,
       this.attributes,
-      () => [...ports.findOwnProblems(), ...this.alarms.findings, ...this.recipients.findings],
+      () => [...ports.findOwnProblems(), ...watches.flatMap(({ findings }) => findings)],
       () => this.readiness.findings,
       () => votes.findings,
     );
     const tasks = [
-      this.alarms,
-      this.recipients,
+      ...watches,
       votes,
       this.readiness,
       this.problems,
