@@ -124,3 +124,19 @@ test("a node that only SBD can fence gets its vote after it has announced its de
   stage.await("n2 gets no vote", 9_000, () => n1.engine.electorate.voters.length === 2);
   expect(noticeOf(n1.engine.replica.cib.root, "n2")).toMatchObject({ bootId: n2.bootId, sbd: {} });
 });
+
+test("a leader whose heartbeats nobody has ever received is replaced", () => {
+  const stage = new Stage({});
+  const [n1, ...others] = stage.nodes;
+  n1.services.broken.add("membership");
+  n1.services.kill("membership");
+  const { bootId } = n1;
+  stage.await("n1 is not fenced", 30_000, () => n1.bootId !== bootId || !n1.powered);
+  stage.run(5_000);
+  for (const node of others) node.reboot();
+  n1.powerOn();
+  stage.run(20_000);
+  for (const node of others) node.onInput({ kind: "resign" });
+  stage.await("n1 does not lead", 2_000, () => n1.engine.raftStatus.role === "leader");
+  stage.await("n1 keeps leading", 5_000, () => n1.engine.raftStatus.role === "follower");
+});

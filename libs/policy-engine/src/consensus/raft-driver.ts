@@ -120,9 +120,9 @@ export class RaftDriver {
   }
 
   /**
-   * Schedules an early election when a majority suspects the leader. Live followers campaign one
-   * after another, by rank. Returns true if this node's campaign was scheduled, possibly for right
-   * now.
+   * Schedules an early election when a majority suspects the leader, or has never heard it. Live
+   * followers campaign one after another, by rank. Returns true if this node's campaign was
+   * scheduled, possibly for right now.
    */
   leaderMayBeDead(
     report: MembershipReport,
@@ -133,7 +133,11 @@ export class RaftDriver {
     const { leader, role } = raft;
     if (leader === null || role === "leader" || store.clusterUuid === null) return false;
     const peer = report.peers.find(({ node }) => node === leader);
-    if (peer === undefined || !peer.majoritySuspects || this.#campaignAtMs !== null) return false;
+    if (peer === undefined || this.#campaignAtMs !== null) return false;
+    // Nobody suspects a node whose membership service has never run, and it cannot act as the DC
+    const isUnheard =
+      report.connectedQuorum && peer.state === "pending" && peer.heardBy.length === 0;
+    if (!peer.majoritySuspects && !isUnheard) return false;
     const reachable = report.peers.filter(({ state }) => state === "alive").map(({ node }) => node);
     const { witnesses = [], campaignStaggerMs } = config;
     const alive = byRank([report.node, ...reachable], { replica, witnesses });
