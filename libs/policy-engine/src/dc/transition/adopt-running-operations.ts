@@ -2,7 +2,7 @@
  * Adapts a new transition graph to operations that are still running from earlier transitions.
  *
  * - If the graph contains a running operation, the new transition adopts the operation: its
- *   successors wait for the result.
+ *   successors wait for the result. The start of a clone instance is never adopted.
  * - Any other running operation is left to finish. Actions for its resource, and for all resources
  *   tied to that resource by constraints, are held back because their state is about to change.
  * - All other actions proceed at once.
@@ -49,10 +49,19 @@ function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "
   const left: OpenOperation[] = [];
   for (const one of open) {
     const action = graph.actions.find((other) => !adopted.has(other.id) && isSame(other, one));
-    if (action === undefined || comesAfterChange(graph, action)) left.push(one);
+    if (action === undefined || isCloneStart(action) || comesAfterChange(graph, action))
+      left.push(one);
     else adopted.set(action.id, one);
   }
   return { adopted, left };
+}
+
+/**
+ * The scheduler counts a clone whose instance is still starting as running. Its graph then orders
+ * nothing after that start: no promotion, no notification and no dependent resource.
+ */
+function isCloneStart({ task, meta }: Action): boolean {
+  return task === "start" && meta["clone"] !== undefined;
 }
 
 function isSame(action: Action, { node, operation }: OpenOperation): boolean {
