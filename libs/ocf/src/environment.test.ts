@@ -23,6 +23,7 @@ test("contains exactly the variables that the OCF standard and shell functions r
     OCF_RESOURCE_TYPE: "IPaddr2",
     OCF_RESOURCE_PROVIDER: "heartbeat",
     OCF_EXIT_REASON_PREFIX: "ocf-exit-reason:",
+    OCF_OUTPUT_FORMAT: "text",
     OCF_CHECK_LEVEL: "0",
     HA_RSCTMP: "/run/quorate/agents",
     OCF_RESKEY_crm_feature_set: "3.16.2",

@@ -58,6 +58,7 @@ export function operationEnvironment(call: AgentCall, host: AgentHost): Record<s
     OCF_RESOURCE_INSTANCE: call.resource,
     OCF_RESOURCE_TYPE: call.agent.type,
     OCF_EXIT_REASON_PREFIX: EXIT_REASON_PREFIX,
+    OCF_OUTPUT_FORMAT: "text",
     OCF_CHECK_LEVEL: call.parameters["OCF_CHECK_LEVEL"] ?? "0",
     HA_RSCTMP: host.stateDirectory,
     OCF_RESKEY_crm_feature_set: CRM_FEATURE_SET,

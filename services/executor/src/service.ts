@@ -252,10 +252,13 @@ interface RunnerContext {
   readonly overrides?: UnitOverrides;
 }
 
+/** As under Pacemaker, other users cannot read the files that an agent or its daemon creates. */
+const AGENT_UMASK = 0o026;
+
 function createRunners({ config, log, closers, ...init }: RunnerContext): AgentRunner {
   const { node, paths } = config;
   const host = { node, ocfRoot: paths.ocfRoot, stateDirectory: agentState(config) };
-  const starter = createProcessStarter(log);
+  const starter = createProcessStarter(log, AGENT_UMASK);
   closers.push(() => starter.close());
   const shipped = findShippedFiles(paths.ocfAgents);
   const ocf = createOcfRunner({

@@ -86,3 +86,10 @@ test("passes unusual variables unchanged, and runs many processes at once", asyn
   );
   starter.close();
 });
+
+test("children get the umask that was asked for", async () => {
+  const starter = createProcessStarter(silentLogger, 0o026);
+  const { stdout } = await starter.run(shell("umask")).result;
+  starter.close();
+  expect(stdout).toBe("0026\n");
+});

@@ -33,8 +33,9 @@ export interface ProcessStarter {
 const HEAD_BYTES = 9;
 const SIGNALS = new Map(Object.entries(constants.signals).map(([name, number]) => [number, name]));
 
-export function createProcessStarter(log: Logger): ProcessStarter {
-  const starter = new Starter(log);
+/** The children get `umask`, or else that of this process. Without Perl, they always get the latter. */
+export function createProcessStarter(log: Logger, umask?: number): ProcessStarter {
+  const starter = new Starter(log, umask === undefined ? "" : `umask ${umask};`);
   return { run: (options) => starter.run(options), close: () => starter.close() };
 }
 
@@ -110,6 +111,7 @@ class Run implements Spawned {
 
 class Starter {
   readonly #log: Logger;
+  readonly #program: string;
   readonly #runs = new Map<number, Run>();
   #helper: ChildProcess | null = null;
   #lastId = 0;
@@ -117,8 +119,9 @@ class Starter {
   #isUnusable = findPerl() === null;
   #isClosed = false;
 
-  constructor(log: Logger) {
+  constructor(log: Logger, prologue: string) {
     this.#log = log;
+    this.#program = prologue + STARTER_PROGRAM;
     if (!this.#isUnusable) this.#helper = this.#launch();
     else log.warn({}, "perl is not installed, so agents start more slowly");
   }
@@ -144,7 +147,7 @@ class Starter {
   }
 
   #launch(): ChildProcess {
-    const helper = spawn("perl", perlArguments(STARTER_PROGRAM), {
+    const helper = spawn("perl", perlArguments(this.#program), {
       env: { PATH: SYSTEM_PATH },
       stdio: ["pipe", "pipe", "inherit"],
       detached: true,
