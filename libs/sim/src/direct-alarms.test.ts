@@ -68,7 +68,7 @@ test.each([
     alarms()
       .map(({ type }) => type)
       .toSorted(),
-  ).toEqual(["cluster.problem", "fencing.failed", "node.lost"]);
+  ).toEqual(["cluster.problem", "cluster.problem", "fencing.failed", "node.lost"]); // one reminder
   expect(pages()).toHaveLength(1);
 
   ask(standby, { kind: "fenceConfirmed", target: active.name, by: "root" });
@@ -279,4 +279,30 @@ test("an executor that keeps restarting is a problem until one process stays", (
   expect(alarms()[0]?.data["remedy"]).toContain(`quorate node standby ${active.name}`);
   run(50_000);
   expect(received().at(-1)).toMatchObject({ data: { problem: "executor" }, severity: "info" });
+});
+
+test("a DC that is unreachable most of the time raises an alarm, although no outage is long", () => {
+  const { run, dc, alarms } = cluster(TWO);
+  for (let round = 0; round < 8; round++) {
+    dc.services.processOf("policy-engine")!.hang();
+    run(6_000);
+    dc.services.kill("policy-engine");
+    dc.services.start("policy-engine");
+    run(3_500);
+  }
+  expect(
+    alarms()
+      .map(({ message }) => message)
+      .join(),
+  ).toContain("has no DC");
+});
+
+test("a peer that boots half a minute late raises no alarm", () => {
+  const { run, active, others, alarms } = cluster(TWO);
+  for (const node of [active, ...others]) node.powerOff();
+  active.powerOn();
+  run(30_000);
+  others[0]!.powerOn();
+  run(20_000);
+  expect(alarms()).toEqual([]);
 });

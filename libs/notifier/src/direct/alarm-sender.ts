@@ -33,6 +33,12 @@ export interface AlarmSenderPorts {
   ) => void;
 }
 
+interface Raised {
+  readonly event: ClusterEvent;
+  readonly atMs: MonotonicMs;
+  readonly reminderMs: number;
+}
+
 interface Progress {
   /** The alarms that need not be sent again. */
   readonly done: WeakSet<ClusterEvent>;
@@ -49,6 +55,11 @@ interface Progress {
 const RATE = { alarms: 12, periodMs: 600_000 };
 /** An alarm that is still due is repeated after this time. */
 const REMINDER_MS = 1_800_000;
+/**
+ * The alarm that opens the alert is repeated sooner, at doubling intervals, because a committed
+ * event about an earlier recovery may be delivered late, and close the alert.
+ */
+const FIRST_REMINDER_MS = 120_000;
 const RETRY_MS = { first: 1_000, max: 30_000 };
 /** The end of an outage is abandoned after this time. Committed events close the alert as well. */
 const END_MS_MAX = 3_600_000;
@@ -59,7 +70,7 @@ export class AlarmSender {
   /** Makes the event ids of this process unique. */
   readonly #source: string;
   /** The events of this outage, kept so that an alarm that comes and goes is sent only once. */
-  readonly #raised = new Map<string, { event: ClusterEvent; atMs: MonotonicMs }>();
+  readonly #raised = new Map<string, Raised>();
   readonly #progress = new Map<string, Progress>();
   #due: readonly ClusterEvent[] = [];
   #first: { readonly message: string; readonly atMs: WallMs } | null = null;
@@ -86,12 +97,14 @@ export class AlarmSender {
     const { timers, log } = this.#ports;
     const key = [alarm.type, alarm.node, alarm.resource, alarm.data["cause"]].join("\n");
     const known = this.#raised.get(key);
-    if (known !== undefined && timers.nowMs() - known.atMs < REMINDER_MS) return known.event;
+    if (known !== undefined && timers.nowMs() - known.atMs < known.reminderMs) return known.event;
+    const firstMs = alarm.type === "cluster.problem" ? FIRST_REMINDER_MS : REMINDER_MS;
+    const reminderMs = known === undefined ? firstMs : Math.min(2 * known.reminderMs, REMINDER_MS);
     const advice = /\brun: /.test(alarm.message) ? "" : `. ${remedy}`;
     const message = `As seen by ${this.#node}: ${alarm.message}${advice}`;
     const event = this.#event({ ...alarm, message, data: { ...alarm.data, remedy } });
     log.error({ type: event.type, event: eventId(event) }, message);
-    this.#raised.set(key, { event, atMs: timers.nowMs() });
+    this.#raised.set(key, { event, atMs: timers.nowMs(), reminderMs });
     this.#first ??= { message: alarm.message, atMs: event.atMs };
     this.#end = null;
     return event;

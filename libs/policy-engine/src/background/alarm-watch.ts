@@ -68,6 +68,9 @@ export class AlarmWatch {
   #outageMs: number | null = null;
   /** How long the node has had no quorum, or null if it has. */
   #noQuorumMs: number | null = null;
+  /** How long the node has had quorum but could not commit, since its last lasting recovery. */
+  #noDcMs = 0;
+  #recoveredMs = 0;
   /** Set once an alarm is due, until the outage ends. */
   #isAlarmed = false;
   /** How much longer the node must be able to commit before the last alarm is resolved. */
@@ -105,7 +108,11 @@ export class AlarmWatch {
     this.#updatedAtMs = nowMs;
     this.#notifierSilentMs += elapsedMs;
     this.#followMembership(elapsedMs);
-    this.#hadQuorum ||= engine.connectedQuorum;
+    // The wait for the other nodes to boot does not count against the first election
+    if (!this.#hadQuorum && engine.connectedQuorum)
+      [this.#hadQuorum, this.#outageMs] = [true, null];
+    this.#recoveredMs = this.#canCommit() ? this.#recoveredMs + elapsedMs : 0;
+    if (this.#recoveredMs >= STABLE_UPTIME_MS) this.#noDcMs = 0;
     if (this.#canCommit()) {
       this.#settleLeftMs = Math.max(this.#settleLeftMs - elapsedMs, 0);
       [this.#outageMs, this.#noQuorumMs, this.#isAlarmed] = [null, null, false];
@@ -114,9 +121,10 @@ export class AlarmWatch {
     }
     // The fault began at some time since the last update, so only the time from now on is certain
     const extended = (ms: number | null): number => (ms === null ? 0 : ms + elapsedMs);
+    if (engine.connectedQuorum && this.#outageMs !== null) this.#noDcMs += elapsedMs;
     this.#outageMs = extended(this.#outageMs);
     this.#noQuorumMs = engine.connectedQuorum ? null : extended(this.#noQuorumMs);
-    if (this.#isPlanned()) this.#outageMs = 0;
+    if (this.#isPlanned()) [this.#outageMs, this.#noDcMs] = [0, 0];
     else this.#isAlarmed ||= this.#isOverdue();
     if (this.#isAlarmed || this.#settleLeftMs > 0) this.#settleLeftMs = SETTLE_MS;
   }
@@ -172,7 +180,8 @@ export class AlarmWatch {
     const isLeaving = isAskedToLeave(engine.replica.cib, node);
     if (!this.#hadQuorum || isLeaving) return exceeds(this.#outageMs, BOOT_MS);
     const noDcMs = Math.max(this.#toleranceMs + ELECTION_MS, NO_DC_MS_MIN);
-    return exceeds(this.#noQuorumMs, NO_QUORUM_MS_MIN) || exceeds(this.#outageMs, noDcMs);
+    const unableMs = Math.max(this.#outageMs ?? 0, this.#noDcMs);
+    return exceeds(this.#noQuorumMs, NO_QUORUM_MS_MIN) || exceeds(unableMs, noDcMs);
   }
 
   /** True if the node is not in a cluster, or if announced pauses explain all. */
