@@ -35,6 +35,8 @@ export function checkExpiry(replay: Replay, entry: HistoryEntry): boolean {
     const effective = effectiveFailCount(cluster, resource, node);
     if (effective.count > 0 && effective.last > 0)
       noteRecheck(cluster, (effective.last + timeout + 1) * 1000);
+    // The entry is dated by the node's clock, which may be ahead of the one that dated the count
+    else if (!expired && isLastFailure) noteRecheck(cluster, (entry.changedAt + timeout) * 1000);
     if (expired && rawFailCount(cluster, resource, node).count > 0) {
       if (effective.count === 0) clear = "it expired";
       else expired = false;
