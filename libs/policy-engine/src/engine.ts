@@ -28,7 +28,7 @@ import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
 import { Hibernation } from "./consensus/hibernation.ts";
-import { RaftDriver } from "./consensus/raft-driver.ts";
+import { RaftDriver, isUnheard } from "./consensus/raft-driver.ts";
 import { Dc } from "./dc/dc.ts";
 import type { CommandCodec, EngineEffect, EngineInput, EngineStored } from "./io/engine-io.ts";
 import type { EngineConfig } from "./io/engine-config.ts";
@@ -621,7 +621,10 @@ export class Engine {
         this.#members.forget(sender);
         if (!this.#twoNode.onMessage(packet.message, nowMs)) return;
         this.#promotion.onPacket(packet);
-        return this.#out.raft({ kind: "message", message: packet.message });
+        this.#out.raft({ kind: "message", message: packet.message });
+        // Each message of a leader renews the lease during which this node refuses to vote
+        if (isUnheard(this.report, sender)) this.#out.raft({ kind: "peerDead", node: sender });
+        return;
       case "propose":
         if (this.#observations.leads) this.#intake.acceptForwarded(packet, time);
         return;

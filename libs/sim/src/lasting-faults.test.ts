@@ -126,14 +126,18 @@ test("a node that only SBD can fence gets its vote after it has announced its de
 });
 
 test("a leader whose heartbeats nobody has ever received is replaced", () => {
-  const stage = new Stage({});
+  const stage = new Stage({ nodes: 5 });
   const [n1, ...others] = stage.nodes;
   n1.services.broken.add("membership");
   n1.services.kill("membership");
   const { bootId } = n1;
   stage.await("n1 is not fenced", 30_000, () => n1.bootId !== bootId || !n1.powered);
   stage.run(5_000);
-  for (const node of others) node.reboot();
+  // The followers then get their membership reports at different moments
+  for (const node of others) {
+    node.reboot();
+    stage.run(230);
+  }
   n1.powerOn();
   stage.run(20_000);
   for (const node of others) node.onInput({ kind: "resign" });

@@ -134,10 +134,7 @@ export class RaftDriver {
     if (leader === null || role === "leader" || store.clusterUuid === null) return false;
     const peer = report.peers.find(({ node }) => node === leader);
     if (peer === undefined || this.#campaignAtMs !== null) return false;
-    // Nobody suspects a node whose membership service has never run, and it cannot act as the DC
-    const isUnheard =
-      report.connectedQuorum && peer.state === "pending" && peer.heardBy.length === 0;
-    if (!peer.majoritySuspects && !isUnheard) return false;
+    if (!peer.majoritySuspects && !isUnheard(report, leader)) return false;
     const reachable = report.peers.filter(({ state }) => state === "alive").map(({ node }) => node);
     const { witnesses = [], campaignStaggerMs } = config;
     const alive = byRank([report.node, ...reachable], { replica, witnesses });
@@ -160,6 +157,15 @@ export class RaftDriver {
     const settings = { node, voters, learners, electionTicks, heartbeatTicks, ...limits };
     return createRaft(settings, state, seed);
   }
+}
+
+/**
+ * True if a majority is connected, and has never received a heartbeat from the node. Nobody suspects
+ * such a node, but without its membership service it cannot act as the DC.
+ */
+export function isUnheard(report: MembershipReport | null, node: NodeName): boolean {
+  const peer = report?.connectedQuorum === true && report.peers.find((one) => one.node === node);
+  return peer !== false && peer?.state === "pending" && peer.heardBy?.length === 0;
 }
 
 /**
