@@ -7,6 +7,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
+import { replanAwaitedStarts } from "./actions/awaited-starts.ts";
 import { planActions } from "./actions/collective-actions.ts";
 import { clearOrphanFailCounts, planDefinitionChanges } from "./actions/definition-changes.ts";
 import { planFencingAndShutdown } from "./actions/fencing.ts";
@@ -64,6 +65,7 @@ export function schedule(
   assignAll(cluster);
   for (const check of cluster.deferred) check();
 
+  replanAwaitedStarts(cluster);
   planProbes(cluster);
   clearOrphanFailCounts(cluster);
   for (const resource of cluster.resources) planActions(cluster, resource);

@@ -86,3 +86,9 @@ export interface Graph {
    */
   readonly recheckAtMs: number | null;
 }
+
+/**
+ * Marks a pending start in the scheduler's input as one that the DC still waits for. The graph then
+ * orders other actions after that start. The mark is never stored.
+ */
+export const AWAITED_ATTRIBUTE = "quorate-awaited";

@@ -259,12 +259,12 @@ function makeAction({
   };
 }
 
-test("an adopted action counts towards the batch limit, and its successors wait for it", () => {
+test("an adopted action counts towards the batch limit, and its successors wait for the chain", () => {
   const walk = walkOf("a b<a c<b d e");
   walk.adopt([1]);
   expect(render(walk.begin())).toBe("a"); // a and b fill the batch limit of 2
-  expect(render(walk.succeeded(1))).toBe("c");
-  expect(render(walk.succeeded(0))).toBe("d"); // b is not started again
+  expect(render(walk.succeeded(1))).toBe("d"); // c follows a through b
+  expect(render(walk.succeeded(0))).toBe("c"); // b is not started again
 });
 
 test.each([

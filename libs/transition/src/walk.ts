@@ -24,7 +24,8 @@ export type WalkEffect =
 /** Maximum number of actions in flight if the graph sets no limit. */
 const BATCH_LIMIT_DEFAULT = 32;
 
-type State = "waiting" | "inFlight" | "postponed" | "succeeded" | "failed";
+/** `early`: an adopted action has succeeded before its predecessors. */
+type State = "waiting" | "inFlight" | "postponed" | "early" | "succeeded" | "failed";
 
 export class Walk {
   readonly graph: Graph;
@@ -62,7 +63,7 @@ export class Walk {
   /**
    * Marks actions that are already running as in flight, regardless of their predecessors. Call
    * this method before `begin`. The caller reports the results of these actions like any other
-   * results.
+   * results. Their successors still wait for those predecessors.
    */
   adopt(ids: readonly ActionId[]): void {
     for (const id of ids) {
@@ -136,7 +137,7 @@ export class Walk {
 
   /** True if the action is in flight or has succeeded. */
   hasBegun(id: ActionId): boolean {
-    return this.#state[id] === "inFlight" || this.#state[id] === "succeeded";
+    return ["inFlight", "early", "succeeded"].includes(this.#state[id] ?? "");
   }
 
   inFlight(): readonly Action[] {
@@ -144,11 +145,14 @@ export class Walk {
   }
 
   #settle(id: ActionId): void {
+    if (this.#missing[id]! > 0) return void (this.#state[id] = "early");
     this.#state[id] = "succeeded";
     this.#succeeded += 1;
     for (const next of this.#followers[id]!) {
       this.#missing[next]! -= 1;
-      if (this.#missing[next] === 0 && this.#state[next] === "waiting") this.#ready.push(next);
+      if (this.#missing[next] !== 0) continue;
+      if (this.#state[next] === "waiting") this.#ready.push(next);
+      else if (this.#state[next] === "early") this.#settle(next);
     }
     this.#ready.sort((a, b) => a - b);
   }

@@ -165,6 +165,8 @@ export interface Resource {
   /** True if recovery from a failure must begin with a stop. */
   mustStop: boolean;
   startPending: boolean;
+  /** True if the pending start is one that the DC waits for: see awaited-starts.ts. */
+  isStartAwaited: boolean;
   /** True if live migration is allowed. A failed migration sets this flag to false. */
   mayMigrate: boolean;
   /**

@@ -156,6 +156,7 @@ export function createResource(
     failureIgnored: false,
     mustStop: false,
     startPending: false,
+    isStartAwaited: false,
     mayMigrate: settings.allowMigrate,
     partialMigration: null,
     danglingSources: [],

@@ -22,10 +22,7 @@ function known(constraints: string): Replica {
   return createReplica(["n1", "n2"], parsed.value.cib);
 }
 
-/**
- * Parses `start.a@n1<0,1`: start a on n1 after actions 0 and 1. `.a=5` sets a parameter. Resources
- * on the node `clone` are instances of a clone.
- */
+/** Parses `start.a@n1<0,1`: start a on n1 after actions 0 and 1. `.a=5` sets a parameter. */
 function actionOf(text: string, id: number): Action {
   const [, task = "", resource = "", value, node = "", after] =
     /^(\w+)\.(\w+)(?:=(\d))?@(\w+)(?:<([\d,]+))?$/.exec(text) ?? [];
@@ -42,7 +39,7 @@ function actionOf(text: string, id: number): Action {
     canFail: false,
     priority: 0,
     parameters: value === undefined ? {} : { value },
-    meta: node === "clone" ? { clone: "0" } : {},
+    meta: {},
     agent: AGENT,
     after: after === undefined ? [] : after.split(",").map(Number),
     reason: "",
@@ -124,11 +121,11 @@ describe("an operation in progress when a new decision arrives", () => {
       want: "start.c@n2 left(start.a=1@n1)",
     },
     {
-      name: "holds its dependents if it starts a clone instance, which the graph orders nothing after",
-      graph: "start.b@n2 start.a@clone start.c@n2",
-      open: "start.a@clone",
+      name: "holds the restart of a resource that it should have followed",
+      graph: "stop.a@n1 start.a@n1<0 start.b@n2<1 start.c@n2",
+      open: "start.b@n2",
       constraints: ORDER,
-      want: "start.c@n2 left(start.a@clone)",
+      want: "start.c@n2 left(start.b@n2)",
     },
     {
       name: "holds nothing if it is only a monitor",

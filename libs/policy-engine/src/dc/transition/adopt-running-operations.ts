@@ -2,7 +2,7 @@
  * Adapts a new transition graph to operations that are still running from earlier transitions.
  *
  * - If the graph contains a running operation, the new transition adopts the operation: its
- *   successors wait for the result. The start of a clone instance is never adopted.
+ *   successors wait for the result.
  * - Any other running operation is left to finish. Actions for its resource, and for all resources
  *   tied to that resource by constraints, are held back because their state is about to change.
  * - All other actions proceed at once.
@@ -49,19 +49,10 @@ function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "
   const left: OpenOperation[] = [];
   for (const one of open) {
     const action = graph.actions.find((other) => !adopted.has(other.id) && isSame(other, one));
-    if (action === undefined || isCloneStart(action) || comesAfterChange(graph, action))
-      left.push(one);
+    if (action === undefined || comesAfterChange(graph, action, open)) left.push(one);
     else adopted.set(action.id, one);
   }
   return { adopted, left };
-}
-
-/**
- * The scheduler counts a clone whose instance is still starting as running. Its graph then orders
- * nothing after that start: no promotion, no notification and no dependent resource.
- */
-function isCloneStart({ task, meta }: Action): boolean {
-  return task === "start" && meta["clone"] !== undefined;
 }
 
 function isSame(action: Action, { node, operation }: OpenOperation): boolean {
@@ -93,16 +84,19 @@ function sameValues(
 /**
  * True if the action is ordered after another operation that changes the same resource. Such an
  * action cannot be one that is already running: for example, a start that follows a stop is a new
- * start.
+ * start. A running start must not have to follow the change of any resource that has yet to begin.
  */
-function comesAfterChange(graph: Graph, action: Action): boolean {
+function comesAfterChange(graph: Graph, action: Action, open: readonly OpenOperation[]): boolean {
   const seen = new Set<ActionId>();
+  const conflicts = (earlier: Action): boolean =>
+    earlier.resource === action.resource ||
+    (action.task === "start" && !open.some((one) => isSame(earlier, one)));
   const isChanged = (id: ActionId): boolean => {
     if (seen.has(id)) return false;
     seen.add(id);
-    const { resource, kind, task, after } = graph.actions[id]!;
-    const changes = resource === action.resource && kind === "rsc" && changesState(task);
-    return changes || after.some(isChanged);
+    const earlier = graph.actions[id]!;
+    const changes = earlier.kind === "rsc" && changesState(earlier.task) && conflicts(earlier);
+    return changes || earlier.after.some(isChanged);
   };
   return action.after.some(isChanged);
 }

@@ -6,6 +6,7 @@ import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import { changeNodeState, changeResourceHistory, recordResult } from "@quorate/replica";
+import { AWAITED_ATTRIBUTE } from "@quorate/transition";
 
 export interface OpenOperation {
   readonly node: NodeName;
@@ -52,6 +53,7 @@ function pendingStart(history: XmlElement | null, operation: Operation, nowMs: W
 function asPending(entry: XmlElement, transitionKey: string): XmlElement {
   const attributes = {
     ...entry.attributes,
+    [AWAITED_ATTRIBUTE]: "true",
     "op-status": PENDING.status,
     "rc-code": PENDING.rc,
     "call-id": PENDING.callId,

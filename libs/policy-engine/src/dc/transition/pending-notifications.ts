@@ -95,13 +95,14 @@ export class PendingNotifications {
       );
     // If the new transition takes over a running operation, its graph already has that operation's
     // notifications, so drop the saved copies
-    const mine = this.#pending.filter((one) => !isAmong(one, adopted.values()));
+    const continued = this.#pending.filter((one) => isAmong(one, adopted.values()));
+    const mine = this.#pending.filter((one) => !continued.includes(one));
     this.#pending = mine.filter((one) => isAmong(one, left));
     const members = new Set(this.#replica.view.members.map(({ node }) => node));
     const due = mine.filter(
       (one) => !this.#pending.includes(one) && one.nodes.every((node) => members.has(node)),
     );
-    const actions = [...graph.actions];
+    const actions = graph.actions.map((action) => this.#asPlanned(action, graph, continued));
     const sent = new Map<ActionId, PendingChange>();
     for (const one of due) {
       const tied = tiedTo(this.#replica, [one.clone]);
@@ -118,7 +119,26 @@ export class PendingNotifications {
       actions.push(...notifications);
     }
     this.#sent = sent;
-    return sent.size === 0 ? graph : { ...graph, actions };
+    return { ...graph, actions };
+  }
+
+  /**
+   * The new graph does not know of the instances that finished before the transition ended. If it
+   * completes the original change, its post-notification gets the original content.
+   */
+  #asPlanned(action: Action, graph: Graph, continued: readonly PendingChange[]): Action {
+    if (continued.length === 0 || !isNotification(action, "post")) return action;
+    const about = { resource: action.resource, task: changeOf(action) };
+    const one = continued.find((pending) => this.#isOf(pending, about));
+    const saved = one?.notifications.find(
+      ({ node, resource }) => node === action.node && resource === action.resource,
+    );
+    if (one === undefined || saved === undefined) return action;
+    const changes = graph.actions.filter((other) => other.kind === "rsc" && this.#isOf(one, other));
+    const nodes = new Set([...one.nodes, ...changes.map(({ node }) => node)]);
+    const planned = new Set(saved.meta[`notify_${one.change}_uname`]?.split(" "));
+    const isSame = nodes.size === planned.size && [...planned].every((node) => nodes.has(node));
+    return isSame ? { ...action, meta: saved.meta } : action;
   }
 
   #isOf(

@@ -2,6 +2,7 @@
  * Interprets one history entry: remaps its exit code, then applies success or failure (see
  * docs/scheduler-rules/1-state.md F5).
  */
+import { AWAITED_ATTRIBUTE } from "@quorate/transition";
 import { ocfExitName } from "@quorate/ocf";
 import { requestAction } from "../../actions/find-or-create-action.ts";
 import { bundleOf } from "../../model/bundle.ts";
@@ -189,6 +190,7 @@ function applyPending(replay: Replay, entry: HistoryEntry): void {
   if (hasFailedSince(replay, entry)) return;
   if (entry.task === "start") {
     resource.startPending = true;
+    resource.isStartAwaited = entry.element.attributes[AWAITED_ATTRIBUTE] === "true";
     if (rank(replay.role) < rank("Started")) replay.role = roleWhenActive(resource);
   } else if (entry.task === "promote") {
     replay.role = "Promoted";
