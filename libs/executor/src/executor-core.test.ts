@@ -331,6 +331,11 @@ describe("command admission", () => {
       want: "* claimed() | * ok(1) report(1: 1=error) | ok(2) report(2: 1=error 2=error) | ok(3) * spawn3",
     },
     {
+      name: "runs an agent's own recurring action",
+      script: `${READY} 1:verify:a:10`,
+      want: "* claimed() | ok(1) * spawn1",
+    },
+    {
       name: "an authority is remembered across a crash and a reboot",
       script: "claim(3.1) crash claim(2.9) reboot claim(3.0) claim(3.1)",
       want: "* claimed() | no(stale-authority,1) | * | no(stale-authority,1) | claimed()",

@@ -737,8 +737,10 @@ function isSame(a: Operation, b: Operation): boolean {
 }
 
 function validationError({ task, intervalMs, timeoutMs }: Operation): string | null {
-  if (!isTask(task)) return `unknown task: ${task}`;
-  if (intervalMs > 0 && task !== "monitor") return `${task} cannot be a recurring operation`;
+  // An agent may have recurring actions of its own, which count like monitors
+  if (!isTask(task) && intervalMs === 0) return `unknown task: ${task}`;
+  if (intervalMs > 0 && isTask(task) && task !== "monitor")
+    return `${task} cannot be a recurring operation`;
   return timeoutMs > 0 ? null : "the operation has no timeout";
 }
 

@@ -72,7 +72,8 @@ export function operationEnvironment(call: AgentCall, host: AgentHost): Record<s
     timeout: String(call.timeoutMs),
     on_node: host.node,
   };
-  for (const [name, value] of Object.entries(meta))
+  // The expected exit code is meant for the cluster
+  for (const [name, value] of Object.entries(meta).filter(([one]) => one !== "op_target_rc"))
     put(environment, `OCF_RESKEY_CRM_meta_${name.replaceAll("-", "_")}`, value);
   for (const [name, value] of Object.entries(call.parameters))
     put(environment, `OCF_RESKEY_${name}`, value);

@@ -25,6 +25,7 @@ const LSB_ACTIONS: Readonly<Record<string, string>> = {
   start: "start",
   stop: "stop",
   monitor: "status",
+  status: "status",
   reload: "reload",
 };
 const UNIMPLEMENTED: RunOutcome = { status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" };

@@ -83,7 +83,7 @@ function describe({ task, resource, timeoutMs }: Operation): string {
 test.each<{ name: string; first: Partial<Action>; want: string }>([
   {
     name: "a task that no agent has",
-    first: { task: "custom", intervalMs: 7_000 },
+    first: { task: "custom", intervalMs: 0 },
     want: "error of custom r (20000 ms): unknown task: custom",
   },
   {
