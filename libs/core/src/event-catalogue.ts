@@ -287,6 +287,8 @@ export const EVENT_CATALOGUE = {
       gateway: "the node that drives the first device",
       reason: "the reason",
       devices: "the device ids, separated by spaces",
+      member:
+        "`true` if the node was still a member, and was not reported as lost; otherwise absent",
     },
     example: {
       node: "node2",
@@ -876,7 +878,7 @@ export type EventType = keyof typeof EVENT_CATALOGUE;
 
 type FactName<T extends EventType> = keyof (typeof EVENT_CATALOGUE)[T]["facts"];
 /** Events have these facts only from feature level 5 on, and `isolated` from level 6 on. */
-type OptionalFact = "changes" | "oldValue" | "isolated";
+type OptionalFact = "changes" | "oldValue" | "isolated" | "member";
 
 /** The `data` of an event type: the fields that the catalogue lists for it under `facts`. */
 export type EventFacts<T extends EventType> = {

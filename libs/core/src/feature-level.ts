@@ -72,3 +72,8 @@ export const PENDING_OPERATIONS_LEVEL = 6;
 export const SHUTDOWN_LOCK_LEVEL = 6;
 /** From this feature level on, every node applies the request of `crm_resource --fail`. */
 export const FAILURE_REQUEST_LEVEL = 6;
+/**
+ * From this feature level on, an ignored start or stop has no fail count, a custom recurring action
+ * delays restarts as a monitor does, and alerts learn of fail counts, health and fenced members.
+ */
+export const FAILURE_COUNTING_LEVEL = 6;

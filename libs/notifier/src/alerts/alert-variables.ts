@@ -89,6 +89,8 @@ function valuesOf(event: ClusterEvent, context: AlertContext): Values | null {
     case "node.left":
     case "node.lost":
       return nodeValues(event, "lost", context);
+    case "fencing.started":
+      return data["member"] === "true" ? nodeValues(event, "lost", context) : null;
     case "node.attribute-changed":
       return {
         ...aboutNode("attribute", event),

@@ -6,6 +6,7 @@
 import {
   type BootId,
   DEVICE_DESCRIPTION_LEVEL,
+  FAILURE_COUNTING_LEVEL,
   type LogIndex,
   type NodeName,
   type WallMs,
@@ -54,12 +55,15 @@ export function applyFenceStarted(
       reason: record.reason === "" ? reason : record.reason,
       sinceMs: atMs,
     });
+  // No `node.lost` is raised for a member that is fenced
+  const isMember = action !== "on" && record?.condition === "member";
+  const lost = isMember && replica.featureLevel >= FAILURE_COUNTING_LEVEL ? { member: "true" } : {};
   const message = `Fencing of ${target} (${action}) through ${gateway}: ${reason}`;
   return {
     events: [
       draft("fencing.started", "warning", atMs, message, {
         node: target,
-        data: { fenceId, action, gateway, reason, devices: devices.join(" ") },
+        data: { fenceId, action, gateway, reason, devices: devices.join(" "), ...lost },
       }),
     ],
     error: null,

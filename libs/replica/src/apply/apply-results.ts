@@ -6,6 +6,7 @@ import {
   CLEANED_HISTORY_LEVEL,
   DOCUMENTS_LEVEL,
   type EventFacts,
+  FAILURE_COUNTING_LEVEL,
   type NodeName,
   MONITOR_FAILURE_LEVEL,
   OUTAGE_EVENTS_LEVEL,
@@ -151,14 +152,17 @@ export function countFailure(
   result: OperationResult,
   atMs: WallMs,
 ): EventDraft {
-  const { resource, task, intervalMs } = result.operation;
+  const { resource, task, intervalMs, meta } = result.operation;
   const key = `${resource}#${task}_${intervalMs}`;
+  // The count of a failed start or stop is infinite, and would ban the resource from the node
+  const isIgnored =
+    replica.featureLevel >= FAILURE_COUNTING_LEVEL &&
+    intervalMs === 0 &&
+    meta["on_fail"] === "ignore";
   replica.cib = changeNodeState(replica.cib, node, (state) => {
     const values = new Map(transientAttributes(state));
-    values.set(
-      `fail-count-${key}`,
-      failCountAfter(replica.cib, task, values.get(`fail-count-${key}`) ?? null),
-    );
+    const count = failCountAfter(replica.cib, task, values.get(`fail-count-${key}`) ?? null);
+    if (!isIgnored) values.set(`fail-count-${key}`, count);
     values.set(`last-failure-${key}`, String(Math.floor(atMs / 1000)));
     return withTransientAttributes(state, values);
   });

@@ -11,6 +11,7 @@ import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition
 import { applyJoined, applyView } from "./apply-view.ts";
 import { recordRevision } from "../state/cib-history.ts";
 import type { Command, CommandOutcome } from "../state/command.ts";
+import { failCountEvents } from "../events/attribute-events.ts";
 import { applyLetters, keepDeadLetter } from "../events/dead-letters.ts";
 import { applyDocument } from "./apply-documents.ts";
 import type { EventDraft } from "../state/event-draft.ts";
@@ -43,7 +44,7 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
     remember(replica, requestId, error);
   const placed = (draft: EventDraft, ordinal: number): ClusterEvent =>
     withIncident(replica, withGroup(replica, { index, ordinal, ...draft }));
-  const events = drafts.map(placed);
+  const events = [...drafts, ...failCountEvents(replica, cib, command)].map(placed);
   replica.outbox.push(...events);
   const trimEvents = trimOutbox(replica).map((draft, at) => placed(draft, events.length + at));
   replica.outbox.push(...trimEvents);

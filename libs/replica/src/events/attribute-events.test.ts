@@ -52,3 +52,8 @@ test.each([
 test("below feature level 4 attribute changes raise no events", () => {
   expect(output(ALL, CHANGES, 3)).toEqual([]);
 });
+
+test("node health raises events from feature level 6 on", () => {
+  expect(output(ALL, ["#health-disk=red"], 5)).toEqual([]);
+  expect(output(ALL, ["#health-disk=red"], 6)).toEqual(["#health-disk of a is red"]);
+});

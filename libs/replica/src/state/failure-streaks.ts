@@ -4,7 +4,7 @@
  * pause.
  */
 import { attribute, children, digestElement } from "@quorate/cib";
-import type { NodeName, ResourceId, WallMs } from "@quorate/core";
+import { FAILURE_COUNTING_LEVEL, type NodeName, type ResourceId, type WallMs } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { FailureStreak, Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
@@ -40,7 +40,8 @@ export function noteResult(
 ): void {
   const { resource, task, intervalMs } = result.operation;
   const begins = STARTING_TASKS.has(task);
-  if (!begins && !(task === "monitor" && intervalMs > 0)) return;
+  const isCheck = task === "monitor" || replica.featureLevel >= FAILURE_COUNTING_LEVEL;
+  if (!begins && !(isCheck && intervalMs > 0)) return;
   const place = { resource, node };
   const key = streakKey(place);
   const streak = currentStreak(replica, place);
