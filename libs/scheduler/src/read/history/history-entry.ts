@@ -159,8 +159,20 @@ export function compareEntries(a: HistoryEntry, b: HistoryEntry, sameNodeAssumed
   if (a.callId === -1 && b.callId === -1) return 0;
   if (sameNode && a.callId >= 0 && a.callId < b.callId) return -1;
   if (sameNode && b.callId >= 0 && a.callId > b.callId) return 1;
-  if (a.callId >= 0 && b.callId >= 0) return compareTimes(a.changedAt, b.changedAt);
-  return comparePending(a, b);
+  if (a.callId < 0 || b.callId < 0) return comparePending(a, b);
+  return compareOwnTransitions(a, b) || compareTimes(a.changedAt, b.changedAt);
+}
+
+/**
+ * Compares two results that one DC of Quorate has asked for, or returns 0. Dates are too coarse for
+ * them: the stop that follows a failed migration usually ends within the same second. Pacemaker
+ * compares call ids there, but Quorate's history does not keep a `migrate_to` beside a later stop.
+ */
+function compareOwnTransitions(a: HistoryEntry, b: HistoryEntry): number {
+  const isOwn = ({ element }: HistoryEntry): boolean =>
+    element.attributes["crm-debug-origin"] === "quorate";
+  const [own, other] = isOwn(a) && isOwn(b) ? [transitionOf(a), transitionOf(b)] : [null, null];
+  return own === null || other === null || own.uuid !== other.uuid ? 0 : own.number - other.number;
 }
 
 function compareTimes(a: number | null, b: number | null): number {
