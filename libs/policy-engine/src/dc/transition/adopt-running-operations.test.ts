@@ -128,6 +128,12 @@ describe("an operation in progress when a new decision arrives", () => {
       want: "start.c@n2 left(start.b@n2)",
     },
     {
+      name: "delays the stop of its resource if it is a probe, which may find a second copy",
+      graph: "stop.a@n2 monitor.a@n1 start.a@n1<0,1 stop.c@n2",
+      open: "monitor.a@n1",
+      want: "stop.a@n2<1 *monitor.a@n1 start.a@n1<0,1 stop.c@n2",
+    },
+    {
       name: "holds nothing if it is only a monitor",
       graph: "start.a@n2 start.b@n2",
       open: "monitor.a@n1",

@@ -41,7 +41,26 @@ export function reconcile(
     ({ resource }) => resource !== null && held.has(topOf(replica, resource)),
   );
   const rest = withoutActions(graph, new Set(without.map(({ id }) => id)));
-  return { graph: rest, held, ...(rest === graph ? all : adopt(rest, open)) };
+  const { adopted, left } = rest === graph ? all : adopt(rest, open);
+  return { graph: withStopsAfterProbes(rest, adopted), held, adopted, left };
+}
+
+/**
+ * Lets the stop of a resource wait for its running probes. One of them may find a second copy, and
+ * `multiple-active` then decides what is stopped, if anything.
+ */
+function withStopsAfterProbes(graph: Graph, adopted: Reconciled["adopted"]): Graph {
+  const probes = graph.actions.filter(
+    ({ id, task, intervalMs, meta }) =>
+      adopted.has(id) && task === "monitor" && intervalMs === 0 && meta["clone"] === undefined,
+  );
+  if (probes.length === 0) return graph;
+  const actions = graph.actions.map((action) => {
+    if (action.kind !== "rsc" || action.task !== "stop") return action;
+    const own = probes.filter(({ resource }) => resource === action.resource).map(({ id }) => id);
+    return { ...action, after: [...new Set([...action.after, ...own])] };
+  });
+  return { ...graph, actions };
 }
 
 function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "adopted" | "left"> {

@@ -32,6 +32,7 @@ import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
 import { RestartPauses } from "../../state-queries/restart-pause.ts";
 import { StartDelays } from "./start-delays.ts";
 import { topOf } from "./related-resources.ts";
+import { unmonitoredPromotion } from "./unmonitored-promotion.ts";
 import { TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
@@ -237,7 +238,8 @@ export class TransitionController {
     this.#close(run.end, time);
     if (run.end.outcome === "failed") ports.want(run.end.detail);
     const cleared = clearedFailure(run.graph, { planned: this.#planned, current: replica.cib });
-    if (cleared !== null) ports.want(cleared);
+    const why = cleared ?? unmonitoredPromotion(run.graph);
+    if (why !== null) ports.want(why);
   }
 
   /** Aborts the transition. Commands already sent to executors and gateways keep running. */
