@@ -160,7 +160,6 @@ const WITHOUT_EFFECT = {
   "join-finalization-timeout": "1ms",
   "join-integration-timeout": "1ms",
   "load-threshold": "1%",
-  "migration-limit": "0",
   "node-pending-timeout": "1s",
   "pe-error-series-max": "0",
   "pe-input-series-max": "0",

@@ -80,6 +80,8 @@ export interface Graph {
    * chooses.
    */
   readonly nodeActionLimit?: number;
+  /** The most live migrations that a node takes part in at once. Absent: no limit. */
+  readonly migrationLimit?: number;
   /**
    * The wall-clock time at which the decision may next change, or null if it does not depend on
    * time.

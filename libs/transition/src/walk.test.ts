@@ -288,3 +288,23 @@ test("a fencing does not wait for the batch limit", () => {
   const actions = [a, b, { ...c, kind: "fence", task: "reboot" }];
   expect(render(new Walk({ actions, batchLimit: 1, recheckAtMs: null }).begin())).toBe("a c");
 });
+
+test("a node takes part in no more migrations than the limit allows", () => {
+  const { actions } = walkOf("a b c<a d<b e").graph;
+  const migrating = (task, migrate_source, migrate_target) => ({
+    task,
+    meta: { migrate_source, migrate_target },
+  });
+  const changes = [
+    migrating("migrate_to", "n1", "n2"),
+    migrating("migrate_to", "n3", "n2"),
+    migrating("migrate_from", "n1", "n2"),
+    migrating("migrate_from", "n3", "n2"),
+    migrating("migrate_to", "n4", "n5"),
+  ];
+  const graph = { actions: actions.map((one, at) => ({ ...one, ...changes[at] })) };
+  const walk = new Walk({ ...graph, batchLimit: 0, recheckAtMs: null, migrationLimit: 1 });
+  expect(render(walk.begin())).toBe("a e");
+  expect(render(walk.succeeded(0))).toBe("c");
+  expect(render(walk.succeeded(2))).toBe("b");
+});

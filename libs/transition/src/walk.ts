@@ -174,10 +174,24 @@ export class Walk {
     const at = this.#ready.findIndex((id) => {
       const action = this.graph.actions[id]!;
       if (isFull) return isFencing(action);
+      if (action.task === "migrate_to" && this.#exceedsMigrationLimit(action)) return false;
       const executor = executorOf(action);
       return executor === null || (this.#busy.get(executor) ?? 0) < this.#nodeLimit;
     });
     return at === -1 ? null : this.graph.actions[this.#ready.splice(at, 1)[0]!]!;
+  }
+
+  /** A migration counts on both its nodes, until its `migrate_from` has ended. */
+  #exceedsMigrationLimit(departure: Action): boolean {
+    const { migrationLimit, actions } = this.graph;
+    if (migrationLimit === undefined) return false;
+    const arriving = this.#ready
+      .map((id) => actions[id]!)
+      .filter(({ task }) => task === "migrate_from");
+    const busy = [...this.inFlight(), ...arriving].flatMap(migrationNodes);
+    return migrationNodes(departure).some(
+      (node) => busy.filter((other) => other === node).length >= migrationLimit,
+    );
   }
 
   #advance(): readonly WalkEffect[] {
@@ -217,6 +231,10 @@ export class Walk {
  */
 function executorOf({ kind, router, node }: Action): NodeName | null {
   return kind === "rsc" ? (router ?? node) : null;
+}
+
+function migrationNodes({ task, meta }: Action): readonly (string | undefined)[] {
+  return task.startsWith("migrate_") ? [meta["migrate_source"], meta["migrate_target"]] : [];
 }
 
 function isFencing({ kind, task }: Action): boolean {

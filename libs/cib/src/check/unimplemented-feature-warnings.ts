@@ -141,7 +141,6 @@ const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
   "join-finalization-timeout",
   "join-integration-timeout",
   "load-threshold",
-  "migration-limit",
   "node-pending-timeout",
   "pe-error-series-max",
   "pe-input-series-max",

@@ -19,7 +19,6 @@ export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ["join-finalization-timeout", ""],
   ["join-integration-timeout", ""],
   ["load-threshold", ""],
-  ["migration-limit", ""],
   ["node-pending-timeout", ""],
   ["pe-error-series-max", ""],
   ["pe-input-series-max", ""],

@@ -45,6 +45,8 @@ export interface Options {
   readonly batchLimit: number;
   /** `node-action-limit`; 0 if not set. */
   readonly nodeActionLimit: number;
+  /** 0 means no limit. */
+  readonly migrationLimit: number;
   readonly clusterName: string | null;
   readonly health: {
     readonly strategy: string;
@@ -111,6 +113,7 @@ export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: 
     placement: read("placement-strategy"),
     batchLimit: Math.max(0, read("batch-limit")),
     nodeActionLimit: Math.max(0, read("node-action-limit")),
+    migrationLimit: Math.max(0, read("migration-limit")),
     clusterName: read("cluster-name"),
     health: healthOptions(read),
   };

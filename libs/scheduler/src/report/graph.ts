@@ -45,11 +45,12 @@ export function buildGraph(cluster: Cluster): {
       after: [...after].toSorted((a, b) => a - b),
     });
   });
-  const { batchLimit, nodeActionLimit } = cluster.options;
+  const { batchLimit, nodeActionLimit, migrationLimit } = cluster.options;
   const graph = {
     actions: actions.slice(0, possible.length),
     batchLimit,
     ...(nodeActionLimit === 0 ? {} : { nodeActionLimit }),
+    ...(migrationLimit === 0 ? {} : { migrationLimit }),
     recheckAtMs: cluster.recheckAtMs,
   };
   return { graph, stuck: actions.slice(possible.length) };
