@@ -44,6 +44,11 @@ export interface ResourceState {
   readonly managed: boolean;
   readonly blocked: boolean;
   readonly failed: boolean;
+  /** Set if an operation has failed, and its `on-fail` is `ignore`. */
+  readonly failureIgnored?: true;
+  readonly maintenance?: true;
+  /** The node for which `shutdown-lock` keeps the resource stopped. */
+  readonly lockedTo?: NodeName;
   readonly disabled: boolean;
   /** The pending operation, such as `Starting`; null if there is none. */
   readonly pendingTask: string | null;

@@ -11,6 +11,9 @@ import { bullet, bulletList } from "@quorate/terminal";
  */
 export interface ResourceView extends ResourceStatus {
   readonly unique?: boolean;
+  readonly failureIgnored?: boolean;
+  readonly maintenance?: boolean;
+  readonly lockedTo?: string;
   readonly children: readonly ResourceView[];
 }
 

@@ -32,7 +32,7 @@ export function reportState(cluster: Cluster): ClusterState {
     haveQuorum: cluster.haveQuorum,
     options: Object.fromEntries(inNameOrder(cluster.optionValues)),
     nodes: cluster.nodes.filter((node) => node.kind !== "ping").map(reportNode),
-    resources: leaves.map(reportResource),
+    resources: leaves.map((leaf) => reportResource(cluster, leaf)),
     tree: shown.map(reportTree),
     // Remove duplicates: a failure can be in the history both as the last result and as the last
     // failure.
@@ -89,7 +89,8 @@ const AUTOMATIC: ReadonlySet<string> = new Set([
   "#site-name",
 ]);
 
-function reportResource(resource: Resource): ResourceState {
+function reportResource(cluster: Cluster, resource: Resource): ResourceState {
+  const lock = cluster.locks.get(resource);
   return {
     id: resource.id,
     configId: resource.configId,
@@ -102,6 +103,9 @@ function reportResource(resource: Resource): ResourceState {
     managed: resource.managed,
     blocked: resource.blocked,
     failed: resource.failed,
+    ...(resource.failureIgnored ? { failureIgnored: true } : {}),
+    ...(resource.maintenance ? { maintenance: true } : {}),
+    ...(lock === undefined ? {} : { lockedTo: lock.node.name }),
     disabled: readMeta("target-role", resource.meta.get("target-role")) === "Stopped",
     pendingTask: resource.pending === null ? null : (PENDING_NAMES[resource.pending.task] ?? null),
   };

@@ -13,7 +13,9 @@ export interface FailureRecord extends FailedOperation {
 
 export function failureRecords({ cib, state }: MonView): readonly FailureRecord[] {
   return state.failedOperations.map((failed) => {
-    const key = `${failed.resource}_${failed.task}_${failed.intervalMs}`;
+    const own = state.resources.find(({ id }) => id === failed.resource);
+    const id = own?.anonymous === true ? own.configId : failed.resource;
+    const key = `${id}_${failed.task}_${failed.intervalMs}`;
     const found = historyOf(cib, failed.node)
       .flatMap(({ operations }) => operations)
       .find((one) => one.key === key && one.rc === failed.rc);

@@ -8,11 +8,23 @@ import type { CliEnvironment } from "@quorate/cli";
 
 const SCHEMAS = "/usr/share/pacemaker";
 
-/** True unless a Pacemaker before 3.0.2 is installed, which lacks the `fencing-*` attributes. */
-export function allowsFencingNames(env: CliEnvironment["env"]): boolean {
+export interface AllowedAttributes {
+  /** The `fencing-*` names of the cluster options, which Pacemaker has since 3.0.2. */
+  readonly hasFencingNames: boolean;
+  /** `maintenance` of a resource, which Pacemaker has since 2.1.6. */
+  readonly hasMaintenance: boolean;
+}
+
+/** Without an installed Pacemaker, all attributes are allowed. */
+export function allowedAttributes(env: CliEnvironment["env"]): AllowedAttributes {
   const folder = join(env["PCMK_schema_directory"] || SCHEMAS, "api");
-  if (!existsSync(join(folder, "api-result.rng"))) return true;
-  return readdirSync(folder)
-    .filter((name) => /^crm_mon-.*\.rng$/.test(name))
-    .some((name) => readFileSync(join(folder, name), "utf8").includes('"fencing-enabled"'));
+  const has = (schema: string, attribute: string): boolean =>
+    !existsSync(join(folder, "api-result.rng")) ||
+    readdirSync(folder)
+      .filter((name) => name.startsWith(`${schema}-`) && name.endsWith(".rng"))
+      .some((name) => readFileSync(join(folder, name), "utf8").includes(`"${attribute}"`));
+  return {
+    hasFencingNames: has("crm_mon", "fencing-enabled"),
+    hasMaintenance: has("resources", "maintenance"),
+  };
 }

@@ -3,10 +3,11 @@
  * status. Pure.
  */
 import { type Cib, type XmlElement, attribute, child, children, descendants } from "@quorate/cib";
+import { OCF_EXIT } from "@quorate/ocf";
 import { type ResourceCounts, type ResourceView, countResources } from "@quorate/status-view";
 import { type ClusterState, type NodeState, readState } from "@quorate/scheduler";
 import type { ClusterStatus } from "@quorate/wire";
-import { nodeViews, resourceViews } from "../simulate/state-view.ts";
+import { marksOf, nodeViews, resourceViews } from "../simulate/state-view.ts";
 
 export interface MonNode extends Omit<NodeState, "kind"> {
   readonly kind: NodeState["kind"];
@@ -56,7 +57,7 @@ export function monView(cib: Cib, live: ClusterStatus | null, atMs: number): Mon
     cib,
     atMs,
     live,
-    state: { ...state, failedOperations: withoutRepeats(state.failedOperations) },
+    state: { ...state, failedOperations: withoutRepeats(state.failedOperations).filter(isListed) },
     nodes,
     resources,
     counts: { ...withOrphans(resources), nodes: nodes.length },
@@ -78,6 +79,12 @@ function withoutRepeats(
   return failed.filter(
     (one, at) => failed.findIndex((other) => keyOf(other) === keyOf(one)) === at,
   );
+}
+
+/** Pacemaker does not list a probe which finds that the resource cannot run on that node. */
+function isListed({ task, intervalMs, rc }: ClusterState["failedOperations"][number]): boolean {
+  const cannotRun = rc === OCF_EXIT.notInstalled || rc === OCF_EXIT.invalidParameter;
+  return task !== "monitor" || intervalMs > 0 || !cannotRun;
 }
 
 /** Counts resources including orphans, as crm_mon does. */
@@ -154,11 +161,17 @@ function featureSetOf({ root }: Cib, node: NodeState, live: ClusterStatus | null
 
 /**
  * Returns the resources from the live status, which has more detail than the CIB. Only each clone's
- * `unique` flag is taken from the CIB.
+ * `unique` flag and the `marksOf` the primitives are taken from the CIB.
  */
 function liveResources(live: ClusterStatus, state: ClusterState): readonly ResourceView[] {
   const byId = new Map(resourceViews(state).map((view) => [view.id, view]));
-  return live.resources.map((resource) => {
+  const marks = new Map(state.resources.map((one) => [one.id, marksOf(one)]));
+  const marked = (view: ResourceView): ResourceView => ({
+    ...view,
+    ...marks.get(view.id),
+    children: view.children.map(marked),
+  });
+  return live.resources.map(marked).map((resource) => {
     const unique = byId.get(resource.id)?.unique;
     return unique === undefined ? resource : { ...resource, unique };
   });

@@ -11,23 +11,21 @@ import { resourceElement } from "../simulate/render-xml.ts";
 import { bansOf } from "./bans.ts";
 import { failureRecords } from "./failures.ts";
 import { recordsOf } from "./history-lines.ts";
+import type { AllowedAttributes } from "./installed-schema.ts";
 import { runningOn } from "./node-lines.ts";
 import { type MonOptions, lastChange, shownAttributes } from "./text.ts";
 import { ticketsOf } from "./tickets.ts";
 import { type MonNode, type MonView, nodeIds } from "./view.ts";
 
-export interface XmlOptions extends MonOptions {
-  /** If true, the `stonith-*` attributes also appear under their names of Pacemaker 3.0.2. */
-  readonly hasFencingNames: boolean;
-}
+export type XmlOptions = MonOptions & AllowedAttributes;
 
 /** Returns the child elements of `<pacemaker-result>`, in the order that the schema requires. */
 export function monElements(view: MonView, options: XmlOptions): readonly XmlElement[] {
-  const { sections } = options;
+  const { sections, hasMaintenance } = options;
   const ids = nodeIds(view.cib);
   const offline = new Set(view.nodes.filter(({ online }) => !online).map(({ name }) => name));
   const resources = (): XmlElement[] =>
-    view.resources.map((one) => resourceElement(one, ids, { offline }));
+    view.resources.map((one) => resourceElement(one, ids, { offline, hasMaintenance }));
   const history = sections.has("operations") || sections.has("failcounts");
   return [
     ...some("summary", summaryElements(view, options)),

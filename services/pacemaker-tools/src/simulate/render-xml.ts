@@ -172,6 +172,8 @@ interface ElementOptions {
   readonly offline?: ReadonlySet<string>;
   /** True if the resource is inside a globally unique clone. */
   readonly unique?: boolean;
+  /** If true, a primitive has the attribute `maintenance`. */
+  readonly hasMaintenance?: boolean;
 }
 
 export function resourceElement(
@@ -217,7 +219,7 @@ export function resourceElement(
 function primitiveElement(
   view: ResourceView,
   nodeIds: NodeIds,
-  { offline, unique = false }: ElementOptions,
+  { offline, unique = false, hasMaintenance = false }: ElementOptions,
 ): XmlElement {
   const { class: standard = "", provider = null, type = "" } = view.agent ?? {};
   const attributes = {
@@ -233,11 +235,13 @@ function primitiveElement(
     active: String(view.nodes.length > 0),
     orphaned: String(view.orphan),
     blocked: String(view.blocked),
+    ...(hasMaintenance ? { maintenance: String(view.maintenance === true) } : {}),
     managed: String(!view.unmanaged),
     failed: String(view.failed),
-    failure_ignored: "false",
+    failure_ignored: String(view.failureIgnored === true),
     nodes_running_on: String(view.nodes.length),
     ...(view.pendingTask === null ? {} : { pending: view.pendingTask }),
+    ...(view.lockedTo === undefined ? {} : { locked_to: view.lockedTo }),
   };
   return makeElement(
     "resource",

@@ -74,6 +74,19 @@ function leavesOf(tree: ResourceTree): string[] {
   return tree.kind === "primitive" ? [tree.id] : tree.children.flatMap(leavesOf);
 }
 
+/** The details of a primitive that only the scheduler's state has, and the live status lacks. */
+export function marksOf({
+  failureIgnored,
+  maintenance,
+  lockedTo,
+}: ResourceState): Partial<ResourceView> {
+  return {
+    ...(failureIgnored && { failureIgnored }),
+    ...(maintenance && { maintenance }),
+    ...(lockedTo !== undefined && { lockedTo }),
+  };
+}
+
 function primitiveView(own: ResourceState): ResourceView {
   return {
     id: own.id,
@@ -83,6 +96,7 @@ function primitiveView(own: ResourceState): ResourceView {
     role: own.role,
     nodes: own.runningOn.toSorted(),
     failed: own.failed,
+    ...marksOf(own),
     blocked: own.blocked,
     unmanaged: !own.managed,
     disabled: own.disabled,

@@ -7,7 +7,7 @@ import type { ClusterStatus } from "@quorate/wire";
 import { generalFlags } from "../common-flags.ts";
 import { daemonize } from "../mon/daemon.ts";
 import { htmlPage } from "../mon/html.ts";
-import { allowsFencingNames } from "../mon/installed-schema.ts";
+import { allowedAttributes } from "../mon/installed-schema.ts";
 import { SECTION_NAMES, type SectionChange, chooseSections } from "../mon/sections.ts";
 import { selected } from "../mon/filter-view.ts";
 import { NAGIOS, simpleStatus } from "../mon/simple-status.ts";
@@ -278,8 +278,8 @@ function outputOf(view: MonView, { format, options, given, context }: Output): s
     case "text":
       return monText(view, options);
     case "xml": {
-      const hasFencingNames = allowsFencingNames(context.cli.environment.env);
-      const content = monElements(view, { ...options, hasFencingNames });
+      const allowed = allowedAttributes(context.cli.environment.env);
+      const content = monElements(view, { ...options, ...allowed });
       return given.has("asXml")
         ? legacyMonResult(content)
         : pacemakerResult(context.request, content);

@@ -360,7 +360,10 @@ interface ResourceContext extends Known {
 function resourceStatus(tree: ResourceTree, known: ResourceContext): ResourceStatus {
   const { state } = known;
   const own = state.resources.find(({ id }) => id === tree.id);
-  const children = tree.children.map((inner) => resourceStatus(inner, known));
+  // The state leaves out the stopped instances above `clone-max`
+  const children = tree.children
+    .map((inner) => resourceStatus(inner, known))
+    .filter(({ kind, agent }) => kind !== "primitive" || agent !== null);
   if (own !== undefined && tree.kind === "primitive") return primitiveStatus(own, known);
   const nodes = [...new Set(children.flatMap((inner) => inner.nodes))].sort();
   const roles = children.map(({ role }) => role);
