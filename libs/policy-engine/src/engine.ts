@@ -28,7 +28,7 @@ import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
 import { Hibernation } from "./consensus/hibernation.ts";
-import { RaftDriver, isUnheard } from "./consensus/raft-driver.ts";
+import { RaftDriver, cannotLead } from "./consensus/raft-driver.ts";
 import { Dc } from "./dc/dc.ts";
 import type { CommandCodec, EngineEffect, EngineInput, EngineStored } from "./io/engine-io.ts";
 import type { EngineConfig } from "./io/engine-config.ts";
@@ -623,7 +623,7 @@ export class Engine {
         this.#promotion.onPacket(packet);
         this.#out.raft({ kind: "message", message: packet.message });
         // Each message of a leader renews the lease during which this node refuses to vote
-        if (isUnheard(this.report, sender)) this.#out.raft({ kind: "peerDead", node: sender });
+        if (cannotLead(this.report, sender)) this.#out.raft({ kind: "peerDead", node: sender });
         return;
       case "propose":
         if (this.#observations.leads) this.#intake.acceptForwarded(packet, time);

@@ -132,9 +132,7 @@ export class RaftDriver {
     const { config, store, out } = this.#options;
     const { leader, role } = raft;
     if (leader === null || role === "leader" || store.clusterUuid === null) return false;
-    const peer = report.peers.find(({ node }) => node === leader);
-    if (peer === undefined || this.#campaignAtMs !== null) return false;
-    if (!peer.majoritySuspects && !isUnheard(report, leader)) return false;
+    if (this.#campaignAtMs !== null || !cannotLead(report, leader)) return false;
     const reachable = report.peers.filter(({ state }) => state === "alive").map(({ node }) => node);
     const { witnesses = [], campaignStaggerMs } = config;
     const alive = byRank([report.node, ...reachable], { replica, witnesses });
@@ -160,12 +158,14 @@ export class RaftDriver {
 }
 
 /**
- * True if a majority is connected, and has never received a heartbeat from the node. Nobody suspects
- * such a node, but without its membership service it cannot act as the DC.
+ * True if a majority suspects the node, or has never received a heartbeat from it. It may still
+ * send Raft messages, but without its membership service it cannot act as the DC.
  */
-export function isUnheard(report: MembershipReport | null, node: NodeName): boolean {
-  const peer = report?.connectedQuorum === true && report.peers.find((one) => one.node === node);
-  return peer !== false && peer?.state === "pending" && peer.heardBy?.length === 0;
+export function cannotLead(report: MembershipReport | null, node: NodeName): boolean {
+  const peer = report?.peers.find((one) => one.node === node);
+  if (report === null || peer === undefined) return false;
+  const isUnheard = peer.state === "pending" && peer.heardBy?.length === 0;
+  return peer.majoritySuspects || (isUnheard && report.connectedQuorum);
 }
 
 /**
