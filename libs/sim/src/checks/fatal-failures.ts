@@ -1,5 +1,6 @@
 /** Tracks the boots that must be fenced for a failed operation, however well their machine works. */
 import type { BootId, ClusterEvent } from "@quorate/core";
+import { type OperationResult, isFailure } from "@quorate/executor";
 import type { Machine } from "../machine.ts";
 
 export class FatalFailures {
@@ -12,9 +13,18 @@ export class FatalFailures {
   }
 
   /** Call for each committed `resource.failed`, with the machine that it names. */
-  committed({ data, resource }: ClusterEvent, { bootId }: Machine): void {
+  committed(
+    { data, resource }: Pick<ClusterEvent, "data" | "resource">,
+    { bootId }: Pick<Machine, "bootId">,
+  ): void {
     const isMonitor = data["task"] === "monitor" && /^g\d/.test(resource ?? "");
     if (data["task"] === "stop" || (isMonitor && this.#monitorFences)) this.#boots.add(bootId);
+  }
+
+  /** Call for each history that an executor has reported. The DC may act before its results. */
+  reported(history: readonly OperationResult[], machine: Pick<Machine, "bootId">): void {
+    for (const { operation } of history.filter(isFailure))
+      this.committed({ data: { task: operation.task }, resource: operation.resource }, machine);
   }
 
   has({ bootId }: Machine): boolean {

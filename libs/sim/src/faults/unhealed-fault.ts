@@ -107,9 +107,15 @@ export class UnhealedFault {
   #look(): ReturnType<User["look"]> {
     const { power } = this.#world;
     const view = this.#user.look();
-    const machines = view.machines.filter(
-      ({ name, bootId }) => !power.isBlocked(name) && !power.liedAbout(bootId),
-    );
+    const connected = view.machines.filter(({ name }) => !power.isBlocked(name));
+    const trusted = connected.filter(({ bootId }) => !power.liedAbout(bootId));
+    // Such a machine still serves what runs nowhere else
+    const machines = connected.map((machine) => {
+      if (trusted.includes(machine)) return machine;
+      const others = connected.slice(0, connected.indexOf(machine)).concat(trusted);
+      const isSole = (id: string): boolean => !others.some(({ running }) => running.has(id));
+      return { ...machine, running: new Set([...machine.running].filter(isSole)) };
+    });
     return { ...view, machines };
   }
 
