@@ -129,3 +129,12 @@ test("passes only a fixed plug for an action without a target", () => {
     action: "monitor",
   });
 });
+
+test("passes the plug under both names to an agent that is not in the table", () => {
+  const run = { actionName: "off", target: "node2", plug: "9" };
+  const own = (parameters) => ({ ...device(parameters), agent: "fence_own" });
+  expect(agentArguments({ device: own({}), ...run })).toMatchObject({ port: "9", plug: "9" });
+  expect(agentArguments({ device: own({ plug: "7" }), ...run })).not.toHaveProperty("port");
+  const chosen = agentArguments({ device: own({ pcmk_host_argument: "port" }), ...run });
+  expect(chosen).not.toHaveProperty("plug");
+});

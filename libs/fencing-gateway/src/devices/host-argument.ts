@@ -60,10 +60,16 @@ export function agentArguments(
   // fence_virt fails if it gets a plug beside `domain`, which is its own name for the plug
   const aliases = machineParameters.filter((key) => key === "domain");
   const isFixed = own.some(([key]) => [...names, ...aliases].includes(key));
+  // An agent outside the table may know only one of the two names
+  const { agent } = run.device;
+  const isUnknown = agent.startsWith("fence_") && !AGENT_TABLE.has(agent);
+  const filled = isUnknown && !parameters["pcmk_host_argument"] ? PLUG_NAMES : [name];
+  const { plug } = run;
+  const plugs = plug === null || name === null || isFixed ? [] : filled.map((key) => [key, plug]);
   return {
     ...(run.target === null ? {} : { nodename: run.target }),
     ...Object.fromEntries(own),
-    ...(run.plug === null || name === null || isFixed ? {} : { [name]: run.plug }),
+    ...Object.fromEntries(plugs),
     ...(isCycle && run.actionName === "reboot" ? { method: "cycle" } : {}),
     action: run.actionName,
   };
