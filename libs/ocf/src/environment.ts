@@ -48,6 +48,9 @@ export const AGENT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sb
  */
 const CRM_FEATURE_SET = "3.16.2";
 
+/** The meta-attributes of an operation that Pacemaker does not show to the agent. */
+const FOR_CLUSTER: ReadonlySet<string> = new Set(["op_target_rc", "shutdown_lock"]);
+
 export function operationEnvironment(call: AgentCall, host: AgentHost): Record<string, string> {
   const environment: Record<string, string> = {
     PATH: AGENT_PATH,
@@ -72,8 +75,7 @@ export function operationEnvironment(call: AgentCall, host: AgentHost): Record<s
     timeout: String(call.timeoutMs),
     on_node: host.node,
   };
-  // The expected exit code is meant for the cluster
-  for (const [name, value] of Object.entries(meta).filter(([one]) => one !== "op_target_rc"))
+  for (const [name, value] of Object.entries(meta).filter(([one]) => !FOR_CLUSTER.has(one)))
     put(environment, `OCF_RESKEY_CRM_meta_${name.replaceAll("-", "_")}`, value);
   for (const [name, value] of Object.entries(call.parameters))
     put(environment, `OCF_RESKEY_${name}`, value);
