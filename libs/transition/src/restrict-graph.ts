@@ -41,7 +41,7 @@ export function restrictToNode(graph: Graph, node: NodeName): Graph {
   });
   // Drop node-action-limit, because the other nodes assume that a node without quorum stops its
   // resources quickly.
-  return { ...graph, actions };
+  return { actions, batchLimit: graph.batchLimit, recheckAtMs: graph.recheckAtMs };
 }
 
 function collectKeptBefore(
