@@ -134,6 +134,12 @@ describe("an operation in progress when a new decision arrives", () => {
       want: "stop.a@n2<1 *monitor.a@n1 start.a@n1<0,1 stop.c@n2",
     },
     {
+      name: "holds the probes of its resource if it is a migration",
+      graph: "monitor.a@n2 migrate_to.a@n1<0 start.c@n2",
+      open: "migrate_to.a@n1",
+      want: "start.c@n2 left(migrate_to.a@n1)",
+    },
+    {
       name: "holds nothing if it is only a monitor",
       graph: "start.a@n2 start.b@n2",
       open: "monitor.a@n1",

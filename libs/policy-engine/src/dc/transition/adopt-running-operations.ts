@@ -68,10 +68,17 @@ function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "
   const left: OpenOperation[] = [];
   for (const one of open) {
     const action = graph.actions.find((other) => !adopted.has(other.id) && isSame(other, one));
-    if (action === undefined || comesAfterChange(graph, action, open)) left.push(one);
-    else adopted.set(action.id, one);
+    const mayAdopt = action !== undefined && !comesAfterChange(graph, action, open);
+    if (mayAdopt && !isProbedMigration(graph, action)) adopted.set(action.id, one);
+    else left.push(one);
   }
   return { adopted, left };
+}
+
+/** A probe of the target during `migrate_to` would hide the copy that is arriving there. */
+function isProbedMigration({ actions }: Graph, { task, resource }: Action): boolean {
+  const isProbe = (one: Action): boolean => one.task === "monitor" && one.intervalMs === 0;
+  return task === "migrate_to" && actions.some((one) => one.resource === resource && isProbe(one));
 }
 
 function isSame(action: Action, { node, operation }: OpenOperation): boolean {
