@@ -71,7 +71,11 @@ test("the status of a fixed plug identifies only the node that the configuration
 });
 
 test.each([
-  { name: "unset: the manager fills in port", parameters: {}, want: { port: "9" } },
+  {
+    name: "unset: an unlisted agent gets both names",
+    parameters: {},
+    want: { port: "9", plug: "9" },
+  },
   {
     name: "port=dynamic: the manager fills in port",
     parameters: { port: "dynamic" },

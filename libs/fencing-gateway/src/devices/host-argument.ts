@@ -63,7 +63,8 @@ export function agentArguments(
   // An agent outside the table may know only one of the two names
   const { agent } = run.device;
   const isUnknown = agent.startsWith("fence_") && !AGENT_TABLE.has(agent);
-  const filled = isUnknown && !parameters["pcmk_host_argument"] ? PLUG_NAMES : [name];
+  const isChosen = ["pcmk_host_argument", ...PLUG_NAMES].some((key) => key in parameters);
+  const filled = isUnknown && !isChosen ? PLUG_NAMES : [name];
   const { plug } = run;
   const plugs = plug === null || name === null || isFixed ? [] : filled.map((key) => [key, plug]);
   return {
