@@ -56,7 +56,7 @@ export function applyFenceStarted(
       sinceMs: atMs,
     });
   // No `node.lost` is raised for a member that is fenced
-  const isMember = action !== "on" && record?.condition === "member";
+  const isMember = action !== "on" && record?.condition === "member" && !isSettled;
   const lost = isMember && replica.featureLevel >= FAILURE_COUNTING_LEVEL ? { member: "true" } : {};
   const message = `Fencing of ${target} (${action}) through ${gateway}: ${reason}`;
   return {
