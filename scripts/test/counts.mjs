@@ -42,7 +42,10 @@ export function countSeeds(output) {
 
 /** Counts the cases of the suite `bare-machine`. @param {string} output @returns {Counts} */
 export function countCases(output) {
-  const [, passed = 0, failed = 0] = lastMatch(output, /^bare machine: (\d+) passed, (\d+) f/gm);
+  const [, passed = 0, failed = 0] = lastMatch(
+    output,
+    /^(?:bare machine|twin): (\d+) passed, (\d+) f/gm,
+  );
   return { ...NO_TESTS, passed: Number(passed), failed: Number(failed) };
 }
 

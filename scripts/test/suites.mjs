@@ -196,6 +196,14 @@ const SYSTEM = [
   machines("takeover-pcs", "from two nodes of Pacemaker 2.1, and back", 240, [
     "systemd/takeover/pcs-pair",
   ]),
+  {
+    name: "twin",
+    summary: "all scenarios against Pacemaker's recordings",
+    seconds: 1500,
+    needsRoot: true,
+    command: () => program("integration-tests/src/twin/main.ts", "--run", "quorate", "--optional"),
+    count: countCases,
+  },
   machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),

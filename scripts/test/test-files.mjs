@@ -1,9 +1,14 @@
 // Glob patterns, relative to the project's root, of the tests that need no cluster.
 
 /** Tests of the tools in `integration-tests` that start no machine. */
-const TOOL_TESTS = ["bench/**/*", "chaos/*", "chaos-notify/*", "testbed/*", "systemd/**/*plan"].map(
-  (pattern) => `integration-tests/src/${pattern}.test.ts`,
-);
+const TOOL_TESTS = [
+  "bench/**/*",
+  "chaos/*",
+  "chaos-notify/*",
+  "testbed/*",
+  "twin/*",
+  "systemd/**/*plan",
+].map((pattern) => `integration-tests/src/${pattern}.test.ts`);
 
 export const UNIT_TESTS = [
   "libs/*/src/**/*.test.ts",

@@ -84,7 +84,13 @@ export {
   timeoutWarnings,
 } from "./check/operation-timeouts.ts";
 export type { Advice, AdvisedOperation } from "./check/operation-timeouts.ts";
-export { CLUSTER_OPTIONS, META_ATTRIBUTES, NEWER_NAMES } from "./options/option-table.ts";
+export {
+  ALERT_OPTIONS,
+  CLUSTER_OPTIONS,
+  META_ATTRIBUTES,
+  NEWER_NAMES,
+  OPERATION_OPTIONS,
+} from "./options/option-table.ts";
 export type { ClusterOptionName, MetaName, OptionTable } from "./options/option-table.ts";
 export {
   LIVE_ATTRIBUTES,

@@ -54,6 +54,7 @@ export {
   travellingAttributes,
   withoutMaintenance,
 } from "./takeover/handover-cib.ts";
+export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemaker-differences.ts";
 export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
 export type { Obstacle } from "./takeover/handover-obstacles.ts";
 export { targetGaps, targetNeeds } from "./target-gaps.ts";

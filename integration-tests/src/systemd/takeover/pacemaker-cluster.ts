@@ -18,13 +18,14 @@ export const FENCE_PASSWORD = "tangerine-4711";
 const WAIT = { timeoutMs: 5 * 60_000, pollMs: 1_000 };
 
 /** The long token timeout keeps a busy host from getting a healthy node fenced. */
-const COROSYNC_CONF = `totem {
+const TOKEN_MS = 10_000;
+export const corosyncConf = (tokenMs: number): string => `totem {
   version: 2
   cluster_name: shop
   transport: knet
   crypto_cipher: aes256
   crypto_hash: sha256
-  token: 10000
+  token: ${tokenMs}
 }
 nodelist {
 ${NODES.map(
@@ -95,7 +96,7 @@ async function setUp(rack: SystemdMachines): Promise<void> {
   const files = `set -e
 mkdir -p /root/.ssh /etc/corosync
 printf %s '${publicKey}' > /root/.ssh/authorized_keys
-printf %s '${COROSYNC_CONF}' > /etc/corosync/corosync.conf
+printf %s '${corosyncConf(TOKEN_MS)}' > /etc/corosync/corosync.conf
 (umask 077; printf %s '${randomBytes(128).toString("hex")}' > /etc/corosync/authkey)
 printf %s '${REDIS_CONF}' > /etc/redis/cluster.conf
 mkdir /etc/systemd/system/pcsd-ruby.service.d

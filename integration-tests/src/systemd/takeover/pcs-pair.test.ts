@@ -39,6 +39,8 @@ describe.runIf(HAS_MACHINES)("two nodes made by pcs", { timeout: STEP_MS }, () =
     expect(rows.filter(({ check }) => check === "failover")).toMatchObject([
       { level: "ok", text: expect.stringContaining("as with Pacemaker") },
     ]);
+    const differences = rows.filter(({ check }) => check === "differs").map(({ text }) => text);
+    expect(differences.join()).toContain("(verified-stop)");
     expect(rows.filter(({ check }) => check === "units")).toMatchObject(
       PAIR.map((node) => ({ node, level: "ok", text: expect.stringContaining(SITE_UNIT) })),
     );

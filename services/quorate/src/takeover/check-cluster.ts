@@ -10,6 +10,7 @@ import {
   type NodeNeed,
   type NodeReport,
   WITH_OUTAGE,
+  differencesConcerning,
   evaluatePreflight,
   preflightNeeds,
   preventsFailover,
@@ -114,6 +115,13 @@ function configurationRows(cib: Cib): readonly PreflightFinding[] {
       if (severity === "error") return refusal(null, text, "remove it, or stay with Pacemaker");
       return { check: "cib", node: null, level: "warning", text, remedy: null };
     }),
+    ...differencesConcerning(cib).map(({ id, text }): PreflightFinding => ({
+      check: "differs",
+      node: null,
+      level: "ok",
+      text: `${text} (${id})`,
+      remedy: null,
+    })),
   ];
 }
 

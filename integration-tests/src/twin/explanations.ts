@@ -1,0 +1,191 @@
+/** Says which lines of compare.ts follow from each of the product's `PACEMAKER_DIFFERENCES`. */
+import type { Call } from "./recording.ts";
+
+export interface Explanation {
+  /** The id of the deliberate difference. */
+  readonly id: string;
+  /** The names of the scenarios in which it may appear. Default: all. */
+  readonly scenarios?: RegExp;
+  readonly lines: readonly RegExp[];
+}
+
+/** Turns Pacemaker's reboot into the `off` that stands for it, so that the two are compared. */
+export function asVerifiedReboot(call: Call): Call {
+  return call.kind === "fence" && call.action === "reboot" ? { ...call, action: "off" } : call;
+}
+
+const META = "variable OCF_RESKEY_CRM_meta_";
+
+export const EXPLANATIONS: readonly Explanation[] = [
+  {
+    id: "verified-reboot",
+    lines: [
+      /only Quorate: fence (power|one|two) on node1$/,
+      /order: only Pacemaker ends fence (one|two) on node1 before call a start/,
+    ],
+  },
+  {
+    id: "standby-stays-off",
+    scenarios: /^(stop-fails|standby-node-lost|random-)/,
+    lines: [/only Pacemaker: machine node1: boots 1$/, /only Quorate: machine node1: off$/],
+  },
+  {
+    id: "unknown-fencing",
+    lines: [/only Quorate: alert to all: fencing node1 st_notify_fence -62$/],
+  },
+  {
+    id: "unfencing",
+    scenarios: /^unfencing-/,
+    lines: [/only Pacemaker: fence one on node\d$/],
+  },
+  {
+    id: "fencing-delay",
+    scenarios: /^priority-fencing-delay$/,
+    lines: [/only Pacemaker: the first call is delayed$/],
+  },
+  {
+    id: "without-quorum",
+    scenarios: /^(node-loses-network|priority-fencing-delay)$/,
+    lines: [/only Quorate: call a stop on node1( \(killed\))?$/],
+  },
+  {
+    id: "without-quorum",
+    scenarios: /^no-quorum-policy-/,
+    lines: [
+      /^step 3: only \w+: (resource|recurring|attribute master-b) /,
+      /only Pacemaker: alert to all: node node1 member$/,
+    ],
+  },
+  {
+    id: "without-quorum",
+    scenarios: /^no-quorum-policy-fence$/,
+    lines: [
+      /only Pacemaker: (fence power off node1 by itself|machine node1: off$)/,
+      /only Quorate: (call \w+ (stop|demote) on node1$|node node\d: )/,
+    ],
+  },
+  {
+    id: "no-waiting",
+    lines: [
+      /variable OCF_RESKEY_CRM_meta_notify_(active|inactive|slave|unpromoted|start)_\w+ of call \w+ (promote|demote|notify \w+-(promote|demote)) /,
+    ],
+  },
+  {
+    id: "no-waiting",
+    scenarios: /^transition-delay$/,
+    lines: [/only Pacemaker: the first call is delayed$/],
+  },
+  {
+    id: "action-limit",
+    scenarios: /^node-action-limit$/,
+    lines: [/only Pacemaker: 3 calls run at once$/, /only Quorate: 1 calls run at once$/],
+  },
+  {
+    id: "failures-count",
+    scenarios: /^(probe-exits|migrate-(to|from)-fails|device-fails-to-start)/,
+    lines: [
+      /only Quorate: .*attribute .*(fail-count|last-failure)-a#(monitor|migrate_to|migrate_from)_0/,
+      /only \w+: failure (a_migrate_(to|from)|one_start)_0 on node\d: exit code 1/,
+    ],
+  },
+  {
+    id: "failed-start",
+    scenarios: /^start-on-fail-block$/,
+    lines: [/only \w+: resource a: (Started|Unknown) node1 blocked failed unmanaged$/],
+  },
+  {
+    id: "failures-count",
+    scenarios: /^custom-recurring-action$/,
+    lines: [
+      /only Quorate: (call a (stop|start) on|failure a_verify|alert to all: resource node1 a st)/,
+    ],
+  },
+  {
+    id: "reload",
+    scenarios: /^reload-fails$/,
+    lines: [
+      /^step 2: (only |variable OCF_RESKEY_tunable )/,
+      /alert to all: .*(#start_0|#reload|a start )/,
+    ],
+  },
+  {
+    id: "reload",
+    scenarios: /^reload-after-refresh$/,
+    lines: [/only Quorate: call a reload-agent on/, /only Pacemaker: .*\ba (stop|start) /],
+  },
+  // The agent reports it only once
+  {
+    id: "missing-agent",
+    scenarios: /^monitor-exits-5$/,
+    lines: [/^step [23]: only /, /^only Pacemaker: alert /],
+  },
+  {
+    id: "exit-codes",
+    scenarios: /^monitor-exits-(42|190)$/,
+    lines: [
+      /only \w+: (failure a_monitor_1000 on|alert to all: resource node1 a monitor 1000 (1|42) )/,
+    ],
+  },
+  {
+    id: "recovered-failure",
+    scenarios: /^random-17$/,
+    lines: [
+      /^step 4: only \w+: resource db: Unpromoted node1( failed)?$/,
+      /only Pacemaker: (call db (stop|start) on node1|alert to all: resource node1 db (stop|start) )/,
+    ],
+  },
+  {
+    id: "stop-parameters",
+    scenarios: /^random-24$/,
+    lines: [/variable OCF_RESKEY_tunable of call vm stop on node2: Pacemaker unset/],
+  },
+  {
+    id: "attributes",
+    scenarios: /^dampening-hides-a-blip$/,
+    lines: [/only Quorate: alert to all: attribute node1 ping 0$/],
+  },
+  {
+    id: "attributes",
+    scenarios: /^(node-restart-clears-attributes|random-)/,
+    lines: [/only Quorate: attribute (mark|master-db|fail-count-\S+|last-failure-\S+) on node1: /],
+  },
+  {
+    id: "attributes",
+    scenarios: /^standby-until-restart$/,
+    lines: [/^step [34]: only /, /alert to all: resource node\d a (start|stop)/],
+  },
+  {
+    id: "agent-environment",
+    lines: [
+      /variable (HA_|PCMK_|LANG |PATH )/,
+      /variable (OCF_RESKEY_crm_feature_set|CRM_alert_version|CRM_alert_desc) /,
+      /variable OCF_CHECK_LEVEL .*: Pacemaker unset, Quorate "0"$/,
+      /variable (OCF_RESKEY_OCF_CHECK_LEVEL|port) .*: Pacemaker unset/,
+      new RegExp(`${META}(name|interval|on_fail) .*: Pacemaker unset`),
+      new RegExp(`${META}record_pending of call \\S+ migrate_to .*Quorate unset$`),
+    ],
+  },
+  {
+    id: "alerts",
+    lines: [
+      // Successful checks, cancelled monitors, and probes that are no failures
+      /only Pacemaker: alert to \w+: resource node\d \S+ (monitor|verify) (\d+ (0|8|19[01]) 0|\d+ \d+ 1|0 5 \d)$/,
+      /only Pacemaker: alert to \w+: resource node\d \S+ (notify|migrate_to|reload|reload-agent) 0 0 0$/,
+      /only Pacemaker: alert to \w+: resource node\d a monitor 2000 7 0$/,
+      // The views of other nodes, and deletions of attributes that did not exist
+      /only Pacemaker: alert to \w+: node node[23] (member|lost)$/,
+      /only Quorate: alert to all: attribute node1 terminate true$/,
+      /only Pacemaker: alert to \w+: attribute node\d \S+ $/,
+      /only Quorate: alert to failing: /,
+    ],
+  },
+];
+
+/** Returns the id of the deliberate difference that explains the line, or null. */
+export function explanationOf(scenario: string, line: string): string | null {
+  const found = EXPLANATIONS.find(
+    ({ scenarios, lines }) =>
+      (scenarios?.test(scenario) ?? true) && lines.some((one) => one.test(line)),
+  );
+  return found?.id ?? null;
+}

@@ -1,0 +1,103 @@
+/**
+ * The deliberate differences from a running Pacemaker. docs/pacemaker-differences.md gives the
+ * reasons, and the twin (docs/twin.md) fails on any difference that is not listed here.
+ */
+import { type Cib, child, serializeXml } from "@quorate/cib";
+
+export interface PacemakerDifference {
+  readonly id: string;
+  readonly text: string;
+  /** Matches the XML of the configurations that the difference can concern. Default: all. */
+  readonly concerns?: RegExp;
+}
+
+const FENCING = /class="stonith"/;
+const ALERTS = /<alert /;
+
+export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
+  {
+    id: "verified-reboot",
+    text: "a reboot is carried out as off, status and on",
+    concerns: FENCING,
+  },
+  {
+    id: "standby-stays-off",
+    text: "a node in standby that is fenced stays off",
+    concerns: FENCING,
+  },
+  {
+    id: "unknown-fencing",
+    text: "a fencing whose result was lost is reported as failed, and repeated",
+    concerns: FENCING,
+  },
+  {
+    id: "manual-confirmation",
+    text: "stonith_admin --confirm asks whether the node really is off",
+    concerns: FENCING,
+  },
+  {
+    id: "unfencing",
+    text: "unfencing never uses a power switch of the same fencing level",
+    concerns: /"unfencing"/,
+  },
+  {
+    id: "fencing-delay",
+    text: "priority-fencing-delay does not delay a majority",
+    concerns: /"priority-fencing-delay"/,
+  },
+  {
+    id: "without-quorum",
+    text: "a node without quorum stops its resources itself, and shows the last agreed status",
+  },
+  {
+    id: "no-waiting",
+    text: "the cluster decides again while operations run, and ignores transition-delay",
+  },
+  {
+    id: "action-limit",
+    text: "a change of node-action-limit takes effect at once",
+    concerns: /"node-action-limit"/,
+  },
+  {
+    id: "failures-count",
+    text: "failed probes, migrations and custom actions count, and keep their reasons",
+  },
+  { id: "failed-start", text: "after a failed start the role is Unknown, not Started" },
+  {
+    id: "reload",
+    text: "a resource can reload after a probe too, and a failed reload restarts it in place",
+  },
+  {
+    id: "missing-agent",
+    text: 'an agent that has worked is retried if it reports "not installed"',
+  },
+  {
+    id: "exit-codes",
+    text: 'an unknown exit code is kept, and "degraded" is shown while it lasts',
+  },
+  { id: "recovered-failure", text: "a demote does not revive a failure that was recovered" },
+  { id: "stop-parameters", text: "the stop after a failed start gets that start's parameters" },
+  {
+    id: "attributes",
+    text: "transient attributes are stored without dampening, and last until the node reboots",
+  },
+  {
+    id: "agent-environment",
+    text: "agents see Pacemaker 2.1.5, a few more variables, and no log settings",
+  },
+  {
+    id: "alerts",
+    text: "alerts come from one node, are retried, and report only changes and failures",
+    concerns: ALERTS,
+  },
+  {
+    id: "verified-stop",
+    text: "the stop of a unit or an init script fails if its processes are left",
+    concerns: /class="(systemd|lsb|service)"/,
+  },
+];
+
+export function differencesConcerning({ root }: Cib): readonly PacemakerDifference[] {
+  const xml = serializeXml(child(root, "configuration") ?? root);
+  return PACEMAKER_DIFFERENCES.filter(({ concerns }) => concerns?.test(xml) ?? true);
+}
