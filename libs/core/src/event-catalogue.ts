@@ -288,7 +288,7 @@ export const EVENT_CATALOGUE = {
       reason: "the reason",
       devices: "the device ids, separated by spaces",
       member:
-        "`true` if the node was still a member, and was not reported as lost; otherwise absent",
+        "`true` if the node was still a member, and so gets no `node.lost`; from feature level 6 on",
     },
     example: {
       node: "node2",
@@ -300,6 +300,7 @@ export const EVENT_CATALOGUE = {
         gateway: "node1",
         reason: "node2 is lost: silent on udp:lan for 648 ms; suspected by node1, node3",
         devices: "pdu",
+        member: "false",
       },
     },
   },
@@ -877,7 +878,7 @@ export const EVENT_CATALOGUE = {
 export type EventType = keyof typeof EVENT_CATALOGUE;
 
 type FactName<T extends EventType> = keyof (typeof EVENT_CATALOGUE)[T]["facts"];
-/** Events have these facts only from feature level 5 on, and `isolated` from level 6 on. */
+/** Events have these facts only from feature level 5 on, and the last two from level 6 on. */
 type OptionalFact = "changes" | "oldValue" | "isolated" | "member";
 
 /** The `data` of an event type: the fields that the catalogue lists for it under `facts`. */

@@ -141,3 +141,9 @@ test("passes agent parameters without a prefix and lets them override other vari
   const parameters = { trap_community: "ha", CRM_alert_version: "9" };
   expect(variables(example("node.lost"), { ...RECIPIENT, parameters })).toMatchObject(parameters);
 });
+
+test("a member that is fenced is reported as lost, and a lost node is not reported again", () => {
+  const ofMember = variables(example("fencing.started", { member: "true" }));
+  expect(ofMember).toMatchObject({ CRM_alert_kind: "node", CRM_alert_desc: "lost" });
+  expect(alertVariables(example("fencing.started"), RECIPIENT, CONTEXT)).toBeNull();
+});

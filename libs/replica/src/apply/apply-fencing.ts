@@ -57,7 +57,7 @@ export function applyFenceStarted(
     });
   // No `node.lost` is raised for a member that is fenced
   const isMember = action !== "on" && record?.condition === "member" && !isSettled;
-  const lost = isMember && replica.featureLevel >= FAILURE_COUNTING_LEVEL ? { member: "true" } : {};
+  const lost = replica.featureLevel >= FAILURE_COUNTING_LEVEL ? { member: String(isMember) } : {};
   const message = `Fencing of ${target} (${action}) through ${gateway}: ${reason}`;
   return {
     events: [
