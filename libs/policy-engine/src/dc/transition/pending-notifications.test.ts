@@ -65,7 +65,7 @@ interface Harness {
   ended(order: string, rc?: number): string;
 }
 
-function harness(): Harness {
+function harness(want = (_why: string): void => {}): Harness {
   const ordered = new Map<string, OperationResult["operation"]>();
   let output: string[] = [];
   const transitions = new TransitionController({
@@ -75,7 +75,7 @@ function harness(): Harness {
     replica: known(),
     ports: {
       emit: () => {},
-      want: () => {},
+      want,
       leave: () => {},
       command(node, _tag, body) {
         if (body.kind !== "execute") return;
@@ -152,4 +152,12 @@ test("a promotion in progress gets no second pre-notification", () => {
   cluster.abort();
   expect(cluster.decide(PROMOTION)).toBe("");
   expect(cluster.ended("promote.db@a")).toBe("post.db@a post.db@b");
+});
+
+test("a failed notification does not end its transition", () => {
+  const wanted: string[] = [];
+  const cluster = harness((why) => void wanted.push(why));
+  cluster.decide(PROMOTION);
+  cluster.ended("pre.db@a", 1);
+  expect([cluster.ended("pre.db@b"), wanted]).toEqual(["promote.db@a", []]);
 });

@@ -270,7 +270,8 @@ export class TransitionController {
       want(why);
       this.abort(why, time);
     }
-    if (isFailure(result)) {
+    // A failed notification changes nothing, and a new transition would only repeat it
+    if (isFailure(result) && result.operation.task !== "notify") {
       want(`${what} failed`);
       this.#pendingNotifications.onFailure(node, result);
     }
