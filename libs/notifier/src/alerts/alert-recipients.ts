@@ -39,7 +39,13 @@ export interface AlertRecipient {
 /** The event types that belong to each of Pacemaker's alert kinds. */
 export const EVENTS_OF_ALERTS: Readonly<Record<AlertKind, readonly string[]>> = {
   node: ["node.up", "node.left", "node.lost", "fencing.started"],
-  fencing: ["fencing.succeeded", "fencing.failed", "fencing.confirmed"],
+  fencing: [
+    "fencing.succeeded",
+    "fencing.failed",
+    "fencing.confirmed",
+    "fencing.unfenced",
+    "fencing.unfencing-failed",
+  ],
   resource: [
     "resource.started",
     "resource.stopped",

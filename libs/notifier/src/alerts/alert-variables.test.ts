@@ -125,7 +125,7 @@ test("produces variables for exactly the event types that belong to an alert kin
   const told = Object.values(EVENTS_OF_ALERTS).flat();
   const types = Object.keys(EVENT_CATALOGUE) as EventType[];
   const speaking: readonly string[] = types.filter(
-    (type) => alertVariables(example(type), RECIPIENT, CONTEXT) !== null,
+    (type) => alertVariables(example(type, { member: "true" }), RECIPIENT, CONTEXT) !== null,
   );
   expect(speaking.filter((type) => type !== "notifier.test").toSorted()).toEqual(told.toSorted());
 });

@@ -115,7 +115,14 @@ function nodeValues(event: ClusterEvent, desc: string, { nodeId }: AlertContext)
 
 function fencingValues(event: ClusterEvent): Values | null {
   const { type, node, data } = event;
-  const { action = "off", gateway = "", detail = "", outcome = "" } = data;
+  // A node usually unfences itself, and the events do not say
+  const isUnfencing = type.startsWith("fencing.unfenc");
+  const {
+    action = isUnfencing ? "on" : "off",
+    gateway = isUnfencing ? (node ?? "") : "",
+    detail = "",
+    outcome = "",
+  } = data;
   const result = FENCING_RESULTS[type];
   if (result === undefined) return null;
   const { text, rc } = outcome === "unknown" ? UNKNOWN_FENCING : result;
@@ -132,6 +139,8 @@ const UNKNOWN_FENCING = { text: "Timed Out", rc: FENCING_TIMED_OUT };
 const FENCING_RESULTS: Readonly<Record<string, { readonly text: string; readonly rc: string }>> = {
   "fencing.succeeded": { text: "OK", rc: "0" },
   "fencing.confirmed": { text: "OK", rc: "0" },
+  "fencing.unfenced": { text: "OK", rc: "0" },
+  "fencing.unfencing-failed": { text: "Error", rc: FENCING_FAILED },
   "fencing.failed": { text: "Error", rc: FENCING_FAILED },
 };
 

@@ -62,6 +62,10 @@ export function applyOperation(replay: Replay, entry: HistoryEntry): void {
       entry.status === STATUS.notInstalled);
   const expired = entry.status !== STATUS.notInstalled && checkExpiry(replay, entry);
   const outcome = remap(replay, entry, maskable);
+  // A degraded resource needs no recovery, but the administrator should know
+  const isDegraded = entry.rc === RC.degraded || entry.rc === RC.degradedPromoted;
+  if (isDegraded && outcome.status === STATUS.done && !expired && node.online)
+    noteFailedOperation(replay, entry, outcome.status);
   if (outcome.status === STATUS.errorHard && outcome.status !== entry.status && !expired)
     blockIfUnrecoverable(replay, entry);
   if (expired && maskable && entry.rc !== entry.targetRc) {
