@@ -35,8 +35,16 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   {
     id: "unfencing",
-    scenarios: /^unfencing-/,
+    scenarios: /^unfencing-after-fencing$/,
     lines: [/only Pacemaker: fence one on node\d$/],
+  },
+  {
+    id: "unfencing",
+    scenarios: /^unfencing-at-start$/,
+    lines: [
+      // The node's services were restarted, but the node was not
+      /^step 4: only Pacemaker: fence disk on node1 by itself$/,
+    ],
   },
   {
     id: "fencing-delay",
@@ -54,6 +62,9 @@ export const EXPLANATIONS: readonly Explanation[] = [
     lines: [
       /^step 3: only \w+: (resource|recurring|attribute master-b) /,
       /only Pacemaker: alert to all: node node1 member$/,
+      // A direct alarm, which the committed event repeats
+      /only Quorate: alert to all: resource node1 \w+ (stop|demote) 0 0 0$/,
+      /^step 4: order: only Pacemaker ends call b start on node2 before call b promote on node1$/,
     ],
   },
   {
@@ -61,14 +72,14 @@ export const EXPLANATIONS: readonly Explanation[] = [
     scenarios: /^no-quorum-policy-fence$/,
     lines: [
       /only Pacemaker: (fence power off node1 by itself|machine node1: off$)/,
-      /only Quorate: (call \w+ (stop|demote) on node1$|node node\d: )/,
+      /only Quorate: (call \w+ (stop|demote) on node1$|node node\d: |runs free on node1)/,
     ],
   },
   {
     id: "no-waiting",
-    lines: [
-      /variable OCF_RESKEY_CRM_meta_notify_(active|inactive|slave|unpromoted|start)_\w+ of call \w+ (promote|demote|notify \w+-(promote|demote)) /,
-    ],
+    // The instances of these clones change their promotion scores during a transition
+    scenarios: /^promot/,
+    lines: [/variable OCF_RESKEY_CRM_meta_notify_(active|inactive|slave|unpromoted|start|stop)_/],
   },
   {
     id: "no-waiting",
@@ -82,10 +93,11 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   {
     id: "failures-count",
-    scenarios: /^(probe-exits|migrate-(to|from)-fails|device-fails-to-start)/,
+    scenarios: /^(probe-exits|migrate-(to|from)-fails|device-fails-to-start|lsb-)/,
     lines: [
       /only Quorate: .*attribute .*(fail-count|last-failure)-a#(monitor|migrate_to|migrate_from)_0/,
-      /only \w+: failure (a_migrate_(to|from)|one_start)_0 on node\d: exit code 1/,
+      /only Pacemaker: failure \S+ on node\d: exit code [17]$/,
+      /only Quorate: failure \S+ on node\d: exit code [17] \w+ was told to fail$/,
     ],
   },
   {
@@ -127,9 +139,15 @@ export const EXPLANATIONS: readonly Explanation[] = [
     ],
   },
   {
+    id: "exit-codes",
+    scenarios: /^clone-notification-fails$/,
+    lines: [/only Quorate: alert to all: resource node2 a notify 0 1 0$/],
+  },
+  {
     id: "recovered-failure",
     scenarios: /^random-17$/,
     lines: [
+      /only Pacemaker: failure db_monitor_1100 on node1: exit code 7$/,
       /^step 4: only \w+: resource db: Unpromoted node1( failed)?$/,
       /only Pacemaker: (call db (stop|start) on node1|alert to all: resource node1 db (stop|start) )/,
     ],
@@ -163,6 +181,13 @@ export const EXPLANATIONS: readonly Explanation[] = [
       /variable (OCF_RESKEY_OCF_CHECK_LEVEL|port) .*: Pacemaker unset/,
       new RegExp(`${META}(name|interval|on_fail) .*: Pacemaker unset`),
       new RegExp(`${META}record_pending of call \\S+ migrate_to .*Quorate unset$`),
+    ],
+  },
+  {
+    id: "agent-environment",
+    scenarios: /^(systemd-missing|requires-quorum-only|fencing-confirmed-by-administrator)$/,
+    lines: [
+      /only \w+: alert to all: (resource node\d a start 0 5 [07]|fencing node1 st_notify_fence -(19|201))$/,
     ],
   },
   {

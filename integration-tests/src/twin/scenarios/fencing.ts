@@ -22,6 +22,8 @@ const TERMINATE = together(
   command("crm_attribute --type status --node node1 --name terminate --update true"),
   untilFenced("node1"),
 );
+/** Long enough for both cluster managers to report that no device can fence the node. */
+const NO_DEVICE = { waitMs: 22_000, isStuck: true };
 /** Quorate needs a further flag. */
 const CONFIRM = "stonith_admin --confirm node1";
 const broken = (id: string): Step =>
@@ -47,7 +49,7 @@ const LOSS: readonly Scenario[] = [
   ]),
   fencing("fencing-confirmed-by-administrator", [
     configure(device("@one", "pcmk_host_list=node2,node3"), placed("@a")),
-    together(loseNode("node1"), { until: "^node node1: .*unclean", isStuck: true }),
+    together(loseNode("node1"), { until: "^node node1: .*unclean" }, NO_DEVICE),
     together(
       command(`${CONFIRM} 2> /dev/null || ${CONFIRM} --yes-i-have-checked-that-it-is-off`),
       untilFenced("node1"),
@@ -59,7 +61,7 @@ const LOSS: readonly Scenario[] = [
       placed("@a"),
       placed("@b", { meta: "requires=quorum" }),
     ),
-    together(loseNode("node1"), { until: "^runs b on node2", isStuck: true }),
+    together(loseNode("node1"), { until: "^runs b on node2" }, NO_DEVICE),
   ]),
   fencing("node-lost-in-maintenance-mode", [
     A,
@@ -120,7 +122,7 @@ const DEVICES: readonly Scenario[] = [
 const DISK = device("@disk", "", { agent: "fence_twin_storage", meta: "provides=unfencing" });
 const UNFENCING: readonly Scenario[] = [
   fencing("unfencing-at-start", [configure(DISK), A, stopNode("node1"), startNode("node1")]),
-  fencing("unfencing-after-change", [
+  scenario("unfencing-after-change", [
     configure(DISK),
     A,
     together(setParameter("@disk", "note", "changed"), wait(2_000)),

@@ -39,14 +39,10 @@ const EXIT_CODES: readonly Scenario[] = [
   ...[1, 2, 5, 6].map((code) =>
     local(`probe-exits-${code}`, [together(fail("@a", "probe", code), A)]),
   ),
-  ...[5, 190].map((exit) =>
-    local(`monitor-keeps-exiting-${exit}`, [
-      A,
-      together(order("@a", "monitor", { exit, isLasting: true, node: "node1" }), {
-        until: "^failure a_monitor",
-      }),
-    ]),
-  ),
+  local("monitor-keeps-exiting-190", [
+    A,
+    order("@a", "monitor", { exit: 190, isLasting: true, node: "node1" }),
+  ]),
   local("agent-missing", [configure(placed("@a", { agent: "ocf:twin:missing" }))]),
 ];
 

@@ -37,7 +37,7 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
   },
   {
     id: "unfencing",
-    text: "unfencing never uses a power switch of the same fencing level",
+    text: "a node is unfenced once for each boot, and never through a power switch",
     concerns: /"unfencing"/,
   },
   {
