@@ -94,7 +94,7 @@ test("routes the event types that the alert selects", () => {
   const [one] = read(`<alert id="a" path="/x"><select><select_nodes/></select></alert>`);
   expect(alertRoute(one!)).toEqual({
     name: "alerts/a",
-    match: ["node.up", "node.left", "node.lost"],
+    match: ["node.up", "node.left", "node.lost", "fencing.started"],
     severityMin: "info",
   });
 });

@@ -17,6 +17,7 @@ export const CLUSTER_DESCRIPTIONS: Descriptions = {
   "have-watchdog": "Whether the nodes have a watchdog",
   "last-lrm-refresh": "When operation history was last cleaned up, in seconds since 1970",
   "maintenance-mode": "Leave all resources as they are: start, stop and monitor nothing",
+  "migration-limit": "How many live migrations a node takes part in at once; -1 means no limit",
   "no-quorum-policy": "What a node does with its resources while it has no quorum",
   "node-action-limit": "How many actions may run at once on one node; 0 uses the built-in limit",
   "node-health-base": "The health score that each node starts with, in the progressive strategy",
