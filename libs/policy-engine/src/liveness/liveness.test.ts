@@ -359,3 +359,15 @@ describe("one of two nodes", () => {
     expect(b.record()).toBe("120000 announcement");
   });
 });
+
+test("an executor counts as unresponsive no later than its deadline, whatever the rounding", () => {
+  for (let step = 1; step <= 50; step++) {
+    const b = bench(null);
+    b.run(step * 300);
+    b.jump(step * 7.1);
+    b.ask();
+    b.run(5_000);
+    const { leftMs, isUnresponsive } = b.liveness.of("n3");
+    expect(leftMs > 0 || isUnresponsive, `step ${step}`).toBe(true);
+  }
+});

@@ -153,7 +153,8 @@ export class Liveness {
     const { episode, endedBy, silentSinceMs } = record;
     const isSilent = silentSinceMs !== null;
     const silentMs = nowMs - (silentSinceMs ?? record.sinceMs);
-    const isLate = silentMs >= (this.#asked.get(node) ?? limits.commandDeadTimeMs);
+    // Adds as the deadline does. With other rounding, the deadline could pass before a handover
+    const isLate = record.sinceMs + (this.#asked.get(node) ?? limits.commandDeadTimeMs) <= nowMs;
     const explains = (reason: "pause" | "restart" | "disk"): boolean =>
       record.isExplainedBy(reason, limits, nowMs);
     const otherSymptom = this.#isAbsent(node) ? "absent" : "unanswered";
