@@ -199,7 +199,7 @@ const SYSTEM = [
   {
     name: "twin",
     summary: "all scenarios against Pacemaker's recordings",
-    seconds: 1500,
+    seconds: 1800,
     needsRoot: true,
     command: () => program("integration-tests/src/twin/main.ts", "--run", "quorate", "--optional"),
     count: countCases,

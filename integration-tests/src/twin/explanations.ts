@@ -47,11 +47,6 @@ export const EXPLANATIONS: readonly Explanation[] = [
     ],
   },
   {
-    id: "fencing-delay",
-    scenarios: /^priority-fencing-delay$/,
-    lines: [/only Pacemaker: the first call is delayed$/],
-  },
-  {
     id: "without-quorum",
     scenarios: /^(node-loses-network|priority-fencing-delay)$/,
     lines: [/only Quorate: call a stop on node1( \(killed\))?$/],

@@ -1,4 +1,4 @@
-/** What one cluster manager did in one scenario, and the file in which that is kept. */
+/** The recording of one scenario under one cluster manager, and its file format. */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

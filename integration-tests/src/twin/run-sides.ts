@@ -13,7 +13,7 @@ import type { SideOptions } from "./record-side.ts";
 const PROGRAM = join(import.meta.dirname, "record-side.ts");
 const LIMIT_MS = 3 * 60 * 60_000;
 
-/** Returns false if this machine cannot run the clusters. A side that fails leaves recordings out. */
+/** Returns false if this machine cannot run the clusters. A failed side omits recordings. */
 export async function runSides(sides: readonly SideOptions[]): Promise<boolean> {
   if (process.getuid?.() !== 0) return false;
   const dir = mkdtempSync(join(tmpdir(), "quorate-twin-"));

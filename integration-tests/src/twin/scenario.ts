@@ -6,7 +6,7 @@
 export type Node = "node1" | "node2" | "node3";
 export const NODES: readonly Node[] = ["node1", "node2", "node3"];
 
-/** What a scenario does to a cluster. Without a node, an act applies to all nodes. */
+/** One action of a scenario. Without a node, an act applies to all nodes. */
 export type Act =
   /** Applies statements in crmsh's syntax. */
   | { readonly kind: "configure"; readonly text: string }

@@ -4,7 +4,8 @@
 . /usr/local/lib/twin/record.sh
 
 metadata() {
-  local version=1.1 fixed= tunable='reloadable="1"' reload='<action name="reload-agent" timeout="20s"/>'
+  local version=1.1 fixed= tunable='reloadable="1"'
+  local reload='<action name="reload-agent" timeout="20s"/>'
   case ${0##*/} in
   legacy) version=1.0 fixed='unique="1"' tunable= reload='<action name="reload" timeout="20s"/>' ;;
   plain) reload= ;;
@@ -21,7 +22,8 @@ metadata() {
   parameter scores
   parameter records_process
   echo "</parameters><actions>$reload"
-  for action in start stop monitor promote demote notify migrate_to migrate_from validate-all meta-data; do
+  for action in start stop monitor promote demote notify migrate_to migrate_from \
+    validate-all meta-data; do
     echo "<action name=\"$action\" timeout=\"20s\"/>"
   done
   echo '</actions></resource-agent>'

@@ -69,6 +69,7 @@ const LOSS: readonly Scenario[] = [
     together(loseNode("node1"), { until: "^node node1: .*unclean", isStuck: true }),
     together(configure("property maintenance-mode=false"), untilFenced("node1")),
   ]),
+  // A majority does not wait
   fencing("priority-fencing-delay", [
     configure(
       "property priority-fencing-delay=25s concurrent-fencing=false startup-fencing=true",

@@ -41,11 +41,6 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     concerns: /"unfencing"/,
   },
   {
-    id: "fencing-delay",
-    text: "priority-fencing-delay does not delay a majority",
-    concerns: /"priority-fencing-delay"/,
-  },
-  {
     id: "without-quorum",
     text: "a node without quorum stops its resources itself, and shows the last agreed status",
   },

@@ -33,7 +33,7 @@ export interface ProcessStarter {
 const HEAD_BYTES = 9;
 const SIGNALS = new Map(Object.entries(constants.signals).map(([name, number]) => [number, name]));
 
-/** The children get `umask`, or else that of this process. Without Perl, they always get the latter. */
+/** The children get `umask` if it is given and Perl works, and otherwise this process's umask. */
 export function createProcessStarter(log: Logger, umask?: number): ProcessStarter {
   const starter = new Starter(log, umask === undefined ? "" : `umask ${umask};`);
   return { run: (options) => starter.run(options), close: () => starter.close() };

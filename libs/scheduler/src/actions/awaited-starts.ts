@@ -1,5 +1,5 @@
 /**
- * Plans the starts that the DC has sent and still waits for. While nodes are chosen, such a resource
+ * Plans the starts that the DC has sent and still waits for. During assignment, such a resource
  * counts as active. If it stays on its node, it is then planned as if it were stopped, so that the
  * graph orders after its start whatever a fresh graph would. Pacemaker needs no such rule, because
  * it does not decide while its own operations run.
