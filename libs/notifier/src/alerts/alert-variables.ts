@@ -115,7 +115,7 @@ function nodeValues(event: ClusterEvent, desc: string, { nodeId }: AlertContext)
 
 function fencingValues(event: ClusterEvent): Values | null {
   const { type, node, data } = event;
-  // A node usually unfences itself, and the events do not say
+  // Unfencing events name no gateway. It is usually the unfenced node itself
   const isUnfencing = type.startsWith("fencing.unfenc");
   const {
     action = isUnfencing ? "on" : "off",

@@ -5,7 +5,10 @@
 import type { Finding, MonotonicMs, SessionId } from "@quorate/core";
 import type { TaskContext } from "./task-context.ts";
 
-/** A process that the log has named for this long ends the loop. A slow disk delays that entry. */
+/**
+ * The count of restarts is reset when the committed session has not changed for this long. This
+ * exceeds `STABLE_UPTIME_MS`, because a slow disk delays the commit of each new session.
+ */
 const STABLE_MS = 30_000;
 const RESTARTS_MIN = 5;
 

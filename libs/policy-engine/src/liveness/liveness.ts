@@ -153,7 +153,7 @@ export class Liveness {
     const { episode, endedBy, silentSinceMs } = record;
     const isSilent = silentSinceMs !== null;
     const silentMs = nowMs - (silentSinceMs ?? record.sinceMs);
-    // Adds as the deadline does. With other rounding, the deadline could pass before a handover
+    // Use the same sum as the deadline, or rounding could let the deadline pass before a handover
     const isLate = record.sinceMs + (this.#asked.get(node) ?? limits.commandDeadTimeMs) <= nowMs;
     const explains = (reason: "pause" | "restart" | "disk"): boolean =>
       record.isExplainedBy(reason, limits, nowMs);

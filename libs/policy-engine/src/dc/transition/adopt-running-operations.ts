@@ -110,7 +110,7 @@ function sameValues(
 /**
  * True if the action is ordered after another operation that changes the same resource. Such an
  * action cannot be one that is already running: for example, a start that follows a stop is a new
- * start. A running start must not have to follow the change of any resource that has yet to begin.
+ * start. For a start, a change of any other resource counts too, unless that change is running.
  */
 function comesAfterChange(graph: Graph, action: Action, open: readonly OpenOperation[]): boolean {
   const seen = new Set<ActionId>();
