@@ -21,7 +21,7 @@ secure: false                   # true: all connections between nodes are encryp
 # required without network.json. Lists all nodes. Each has a vote, and the cluster needs more than
 # half of them to decide anything. The cluster bootstraps once, when all nodes are reachable with
 # empty stores and the same list and cluster name. Editing the list later does not change the
-# voters: use `quorate node add` and `remove` (see "The node list was changed" in docs/errors.md).
+# voters: use `quorate node add` and `remove` (see "The node list was changed" in docs/recovery.md).
 nodes:
   - { name: node1, address: 10.77.0.1 }
   - { name: node2, address: 10.77.0.2 }
@@ -111,12 +111,12 @@ fencing:                        # devices are class="stonith" resources of the C
   rehearsalMinutes: 60
 
 # Self-fencing (quorate-watchdog.service). The CIB must set stonith-watchdog-timeout, for example to
-# -1: see "A watchdog" in README.md.
+# -1: see "Watchdog" in docs/fencing.md.
 watchdog:
   device: null                  # for example /dev/watchdog
   leaseMs: 10000                # a node stops feeding its watchdog if the cluster has not renewed its lease for this long
   timeoutMs: 5000               # the device resets the machine this long after it was last fed. Must be whole seconds
-  sbdDevices: []                # one to three shared disks whose SBD mailbox this node watches: see docs/sbd.md
+  sbdDevices: []                # one to three shared disks whose SBD mailbox this node watches: see docs/fencing.md
 
 metrics:
   # Address on which this node serves Prometheus metrics, without authentication. They contain no
@@ -126,7 +126,7 @@ metrics:
 notifier:
   # Recipients of events. `match` lists event types, with `*` for any text: node.*, fencing.*, group.failover-completed.
   # Every event also goes to the JetStream stream QUORATE_EVENTS_<cluster>, without an entry here.
-  # docs/notify.md has all kinds and their keys: email, webhook, program, syslog, snmp, nats, module, heartbeat; filters.
+  # docs/alerts.md has all kinds and their keys: email, webhook, program, syslog, snmp, nats, module, heartbeat; filters.
   # List the same recipients on every node, or add them once for all nodes with `quorate notify add`.
   sinks:                        # example; default: none
     - name: admins
@@ -145,7 +145,7 @@ notifier:
       match: [ "*" ]
       url: https://tickets.example.org/hooks/quorate
       secretFile: /etc/quorate/keys/tickets.secret   # signs the calls (Standard Webhooks): any text, or whsec_ and base64; null: not signed
-      # form: slack             # or teams, mattermost, pagerduty, alertmanager, otlp, /path/of/own.json: see docs/notify.md
+      # form: slack             # or teams, mattermost, pagerduty, alertmanager, otlp, /path/of/own.json: see docs/alerts.md
       # proxy: http://proxy.example.org:3128   # "none": without one. Default: as HTTPS_PROXY and NO_PROXY say in /etc/quorate/environment
   retryMs: { first: 500, max: 30000 }   # delay after a failed delivery, doubled up to max. Retries continue until the event is accepted or refused
   timeoutMs: 10000              # per delivery. For mail it limits only connecting; the server then has 5 minutes per reply and 10 for the last

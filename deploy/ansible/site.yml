@@ -1,4 +1,4 @@
-# An example: docs/ansible.md explains it.
+# An example: docs/recipes/ansible.md explains it.
 - name: Run a Quorate cluster
   hosts: quorate
   become: true

@@ -1,7 +1,7 @@
 /**
  * Tests that a node takes the member list from its stored Raft state, not from the node list in its
  * configuration file. Verifies the sections "The node list was changed" and "A store is lost" of
- * docs/errors.md.
+ * docs/reference/errors.md.
  */
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

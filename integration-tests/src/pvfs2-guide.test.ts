@@ -1,6 +1,6 @@
 /**
- * Runs docs/pvfs2-guide.md line by line on five machines that meet the requirements in section 2 of
- * the guide. The output must match the guide. PVFS2 is faked, unless PVFS2_PREFIX names a real
+ * Runs docs/recipes/pvfs2.md line by line on five machines that meet the requirements in section 2
+ * of the guide. The output must match the guide. PVFS2 is faked, unless PVFS2_PREFIX names a real
  * installation.
  */
 import { execFileSync } from "node:child_process";
@@ -27,7 +27,7 @@ import { type Layout, makeLayout } from "./testbed/cluster-addresses-and-paths.t
 import { makeOwnDisks } from "./testbed/private-root-disks.ts";
 import { KIND, STEP_TIMEOUT_MS } from "./testbed/test-cluster.ts";
 
-const GUIDE = join(installation.root, "docs", "pvfs2-guide.md");
+const GUIDE = join(installation.root, "docs", "recipes", "pvfs2.md");
 const LUNS = [1, 2, 3, 4];
 /**
  * The directory of the LUNs. The tests cannot use the guide's directory, because the test machines

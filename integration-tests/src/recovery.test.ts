@@ -1,5 +1,5 @@
 /**
- * Tests "The majority is lost" in docs/errors.md: one of three nodes continues, and no resource
+ * Tests "The majority is lost" in docs/recovery.md: one of three nodes continues, and no resource
  * runs twice.
  */
 import { mkdirSync, rmSync } from "node:fs";

@@ -120,8 +120,8 @@ async function sinks({ hostAddress: address }: Layout): Promise<readonly object[
 }
 
 /**
- * Restarts a node's services as in deploy/README.md. The notifier is stopped first: the restart may
- * leave the cluster without a DC, and the notifier could then not record a completed delivery.
+ * Restarts a node's services as in docs/operations.md. The notifier is stopped first: the restart
+ * may leave the cluster without a DC, and the notifier could then not record a completed delivery.
  */
 async function restart(node: string): Promise<void> {
   const machine = cluster.machine(node);

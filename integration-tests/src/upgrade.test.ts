@@ -1,5 +1,5 @@
 /**
- * Upgrades a running cluster from version 0.1.0 to this version, as in deploy/README.md. Run it
+ * Upgrades a running cluster from version 0.1.0 to this version, as in docs/operations.md. Run it
  * with `npm run test:upgrade`, which first builds the old release.
  */
 import { join } from "node:path";

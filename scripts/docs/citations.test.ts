@@ -20,7 +20,7 @@ const RULE_PAGES = ["1-state", "2-assignment", "3-actions"];
 const SOURCES: readonly Source[] = [
   ...RULE_PAGES.map((name) => ({
     name,
-    page: `docs/scheduler-rules/${name}.md`,
+    page: `libs/scheduler/rules/${name}.md`,
     id: String.raw`[A-Z]\d*`,
     definition: RULES,
   })),
@@ -74,7 +74,8 @@ test.each(SOURCES)("every citation of $name is defined in $page", (source) => {
 
 test("a rule is cited with its page", () => {
   const bare = /\((?:[A-Z]\d{1,2}(?:, | to )?)+\)/g;
-  const places = textFiles("libs").flatMap((path) => {
+  const outside = textFiles("libs").filter((path) => !path.startsWith("libs/scheduler/rules/"));
+  const places = outside.flatMap((path) => {
     const text = readText(path);
     return [...text.matchAll(bare)].map(
       ({ 0: ids, index }) => `${placeOf(path, text, index)} ${ids}`,
@@ -97,7 +98,9 @@ test("the simulation checks the invariants of docs/decisions.md, and its page sa
   const checks = textFiles("libs/sim/src").filter((path) => !path.endsWith(".test.ts"));
   const violations = checks.flatMap((path) => [...readText(path).matchAll(/`invariant (\d+): /g)]);
   expect(numbers(violations)).toEqual(defined);
-  expect(numbers(readText("docs/simulation.md").matchAll(/^\| (\d+) \| /gm))).toEqual(defined);
+  expect(numbers(readText("docs/internals/simulation.md").matchAll(/^\| (\d+) \| /gm))).toEqual(
+    defined,
+  );
 });
 
 function numbers(matches: Iterable<RegExpMatchArray>): readonly string[] {

@@ -1,6 +1,6 @@
 /**
- * Generates docs/events.md from the event catalogue. `npm run docs:events` writes the page, and a
- * test checks that it is current.
+ * Generates docs/reference/events.md from the event catalogue. `npm run docs:events` writes the
+ * page, and a test checks that it is current.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { type EventKind, eventKinds } from "@quorate/core";
 import { eventToCloudEvent } from "@quorate/wire";
 import { PROJECT } from "./project-files.ts";
 
-export const PAGE = "docs/events.md";
+export const PAGE = "docs/reference/events.md";
 const EXAMPLE = "group.failover-completed";
 const AT_MS = Date.UTC(2027, 0, 4, 2, 30, 26, 492);
 

@@ -1,10 +1,13 @@
-/** Checks that docs/events.md matches the event catalogue, and that its examples are complete. */
+/**
+ * Checks that docs/reference/events.md matches the event catalogue, and that its examples are
+ * complete.
+ */
 import { EVENT_FAMILIES, eventKinds } from "@quorate/core";
 import { expect, test } from "vitest";
 import { PAGE, eventsPage } from "./events-page.ts";
 import { readText } from "./project-files.ts";
 
-test("docs/events.md matches the output of `npm run docs:events`", () => {
+test("docs/reference/events.md matches the output of `npm run docs:events`", () => {
   expect(readText(PAGE)).toBe(eventsPage());
 });
 

@@ -1,6 +1,6 @@
 /**
- * Generates docs/failures.md from the failure matrix. `npm run docs:failures` writes the page, and a
- * test checks that it is current.
+ * Generates docs/reference/failure-matrix.md from the failure matrix. `npm run docs:failures`
+ * writes the page, and a test checks that it is current.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ import {
 } from "@quorate/sim";
 import { PROJECT } from "./project-files.ts";
 
-export const PAGE = "docs/failures.md";
+export const PAGE = "docs/reference/failure-matrix.md";
 
 export interface Table {
   readonly title: string;
@@ -58,24 +58,24 @@ const SWITCHED_OFF: Readonly<Record<Expectation["mayBeOff"], string>> = {
 };
 
 const WAITS: Readonly<Record<Wait, readonly [symbol: string, meaning: string]>> = {
-  tolerance: ["T", "[`pause-tolerance`](pauses.md), which `quorate init` sets to 3, 10 or 30 s"],
+  tolerance: ["T", "[`pause-tolerance`](../pauses.md), which `quorate init` sets to 3, 10 or 30 s"],
   restart: ["R", "the wait for a service that is restarting"],
   hold: [
     "H",
-    "the wait for a [stalled disk](pauses.md#when-a-disk-stalls), or for two nodes to elect a leader",
+    "the wait for a [stalled disk](../pauses.md#when-a-disk-stalls), or for two nodes to elect a leader",
   ],
   operations: ["O", "the timeouts of the service's monitor and stop, together"],
   "fence-timeout": ["F", "`stonith-timeout`"],
   watchdog: [
     "W",
-    "the time until a [watchdog](pauses.md#with-a-watchdog) has certainly reset its node",
+    "the time until a [watchdog](../pauses.md#with-a-watchdog) has certainly reset its node",
   ],
 };
 
 const HEAD = `# What happens when
 
 One node gets a fault that nobody repairs, and then a service crashes. The service runs again within the time in these
-tables, or your [recipients](notify.md) get an alarm that says what to do. It never runs twice, no second instance is
+tables, or your [recipients](../alerts.md) get an alarm that says what to do. It never runs twice, no second instance is
 promoted, and no healthy node is switched off unless the table says so.
 
 The *active* node runs the service. A *restart* leaves the service on its node, and a *failover* moves it after a fencing.
@@ -83,7 +83,7 @@ A fault of a witness delays nothing. Network faults affect the traffic between t
 recipients remain reachable. With SBD, the fence device is the shared disks.
 
 The times are upper limits from the crash, for a service that is monitored every 10 s and starts at once. Add your
-service's own stop and start. [benchmarks.md](benchmarks.md#failover) has typical times, and \`quorate budget\` the limits of
+service's own stop and start. [benchmarks.md](../benchmarks.md#failover) has typical times, and \`quorate budget\` the limits of
 your configuration.
 `;
 
@@ -91,10 +91,10 @@ const TAIL = `
 ## Several faults
 
 With faults on several nodes, the service runs again if a working majority remains and can fence the others. The limits
-add up, and grow by 60 s if quorum was [interrupted](pauses.md#when-the-network-fails). Otherwise an alarm is sent,
+add up, and grow by 60 s if quorum was [interrupted](../pauses.md#when-the-network-fails). Otherwise an alarm is sent,
 as long as one notifier runs.
 
-Every row is checked in [the simulation](simulation.md#the-failure-matrix).
+Every row is checked in [the simulation](../internals/simulation.md#the-failure-matrix).
 `;
 
 export function failuresPage(): string {

@@ -1,10 +1,10 @@
-/** Checks that docs/failures.md says what the failure matrix demands. */
+/** Checks that docs/reference/failure-matrix.md says what the failure matrix demands. */
 import { CELLS, SHAPE_IDS } from "@quorate/sim";
 import { expect, test } from "vitest";
 import { PAGE, TABLES, failuresPage, outcomeText } from "./failures-page.ts";
 import { readText } from "./project-files.ts";
 
-test("docs/failures.md matches the output of `npm run docs:failures`", () => {
+test("docs/reference/failure-matrix.md matches the output of `npm run docs:failures`", () => {
   expect(readText(PAGE)).toBe(failuresPage());
 });
 

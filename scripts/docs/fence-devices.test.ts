@@ -1,6 +1,6 @@
 /**
- * Re-measures a few cells of the table in docs/fence-devices.md. Measuring all cells would take
- * minutes.
+ * Re-measures a few cells of the table in scripts/fencing-matrix/outcomes.md. Measuring all cells
+ * would take minutes.
  */
 import { expect, test } from "vitest";
 import type { Setting } from "../fencing-matrix/device-fault-cases.ts";

@@ -1,5 +1,5 @@
 /**
- * Generates the screenshots of failover alerts in docs/notify.md. The mail and the Slack message
+ * Generates the screenshots of failover alerts in docs/alerts.md. The mail and the Slack message
  * come from the real notifier; only the client windows are mocked up. Run it by hand, with Chromium
  * on PATH: `node --conditions=@quorate/source scripts/docs/generate-alert-screenshots.ts [DIRECTORY]`.
  */
@@ -132,6 +132,6 @@ function quiet(directory: string): readonly string[] {
   ];
 }
 
-const target = resolve(process.argv[2] ?? join(PROJECT, "docs"));
+const target = resolve(process.argv[2] ?? join(PROJECT, "docs", "images"));
 picture(mailPage(RUNS_AGAIN), WIDTH.mail, join(target, "alert-mail.png"));
 picture(slackPage([LOST, RUNS_AGAIN]), WIDTH.slack, join(target, "alert-slack.png"));

@@ -73,7 +73,9 @@ test("files that pages name exist", () => {
 });
 
 test("pages that the sources name exist", () => {
-  const missing = textFiles().flatMap((file) => {
+  // Files that an earlier release shipped name the pages of that release
+  const sources = textFiles().filter((file) => !file.includes("/testdata/released/"));
+  const missing = sources.flatMap((file) => {
     const text = readText(file);
     return [...text.matchAll(/\bdocs\/(?:[\w-]+\/)*[\w-]+\.md\b/g)]
       .filter(([path]) => !existsSync(join(PROJECT, path)))

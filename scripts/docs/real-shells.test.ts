@@ -1,4 +1,7 @@
-/** Generates docs/pcs-and-crmsh.md from the commands that are tried. `vitest -u` rewrites the file. */
+/**
+ * Generates docs/reference/pcs-and-crmsh.md from the commands that are tried. `vitest -u` rewrites
+ * the file.
+ */
 import { expect, test } from "vitest";
 import { FILE_STEPS, LIVE_STEPS, type Step } from "../real-shells/steps.ts";
 
@@ -46,5 +49,5 @@ function resultOf({ isRefused = false, instead }: Step): string {
 test("the page lists every command that is tried", async () => {
   const page =
     HEAD + table("On a running cluster", LIVE_STEPS) + table("Without a cluster", FILE_STEPS);
-  await expect(page).toMatchFileSnapshot("../../docs/pcs-and-crmsh.md");
+  await expect(page).toMatchFileSnapshot("../../docs/reference/pcs-and-crmsh.md");
 });

@@ -1,4 +1,4 @@
-/** Checks that docs/tool-calls.md lists every call. `vitest -u` regenerates the page. */
+/** Checks that scripts/tool-calls/calls.md lists every call. `vitest -u` regenerates the page. */
 import { expect, test } from "vitest";
 import { readCallList } from "../tool-calls/pacemaker-tool-call-list.ts";
 import { findCalls } from "../tool-calls/find-pacemaker-tool-calls.ts";
@@ -6,7 +6,7 @@ import { toolCallsPage } from "../tool-calls/generate-compatibility-doc.ts";
 
 test("the page has every call, and whether it works", async () => {
   const page = toolCallsPage(readCallList());
-  await expect(page).toMatchFileSnapshot("../../docs/tool-calls.md");
+  await expect(page).toMatchFileSnapshot("../../scripts/tool-calls/calls.md");
 });
 
 const TOOLS = ["crm_attribute", "crm_node", "crm_resource"];

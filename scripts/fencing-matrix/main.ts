@@ -1,7 +1,7 @@
 /**
  * `npm run fencing-matrix [-- AGENT …]`: measures each action of these fence agents under each
- * fault condition, several in parallel, and writes the table in docs/fence-devices.md. Without
- * arguments it measures all agents, which takes 15 minutes.
+ * fault condition, several in parallel, and writes the table in scripts/fencing-matrix/outcomes.md.
+ * Without arguments it measures all agents, which takes 15 minutes.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,11 +1,12 @@
 /**
- * Reads and writes the table in docs/fence-devices.md. Actions with the same outcomes share a row.
+ * Reads and writes the table in scripts/fencing-matrix/outcomes.md. Actions with the same outcomes
+ * share a row.
  */
 import type { FenceAction } from "@quorate/fencing-gateway";
 import { CONDITIONS, type Setting } from "./device-fault-cases.ts";
 import { AGENTS, type Agent, OUTCOMES, type Outcome } from "./measure.ts";
 
-export const PAGE = "docs/fence-devices.md";
+export const PAGE = "scripts/fencing-matrix/outcomes.md";
 export const ACTIONS: readonly FenceAction[] = ["off", "reboot", "on", "status", "list", "monitor"];
 const BEGIN = "<!-- measured by npm run fencing-matrix -->\n";
 
@@ -47,7 +48,8 @@ function outcomeOf(
 }
 
 /**
- * Returns the outcome that docs/fence-devices.md lists for a table cell, or null if it lists none.
+ * Returns the outcome that scripts/fencing-matrix/outcomes.md lists for a table cell, or null if it
+ * lists none.
  */
 export function readOutcome(
   page: string,

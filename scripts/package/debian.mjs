@@ -108,7 +108,10 @@ function makeDocuments(dependencies) {
 `;
   write(`${DOCUMENTS}/changelog.gz`, gzipSync(entry, { level: 9 }));
   write(`${DOCUMENTS}/NEWS.md.gz`, gzipSync(read("CHANGELOG.md"), { level: 9 }));
-  write(`${DOCUMENTS}/README.md`, read("deploy/README.md"));
+  write(
+    `${DOCUMENTS}/README.md`,
+    "The manual is in /usr/lib/quorate/docs. Begin with getting-started.md.\n",
+  );
   const manuals = join(projectDir, "dist", "man");
   for (const page of readdirSync(manuals)) {
     const text = gzipSync(readFileSync(join(manuals, page)), { level: 9 });

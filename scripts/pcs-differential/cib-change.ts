@@ -1,6 +1,6 @@
 /**
  * Describes how a command changed a CIB, in a form that can be compared and stored. All
- * normalisation of the differential test is in this file, and is listed in docs/pcs.md.
+ * normalisation of the differential test is in this file, and is listed in docs/reference/pcs.md.
  */
 import { type XmlElement, child } from "@quorate/cib";
 

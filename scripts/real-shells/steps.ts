@@ -1,4 +1,7 @@
-/** The commands that are tried, in order. docs/pcs-and-crmsh.md lists those of pcs and crmsh. */
+/**
+ * The commands that are tried, in order. docs/reference/pcs-and-crmsh.md lists those of pcs and
+ * crmsh.
+ */
 
 export interface Step {
   readonly command: string;

@@ -1,4 +1,7 @@
-/** Generates docs/tool-calls.md: each form of a call, its callers, and whether it works. Pure. */
+/**
+ * Generates scripts/tool-calls/calls.md: each form of a call, its callers, and whether it works.
+ * Pure.
+ */
 import type { CallList } from "./pacemaker-tool-call-list.ts";
 import { optionsOf } from "./pacemaker-tool-options.ts";
 import { insteadOf } from "./is-pacemaker-call-supported.ts";
@@ -6,7 +9,7 @@ import { insteadOf } from "./is-pacemaker-call-supported.ts";
 const HEAD = `# Calls of Pacemaker's tools
 
 Resource agents, DRBD's handlers, monitoring tools and shells call Pacemaker's tools, and get
-[Quorate's versions](crm-tools.md). This page lists every such call in Debian 12's packages \`resource-agents\`,
+[Quorate's versions](../../docs/reference/crm-tools.md). This page lists every such call in Debian 12's packages \`resource-agents\`,
 \`resource-agents-paf\`, \`fence-agents\`, \`drbd-utils\`, \`cluster-glue\`, \`crmsh\`, \`pcs\` and
 \`prometheus-hacluster-exporter\`. Each call either works as with Pacemaker 2.1.5, or is refused with a
 suggested alternative. Options appear in the shortest spelling that a caller uses; other spellings work too.

@@ -1,5 +1,5 @@
 # One node on this machine, with one container per service. Addresses and mounts belong to the host,
-# so they survive the replacement of a container. See docs/containers.md.
+# so they survive the replacement of a container. See docs/recipes/containers.md.
 x-service: &service
   restart: unless-stopped
   network_mode: host

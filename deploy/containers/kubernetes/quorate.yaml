@@ -1,4 +1,4 @@
-# Runs a Quorate node on each machine labelled quorate=node. See docs/kubernetes.md.
+# Runs a Quorate node on each machine labelled quorate=node. See docs/recipes/kubernetes.md.
 # Create a ConfigMap with quorate.yaml and a Secret with cluster.key first.
 apiVersion: apps/v1
 kind: DaemonSet
@@ -31,7 +31,7 @@ spec:
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
           securityContext:
             capabilities: { add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] } # to manage IP addresses, and to stay responsive on a busy machine
-          readinessProbe: # no livenessProbe: see docs/kubernetes.md
+          readinessProbe: # no livenessProbe: see docs/recipes/kubernetes.md
             exec: { command: [ /usr/lib/quorate-container/healthy, node ] }
             periodSeconds: 15
             timeoutSeconds: 30

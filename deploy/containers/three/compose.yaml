@@ -1,4 +1,4 @@
-# Three nodes on one machine, to try Quorate: docs/containers.md
+# Three nodes on one machine, to try Quorate: docs/recipes/containers.md
 x-node: &node
   image: quorate:0.5.0
   restart: unless-stopped

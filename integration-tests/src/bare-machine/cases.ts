@@ -26,11 +26,11 @@ const cloneOnce = `{ [ -d quorate ] || ${clone}; }`;
 const demo = "cd quorate && npm run demo";
 /** Debian's Filesystem agent needs psmisc and kmod. */
 const install = "apt-get -q update && apt-get -qy install iproute2 psmisc kmod";
-/** The commands in the section "Install" of docs/install-npm.md. */
+/** The commands in the section "Install the npm package" of docs/install.md. */
 const installPackage = guideSections(
-  readFileSync(join(import.meta.dirname, "../../../docs/install-npm.md"), "utf8"),
+  readFileSync(join(import.meta.dirname, "../../../docs/install.md"), "utf8"),
 )
-  .filter(({ title }) => title === "Install")
+  .filter(({ title }) => title === "Install the npm package")
   .flatMap(({ steps }) => steps.flatMap((step) => (step.kind === "command" ? [step.command] : [])));
 const pack = "cd quorate && npm pack --pack-destination /tmp && cp scripts/try-package.mjs /tmp";
 
@@ -48,7 +48,7 @@ export const CASES: readonly Case[] = [
     command: "node /tmp/try-package.mjs /tmp/quorate-*.tgz --demo",
   },
   {
-    name: "docs/install-npm.md",
+    name: "docs/install.md",
     user: "root",
     command: ["cd /tmp", ...installPackage, "quorate --version"].join(" && "),
   },

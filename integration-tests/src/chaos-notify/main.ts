@@ -1,7 +1,7 @@
 /**
  * `npm run chaos:notify [-- --events N --seconds N --seed S --keep --plan]`: raises events while
  * injecting faults into the cluster and its recipients. Every recipient must eventually receive
- * every event. See docs/chaos.md. Needs root.
+ * every event. See docs/internals/chaos.md. Needs root.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";

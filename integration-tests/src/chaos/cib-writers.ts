@@ -38,8 +38,8 @@ const WRITERS = 2;
 const PAUSE_MS = { least: 200, most: 1_000 };
 const BY = "chaos";
 /**
- * After these errors the outcome of a change is unknown (docs/errors.md). After any other error the
- * change was not applied.
+ * After these errors the outcome of a change is unknown (docs/reference/errors.md). After any other
+ * error the change was not applied.
  */
 const UNKNOWN = new Set(["QUORATE_TIMEOUT", "QUORATE_DISCONNECTED", "QUORATE_NO_QUORUM"]);
 

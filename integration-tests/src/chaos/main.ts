@@ -1,7 +1,7 @@
 /**
  * `npm run chaos [-- --minutes N --seed S --programs services|node --json FILE --keep --plan]`:
  * injects random faults into a cluster of five real nodes, while clients write and an observer
- * checks invariants. See docs/chaos.md for the faults and checks. Needs root.
+ * checks invariants. See docs/internals/chaos.md for the faults and checks. Needs root.
  */
 import { spawnSync } from "node:child_process";
 import { join, resolve } from "node:path";

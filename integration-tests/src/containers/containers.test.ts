@@ -1,7 +1,7 @@
 /**
- * Runs the commands of "Try it on one machine" in docs/containers.md, which start three nodes from
- * the images, using testcontainers. The test then kills a node, and checks from outside the
- * containers that the node's resource group moves.
+ * Runs the commands of "Try it on one machine" in docs/recipes/containers.md, which start three
+ * nodes from the images, using testcontainers. The test then kills a node, and checks from outside
+ * the containers that the node's resource group moves.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -24,7 +24,7 @@ import { removeGroups } from "./container-cgroups.ts";
 import { type Engine, findEngine, startEngine } from "./docker-daemon.ts";
 import { IMAGES_MADE } from "./make-images.ts";
 
-const PAGE = readFileSync(join(installation.root, "docs", "containers.md"), "utf8");
+const PAGE = readFileSync(join(installation.root, "docs", "recipes", "containers.md"), "utf8");
 const TRIAL = /^## Try it on one machine$[^]*?(?=^## )/m;
 const PLACE = "deploy/containers/three";
 const START = "docker-compose up -d";

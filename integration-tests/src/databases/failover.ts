@@ -1,6 +1,6 @@
 /**
- * Tests a replicated database on three Debian machines: it is set up as in docs/databases.md, a
- * client writes, and the primary loses power and returns as a replica.
+ * Tests a replicated database on three Debian machines: it is set up as in
+ * docs/recipes/databases.md, a client writes, and the primary loses power and returns as a replica.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
@@ -10,9 +10,9 @@ import { type Site, startSite } from "./database-cluster.ts";
 import type { Writer } from "./client-machine.ts";
 
 export interface ReplicatedServer {
-  /** The title of the server's section in docs/databases.md. */
+  /** The title of the server's section in docs/recipes/databases.md. */
   readonly section: string;
-  /** The ids of the primitive and of its promotable clone, as used in docs/databases.md. */
+  /** The ids of the primitive and of its promotable clone, as used in docs/recipes/databases.md. */
   readonly primitive: string;
   readonly clone: string;
   /** The number of nodes that have a promotion score in a healthy cluster. */
@@ -70,7 +70,7 @@ export function testFailover(server: ReplicatedServer): void {
     }, LIMIT_MS);
     afterAll(() => site?.close());
 
-    test("is set up as docs/databases.md says: a primary and two replicas", async () => {
+    test("is set up as docs/recipes/databases.md says: a primary and two replicas", async () => {
       await followSection(section, site.cluster.machines);
       await expect.poll(() => nodesOf("Promoted", "node1"), WAIT).toHaveLength(1);
       await expect.poll(() => nodesOf("Unpromoted", "node1"), WAIT).toHaveLength(2);

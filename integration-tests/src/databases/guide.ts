@@ -1,11 +1,11 @@
-/** Runs the steps of docs/databases.md on the machines of a cluster. */
+/** Runs the steps of docs/recipes/databases.md on the machines of a cluster. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
 import { guideSteps } from "../testbed/guide-steps.ts";
 import { installation } from "../testbed/installation.ts";
 
-const PAGE = join(installation.root, "docs", "databases.md");
+const PAGE = join(installation.root, "docs", "recipes", "databases.md");
 
 /** Runs the steps of the section with this title. */
 export async function followSection(

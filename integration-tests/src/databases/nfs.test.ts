@@ -57,7 +57,7 @@ describe.runIf(HAS_MACHINES)("Files over NFS", { timeout: LIMIT_MS }, () => {
   }, LIMIT_MS);
   afterAll(() => site?.close());
 
-  test("is set up as docs/databases.md says", async () => {
+  test("is set up as docs/recipes/databases.md says", async () => {
     const { machines } = site.cluster;
     for (const machine of machines.values()) {
       writeFileSync(join(machine.root, SERVER), SERVER_SCRIPT, { mode: 0o755 });

@@ -1,4 +1,6 @@
-/** Reports the nine steps of a failover (docs/demo.md), each with its time since the crash. */
+/**
+ * Reports the nine steps of a failover (docs/recipes/demo.md), each with its time since the crash.
+ */
 import type { ClusterEvent } from "@quorate/core";
 
 export interface SeenEvent {

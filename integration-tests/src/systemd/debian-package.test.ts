@@ -1,6 +1,6 @@
 /**
  * Tests the Debian package on fresh machines: a cluster is created, loses a node, and is upgraded
- * and removed. The commands of docs/install-debian.md run exactly as written.
+ * and removed. The commands of docs/install.md run exactly as written.
  */
 import { copyFileSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -17,12 +17,15 @@ import { repackAs, versionOf } from "./repack-package.ts";
 
 const MINUTES = 60_000;
 const NODES = ["node1", "node2", "node3"];
-const PAGE = readFileSync(join(installation.root, "docs", "install-debian.md"), "utf8");
-const OPERATION = readFileSync(join(installation.root, "deploy", "README.md"), "utf8");
-const [INSTALL = ""] = commandsOf(PAGE, "Install");
-const [UPGRADE = "", GO_BACK = ""] = commandsOf(PAGE, "Upgrade");
+const PAGE = readFileSync(join(installation.root, "docs", "install.md"), "utf8");
+const OPERATION = readFileSync(join(installation.root, "docs", "operations.md"), "utf8");
+const [INSTALL = ""] = commandsOf(PAGE, "Install the Debian package");
+const [UPGRADE = "", GO_BACK = ""] = commandsOf(PAGE, "Upgrade the Debian package");
 const RESTART = commandsOf(OPERATION, "Upgrading a running cluster").join("\n");
-const [LEAVE = "", REMOVE = "", PURGE = "", FORGET = ""] = commandsOf(PAGE, "Remove");
+const [LEAVE = "", REMOVE = "", PURGE = "", FORGET = ""] = commandsOf(
+  PAGE,
+  "Remove the Debian package",
+);
 /** Version of the package that the cluster is upgraded to. */
 const NEWER = "99.0.0";
 /**

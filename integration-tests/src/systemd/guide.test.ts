@@ -1,5 +1,5 @@
 /**
- * Runs docs/install-npm.md and deploy/README.md line by line on three fresh Debian machines. The
+ * Runs docs/install.md and docs/operations.md line by line on three fresh Debian machines. The
  * test adds resources between the sections, so that it can detect an outage caused by a later
  * section.
  */
@@ -18,10 +18,12 @@ import {
   sectionsOf,
 } from "./docs-page-runner.ts";
 
-const [, INSTALL, UPGRADE, REMOVE] = sectionsOf("docs/install-npm.md");
+const [INSTALL, UPGRADE, REMOVE] = sectionsOf("docs/install.md").filter(({ title }) =>
+  title.endsWith("the npm package"),
+);
 const SECTIONS = [
   INSTALL!,
-  ...sectionsOf("deploy/README.md").flatMap((section) =>
+  ...sectionsOf("docs/operations.md").flatMap((section) =>
     section.title === "Upgrading a running cluster" ? [UPGRADE!, section] : [section],
   ),
 ];

@@ -15,7 +15,7 @@ primitive server systemd:nginx op monitor interval=2s timeout=60s op stop timeou
 primitive slow Delay params startdelay=0 stopdelay=10 mondelay=0 op monitor interval=30s
 group web address disk server slow
 `;
-/** Upgrades as in deploy/README.md, while checking every 100 ms that the agents exist. */
+/** Upgrades as in docs/operations.md, while checking every 100 ms that the agents exist. */
 const UPGRADE = `agent=/usr/share/quorate/ocf/quorate/IPaddr2
 rm -f /tmp/done
 (

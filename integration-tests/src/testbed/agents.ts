@@ -1,6 +1,6 @@
 /**
- * Defines the resources of the PVFS2 server groups (see "2007 document" in docs/glossary.md), for
- * tests with root and for tests without root.
+ * Defines the resources of the PVFS2 server groups (see "2007 document" in
+ * docs/reference/glossary.md), for tests with root and for tests without root.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";

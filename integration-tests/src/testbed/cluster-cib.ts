@@ -1,7 +1,7 @@
 /**
  * Builds a test cluster's CIB, modelled on the 2007 PVFS2 guide ("2007 document" in
- * docs/glossary.md). Each group has an address, a disk and a daemon. There is also a spare node and
- * a switched PDU.
+ * docs/reference/glossary.md). Each group has an address, a disk and a daemon. There is also a
+ * spare node and a switched PDU.
  */
 import type { Layout } from "./cluster-addresses-and-paths.ts";
 

@@ -44,7 +44,7 @@ export function report(
     if (shown.length > 0) print(`\n${name}`);
     for (const { line, id } of shown) print(`  ${line}${id === null ? "" : ` [${id}]`}`);
   }
-  print("\nScenarios with a deliberate difference (docs/pacemaker-differences.md):");
+  print("\nScenarios with a deliberate difference (docs/reference/pacemaker-differences.md):");
   for (const { id } of PACEMAKER_DIFFERENCES.filter((one) => countWith(one.id) > 0))
     print(`${String(countWith(id)).padStart(5)}  ${id}`);
   const failed = countWith(null);

@@ -46,7 +46,7 @@ test("every ordered failure has happened under Pacemaker, so no scenario is vacu
 
 test("the manual lists the differences that explain anything", () => {
   const page = readFileSync(
-    join(import.meta.dirname, "../../../docs/pacemaker-differences.md"),
+    join(import.meta.dirname, "../../../docs/reference/pacemaker-differences.md"),
     "utf8",
   );
   const ids = PACEMAKER_DIFFERENCES.map(({ id }) => id);

@@ -1,6 +1,6 @@
 /**
- * The built-in access roles, as listed in docs/access.md. If the CIB defines an `acl_role` with the
- * same id, that definition replaces the built-in role. Pure.
+ * The built-in access roles, as listed in docs/security.md. If the CIB defines an `acl_role` with
+ * the same id, that definition replaces the built-in role. Pure.
  */
 import {
   BAN_PREFIX,

@@ -240,7 +240,7 @@ export interface QuorateClient
   close(): void;
 }
 
-/** Describes what `recover` would do. See docs/errors.md, "The majority is lost". */
+/** Describes what `recover` would do. See docs/recovery.md, "The majority is lost". */
 export interface RecoveryPlan {
   readonly cluster: string;
   readonly node: NodeName;

@@ -1,9 +1,9 @@
-/** Checks that docs/errors.md matches the error table and covers every code. */
+/** Checks that docs/reference/errors.md matches the error table and covers every code. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { QUORATE_ERRORS, QuorateError, type QuorateErrorCode, reasonOf } from "./errors.ts";
 
-const PAGE = readFileSync(new URL("../../../docs/errors.md", import.meta.url), "utf8");
+const PAGE = readFileSync(new URL("../../../docs/reference/errors.md", import.meta.url), "utf8");
 
 /** The cells of each table row that starts with an error code, in page order. */
 const ROWS = PAGE.split("\n")

@@ -1,6 +1,6 @@
 /**
- * Every operational error has a code. The codes are a public contract (docs/errors.md) and never
- * change meaning.
+ * Every operational error has a code. The codes are a public contract (docs/reference/errors.md)
+ * and never change meaning.
  */
 export const QUORATE_ERRORS = {
   QUORATE_CONFIG_INVALID: { grpc: "INVALID_ARGUMENT", retryable: false, exit: 78 },

@@ -1,6 +1,6 @@
 /**
- * The catalogue of all events that the cluster emits. docs/events.md is generated from it. Code
- * that emits an event must supply the data fields ("facts") listed here.
+ * The catalogue of all events that the cluster emits. docs/reference/events.md is generated from
+ * it. Code that emits an event must supply the data fields ("facts") listed here.
  */
 import type { EventSeverity } from "./event.ts";
 

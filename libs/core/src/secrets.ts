@@ -1,7 +1,7 @@
 /**
  * Decides which values are secrets. The same rule masks secrets in the CIB shown to
  * non-administrators, and in agent output, events, metrics and reports. The rule is documented in
- * docs/access.md.
+ * docs/security.md.
  */
 
 export const SECRET_MASK = "********";

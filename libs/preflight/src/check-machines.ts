@@ -40,7 +40,7 @@ export function checkFencing({ fencing = [] }: PreflightInput): readonly Preflig
       const remedy =
         device === null
           ? "configure a fence device (class stonith) with this node in pcmk_host_list"
-          : `see docs/fence-devices.md, then: quorate fence rehearse --device ${device}`;
+          : `see docs/fencing.md, then: quorate fence rehearse --device ${device}`;
       return { check: "fencing", node, level: "error", text, remedy };
     });
 }

@@ -139,7 +139,7 @@ test.each([
   {
     name: "an unknown agent",
     value: withDevice({ agent: "ipmi" }),
-    want: /^fenceDevices\.1\.agent: expected an agent listed in docs\/fence-devices\.md/,
+    want: /^fenceDevices\.1\.agent: expected an agent listed in docs\/fencing\.md/,
   },
   {
     name: "a generated parameter",

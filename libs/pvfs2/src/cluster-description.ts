@@ -132,11 +132,7 @@ function readDevice(reader: FieldReader, value: unknown, path: FieldPath): Devic
   const text = (key: string, pattern: RegExp, expected: string): string =>
     reader.text(fields[key], [...path, key], { pattern, expected });
   const name = text("name", /^[A-Za-z]\w{0,31}$/, "letters, digits and _, such as pdu1");
-  const agent = text(
-    "agent",
-    AGENT,
-    "an agent listed in docs/fence-devices.md, such as apc-pdu-snmp",
-  );
+  const agent = text("agent", AGENT, "an agent listed in docs/fencing.md, such as apc-pdu-snmp");
   const parameters = reader.texts(fields["parameters"] ?? {}, [...path, "parameters"]);
   for (const key of parameters.keys()) {
     if (!OWN_PARAMETERS.has(key)) continue;

@@ -38,7 +38,7 @@ servers:
 spares: [node5]
 
 # Every node needs a fence device, or its server cannot fail over. For agents and parameters, see
-# docs/fence-devices.md. secret:pdu is the first line of /etc/quorate/secrets/pdu.
+# docs/fencing.md. secret:pdu is the first line of /etc/quorate/secrets/pdu.
 fenceDevices:
   - name: pdu
     agent: apc-pdu-snmp

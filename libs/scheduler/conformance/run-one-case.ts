@@ -73,7 +73,7 @@ function halfNumbered(root: XmlElement): ReadonlySet<string> {
 
 /**
  * Parses `@seconds`, or a date in the syntax of CIB rules, into epoch milliseconds (see
- * docs/scheduler-rules/1-state.md A11).
+ * libs/scheduler/rules/1-state.md A11).
  */
 function caseTime(now: string): number {
   if (now.startsWith("@")) return Number(now.slice(1)) * 1000;

@@ -25,7 +25,7 @@ test.each(NAMES)("%s", async (name) => {
 
 describe.runIf(oracleIsInstalled())("Pacemaker gives the same result", () => {
   // Pacemaker 3 breaks the anti-colocation of this case: see "Deliberate differences" in
-  // docs/conformance.md.
+  // docs/internals/conformance.md.
   test.each(NAMES.filter((name) => name !== "pairs-by-what-is-written"))("%s", async (name) =>
     expect((await compareWithPacemaker(read(name)))?.lines).toEqual([]),
   );

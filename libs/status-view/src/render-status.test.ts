@@ -96,7 +96,7 @@ function whole(
 
 /**
  * Builds the status of a PVFS2 server group, which consists of an IP address, a file system and a
- * daemon. The layout follows the 2007 PVFS2 failover document (see docs/glossary.md).
+ * daemon. The layout follows the 2007 PVFS2 failover document (see docs/reference/glossary.md).
  */
 function server(
   number: number,

@@ -59,7 +59,7 @@ const AGENTS: Subcommand = {
   },
 };
 
-const IN_YAML = "nodes, addresses and keys are in quorate.yaml: see deploy/README.md";
+const IN_YAML = "nodes, addresses and keys are in quorate.yaml: see docs/operations.md";
 
 /** The top-level `crm` commands that have no subcommand table. */
 const TOP_COMMANDS: Readonly<Record<string, Subcommand>> = {

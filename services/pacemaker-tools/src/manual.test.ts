@@ -1,4 +1,7 @@
-/** Generates docs/crm-tools.md from the flag tables of all tools. `vitest -u` rewrites the file. */
+/**
+ * Generates docs/reference/crm-tools.md from the flag tables of all tools. `vitest -u` rewrites the
+ * file.
+ */
 import { expect, test } from "vitest";
 import type { Support, ToolFlag } from "./tool.ts";
 import { TOOLS } from "./tools.ts";
@@ -21,7 +24,7 @@ overwritten nor hidden; \`--remove\` deletes the links. To run the real pcs or c
 Of Corosync's tools there are read-only stand-ins for \`corosync-quorumtool -s\` and \`corosync-cfgtool -s\`, which the checks
 of Nagios and Zabbix call. There is no \`corosync-cmapctl\`.
 
-The common crmsh commands work too: \`crm status\`, \`crm configure ...\` ([how-tos.md](how-tos.md)),
+The common crmsh commands work too: \`crm status\`, \`crm configure ...\` ([resources.md](../resources.md)),
 \`crm resource start|stop|move|cleanup ...\`, \`crm node standby|online ...\`. \`crm resource\` alone lists them.
 \`crm -w\` returns when the cluster has carried out the change.
 
@@ -38,7 +41,7 @@ refused.
 Errors of a running cluster are explained in [errors.md](errors.md).
 
 Compared with Pacemaker 2.1, each flag works, differs as described, or is refused with an
-alternative. None is ignored. [tool-calls.md](tool-calls.md) lists every call that Debian's agents, DRBD, monitoring and
+alternative. None is ignored. \`scripts/tool-calls/calls.md\` lists every call that Debian's agents, DRBD, monitoring and
 shells make.
 
 **Stricter than Pacemaker.** A command line is refused with exit code 64, before anything is changed, if it has two commands,
@@ -64,11 +67,11 @@ function supportText(support: Support): string {
   }
 }
 
-test("docs/crm-tools.md lists every flag of every tool", async () => {
+test("docs/reference/crm-tools.md lists every flag of every tool", async () => {
   const tables = TOOLS.map(({ name, about, flags }) => {
     const rows = Object.values(flags).map(tableRow).join("");
     return `\n## ${name}\n\n${about}\n\n| flag | purpose | in Quorate |\n| --- | --- | --- |\n${rows}`;
   });
   const page = HEAD + tables.join("");
-  await expect(page).toMatchFileSnapshot("../../../docs/crm-tools.md");
+  await expect(page).toMatchFileSnapshot("../../../docs/reference/crm-tools.md");
 });

@@ -19,7 +19,7 @@ export function helpText(tool: CrmTool): string {
     "",
     ...fold(
       "Set CIB_file=FILE in the environment to work on a CIB file without a cluster. " +
-        "docs/crm-tools.md compares every flag with Pacemaker's.",
+        "docs/reference/crm-tools.md compares every flag with Pacemaker's.",
       0,
     ),
     "",

@@ -1,4 +1,4 @@
-/** All tools, in the order of docs/crm-tools.md. */
+/** All tools, in the order of docs/reference/crm-tools.md. */
 import { COROSYNC_CFGTOOL } from "./corosync/corosync-cfgtool.ts";
 import { COROSYNC_QUORUMTOOL } from "./corosync/corosync-quorumtool.ts";
 import { CIBADMIN } from "./tools/cibadmin.ts";

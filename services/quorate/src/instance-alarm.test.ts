@@ -1,6 +1,6 @@
 /**
  * Tests the script fs-instance-alarm.pl end to end, through the CLI to a gRPC server. The script is
- * named in the 2007 PVFS2 failover document (see docs/glossary.md).
+ * named in the 2007 PVFS2 failover document (see docs/reference/glossary.md).
  */
 import { execFile } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,6 @@
-/** The failure matrix on three machines. docs/code.md says how to select cases. */
+/**
+ * The failure matrix on three machines. docs/internals/contributing.md says how to select cases.
+ */
 import { describe } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { plannedCells } from "./case-plan.ts";

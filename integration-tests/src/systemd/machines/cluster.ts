@@ -1,5 +1,5 @@
 /**
- * A cluster on Debian machines, set up as in deploy/README.md. Its resources are an IP address, a
+ * A cluster on Debian machines, set up as in docs/operations.md. Its resources are an IP address, a
  * disk and a web server.
  */
 import { bootCluster } from "./boot-cluster.ts";

@@ -79,7 +79,7 @@ async function once(
 }
 
 /**
- * Installs the npm package as in deploy/README.md. npm's cache is kept, because the machines have
+ * Installs the npm package as in docs/operations.md. npm's cache is kept, because the machines have
  * no internet access.
  */
 function installQuorate(archive: string): void {

@@ -1,6 +1,6 @@
 /**
  * Takes over a cluster of the real Pacemaker, and gives it back: first as in
- * docs/coming-from-pacemaker.md, word for word, then with an interruption in every step.
+ * docs/from-pacemaker.md, word for word, then with an interruption in every step.
  */
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,9 +21,7 @@ import {
 } from "./pacemaker-cluster.ts";
 import { startStrictClients } from "./strict-clients.ts";
 
-const SECTIONS = sectionsOf("docs/coming-from-pacemaker.md").filter(
-  ({ steps }) => steps.length > 0,
-);
+const SECTIONS = sectionsOf("docs/from-pacemaker.md").filter(({ steps }) => steps.length > 0);
 /** Each step, with the call in it that does not reach one of the three nodes. */
 const TAKEOVER_CUTS = [
   ["hold-pacemaker", "pacemakerCib"],

@@ -81,7 +81,7 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
     await machine.powerOn();
   },
 
-  /** Follows "A new address for a node" in deploy/README.md. */
+  /** Follows "A new address for a node" in docs/operations.md. */
   async "new address"({ cluster, machine }) {
     const all = [...cluster.machines.values()];
     const others = all.filter((one) => one !== machine);

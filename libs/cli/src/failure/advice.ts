@@ -1,4 +1,4 @@
-/** Short advice to print after each error code. docs/errors.md has the details. Pure. */
+/** Short advice to print after each error code. docs/reference/errors.md has the details. Pure. */
 import type { QuorateErrorCode } from "@quorate/core";
 
 export interface Attempt {
@@ -85,7 +85,7 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
     case "QUORATE_DISCONNECTED":
       return `Is quorate-policy-engine running and reachable at ${attempt.address}? Name another one with --connect ADDRESS or QUORATE_SOCKET.${brokenAdvice(attempt.command)}`;
     case "QUORATE_STORE_CORRUPT":
-      return 'The store of that node is damaged. Keep its data directory, and read "A store is lost" in docs/errors.md before you start anything without it.';
+      return 'The store of that node is damaged. Keep its data directory, and read "A store is lost" in docs/recovery.md before you start anything without it.';
     case "QUORATE_STORE_FAILED":
       return "That node cannot use its data directory. Fix the cause above and leave the directory as it is: no acknowledged change is lost.";
     case "QUORATE_WIRE_INVALID":

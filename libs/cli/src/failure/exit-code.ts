@@ -32,7 +32,7 @@ export function exitOfCode(code: QuorateErrorCode): number {
 
 /**
  * Maps the error codes that only the CLI produces to their exit codes. Both kinds of code are
- * stable and documented in docs/errors.md.
+ * stable and documented in docs/reference/errors.md.
  */
 export const COMMAND_CODES = {
   QUORATE_FAILED: 1,

@@ -1,4 +1,4 @@
-/** The JSON form of a failure: an error code from docs/errors.md and a message. */
+/** The JSON form of a failure: an error code from docs/reference/errors.md and a message. */
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { CommanderError } from "commander";
 import { CommandFailure } from "./exit-code.ts";

@@ -1,6 +1,7 @@
 /**
- * The deliberate differences from a running Pacemaker. docs/pacemaker-differences.md gives the
- * reasons, and the twin (docs/twin.md) fails on any difference that is not listed here.
+ * The deliberate differences from a running Pacemaker. docs/reference/pacemaker-differences.md
+ * gives the reasons, and the twin (docs/internals/twin.md) fails on any difference that is not
+ * listed here.
  */
 import { type Cib, child, serializeXml } from "@quorate/cib";
 

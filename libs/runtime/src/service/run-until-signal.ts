@@ -39,7 +39,7 @@ export interface Lifecycle {
  * with 1. After a crash the shutdown steps are skipped, so that peers see a lost node and fence it
  * instead of seeing a clean departure. A signal during startup takes effect after startup; a second
  * signal exits immediately. If startup fails because of the configuration, the disk or an address,
- * the process logs one message and exits with the code from docs/errors.md.
+ * the process logs one message and exits with the code from docs/reference/errors.md.
  */
 export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   const { log, deadlineMs, start, stop, settings, take = takeNothing } = lifecycle;

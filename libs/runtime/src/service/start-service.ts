@@ -36,8 +36,8 @@ export interface StartedService {
 /**
  * Reads a service's configuration file (QUORATE_CONFIG or the default path). If that file is
  * unusable, uses the last configuration that worked. If neither is usable, prints the reasons to
- * stderr and exits with the code from docs/errors.md. With `--version`, prints the version and
- * exits without reading anything.
+ * stderr and exits with the code from docs/reference/errors.md. With `--version`, prints the
+ * version and exits without reading anything.
  */
 export function startService(
   service: ServiceName,

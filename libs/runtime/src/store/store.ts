@@ -52,7 +52,7 @@ export interface Store {
  * lose the undamaged data.
  */
 export const DAMAGED_STORE_ADVICE =
-  'Keep the directory, and see "A store is lost" in docs/errors.md before you start without it';
+  'Keep the directory, and see "A store is lost" in docs/recovery.md before you start without it';
 
 const CHECKSUM_BYTES = 4;
 /** LMDB's limit for keys is 1978 bytes with the default page size. */

@@ -1,6 +1,6 @@
 /**
  * Plans the pseudo actions of groups, clones and bundles. A pseudo action is an ordering point that
- * represents all members of the resource (see docs/scheduler-rules/3-actions.md I25, I26).
+ * represents all members of the resource (see libs/scheduler/rules/3-actions.md I25, I26).
  */
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * Compares the operation history with the configuration, and plans actions for resources and
- * operations that were removed or changed (see docs/scheduler-rules/3-actions.md C).
+ * operations that were removed or changed (see libs/scheduler/rules/3-actions.md C).
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import { isAddressedByHost } from "../model/bundle.ts";
@@ -53,7 +53,7 @@ function runningByNode(cluster: Cluster): ReadonlyMap<Node, ReadonlySet<number>>
 /**
  * Indexes anonymous clone instances by their id, their configured id, and their name in the
  * operation history. A history entry applies to every instance that is indexed under the entry's
- * name (see docs/scheduler-rules/1-state.md G1).
+ * name (see libs/scheduler/rules/1-state.md G1).
  */
 function instancesByName(cluster: Cluster): ReadonlyMap<string, readonly Resource[]> {
   const named = new Map<string, Resource[]>();
@@ -100,7 +100,7 @@ function compareHistory(
 /**
  * Plans the deletion of a resource's operation history on a node, between the resource's stop and
  * its next start. If `optional` is true, the history is deleted only if the resource is being
- * stopped anyway (see docs/scheduler-rules/3-actions.md C7).
+ * stopped anyway (see libs/scheduler/rules/3-actions.md C7).
  */
 export function planCleanup(
   cluster: Cluster,

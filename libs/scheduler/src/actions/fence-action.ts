@@ -1,6 +1,6 @@
 /**
  * The action that fences one node. It is created as optional when first referenced, and becomes
- * required once the scheduler decides to fence the node (see docs/scheduler-rules/3-actions.md N3).
+ * required once the scheduler decides to fence the node (see libs/scheduler/rules/3-actions.md N3).
  */
 import { setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * Plans the fencing and shutdown of nodes, and orders resource actions around them (see
- * docs/scheduler-rules/3-actions.md N, S).
+ * libs/scheduler/rules/3-actions.md N, S).
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import { runsInBundle } from "../model/bundle.ts";
@@ -73,7 +73,7 @@ function planFence(cluster: Cluster, node: Node): PlannedAction {
 
 /**
  * Plans the fencing of a guest node. Stopping the guest's container is what fences the guest, so
- * the fence action is only a pseudo action (see docs/scheduler-rules/3-actions.md N16).
+ * the fence action is only a pseudo action (see libs/scheduler/rules/3-actions.md N16).
  */
 function planGuestFence(cluster: Cluster, node: Node): void {
   const container = node.connection?.container ?? null;

@@ -1,6 +1,6 @@
 /**
  * Creates and looks up planned actions. There is one action per key and node (see
- * docs/scheduler-rules/3-actions.md F1 to F6).
+ * libs/scheduler/rules/3-actions.md F1 to F6).
  */
 import type { Cluster } from "../model/cluster.ts";
 import { canFence, markForFencing } from "../model/cluster.ts";
@@ -164,7 +164,7 @@ export function requestPseudo(
 
 /**
  * Decides whether the action can run, and sets `action.runnable`. The first matching condition
- * below decides. Only starts and promotions need quorum (see docs/scheduler-rules/3-actions.md F5).
+ * below decides. Only starts and promotions need quorum (see libs/scheduler/rules/3-actions.md F5).
  */
 function updateRunnable(cluster: Cluster, action: PlannedAction, resource: Resource): void {
   const { node } = action;

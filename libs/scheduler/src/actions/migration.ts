@@ -1,5 +1,5 @@
 /**
- * Live migration of a running resource to another node (see docs/scheduler-rules/3-actions.md R3,
+ * Live migration of a running resource to another node (see libs/scheduler/rules/3-actions.md R3,
  * R4, V1 to V4).
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
@@ -24,7 +24,7 @@ export function mayMigrate(resource: Resource, current: Node | null): boolean {
 /**
  * Returns true if a half-completed live migration can continue, which requires that nothing has
  * changed since the migration began. Otherwise discards the migration and returns false (see
- * docs/scheduler-rules/3-actions.md R4).
+ * libs/scheduler/rules/3-actions.md R4).
  */
 export function continuePartialMigration(resource: Resource, current: Node | null): boolean {
   const partial = resource.partialMigration;
@@ -40,7 +40,7 @@ export function continuePartialMigration(resource: Resource, current: Node | nul
 
 /**
  * Plans a stop on each source node of a live migration where the resource has not been stopped yet
- * (see docs/scheduler-rules/3-actions.md R2).
+ * (see libs/scheduler/rules/3-actions.md R2).
  */
 export function planDanglingStops(cluster: Cluster, resource: Resource): void {
   for (const node of resource.danglingSources) {

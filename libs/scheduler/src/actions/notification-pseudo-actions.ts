@@ -1,6 +1,6 @@
 /**
  * Clone notifications: the pseudo actions before and after each clone task (see
- * docs/scheduler-rules/3-actions.md T1 to T3).
+ * libs/scheduler/rules/3-actions.md T1 to T3).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

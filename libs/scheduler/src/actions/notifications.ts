@@ -1,6 +1,6 @@
 /**
  * Plans the notify actions of clones: decides which instances are notified, and when (see
- * docs/scheduler-rules/3-actions.md T4 to T9).
+ * libs/scheduler/rules/3-actions.md T4 to T9).
  */
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
@@ -157,7 +157,7 @@ function planPostNotify(cluster: Cluster, instance: Resource, node: Node, round:
 
 /**
  * Notifies the surviving instances that fencing has stopped `instance`, as for any other stop (see
- * docs/scheduler-rules/3-actions.md T9).
+ * libs/scheduler/rules/3-actions.md T9).
  */
 export function planFencingNotification(
   cluster: Cluster,

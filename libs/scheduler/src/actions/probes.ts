@@ -1,6 +1,6 @@
 /**
  * Plans probes: a resource's state on a node must be known before it is started (see
- * docs/scheduler-rules/3-actions.md B).
+ * libs/scheduler/rules/3-actions.md B).
  */
 import { singleAssignedNode } from "../assign/colocation-scores.ts";
 import { ORDER } from "../model/action.ts";
@@ -111,7 +111,7 @@ function probePrimitive(cluster: Cluster, resource: Resource, node: Node): Plann
 /**
  * Plans the probes of one bundle replica. If containers cannot share a node, each container's start
  * waits for the probes of the other containers, because a probe may find another container already
- * running on the target node (see docs/scheduler-rules/3-actions.md B8).
+ * running on the target node (see libs/scheduler/rules/3-actions.md B8).
  */
 function probeReplica(
   cluster: Cluster,
@@ -151,7 +151,7 @@ function isKeptOffRemotes(resource: Resource, node: Node): boolean {
 /**
  * True if the guest node can be probed. If the guest is down or going down, returns false and
  * instead orders the start of `starter` after the probe or stop of the guest's container (see
- * docs/scheduler-rules/3-actions.md B3).
+ * libs/scheduler/rules/3-actions.md B3).
  */
 function canProbeGuest(cluster: Cluster, starter: Resource, node: Node): boolean {
   const container = node.connection?.container ?? null;

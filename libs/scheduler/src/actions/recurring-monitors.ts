@@ -1,5 +1,5 @@
 /**
- * Plans the start and cancellation of recurring monitors (see docs/scheduler-rules/3-actions.md M).
+ * Plans the start and cancellation of recurring monitors (see libs/scheduler/rules/3-actions.md M).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * Plans the actions that take a primitive from its current node and role to its assigned node and
- * next role (see docs/scheduler-rules/3-actions.md R).
+ * next role (see libs/scheduler/rules/3-actions.md R).
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Resource } from "../model/working-types.ts";

@@ -1,8 +1,8 @@
 /**
  * Plans unfencing. Some fence devices cut off a node's access (to storage, for example) instead of
  * its power. Such a device must restore the access with an `on` action before a resource that
- * requires unfencing starts on the node (see docs/scheduler-rules/1-state.md C3, G7;
- * docs/scheduler-rules/3-actions.md N18 to N20, I23, R10, B10).
+ * requires unfencing starts on the node (see libs/scheduler/rules/1-state.md C3, G7;
+ * libs/scheduler/rules/3-actions.md N18 to N20, I23, R10, B10).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * Assigns the replicas of a bundle, and the resources inside them, to nodes (see
- * docs/scheduler-rules/2-assignment.md H5).
+ * libs/scheduler/rules/2-assignment.md H5).
  */
 import { addColocation } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,5 +1,5 @@
 /**
- * Assigns the instances of a clone to nodes (see docs/scheduler-rules/2-assignment.md E3 to E9).
+ * Assigns the instances of a clone to nodes (see libs/scheduler/rules/2-assignment.md E3 to E9).
  */
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * Assigns each resource to a node (or to no node), one resource at a time (see
- * docs/scheduler-rules/2-assignment.md B). In a colocation, the primary (`with-rsc`) is assigned
+ * libs/scheduler/rules/2-assignment.md B). In a colocation, the primary (`with-rsc`) is assigned
  * before the dependent. The order matches Pacemaker's, because later choices depend on earlier
  * choices.
  */

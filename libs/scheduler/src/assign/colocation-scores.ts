@@ -1,6 +1,6 @@
 /**
  * Applies a colocation to the node scores of its dependent, once the primary has a node (see
- * docs/scheduler-rules/2-assignment.md D4 to D6).
+ * libs/scheduler/rules/2-assignment.md D4 to D6).
  */
 import {
   insideOrSelf,
@@ -333,7 +333,7 @@ export function noteDifference(
 
 /**
  * Sorts nodes best first: by score, free capacity, resource count, current node, then name (see
- * docs/scheduler-rules/2-assignment.md B3).
+ * libs/scheduler/rules/2-assignment.md B3).
  */
 export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | null): Node[] {
   const { placement } = cluster.options;

@@ -1,6 +1,6 @@
 /**
  * Lets the node scores of colocation dependents influence where their primary goes (see
- * docs/scheduler-rules/2-assignment.md D9, D10).
+ * libs/scheduler/rules/2-assignment.md D9, D10).
  */
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import { withGroupLocations } from "../constraints/location.ts";

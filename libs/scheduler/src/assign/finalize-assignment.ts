@@ -1,5 +1,5 @@
 /**
- * Finalizes or undoes the assignment of a resource (see docs/scheduler-rules/2-assignment.md B7,
+ * Finalizes or undoes the assignment of a resource (see libs/scheduler/rules/2-assignment.md B7,
  * B8).
  */
 import { giveCapacityBack, takeCapacity } from "../model/capacity.ts";

@@ -1,6 +1,6 @@
 /**
  * Computes each resource's node scores before assignment begins (see
- * docs/scheduler-rules/2-assignment.md C3 to C13, D7).
+ * libs/scheduler/rules/2-assignment.md C3 to C13, D7).
  */
 import { findAction } from "../actions/find-or-create-action.ts";
 import { addColocation } from "../constraints/colocation.ts";

@@ -1,5 +1,5 @@
 /**
- * The order in which clone instances are assigned (see docs/scheduler-rules/2-assignment.md E4,
+ * The order in which clone instances are assigned (see libs/scheduler/rules/2-assignment.md E4,
  * E5).
  */
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";

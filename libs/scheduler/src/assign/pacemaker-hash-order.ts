@@ -1,7 +1,7 @@
 /**
  * Reproduces the iteration order of Pacemaker's node hash table, which breaks ties between
  * otherwise equal nodes. The order depends only on the node ids (see
- * docs/scheduler-rules/2-assignment.md A9).
+ * libs/scheduler/rules/2-assignment.md A9).
  */
 import type { Node } from "../model/working-types.ts";
 

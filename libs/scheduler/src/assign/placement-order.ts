@@ -1,5 +1,5 @@
 /**
- * The order in which top-level resources are assigned (see docs/scheduler-rules/2-assignment.md
+ * The order in which top-level resources are assigned (see libs/scheduler/rules/2-assignment.md
  * B9).
  */
 import { compareCapacity } from "../model/capacity.ts";
@@ -20,7 +20,7 @@ import { mergeFurther } from "./dependent-preferences.ts";
  *
  * Sorts `cluster.resources` in place because later phases need the same order. For example, the
  * creation order of actions decides where an ordering cycle is broken (see
- * docs/scheduler-rules/3-actions.md U22).
+ * libs/scheduler/rules/3-actions.md U22).
  */
 export function sortByPlacement(cluster: Cluster): readonly Resource[] {
   if (cluster.options.placement === "default") return cluster.resources;

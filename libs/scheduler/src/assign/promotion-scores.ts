@@ -1,6 +1,6 @@
 /**
  * Reads the promotion scores of clone instances from node attributes (see
- * docs/scheduler-rules/2-assignment.md E11, E16).
+ * libs/scheduler/rules/2-assignment.md E11, E16).
  */
 import { attributesFor } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";

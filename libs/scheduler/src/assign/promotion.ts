@@ -1,6 +1,6 @@
 /**
  * Chooses which instances of a promotable clone to promote, after they have been assigned to nodes
- * (see docs/scheduler-rules/2-assignment.md E12, E13, E17, E18).
+ * (see libs/scheduler/rules/2-assignment.md E12, E13, E17, E18).
  */
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster, LocationConstraint } from "../model/cluster.ts";

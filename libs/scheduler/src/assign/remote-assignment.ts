@@ -12,7 +12,7 @@ import { ban } from "../read/resources.ts";
 
 /**
  * Adds the implicit bans and colocations of connections and containers, for managed primitives only
- * (see docs/scheduler-rules/2-assignment.md C13, D12).
+ * (see libs/scheduler/rules/2-assignment.md C13, D12).
  */
 export function addContainerCriteria(cluster: Cluster, resource: Resource): void {
   if (!resource.managed) return;
@@ -71,7 +71,7 @@ function banFrom(
 
 /**
  * Moves remote connection resources to the front of the list, because assigning the other resources
- * requires knowing which remote nodes will be online (see docs/scheduler-rules/2-assignment.md B9).
+ * requires knowing which remote nodes will be online (see libs/scheduler/rules/2-assignment.md B9).
  */
 export function connectionsFirst(
   cluster: Cluster,
@@ -86,7 +86,7 @@ export function connectionsFirst(
 
 /**
  * Marks a remote node as online if its connection resource was assigned to a node, and as shutting
- * down otherwise (see docs/scheduler-rules/2-assignment.md H3).
+ * down otherwise (see libs/scheduler/rules/2-assignment.md H3).
  */
 export function applyConnectionAssignment(connection: Resource): void {
   const node = connection.remoteNode;

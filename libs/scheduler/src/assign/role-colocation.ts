@@ -1,6 +1,6 @@
 /**
  * Applies role colocations to the promotion priority of an assigned instance (see
- * docs/scheduler-rules/2-assignment.md E14).
+ * libs/scheduler/rules/2-assignment.md E14).
  */
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * Applies a colocation with a clone's role to the dependent's node scores (see
- * docs/scheduler-rules/2-assignment.md E15).
+ * libs/scheduler/rules/2-assignment.md E15).
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";

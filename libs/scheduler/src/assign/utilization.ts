@@ -1,6 +1,6 @@
 /**
  * Utilization-based placement: bans nodes that lack the capacity for a resource, or for the
- * resources that must be colocated with it (see docs/scheduler-rules/2-assignment.md F4, F5).
+ * resources that must be colocated with it (see libs/scheduler/rules/2-assignment.md F4, F5).
  */
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Capacity, Shortage } from "../model/capacity.ts";

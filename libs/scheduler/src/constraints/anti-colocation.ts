@@ -1,6 +1,6 @@
 /**
  * Orders resources that must never share a node, so that one resource stops on a node before the
- * other resource starts there (see docs/scheduler-rules/3-actions.md U21).
+ * other resource starts there (see libs/scheduler/rules/3-actions.md U21).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * Reads colocation constraints into the `thisWith` and `withThis` lists of each resource (see
- * docs/scheduler-rules/2-assignment.md D1 to D3).
+ * libs/scheduler/rules/2-assignment.md D1 to D3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore } from "@quorate/cib";

@@ -1,6 +1,6 @@
 /**
  * Resolves the resources that a constraint refers to by id, tag, template or resource set (see
- * docs/scheduler-rules/2-assignment.md C7, D3).
+ * libs/scheduler/rules/2-assignment.md C7, D3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, descendants, findTag } from "@quorate/cib";

@@ -1,6 +1,6 @@
 /**
  * Lists the colocations that apply to a resource: its own, and those that it takes over from its
- * group, clone or bundle (see docs/scheduler-rules/2-assignment.md D7, D8). A caller must not
+ * group, clone or bundle (see libs/scheduler/rules/2-assignment.md D7, D8). A caller must not
  * change the returned lists.
  */
 import { replicaOfContainer } from "../model/bundle.ts";

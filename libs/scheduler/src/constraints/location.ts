@@ -1,6 +1,6 @@
 /**
  * Reads location constraints and node health, and applies them to the score tables (see
- * docs/scheduler-rules/2-assignment.md C3 to C8, G4).
+ * libs/scheduler/rules/2-assignment.md C3 to C8, G4).
  */
 import { type XmlElement, compilePattern, parseScore, parseWord, readMeta } from "@quorate/cib";
 import { attributesFor, placedParts } from "../model/bundle.ts";

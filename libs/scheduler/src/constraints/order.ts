@@ -1,6 +1,6 @@
 /**
  * Converts order constraints, including resource sets, to orderings between actions (see
- * docs/scheduler-rules/3-actions.md O2 to O10).
+ * libs/scheduler/rules/3-actions.md O2 to O10).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore, parseWord } from "@quorate/cib";

@@ -1,7 +1,7 @@
 /**
  * Ticket constraints: resources that may run only while this site holds a ticket (see
- * docs/scheduler-rules/1-state.md D12; docs/scheduler-rules/2-assignment.md G3;
- * docs/scheduler-rules/3-actions.md O17).
+ * libs/scheduler/rules/1-state.md D12; libs/scheduler/rules/2-assignment.md G3;
+ * libs/scheduler/rules/3-actions.md O17).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, isTrue, parseWord } from "@quorate/cib";

@@ -1,6 +1,6 @@
 /**
  * Orderings between planned actions, and the flags that define their effects (see
- * docs/scheduler-rules/3-actions.md F, U).
+ * libs/scheduler/rules/3-actions.md F, U).
  */
 import type { PlannedAction, Resource } from "./working-types.ts";
 
@@ -26,7 +26,7 @@ export interface StoredOrdering {
 
 /**
  * Bit flags for the effects of an ordering between a `first` and a `next` action (see
- * docs/scheduler-rules/3-actions.md U8).
+ * libs/scheduler/rules/3-actions.md U8).
  */
 export const ORDER = {
   /** If both actions run, `first` runs before `next`. The flag has no other effect. */

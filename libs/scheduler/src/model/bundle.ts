@@ -1,6 +1,6 @@
 /**
  * Helpers for bundles. A bundle is a set of identical containers, each with an optional IP address,
- * connection and inner resource (see docs/scheduler-rules/1-state.md J).
+ * connection and inner resource (see libs/scheduler/rules/1-state.md J).
  */
 import type { Node, Replica, Resource } from "./working-types.ts";
 
@@ -92,7 +92,7 @@ const NO_ATTRIBUTES: ReadonlyMap<string, string> = new Map();
 /**
  * Returns the node attributes that apply to a resource. On a guest node, a resource with
  * container-attribute-target=host uses the attributes of the guest's host (see
- * docs/scheduler-rules/1-state.md D4).
+ * libs/scheduler/rules/1-state.md D4).
  */
 export function attributesFor(
   resource: Resource,

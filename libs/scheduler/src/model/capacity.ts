@@ -1,6 +1,6 @@
 /**
  * Utilization arithmetic: named amounts (cpu, memory, ...) that nodes provide and resources need.
- * Amounts are 32-bit integers (see docs/scheduler-rules/2-assignment.md F1 to F3). A missing amount
+ * Amounts are 32-bit integers (see libs/scheduler/rules/2-assignment.md F1 to F3). A missing amount
  * counts as 0.
  */
 export type Capacity = Map<string, number>;

@@ -65,7 +65,7 @@ export interface Cluster {
   readonly locations: LocationConstraint[];
   /**
    * Clones that must not be promoted because a ticket is missing (see
-   * docs/scheduler-rules/2-assignment.md E17).
+   * libs/scheduler/rules/2-assignment.md E17).
    */
   readonly promotionTickets: Map<Resource, ScoreTerm>;
   readonly locks: Map<Resource, ShutdownLock>;
@@ -93,7 +93,7 @@ export interface Cluster {
   haveFenceDevice: boolean;
   /**
    * True if fencing is enabled and a resource provides or requires unfencing (see
-   * docs/scheduler-rules/1-state.md C3).
+   * libs/scheduler/rules/1-state.md C3).
    */
   readonly unfencing: boolean;
   readonly warnings: string[];
@@ -141,7 +141,7 @@ export function nodeContext(cluster: Cluster, node: Node | null): RuleContext {
 
 /**
  * True if the node can be fenced. A guest is fenced by restarting its container (see
- * docs/scheduler-rules/1-state.md D7).
+ * libs/scheduler/rules/1-state.md D7).
  */
 export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] = []): boolean {
   if (node.kind === "guest") {
@@ -163,7 +163,7 @@ function mayHaveMoved({ nodeByIndex }: Cluster, { connection }: Node): boolean {
 
 /**
  * Marks a node for fencing, keeping the first reason given. For a guest node, marks the guest's
- * container for a restart instead (see docs/scheduler-rules/1-state.md D7).
+ * container for a restart instead (see libs/scheduler/rules/1-state.md D7).
  */
 export function markForFencing(node: Node, reason: string, cause: string | null = null): void {
   const { connection } = node;

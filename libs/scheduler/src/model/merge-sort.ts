@@ -1,6 +1,6 @@
 /**
  * A stable top-down merge sort. With a non-transitive comparison the result depends on the
- * algorithm, so the built-in sort cannot be used (see docs/scheduler-rules/2-assignment.md E4).
+ * algorithm, so the built-in sort cannot be used (see libs/scheduler/rules/2-assignment.md E4).
  */
 export function mergeSort<T>(items: readonly T[], compare: (a: T, b: T) => number): T[] {
   if (items.length < 2) return [...items];

@@ -9,14 +9,14 @@ export function isRemote(node: Node): boolean {
   return node.kind === "remote" || node.kind === "guest";
 }
 
-/** True if resources may be assigned to the node (see docs/scheduler-rules/2-assignment.md A4). */
+/** True if resources may be assigned to the node (see libs/scheduler/rules/2-assignment.md A4). */
 export function isAvailable(node: Node): boolean {
   return node.online && !node.shutdown && !node.unclean && !node.standby && !node.maintenance;
 }
 
 /**
  * Natural sort order, used for every node list: case-insensitive, with digits compared as numbers
- * (see docs/scheduler-rules/1-state.md A7).
+ * (see libs/scheduler/rules/1-state.md A7).
  */
 export function compareNodeNames(a: string, b: string): number {
   const left = a.toLowerCase().match(/\d+|\D/g) ?? [];
@@ -34,7 +34,7 @@ export function compareNodeNames(a: string, b: string): number {
 
 /**
  * Compares names in byte order. This comparison is the last tie-break when a node is chosen (see
- * docs/scheduler-rules/2-assignment.md B3).
+ * libs/scheduler/rules/2-assignment.md B3).
  */
 export function compareBytes(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);

@@ -129,7 +129,7 @@ export interface ConfigurationOutline {
   readonly remoteNodes: readonly string[];
   /**
    * The implicit connection resources of guest nodes, in document order (see
-   * docs/scheduler-rules/1-state.md D2).
+   * libs/scheduler/rules/1-state.md D2).
    */
   readonly connections: readonly XmlElement[];
 }

@@ -105,7 +105,7 @@ export function requiresFencing(resource: Resource): boolean {
 
 /**
  * Returns the resource's current node. If the resource is active on several nodes, picks one of
- * those nodes (see docs/scheduler-rules/1-state.md F12).
+ * those nodes (see libs/scheduler/rules/1-state.md F12).
  */
 export function currentNode(resource: Resource): Node | null {
   const first = resource.runningOn[0] ?? null;

@@ -1,5 +1,5 @@
 /**
- * Resource roles and their ranking (see docs/scheduler-rules/1-state.md A10). Legacy names are
+ * Resource roles and their ranking (see libs/scheduler/rules/1-state.md A10). Legacy names are
  * accepted but never written.
  */
 import type { Role } from "../types.ts";

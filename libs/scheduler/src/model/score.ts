@@ -1,6 +1,6 @@
 /**
  * Score arithmetic. Scores are integers, 1000000 is INFINITY, and -INFINITY overrides any other
- * score (see docs/scheduler-rules/2-assignment.md A1).
+ * score (see libs/scheduler/rules/2-assignment.md A1).
  */
 export { addScores, INFINITY_SCORE as INFINITY } from "@quorate/cib";
 import { INFINITY_SCORE as INFINITY } from "@quorate/cib";
@@ -13,7 +13,7 @@ export function scoreText(score: number): string {
 
 /**
  * Converts a colocation's score to the weight (score / INFINITY) by which node scores are
- * multiplied. Uses single precision, as Pacemaker does (see docs/scheduler-rules/2-assignment.md
+ * multiplied. Uses single precision, as Pacemaker does (see libs/scheduler/rules/2-assignment.md
  * A8).
  */
 export function scoreFactor(score: number): number {

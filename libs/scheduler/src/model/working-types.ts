@@ -76,7 +76,7 @@ export interface NodeTerm {
 
 /**
  * The ranking of a promotable clone instance when roles are chosen (see
- * docs/scheduler-rules/2-assignment.md E11 to E18).
+ * libs/scheduler/rules/2-assignment.md E11 to E18).
  */
 export interface PromotionState {
   /**
@@ -178,7 +178,7 @@ export interface Resource {
   role: Role;
   /**
    * The configured target-role if it is Stopped or Unpromoted, and otherwise Unknown (see
-   * docs/scheduler-rules/1-state.md E3).
+   * libs/scheduler/rules/1-state.md E3).
    */
   readonly targetRole: Role;
   nextRole: Role;
@@ -259,7 +259,7 @@ export interface BundleSettings {
 
 /**
  * Identifies a notify action, or a pseudo action that orders notifications (see
- * docs/scheduler-rules/3-actions.md T).
+ * libs/scheduler/rules/3-actions.md T).
  */
 export interface Notification {
   /**

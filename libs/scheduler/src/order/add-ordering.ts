@@ -1,4 +1,4 @@
-/** Adds an ordering edge between two actions (see docs/scheduler-rules/3-actions.md U1 to U3). */
+/** Adds an ordering edge between two actions (see libs/scheduler/rules/3-actions.md U1 to U3). */
 import type { PlannedAction } from "../model/working-types.ts";
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Converts the orderings that were stored during planning into edges between the planned actions
- * (see docs/scheduler-rules/3-actions.md O1, B12).
+ * (see libs/scheduler/rules/3-actions.md O1, B12).
  */
 import { actionsOf, requestAction } from "../actions/find-or-create-action.ts";
 import type { StoredOrdering } from "../model/action.ts";

@@ -1,6 +1,6 @@
 /**
  * The implicit orderings of a bundle with its containers and its inner clone (see
- * docs/scheduler-rules/3-actions.md I19 to I22).
+ * libs/scheduler/rules/3-actions.md I19 to I22).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,7 +1,7 @@
 /**
  * Computes the "view" of an action: whether it counts as optional and as runnable for the actions
  * ordered with it. For a group or clone, this is derived from its members' actions (see
- * docs/scheduler-rules/3-actions.md U5, U15, U16).
+ * libs/scheduler/rules/3-actions.md U5, U15, U16).
  */
 import { findAction } from "../actions/find-or-create-action.ts";
 import { instancesFor } from "../model/bundle.ts";

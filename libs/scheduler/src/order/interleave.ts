@@ -1,4 +1,4 @@
-/** Pairs the instances of interleaved clones (see docs/scheduler-rules/3-actions.md O14, O15). */
+/** Pairs the instances of interleaved clones (see libs/scheduler/rules/3-actions.md O14, O15). */
 import { assignedNodes, sortNodes } from "../assign/colocation-scores.ts";
 import { hasParts, isInterleaved, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,5 +1,5 @@
 /**
- * The implicit orderings of primitives, groups and clones (see docs/scheduler-rules/3-actions.md I1
+ * The implicit orderings of primitives, groups and clones (see libs/scheduler/rules/3-actions.md I1
  * to I18).
  */
 import { orderAroundUnfencing } from "../actions/unfencing.ts";

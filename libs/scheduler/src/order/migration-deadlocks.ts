@@ -1,6 +1,6 @@
 /**
  * Breaks capacity deadlocks between live migrations. Resources that swap nodes would each wait
- * forever for the other to free capacity (see docs/scheduler-rules/3-actions.md U22). In each cycle
+ * forever for the other to free capacity (see libs/scheduler/rules/3-actions.md U22). In each cycle
  * one migration proceeds without waiting, so its target is briefly over capacity.
  */
 import { ORDER } from "../model/action.ts";

@@ -1,6 +1,6 @@
 /**
  * Extends orderings between two resources to their live migration actions (see
- * docs/scheduler-rules/3-actions.md V5).
+ * libs/scheduler/rules/3-actions.md V5).
  */
 import type { StoredOrdering } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";

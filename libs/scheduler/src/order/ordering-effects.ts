@@ -1,5 +1,5 @@
 /**
- * Applies the effects of one ordering to its two actions (see docs/scheduler-rules/3-actions.md U8
+ * Applies the effects of one ordering to its two actions (see libs/scheduler/rules/3-actions.md U8
  * to U18). The effects almost always clear flags (such as `optional` and `runnable`) instead of
  * setting them, so propagation terminates.
  */
@@ -205,7 +205,7 @@ function countReady(next: PlannedAction): void {
 /**
  * Prevents the live migration of the resource of `first`, and of its members, if `next` is required
  * and is not itself part of a migration. The nodes of the two actions do not matter (see
- * docs/scheduler-rules/3-actions.md V6).
+ * libs/scheduler/rules/3-actions.md V6).
  */
 function loseMigration(first: PlannedAction, next: PlannedAction, change: Change): void {
   if (!next.optional && !next.migratable && clearMigratable(first, next)) change.first = true;
@@ -217,7 +217,7 @@ function loseMigration(first: PlannedAction, next: PlannedAction, change: Change
 
 /**
  * Applies an ordering's effect to the resource's own action, then to the actions of the resource's
- * members (see docs/scheduler-rules/3-actions.md O13).
+ * members (see libs/scheduler/rules/3-actions.md O13).
  */
 export function distribute(
   resource: Resource,

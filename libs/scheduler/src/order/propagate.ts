@@ -1,6 +1,6 @@
 /**
  * Propagates the "required" and "unrunnable" states of actions along the orderings until nothing
- * changes (see docs/scheduler-rules/3-actions.md U4 to U7, U20). Propagation terminates because
+ * changes (see libs/scheduler/rules/3-actions.md U4 to U7, U20). Propagation terminates because
  * each step only clears flags. Actions are visited in the same order as in Pacemaker.
  */
 import { readMeta } from "@quorate/cib";
@@ -124,7 +124,7 @@ function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction 
 
 /**
  * If a resource cannot start, blocks the start of the resources that must be colocated with it (see
- * docs/scheduler-rules/3-actions.md U20).
+ * libs/scheduler/rules/3-actions.md U20).
  */
 function blockColocated(cluster: Cluster, action: PlannedAction): void {
   if (

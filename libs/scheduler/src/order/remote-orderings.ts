@@ -1,6 +1,6 @@
 /**
  * Orders actions on remote and guest nodes relative to the start and stop of the node's connection
- * (see docs/scheduler-rules/3-actions.md Q).
+ * (see libs/scheduler/rules/3-actions.md Q).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -174,7 +174,7 @@ function orderOnGuest(path: Path): void {
 /**
  * Disables each ordering from an action on a guest node to an action of that guest's own container.
  * Orderings with the `keep` flag, such as those for fencing, are left in place (see
- * docs/scheduler-rules/3-actions.md U22).
+ * libs/scheduler/rules/3-actions.md U22).
  */
 export function disableGuestToContainerOrderings(cluster: Cluster): void {
   for (const action of cluster.actions.all) {

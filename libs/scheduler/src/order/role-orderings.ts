@@ -1,6 +1,6 @@
 /**
  * The implicit promote and demote orderings of promotable clones and their groups (see
- * docs/scheduler-rules/3-actions.md I12, I16 to I18).
+ * libs/scheduler/rules/3-actions.md I12, I16 to I18).
  */
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";

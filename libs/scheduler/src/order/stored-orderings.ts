@@ -1,6 +1,6 @@
 /**
  * Stores orderings while actions are still being planned. The stored orderings are applied once all
- * actions exist (see docs/scheduler-rules/3-actions.md P7, O1).
+ * actions exist (see libs/scheduler/rules/3-actions.md P7, O1).
  */
 import type { StoredOrdering } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * With utilization-based placement, orders the stops on a node before the starts on that node, so
- * that capacity is freed first (see docs/scheduler-rules/3-actions.md I4, U22).
+ * that capacity is freed first (see libs/scheduler/rules/3-actions.md I4, U22).
  */
 import { blankAction } from "../actions/find-or-create-action.ts";
 import { ORDER } from "../model/action.ts";

@@ -1,6 +1,6 @@
 /**
  * Evaluates sets of nvpairs: which sets apply, in which order, and which value wins (see
- * docs/scheduler-rules/1-state.md B1 to B4).
+ * libs/scheduler/rules/1-state.md B1 to B4).
  */
 import type { XmlElement } from "@quorate/cib";
 import { anyRulePasses } from "./rules.ts";
@@ -9,7 +9,7 @@ import { descendants, parseScore } from "@quorate/cib";
 
 /**
  * Index of the document's elements by id. A duplicate id resolves to nothing (see
- * docs/scheduler-rules/1-state.md A8).
+ * libs/scheduler/rules/1-state.md A8).
  */
 export class IdIndex {
   readonly #root: XmlElement;

@@ -1,6 +1,6 @@
 /**
  * Parses a `<bundle>` element: containers, addresses, ports and mounts (see
- * docs/scheduler-rules/1-state.md J1, J3).
+ * libs/scheduler/rules/1-state.md J1, J3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, children, parseBoolean } from "@quorate/cib";

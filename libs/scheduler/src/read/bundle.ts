@@ -1,6 +1,6 @@
 /**
  * Expands a bundle into resources: containers, IP addresses, connections, and a clone of the inner
- * resource (see docs/scheduler-rules/1-state.md J2, J3, J5, J6).
+ * resource (see libs/scheduler/rules/1-state.md J2, J3, J5, J6).
  */
 import { type XmlElement, readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -181,7 +181,7 @@ function createPart(cluster: Cluster, bundle: Resource, made: XmlElement): Resou
 /**
  * Creates a container's guest node and reserves the node for the bundle's inner resource. All other
  * resources are banned from the node, whether they are defined before or after the bundle (see
- * docs/scheduler-rules/2-assignment.md H4).
+ * libs/scheduler/rules/2-assignment.md H4).
  */
 function claimNode(cluster: Cluster, name: string): Node {
   const node = ensureRemoteNode(cluster, name);

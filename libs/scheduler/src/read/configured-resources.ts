@@ -1,4 +1,4 @@
-/** Reads the top-level resources of the configuration (see docs/scheduler-rules/1-state.md E1). */
+/** Reads the top-level resources of the configuration (see libs/scheduler/rules/1-state.md E1). */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { readBundle } from "./bundle.ts";

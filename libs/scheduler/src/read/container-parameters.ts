@@ -1,7 +1,7 @@
 /**
  * Builds the parameters of a bundle's container resources. The parameters must match Pacemaker's
  * exactly, because a changed parameter digest restarts the container (see
- * docs/scheduler-rules/1-state.md J4).
+ * libs/scheduler/rules/1-state.md J4).
  */
 import { CONTROL_PORT } from "./bundle-config.ts";
 import type { BundleConfig, Launcher, Mount } from "./bundle-config.ts";

@@ -1,5 +1,5 @@
 /**
- * Evaluates the date expressions of rules (see docs/scheduler-rules/1-state.md B14, B15, A11). All
+ * Evaluates the date expressions of rules (see libs/scheduler/rules/1-state.md B14, B15, A11). All
  * times are milliseconds since the epoch. A `zone` of null means UTC.
  */
 import { type XmlElement, timeOfClock, zoneOffsetMs } from "@quorate/cib";

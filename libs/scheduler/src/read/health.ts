@@ -1,5 +1,5 @@
 /**
- * Computes node health for display only (see docs/scheduler-rules/1-state.md D9). Health affects
+ * Computes node health for display only (see libs/scheduler/rules/1-state.md D9). Health affects
  * placement separately, through implicit location constraints.
  */
 import { parseScore } from "@quorate/cib";

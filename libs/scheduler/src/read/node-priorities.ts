@@ -1,7 +1,7 @@
 /**
  * Implements `priority-fencing-delay`. In a network partition, the fencing of the node with the
  * highest total resource priority is delayed, so that this node can fence the other nodes first
- * (see docs/scheduler-rules/1-state.md D8; docs/scheduler-rules/3-actions.md N17).
+ * (see libs/scheduler/rules/1-state.md D8; libs/scheduler/rules/3-actions.md N17).
  */
 import { setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

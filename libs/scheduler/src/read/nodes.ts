@@ -1,6 +1,6 @@
 /**
  * Reads the configured nodes, their attributes, and their state from the status section (see
- * docs/scheduler-rules/1-state.md D).
+ * libs/scheduler/rules/1-state.md D).
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -226,7 +226,7 @@ function readStateWithoutFencing(node: Node, entry: XmlElement): void {
 
 /**
  * Determines a node's state when fencing is enabled, by the first matching row of a decision table
- * (see docs/scheduler-rules/1-state.md D6).
+ * (see libs/scheduler/rules/1-state.md D6).
  */
 function readStateWithFencing(cluster: Cluster, node: Node, entry: XmlElement): void {
   const seen = membershipState(entry);

@@ -1,6 +1,6 @@
 /**
  * Reads a resource's configured operations, and the effective options of an action (see
- * docs/scheduler-rules/1-state.md E8, E9, F5).
+ * libs/scheduler/rules/1-state.md E8, E9, F5).
  */
 import { type XmlElement, child, readOperationOption } from "@quorate/cib";
 import { isAddressedByHost } from "../model/bundle.ts";
@@ -193,7 +193,7 @@ function haveRulesAbove(resource: Resource): boolean {
 
 /**
  * Evaluates the rules in the resource's instance parameters once, without a node, to record the
- * next time at which a date rule changes its result (see docs/scheduler-rules/1-state.md B5, B16).
+ * next time at which a date rule changes its result (see libs/scheduler/rules/1-state.md B5, B16).
  */
 export function evaluateParameterRules(cluster: Cluster, resource: Resource): void {
   if (

@@ -1,6 +1,6 @@
 /**
  * Parses cluster options into typed values. An absent or invalid value gets the default (see
- * docs/scheduler-rules/1-state.md C).
+ * libs/scheduler/rules/1-state.md C).
  */
 import {
   type ClusterOptionName,
@@ -81,7 +81,7 @@ export function readOptionValues(
 
 /**
  * Parses the options. Unless `panicAllowed` is true, no-quorum-policy=suicide becomes `stop` (see
- * docs/scheduler-rules/1-state.md C2).
+ * libs/scheduler/rules/1-state.md C2).
  */
 export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: boolean): Options {
   const read = <N extends ClusterOptionName>(name: N): ClusterValue<N> =>

@@ -1,6 +1,6 @@
 /**
  * Creates the remote and guest nodes that resources define, and links them to their connections and
- * containers (see docs/scheduler-rules/1-state.md D1, D2, D5, I6).
+ * containers (see libs/scheduler/rules/1-state.md D1, D2, D5, I6).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseIntervalMs } from "@quorate/cib";
@@ -116,7 +116,7 @@ function linkConnection(cluster: Cluster, resource: Resource): void {
 
 /**
  * Reads reconnect_interval, which also serves as the connection's failure-timeout (see
- * docs/scheduler-rules/1-state.md E7).
+ * libs/scheduler/rules/1-state.md E7).
  */
 function readReconnectInterval(cluster: Cluster, connection: Resource): void {
   connection.reconnectMs = parseIntervalMs(
@@ -135,7 +135,7 @@ const ORPHAN_NODES_MAX = 100;
 
 /**
  * Creates the remote node for a connection resource that is no longer configured, and marks the
- * node as shutting down (see docs/scheduler-rules/1-state.md F3).
+ * node as shutting down (see libs/scheduler/rules/1-state.md F3).
  */
 export function linkOrphan(cluster: Cluster, resource: Resource): void {
   if (!isConnectionAgent(resource.agent)) return;

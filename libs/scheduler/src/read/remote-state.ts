@@ -1,6 +1,6 @@
 /**
  * Derives the state of remote and guest nodes from their connection and container (see
- * docs/scheduler-rules/1-state.md I1 to I3).
+ * libs/scheduler/rules/1-state.md I1 to I3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean } from "@quorate/cib";

@@ -94,7 +94,7 @@ export function readDefinition(
 /**
  * Reads meta attributes. In order of precedence: the element's XML attributes, its own sets, its
  * ancestors' sets, `rsc_defaults`, and the parent's effective values (see
- * docs/scheduler-rules/1-state.md B5).
+ * libs/scheduler/rules/1-state.md B5).
  */
 function readMetaSets(
   cluster: Cluster,

@@ -1,6 +1,6 @@
 /**
  * Creates resources from the configuration, including their settings and clone instances (see
- * docs/scheduler-rules/1-state.md E).
+ * libs/scheduler/rules/1-state.md E).
  */
 import {
   type MetaName,
@@ -214,7 +214,7 @@ export function fullTable(cluster: Cluster): ScoreTable {
 
 /**
  * Reads target-role. Only two values have an effect: Stopped for any resource, and Unpromoted for a
- * promotable clone (see docs/scheduler-rules/1-state.md E3).
+ * promotable clone (see libs/scheduler/rules/1-state.md E3).
  */
 function readTargetRole(
   meta: ReadonlyMap<string, string>,

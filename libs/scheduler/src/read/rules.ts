@@ -1,6 +1,6 @@
 /**
  * Evaluates rules: conditions on nodes, dates, resources and operations (see
- * docs/scheduler-rules/1-state.md B6 to B15).
+ * libs/scheduler/rules/1-state.md B6 to B15).
  */
 import type { XmlElement } from "@quorate/cib";
 import { dateExpressionPasses } from "./dates.ts";
@@ -124,7 +124,7 @@ function attributeExpressionPasses(element: XmlElement, context: RuleContext): b
 
 /**
  * Returns the value to compare with. An empty value counts as absent (see
- * docs/scheduler-rules/1-state.md B11).
+ * libs/scheduler/rules/1-state.md B11).
  */
 function wantedValue(element: XmlElement, context: RuleContext): string | undefined {
   const value = element.attributes["value"] || undefined;

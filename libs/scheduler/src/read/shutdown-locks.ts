@@ -1,7 +1,7 @@
 /**
  * Implements `shutdown-lock`: the resources of a cleanly shut down node stay stopped until the node
- * returns or the lock expires (see docs/scheduler-rules/1-state.md H;
- * docs/scheduler-rules/2-assignment.md G2).
+ * returns or the lock expires (see libs/scheduler/rules/1-state.md H;
+ * libs/scheduler/rules/2-assignment.md G2).
  */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../actions/find-or-create-action.ts";
@@ -103,7 +103,7 @@ function newLock(cluster: Cluster, leaf: Resource): ShutdownLock | null {
 
 /**
  * Adds the time of the shutdown lock to the resource's actions on the locked node, so that the lock
- * is recorded in the operation history (see docs/scheduler-rules/3-actions.md G9).
+ * is recorded in the operation history (see libs/scheduler/rules/3-actions.md G9).
  */
 export function recordLocks(cluster: Cluster): void {
   for (const [resource, { node, since }] of cluster.locks) {

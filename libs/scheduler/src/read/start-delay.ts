@@ -1,5 +1,5 @@
 /**
- * Computes the start-delay of an operation for the executor (see docs/scheduler-rules/1-state.md
+ * Computes the start-delay of an operation for the executor (see libs/scheduler/rules/1-state.md
  * E9).
  */
 import { readOperationOption } from "@quorate/cib";

@@ -1,6 +1,6 @@
 /**
  * Expands resource templates. In the expanded primitive, the template's child elements come before
- * the primitive's own child elements (see docs/scheduler-rules/1-state.md E2).
+ * the primitive's own child elements (see libs/scheduler/rules/1-state.md E2).
  */
 import type { XmlElement } from "@quorate/cib";
 

@@ -1,6 +1,6 @@
 /**
  * Reads the utilization of a node or resource. Rules in a `utilization` element can test only the
- * date (see docs/scheduler-rules/1-state.md B8; docs/scheduler-rules/2-assignment.md F1).
+ * date (see libs/scheduler/rules/1-state.md B8; libs/scheduler/rules/2-assignment.md F1).
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Capacity } from "../model/capacity.ts";

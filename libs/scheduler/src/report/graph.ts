@@ -1,6 +1,6 @@
 /**
  * Builds the transition graph from the required, runnable actions and their orderings (see
- * docs/scheduler-rules/3-actions.md G).
+ * libs/scheduler/rules/3-actions.md G).
  */
 import type { Action, ActionKind, Graph } from "@quorate/transition";
 import { actionKey } from "../actions/find-or-create-action.ts";
@@ -137,7 +137,7 @@ export function merged(inputs: readonly Ordering[]): Ordering[] {
   return [...byFirst.values()];
 }
 
-/** True if the ordering becomes an edge in the graph (see docs/scheduler-rules/3-actions.md G4). */
+/** True if the ordering becomes an edge in the graph (see libs/scheduler/rules/3-actions.md G4). */
 export function isKept({ first, next, flags }: Ordering): boolean {
   const weak = ORDER.optional | ORDER.printFirst | ORDER.printThen;
   if (!first.runnable && (flags & ~weak) === 0) return false;

@@ -1,6 +1,6 @@
 /**
  * Computes the `notify_*` meta attributes that are passed to a clone's agents (see
- * docs/scheduler-rules/3-actions.md T10).
+ * libs/scheduler/rules/3-actions.md T10).
  */
 import { willExecute } from "../actions/notifications.ts";
 import type { Cluster } from "../model/cluster.ts";

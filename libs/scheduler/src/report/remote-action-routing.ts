@@ -1,6 +1,6 @@
 /**
  * Determines which cluster node executes an action for a remote or guest node, and which nodes an
- * action takes down (see docs/scheduler-rules/3-actions.md Q6, G10).
+ * action takes down (see libs/scheduler/rules/3-actions.md Q6, G10).
  */
 import type { NodeName } from "@quorate/core";
 import type { Cluster } from "../model/cluster.ts";

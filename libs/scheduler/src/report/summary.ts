@@ -1,6 +1,6 @@
 /**
  * Summarizes the actions for each resource, in the terms that `crm_simulate` uses (see
- * docs/scheduler-rules/3-actions.md Z).
+ * libs/scheduler/rules/3-actions.md Z).
  */
 import { isMoving } from "../actions/role-changes.ts";
 import type { Cluster } from "../model/cluster.ts";

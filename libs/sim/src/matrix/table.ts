@@ -1,6 +1,7 @@
 /**
  * The failure matrix as plain data: lasting faults, cluster shapes and victims. The simulator, the
- * system tests and docs/failures.md all read it. expectation.ts derives each cell's outcome.
+ * system tests and docs/reference/failure-matrix.md all read it. expectation.ts derives each cell's
+ * outcome.
  */
 
 export interface Shape {

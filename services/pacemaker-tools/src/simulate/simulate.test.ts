@@ -1,6 +1,6 @@
 /**
- * Simulates the cluster from the 2007 PVFS2 failover document (see docs/glossary.md), and compares
- * the text output with testdata/simulate-*.txt.
+ * Simulates the cluster from the 2007 PVFS2 failover document (see docs/reference/glossary.md), and
+ * compares the text output with testdata/simulate-*.txt.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { type Cib, attribute, checkCib, child, children, parseCib } from "@quorate/cib";

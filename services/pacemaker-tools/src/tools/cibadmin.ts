@@ -43,7 +43,7 @@ import { featureText } from "./pacemakerd.ts";
 import { nodeIds } from "../mon/view.ts";
 import { withNodeIds } from "../cib-file/node-number.ts";
 
-const OWN_RIGHTS = "commands run with the caller's permissions; see docs/access.md";
+const OWN_RIGHTS = "commands run with the caller's permissions; see docs/security.md";
 
 const FLAGS = {
   query: works("-Q, --query", "print the CIB, or a part of it"),

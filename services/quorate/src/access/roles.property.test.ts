@@ -1,6 +1,6 @@
 /**
  * Property test in which users try random configuration changes on a real policy-engine, over gRPC
- * and with `cibadmin`. The checks are based only on docs/access.md and use no code from
+ * and with `cibadmin`. The checks are based only on docs/security.md and use no code from
  * @quorate/access.
  */
 import { spawnSync } from "node:child_process";
@@ -69,7 +69,7 @@ const withoutStatus = (root) => withChildren(root, [child(root, "configuration")
 
 const BOOLEAN = /^(?:true|false|on|off|yes|no|y|n|0|1)$/;
 
-/** True if docs/access.md allows a user with the operator role to write this element. */
+/** True if docs/security.md allows a user with the operator role to write this element. */
 function isOperators({ name, attributes, children }, owner) {
   if (name === "rsc_location") {
     const text = children.map((one) => serializeXml(one)).join("");

@@ -83,7 +83,7 @@ async function listAgents(cli: Cli, given: string, outputAs: OutputAs): Promise<
 
 function ownText(name: string): string {
   const isOwn = builtInDeviceParameters(name.replace(/^stonith:/, "")) !== null;
-  return isOwn ? "Built into Quorate: see docs/fence-devices.md" : "";
+  return isOwn ? "Built into Quorate: see docs/fencing.md" : "";
 }
 
 function noneText(

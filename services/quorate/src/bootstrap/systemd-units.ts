@@ -14,7 +14,7 @@ const WORKERS = [
   "quorate-notifier",
   "quorate-leave",
 ];
-/** The services in the order in which they are restarted, as documented in deploy/README.md. */
+/** The services in the order in which they are restarted, as documented in docs/operations.md. */
 export const SERVICES: readonly string[] = [
   "policy-engine",
   "membership",

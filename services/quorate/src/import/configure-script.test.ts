@@ -1,6 +1,6 @@
 /**
  * Runs pvfs2-ha-heartbeat-configure.sh in several common shells. That script replaces the script of
- * the same purpose in the 2007 PVFS2 failover document (see docs/glossary.md).
+ * the same purpose in the 2007 PVFS2 failover document (see docs/reference/glossary.md).
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -131,7 +131,7 @@ async function present(cli: Cli): Promise<Present> {
   if (document === null) {
     const message =
       "this cluster's addresses are in quorate.yaml on each node: change them there and reload " +
-      "the services, or run `quorate init --adopt` on all nodes first (see deploy/README.md)";
+      "the services, or run `quorate init --adopt` on all nodes first (see docs/operations.md)";
     throw new CommandFailure(EXIT.notFound, message);
   }
   const network = parseNetwork(document.text);

@@ -1,4 +1,4 @@
-# docs/ansible.md explains these variables.
+# docs/recipes/ansible.md explains these variables.
 
 # For the cluster
 quorate_group: quorate

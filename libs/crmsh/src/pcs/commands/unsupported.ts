@@ -28,7 +28,7 @@ export const UNSUPPORTED_COMMANDS: Commands = {
   "pcsd|client": NO_DAEMON,
   "status pcsd": NO_DAEMON,
   "booth|dr": "Quorate manages one cluster, and grants no tickets",
-  acl: "manage access with `quorate user add NAME --role ROLE`: see docs/access.md",
+  acl: "manage access with `quorate user add NAME --role ROLE`: see docs/security.md",
   "resource bundle": "Quorate does not run bundles",
   "resource relocate": "use `pcs resource move`",
   "resource relations": "use `pcs constraint ref` or `quorate why`",
@@ -36,7 +36,7 @@ export const UNSUPPORTED_COMMANDS: Commands = {
   "resource debug-start|debug-stop|debug-promote|debug-demote|debug-monitor":
     "unmanage the resource, and call its agent yourself",
   "property defaults|describe": "the properties are those of Pacemaker; see its manual",
-  "stonith sbd": "use `quorate sbd`: see docs/sbd.md",
+  "stonith sbd": "use `quorate sbd`: see docs/fencing.md",
   "stonith history cleanup|update": "all nodes have the same history, and old entries expire",
   "stonith update-scsi-devices": "use `pcs stonith update`",
 };

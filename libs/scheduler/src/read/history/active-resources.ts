@@ -1,4 +1,4 @@
-/** Records that a resource is active on a node (see docs/scheduler-rules/1-state.md F11). */
+/** Records that a resource is active on a node (see libs/scheduler/rules/1-state.md F11). */
 import type { Cluster } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { requiresFencing } from "../../model/resource.ts";

@@ -1,6 +1,6 @@
 /**
  * Compares the configured fence device parameters with those that were used when a node was last
- * unfenced (see docs/scheduler-rules/1-state.md G7; docs/scheduler-rules/3-actions.md N20).
+ * unfenced (see libs/scheduler/rules/1-state.md G7; libs/scheduler/rules/3-actions.md N20).
  */
 import { operationDigest } from "@quorate/ocf";
 import { setExtraMeta } from "../../model/action.ts";

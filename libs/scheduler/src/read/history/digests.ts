@@ -1,6 +1,6 @@
 /**
  * Checks whether a recorded operation ran with the currently configured parameters (see
- * docs/scheduler-rules/1-state.md G4, G5).
+ * libs/scheduler/rules/1-state.md G4, G5).
  */
 import { operationDigest } from "@quorate/ocf";
 import type { Cluster } from "../../model/cluster.ts";

@@ -1,6 +1,6 @@
 /**
  * Reads fail counts from node attributes and applies failure-timeout (see
- * docs/scheduler-rules/1-state.md F8).
+ * libs/scheduler/rules/1-state.md F8).
  */
 import type { Cluster } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/working-types.ts";

@@ -1,6 +1,6 @@
 /**
  * Expires old failures and plans the clearing of their fail counts (see
- * docs/scheduler-rules/1-state.md F7).
+ * libs/scheduler/rules/1-state.md F7).
  */
 import { fenceAction } from "../../actions/fence-action.ts";
 import { requestAction } from "../../actions/find-or-create-action.ts";

@@ -1,6 +1,6 @@
 /**
  * Parses and sorts the `lrm_rsc_op` entries of the operation history (see
- * docs/scheduler-rules/1-state.md F4, F5).
+ * libs/scheduler/rules/1-state.md F4, F5).
  */
 import type { XmlElement } from "@quorate/cib";
 import { children } from "@quorate/cib";

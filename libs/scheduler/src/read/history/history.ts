@@ -1,6 +1,6 @@
 /**
  * Replays the operation histories of the status section to determine each resource's role (see
- * docs/scheduler-rules/1-state.md F1 to F5, F10).
+ * libs/scheduler/rules/1-state.md F1 to F5, F10).
  */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../../actions/find-or-create-action.ts";
@@ -45,7 +45,7 @@ export interface NodeHistory {
 
 /**
  * Reads the operation histories of all nodes in several passes, because the state of a remote or
- * guest node depends on the histories of other nodes (see docs/scheduler-rules/1-state.md F1). If a
+ * guest node depends on the histories of other nodes (see libs/scheduler/rules/1-state.md F1). If a
  * node's state is still undetermined after the last pass, its history is read only if fencing is
  * enabled, because resources may be active on that node.
  */
@@ -208,7 +208,7 @@ function rememberMonitors(
 
 /**
  * Applies the final state of the replayed history to the resource (see
- * docs/scheduler-rules/1-state.md F10).
+ * libs/scheduler/rules/1-state.md F10).
  */
 function conclude(replay: Replay): void {
   const { cluster, resource, node } = replay;

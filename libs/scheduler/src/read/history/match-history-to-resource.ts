@@ -1,6 +1,6 @@
 /**
  * Maps an `lrm_resource` element to its resource, creating orphans as needed (see
- * docs/scheduler-rules/1-state.md F2, F3).
+ * libs/scheduler/rules/1-state.md F2, F3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { bundleOf, replicaOn } from "../../model/bundle.ts";

@@ -1,6 +1,6 @@
 /**
  * Determines the state of a live migration from the operation histories of both the source and the
- * target node (see docs/scheduler-rules/1-state.md F6). One history is not enough: migrate_to may
+ * target node (see libs/scheduler/rules/1-state.md F6). One history is not enough: migrate_to may
  * or may not have completed, migrate_from may have succeeded, failed or not begun, and either node
  * may have newer operations.
  */

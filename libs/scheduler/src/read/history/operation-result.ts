@@ -1,6 +1,6 @@
 /**
  * Interprets one history entry: remaps its exit code, then applies success or failure (see
- * docs/scheduler-rules/1-state.md F5).
+ * libs/scheduler/rules/1-state.md F5).
  */
 import { AWAITED_ATTRIBUTE } from "@quorate/transition";
 import { ocfExitName } from "@quorate/ocf";
