@@ -47,8 +47,10 @@ export async function startJsonApiServer(
     const body = await text(request);
     const from = request.socket.remoteAddress ?? "";
     const reply = await answer({ route: `${method} ${url}`, headers, body, from });
-    response.writeHead(reply.status, { "content-type": "application/json", ...reply.headers });
-    response.end(reply.text ?? JSON.stringify(reply.json));
+    const content: string | undefined = reply.text ?? JSON.stringify(reply.json);
+    const type = content === undefined ? {} : { "content-type": "application/json" };
+    response.writeHead(reply.status, { ...type, ...reply.headers });
+    response.end(content);
   }
   const pem = await keyAndCertificate(address);
   const certificate = new X509Certificate(pem);

@@ -1,5 +1,6 @@
-/** Starts an emulated PDU outlet, to test one of our built-in fence agents against it. */
+/** Starts an emulated device, to test one of our built-in fence agents against it. */
 import { type MeasuredDevice, type Setting, secretFor } from "./device-fault-cases.ts";
+import { startRedfishDevice } from "./redfish-device.ts";
 import {
   LOGIN,
   type MeasuredPdu,
@@ -10,7 +11,9 @@ import {
   startPdu,
 } from "./transports.ts";
 
-export const OWN_AGENTS = ["apc-pdu-snmp", "apc-pdu-ssh", "apc-pdu-hybrid", "baytech-rpc"] as const;
+const PDU_AGENTS = ["apc-pdu-snmp", "apc-pdu-ssh", "apc-pdu-hybrid", "baytech-rpc"] as const;
+type PduAgent = (typeof PDU_AGENTS)[number];
+export const OWN_AGENTS = [...PDU_AGENTS, "redfish"] as const;
 export type OwnAgent = (typeof OWN_AGENTS)[number];
 
 interface Access {
@@ -18,7 +21,7 @@ interface Access {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-const ACCESS: Readonly<Record<OwnAgent, (pdu: MeasuredPdu, setting: Setting) => Promise<Access>>> =
+const ACCESS: Readonly<Record<PduAgent, (pdu: MeasuredPdu, setting: Setting) => Promise<Access>>> =
   {
     "apc-pdu-snmp": snmp,
     "apc-pdu-ssh": (pdu, setting) => ssh(pdu, "apc", setting),
@@ -37,6 +40,7 @@ const ACCESS: Readonly<Record<OwnAgent, (pdu: MeasuredPdu, setting: Setting) => 
   };
 
 export async function startOwnDevice(agent: OwnAgent, setting: Setting): Promise<MeasuredDevice> {
+  if (agent === "redfish") return startRedfishDevice(setting);
   const pdu = await startPdu(setting);
   const { transports, parameters } = await ACCESS[agent](pdu, setting);
   return {

@@ -67,7 +67,7 @@ export async function measure(agent: Agent, setting: Setting): Promise<Outcome> 
         : "unknown";
   } finally {
     await gateway.stop();
-    adapters.close();
+    await adapters.close();
     await device.close();
   }
 }

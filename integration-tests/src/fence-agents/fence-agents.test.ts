@@ -92,11 +92,14 @@ describe.skipIf(programs === null)("Debian's fence agents", { timeout: TEST_MS }
     expect(cluster.journal.lines()).toEqual([`start on ${standby}`]);
   });
 
-  test("fence_redfish reboots a hung node through that node's BMC", async () => {
-    await useDevices(await startRedfishDevices(cluster));
-    cluster.hang(victim);
-    await expectRebootAndFailover(`redfish-${victim}`);
-  });
+  test.each(["fence_redfish", "redfish"] as const)(
+    "%s reboots a hung node through that node's BMC",
+    async (type) => {
+      await useDevices(await startRedfishDevices(cluster, type));
+      cluster.hang(victim);
+      await expectRebootAndFailover(`${type}-${victim}`);
+    },
+  );
 
   test("fence_pve switches neither of two machines of one name, until a map chooses", async () => {
     const onPower = async (): Promise<void> => cluster.journal.append("switch the copy");

@@ -84,14 +84,18 @@ function ipmiPort(node: string): number {
 }
 
 /** Starts a Redfish service per node, and returns the statements of their devices. */
-export function startRedfishDevices(cluster: FencingCluster): Promise<readonly string[]> {
+export function startRedfishDevices(
+  cluster: FencingCluster,
+  type: "redfish" | "fence_redfish",
+): Promise<readonly string[]> {
   const address = cluster.layout.hostAddress;
   const start = async (node: string): Promise<string> => {
     const server = await startRedfishServer({ ...LOGIN, address, onPower: powerOf(cluster, node) });
     onTestFinished(() => server.close());
+    const trust = type === "redfish" ? `ssl_fingerprint=${server.fingerprint}` : "ssl_insecure=1";
     return (
-      `primitive redfish-${node} stonith:fence_redfish params ${LOGIN_PARAMETERS} ` +
-      `ip=${address} ipport=${server.port} ssl_insecure=1 pcmk_host_list=${node}`
+      `primitive ${type}-${node} stonith:${type} params ${LOGIN_PARAMETERS} ` +
+      `ip=${address} ipport=${server.port} ${trust} pcmk_host_list=${node}`
     );
   };
   return Promise.all(NODES.map(start));

@@ -56,6 +56,8 @@ export const MONITOR_FAILURE_LEVEL = 5;
 export const IDLE_MODE_LEVEL = 5;
 /** From this feature level on, every node acts on the descriptions of fence devices (ADR 0011). */
 export const DEVICE_DESCRIPTION_LEVEL = 6;
+/** From this feature level on, every node has the fence device type `redfish`. */
+export const REDFISH_LEVEL = 6;
 /** From this feature level on, every notifier alerts the cluster-wide recipients (ADR 0035). */
 export const SHARED_SINKS_LEVEL = 6;
 /** From this feature level on, every notifier polls for alarms, and can stand in for the DC's. */

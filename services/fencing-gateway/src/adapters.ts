@@ -12,6 +12,7 @@ import { createExternalPlugins } from "./agents/external-plugin.ts";
 import { createFenceAgents } from "./agents/fence-agent.ts";
 import { createHybrid } from "./agents/snmp-with-ssh-fallback.ts";
 import { withHostListCache } from "./agents/host-list-cache.ts";
+import { createRedfish } from "./redfish/redfish-adapter.ts";
 import { type SbdAdapterOptions, createSbdAdapter } from "./sbd-adapter.ts";
 import { withSecretFiles } from "./secrets.ts";
 import { createSshDevice } from "./ssh/ssh-device.ts";
@@ -37,6 +38,7 @@ export function createAdapters(options: {
     ["apc-pdu-ssh", apcMenu],
     ["apc-pdu-hybrid", createHybrid(apc, apcMenu)],
     ["baytech-rpc", createSshDevice(driveBaytech, secrets)],
+    ["redfish", createRedfish(secrets)],
   ]);
   const agents = createFenceAgents({ directories: options.agentDirectories, environment });
   const directories = [...options.agentDirectories, PLUGIN_DIRECTORY];
@@ -56,8 +58,9 @@ export function createAdapters(options: {
       }
       return adapterOf(run.device.agent).run(run, signal);
     },
-    close: () => {
-      for (const adapter of [...own.values(), agents, plugins, sbd]) adapter.close();
+    close: async () => {
+      const adapters = [...own.values(), agents, plugins, sbd];
+      await Promise.all(adapters.map(async (adapter) => adapter.close()));
     },
   };
   const { CREDENTIALS_DIRECTORY: credentials } = process.env;

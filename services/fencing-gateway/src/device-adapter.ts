@@ -7,12 +7,15 @@ import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 export interface DeviceAdapter {
   /**
    * Performs one call to the device. Resolves within `run.timeoutMs` and never rejects. The
-   * result's `detail` contains no secrets. If `signal` is aborted, the call logs out of the device
-   * and then resolves to `ABORTED`, so that the next call can log in at once.
+   * result's `detail` contains no secrets. If `signal` is aborted, the call releases the device
+   * and then resolves to `ABORTED`, so that the next call can use it at once.
    */
   run(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult>;
-  /** Ends all runs in progress; they resolve as `unknown`. */
-  close(): void;
+  /**
+   * Ends all runs in progress; they resolve as `unknown`. An adapter that keeps sessions returns a
+   * promise, which resolves within seconds, when it has logged out.
+   */
+  close(): void | Promise<void>;
 }
 
 export const ABORTED: DeviceResult = { kind: "unknown", detail: "aborted" };

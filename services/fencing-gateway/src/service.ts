@@ -105,7 +105,7 @@ export function createFencingGateway({
     settle: async () => parts?.gateway.settle(SETTLE_MS),
     async close() {
       await parts?.gateway.stop();
-      adapters.close();
+      await adapters.close();
       if (parts === null) return;
       await parts.rpc.close(CLOSE_DEADLINE_MS);
       await parts.bus.close();

@@ -29,5 +29,5 @@ const replies = await Promise.all(
   requests.map((request) => gateway.ask({ ...request, action: "status" })),
 );
 await gateway.stop();
-adapters.close();
+await adapters.close();
 process.stdout.write(JSON.stringify(replies), () => process.exit());

@@ -103,6 +103,7 @@ const BUILT_IN_DEVICES: ReadonlySet<string> = new Set([
   "apc-pdu-ssh",
   "apc-pdu-hybrid",
   "baytech-rpc",
+  "redfish",
 ]);
 const RUN_CLASSES: ReadonlySet<string> = new Set(["ocf", "lsb", "systemd", "service"]);
 

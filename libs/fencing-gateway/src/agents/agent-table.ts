@@ -320,11 +320,22 @@ const REFUSED: Agents = {
   },
 };
 
-export const AGENT_TABLE: ReadonlyMap<string, AgentTraits> = new Map(
-  [BMCS, POWER_SWITCHES, ENCLOSURES, HYPERVISORS, CLOUDS, ISOLATORS, WITHOUT_POWER_SWITCH, REFUSED]
+export const AGENT_TABLE: ReadonlyMap<string, AgentTraits> = new Map([
+  ...[
+    BMCS,
+    POWER_SWITCHES,
+    ENCLOSURES,
+    HYPERVISORS,
+    CLOUDS,
+    ISOLATORS,
+    WITHOUT_POWER_SWITCH,
+    REFUSED,
+  ]
     .flatMap((agents) => Object.entries(agents))
-    .map(([name, traits]) => [`fence_${name}`, traits]),
-);
+    .map(([name, traits]) => [`fence_${name}`, traits] as const),
+  // The only built-in driver that is no power switch with plugs
+  ["redfish", BMC],
+]);
 
 function flag(parameter: string, traits: AgentVariant["traits"]): AgentVariant {
   return { parameter, value: FLAG_IS_GIVEN, traits };

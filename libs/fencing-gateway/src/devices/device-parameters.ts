@@ -1,7 +1,7 @@
 /**
  * The valid parameter names of fence devices, used to detect typos. Source: Pacemaker Explained,
- * "Special Meta-Attributes for Fencing Resources"; the meta-data of `fence_apc` and
- * `fence_apc_snmp`, whose parameters the built-in devices accept.
+ * "Special Meta-Attributes for Fencing Resources"; the meta-data of `fence_apc`,
+ * `fence_apc_snmp` and `fence_redfish`, whose parameters the built-in devices accept.
  */
 import { CONFIRMATION_PARAMETER, CYCLE_PARAMETER, EFFECT_PARAMETER } from "./device-description.ts";
 import { SBD_AGENTS, isSbd } from "./sbd-device.ts";
@@ -58,6 +58,11 @@ const SNMP = words(`
   snmp_priv_passwd_script snmp_timeout snmp_retries snmpget_path snmpset_path snmpwalk_path`);
 const SSH = words("hostkey ssh_path telnet_path");
 const HYBRID = words("snmp_user snmp_pass ssh_user ssh_pass ssh_port");
+const REDFISH = words(`
+  ipport username login password passwd password_script passwd_script redfish_uri redfish-uri
+  systems_uri systems-uri ssl ssl_secure ssl_insecure ssl_fingerprint port_as_ip delay power_wait
+  quiet verbose verbose_level debug debug_file version help plug_separator disable_timeout
+  login_timeout power_timeout shell_timeout stonith_status_sleep retry_on gnutlscli_path`);
 
 /** The SBD driver reads `devices`, `sbd_device` and `delay`, and ignores the others. */
 const SBD = words(`
@@ -70,6 +75,7 @@ const BUILT_IN: ReadonlyMap<string, readonly string[]> = new Map([
   ["apc-pdu-ssh", [...COMMON, ...SSH, ...HYBRID]],
   ["apc-pdu-hybrid", [...COMMON, ...SNMP, ...SSH, ...HYBRID]],
   ["baytech-rpc", [...COMMON, ...SSH, ...HYBRID]],
+  ["redfish", REDFISH],
 ]);
 
 /** Device types that the fencing-gateway drives directly, without an external agent. */

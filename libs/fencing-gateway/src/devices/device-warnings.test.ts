@@ -440,3 +440,17 @@ test("a disabled device makes its whole topology level unusable", () => {
     expect.stringMatching(/^no fence device can fence node1: pdu is disabled/),
   ]);
 });
+
+test("a redfish device fences one node at most, and systems_uri tells machines apart", () => {
+  const bmc = (id: string, parameters: string): string =>
+    pdu(`ip=10.0.0.9 ${parameters}`, id).replace("fence_x", "redfish");
+  const both = fenceDevices(rootOf(bmc("a", "pcmk_host_list=node1,node2")));
+  expect(both).toMatchObject([{ context: { soleTarget: { kind: "unclear" } } }]);
+
+  const first = bmc("a", "pcmk_host_list=node1 systems_uri=/Systems/1");
+  const second = (system: string): string => bmc("b", `pcmk_host_list=node2 systems_uri=${system}`);
+  expect(messages(first + second("/Systems/2"))).toEqual([]);
+  expect(messages(first + second("/Systems/1/"))).toEqual([
+    expect.stringContaining("switches the same machine for node2"),
+  ]);
+});

@@ -68,7 +68,11 @@ function addressOf(device: FenceDevice, plug: string): string {
 function boxOf({ id, parameters }: FenceDevice): string {
   const { ip, ipaddr, ipport, udpport, ssh_port: sshPort } = parameters;
   const address = ip ?? ipaddr ?? "";
-  return address === "" ? `#${id}` : [address, ipport ?? udpport ?? sshPort ?? ""].join(" ");
+  // One Redfish service may control several machines
+  const system = (parameters["systems_uri"] ?? parameters["systems-uri"] ?? "").replace(/\/$/, "");
+  return address === ""
+    ? `#${id}`
+    : [address, ipport ?? udpport ?? sshPort ?? "", system].join(" ");
 }
 
 function problemOf(feeds: readonly Feed[]): DeviceProblem | null {

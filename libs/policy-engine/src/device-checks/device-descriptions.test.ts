@@ -136,6 +136,16 @@ test.each([
   expect(admitCibOperation(replica, operation).error).toEqual([expect.stringMatching(want)]);
 });
 
+test("the type redfish is refused while a node may run an earlier release", () => {
+  const admit = (agent, level) => {
+    const xml = `<resources>${device("d", agent, "ip=x pcmk_host_list=a")}</resources>`;
+    const operation = { kind: "replace", section: "resources", xml, force: false };
+    return admitCibOperation(cluster({ resources: "", level }), operation);
+  };
+  expect(admit("redfish", 5).error).toEqual([expect.stringContaining("quorate upgrade finish")]);
+  expect([admit("redfish", 6).ok, admit("fence_redfish", 5).ok]).toEqual([true, true]);
+});
+
 test("a fence test does not blame a device that serves other nodes only", () => {
   const resources = device("bmc", "fence_ipmilan", "pcmk_host_list=a");
   const more = device("vm", "fence_pve", "ip=x") + device("dump", "fence_kdump", "verbose=1");

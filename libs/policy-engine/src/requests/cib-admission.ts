@@ -21,11 +21,12 @@ import {
 import {
   type Issue,
   type Result,
+  REDFISH_LEVEL,
   SBD_LEVEL,
   UNFENCING_LEVEL,
   SHUTDOWN_LOCK_LEVEL,
 } from "@quorate/core";
-import { fencingErrors } from "@quorate/fencing-gateway";
+import { fencingErrors, redfishUpgradeErrors } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
@@ -65,6 +66,7 @@ function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly strin
     ...(featureLevel < UNFENCING_LEVEL ? unfinishedUpgradeErrors(root) : []),
     ...(featureLevel < SBD_LEVEL ? sbdUpgradeErrors(root) : []),
     ...(featureLevel < SHUTDOWN_LOCK_LEVEL ? shutdownLockUpgradeErrors(root) : []),
+    ...(featureLevel < REDFISH_LEVEL ? redfishUpgradeErrors(root) : []),
     ...watchdogErrors(root, cib.root),
     ...fencingErrors(root),
     ...pauseToleranceErrors(root),

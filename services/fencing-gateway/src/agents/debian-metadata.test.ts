@@ -64,6 +64,7 @@ const NOT_IN_DEBIAN = [
   "fence_hetzner_cloud",
   "fence_heuristics_resource",
   "fence_ilo6",
+  "redfish",
 ];
 
 const releases = await Promise.all(

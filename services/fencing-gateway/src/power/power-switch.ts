@@ -65,7 +65,7 @@ export function createPowerSwitch(): PowerSwitch {
     },
     async close() {
       await gateway.stop();
-      adapters.close();
+      await adapters.close();
     },
   };
 }
