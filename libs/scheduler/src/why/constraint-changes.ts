@@ -1,13 +1,8 @@
 /** Lists changes to scores and constraints that might make a resource run on a node. Pure. */
-import { attribute, makeElement, parseScore, serializeXml } from "@quorate/cib";
+import { attribute, findResource, makeElement, parseScore } from "@quorate/cib";
 import { scoreText } from "../model/score.ts";
 import type { NodeState } from "../types.ts";
-import {
-  type Change,
-  type ChangeContext,
-  MOVE_IDS,
-  modifyCommand,
-} from "./suggested-change-types.ts";
+import { type Change, type ChangeContext, MOVE_IDS } from "./suggested-change-types.ts";
 import { isDrbdFenceConstraint, protectsData } from "./data-safety-constraints.ts";
 import { withConstraint, withMeta, withScore, withoutConstraint } from "./cib-edits.ts";
 import { needsOf } from "./dependencies.ts";
@@ -23,22 +18,44 @@ export function scores(context: ChangeContext): Change[] {
   return relations.constraints.flatMap((link): Change[] => {
     const score = link.distance === 0 ? finiteScoreFor(link, node) : null;
     if (score === null || score + lack >= INFINITY) return [];
-    const rule =
-      attribute(link.element, "score") === null
-        ? link.element.children.find(({ name }) => name === "rule")
-        : undefined;
-    const scored = rule ?? link.element;
     return [
       {
         text: `Raise the score of location constraint ${link.id} from ${score} to ${score + lack}`,
         edit: withScore(link.id, score + lack),
-        command: modifyCommand(
-          "constraints",
-          `<${scored.name} id="${attribute(scored, "id") ?? ""}" score="${score + lack}"/>`,
-        ),
+        command: scoreCommand(context, link, score + lack),
       },
     ];
   });
+}
+
+const PLAIN_ATTRIBUTES: ReadonlySet<string> = new Set(["id", "rsc", "node", "score"]);
+
+/**
+ * Returns the command that replaces a location constraint with one that has another score. Returns
+ * null if the replacement would differ in more than the score, or the command would be refused.
+ */
+function scoreCommand(
+  { cib, relations, node }: ChangeContext,
+  { id, element }: ConstraintLink,
+  score: number,
+): string | null {
+  const resource = attribute(element, "rsc");
+  const top = relations.chain.at(-1) ?? "";
+  const isInClone = resource !== top && findResource(cib.root, top)?.name !== "group";
+  const isPlain =
+    element.children.length <= 1 &&
+    [element, ...element.children].every(({ attributes }) =>
+      Object.keys(attributes).every((name) => PLAIN_ATTRIBUTES.has(name)),
+    );
+  // The command also removes other constraints that name the same resource and node
+  const hasTwin = relations.constraints.some(
+    (other) =>
+      other.id !== id &&
+      attribute(other.element, "rsc") === resource &&
+      attribute(other.element, "node") === node,
+  );
+  if (resource === null || isInClone || !isPlain || hasTwin) return null;
+  return `quorate pcs constraint location add ${id} ${resource} ${node} score=${score}`;
 }
 
 /**
@@ -106,7 +123,7 @@ export function droppedConstraints({ relations }: ChangeContext): Change[] {
   ];
   return sorted.map(({ element, id }): Change => ({
     text: `Remove ${CONSTRAINT_NAMES[element.name] ?? element.name} ${id}${tieText(element.attributes)}`,
-    command: `quorate cib delete --section constraints --xml-text '<${element.name} id="${id}"/>'`,
+    command: `quorate constraint delete ${id}`,
     edit: withoutConstraint(id),
   }));
 }
@@ -225,7 +242,7 @@ function promotions(
         text:
           `Pin the promoted instance of ${top} to ${name} until cleared, ` +
           "but only if the data there is up to date",
-        command: `quorate cib modify --allow-create --section constraints --xml-text '${serializeXml(constraint).trim()}'`,
+        command: `quorate crm crm_resource --move --promoted -r ${top} -N ${name}`,
         edit: withConstraint(constraint),
       };
     });

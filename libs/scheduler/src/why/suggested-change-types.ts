@@ -28,7 +28,3 @@ export interface ChangeContext {
 
 /** Matches the ids of constraints created by crm_resource and `quorate resource move`. */
 export const MOVE_IDS: RegExp = /^cli-(?:ban|prefer|standby)-/;
-
-export function modifyCommand(section: string, xml: string): string {
-  return `quorate cib modify --section ${section} --xml-text '${xml}'`;
-}

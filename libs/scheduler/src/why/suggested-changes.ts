@@ -14,12 +14,7 @@ import {
   readMeta,
 } from "@quorate/cib";
 import type { NodeState } from "../types.ts";
-import {
-  type Change,
-  type ChangeContext,
-  MOVE_IDS,
-  modifyCommand,
-} from "./suggested-change-types.ts";
+import { type Change, type ChangeContext, MOVE_IDS } from "./suggested-change-types.ts";
 import {
   droppedConstraints,
   neededPromotions,
@@ -303,11 +298,8 @@ function option(cib: Cib, name: string, text: string): Change {
   const pairs = (config?.children ?? []).flatMap((set) =>
     set.children.filter((pair) => attribute(pair, "name") === name),
   );
-  const [id, another] = pairs.flatMap((pair) => attribute(pair, "id") ?? []);
-  const command =
-    id === undefined || another !== undefined
-      ? null
-      : modifyCommand("crm_config", `<nvpair id="${id}" value="false"/>`);
+  // With several values, the command might not change the one that applies
+  const command = pairs.length === 1 ? `quorate property set ${name}=false` : null;
   return { text: `${text} (option ${name})`, command, edit: withOption(name, "false") };
 }
 

@@ -7,6 +7,7 @@ import type { QuorateClient } from "@quorate/client";
 import type { CliEnvironment } from "@quorate/cli";
 import { explainResource } from "@quorate/scheduler";
 import { expect, test } from "vitest";
+import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import { runCli } from "../run-cli.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1);
@@ -77,6 +78,7 @@ async function carryOut(command: string, start: Cib): Promise<Cib> {
       cib = changed.value;
       return { version: cib.version };
     },
+    status: async () => fakeClusterStatus(),
     close: () => {},
   };
   const environment: Partial<CliEnvironment> = {
@@ -122,7 +124,7 @@ test.each<Given>([
   {
     name: "an option of the cluster",
     options: "maintenance-mode=true",
-    want: `quorate cib modify --section crm_config --xml-text '<nvpair id="o1" value="false"/>'`,
+    want: "quorate property set maintenance-mode=false",
   },
   {
     name: "a ban left by a move",
@@ -134,19 +136,19 @@ test.each<Given>([
     name: "a preference",
     constraints: `${PREFERS_N2}<rsc_location id="l" rsc="a" node="n1" score="5"/>`,
     node: "n1",
-    want: `quorate cib modify --section constraints --xml-text '<rsc_location id="l" score="10"/>'`,
+    want: "quorate pcs constraint location add l a n1 score=10",
   },
   {
     name: "a preference by rule",
     node: "n1",
-    want: `quorate cib modify --section constraints --xml-text '<rule id="r" score="10"/>'`,
+    want: "quorate pcs constraint location add l a n1 score=10",
     constraints: `${PREFERS_N2}<rsc_location id="l" rsc="a"><rule id="r" score="5"><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>`,
   },
   {
     name: "a constraint",
     constraints: '<rsc_location id="l" rsc="a" node="n1" score="-INFINITY"/>',
     node: "n1",
-    want: `quorate cib delete --section constraints --xml-text '<rsc_location id="l"/>'`,
+    want: "quorate constraint delete l",
   },
   {
     name: "a move",
@@ -168,7 +170,7 @@ test.each<Given>([
     node: "n2",
     running: "a",
     resources: `<clone id="k">${meta("k", "promotable=true")}${primitive("a")}</clone>`,
-    want: `quorate cib modify --allow-create --section constraints --xml-text '<rsc_location id="cli-prefer-k" rsc="k" role="Promoted" node="n2" score="INFINITY"/>'`,
+    want: "quorate crm crm_resource --move --promoted -r k -N n2",
   },
 ])("$name", async (given) => {
   const question = { resource: given.resource ?? "a", node: given.node ?? null };
@@ -180,4 +182,17 @@ test.each<Given>([
   expect(command).toBe(given.want);
   const after = explainResource(await carryOut(command, cib), NOW_MS, question);
   expect(after.ok && after.value.answer).toBe("coming");
+});
+
+test.each([
+  { name: "has another attribute", more: 'resource-discovery="never"', other: "" },
+  { name: "has a twin", more: "", other: '<rsc_location id="t" rsc="a" node="n1" score="1"/>' },
+])("no command replaces a constraint that $name", ({ name, more, other }) => {
+  const own = `<rsc_location id="l" rsc="a" node="n1" score="5" ${more}/>`;
+  const cib = load({ name, want: "", constraints: PREFERS_N2 + own + other });
+  const explained = explainResource(cib, NOW_MS, { resource: "a", node: "n1" });
+  expect(explained.ok && explained.value.change?.found[0]).toMatchObject({
+    text: expect.stringContaining("Raise the score of location constraint l"),
+    command: null,
+  });
 });
