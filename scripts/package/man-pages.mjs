@@ -1,6 +1,6 @@
 // Generates the man pages of the npm package: `man quorate`, and one per agent such as `man
 // ocf_quorate_PVFS2`, as is usual for OCF agents. The text comes from the agents' metadata and the
-// command's help.
+// command reference, which is generated from the command's help.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { parseXml } from "@rgrove/parse-xml";
 
 /** @typedef {import("@rgrove/parse-xml").XmlElement} XmlElement */
 
-/** @param {{ projectDir: string, dist: string }} folders `dist` must contain the built command */
+/** @param {{ projectDir: string, dist: string }} folders */
 export function writeManPages({ projectDir, dist }) {
   const { version } = JSON.parse(readFileSync(join(projectDir, "package.json"), "utf8"));
   const agents = join(projectDir, "deploy", "ocf", "quorate");
@@ -19,8 +19,8 @@ export function writeManPages({ projectDir, dist }) {
     if (root === null) throw new Error(`${name} has no meta-data`);
     writeFileSync(join(folder, `ocf_quorate_${name}.7`), agentPage(name, root, version));
   }
-  const help = output(process.execPath, [join(dist, "quorate.js"), "--help"]);
-  writeFileSync(join(folder, "quorate.1"), commandPage(help, version));
+  const reference = readFileSync(join(projectDir, "docs", "reference", "commands.md"), "utf8");
+  writeFileSync(join(folder, "quorate.1"), commandPage(reference, version));
   writeFileSync(join(folder, "quorate-node.1"), nodePage(version));
 }
 
@@ -94,19 +94,29 @@ function actionLines({ attributes }) {
   ];
 }
 
-/** @param {string} help @param {string} version */
-function commandPage(help, version) {
+/**
+ * Converts the command reference, from its first block of help text on.
+ * @param {string} reference @param {string} version
+ */
+export function commandPage(reference, version) {
+  const lines = reference.slice(reference.indexOf("```text")).trimEnd().split("\n");
   return page([
     `.TH QUORATE 1 "" "Quorate ${version}" "Cluster management"`,
     ".SH NAME",
     "quorate \\- control and observe a high-availability cluster",
     ".SH SYNOPSIS",
-    ".nf",
-    ...help.trimEnd().split("\n").map(escaped),
-    ".fi",
+    ...lines.map(referenceLine),
     ".SH SEE ALSO",
-    "\\fBquorate\\fR \\fICOMMAND\\fR \\-\\-help explains each command. The manual is in the folder docs of the package.",
+    "The manual is in the folder docs of the package.",
   ]);
+}
+
+/** @param {string} line */
+function referenceLine(line) {
+  if (line === "```text") return ".nf";
+  if (line === "```") return ".fi";
+  if (line.startsWith("## ")) return `.SH ${escaped(line.slice(3).toUpperCase())}`;
+  return line.startsWith("### ") ? `.SS ${escaped(line.slice(4))}` : escaped(line);
 }
 
 /** @param {string} version */

@@ -7,7 +7,7 @@ import type { Command } from "commander";
 export function addCrmCommand(program: Command): void {
   program
     .command("crm [tool] [flags...]")
-    .description("run Pacemaker's tools: crm_mon, cibadmin, crm_resource ...")
+    .description("run commands in crmsh syntax, or Pacemaker's tools: crm_mon, cibadmin ...")
     .allowUnknownOption();
   program.command("pcs [words...]").description("run commands in pcs syntax").allowUnknownOption();
 }

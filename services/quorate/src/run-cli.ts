@@ -2,14 +2,10 @@
 import { type CliEnvironment, createCli, explainError } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
 import { toolCallOf } from "@quorate/service-crmsh";
-import { Command } from "commander";
+import { pathOf } from "./help/command-tree.ts";
+import { EXAMPLES } from "./help/examples.ts";
 import { commandsFor } from "./load-commands.ts";
-
-const EXIT_HELP =
-  "\nExit codes match Pacemaker's tools: 0 done, 1 error, 64 usage, 65 bad data,\n" +
-  "66 no input, 73 file cannot be written, 78 configuration, 102 disconnected,\n" +
-  "105 no such object, 106 no quorum, 107 unsafe, 108 exists, 112 indeterminate,\n" +
-  "124 timeout, 130 interrupted.";
+import { createProgram } from "./program.ts";
 
 /**
  * Runs one command line and returns its exit code. `args` excludes the program name. Never throws
@@ -20,6 +16,10 @@ export async function runCli(
   given: CliEnvironment,
   version: string,
 ): Promise<number> {
+  // commander's `help` command reads only one word, and `help resource move` has two
+  const topic = args.slice(1);
+  if (args[0] === "help" && Object.hasOwn(EXAMPLES, topic.join(" ")))
+    return runCli([...topic, "--help"], given, version);
   const pcs = toolCallOf("pcs", args);
   if (pcs !== null) {
     const { runPcs } = await import("@quorate/service-crmsh");
@@ -47,28 +47,8 @@ export async function runCli(
     writeError,
     remoteClient,
   };
-  const program = new Command("quorate");
+  const program = createProgram(environment, version);
   const cli = createCli(environment, () => program.opts<{ connect?: string }>().connect);
-  program
-    .description("Control and observe a Quorate cluster.")
-    .version(version, "--version")
-    .option(
-      "--connect <address>",
-      "cluster to connect to: a context from `quorate login`, one of " +
-        "its nodes, unix:PATH or HOST:PORT " +
-        "(default: QUORATE_SOCKET, then the current context, then this node)",
-    )
-    .addHelpText("after", EXIT_HELP)
-    // By default, commander does not wrap a description that has fewer than 40 columns, as happens
-    // next to long command names
-    .configureHelp({ minWidthToWrap: 30 })
-    .showHelpAfterError("(see --help)")
-    .exitOverride()
-    .configureOutput({
-      writeOut: (text) => environment.write(text),
-      writeErr: (text) => environment.writeError(text),
-    });
-  // Subcommands copy the output and error handling configured above, so add them afterwards
   (await commandsFor(args))(program, cli);
   let command = "";
   program.hook("preAction", (_, acting) => {
@@ -101,9 +81,4 @@ function connectionOf(
       return cibFileClient(cibFileOf(given.env) ?? "", given);
     },
   };
-}
-
-/** Returns the subcommand path, such as `cib query` for `quorate cib query`. */
-function pathOf(command: Command): string {
-  return command.parent === null ? "" : `${pathOf(command.parent)} ${command.name()}`.trimStart();
 }

@@ -25,6 +25,8 @@ const READING: ReadonlySet<string> = new Set([
   "resource list",
   "resource log",
   "fence history",
+  "fence list",
+  "fence plan",
   "events",
   "why",
   "simulate",

@@ -91,7 +91,7 @@ export function anotherMachineText(node: NodeName): string {
   return (
     `${node} may now be a different machine: its store is not the one that the cluster knows. ` +
     "The previous machine may still run resources, so they stay down until it is known to be off. " +
-    `Power it off with \`quorate fence ${node} --off\`. If you have checked that it is off, stop ` +
+    `Power it off with \`quorate fence node ${node} --off\`. If you have checked that it is off, stop ` +
     `the services on the new machine and run on another node: quorate fence confirm ${node}`
   );
 }

@@ -81,7 +81,7 @@ test("a machine cannot take the name of a node that may still run resources", ()
   const asks = { node: "node2", replaces: true };
   for (const address of ["10.0.0.2", "10.0.0.9"]) {
     expect(entered({ ...asks, address }, { heard: ["node1"] })).toMatch(
-      /quorate fence node2 --off/,
+      /quorate fence node node2 --off/,
     );
   }
 });

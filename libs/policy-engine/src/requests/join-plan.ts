@@ -62,7 +62,7 @@ export function planJoin(request: JoinRequest, known: JoinContext): Result<Clust
       const name = listed.name;
       return err(
         `${name} is not known to be off and may still run resources. Power it off first (quorate fence ` +
-          `${name} --off), or, if you have checked that it is off: quorate fence confirm ${name}`,
+          `node ${name} --off), or, if you have checked that it is off: quorate fence confirm ${name}`,
       );
     }
   }

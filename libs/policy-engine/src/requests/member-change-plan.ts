@@ -125,7 +125,7 @@ function remove(node: NodeName, { members, replica }: MemberChangeContext): Memb
   if (!GONE.has(condition)) {
     return no(
       `${node} may still run resources. Stop it first (quorate node stop ${node}), ` +
-        `or power it off (quorate fence ${node} --off)`,
+        `or power it off (quorate fence node ${node} --off)`,
     );
   }
   const { [node]: _gone, ...rest } = members;

@@ -20,7 +20,7 @@ const FLAGS = {
   brief: works("-b", "with -s: one digit for each node; 3 is connected"),
   nodes: refused("-n", "show the links by node", "use -s"),
   reload: refused("-R", "reload corosync.conf", "Quorate does not read that file"),
-  kill: refused("-k=NODEID", "kill a node", "use `quorate fence`"),
+  kill: refused("-k=NODEID", "kill a node", "use `quorate fence node`"),
   halt: refused("-H", "stop Corosync", "use `quorate node stop`"),
   help: works("-h, --help", "show this help"),
 } as const;

@@ -23,8 +23,9 @@ import {
   works,
 } from "../tool.ts";
 
-const IN_CIB = "fence devices are resources of class stonith: cibadmin -C -o resources";
-const TOPOLOGY = "fencing levels are configured in the CIB: cibadmin -M -c -o fencing-topology";
+const IN_CIB =
+  "fence devices are resources of class stonith: quorate fence create, quorate resource delete";
+const TOPOLOGY = "fencing levels are configured in the CIB: pcs stonith level add";
 
 const FLAGS = {
   reboot: works("-B, --reboot=HOST", "switch a node off and on again"),

@@ -26,11 +26,7 @@ const CONCURRENT_QUERIES = 4;
 /** The width at which agent descriptions are wrapped, even if the output is piped to a pager. */
 const PROSE_COLUMNS = 80;
 
-const LIST_HELP =
-  `\nClasses: ocf (default), stonith (fence agents), systemd, lsb (init scripts).\n\n` +
-  `  quorate agent list                  all resource agents\n` +
-  `  quorate agent list ocf:heartbeat    the agents of one provider\n` +
-  `  quorate agent list stonith          fence agents`;
+const LIST_HELP = "\nClasses: ocf (default), stonith (fence agents), systemd, lsb (init scripts).";
 
 export function addAgentCommands(program: Command, cli: Cli): void {
   const agent = program.command("agent").description("show installed agents and their parameters");

@@ -97,7 +97,6 @@ function childTexts(command: Command): ReturnType<typeof texts> {
   return command
     .createHelp()
     .visibleCommands(command)
-    .filter((one) => one.name() !== "help")
     .map((one) => ({ value: one.name(), about: one.description() }));
 }
 

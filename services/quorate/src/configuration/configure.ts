@@ -50,8 +50,6 @@ Forms:
   verify                validate the configuration
   (nothing)             read statements from standard input or a prompt
 
-  quorate configure primitive vip IPaddr2 params ip=10.0.0.1 op monitor 10s
-
 All statements of one call are validated as by cib verify, and applied as one
 atomic change.`;
 

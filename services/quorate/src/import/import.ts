@@ -6,13 +6,7 @@ import type { ImportOptions } from "./import-options.ts";
 import { type ImportReport, reportJson, reportText } from "./import-report.ts";
 import { type Machine, localMachine } from "./local-machine.ts";
 
-const EXAMPLES = `
-Examples:
-  quorate import --ha-cf /etc/ha.d/ha.cf --authkeys /etc/ha.d/authkeys \\
-    --cib /var/lib/heartbeat/crm/cib.xml --output-dir /etc/quorate
-  quorate import --corosync-conf /etc/corosync/corosync.conf \\
-    --authkey /etc/corosync/authkey --cib cib.xml --output-dir /etc/quorate
-
+const HELP = `
 Run it on every node: the same files give the same keys. No file is overwritten.`;
 
 export function addImportCommand(
@@ -57,7 +51,7 @@ export function addImportCommand(
         "keep the old cluster's dead time, which also delays failover after a power loss",
       )
       .requiredOption("--output-dir <dir>", "output directory; the services read /etc/quorate")
-      .addHelpText("after", EXAMPLES),
+      .addHelpText("after", HELP),
   ).action(
     cli.action(async (options: ImportOptions & { readonly outputAs: OutputAs }) => {
       const work = (): Promise<ImportReport> => importCluster(cli, options, machine());

@@ -1,4 +1,4 @@
-/** `quorate fence`: fences a node, shows the history, tests devices and confirms manual fencing. */
+/** `quorate fence`: lists and tests devices, fences a node, and shows or confirms fencing. */
 import type { FencingProof } from "@quorate/client";
 import {
   type Cli,
@@ -14,25 +14,38 @@ import { renderFenceRecords } from "@quorate/status-view";
 import type { FenceAction } from "@quorate/wire";
 import type { Command } from "commander";
 import { addFenceCreateCommand } from "../resources/resource-create.ts";
+import { listFenceDevices } from "./fence-list.ts";
 import { showFencePlan } from "./fence-plan.ts";
+import { preferNodeName } from "./fence-shorthand.ts";
 
 const CONFIRM_OPTION = "--yes-i-have-checked-that-it-is-off";
+
+const NODE_HELP =
+  "\n`quorate fence NODE` does the same. If a node is called list, node or plan, that\n" +
+  "short form fences it too, and asks first on a terminal.";
 
 export function addFenceCommands(program: Command, cli: Cli): void {
   const fence = program
     .command("fence")
-    .description("fence a node, or show, test and confirm fencing")
-    .usage(
-      "NODE [--off | --reboot]\n       quorate fence history [NODE]\n       quorate fence " +
-        "plan [NODE]\n       quorate fence rehearse [--device ID]\n" +
-        "       quorate fence confirm NODE\n       quorate fence create ID AGENT [NAME=VALUE ...]",
-    );
-  fence
-    .argument("[node]", "node to fence; its resources are recovered on other nodes")
-    .option("--off", "power it off and leave it off")
-    .option("--reboot", "power it off and on again (default)");
-  addChange(cli, fence, fenceNode);
+    .description("list, create and test fence devices; fence a node")
+    .usage("COMMAND ...");
+  // `quorate fence NODE` is the released spelling of `fence node NODE`, and is not in the help
+  addFenceNodeAction(cli, fence.argument("[name]"));
+  for (const option of fence.options) option.hideHelp();
+  program.hook("preSubcommand", async (_, command) => {
+    if (command === fence) await preferNodeName(cli, fence, program.args.slice(1));
+  });
   fence.hook("preSubcommand", passOptions);
+  addFenceNodeAction(
+    cli,
+    fence
+      .command("node <node>")
+      .description("reboot a node or power it off; its resources are recovered on other nodes")
+      .addHelpText("after", NODE_HELP),
+  );
+  withOutputAs(
+    fence.command("list").description("list the fence devices and the nodes that they are for"),
+  ).action(cli.action(({ outputAs }: { outputAs: OutputAs }) => listFenceDevices(cli, outputAs)));
   addFenceCreateCommand(fence, cli);
   withOutputAs(
     fence.command("history [node]").description("show past and pending fencing, newest first"),
@@ -69,6 +82,13 @@ export function addFenceCommands(program: Command, cli: Cli): void {
   );
 }
 
+function addFenceNodeAction(cli: Cli, command: Command): void {
+  command
+    .option("--off", "power it off and leave it off")
+    .option("--reboot", "power it off and on again (default)");
+  addChange(cli, command, fenceNode);
+}
+
 interface ConfirmOptions {
   readonly yesIHaveCheckedThatItIsOff?: boolean;
 }
@@ -101,7 +121,8 @@ async function fenceNode(
   if (node === undefined)
     throw new CommandFailure(
       EXIT.usage,
-      "no node given. Usage: quorate fence NODE [--off | --reboot]",
+      "no command given. `quorate fence list` shows the devices, and `quorate fence node NODE` " +
+        "fences a node. See `quorate fence --help`",
     );
   if (off && reboot)
     throw new CommandFailure(EXIT.usage, "--off and --reboot are mutually exclusive");

@@ -7,24 +7,20 @@ import type { Command } from "commander";
 interface Kind {
   readonly usage: string;
   readonly description: string;
-  readonly example: string;
 }
 
 const KINDS: Readonly<Record<"colocation" | "location" | "order", Kind>> = {
   location: {
     usage: "RESOURCE prefers|avoids NODE[=SCORE] ...",
     description: "make a resource prefer or avoid nodes",
-    example: "constraint location web prefers node1=50",
   },
   order: {
     usage: "[ACTION] FIRST then [ACTION] SECOND [kind=Mandatory|Optional|Serialize]",
     description: "start one resource after another, and stop them in reverse order",
-    example: "constraint order storage then web",
   },
   colocation: {
     usage: "RESOURCE with RESOURCE [SCORE]",
     description: "keep two resources on the same node, or apart with -INFINITY",
-    example: "constraint colocation web with storage",
   },
 };
 
@@ -33,13 +29,12 @@ export function addConstraintCommands(program: Command, cli: Cli): void {
     .command("constraint")
     .description("manage location, order and colocation constraints");
   for (const kind of ["location", "order", "colocation"] as const) {
-    const { usage, description, example } = KINDS[kind];
+    const { usage, description } = KINDS[kind];
     const command = constraint
       .command(`${kind} [words...]`)
       .description(description)
       .usage(`${usage} [options]`.replace(/ (?=\[(?:kind|options))/, "\n         "))
-      .allowUnknownOption() // needed because the score `-INFINITY` looks like an option
-      .addHelpText("after", `\n  quorate ${example}`);
+      .allowUnknownOption(); // needed because the score `-INFINITY` looks like an option
     addTypedChange(cli, command, async (_, given: readonly string[]): Promise<TypedWords> => {
       const isBare = kind === "colocation" && given[0] !== "add";
       const words = ["constraint", kind, ...(isBare ? ["add"] : []), ...given];

@@ -13,10 +13,6 @@ import { addDeleteCommand } from "./constraint.ts";
 const CREATE = "ID AGENT [NAME=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...]";
 const CREATE_WRAPPED = CREATE.replace(" [op ", "\n         [op ");
 const CREATE_HELP = `
-  quorate resource create vip IPaddr2 ip=10.0.0.10 cidr_netmask=24 --group site
-  quorate resource create web nginx op monitor interval=20s --group site
-  quorate resource create proxy haproxy clone interleave=true
-
 \`quorate agent list\` shows the agents, and \`quorate agent describe AGENT\` their
 parameters. Timeouts and the monitor default to the agent's recommendations.`;
 
@@ -51,7 +47,7 @@ export function addCreateCommand(resource: Command, cli: Cli): void {
       }
       if (group !== undefined && given.some((word) => /^(?:clone|promotable)$/.test(word))) {
         const message =
-          "a group member cannot be a clone: create the group, then run quorate clone GROUP";
+          "a group member cannot be a clone: create the group, then run quorate resource clone GROUP";
         throw new CommandFailure(EXIT.usage, message);
       }
       const options = [
@@ -69,7 +65,7 @@ export function addCreateCommand(resource: Command, cli: Cli): void {
 export function addFenceCreateCommand(fence: Command, cli: Cli): void {
   const create = fence
     .command("create <id> <agent> [words...]")
-    .description("create a fence device: quorate fence create ipmi1 fence_ipmilan ip=...")
+    .description("create a fence device")
     .usage(`${CREATE_WRAPPED} [options]`);
   addTypedChange(
     cli,

@@ -1,0 +1,59 @@
+/** Names the right command after a plausible guess, such as `quorate resource stop`. */
+import type { Command } from "commander";
+import { pathOf } from "./command-tree.ts";
+import { EXAMPLES } from "./examples.ts";
+
+/** The words of other tools. They are not aliases, so that each task keeps one spelling. */
+export const GUESSES: Readonly<Record<string, readonly string[]>> = {
+  health: ["status"],
+  log: ["events", "resource log"],
+  logs: ["events", "resource log"],
+  start: ["resource enable", "node start"],
+  stop: ["resource disable", "node stop"],
+  stonith: ["fence"],
+  cluster: ["status", "node", "init"],
+  alert: ["notify"],
+  undo: ["cib revert"],
+  "resource start": ["resource enable"],
+  "resource stop": ["resource disable"],
+  "resource add": ["resource create"],
+  "resource remove": ["resource delete"],
+  "resource status": ["resource list"],
+  "resource show": ["resource list", "configure show"],
+  "resource config": ["configure show"],
+  "resource migrate": ["resource move"],
+  "resource unmove": ["resource clear"],
+  "resource meta": ["resource set-meta"],
+  "resource refresh": ["resource cleanup"],
+  "node unstandby": ["node online"],
+  "node drain": ["node standby"],
+  "node status": ["node list"],
+  "node delete": ["node remove"],
+  "node fence": ["fence node"],
+  "constraint remove": ["constraint delete"],
+  "config show": ["configure show"],
+};
+
+/** The most commands to suggest; a longer list is no better than the help. */
+const SUGGESTIONS_MAX = 3;
+
+/**
+ * Replaces the suggestion in commander's error for an unknown command, which goes by spelling, if
+ * the word has a known meaning. Returns other errors unchanged.
+ */
+export function withSuggestion(error: string, program: Command): string {
+  const [line, word] = /^error: unknown command '(.*)'/.exec(error) ?? [];
+  if (word === undefined) return error;
+  const typed = `${pathOf(deepestCommand(program))} ${word}`.trimStart();
+  const meant = Object.hasOwn(GUESSES, typed)
+    ? (GUESSES[typed] ?? [])
+    : Object.keys(EXAMPLES).filter((path) => path.endsWith(` ${typed}`));
+  if (meant.length === 0 || meant.length > SUGGESTIONS_MAX) return error;
+  return `${line}\n(Did you mean ${meant.map((path) => `\`quorate ${path}\``).join(" or ")}?)\n`;
+}
+
+/** Returns the last command that the parser has reached. */
+function deepestCommand(command: Command): Command {
+  const child = command.commands.find((one) => one.name() === command.args[0]);
+  return child === undefined ? command : deepestCommand(child);
+}
