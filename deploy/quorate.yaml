@@ -126,7 +126,7 @@ metrics:
 notifier:
   # Recipients of events. `match` lists event types, with `*` for any text: node.*, fencing.*, group.failover-completed.
   # Every event also goes to the JetStream stream QUORATE_EVENTS_<cluster>, without an entry here.
-  # docs/alerts.md has all kinds and their keys: email, webhook, program, syslog, snmp, nats, module, heartbeat; filters.
+  # docs/reference/recipients.md has all kinds and their keys: email, webhook, program, syslog, snmp, nats, module, heartbeat.
   # List the same recipients on every node, or add them once for all nodes with `quorate notify add`.
   sinks:                        # example; default: none
     - name: admins
@@ -145,7 +145,7 @@ notifier:
       match: [ "*" ]
       url: https://tickets.example.org/hooks/quorate
       secretFile: /etc/quorate/keys/tickets.secret   # signs the calls (Standard Webhooks): any text, or whsec_ and base64; null: not signed
-      # form: slack             # or teams, mattermost, pagerduty, alertmanager, otlp, /path/of/own.json: see docs/alerts.md
+      # form: slack             # or teams, mattermost, pagerduty, alertmanager, otlp, /path/of/own.json
       # proxy: http://proxy.example.org:3128   # "none": without one. Default: as HTTPS_PROXY and NO_PROXY say in /etc/quorate/environment
   retryMs: { first: 500, max: 30000 }   # delay after a failed delivery, doubled up to max. Retries continue until the event is accepted or refused
   timeoutMs: 10000              # per delivery. For mail it limits only connecting; the server then has 5 minutes per reply and 10 for the last

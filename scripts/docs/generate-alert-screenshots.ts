@@ -1,5 +1,5 @@
 /**
- * Generates the screenshots of failover alerts in docs/alerts.md. The mail and the Slack message
+ * Generates the screenshots of failover alerts in the manual. The mail and the Slack message
  * come from the real notifier; only the client windows are mocked up. Run it by hand, with Chromium
  * on PATH: `node --conditions=@quorate/source scripts/docs/generate-alert-screenshots.ts [DIRECTORY]`.
  */

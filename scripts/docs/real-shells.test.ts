@@ -29,25 +29,18 @@ Run \`install.sh --remove\` before you return to Pacemaker or uninstall Quorate.
 - Commands that manage Corosync, pcsd or Pacemaker's daemons, such as \`pcs cluster start\`, \`pcs quorum\` and
   \`crm cluster\`, do not apply to Quorate. The daemon status of \`pcs status\` lists those daemons, not Quorate's.
 - A command fails if it needs a [refused flag](crm-tools.md) of a tool.
-
-\`npm run real-shells -- ROOT\` runs the following commands in order, as root, on an overlay of the Debian 13 in \`ROOT\`.
-Other commands have not been tried.
 `;
 
-function table(title: string, steps: readonly Step[]): string {
-  const rows = steps.map(
-    (step) => `| \`${step.command.replaceAll("|", "\\|")}\` | ${resultOf(step)} |\n`,
-  );
-  return `\n## ${title}\n\n| command | result |\n| --- | --- |\n${rows.join("")}`;
+function unsupportedLine({ command, instead }: Step): readonly string[] {
+  return instead === undefined ? [] : [`- \`${command}\` is not supported: use ${instead}.\n`];
 }
 
-function resultOf({ isRefused = false, instead }: Step): string {
-  if (instead !== undefined) return `not supported: use ${instead}`;
-  return isRefused ? "fails, as it should" : "works";
-}
+const TAIL = `
+\`npm run real-shells -- ROOT\` tries the commands in \`scripts/real-shells/steps.ts\`, as root, on an overlay of the Debian 13 in
+\`ROOT\`. Other commands have not been tried.
+`;
 
-test("the page lists every command that is tried", async () => {
-  const page =
-    HEAD + table("On a running cluster", LIVE_STEPS) + table("Without a cluster", FILE_STEPS);
+test("the page lists every tried command that is not supported", async () => {
+  const page = HEAD + [...LIVE_STEPS, ...FILE_STEPS].flatMap(unsupportedLine).join("") + TAIL;
   await expect(page).toMatchFileSnapshot("../../docs/reference/pcs-and-crmsh.md");
 });

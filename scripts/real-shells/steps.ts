@@ -1,7 +1,4 @@
-/**
- * The commands that are tried, in order. docs/reference/pcs-and-crmsh.md lists those of pcs and
- * crmsh.
- */
+/** The commands that are tried, in order. */
 
 export interface Step {
   readonly command: string;

@@ -31,7 +31,7 @@ test("a service does not select the simulation, and the simulator no cluster", (
 });
 
 test("a page selects the unit tests that read it", () => {
-  const { suites, unit } = affectedBy(["docs/alerts.md"], project);
+  const { suites, unit } = affectedBy(["docs/reference/recipients.md"], project);
   expect(suites).toEqual(["docs"]);
   expect(unit).toContainEqual(expect.stringMatching(/module-sink\.test\.ts$/));
 });

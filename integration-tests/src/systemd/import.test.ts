@@ -1,5 +1,5 @@
 /**
- * Three nodes import a Heartbeat 2 cluster with the commands of docs/operations.md. The result must
+ * Three nodes import a Heartbeat 2 cluster with the commands of docs/from-pacemaker.md. The result must
  * behave like a cluster from `quorate init`: it grows and changes with commands only.
  */
 import { readFileSync } from "node:fs";
@@ -14,7 +14,7 @@ import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 const MINUTES = 60_000;
 const FIRST = ["node1", "node2", "node3"];
 const ALL = [...FIRST, "node4"];
-const PAGE = readFileSync(join(installation.root, "docs", "operations.md"), "utf8");
+const PAGE = readFileSync(join(installation.root, "docs", "from-pacemaker.md"), "utf8");
 /** The configuration of the Heartbeat 2 cluster. */
 const HA_CF = `logfacility user
 keepalive 1
@@ -164,6 +164,6 @@ function command(start: string): string {
   const lines = PAGE.split("\n").map((line) => line.trim());
   const first = lines.findIndex((line) => line.startsWith(start));
   const last = lines.findIndex((line, at) => at >= first && !line.endsWith("\\"));
-  if (first < 0) throw new Error(`docs/operations.md has no command ${start}`);
+  if (first < 0) throw new Error(`docs/from-pacemaker.md has no command ${start}`);
   return lines.slice(first, last + 1).join("\n");
 }

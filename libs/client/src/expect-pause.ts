@@ -9,9 +9,9 @@ import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import type { QuorateClient } from "./client.ts";
 
 /**
- * Announces a pause of a cluster member, replacing any earlier announcement. For `durationMs` (at
- * most an hour), missing heartbeats do not cause the node to be declared lost, unless its fence
- * device reports that it is powered off.
+ * Announces a pause of a cluster member. For `durationMs` (at most an hour), missing heartbeats do
+ * not cause the node to be declared lost, unless its fence device reports that it is powered off.
+ * An earlier announcement is extended, but never shortened.
  */
 export async function expectPause(
   client: Pick<QuorateClient, "status" | "setAttribute">,

@@ -621,7 +621,7 @@ export const EVENT_CATALOGUE = {
     meaning:
       "The node addresses, the users, the cluster-wide recipients, or the web console's addresses or logins changed.",
     facts: {
-      document: "`network`, `users`, `sinks`, `consoles` or `sessions`",
+      document: "`network`, `users`, `join-tokens`, `sinks`, `consoles` or `sessions`",
       by: "the user",
       changes: "what changed",
     },
@@ -644,7 +644,7 @@ export const EVENT_CATALOGUE = {
   "cluster.problem": {
     severity: "warning",
     meaning:
-      "A problem was found that could affect a failover, such as a full disk or a dead link.",
+      "A problem began or got worse, such as a full disk. The event has the problem's severity: warning or critical.",
     facts: { problem: "its kind, as in `quorate status --output-as json`" },
     example: {
       node: "node2",

@@ -24,7 +24,7 @@ overwritten nor hidden; \`--remove\` deletes the links. To run the real pcs or c
 Of Corosync's tools there are read-only stand-ins for \`corosync-quorumtool -s\` and \`corosync-cfgtool -s\`, which the checks
 of Nagios and Zabbix call. There is no \`corosync-cmapctl\`.
 
-The common crmsh commands work too: \`crm status\`, \`crm configure ...\` ([resources.md](../resources.md)),
+The common crmsh commands work too: \`crm status\`, \`crm configure ...\` ([crmsh.md](crmsh.md)),
 \`crm resource start|stop|move|cleanup ...\`, \`crm node standby|online ...\`. \`crm resource\` alone lists them.
 \`crm -w\` returns when the cluster has carried out the change.
 
@@ -40,8 +40,8 @@ refused.
 **Exit codes** are Pacemaker's. An unreadable file gives 66, and an invalid command line always gives 64.
 Errors of a running cluster are explained in [errors.md](errors.md).
 
-Compared with Pacemaker 2.1, each flag works, differs as described, or is refused with an
-alternative. None is ignored. \`scripts/tool-calls/calls.md\` lists every call that Debian's agents, DRBD, monitoring and
+Compared with Pacemaker 2.1, each flag works, differs as described, or is refused with an alternative. A flag that is
+accepted without effect is marked as such. In the sources, \`scripts/tool-calls/calls.md\` lists every call that Debian's agents, DRBD, monitoring and
 shells make.
 
 **Stricter than Pacemaker.** A command line is refused with exit code 64, before anything is changed, if it has two commands,

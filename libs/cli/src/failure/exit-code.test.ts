@@ -1,16 +1,6 @@
-/** Checks that docs/reference/errors.md documents the exit codes of the CLI. */
-import { readFileSync } from "node:fs";
 import { isQuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
-import { COMMAND_CODES, CommandFailure, EXIT } from "./exit-code.ts";
-
-const PAGE = readFileSync(new URL("../../../../docs/reference/errors.md", import.meta.url), "utf8");
-
-test("docs/reference/errors.md lists the CLI-only error codes with their exit codes", () => {
-  const rows = [...PAGE.matchAll(/^\| (\d+) \| `(QUORATE_\w+)` \|/gm)];
-  const listed = Object.fromEntries(rows.map(([, exit, code]) => [code, Number(exit)]));
-  expect(listed).toStrictEqual(COMMAND_CODES);
-});
+import { CommandFailure, EXIT } from "./exit-code.ts";
 
 test.each([
   { exit: EXIT.usage, code: "QUORATE_USAGE" },

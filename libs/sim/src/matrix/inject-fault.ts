@@ -131,7 +131,7 @@ function flap(target: Target, rhythm: { readonly downMs: number; readonly upMs: 
   world.queue.after(rhythm.downMs + rhythm.upMs, () => flap(target, rhythm));
 }
 
-/** The nats-server is restarted without JetStream: see docs/api.md. */
+/** The nats-server is restarted without JetStream: see docs/reference/jetstream.md. */
 function refuseWrites(fault: DiskFault): Inject {
   return ({ world: { prng }, node }) => {
     node.disk.faults.add(fault);

@@ -25,8 +25,7 @@ function violationWithin(bounds: Bounds): string | null {
 }
 
 describe("the model of two-node mode", () => {
-  // The exact numbers show a change that makes the search skip states. docs/internals/simulation.md
-  // has them
+  // The exact numbers show a change that makes the search skip states.
   test.each([
     { name: "two takeovers", bounds: TWO_TAKEOVERS, states: 94_021 },
     { name: "a takeover and any fault", bounds: ANY_FAULT, states: 119_598 },

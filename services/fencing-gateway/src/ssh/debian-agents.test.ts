@@ -76,11 +76,11 @@ interface Device {
 }
 
 /**
- * Returns the example parameters for the agent from docs/fencing.md, which administrators
+ * Returns the example parameters for the agent from docs/reference/fence-devices.md, which administrators
  * will copy.
  */
 function exampleOf(agent: string): Readonly<Record<string, string>> {
-  const page = readFileSync(join(DEPLOY, "..", "docs", "fencing.md"), "utf8");
+  const page = readFileSync(join(DEPLOY, "..", "docs", "reference", "fence-devices.md"), "utf8");
   const row = page.split("\n").find((line) => line.startsWith(`| \`${agent}\` |`)) ?? "";
   const [, example = ""] = /`([^`]*=[^`]*)` \|$/.exec(row) ?? [];
   return Object.fromEntries(

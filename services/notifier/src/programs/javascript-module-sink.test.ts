@@ -1,4 +1,4 @@
-/** Tests user modules in their worker threads, starting with the example from docs/alerts.md. */
+/** Tests user modules in their worker threads, starting with the example from docs/reference/recipients.md. */
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { type Server, createServer } from "node:http";
@@ -69,8 +69,11 @@ async function startGateway(calls: Call[], status: () => number): Promise<Server
   return server;
 }
 
-test("the example in docs/alerts.md reports delivered, failed and refused events", async () => {
-  const page = await readFile(join(import.meta.dirname, "../../../../docs/alerts.md"), "utf8");
+test("the example in docs/reference/recipients.md reports delivered, failed and refused events", async () => {
+  const page = await readFile(
+    join(import.meta.dirname, "../../../../docs/reference/recipients.md"),
+    "utf8",
+  );
   const text = /```js\n(.*?)```/s.exec(page)?.[1] ?? "";
   const calls: Call[] = [];
   let status = 200;

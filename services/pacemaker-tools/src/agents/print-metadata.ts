@@ -74,7 +74,7 @@ async function metadataOf(spec: string, environment: CliEnvironment): Promise<st
   return standard === "stonith" && !hasStart ? text.replace("</actions>", `${START_STOP}$&`) : text;
 }
 
-const SEE_DEVICES = "See fencing.md in Quorate's documentation";
+const SEE_DEVICES = "See reference/fence-devices.md in Quorate's documentation";
 /** The cluster starts and stops a fence device without its agent, which therefore lists neither. */
 const START_STOP = '<action name="start" timeout="20s"/><action name="stop" timeout="20s"/>';
 

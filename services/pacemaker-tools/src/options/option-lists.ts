@@ -85,7 +85,7 @@ const TYPES: Readonly<Record<Extract<Option["kind"], string>, string>> = {
   percentage: "percentage",
 };
 
-function contentOf({
+export function contentOf({
   kind,
   defaultValue,
 }: Option): Pick<DescribedParameter, "type" | "choices" | "byDefault"> {

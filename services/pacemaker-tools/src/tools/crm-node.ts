@@ -23,7 +23,7 @@ const FLAGS = {
   remove: differs(
     "-R, --remove=NODE",
     "permanently remove a node (needs --force); it must be off",
-    "its vote is removed too; delete the node from quorate.yaml afterwards",
+    "its vote is removed too; run `quorate keys rotate` afterwards",
   ),
   force: works("-f, --force", "for --remove"),
   quiet: differs("-Q, --quiet", "print less", "it has no effect"),

@@ -59,10 +59,10 @@ const FLAGS = {
   ),
   last: works("-h, --last=NODE", "show when a node was last fenced"),
   quiet: works("-q, --quiet", "print less"),
-  timeout: differs(
+  timeout: refused(
     "-t, --timeout=SECONDS",
     "wait at most this long",
-    "it is refused; configure timeouts on the devices in the CIB",
+    "set pcmk_reboot_timeout or pcmk_off_timeout of the device",
   ),
   unfence: refused(
     "-U, --unfence=HOST",
@@ -169,11 +169,6 @@ export const STONITH_ADMIN: CrmTool = {
   flags: FLAGS,
   usage: USAGE,
   run(given: Given, context) {
-    if (given.has("timeout")) {
-      const message =
-        "--timeout is not supported: set pcmk_reboot_timeout or pcmk_off_timeout of the device";
-      throw new CommandFailure(EXIT.usage, message);
-    }
     const command = given.all.find(({ name }) => Object.hasOwn(COMMANDS, name));
     if (command === undefined) {
       throw new CommandFailure(EXIT.usage, "no command given. See stonith_admin --help");

@@ -35,13 +35,17 @@ export interface NodeMetricsOptions extends Pick<CommitTimesOptions, "save"> {
  */
 const COMMIT_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
 
+export const COMMIT_METRIC: Pick<MetricFamily, "name" | "help"> = {
+  name: "quorate_commit_seconds",
+  help: "Time from the leader's disk write until an entry is committed; measured on the leader",
+};
+
 export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
   const { address, config, engine, save, clock, log } = options;
   const version = programVersion();
   const registry = new Registry();
   const commits = new Histogram({
-    name: "quorate_commit_seconds",
-    help: "Time from the leader's disk write until an entry is committed; measured on the leader",
+    ...COMMIT_METRIC,
     buckets: COMMIT_BUCKETS,
     registers: [registry],
   });

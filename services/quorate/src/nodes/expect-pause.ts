@@ -13,7 +13,7 @@ interface Options {
 const HELP =
   "\nFor the given duration, the node is not declared lost for being silent, unless\n" +
   "its fence device reports it off. Its resources stay where they are, so they are\n" +
-  "unavailable during the pause. Repeating the command restarts the timer.";
+  "unavailable during the pause. Repeating the command can only extend it.";
 
 export function addExpectPauseCommand(node: Command, cli: Cli): void {
   const command = node

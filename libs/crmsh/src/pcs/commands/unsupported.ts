@@ -22,7 +22,7 @@ export const UNSUPPORTED_COMMANDS: Commands = {
   "cluster cib-upgrade": "the CIB is upgraded whenever it is loaded",
   "config backup": "use `quorate backup FILE`",
   "config restore": "use `quorate restore FILE`",
-  "config checkpoint": "use `quorate backup` and `quorate restore`; see also `quorate history`",
+  "config checkpoint": "use `quorate cib history`, `cib diff` and `cib revert`",
   "quorum|qdevice": VOTES,
   "status corosync|quorum|qdevice": VOTES,
   "pcsd|client": NO_DAEMON,

@@ -1,0 +1,26 @@
+/** Keeps the manual short enough to read, and every page findable from the README. */
+import { expect, test } from "vitest";
+import { readText, textFiles } from "./project-files.ts";
+
+const WORDS_MAX = 25_000;
+const PAGES_MAX = 17;
+/** The pages in docs/ itself that are about Quorate's design, not about a task. */
+const NOT_TASKS = ["docs/architecture.md", "docs/benchmarks.md", "docs/decisions.md"];
+
+const PAGES = textFiles("docs").filter((path) => path.endsWith(".md"));
+const TASK_PAGES = PAGES.filter((path) => /^docs\/[^/]+$/.test(path) && !NOT_TASKS.includes(path));
+
+test("the task pages stay within their budget, counted as by `wc -w`", () => {
+  const words = TASK_PAGES.flatMap((path) => readText(path).trim().split(/\s+/));
+  expect(TASK_PAGES).toContain("docs/getting-started.md");
+  expect(TASK_PAGES.length).toBeLessThanOrEqual(PAGES_MAX);
+  expect(words.length).toBeLessThanOrEqual(WORDS_MAX);
+});
+
+test("the README links to every page except the decision records", () => {
+  const readme = readText("README.md");
+  const unlisted = PAGES.filter(
+    (path) => !path.startsWith("docs/adr/") && !readme.includes(`](${path})`),
+  );
+  expect(unlisted).toEqual([]);
+});
