@@ -207,6 +207,9 @@ const SYSTEM = [
   machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),
+  machines("fence-races", "two nodes: 80 cut links, with four kinds of device", 1200, [
+    "systemd/fence-races",
+  ]),
   machines("lasting-faults", "the failure matrix on three machines", 1650, [
     "systemd/lasting-faults/three-nodes",
   ]),

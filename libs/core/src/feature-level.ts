@@ -19,7 +19,7 @@
  * 6. The ledger records whether a fencing ended the node's boot or isolated the node. Fence agents
  *    outside the table of agents are described by their metadata. Recipients can be cluster-wide.
  *    A failed start leaves the history with its fail count. The history has restart digests and
- *    shutdown locks.
+ *    shutdown locks. The ledger records how long a device took to switch a running machine off.
  */
 
 /**
@@ -72,6 +72,8 @@ export const TIME_ZONE_LEVEL = 6;
 export const PENDING_OPERATIONS_LEVEL = 6;
 /** From this feature level on, the operation history stores shutdown locks. */
 export const SHUTDOWN_LOCK_LEVEL = 6;
+/** From this feature level on, the ledger records the duration of an `off` (ADR 0029). */
+export const OFF_TIME_LEVEL = 6;
 /** From this feature level on, every node applies the request of `crm_resource --fail`. */
 export const FAILURE_REQUEST_LEVEL = 6;
 /**

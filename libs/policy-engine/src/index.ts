@@ -163,7 +163,7 @@ export { admitCibOperation } from "./requests/cib-admission.ts";
 export { asReadNow, configurationText } from "./requests/full-cib-replacement.ts";
 export { twoNodeDefault } from "./requests/two-node-default.ts";
 export { twoNodePeer } from "./state-queries/two-node-mode.ts";
-export { RACE_DELAY_MS } from "./state-queries/two-node-mode.ts";
+export { RACE_DELAY_MS, nodeRaceDelays } from "./state-queries/race-head-start.ts";
 export { raceDelayMs } from "./two-node/fence-race.ts";
 export { PeerVote } from "./two-node/peer-vote.ts";
 export { DeviceWatch } from "./two-node/device-watch.ts";

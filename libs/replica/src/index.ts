@@ -11,6 +11,7 @@ export type {
   FenceOrder,
   LostNode,
   MemberChange,
+  OffTime,
   ResourceReason,
   ViewMember,
 } from "./state/command.ts";

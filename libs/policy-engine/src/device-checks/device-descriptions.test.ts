@@ -222,8 +222,9 @@ test.each([
 test("the node that yields also waits while its peer may be waiting for a crash", () => {
   const dump = device("dump", "fence_kdump", "pcmk_off_timeout=40s");
   const replica = cluster({ resources: dump + device("d", "fence_apc"), nodes: ["a", "b"] });
+  const race = { isOrderly: true, deadTimeMs: 600, queryMs: 0 };
   const delayOf = (node, peer) =>
-    raceDelayMs(raceRole(replica, { node, peer }), { stuckMs: 0, needsRetry: false });
+    raceDelayMs(raceRole(replica, { node, peer }), { stuckMs: 0, needsRetry: false }, race);
   expect([delayOf("a", "b"), delayOf("b", "a")]).toEqual([0, 50_000]);
 });
 

@@ -2,7 +2,7 @@
 import { type Cib, attribute, child, clusterValue, descendants } from "@quorate/cib";
 import { allFenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
 import { asFreshCluster, fullNodes, schedule } from "@quorate/scheduler";
-import { RACE_DELAY_MS } from "../state-queries/two-node-mode.ts";
+import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
 import { type FailoverBudget, type NoticeSettings, failoverBudget } from "./failover-budget.ts";
 
 /** Without `isTwoNode`, the CIB decides whether two-node mode is on. */

@@ -24,6 +24,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { deviceQueryTimeoutMs } from "../state-queries/device-query-timeout.ts";
+import type { NodeRaceDelay } from "../state-queries/race-head-start.ts";
 import { type BudgetWarning, type FenceBudget, fencingBudgets } from "./fence-budget.ts";
 
 /** The failure detection settings from quorate.yaml. */
@@ -32,6 +33,8 @@ export interface NoticeSettings {
   readonly beatIntervalMs: number;
   /** The longest duration of an election. */
   readonly electionMs: number;
+  /** The race delays that follow from the ledger. Absent for a CIB without a cluster. */
+  readonly raceDelays?: readonly NodeRaceDelay[];
 }
 
 export interface StartStep {
@@ -65,6 +68,8 @@ export interface FailoverBudget {
    * cluster is in two-node mode.
    */
   readonly raceDelayMs?: number;
+  /** The delay of each of the two nodes. Absent if the configuration sets other delays. */
+  readonly raceDelays?: readonly NodeRaceDelay[];
   /**
    * The longest time for which that node waits for answers of the fence devices, before and after
    * its delay. Absent unless the cluster is in two-node mode.
@@ -88,7 +93,7 @@ export interface BudgetSource {
 export function failoverBudget(source: BudgetSource): FailoverBudget {
   const { cib, nodes, graph, settings } = source;
   // Peers learn of a suspicion with the next heartbeat, and losing the DC adds an election
-  const { deadTimeMs, beatIntervalMs, electionMs } = settings;
+  const { deadTimeMs, beatIntervalMs, electionMs, raceDelays } = settings;
   const pauseToleranceMs = Math.max(clusterValue(cib, "pause-tolerance"), 0);
   // The election overlaps with the wait for `pause-tolerance`
   const toleratedMs = pauseToleranceMs === 0 ? 0 : pauseToleranceMs + 3 * beatIntervalMs;
@@ -114,17 +119,31 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
     noticeMs,
     pauseToleranceMs,
     ...(isTakeover ? { raceDelayMs, deviceWaitMs } : {}),
+    ...(isTakeover && raceDelays !== undefined && !setsRaceDelay(source) ? { raceDelays } : {}),
   };
   return { ...waits, fencing: fencing.nodes, groups, warnings: fencing.warnings };
 }
 
 /** The upper bound of `raceDelayMs` in two-node/fence-race.ts, or null outside two-node mode. */
-function longestRaceDelayMs({ cib, nodes: [one, other], twoNodes }: BudgetSource): number | null {
+function longestRaceDelayMs(source: BudgetSource): number | null {
+  const {
+    cib,
+    nodes: [one, other],
+    twoNodes,
+    settings,
+  } = source;
   if (twoNodes === undefined || one === undefined || other === undefined) return null;
   // Delays of the devices are part of the fencing time
-  const defaultMs = hasRaceDelays(cib, [one, other]) ? 0 : twoNodes.raceDelayMs;
+  const measuredMs = (settings.raceDelays ?? []).map(({ maxMs }) => maxMs);
+  const defaultMs = hasRaceDelays(cib, [one, other])
+    ? 0
+    : Math.max(twoNodes.raceDelayMs, ...measuredMs);
   const peerObservesMs = Math.max(observationMs(cib, one), observationMs(cib, other));
   return peerObservesMs + Math.max(defaultMs, clusterValue(cib, "priority-fencing-delay"));
+}
+
+function setsRaceDelay({ cib, nodes: [one, other] }: BudgetSource): boolean {
+  return hasRaceDelays(cib, [one!, other!]) || clusterValue(cib, "priority-fencing-delay") > 0;
 }
 
 /** Two rounds of the queries of two-node/device-watch.ts: one starts the delay, one ends it. */

@@ -14,7 +14,7 @@ import { asLost, changeNodeState } from "@quorate/replica";
 import { type Placements, nodesOf, placementsOf, schedule, simulateLoss } from "@quorate/scheduler";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
-import { RACE_DELAY_MS } from "../state-queries/two-node-mode.ts";
+import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
 import {
   type FailoverBudget,
   type NoticeSettings,

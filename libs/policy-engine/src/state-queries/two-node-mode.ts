@@ -4,9 +4,6 @@ import { type NodeName, TWO_NODE_LEVEL } from "@quorate/core";
 import { type MemberList, type Replica, hasCaughtUpMark, hasFenceIntent } from "@quorate/replica";
 import type { NodeBoot } from "./watchdog-reset-promise.ts";
 
-/** The head start of the node with more at stake. Power switches and BMCs act within seconds. */
-export const RACE_DELAY_MS = 10_000;
-
 export interface TwoNodeQuery {
   readonly node: NodeName;
   readonly members: MemberList;

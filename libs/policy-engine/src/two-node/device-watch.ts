@@ -44,6 +44,7 @@ interface Step extends DeviceQuery {
     readonly atMs: MonotonicMs;
     readonly tookMs: number;
     readonly offBy: string | null;
+    readonly isOn: boolean;
   } | null;
   /** The longest time that an answer has taken. */
   slowestMs: number;
@@ -123,6 +124,18 @@ export class DeviceWatch {
     const needsRetry = at === -1 ? stuck.some((ms) => ms > 0) : stuck[at]! > 0;
     const ahead = needsRetry ? stuck : stuck.slice(0, at);
     return { stuckMs: ahead.reduce((sum, ms) => sum + ms, 0), needsRetry };
+  }
+
+  /** The longest time that one query of each step of the answering level has taken. */
+  get slowestRoundMs(): number {
+    return (this.#answering ?? []).reduce((sum, { slowestMs }) => sum + slowestMs, 0);
+  }
+
+  /** True if every step of the first level reported "on" in its latest routine query. */
+  reportsOn(nowMs: MonotonicMs): boolean {
+    const sinceMs = nowMs - PAUSES_MS.at(-1)! - LEAD_MS;
+    const level = this.#watch?.levels[0];
+    return level?.every(({ answer }) => answer?.isOn === true && answer.atMs >= sinceMs) ?? false;
   }
 
   /** True if every step of some level has just answered. */
@@ -207,11 +220,12 @@ export class DeviceWatch {
       return null;
     }
     const offBy = reply.powered === false ? (reply.device ?? "its fence device") : null;
+    const isOn = reply.powered === true;
     // The threshold doubles each time, so that an erratic device cannot delay the fencing forever
     this.#hasStalled ||= step.answer !== null && reply.elapsedMs > 2 * step.slowestMs + LEAD_MS;
     step.slowestMs = Math.max(step.slowestMs, reply.elapsedMs);
     // Use the gateway's measurement, because the reply may have waited while this process paused
-    step.answer = { atMs: sentAtMs + reply.elapsedMs, tookMs: reply.elapsedMs, offBy };
+    step.answer = { atMs: sentAtMs + reply.elapsedMs, tookMs: reply.elapsedMs, offBy, isOn };
     step.error = null;
     const reports = watch.levels.map((level) => level.map(({ answer }) => answer?.offBy ?? null));
     const off = reports.find((devices) => !devices.includes(null));

@@ -21,7 +21,8 @@ import {
   nodeState,
   resourceIndex,
 } from "@quorate/replica";
-import { RACE_DELAY_MS } from "../state-queries/two-node-mode.ts";
+import { type MeasuredOff, measuredOff } from "../state-queries/off-times.ts";
+import { type RaceConditions, headStartMs } from "../state-queries/race-head-start.ts";
 
 /**
  * The pauses after consecutive failed fencings. The last value repeats, and is short because the
@@ -33,8 +34,12 @@ const RC_PROMOTED = "8";
 export interface RaceRole {
   /** True for the node that must lose a split. */
   readonly yields: boolean;
-  /** How long the node waits after `pause-tolerance`. 0 if the devices have their own delays. */
-  readonly delayMs: number;
+  /**
+   * How long the node waits after `pause-tolerance`. 0 if the devices have their own delays, and
+   * null if the configuration leaves it to the time of the peer's `off`.
+   */
+  readonly delayMs: number | null;
+  readonly peerOff: MeasuredOff;
   /** How long the peer may wait for a crash or test conditions before it switches this node. */
   readonly peerObservesMs?: number;
 }
@@ -47,7 +52,11 @@ export interface Setback {
   readonly needsRetry: boolean;
 }
 
-export const FIRST: RaceRole = { yields: false, delayMs: 0 };
+export const FIRST: RaceRole = {
+  yields: false,
+  delayMs: 0,
+  peerOff: { slowestMs: null, isComplete: false },
+};
 
 interface ActiveResource {
   readonly id: ResourceId;
@@ -64,12 +73,15 @@ export function raceRole(
       activeResources(replica, name).reduce((sum, resource) => sum + weigh(resource), 0);
     return total(node) - total(peer);
   };
-  const peerObservesMs = observationMs(replica.cib, node);
+  const yielding = {
+    yields: true,
+    peerOff: measuredOff(replica, { gateway: peer, target: node }),
+    peerObservesMs: observationMs(replica.cib, node),
+  };
   const priorityDelayMs = clusterValue(replica.cib, "priority-fencing-delay");
   if (priorityDelayMs > 0) {
     const lead = leadOver((resource) => priorityOf(replica, resource));
-    if (lead !== 0)
-      return lead > 0 ? FIRST : { yields: true, delayMs: priorityDelayMs, peerObservesMs };
+    if (lead !== 0) return lead > 0 ? FIRST : { ...yielding, delayMs: priorityDelayMs };
   }
   const protectionMs = (target: NodeName): number =>
     raceDelayRangeMs(replica.cib, target).reduce((sum, ms) => sum + ms, 0);
@@ -78,20 +90,24 @@ export function raceRole(
     (hasDelays ? protectionMs(node) - protectionMs(peer) : 0) ||
     leadOver(({ isPromoted }) => (isPromoted ? 2 : 1));
   if (lead > 0 || (lead === 0 && node < peer)) return FIRST;
-  return { yields: true, delayMs: hasDelays ? 0 : RACE_DELAY_MS, peerObservesMs };
+  return { ...yielding, delayMs: hasDelays ? 0 : null };
 }
 
 /**
  * Returns the delay of a node in this role. Failed devices lengthen it, so that the peer has its
  * full head start after it has given up on them.
  */
-export function raceDelayMs(role: RaceRole, setback: Setback): number {
-  const { yields, delayMs, peerObservesMs = 0 } = role;
+export function raceDelayMs(role: RaceRole, setback: Setback, race: RaceConditions): number {
+  const { yields, delayMs, peerOff, peerObservesMs = 0 } = role;
   if (!yields) return 0;
   const heldUpMs = peerObservesMs + setback.stuckMs;
-  if (!setback.needsRetry) return heldUpMs + delayMs;
+  const isOrderly = race.isOrderly && setback.stuckMs === 0 && !setback.needsRetry;
+  const derivedMs = headStartMs(peerOff, { ...race, isOrderly });
+  if (!setback.needsRetry) return heldUpMs + (delayMs ?? derivedMs);
   // The devices' own delays precede only the first try of a command, and may have run out
-  return heldUpMs + RETRY_PAUSES_MS.at(-1)! + (delayMs === 0 ? RACE_DELAY_MS : delayMs);
+  return (
+    heldUpMs + RETRY_PAUSES_MS.at(-1)! + (delayMs === 0 || delayMs === null ? derivedMs : delayMs)
+  );
 }
 
 function activeResources({ cib }: Replica, node: NodeName): readonly ActiveResource[] {

@@ -36,6 +36,8 @@ export interface PeerFencingOptions {
   readonly fenceId: string;
   readonly reason: string;
   readonly plan: readonly FenceLevel[];
+  /** True if the target is known to have power. */
+  readonly hasPower: boolean;
   /** The state at the end of this node's log. */
   readonly replica: Replica;
   readonly authority: Authority;
@@ -86,7 +88,7 @@ export class PeerFencing {
     const atMs = time.wallMs;
     this.started = { kind: "fenceStarted", atMs, ...about, gateway: node, devices, reason };
     const gateways = plan.map((level) => level.map(() => node));
-    const intent = { ...about, plan, deviceTimeoutMs };
+    const intent = { ...about, plan, deviceTimeoutMs, hasPower: options.hasPower };
     this.#operation = new FenceOperation(intent, gateways, new GatewaySelection());
     this.#context = { replica, authority, node, members: [node], heartbeats };
     this.#out = out;

@@ -216,7 +216,12 @@ export class Takeover {
     const yields = role.yields && record.endedBy === null;
     const hasStalled = devices.takeStall();
     if (yields && (hasStalled || !devices.isAnswering)) delay.postpone(liveness.nowMs);
-    const leftMs = delay.leftMs(record, raceDelayMs(role, devices.setback), liveness.nowMs);
+    const delayMs = raceDelayMs(role, devices.setback, {
+      isOrderly: record.symptom === "silent" && record.hold === null && this.#failure === null,
+      deadTimeMs: config.deadTimeMs,
+      queryMs: devices.slowestRoundMs,
+    });
+    const leftMs = delay.leftMs(record, delayMs, liveness.nowMs);
     const suspect = { ...record, leftMs };
     const isRacing = yields && record.leftMs === 0;
     this.#suspect = suspect;
@@ -246,11 +251,13 @@ export class Takeover {
     const loss = { ...this.#lossOf(target, time), reason };
     // The gateway answers a known id from its ledger. A counter would restart with this object
     const fenceId = `takeover.${session}.${Math.round(time.nowMs)}.${target}`;
+    const isReportedOn = suspect.endedBy === null && this.#devices.reportsOn(time.nowMs);
+    const hasPower = suspect.symptom !== "silent" || isReportedOn;
     this.#devices.stop();
     out.log("warn", "fencing the peer in order to continue alone", { node: target, reason });
     // An entry appended from now on could reach the peer's next boot without the takeover
     out.raft({ kind: "stepDown" });
-    const known = { replica: this.#logEnd.state, heartbeats: this.#heartbeats };
+    const known = { replica: this.#logEnd.state, heartbeats: this.#heartbeats, hasPower };
     const options = { node, target, fenceId, reason, plan, authority: this.#authority, out };
     const fencing = new PeerFencing({ ...options, ...known }, time);
     const heardBootId = this.#seen(target)?.bootId ?? null;

@@ -83,7 +83,7 @@ export function applyFenceEnded(
       error: { code: "QUORATE_NOT_FOUND", message: `no fencing ${command.fenceId} is in progress` },
     };
   }
-  const { outcome, device, detail, atMs, isIsolated } = command;
+  const { outcome, device, detail, atMs, isIsolated, offTime } = command;
   const ended: FenceRecord = {
     ...record,
     outcome,
@@ -92,6 +92,7 @@ export function applyFenceEnded(
     endedAtMs: atMs,
     endedIndex: index,
     ...(isIsolated === true ? { isIsolated } : {}),
+    ...(offTime === undefined ? {} : { offTime }),
   };
   replica.fences[at] = ended;
   const { fenceId, action, gateway, reason } = record;

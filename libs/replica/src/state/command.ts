@@ -62,6 +62,13 @@ export interface FenceOrder {
 
 export type MemberChange = "add" | "remove" | "replace" | "promote" | "demote";
 
+/** How long a fencing level took to switch off a machine that had power. */
+export interface OffTime {
+  /** Identifies the devices of the level, with their parameters. */
+  readonly devicesDigest: string;
+  readonly elapsedMs: number;
+}
+
 export type Command =
   /** A new view (the agreed list of members). The view's id is the log index of this entry. */
   | {
@@ -121,6 +128,8 @@ export type Command =
       readonly detail: string;
       /** The fencing succeeded, and left the machine running. From feature level 6 on. */
       readonly isIsolated?: true;
+      /** Present if the fencing was timed. From feature level 6 on. */
+      readonly offTime?: OffTime;
     }
   /** An administrator confirms that the node is off. Rejected if the node is a member. */
   | {

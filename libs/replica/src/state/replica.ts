@@ -16,7 +16,7 @@ import {
 } from "@quorate/core";
 import type { FenceAction } from "@quorate/fencing-gateway";
 import type { CibRevision } from "./cib-history.ts";
-import type { CommandOutcome, FenceOrder, ResourceReason, ViewMember } from "./command.ts";
+import type { CommandOutcome, FenceOrder, ResourceReason, ViewMember, OffTime } from "./command.ts";
 import type { EventDraft } from "./event-draft.ts";
 import type { Roster } from "./member-list.ts";
 import type { ResourceIndex } from "./resource-index.ts";
@@ -97,6 +97,7 @@ export interface FenceRecord {
   readonly endedIndex?: LogIndex;
   /** Set if the fencing cut the node off from storage or a network, and did not end its boot. */
   readonly isIsolated?: true;
+  readonly offTime?: OffTime;
   /** True if the fencing succeeded but the same boot kept sending heartbeats. */
   readonly contradicted?: boolean;
 }

@@ -98,6 +98,9 @@ export class FenceDevices {
   onlyFault: DeviceFault | null = null;
   /** Nodes whose outlets never answer. */
   readonly hung: Set<NodeName> = new Set();
+  /** The extra time that a device needs for a request, which takes effect only at its end. */
+  slowness: (request: { action: string; target: NodeName | null; isOn: boolean }) => number = () =>
+    0;
   /** The most recent commands, for tests. */
   readonly commands: SwitchCommand[] = [];
   /** Called when a device receives a command. */
@@ -310,8 +313,13 @@ export class FenceDevices {
     const soonMs = fault === "slow" ? 500 + this.#prng.below(2_500) : 5 + this.#prng.below(20);
     const silent = (): void => after(run.timeoutMs, () => answer(unknown("no answer")));
     const isDone = (): boolean => this.#prng.below(2) === 0;
+    const { action, target, device } = run;
+    const isOn = target !== null && !this.isOff(device.id, target);
     switch (fault) {
       case undefined:
+        return after(soonMs + this.slowness({ action, target, isOn }), () =>
+          answer(done(this.#act(run))),
+        );
       case "slow":
       case "stale":
       case "crossed":

@@ -62,6 +62,7 @@ export function fenceEndedToProto(command: FenceEnded): FenceEndedProto {
     device: command.device,
     detail: command.detail,
     isolated: command.isIsolated === true,
+    offTime: command.offTime ?? null,
   };
 }
 
@@ -74,6 +75,7 @@ export function fenceEndedFromProto(proto: FenceEndedProto, atMs: WallMs): Fence
     device: proto.device ?? null,
     detail: proto.detail,
     ...(proto.isolated ? { isIsolated: true } : {}),
+    ...(proto.offTime === undefined || proto.offTime === null ? {} : { offTime: proto.offTime }),
   };
 }
 

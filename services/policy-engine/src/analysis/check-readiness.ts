@@ -1,7 +1,7 @@
 /** Collects what a readiness evaluation needs from the engine and from the other nodes. */
 import type { NodeName } from "@quorate/core";
 import { agentPlacesOf, findMissingParts } from "@quorate/machine";
-import type { Engine, Readiness, Votes } from "@quorate/policy-engine";
+import { type Engine, type Readiness, type Votes, nodeRaceDelays } from "@quorate/policy-engine";
 import type { MissingParts, TargetNeeds } from "@quorate/preflight";
 import {
   type Logger,
@@ -46,7 +46,9 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
       ];
     };
     const missing = new Map(await Promise.all(view.members.map(({ node }) => ask(node))));
-    return analyst.run("readiness", cib, { settings: detectionTimers(config), votes, missing });
+    const timers = detectionTimers(config);
+    const raceDelays = nodeRaceDelays(engine.replica, timers.deadTimeMs);
+    return analyst.run("readiness", cib, { settings: { ...timers, raceDelays }, votes, missing });
   }
 
   const [quick, full] = [shared(() => check(false)), shared(() => check(true))];

@@ -1,7 +1,12 @@
 /** The InspectService calls that run the scheduler: Budget, Simulate and Explain. */
 import { type Caller, isRestricted, readableCib } from "@quorate/access";
 import { type Cib, makeCib } from "@quorate/cib";
-import { type Engine, withoutPrivateAttributes, withTimeZoneInForce } from "@quorate/policy-engine";
+import {
+  type Engine,
+  nodeRaceDelays,
+  withoutPrivateAttributes,
+  withTimeZoneInForce,
+} from "@quorate/policy-engine";
 import { type Logger, type QuorateConfig, detectionTimers, rpcHandler } from "@quorate/runtime";
 import {
   type ExplainRequestProto,
@@ -47,7 +52,9 @@ export function whatIfCalls(
 
   return {
     budget: rpcHandler(async ({ withJson }: { withJson: boolean }) => {
-      const settings = { ...detectionTimers(config), isTwoNode: engine.twoNodes !== null };
+      const timers = detectionTimers(config);
+      const raceDelays = nodeRaceDelays(engine.replica, timers.deadTimeMs);
+      const settings = { ...timers, raceDelays, isTwoNode: engine.twoNodes !== null };
       const budget = await analyst.run(
         "budget",
         withoutPrivateAttributes(engine.replica.cib),

@@ -51,7 +51,8 @@ function noticeRows(noticeMs: number, pauseToleranceMs: number): readonly Row[] 
   return [lost, [`  ${tolerance}; less if its fence device reports it off`, ""]];
 }
 
-function raceRows({ raceDelayMs = 0, deviceWaitMs = 0 }: FailoverBudget): readonly Row[] {
+function raceRows(budget: FailoverBudget): readonly Row[] {
+  const { raceDelayMs = 0, deviceWaitMs = 0, raceDelays = [] } = budget;
   const waits = [
     { label: "Until its fence devices have answered", ms: deviceWaitMs },
     { label: "Until the other node fences it", ms: raceDelayMs },
@@ -60,6 +61,13 @@ function raceRows({ raceDelayMs = 0, deviceWaitMs = 0 }: FailoverBudget): readon
   return [
     ...waits.map(({ label, ms }): Row => [label, spanText(ms)]),
     ["  two nodes: only the node with less at stake waits this long", ""],
+    ...raceDelays.map(({ node, timedOffMs, usualMs }): Row => {
+      const evidence =
+        timedOffMs === null
+          ? "its power-off has not been timed"
+          : `its power-off took ${spanText(timedOffMs)}`;
+      return [`  ${node} usually waits ${spanText(usualMs)}: ${evidence}`, ""];
+    }),
   ];
 }
 

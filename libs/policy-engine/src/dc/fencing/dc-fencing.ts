@@ -280,7 +280,10 @@ export class DcFencing {
     const fenceId = `${transition}.${this.#counter}.${waiting.target}.${time.wallMs}`;
     const bootId = replica.nodes.get(waiting.target)?.bootId ?? null;
     const { target, actionId, timeoutMs: deviceTimeoutMs } = waiting;
-    const intent = { fenceId, target, bootId, action, plan, deviceTimeoutMs };
+    const isMember = replica.nodes.get(target)?.condition === "member";
+    const hasPower =
+      isMember && context.heartbeats?.wasRecentAtLastReport({ target, bootId }) === true;
+    const intent = { fenceId, target, bootId, action, plan, deviceTimeoutMs, hasPower };
     this.#fencings.push({
       operation: new FenceOperation(intent, gateways, this.#gateways),
       gatewayCount: context.members.filter((member) => member !== target).length,

@@ -20,6 +20,7 @@ import {
   DEVICE_DESCRIPTION_LEVEL,
   type MonotonicMs,
   type NodeName,
+  OFF_TIME_LEVEL,
   type Time,
 } from "@quorate/core";
 import {
@@ -38,6 +39,7 @@ import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-sequence.ts";
 import type { GatewaySelection } from "./gateway-selection.ts";
+import { OffStopwatch } from "./off-stopwatch.ts";
 import { SbdFencing, isSbdReply } from "./sbd-fencing.ts";
 import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countdown.ts";
 
@@ -75,6 +77,8 @@ export interface FenceIntent {
   readonly plan: readonly FenceLevel[];
   /** The value of `stonith-timeout`. */
   readonly deviceTimeoutMs: number;
+  /** True if the target is known to have power, so that the time of its `off` is meaningful. */
+  readonly hasPower: boolean;
 }
 
 /** The state of a fencing whose intent has been committed. */
@@ -88,6 +92,8 @@ interface Committed {
    */
   readonly watchdog: WatchdogCountdown;
   readonly sbd: SbdFencing;
+  /** Null unless the target is known to have power, and the ledger can record the time. */
+  readonly stopwatch: OffStopwatch | null;
   /**
    * The DC's latest authority (term and view). Gateways refuse requests that carry an older
    * authority.
@@ -169,7 +175,11 @@ export class FenceOperation {
     const watchdog = new WatchdogCountdown(replica, this.intent);
     const sbd = new SbdFencing(replica, this.intent);
     const recordsIsolation = replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL;
-    return this.#send({ authority, targetBootId, recordsIsolation, watchdog, sbd }, time);
+    const { action, plan, hasPower } = this.intent;
+    const isTimed = hasPower && action !== "on" && replica.featureLevel >= OFF_TIME_LEVEL;
+    const stopwatch = isTimed ? new OffStopwatch(plan) : null;
+    const committed = { authority, targetBootId, recordsIsolation, watchdog, sbd, stopwatch };
+    return this.#send(committed, time);
   }
 
   onReply(
@@ -180,6 +190,7 @@ export class FenceOperation {
     if (!("committed" in this.#state) || this.#state.kind === "awaitingSbd") return [];
     const { committed } = this.#state;
     committed.authority = authority;
+    committed.stopwatch?.onReply(this.level, reply, time.nowMs);
     const result = this.#resultOf(reply);
     const endsBoot = result.outcome === "succeeded" && this.intent.action !== "on";
     if (endsBoot && isSbdReply(this.#part, result.device)) {
@@ -323,6 +334,7 @@ export class FenceOperation {
     const marks = isCondition && level.length > 1 ? { isCondition } : {};
     const order = { action, fenceId: this.#requestId, devices, ...marks } as const;
     const effect = this.#request(committed, this.gateway, order);
+    committed.stopwatch?.onRequest(nowMs);
     const deadlineMs = nowMs + effect.request.timeoutMs + REPLY_SLACK_MS;
     this.#state = { kind: "awaitingGateway", committed, deadlineMs };
     return [effect];
@@ -361,12 +373,14 @@ export class FenceOperation {
     return this.#end(this.#failure, null, time);
   }
 
-  #succeed({ recordsIsolation }: Committed, time: Time): DcEffect {
+  #succeed({ recordsIsolation, stopwatch }: Committed, time: Time): DcEffect {
     const ids = this.#devices;
     const used = this.level.flat().filter(({ id }) => ids.length === 0 || ids.includes(id));
     const isIsolated = recordsIsolation && !used.some(provesBootEnded);
     const ended = this.#ended("succeeded", ids.length === 0 ? null : ids.join(","), time);
-    return { kind: "propose", command: isIsolated ? { ...ended, isIsolated } : ended };
+    if (isIsolated) return { kind: "propose", command: { ...ended, isIsolated } };
+    const offTime = stopwatch?.read(this.level, ids) ?? null;
+    return { kind: "propose", command: offTime === null ? ended : { ...ended, offTime } };
   }
 
   #end(outcome: Exclude<Outcome, "succeeded">, device: string | null, time: Time): DcEffect {
