@@ -1,5 +1,6 @@
 /** The fence device of the systemd machines: an HTTP power switch that records its commands. */
 import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { SystemdMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";
 
@@ -16,12 +17,16 @@ export interface PowerCommand {
   readonly changed: boolean;
 }
 
+export type RequestTime = (action: string, node: string) => number;
+
 export interface PowerSwitch {
   readonly address: string;
   /** The `on` and `off` commands so far. Status queries are not recorded. */
   readonly commands: readonly PowerCommand[];
   /** Answers every request with an error during `work`. */
   failDuring(work: () => Promise<void>): Promise<void>;
+  /** Makes every request wait this long before it takes effect. */
+  setRequestTime(ms: number | RequestTime): void;
   close(): void;
 }
 
@@ -33,9 +38,11 @@ export async function startPowerSwitch(
 ): Promise<PowerSwitch> {
   const commands: PowerCommand[] = [];
   let isFailing = false;
+  let requestMs: RequestTime | null = null;
   const answer = async (path: string, from: string): Promise<string> => {
+    const [, what = "", node = ""] = path.split("/");
+    if (requestMs !== null) await sleep(requestMs(what, node));
     if (isFailing) throw new Error("internal error");
-    const [, what, node = ""] = path.split("/");
     if (what === "list") return [...machines.keys()].join("\n");
     const machine = machines.get(node);
     if (machine === undefined) throw new Error(`there is no machine "${node}"`);
@@ -68,6 +75,9 @@ export async function startPowerSwitch(
       } finally {
         isFailing = false;
       }
+    },
+    setRequestTime(ms) {
+      requestMs = typeof ms === "number" ? () => ms : ms;
     },
     close() {
       server.close();
