@@ -17,6 +17,7 @@ test.concurrent.each<Setting & { readonly agent: Agent }>([
   { agent: "apc-pdu-ssh", action: "list", condition: "answers garbage" },
   { agent: "apc-pdu-hybrid", action: "off", condition: "hangs" },
   { agent: "baytech-rpc", action: "on", condition: "works" },
+  { agent: "redfish", action: "off", condition: "breaks off midway" },
 ])("$agent: $action, $condition", async (cell) => {
   expect(readOutcome(readText(PAGE), cell)).toBe(await measure(cell.agent, cell));
 });

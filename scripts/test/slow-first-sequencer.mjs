@@ -19,6 +19,7 @@ export const SLOW_TESTS = [
   "libs/sim/src/direct-alarms.test.ts",
   "services/executor/src/service.test.ts",
   "services/fencing-gateway/src/ssh/ssh-device.test.ts",
+  "services/fencing-gateway/src/redfish/redfish-adapter.test.ts",
   "services/executor/src/agents/paused-machine.test.ts",
   "services/quorate/src/import/configure-script.test.ts",
   "services/node/src/start.test.ts",
