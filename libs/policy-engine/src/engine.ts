@@ -47,7 +47,7 @@ import type { Electorate } from "./consensus/voters.ts";
 import { Witness } from "./consensus/witness.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
 import { LeaseQuorum } from "./consensus/lease-quorum.ts";
-import { Intake } from "./requests/client-requests.ts";
+import { ClientRequests } from "./requests/client-requests.ts";
 import { LocalObservations } from "./io/local-observations.ts";
 import {
   FIRST_LEVEL_REQUEST,
@@ -112,7 +112,7 @@ export class Engine {
   readonly #discovery: ClusterDiscovery;
   readonly #staleStore: StaleStoreAlarms;
   readonly #consensus: RaftDriver;
-  readonly #intake: Intake;
+  readonly #clientRequests: ClientRequests;
   readonly #maintenance: ReplicaMaintenance;
   readonly #promotion: UnfinishedPromotion;
   readonly #dc: Dc;
@@ -186,7 +186,7 @@ export class Engine {
     this.#twoNode = twoNode;
     this.leases = new LeaseQuorum({ ...shared, twoNode });
     this.hibernation = new Hibernation({ ...shared, hasWork: () => this.#hasWork });
-    this.#intake = new Intake({
+    this.#clientRequests = new ClientRequests({
       ...shared,
       twoNode,
       levels: this.#levels,
@@ -213,10 +213,10 @@ export class Engine {
   }
 
   /** Updates the configured node list. The stored member list still decides who votes. */
-  list({ voters, witnesses, isOfCluster }: ListedNodes): void {
+  setListedNodes({ voters, witnesses, isOfCluster }: ListedNodes): void {
     this.#config.voters = voters;
     this.#config.witnesses = witnesses;
-    this.electorate.list(voters, isOfCluster);
+    this.electorate.setListedNodes(voters, isOfCluster);
     this.#witness = new Witness(this.#config.node, witnesses);
   }
 
@@ -367,14 +367,15 @@ export class Engine {
       if (this.clusterUuid !== null && raftInputs.length > 0)
         this.#onReady(this.#consensus.step(raftInputs), time);
       this.#collect();
-      if (this.#isMemberListSettled) this.#intake.forward(this.#twoNode.dcCommands(time), time);
+      if (this.#isMemberListSettled)
+        this.#clientRequests.forward(this.#twoNode.dcCommands(time), time);
     }
     this.hibernation.afterStep(time.nowMs);
     return this.#out.takeEffects(); // the first step also returns the constructor's effects
   }
 
   get #hasWork(): boolean {
-    if (this.#intake.hasPending || this.electorate.learners.length > 0) return true;
+    if (this.#clientRequests.hasPending || this.electorate.learners.length > 0) return true;
     return this.#observations.leads && !this.#dc.isSettled;
   }
 
@@ -415,9 +416,9 @@ export class Engine {
         else this.#dc.onScheduleFailed(input.token, input.why, time);
         return;
       case "request":
-        return this.#intake.take(input.requestId, input.command, this.#outsideWhy, time);
+        return this.#clientRequests.take(input.requestId, input.command, this.#outsideWhy, time);
       case "read":
-        return this.#intake.read(input.requestId, this.bootstrapWhy, time.nowMs);
+        return this.#clientRequests.read(input.requestId, this.bootstrapWhy, time.nowMs);
       case "recover":
         return this.#recover(input, time);
       case "snapshotDone":
@@ -478,14 +479,14 @@ export class Engine {
     if (!skipsRaftTicks) this.#consensus.tick(mayCampaign);
     const idleMs = isHibernating ? quietMs : 0;
     for (const alarm of this.#staleStore.announce(time, this.#twoNode.peer, idleMs))
-      this.#intake.add(alarm.requestId, alarm, nowMs);
+      this.#clientRequests.add(alarm.requestId, alarm, nowMs);
     this.#reportOutages(time);
     this.#consensus.proposeAgain(this.#observations.leads);
     this.#consensus.campaignIfDue(nowMs, () => mayCampaign);
     this.#store.persistPeerCounts(nowMs);
-    this.#intake.forwardDue(time);
-    this.#intake.expire(time);
-    this.#intake.askToRead(nowMs);
+    this.#clientRequests.forwardDue(time);
+    this.#clientRequests.expire(time);
+    this.#clientRequests.askToRead(nowMs);
     if (this.#observations.leads) this.#lead(time);
     this.#dc.tick(time, isHibernating);
     for (const message of this.#dc.leading
@@ -506,7 +507,7 @@ export class Engine {
     const { nowMs } = time;
     if (!this.connectedQuorum || this.raftStatus.leader === null || !this.#store.isMember) return;
     const reports = [...this.#outages.due(this.replica, nowMs), ...this.#twoNode.unreported(time)];
-    for (const report of reports) this.#intake.add(report.requestId, report, nowMs);
+    for (const report of reports) this.#clientRequests.add(report.requestId, report, nowMs);
   }
 
   #warnOfList(): void {
@@ -530,7 +531,7 @@ export class Engine {
   /** Does the leader's periodic work, even if the leader is a witness. */
   #lead(time: Time): void {
     const alarm = this.#maintenance.repairDivergence(time);
-    if (alarm !== null) this.#intake.forward([alarm], time);
+    if (alarm !== null) this.#clientRequests.forward([alarm], time);
     const successor = this.#witness.successor(this.report, time.nowMs);
     if (successor !== null) this.#out.raft({ kind: "transfer", to: successor });
     this.#promoteLearners(time);
@@ -556,7 +557,7 @@ export class Engine {
     if (node === undefined) return;
     const requestId = `promote-${node}-${this.replica.applied}`;
     const what = { kind: "members", change: "promote", node, by: "the cluster" } as const;
-    this.#intake.forward([{ ...what, atMs: time.wallMs, requestId }], time);
+    this.#clientRequests.forward([{ ...what, atMs: time.wallMs, requestId }], time);
   }
 
   #applyNoQuorumPolicy({ node, bootId }: MembershipReport, time: Time): void {
@@ -626,7 +627,7 @@ export class Engine {
         if (cannotLead(this.report, sender)) this.#out.raft({ kind: "peerDead", node: sender });
         return;
       case "propose":
-        if (this.#observations.leads) this.#intake.acceptForwarded(packet, time);
+        if (this.#observations.leads) this.#clientRequests.acceptForwarded(packet, time);
         return;
       case "digest":
         // Compare only within one feature level, because other versions may keep more state
@@ -673,7 +674,7 @@ export class Engine {
     this.#twoNode.onApplied();
     if (status?.role === "preCandidate") this.#promotion.onCampaign();
     if (ready.rival !== undefined) this.#twoNode.onRival(ready.rival, time.nowMs);
-    this.#intake.answerReads(ready);
+    this.#clientRequests.answerReads(ready);
     if (snapshotWanted) this.#out.raft({ kind: "snapshot", ...this.#maintenance.createSnapshot() });
     else this.#maintenance.snapshotIfDue();
   }
@@ -710,7 +711,7 @@ export class Engine {
     this.#publishedUpTo = Math.max(this.#publishedUpTo, this.replica.applied);
     const events = this.#maintenance.install(snapshot, this.#publishedUpTo);
     if (events.length > 0) this.#out.effect({ kind: "events", events });
-    this.#intake.settle(snapshot.index);
+    this.#clientRequests.settle(snapshot.index);
     // The snapshot may replace entries which show that executors have answered
     for (const node of this.replica.nodes.keys()) this.liveness.withdrawRequests(node);
     this.liveness.expectedPauses.refresh(time.nowMs);
@@ -746,7 +747,7 @@ export class Engine {
     const { events } = outcome;
     if (events.length > 0 && index > this.#publishedUpTo)
       this.#out.effect({ kind: "events", events });
-    if ("requestId" in command && this.#intake.isApplied(command.requestId))
+    if ("requestId" in command && this.#clientRequests.markApplied(command.requestId))
       this.#out.answer(command.requestId, outcome);
     if (this.#dc.leading) this.#dc.onApplied(index, command, outcome, time);
     if (command.kind === "view") this.#seed();
@@ -777,8 +778,8 @@ export class Engine {
     const by = `the initial CIB of ${node}`;
     const requestId = INITIAL_CIB_REQUEST;
     const command = { kind: "cib", atMs: time.wallMs, requestId, by, operation } as const;
-    this.#intake.add(requestId, command, time.nowMs);
-    this.#intake.forwardDue(time);
+    this.#clientRequests.add(requestId, command, time.nowMs);
+    this.#clientRequests.forwardDue(time);
   }
 
   /** Raises a new cluster to the highest feature level that all its nodes support. */

@@ -98,7 +98,7 @@ test("one of three voters does not lead even if it lists only itself, and logs a
   // The node list can be corrected at runtime. A list from the cluster may name a node that is
   // still joining
   const list = (voters: string[], isOfCluster = false): string => {
-    engine.list({ voters, witnesses: [], isOfCluster });
+    engine.setListedNodes({ voters, witnesses: [], isOfCluster });
     return engine.electorate.listWarning;
   };
   expect(list(["a", "b", "c", "d"])).toContain("lists non-members (d)");

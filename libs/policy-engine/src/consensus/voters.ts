@@ -29,7 +29,7 @@ export class Electorate {
    * Sets the configured node list. `isOfCluster` is true if the list comes from the cluster rather
    * than from a local file; such a list may name nodes that have not joined yet.
    */
-  list(nodes: readonly NodeName[], isOfCluster: boolean): void {
+  setListedNodes(nodes: readonly NodeName[], isOfCluster: boolean): void {
     this.#listed = nodes;
     this.#isOfCluster = isOfCluster;
   }

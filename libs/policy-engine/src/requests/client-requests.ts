@@ -36,7 +36,7 @@ import { refusalOf } from "./rejection-entry.ts";
 import type { RequestCommand } from "../io/request-command.ts";
 import { PendingRequests } from "./pending-requests.ts";
 
-export interface IntakeOptions {
+export interface ClientRequestsOptions {
   readonly config: Pick<EngineConfig, "node" | "requestTimeoutMs">;
   readonly codec: CommandCodec;
   readonly replica: Replica;
@@ -73,12 +73,12 @@ const REQUEST_BYTES_MAX = 768 * 1024;
  */
 export const INITIAL_CIB_BYTES_MAX: number = REQUEST_BYTES_MAX - 4 * 1024;
 
-export class Intake {
-  readonly #options: IntakeOptions;
+export class ClientRequests {
+  readonly #options: ClientRequestsOptions;
   readonly #requests: PendingRequests;
   readonly #readers: PendingReads;
 
-  constructor(options: IntakeOptions) {
+  constructor(options: ClientRequestsOptions) {
     const { config, seed } = options;
     this.#options = options;
     this.#requests = new PendingRequests(config.requestTimeoutMs);
@@ -136,7 +136,7 @@ export class Intake {
   /**
    * Marks a request as applied. Returns false if no client on this node is waiting for the request.
    */
-  isApplied(requestId: string): boolean {
+  markApplied(requestId: string): boolean {
     return this.#requests.done(requestId);
   }
 

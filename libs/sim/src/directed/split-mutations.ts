@@ -116,7 +116,8 @@ function hideWitnesses(): Undo {
   const witnesses = ["n2"];
   const listed = new WeakSet<Engine>();
   return wrapInEngine(TwoNodeMode, "onApplied", (engine, proceed) => {
-    if (!listed.has(engine)) engine.list({ voters: ["n1", "n2"], witnesses, isOfCluster: false });
+    if (!listed.has(engine))
+      engine.setListedNodes({ voters: ["n1", "n2"], witnesses, isOfCluster: false });
     listed.add(engine);
     const hidden = witnesses.splice(0);
     proceed();

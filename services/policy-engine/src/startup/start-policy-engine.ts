@@ -76,7 +76,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   live.follow((present) => {
     bus.useServers(present.nats.servers);
     fallbackRoutes.useNetwork(present);
-    engine.list(listedNodes(present));
+    engine.setListedNodes(listedNodes(present));
   });
   const keys = createKeyExchange({
     config,
