@@ -12,7 +12,7 @@ const HEAD_BYTES: number = SALT_BYTES + NONCE_BYTES + TAG_BYTES;
 const CIPHER = "aes-256-gcm";
 
 /** Encrypts `content`. Decryption requires the same `context`. */
-export function closeBox(key: string, context: string, content: Uint8Array): Uint8Array {
+export function encryptSecret(key: string, context: string, content: Uint8Array): Uint8Array {
   const [salt, nonce] = [randomBytes(SALT_BYTES), randomBytes(NONCE_BYTES)];
   const cipher = createCipheriv(CIPHER, derived(key, salt), nonce);
   cipher.setAAD(Buffer.from(context));
@@ -21,10 +21,10 @@ export function closeBox(key: string, context: string, content: Uint8Array): Uin
 }
 
 /**
- * Decrypts the output of `closeBox`. Returns null if the key or context differs, or if the
+ * Decrypts the output of `encryptSecret`. Returns null if the key or context differs, or if the
  * ciphertext was modified.
  */
-export function openBox(key: string, context: string, box: Uint8Array): Uint8Array | null {
+export function decryptSecret(key: string, context: string, box: Uint8Array): Uint8Array | null {
   if (box.byteLength < HEAD_BYTES) return null;
   const nonceAt = SALT_BYTES;
   const tagAt = nonceAt + NONCE_BYTES;

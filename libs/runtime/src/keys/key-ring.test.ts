@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { keepCommonKey, readKeyRing, replaceKey } from "./key-ring.ts";
 import { createRingSeal } from "./key-ring-signer.ts";
-import { closeBox, openBox } from "./encrypt-secret.ts";
+import { encryptSecret, decryptSecret } from "./encrypt-secret.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-ring-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
@@ -66,14 +66,19 @@ test("a multi-line key file is read as a single key", async () => {
 });
 
 test("a box hides its content, and opens only unmodified and with the same key and context", () => {
-  const box = closeBox(OLD, "to b", Buffer.from(NEW));
+  const box = encryptSecret(OLD, "to b", Buffer.from(NEW));
   expect(Buffer.from(box).toString("latin1")).not.toContain(NEW);
-  expect(Buffer.from(openBox(OLD, "to b", box)!).toString()).toBe(NEW);
+  expect(Buffer.from(decryptSecret(OLD, "to b", box)!).toString()).toBe(NEW);
   const changed = Uint8Array.from(box).with(50, box[50]! ^ 1);
   const wrong = [
-    openBox(NEW, "to b", box),
-    openBox(OLD, "to c", box),
-    openBox(OLD, "to b", changed),
+    decryptSecret(NEW, "to b", box),
+    decryptSecret(OLD, "to c", box),
+    decryptSecret(OLD, "to b", changed),
   ];
-  expect([...wrong, openBox(OLD, "to b", box.subarray(0, 20))]).toEqual([null, null, null, null]);
+  expect([...wrong, decryptSecret(OLD, "to b", box.subarray(0, 20))]).toEqual([
+    null,
+    null,
+    null,
+    null,
+  ]);
 });

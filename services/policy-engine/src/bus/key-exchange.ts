@@ -17,10 +17,10 @@ import {
   type LiveRing,
   type Logger,
   type QuorateConfig,
-  closeBox,
+  encryptSecret,
   keepCommonKey,
   keyId,
-  openBox,
+  decryptSecret,
   replaceKey,
 } from "@quorate/runtime";
 import {
@@ -133,13 +133,13 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
     const context = orderContext(config.cluster, node);
     const { key, former } = ring.ring;
     const keys = former === null ? [key] : [key, former];
-    const boxes = keys.map((one) => closeBox(one, context, encodeKeyOrder(order)));
+    const boxes = keys.map((one) => encryptSecret(one, context, encodeKeyOrder(order)));
     const subject = parts.subjects.keys(node);
     try {
       const bus = parts.fallbackRoutes.busTo(node);
       const sealed = await bus.request(subject, encodeKeyBoxes(boxes), ASK_TIMEOUT_MS);
       for (const [at, one] of keys.entries()) {
-        const content = openBox(one, answerContext(context, boxes[at]!), sealed);
+        const content = decryptSecret(one, answerContext(context, boxes[at]!), sealed);
         if (content !== null) return decodeKeyAnswer(content);
       }
       return { standing: "failed", detail: FOREIGN };
@@ -191,10 +191,10 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
       const { key, former } = ring.ring;
       for (const box of decodeKeyBoxes(payload)) {
         for (const one of former === null ? [key] : [key, former]) {
-          const content = openBox(one, context, box);
+          const content = decryptSecret(one, context, box);
           if (content === null) continue;
           const answer = await carryOut(decodeKeyOrder(content));
-          return closeBox(one, answerContext(context, box), encodeKeyAnswer(answer));
+          return encryptSecret(one, answerContext(context, box), encodeKeyAnswer(answer));
         }
       }
       log.warn({}, "refused a key request that was encrypted with an unknown cluster key");
