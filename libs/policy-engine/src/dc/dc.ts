@@ -35,7 +35,7 @@ import { Executors } from "./transition/executors.ts";
 import { FencedNodeMonitor } from "./fencing/fenced-node-monitor.ts";
 import { LeadershipTransfer } from "./view/leadership-transfer.ts";
 import { Readmission } from "./view/readmission.ts";
-import { Planner } from "./transition/scheduler-trigger.ts";
+import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { isPrivateNote, withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";
@@ -60,7 +60,7 @@ interface Leading {
   readonly term: number;
   readonly sinceMs: MonotonicMs;
   readonly executors: Executors;
-  readonly planner: Planner;
+  readonly schedulerTrigger: SchedulerTrigger;
   readonly transfer: LeadershipTransfer;
   readonly readmission: Readmission;
   readonly dampening: AttributeDampening;
@@ -162,7 +162,7 @@ export class Dc {
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
       failureDates: new FailureDates(),
-      planner: new Planner({ session, emit, nextToken: () => ++this.#token }),
+      schedulerTrigger: new SchedulerTrigger({ session, emit, nextToken: () => ++this.#token }),
       transfer: new LeadershipTransfer({ session, replica, liveness, rules, emit }),
       dampening: new AttributeDampening(),
       viewProposedAtMs: null,
@@ -187,8 +187,8 @@ export class Dc {
   /** True if this node is the DC, has no work, and all executors answer. */
   get isSettled(): boolean {
     if (this.#leading === null || this.#transitions.running) return false;
-    const { planner, executors, viewProposedAtMs } = this.#leading;
-    return planner.wanted === null && viewProposedAtMs === null && executors.isSettled;
+    const { schedulerTrigger, executors, viewProposedAtMs } = this.#leading;
+    return schedulerTrigger.wanted === null && viewProposedAtMs === null && executors.isSettled;
   }
 
   tick(time: Time, isHibernating: boolean): void {
@@ -197,8 +197,9 @@ export class Dc {
     leading.executors.tick(time, isHibernating);
     for (const command of leading.deviceRetries.tick(time))
       this.#emit({ kind: "propose", command });
-    leading.planner.tick(time);
-    if (leading.failureDates.isClockSetBack(time)) leading.planner.want("the clock was set back");
+    leading.schedulerTrigger.tick(time);
+    if (leading.failureDates.isClockSetBack(time))
+      leading.schedulerTrigger.want("the clock was set back");
     const [settled] = leading.dampening.settled(time.nowMs);
     if (settled !== undefined) this.#want(`attribute ${settled} changed`);
     const proposedAtMs = leading.viewProposedAtMs ?? time.nowMs;
@@ -246,11 +247,11 @@ export class Dc {
 
   onScheduled(token: number, decision: DecisionInBrief, time: Time): void {
     const leading = this.#leading;
-    const trigger = leading?.planner.onDecision(token, decision) ?? null;
+    const trigger = leading?.schedulerTrigger.onDecision(token, decision) ?? null;
     if (leading === null || trigger === null) return;
     this.#transitions.renewDelays();
     // Discard the decision if the state changed while the scheduler was running
-    if (leading.planner.wanted === null) {
+    if (leading.schedulerTrigger.wanted === null) {
       const { term, suspectMembers } = leading;
       const restrict = (graph: Graph): HeldPlan => suspectMembers.unresponsive.restrict(graph);
       this.#transitions.start({ decision, trigger, term, restrict }, time);
@@ -260,7 +261,7 @@ export class Dc {
   }
 
   onScheduleFailed(token: number, why: string, time: Time): void {
-    this.#leading?.planner.onFailure(token, why, time);
+    this.#leading?.schedulerTrigger.onFailure(token, why, time);
   }
 
   /** Call for every applied entry, after the replica has changed. */
@@ -344,7 +345,11 @@ export class Dc {
     if (outcome.error !== null) return;
     if (mine) this.#want(`${command.kind} of an earlier transition`);
     else if (command.kind === "cib")
-      leading.planner.onChange(`${command.by} changed the CIB`, this.#transitions.running, time);
+      leading.schedulerTrigger.onChange(
+        `${command.by} changed the CIB`,
+        this.#transitions.running,
+        time,
+      );
     else this.#want(`${command.kind} by request`);
   }
 
@@ -356,7 +361,7 @@ export class Dc {
     const leading = this.#leading;
     const report = this.#report;
     if (leading === null) return;
-    const { planner, executors, suspectMembers, readmission } = leading;
+    const { schedulerTrigger, executors, suspectMembers, readmission } = leading;
     const liveness = this.#liveness;
     const { unclaimed } = executors;
     suspectMembers.unresponsive.noteUnclaimed(unclaimed);
@@ -376,10 +381,10 @@ export class Dc {
     });
     this.#awaited = proposal.awaited;
     const change = suspectMembers.update(report, unclaimed, time);
-    if (change !== null) planner.want(change);
+    if (change !== null) schedulerTrigger.want(change);
     const isViewChanging = this.#changeView(leading, proposal, time);
     if (!isViewChanging) {
-      if (planner.wanted !== null) this.#transitions.abort(planner.wanted, time);
+      if (schedulerTrigger.wanted !== null) this.#transitions.abort(schedulerTrigger.wanted, time);
       this.#transitions.advance(this.#context(leading), time);
     }
     const authority = executors.authority ?? { term: leading.term, view: 0 };
@@ -387,13 +392,14 @@ export class Dc {
     if (isViewChanging) return;
     for (const request of readmission.ask(proposal.candidates, authority, time.nowMs))
       this.#emit({ kind: "executorRequest", ...request });
-    if (this.#transitions.running || !planner.isDue(time) || !this.#mayDecide(leading)) return;
+    if (this.#transitions.running || !schedulerTrigger.isDue(time) || !this.#mayDecide(leading))
+      return;
     const transition = this.#transitions.nextTransition;
     const input = leading.dampening.asBefore(this.#transitions.schedulerInput(time));
     const cib = withoutPrivateAttributes(
       leading.failureDates.corrected(input, this.#replica.nodes.keys(), time),
     );
-    planner.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
+    schedulerTrigger.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
   }
 
   /** Transfers leadership if another node would be a better DC. */
@@ -448,7 +454,7 @@ export class Dc {
   };
 
   readonly #want = (why: string): void => {
-    this.#leading?.planner.want(why);
+    this.#leading?.schedulerTrigger.want(why);
   };
 }
 

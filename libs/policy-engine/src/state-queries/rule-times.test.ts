@@ -1,6 +1,6 @@
 import { type Cib, clusterValue, parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { Planner } from "../dc/transition/scheduler-trigger.ts";
+import { SchedulerTrigger } from "../dc/transition/scheduler-trigger.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
 
 function cibWith(fields: string): Cib {
@@ -26,12 +26,16 @@ test.each([
   { fields: 'hours="9-17"', dueMs: 900_000 },
   { fields: 'minutes="0-9"', dueMs: 60_000 },
 ])("a rule with $fields is evaluated again at $dueMs ms", ({ fields, dueMs }) => {
-  const planner = new Planner({ session: "s", emit: () => {}, nextToken: () => 1 });
-  planner.ask({ cib: cibWith(fields), transition: 1 }, { nowMs: 0, wallMs: 7_000 });
+  const schedulerTrigger = new SchedulerTrigger({
+    session: "s",
+    emit: () => {},
+    nextToken: () => 1,
+  });
+  schedulerTrigger.ask({ cib: cibWith(fields), transition: 1 }, { nowMs: 0, wallMs: 7_000 });
   const graph = { actions: [], batchLimit: 0, recheckAtMs: null };
-  planner.onDecision(1, { graph, assignments: [], actions: [], warnings: [] });
-  planner.tick({ nowMs: 1, wallMs: dueMs - 1 });
-  expect(planner.wanted).toBeNull();
-  planner.tick({ nowMs: 2, wallMs: dueMs });
-  expect(planner.wanted).toBe("a time-based rule is due");
+  schedulerTrigger.onDecision(1, { graph, assignments: [], actions: [], warnings: [] });
+  schedulerTrigger.tick({ nowMs: 1, wallMs: dueMs - 1 });
+  expect(schedulerTrigger.wanted).toBeNull();
+  schedulerTrigger.tick({ nowMs: 2, wallMs: dueMs });
+  expect(schedulerTrigger.wanted).toBe("a time-based rule is due");
 });

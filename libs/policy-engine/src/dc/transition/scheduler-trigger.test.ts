@@ -1,7 +1,7 @@
 import { emptyCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
-import { Planner } from "./scheduler-trigger.ts";
+import { SchedulerTrigger } from "./scheduler-trigger.ts";
 
 const NOTHING_TO_DO: DecisionInBrief = {
   graph: { actions: [], batchLimit: 0, recheckAtMs: null },
@@ -13,7 +13,7 @@ const NOTHING_TO_DO: DecisionInBrief = {
 /** Records each scheduler request with its time, and answers it at once. */
 class Harness {
   readonly asked: string[] = [];
-  readonly #planner: Planner;
+  readonly #schedulerTrigger: SchedulerTrigger;
   #token = 0;
   #nowMs = 0;
 
@@ -22,24 +22,31 @@ class Harness {
       if (effect.kind !== "schedule") return;
       this.asked.push(`${this.#nowMs} ${effect.about?.trigger}`);
     };
-    this.#planner = new Planner({ session: "s", emit, nextToken: () => ++this.#token });
+    this.#schedulerTrigger = new SchedulerTrigger({
+      session: "s",
+      emit,
+      nextToken: () => ++this.#token,
+    });
   }
 
   /** Ticks every 50 ms until `untilMs`, and runs each callback in `happens` at its time. */
-  run(untilMs: number, happens: Readonly<Record<number, (planner: Planner) => void>> = {}): void {
+  run(
+    untilMs: number,
+    happens: Readonly<Record<number, (schedulerTrigger: SchedulerTrigger) => void>> = {},
+  ): void {
     for (; this.#nowMs <= untilMs; this.#nowMs += 10) {
       const time = { nowMs: this.#nowMs, wallMs: this.#nowMs };
-      happens[this.#nowMs]?.(this.#planner);
-      if (this.#nowMs % 50 === 0) this.#planner.tick(time);
-      if (!this.#planner.isDue(time)) continue;
-      this.#planner.ask({ cib: emptyCib(), transition: 1 }, time);
-      this.#planner.onDecision(this.#token, NOTHING_TO_DO);
+      happens[this.#nowMs]?.(this.#schedulerTrigger);
+      if (this.#nowMs % 50 === 0) this.#schedulerTrigger.tick(time);
+      if (!this.#schedulerTrigger.isDue(time)) continue;
+      this.#schedulerTrigger.ask({ cib: emptyCib(), transition: 1 }, time);
+      this.#schedulerTrigger.onDecision(this.#token, NOTHING_TO_DO);
     }
   }
 }
 
-function changeAt(nowMs: number, why: string): (planner: Planner) => void {
-  return (planner) => planner.onChange(why, false, { nowMs, wallMs: nowMs });
+function changeAt(nowMs: number, why: string): (schedulerTrigger: SchedulerTrigger) => void {
+  return (schedulerTrigger) => schedulerTrigger.onChange(why, false, { nowMs, wallMs: nowMs });
 }
 
 test("the first configuration change is scheduled at once, and rapid later ones are batched", () => {
@@ -59,15 +66,19 @@ test("other triggers do not wait for the batch", () => {
   harness.run(2_000, {
     1_000: changeAt(1_000, "a change"),
     1_010: changeAt(1_010, "another"),
-    1_020: (planner) => planner.want("node2 was lost"),
+    1_020: (schedulerTrigger) => schedulerTrigger.want("node2 was lost"),
   });
   expect(harness.asked).toEqual(["0 a new DC takes over", "1000 a change", "1020 node2 was lost"]);
 });
 
 test("a change during a scheduler run invalidates its decision at once", () => {
-  const planner = new Planner({ session: "s", emit: () => {}, nextToken: () => 1 });
+  const schedulerTrigger = new SchedulerTrigger({
+    session: "s",
+    emit: () => {},
+    nextToken: () => 1,
+  });
   const time = { nowMs: 1_000, wallMs: 1_000 };
-  planner.ask({ cib: emptyCib(), transition: 1 }, time);
-  planner.onChange("maintenance", false, time);
-  expect(planner.wanted).toBe("maintenance");
+  schedulerTrigger.ask({ cib: emptyCib(), transition: 1 }, time);
+  schedulerTrigger.onChange("maintenance", false, time);
+  expect(schedulerTrigger.wanted).toBe("maintenance");
 });

@@ -12,15 +12,15 @@ const UNDECIDED_PAUSE_MS = 10_000;
  */
 const CHANGES_EVERY_MS = 250;
 
-export interface PlannerOptions {
+export interface SchedulerTriggerOptions {
   readonly session: SessionId;
   readonly emit: (effect: DcEffect) => void;
   /** Returns a request token that is unique across all leadership terms of this process. */
   readonly nextToken: () => number;
 }
 
-export class Planner {
-  readonly #options: PlannerOptions;
+export class SchedulerTrigger {
+  readonly #options: SchedulerTriggerOptions;
   #wanted: string | null = "a new DC takes over";
   #asked: { readonly token: number; readonly trigger: string } | null = null;
   /** The time of the next attempt after a scheduler failure, or null if the last run succeeded. */
@@ -34,7 +34,7 @@ export class Planner {
   #changed: string | null = null;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: PlannerOptions) {
+  constructor(options: SchedulerTriggerOptions) {
     this.#options = options;
   }
 
