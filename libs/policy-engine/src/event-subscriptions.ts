@@ -7,7 +7,7 @@ import type { Replica } from "@quorate/replica";
 
 type OnEvents = (events: readonly ClusterEvent[]) => void;
 
-export class Outbox {
+export class EventSubscriptions {
   readonly #replica: Pick<Replica, "outbox">;
   readonly #followers = new Set<OnEvents>();
   /** The batches that the replica already holds, but that wait for a disk write. */

@@ -47,7 +47,7 @@ export type {
 } from "./engine-supervisor.ts";
 export { Engine } from "./engine.ts";
 export type { ListedNodes } from "./engine.ts";
-export { Outbox } from "./event-subscriptions.ts";
+export { EventSubscriptions } from "./event-subscriptions.ts";
 export type { Outlook } from "./explain/local-status-view.ts";
 export { failoverBudget } from "./explain/failover-budget.ts";
 export type {

@@ -71,7 +71,7 @@ test("replayed events reach subscribers but are not logged as new", () => {
   const event = (index: number): ClusterEvent =>
     ({ index, ordinal: 0, type: "node.up", message: `event ${index}` }) as ClusterEvent;
   const { loop, story } = bench([{ kind: "events", events: [event(6), event(7), event(8)] }]);
-  loop.outbox.follow((events) => void story.push(`${events.length} published`));
+  loop.subscriptions.follow((events) => void story.push(`${events.length} published`));
   loop.post({ kind: "tick" });
   expect(story).toEqual(["event 8", "3 published"]);
 });
@@ -88,9 +88,9 @@ test("a new subscriber gets no event before its entry is on disk", () => {
     store: { save: (_: unknown, written: typeof finishWrite) => void (finishWrite = written) },
   } as unknown as PolicyPorts);
   loop.post({ kind: "tick" });
-  expect(loop.outbox.after({ index: 0, ordinal: 0 })).toEqual([old]);
+  expect(loop.subscriptions.after({ index: 0, ordinal: 0 })).toEqual([old]);
   finishWrite(null);
-  expect(loop.outbox.after({ index: 0, ordinal: 0 })).toEqual([old, fresh]);
+  expect(loop.subscriptions.after({ index: 0, ordinal: 0 })).toEqual([old, fresh]);
 });
 
 test("the loop survives a write that stalls for an hour, and keeps the newest report", () => {

@@ -28,7 +28,7 @@ import type { Engine } from "./engine.ts";
 import type { EngineEffect, EngineInput, PersistEffect } from "./io/engine-io.ts";
 import { withTimeZoneInForce } from "./state-queries/rule-times.ts";
 import type { OutgoingRequest } from "./io/effects.ts";
-import { Outbox } from "./event-subscriptions.ts";
+import { EventSubscriptions } from "./event-subscriptions.ts";
 import { maskedEvent } from "./mask-event-secrets.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
 import type { RosterPublisher } from "./member-list-publisher.ts";
@@ -106,7 +106,7 @@ const REQUESTS_MAX = 1_000;
 
 export class PolicyLoop {
   readonly engine: Engine;
-  readonly outbox: Outbox;
+  readonly subscriptions: EventSubscriptions;
   readonly #ports: PolicyPorts;
   readonly #loop: CoreLoop<EngineInput, EngineEffect>;
   readonly #restoredIndex: LogIndex;
@@ -127,7 +127,7 @@ export class PolicyLoop {
     ports: PolicyPorts,
   ) {
     this.engine = engine;
-    this.outbox = new Outbox(engine.replica);
+    this.subscriptions = new EventSubscriptions(engine.replica);
     this.#ports = ports;
     this.#tickMs = tickMs;
     this.#restoredIndex = restoredIndex;
@@ -139,7 +139,7 @@ export class PolicyLoop {
       step: (inputs) => {
         const effects = stepper.step(inputs, { nowMs: timers.nowMs(), wallMs: timers.wallMs() });
         for (const effect of effects)
-          if (effect.kind === "events") this.outbox.withhold(effect.events);
+          if (effect.kind === "events") this.subscriptions.withhold(effect.events);
         this.#followIdleMode();
         return effects;
       },
@@ -347,7 +347,7 @@ export class PolicyLoop {
       const level = index <= this.#restoredIndex ? "debug" : "info";
       this.#ports.log[level]({ event: type, index }, message);
     }
-    this.outbox.publish(events);
+    this.subscriptions.publish(events);
   }
 
   #keep(snapshot: Snapshot): void {

@@ -143,10 +143,10 @@ export class PolicyEngine {
 
   /** Streams all events after `from`, including future ones. Returns a cancel function. */
   follow(from: Position, onEvents: (events: readonly ClusterEvent[]) => void): () => void {
-    const outbox = this.#loop?.outbox;
-    if (outbox === undefined) return () => {};
-    onEvents(outbox.after(from));
-    return outbox.follow(onEvents);
+    const subscriptions = this.#loop?.subscriptions;
+    if (subscriptions === undefined) return () => {};
+    onEvents(subscriptions.after(from));
+    return subscriptions.follow(onEvents);
   }
 
   /** The loop, for calls from the node's other services. */
@@ -205,7 +205,7 @@ export class PolicyEngine {
       onCrash: onFailure,
     });
     this.#loop = loop;
-    loop.outbox.follow((events) => {
+    loop.subscriptions.follow((events) => {
       world.checker.events(events);
       for (const event of events) world.recipients.committed(event);
       if (engine.raftStatus.role !== "leader") return;

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Outbox } from "@quorate/policy-engine";
+import { EventSubscriptions } from "@quorate/policy-engine";
 import type { Replica } from "@quorate/replica";
 import type { ClusterEvent } from "@quorate/core";
 import { createRpcClient, serveRpc, silentLogger } from "@quorate/runtime";
@@ -33,9 +33,9 @@ test("streams a long backlog in order and without gaps, and yields to the event 
     eventOf(at + 1, () => turnsAtRead.push(turns)),
   );
   const replica = { outbox: past, founding: "mjf3k2a9" } as unknown as Replica;
-  const outbox = new Outbox(replica);
+  const subscriptions = new EventSubscriptions(replica);
   const parts = { engine: { replica } } as Pick<EventServiceOptions, "engine" | "requests">;
-  const implementation = createEventService({ ...parts, outbox, log: silentLogger });
+  const implementation = createEventService({ ...parts, subscriptions, log: silentLogger });
   const directory = await mkdtemp(join(tmpdir(), "quorate-events-"));
   const address = `unix:${join(directory, "events.sock")}`;
   const services = [{ definition: EventServiceService, implementation }];
@@ -57,7 +57,7 @@ test("streams a long backlog in order and without gaps, and yields to the event 
   });
   await expect.poll(() => told.length).toBe(PAST);
   past.push(eventOf(PAST + 1));
-  outbox.publish(past.slice(-1));
+  subscriptions.publish(past.slice(-1));
   await expect.poll(() => told.length).toBe(PAST + 1);
   expect(told).toEqual(past.map(({ index }) => index));
   expect([...foundings]).toEqual(["mjf3k2a9"]);
@@ -85,8 +85,8 @@ test("stops sending to a reader that does not read", async () => {
   const past = Array.from({ length: 20_000 }, (_, at) => eventOf(at + 1, () => (read += 1)));
   const replica = { outbox: past, founding: null } as unknown as Replica;
   const parts = { engine: { replica } } as Pick<EventServiceOptions, "engine" | "requests">;
-  const outbox = new Outbox(replica);
-  const implementation = createEventService({ ...parts, outbox, log: silentLogger });
+  const subscriptions = new EventSubscriptions(replica);
+  const implementation = createEventService({ ...parts, subscriptions, log: silentLogger });
   const directory = await mkdtemp(join(tmpdir(), "quorate-events-"));
   const address = `unix:${join(directory, "events.sock")}`;
   const services = [{ definition: EventServiceService, implementation }];

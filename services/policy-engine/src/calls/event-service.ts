@@ -5,7 +5,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { mayReadAll } from "@quorate/access";
 import { matchesQuery } from "@quorate/notifier";
-import type { Engine, Outbox } from "@quorate/policy-engine";
+import type { Engine, EventSubscriptions } from "@quorate/policy-engine";
 import { hasGapAfter } from "@quorate/replica";
 import { type ClusterEvent, QuorateError, compareEvents } from "@quorate/core";
 import { type Logger, type RpcStream, rpcHandler, rpcStreamHandler } from "@quorate/runtime";
@@ -26,7 +26,7 @@ import type { Requests } from "./submit-to-log.ts";
 export interface EventServiceOptions {
   readonly engine: Engine;
   readonly requests: Requests;
-  readonly outbox: Outbox;
+  readonly subscriptions: EventSubscriptions;
   /** Identifies the caller. If absent, every caller may read everything. */
   readonly callerOf?: CallerOf;
   readonly log: Logger;
@@ -46,7 +46,7 @@ const PAGE = { usual: 100, max: 1_000 };
 const START = { index: 0, ordinal: 0 };
 
 export function createEventService(options: EventServiceOptions): EventServiceServer {
-  const { engine, requests, outbox, callerOf, log } = options;
+  const { engine, requests, subscriptions, callerOf, log } = options;
   const { replica } = engine;
 
   function forReader(
@@ -72,7 +72,7 @@ export function createEventService(options: EventServiceOptions): EventServiceSe
       isOver = true;
     });
     const asked = { index: fromIndex, ordinal: fromOrdinal };
-    const { index, ordinal } = fromNow ? (outbox.after(START).at(-1) ?? START) : asked;
+    const { index, ordinal } = fromNow ? (subscriptions.after(START).at(-1) ?? START) : asked;
     const from = { index, ordinal };
     if (fromNow) stream.send({ event: null, start: from });
     let gap = hasGapAfter(replica.outbox, from);
@@ -83,19 +83,19 @@ export function createEventService(options: EventServiceOptions): EventServiceSe
         gap = false;
       }
     };
-    let past = outbox.after(from);
+    let past = subscriptions.after(from);
     while (past.length > AT_ONCE) {
       send(past.slice(0, AT_ONCE));
       const last = past[AT_ONCE - 1]!;
       await Promise.all([nextTurn(), stream.drained()]);
       if (isOver) return;
-      past = outbox.after(last);
+      past = subscriptions.after(last);
     }
     // Send the remaining stored events and subscribe in the same event loop turn, so that no event
     // is missed in between
     send(past);
     if (!live) stream.end();
-    else stream.onClose(outbox.follow(send));
+    else stream.onClose(subscriptions.follow(send));
   }
 
   function listEvents(
@@ -107,7 +107,7 @@ export function createEventService(options: EventServiceOptions): EventServiceSe
       severityMin: severityMin ? eventSeverityFromProto(severityMin) : null,
     };
     const isOnPage = (event: ClusterEvent): boolean => !page || compareEvents(event, page) < 0;
-    const found = outbox
+    const found = subscriptions
       .after(START)
       .filter((event) => isOnPage(event) && matchesQuery(event, query));
     const listed = found.slice(-Math.min(limit || PAGE.usual, PAGE.max)).toReversed();

@@ -1,7 +1,7 @@
 /** Tests the fence call against a replica that applies each request directly. */
 import { parseCib } from "@quorate/cib";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
-import { Outbox, type PolicyLoop } from "@quorate/policy-engine";
+import { EventSubscriptions, type PolicyLoop } from "@quorate/policy-engine";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { fenceActionFromProto, fenceActionToProto, fenceOutcomeFromProto } from "@quorate/wire";
 import { expect, test } from "vitest";
@@ -15,7 +15,7 @@ const OFF = `<cluster_property_set id="o">
 
 class Bench {
   readonly replica: Replica;
-  readonly outbox: Outbox;
+  readonly subscriptions: EventSubscriptions;
   readonly requests: Requests;
   /** Hooks that apply other log entries just before and just after the request. */
   before = (): void => {};
@@ -30,7 +30,7 @@ class Bench {
       </configuration><status/></cib>`);
     if (!parsed.ok) throw new Error("the document is valid");
     this.replica = createReplica(["a", "b", "c"], parsed.value.cib);
-    this.outbox = new Outbox(this.replica);
+    this.subscriptions = new EventSubscriptions(this.replica);
     const ask: PolicyLoop["ask"] = (input, onOutcome) => {
       if (input.kind === "read") {
         const error = this.missing() ? null : { code: "QUORATE_NO_QUORUM", message: "cut off" };
@@ -51,16 +51,16 @@ class Bench {
   apply(command: Command): ReturnType<typeof applyCommand> {
     this.#index += 1;
     const outcome = applyCommand(this.replica, this.#index, command);
-    this.outbox.publish(outcome.events);
+    this.subscriptions.publish(outcome.events);
     return outcome;
   }
 
   async fence(node: string, asked: "off" | "reboot", unlessFenced?: boolean) {
-    const { replica, outbox, requests } = this;
+    const { replica, subscriptions, requests } = this;
     const call = fenceCall({
       engine: { replica },
       requests,
-      outbox,
+      subscriptions,
       clock: systemClock,
       log: silentLogger,
     });

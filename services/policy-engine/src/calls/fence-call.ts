@@ -4,7 +4,7 @@
  */
 import {
   type Engine,
-  type Outbox,
+  type EventSubscriptions,
   fenceRequest,
   fencingBudgets,
   whyNotFenced,
@@ -24,7 +24,7 @@ import type { Requests } from "./submit-to-log.ts";
 export interface FenceCallParts {
   readonly engine: Pick<Engine, "replica">;
   readonly requests: Requests;
-  readonly outbox: Outbox;
+  readonly subscriptions: EventSubscriptions;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -114,7 +114,7 @@ function endedAfter(
 }
 
 async function nextFencing(
-  { engine, outbox }: FenceCallParts,
+  { engine, subscriptions }: FenceCallParts,
   node: NodeName,
   ended: () => FenceRecord | undefined,
 ): Promise<FenceRecord> {
@@ -123,7 +123,7 @@ async function nextFencing(
   const [budget] = fencingBudgets(engine.replica.cib, [node]).nodes ?? [];
   const waitMs = Math.max(WAIT_MS, (budget?.maxMs ?? 0) + SLACK_MS);
   const { promise, resolve, reject } = deferred<FenceRecord>();
-  const stop = outbox.follow(() => {
+  const stop = subscriptions.follow(() => {
     const record = ended();
     if (record !== undefined) resolve(record);
   });

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { type DeadLetter, type Replica, documentsRefusal } from "@quorate/replica";
-import type { Engine, MissingRecipient, Outbox } from "@quorate/policy-engine";
+import type { Engine, MissingRecipient, EventSubscriptions } from "@quorate/policy-engine";
 import {
   type NodeName,
   QuorateError,
@@ -57,7 +57,7 @@ export interface NotifyServiceParts {
   readonly config: { readonly node: NodeName };
   readonly engine: Pick<Engine, "replica">;
   readonly requests: Pick<Requests, "submit">;
-  readonly outbox: Outbox;
+  readonly subscriptions: EventSubscriptions;
   /** Returns the recipients that only some nodes have. */
   readonly missing: () => readonly MissingRecipient[];
   readonly clock: Clock;

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Caller } from "@quorate/access";
 import { isMasked } from "@quorate/cib";
-import { type Engine, type Outbox, explain } from "@quorate/policy-engine";
+import { type Engine, type EventSubscriptions, explain } from "@quorate/policy-engine";
 import { QuorateError, SECRET_MASK } from "@quorate/core";
 import { type Clock, type Logger, type QuorateConfig, rpcHandler } from "@quorate/runtime";
 import {
@@ -33,7 +33,7 @@ export interface PolicyServiceOptions {
   readonly config: QuorateConfig;
   readonly engine: Engine;
   readonly requests: Requests;
-  readonly outbox: Outbox;
+  readonly subscriptions: EventSubscriptions;
   readonly decisions: DecisionStore;
   readonly status: StatusReader;
   readonly agentSecrets: AgentSecrets;
@@ -45,7 +45,8 @@ export interface PolicyServiceOptions {
 }
 
 export function createPolicyService(options: PolicyServiceOptions): PolicyServiceServer {
-  const { config, engine, requests, outbox, decisions, status, askGateway, clock, log } = options;
+  const { config, engine, requests, subscriptions, decisions, status, askGateway, clock, log } =
+    options;
 
   function why({ resource, node }: WhyRequestProto): { lines: string[]; json: string | undefined } {
     const explained = explain(engine.replica, {
@@ -70,7 +71,7 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       log,
     ),
     why: rpcHandler(why, log),
-    fenceNode: rpcHandler(fenceCall({ engine, requests, outbox, clock, log }), log),
+    fenceNode: rpcHandler(fenceCall({ engine, requests, subscriptions, clock, log }), log),
     confirmFence: rpcHandler(async ({ node, by }: ConfirmFenceRequestProto) => {
       await requests.submit((requestId) => ({
         kind: "fenceConfirmed",

@@ -1,5 +1,5 @@
 /** `quorate notify test`: raises an event for one recipient, and waits for the delivery result. */
-import type { Engine, Outbox } from "@quorate/policy-engine";
+import type { Engine, EventSubscriptions } from "@quorate/policy-engine";
 import { ownAlarm } from "@quorate/replica";
 import type { ClusterEvent, NodeName } from "@quorate/core";
 import { type Clock, deferred } from "@quorate/runtime";
@@ -10,7 +10,7 @@ export interface NotifyTestParts {
   readonly config: { readonly node: NodeName };
   readonly engine: Pick<Engine, "replica">;
   readonly requests: Pick<Requests, "submit">;
-  readonly outbox: Pick<Outbox, "follow">;
+  readonly subscriptions: Pick<EventSubscriptions, "follow">;
   readonly clock: Pick<Clock, "wallMs">;
 }
 
@@ -41,7 +41,7 @@ export function notifyTest(
 
 /** Waits for the notifier's result for the given event. Returns null on timeout. */
 async function outcomeOf(
-  { engine, outbox }: NotifyTestParts,
+  { engine, subscriptions }: NotifyTestParts,
   place: string,
 ): Promise<ClusterEvent | null> {
   const find = (): ClusterEvent | undefined =>
@@ -53,7 +53,7 @@ async function outcomeOf(
     const found = find();
     if (found !== undefined) resolve(found);
   };
-  const stop = outbox.follow(poll);
+  const stop = subscriptions.follow(poll);
   const timer = setTimeout(() => resolve(null), WAIT_MS);
   poll();
   try {

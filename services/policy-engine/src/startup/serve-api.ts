@@ -67,8 +67,8 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const { loop, requests, decisions, preflight, keys, queries, askGateway: ask } = given;
   const { tasks, disk, status, bus, ring, analyst, checkReadiness } = given;
   const { node } = config;
-  const { engine, outbox } = loop;
-  const parts = { config, engine, requests, outbox, decisions, clock, log };
+  const { engine, subscriptions } = loop;
+  const parts = { config, engine, requests, subscriptions, decisions, clock, log };
   const agentSecrets = createAgentSecrets(config, runProcess);
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
@@ -80,7 +80,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       status,
       askGateway: ask,
     });
-    const events = createEventService({ engine, requests, outbox, log, ...who });
+    const events = createEventService({ engine, requests, subscriptions, log, ...who });
     return [
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
