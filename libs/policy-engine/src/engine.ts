@@ -7,7 +7,7 @@
  * - consensus/local-store.ts: this store's identity and member list
  * - consensus/cluster-discovery.ts: finding or bootstrapping a cluster
  * - consensus/raft-driver.ts: Raft
- * - consensus/hibernation.ts: idle mode
+ * - consensus/idle-mode.ts: idle mode
  * - consensus/replica-maintenance.ts: snapshots and replica comparison
  * - requests/client-requests.ts: client writes and reads
  * - dc/dc.ts: the DC, on the leader only
@@ -27,7 +27,7 @@ import {
 import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
-import { Hibernation } from "./consensus/hibernation.ts";
+import { IdleMode } from "./consensus/idle-mode.ts";
 import { RaftDriver, cannotLead } from "./consensus/raft-driver.ts";
 import { Dc } from "./dc/dc.ts";
 import type { CommandCodec, EngineEffect, EngineInput, EngineStored } from "./io/engine-io.ts";
@@ -97,7 +97,7 @@ export class Engine {
    * also work while the disk is stalled.
    */
   readonly leases: LeaseQuorum;
-  readonly hibernation: Hibernation;
+  readonly idleMode: IdleMode;
   /** The last result of each resource on this node, including recurring monitors. */
   readonly lastResults: Map<string, OperationResult> = new Map();
   /**
@@ -185,7 +185,7 @@ export class Engine {
     const twoNode = new TwoNodeMode({ ...shared, liveness, stores, nextSchedulerToken });
     this.#twoNode = twoNode;
     this.leases = new LeaseQuorum({ ...shared, twoNode });
-    this.hibernation = new Hibernation({ ...shared, hasWork: () => this.#hasWork });
+    this.idleMode = new IdleMode({ ...shared, hasWork: () => this.#hasWork });
     this.#clientRequests = new ClientRequests({
       ...shared,
       twoNode,
@@ -359,7 +359,7 @@ export class Engine {
   // Inputs.
 
   step(inputs: readonly EngineInput[], time: Time): readonly EngineEffect[] {
-    this.liveness.advance(time.nowMs, this.hibernation.isHibernating);
+    this.liveness.advance(time.nowMs, this.idleMode.isActive);
     for (const input of inputs) if (!this.#isOver) this.#take(input, time);
     if (!this.#isOver) {
       this.#twoNode.advance(time);
@@ -370,7 +370,7 @@ export class Engine {
       if (this.#isMemberListSettled)
         this.#clientRequests.forward(this.#twoNode.dcCommands(time), time);
     }
-    this.hibernation.afterStep(time.nowMs);
+    this.idleMode.afterStep(time.nowMs);
     return this.#out.takeEffects(); // the first step also returns the constructor's effects
   }
 
@@ -380,7 +380,7 @@ export class Engine {
   }
 
   #take(input: EngineInput, time: Time): void {
-    this.hibernation.onInput(input, time.nowMs);
+    this.idleMode.onInput(input, time.nowMs);
     switch (input.kind) {
       case "membershipDown":
         return;
@@ -475,9 +475,9 @@ export class Engine {
     this.#warnOfList();
     this.#twoNode.tick(nowMs);
     const mayCampaign = this.#mayCampaign(nowMs);
-    const { skipsRaftTicks, isHibernating, quietMs } = this.hibernation;
+    const { skipsRaftTicks, isActive: isInIdleMode, quietMs } = this.idleMode;
     if (!skipsRaftTicks) this.#consensus.tick(mayCampaign);
-    const idleMs = isHibernating ? quietMs : 0;
+    const idleMs = isInIdleMode ? quietMs : 0;
     for (const alarm of this.#staleStore.announce(time, this.#twoNode.peer, idleMs))
       this.#clientRequests.add(alarm.requestId, alarm, nowMs);
     this.#reportOutages(time);
@@ -488,7 +488,7 @@ export class Engine {
     this.#clientRequests.expire(time);
     this.#clientRequests.askToRead(nowMs);
     if (this.#observations.leads) this.#lead(time);
-    this.#dc.tick(time, isHibernating);
+    this.#dc.tick(time, isInIdleMode);
     for (const message of this.#dc.leading
       ? this.#devices.newWarnings(this.replica.cib, nowMs)
       : []) {

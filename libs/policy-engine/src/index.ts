@@ -181,7 +181,7 @@ export { evaluateReadiness } from "./explain/readiness.ts";
 export type { ReadinessInput, Votes } from "./explain/readiness.ts";
 export { namesText } from "./explain/readiness-report.ts";
 export type { NodeReadiness, Obstacle, Readiness, Verdict } from "./explain/readiness-report.ts";
-export { Hibernation } from "./consensus/hibernation.ts";
+export { IdleMode } from "./consensus/idle-mode.ts";
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
 export { withTimeZoneInForce } from "./state-queries/rule-times.ts";

@@ -6,7 +6,7 @@ import type { Engine } from "./engine.ts";
 import type { EngineEffect, EngineInput } from "./io/engine-io.ts";
 import { type GatewayAnswer, PolicyLoop, type PolicyPorts } from "./policy-loop.ts";
 
-const AWAKE = { pending: false, hibernation: { isIdle: false, deadlineMs: null } };
+const AWAKE = { pending: false, idleMode: { isIdle: false, deadlineMs: null } };
 const REQUEST = {
   authority: { term: 1, view: 1 },
   fenceId: "f1",

@@ -70,7 +70,7 @@ export interface PolicyPorts {
   readonly reboot: (why: string) => void;
   /** Called when the Raft role, term or leader changes. */
   readonly onStatus: (status: Of<"raftStatus">["status"]) => void;
-  /** Called when `engine.hibernation.isIdle` changes. */
+  /** Called when `engine.idleMode.isIdle` changes. */
   readonly onIdleChange?: () => void;
   /** Restarts the engine from its stored state. */
   readonly beginAgain: () => void;
@@ -116,7 +116,7 @@ export class PolicyLoop {
   /** The callbacks of pending requests, by request id. */
   readonly #asking = new Map<string, OnOutcome>();
   readonly #ticker: Ticker;
-  /** Replaces the ticker while the engine hibernates. */
+  /** Replaces the ticker while the engine is in idle mode. */
   readonly #deadline: WakeTimer;
   #isStarted = false;
   #isIdle = false;
@@ -183,7 +183,7 @@ export class PolicyLoop {
       case "membership":
         this.#latestReport = input.report;
         if (!this.#loop.offer(input)) this.#loop.postLatest(input.kind, input);
-        // A hibernating engine does its periodic work now, because the report has woken it anyway
+        // In idle mode, the engine does its periodic work now, because the report has woken it anyway
         if (input.report.isIdle === true && !this.#ticker.isRunning) this.post({ kind: "tick" });
         return;
       case "packet":
@@ -265,7 +265,7 @@ export class PolicyLoop {
   }
 
   #followIdleMode(): void {
-    const { isIdle, deadlineMs } = this.engine.hibernation;
+    const { isIdle, deadlineMs } = this.engine.idleMode;
     if (this.#isStarted) this.#planTicks(deadlineMs);
     if (isIdle === this.#isIdle) return;
     this.#isIdle = isIdle;

@@ -94,7 +94,7 @@ test.each([TWO, {}])("a pause or a split below the tolerance raises no alarm: %o
 test("an idle cluster raises no alarm", () => {
   const { run, dc, alarms } = cluster({ idleMode: true });
   run(120_000);
-  expect([dc.engine?.hibernation.isHibernating, alarms()]).toEqual([true, []]);
+  expect([dc.engine?.idleMode.isActive, alarms()]).toEqual([true, []]);
 });
 
 test("an announced pause of one of two nodes raises no alarm", () => {

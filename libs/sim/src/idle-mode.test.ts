@@ -1,7 +1,7 @@
 /** Idle mode in whole clusters (ADR 0033). Single links are tested in @quorate/membership. */
 import { PolicyLoop } from "@quorate/policy-engine";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { awaitIdleMode, isHibernating } from "./checks/idle-mode.ts";
+import { awaitIdleMode, isInIdleMode } from "./checks/idle-mode.ts";
 import { Stage } from "./directed/stage.ts";
 import { runScenario } from "./scenario.ts";
 import type { WorldOptions } from "./world.ts";
@@ -20,7 +20,7 @@ test("an idle cluster sends no Raft packets, and keeps its leader", () => {
   stage.run(20_000);
   const packets = vi.spyOn(stage.world, "sendPacket");
   onTestFinished(() => packets.mockRestore());
-  stage.forbid("the cluster wakes", 60_000, () => !isHibernating(stage.world));
+  stage.forbid("the cluster wakes", 60_000, () => !isInIdleMode(stage.world));
   expect(packets.mock.calls.length).toBe(0);
   expect(termOf(stage)).toBe(term);
 });
@@ -29,7 +29,7 @@ test.each([
   { name: "two nodes", options: { nodes: 2, twoNodes: true } },
   { name: "two nodes and a witness", options: { nodes: 3, witnesses: ["n3"] } },
 ])("$name enter idle mode", ({ options }) => {
-  expect(isHibernating(idleCluster(options).world)).toBe(true);
+  expect(isInIdleMode(idleCluster(options).world)).toBe(true);
 });
 
 test("a cluster below the feature level stays awake", () => {
@@ -45,7 +45,7 @@ test("a cluster with a lost node stays awake", () => {
   lost!.unplugged = true;
   lost!.powerOff();
   stage.run(15_000);
-  expect(stage.dc.engine!.hibernation.isIdle).toBe(false);
+  expect(stage.dc.engine!.idleMode.isIdle).toBe(false);
 });
 
 test("a change from a follower commits at once, without an election", () => {
@@ -71,10 +71,10 @@ test("the DC resumes its Raft heartbeats when its membership service exits", () 
   const { dc } = stage;
   dc.services.kill("membership");
   stage.run(10);
-  expect(dc.engine!.hibernation.isHibernating).toBe(false);
+  expect(dc.engine!.idleMode.isActive).toBe(false);
 });
 
-test("a hibernating engine ticks only when membership reports", () => {
+test("an engine in idle mode ticks only when membership reports", () => {
   const stage = idleCluster({ backgroundTasks: false });
   const step = vi.spyOn(stage.followers[0]!.engine!, "step");
   stage.run(9_000);
@@ -84,7 +84,7 @@ test("a hibernating engine ticks only when membership reports", () => {
   expect(count("tick")).toBeLessThanOrEqual(count("membership") + 1);
 });
 
-test("an engine that gets no more input stops hibernating at its deadline", () => {
+test("an engine that gets no more input leaves idle mode at its deadline", () => {
   const stage = idleCluster({ backgroundTasks: false });
   const engine = stage.followers[0]!.engine!;
   const post = Reflect.get(PolicyLoop.prototype, "post");
@@ -93,7 +93,7 @@ test("an engine that gets no more input stops hibernating at its deadline", () =
   });
   onTestFinished(() => spy.mockRestore());
   stage.run(1_600);
-  expect(engine.hibernation.isHibernating).toBe(false);
+  expect(engine.idleMode.isActive).toBe(false);
 });
 
 test("a DC whose policy-engine hangs is replaced", () => {
@@ -108,7 +108,7 @@ test("an executor that does not answer the DC ends idle mode", () => {
   const stage = idleCluster({ backgroundTasks: false });
   stage.world.network.faults.command = { drop: 1_000, duplicate: 0, slow: 0, slowMs: 0 };
   stage.run(8_000);
-  expect(isHibernating(stage.world)).toBe(false);
+  expect(isInIdleMode(stage.world)).toBe(false);
 });
 
 test.each(Array.from({ length: 12 }, (_, seed) => seed))("random faults, seed %i", (seed) => {

@@ -332,7 +332,7 @@ export class NodeServices {
     const engine = this.#node.reachableEngine;
     const diskWaitMs = this.#executorProgress;
     this.#executorProgress = null;
-    const isIdle = engine?.engine?.hibernation.isIdle;
+    const isIdle = engine?.engine?.idleMode.isIdle;
     if (engine !== null)
       this.#toMembership((loop) => loop.progress("policyEngine", engine.loop?.diskWaitMs, isIdle));
     if (diskWaitMs !== null) this.#toMembership((loop) => loop.progress("executor", diskWaitMs));

@@ -191,10 +191,10 @@ export class Dc {
     return schedulerTrigger.wanted === null && viewProposedAtMs === null && executors.isSettled;
   }
 
-  tick(time: Time, isHibernating: boolean): void {
+  tick(time: Time, isInIdleMode: boolean): void {
     const leading = this.#leading;
     if (leading === null) return;
-    leading.executors.tick(time, isHibernating);
+    leading.executors.tick(time, isInIdleMode);
     for (const command of leading.deviceRetries.tick(time))
       this.#emit({ kind: "propose", command });
     leading.schedulerTrigger.tick(time);

@@ -60,7 +60,7 @@ export interface EngineConfig extends DcConfig {
   readonly initialCib: string | null;
   /** Whether this node is configured with a watchdog device. Default: no. */
   readonly hasWatchdog?: boolean;
-  /** Whether this node allows idle mode (hibernation.ts). Default: no. */
+  /** Whether this node allows idle mode (idle-mode.ts). Default: no. */
   readonly idleMode?: boolean;
   /** When to take a snapshot. Default: SNAPSHOT_LIMITS. */
   readonly snapshots?: SnapshotLimits;

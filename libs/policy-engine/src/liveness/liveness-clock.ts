@@ -6,7 +6,7 @@
 import type { MonotonicMs } from "@quorate/core";
 
 /** The most that one gap between steps adds to the clock. Idle mode steps only for reports. */
-const STEP_MS_MAX = { awake: 500, hibernating: 1_000 };
+const STEP_MS_MAX = { awake: 500, idle: 1_000 };
 /** A longer gap is a pause. Even a busy process that takes over a large cluster has shorter gaps. */
 const PAUSE_MS_MIN = 2_000;
 /** The time allowed for reading all queued membership reports after a pause. */
@@ -23,14 +23,14 @@ export class LivenessClock {
   #pauses = 0;
 
   /** Call first in each step. Returns how long this process has run since the previous step. */
-  advance(nowMs: MonotonicMs, isHibernating: boolean): number {
+  advance(nowMs: MonotonicMs, isInIdleMode: boolean): number {
     const gapMs = nowMs - (this.#nowMs ?? nowMs);
     this.#nowMs = nowMs;
     if (gapMs > PAUSE_MS_MIN) {
       this.#pauses += 1;
       if (this.#pauses <= PAUSES_MAX) this.#reportsCountFromMs = nowMs + SETTLE_MS;
     } else if (nowMs > this.#reportsCountFromMs + PAUSE_MS_MIN) this.#pauses = 0;
-    return Math.min(gapMs, isHibernating ? STEP_MS_MAX.hibernating : STEP_MS_MAX.awake);
+    return Math.min(gapMs, isInIdleMode ? STEP_MS_MAX.idle : STEP_MS_MAX.awake);
   }
 
   onReport(): void {

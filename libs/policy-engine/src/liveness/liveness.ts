@@ -76,8 +76,8 @@ export class Liveness {
   }
 
   /** Call first in each step. */
-  advance(nowMs: MonotonicMs, isHibernating: boolean): void {
-    const elapsedMs = this.clock.advance(nowMs, isHibernating);
+  advance(nowMs: MonotonicMs, isInIdleMode: boolean): void {
+    const elapsedMs = this.clock.advance(nowMs, isInIdleMode);
     this.#quorumLoss.advance(elapsedMs);
     if (!this.#mayJudge) return;
     this.#nowMs += elapsedMs;

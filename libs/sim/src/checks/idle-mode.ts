@@ -5,14 +5,14 @@ import { Violation } from "./violation.ts";
 const WAIT_MS_MAX = 30_000;
 const POLL_MS = 100;
 
-export function isHibernating({ names, nodes }: World): boolean {
-  return names.every((name) => nodes.get(name)!.engine?.hibernation.isHibernating === true);
+export function isInIdleMode({ names, nodes }: World): boolean {
+  return names.every((name) => nodes.get(name)!.engine?.idleMode.isActive === true);
 }
 
 export function awaitIdleMode(world: World): void {
   const { queue } = world;
   const untilMs = queue.nowMs + WAIT_MS_MAX;
-  while (!isHibernating(world)) {
+  while (!isInIdleMode(world)) {
     if (queue.nowMs > untilMs) throw new Violation(`no idle mode within ${WAIT_MS_MAX} ms`);
     world.run(queue.nowMs + POLL_MS);
   }

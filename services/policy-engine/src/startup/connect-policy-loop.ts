@@ -47,7 +47,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
     onReport,
     post,
     diskWaitMs: () => loop.diskWaitMs,
-    isIdle: () => engine.hibernation.isIdle,
+    isIdle: () => engine.idleMode.isIdle,
   });
   shutdown.on("local services", () => localServices.close());
   const save = (effect: PersistEffect, written: Written): void =>

@@ -131,9 +131,9 @@ export class Executors {
   }
 
   /** Repeats unanswered requests, and pings idle executors. */
-  tick({ nowMs }: Time, isHibernating: boolean): void {
+  tick({ nowMs }: Time, isInIdleMode: boolean): void {
     for (const link of this.links.values()) {
-      if (isHibernating && link.skipsPing(this.links.size, nowMs)) continue;
+      if (isInIdleMode && link.skipsPing(this.links.size, nowMs)) continue;
       this.#request(link.tick(this.#options.node, nowMs));
     }
   }

@@ -13,7 +13,7 @@ import type { LocalObservations } from "../io/local-observations.ts";
 import type { LocalStore } from "./local-store.ts";
 import type { RaftDriver } from "./raft-driver.ts";
 
-export interface HibernationOptions {
+export interface IdleModeOptions {
   readonly config: Pick<EngineConfig, "idleMode" | "witnesses">;
   readonly replica: Replica;
   readonly store: LocalStore;
@@ -28,15 +28,15 @@ const IDLE_AFTER_MS = 2_000;
 /** Membership reports at least once a second, unless it hangs. */
 const REPORT_VALID_MS = 1_500;
 
-export class Hibernation {
-  readonly #options: HibernationOptions;
+export class IdleMode {
+  readonly #options: IdleModeOptions;
   #busyAtMs: MonotonicMs | null = null;
   #applied: LogIndex = 0;
   /** When membership last reported idle mode, or null outside idle mode. */
   #reportedAtMs: MonotonicMs | null = null;
   #quietMs = 0;
 
-  constructor(options: HibernationOptions) {
+  constructor(options: IdleModeOptions) {
     this.#options = options;
   }
 
@@ -50,18 +50,18 @@ export class Hibernation {
     return this.#quietMs >= IDLE_AFTER_MS;
   }
 
-  get isHibernating(): boolean {
+  get isActive(): boolean {
     return this.deadlineMs !== null;
   }
 
-  /** While the engine hibernates: when it needs a tick, unless a membership report comes first. */
+  /** While the engine is in idle mode: when it needs a tick, unless a membership report comes first. */
   get deadlineMs(): MonotonicMs | null {
     return this.isIdle && this.#reportedAtMs !== null ? this.#reportedAtMs + REPORT_VALID_MS : null;
   }
 
   /** A follower with work still expects no heartbeats before membership has woken the leader. */
   get skipsRaftTicks(): boolean {
-    return this.#options.observations.leads ? this.isHibernating : this.#reportedAtMs !== null;
+    return this.#options.observations.leads ? this.isActive : this.#reportedAtMs !== null;
   }
 
   onInput(input: EngineInput, nowMs: MonotonicMs): void {
