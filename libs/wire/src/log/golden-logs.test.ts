@@ -6,14 +6,13 @@
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { parseCib } from "@quorate/cib";
-import { decodeCommand } from "@quorate/wire";
+import { applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
-import { plainState } from "../../../scripts/golden-logs/plain-state.mjs";
-import { applyCommand } from "./apply/apply.ts";
-import { createReplica } from "./state/replica.ts";
+import { plainState } from "../../../../scripts/golden-logs/plain-state.mjs";
+import { decodeCommand } from "../index.ts";
 
 function logsOf(version: string) {
-  const file = new URL(`../testdata/golden-${version}.json.gz`, import.meta.url);
+  const file = new URL(`../../../replica/testdata/golden-${version}.json.gz`, import.meta.url);
   return JSON.parse(gunzipSync(readFileSync(file)).toString());
 }
 
