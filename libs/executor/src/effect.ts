@@ -1,5 +1,5 @@
 /** Inputs and effects of the executor core. The loop passes in one input at a time. */
-import type { Authority, NodeName, SessionId } from "@quorate/core";
+import type { Authority, NodeName, ResourceId, SessionId } from "@quorate/core";
 import type { ReloadSupport } from "@quorate/ocf";
 import type {
   ExecutorReply,
@@ -8,6 +8,7 @@ import type {
   Operation,
   OperationResult,
 } from "./types.ts";
+import type { WatchTarget } from "./watch-target.ts";
 
 /** A write to the store. `value` is JSON produced by the core; null deletes the key. */
 export interface StoredRecord {
@@ -65,6 +66,8 @@ export type ExecutorInput =
    * for a run from before an executor restart.
    */
   | { readonly kind: "gone"; readonly callId: number }
+  /** A watch has seen something that may be a failure, such as "process 4711 exited". */
+  | { readonly kind: "noticed"; readonly resource: ResourceId; readonly event: string }
   | { readonly kind: "tick" };
 
 /**
@@ -83,6 +86,7 @@ export type ExecutorEffect =
    * - `authority`: the current DC's term and view, for operations that call another service.
    * - `active`: true if the history shows a start and no later stop. Used by agents that keep no
    *   state.
+   * - `watch`: replaces the resource's watch before the agent runs.
    */
   | {
       readonly kind: "spawn";
@@ -91,7 +95,9 @@ export type ExecutorEffect =
       readonly authority: Authority;
       readonly operation: Operation;
       readonly active: boolean;
+      readonly watch?: readonly WatchTarget[];
     }
+  | { readonly kind: "unwatch"; readonly resource: ResourceId }
   /** Kills the process group of a run. An `ended` input follows as usual. */
   | { readonly kind: "kill"; readonly callId: number }
   /**

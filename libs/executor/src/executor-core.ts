@@ -4,7 +4,8 @@
  * to perform in order (effect.ts).
  *
  * See also command-admission.ts (command admission), restart-permits.ts (restarts without quorum),
- * resource-queues.ts (scheduling) and store-records.ts (persistent state). Source: decision D4.
+ * resource-queues.ts (scheduling), resource-watches.ts (early monitors) and store-records.ts
+ * (persistent state). Source: decision D4.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
@@ -13,6 +14,7 @@ import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isTask } from "./history.ts";
 import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
+import { ResourceWatches } from "./resource-watches.ts";
 import { RestartPermits, isRestartStep } from "./restart-permits.ts";
 import { ReportWindow } from "./unacknowledged-results.ts";
 import { hasDelayedFirstRun, remainingDelayMs } from "./start-delay.ts";
@@ -33,6 +35,7 @@ import type {
   Operation,
   OperationResult,
 } from "./types.ts";
+import { type WatchTarget, watchTargets } from "./watch-target.ts";
 
 export interface ExecutorConfig {
   /** Maximum number of concurrent runs across all resources. Default 16. */
@@ -72,6 +75,7 @@ type Sequenced = Extract<ExecutorRequest, { sequence: number }>;
 
 const ALLOWED_WITHOUT_QUORUM: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
 const CLOSERS_MAX = 8;
+const EXIT_REASON_LENGTH_MAX = 512;
 const QUORUM_LOST = "quorum was lost before the operation could start";
 
 class Core implements ExecutorCore {
@@ -84,6 +88,7 @@ class Core implements ExecutorCore {
   readonly #permits: RestartPermits;
   readonly #queues: ResourceQueues;
   readonly #recurring = new RecurringMonitors();
+  readonly #watches = new ResourceWatches();
   readonly #reports = new ReportWindow();
   /**
    * Agent runs that were started before an executor restart and whose processes may still be alive,
@@ -158,6 +163,8 @@ class Core implements ExecutorCore {
         return this.#ended(input, time);
       case "gone":
         return this.#gone(input.callId);
+      case "noticed":
+        return this.#noticed(input, time);
       case "tick":
         return this.#expire(time);
     }
@@ -356,7 +363,7 @@ class Core implements ExecutorCore {
     const problem = validationError(operation);
     if (problem !== null) return this.#failInvalid(operation, problem, time);
     const dueAtMs = this.#firstDueAtMs(operation, time);
-    this.#recurring.remove((other) => operationKey(other) === operationKey(operation));
+    this.#endRecurring((other) => operationKey(other) === operationKey(operation));
     if (changesState(operation.task)) this.#killMonitor(operation.resource, () => true);
     else if (operation.intervalMs > 0)
       this.#killMonitor(
@@ -434,14 +441,27 @@ class Core implements ExecutorCore {
   /** Cancels matching recurring operations, whether scheduled, queued or running. */
   #cancel(which: (operation: Operation) => boolean, time: Time): void {
     const recurs = (operation: Operation): boolean => operation.intervalMs > 0 && which(operation);
-    this.#recurring.remove(recurs);
+    this.#endRecurring(recurs);
     for (const job of this.#queues.remove(({ operation }) => recurs(operation)))
       this.#drop(job, "cancelled before it started", time);
     for (const run of this.#queues.runs()) if (recurs(run.operation)) this.#kill(run);
     this.#persist(this.#history.forget(recurs));
   }
 
+  /** Unschedules the matching recurring operations, and ends their watches. */
+  #endRecurring(which: (operation: Operation) => boolean): void {
+    this.#recurring.remove(which);
+    for (const resource of this.#watches.remove(which))
+      this.#effects.push({ kind: "unwatch", resource });
+  }
+
+  #noticed({ resource, event }: Extract<ExecutorInput, { kind: "noticed" }>, time: Time): void {
+    const early = this.#watches.notice(resource, event, time.nowMs);
+    if (early !== null) this.#recurring.advance(early.monitor, early.atMs);
+  }
+
   #forget(resource: string, time: Time): void {
+    this.#watches.forget(resource);
     this.#cancel((operation) => operation.resource === resource, time);
     this.#persist(this.#history.forget((operation) => operation.resource === resource));
   }
@@ -501,14 +521,19 @@ class Core implements ExecutorCore {
     this.#persist([...this.#history.put(result), ...removal]);
     if (!this.#permits.withholds(result)) this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
-    if (run.operation.intervalMs > 0 && !run.cancelled)
-      this.#recurring.set(run.operation, time.nowMs + run.operation.intervalMs);
+    if (run.operation.intervalMs === 0) return;
+    if (run.cancelled) this.#endRecurring((other) => isSame(other, run.operation));
+    else this.#recurring.set(run.operation, this.#nextRunMs(result, time));
+  }
+
+  #nextRunMs(result: OperationResult, { nowMs }: Time): MonotonicMs {
+    return this.#watches.end(result.operation, isFailure(result), nowMs);
   }
 
   /** Handles a repeat run of a monitor. The result is stored and reported only if it changed. */
   #repeated(run: Run, result: OperationResult, time: Time): void {
     const wanted = this.#recurring.has(run.operation);
-    this.#recurring.reschedule(run.operation, time.nowMs + run.operation.intervalMs);
+    this.#recurring.reschedule(run.operation, this.#nextRunMs(result, time));
     if (!wanted || run.cancelled) return;
     const last = this.#history.last(run.operation);
     this.#effects.push({ kind: "result", result });
@@ -525,12 +550,15 @@ class Core implements ExecutorCore {
     // gets a new timestamp, so the scheduler does not take it for an old failure that has expired.
     const isOld = last?.operation.transitionKey === run.operation.transitionKey;
     const unchanged = isOld && last !== null && last.rc === rc && last.status === status;
+    const hasFailed = isFailure({ operation: run.operation, status, rc });
+    const cause = hasFailed ? this.#watches.causeOf(run.operation) : null;
+    const reasons = [cause ?? "", outcome.exitReason].filter((reason) => reason !== "");
     return {
       operation: run.operation,
       callId: run.callId,
       status,
       rc,
-      exitReason: outcome.exitReason.slice(0, 512),
+      exitReason: reasons.join("; ").slice(0, EXIT_REASON_LENGTH_MAX),
       startedAtMs: run.startedAtMs,
       rcChangedAtMs: unchanged ? last.rcChangedAtMs : run.startedAtMs,
       execMs: Math.max(0, Math.round(time.nowMs - run.startedNowMs)),
@@ -628,9 +656,10 @@ class Core implements ExecutorCore {
       ? this.#history.forgetRecurring(operation.resource)
       : [];
     if (changesState(operation.task))
-      this.#recurring.remove((other) => other.resource === operation.resource);
+      this.#endRecurring((other) => other.resource === operation.resource);
     this.#queues.begin(run);
     this.#persist([flightRecord(this.#flight(run)), ...ended]);
+    const watch = operation.intervalMs > 0 ? this.#watchBefore(operation, time) : [];
     this.#effects.push({
       kind: "spawn",
       callId,
@@ -638,7 +667,14 @@ class Core implements ExecutorCore {
       authority: this.#gate.record.authority,
       operation: this.#history.forAgent(operation),
       active,
+      ...(watch.length === 0 ? {} : { watch }),
     });
+  }
+
+  #watchBefore(operation: Operation, { nowMs }: Time): readonly WatchTarget[] {
+    const targetsOf = (): WatchTarget[] =>
+      watchTargets(operation, this.#history.launches(operation.resource));
+    return this.#watches.begin(operation, targetsOf, nowMs);
   }
 
   /**

@@ -7,6 +7,7 @@ import {
   DiskWait,
   type Log,
   QuorateError,
+  type ResourceId,
   Ticker,
   type Timers,
   WakeTimer,
@@ -16,6 +17,7 @@ import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./
 import type { ExecutorCore } from "./executor-core.ts";
 import { isFailure } from "./failure.ts";
 import type { ExecutorReply, ExecutorReport, ExecutorRequest, OperationResult } from "./types.ts";
+import type { WatchTarget } from "./watch-target.ts";
 
 export type SpawnRequest = Extract<ExecutorEffect, { readonly kind: "spawn" }>;
 export type ReapRequest = Extract<ExecutorEffect, { readonly kind: "reap" }>;
@@ -45,11 +47,26 @@ export interface AgentPort {
   reap(request: ReapRequest, onGone: () => void): void;
 }
 
+export interface WatchListener {
+  /** Called once, within about a second, even if nothing can be watched. */
+  readonly onReady: () => void;
+  /** `event` says what happened, such as "process 4711 exited". It may be a false alarm. */
+  readonly onEvent: (event: string) => void;
+}
+
+export interface WatchPort {
+  /** Replaces the resource's watch. */
+  watch(resource: ResourceId, targets: readonly WatchTarget[], listener: WatchListener): void;
+  unwatch(resource: ResourceId): void;
+}
+
 export interface ExecutorPorts {
   readonly timers: Timers;
   readonly log: Log;
   readonly store: { write(records: readonly StoredRecord[], written: Written): void };
   readonly agents: AgentPort;
+  /** Without it, only the regular monitors find failures. */
+  readonly watches?: WatchPort;
   /** Sends a report to the DC. Delivery may fail; the core resends until acknowledged. */
   readonly report: (to: string, report: ExecutorReport) => void;
   readonly result: (result: OperationResult) => void;
@@ -71,6 +88,8 @@ const REQUESTS_MAX = 500;
 const TICK_MS = 100;
 /** In idle mode, ticks only signal liveness, and monitors have a timer of their own. */
 const IDLE_TICK_MS = 500;
+
+const NOT_STARTED: RunOutcome = { status: "error", rc: 1, exitReason: "" };
 
 type From = "bus" | "local";
 
@@ -198,7 +217,9 @@ export class ExecutorLoop {
         return answer?.(effect.reply);
       }
       case "spawn":
-        return this.#spawn(effect);
+        return this.#watchAndSpawn(effect);
+      case "unwatch":
+        return this.#ports.watches?.unwatch(effect.resource);
       case "kill":
         return this.#runs.get(effect.callId)?.kill();
       case "reap":
@@ -213,6 +234,36 @@ export class ExecutorLoop {
       case "repeat":
         return effect.results.forEach((result) => this.#ports.result(result));
     }
+  }
+
+  #watchAndSpawn(request: SpawnRequest): void {
+    const { callId, operation, watch } = request;
+    const { resource } = operation;
+    const { watches } = this.#ports;
+    if (watch === undefined || watches === undefined) return this.#spawn(request);
+    const waiting: RunningAgent = {
+      kill: () => {
+        this.#runs.delete(callId);
+        this.#post({ kind: "ended", callId, outcome: NOT_STARTED, lingering: false });
+      },
+      mayBeLeft: () => true,
+    };
+    this.#runs.set(callId, waiting);
+    watches.watch(resource, watch, {
+      onReady: () => {
+        if (this.#isStopped || this.#runs.get(callId) !== waiting) return;
+        this.#runs.delete(callId);
+        this.#spawn(request);
+      },
+      onEvent: (event) => this.#noticed(resource, event),
+    });
+  }
+
+  /** At most one event per resource waits in the queue. */
+  #noticed(resource: ResourceId, event: string): void {
+    if (this.#isStopped || !this.#ticker.isRunning) return;
+    this.#ports.log.debug({ resource, event }, "watch event");
+    this.#loop.postLatest(`noticed/${resource}`, { kind: "noticed", resource, event });
   }
 
   #spawn(request: SpawnRequest): void {

@@ -4,6 +4,7 @@ import { type StoredRecord } from "./effect.ts";
 import { isFailure } from "./failure.ts";
 import { historyRemoval, historyRecord, operationKey } from "./store-records.ts";
 import type { Operation, OperationResult } from "./types.ts";
+import type { Period } from "./watch-target.ts";
 
 /** Tasks that change a resource's state. As in Pacemaker, they end its recurring monitors. */
 const STATE_CHANGES: ReadonlySet<string> = new Set([
@@ -19,6 +20,7 @@ const STATE_CHANGES: ReadonlySet<string> = new Set([
 /** Tasks that say nothing about the state of a resource. */
 const STATELESS: ReadonlySet<string> = new Set(["notify", "meta-data", "validate-all"]);
 const MIGRATIONS: ReadonlySet<string> = new Set(["migrate_to", "migrate_from"]);
+const LAUNCHES = [...STATE_CHANGES].filter((task) => task !== "stop" && task !== "migrate_to");
 
 /** The exit reason of a recurring operation that a transition has cancelled. */
 export const CANCELLED_BY_DC = "cancelled by the DC";
@@ -108,6 +110,13 @@ export class History {
       .filter(({ operation }) => operation.resource === resource && changesState(operation.task))
       .map(({ startedAtMs, execMs }) => startedAtMs + execMs);
     return ends.length === 0 ? null : Math.max(...ends);
+  }
+
+  /** Returns when the operations ran that may have started a daemon of the resource. */
+  launches(resource: ResourceId): Period[] {
+    return LAUNCHES.flatMap((task) => this.last({ resource, task, intervalMs: 0 }) ?? []).map(
+      ({ startedAtMs, execMs }) => ({ fromMs: startedAtMs, toMs: startedAtMs + execMs }),
+    );
   }
 
   /**

@@ -9,6 +9,8 @@ export type {
   ReapRequest,
   RunningAgent,
   SpawnRequest,
+  WatchListener,
+  WatchPort,
 } from "./executor-loop.ts";
 export { isDefinite, isFailure } from "./failure.ts";
 export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
@@ -27,3 +29,5 @@ export type {
 } from "./types.ts";
 export { OperationLog, newestRecords, recordSize } from "./operation-log.ts";
 export type { OperationQuery, OperationRecord } from "./operation-log.ts";
+export { type ListedProcess, chooseDaemons } from "./daemon-search.ts";
+export type { DaemonTarget, WatchTarget } from "./watch-target.ts";

@@ -29,6 +29,11 @@ export class RecurringMonitors {
     if (this.has(operation)) this.set(operation, dueAtMs);
   }
 
+  /** Makes a scheduled monitor due at `dueAtMs`, unless it is due earlier. */
+  advance(operation: Operation, dueAtMs: MonotonicMs): void {
+    this.reschedule(operation, Math.min(dueAtMs, this.dueAtMs(operation) ?? dueAtMs));
+  }
+
   /** True if this exact operation, with the same transition key, is scheduled. */
   has(operation: Operation): boolean {
     return (

@@ -40,6 +40,12 @@ export interface AgentHost {
   readonly sbinDirectory?: string;
 }
 
+/**
+ * Carries the meta attribute `watch` to a recurring monitor, unless it is true: "false", or the
+ * path of a pid file. Only parameters are in the monitor's digest, whose change replaces it.
+ */
+export const WATCH_PARAMETER = "quorate_watch";
+
 export const AGENT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**

@@ -17,7 +17,10 @@ import {
 import { createAgentPort } from "./agents/agent-dispatcher.ts";
 import type { AgentRunner } from "./agents/agent-run.ts";
 
-export interface HostParts extends Pick<ExecutorPorts, "report" | "result" | "progress"> {
+export interface HostParts extends Pick<
+  ExecutorPorts,
+  "report" | "result" | "progress" | "watches"
+> {
   readonly core: ExecutorCore;
   readonly store: Pick<Store, "write">;
   readonly clock: Clock;
@@ -37,7 +40,7 @@ export interface ExecutorHost {
 }
 
 export function hostExecutor(parts: HostParts): ExecutorHost {
-  const { core, store, clock, log, run, report, result, progress } = parts;
+  const { core, store, clock, log, run, ...ports } = parts;
   const end = new AbortController();
   const loop = new ExecutorLoop(core, {
     timers: systemTimers(clock),
@@ -47,9 +50,7 @@ export function hostExecutor(parts: HostParts): ExecutorHost {
         void store.write(records.map(storeChange)).then(() => written(null), written),
     },
     agents: createAgentPort({ run, log, end: end.signal }),
-    report,
-    result,
-    progress,
+    ...ports,
     onCrash: crash,
   });
   return {

@@ -10,6 +10,7 @@ import { type ExecutorLoop, type Operation, createExecutorCore } from "@quorate/
 import {
   type Bus,
   type Logger,
+  type ProcessStarter,
   type QuorateConfig,
   type ServiceOptions,
   connectServiceBus,
@@ -46,6 +47,7 @@ import { stopAsStarted } from "./agents/stop-with-start-parameters.ts";
 import { serveToolCalls } from "./tools/tool-calls.ts";
 import { UnitOverrides, knownUnits } from "./agents/unit-overrides.ts";
 import { yieldToPacemaker } from "./agents/yield-to-pacemaker.ts";
+import { createWatches } from "./watches/watches.ts";
 
 export interface Executor {
   start(): Promise<void>;
@@ -142,7 +144,11 @@ async function startExecutor({
   });
   const isSystemd = existsSync(BOOTED_MARK);
   if (isSystemd) void overrides.adopt(knownUnits(store));
-  const context = { config, log, closers, ...(isSystemd ? { overrides } : {}) };
+  const starter = createProcessStarter(log, AGENT_UMASK);
+  closers.push(() => starter.close());
+  const watches = createWatches({ start: starter.run, log });
+  closers.push(() => watches.close());
+  const context = { config, log, closers, starter, ...(isSystemd ? { overrides } : {}) };
   const retrying = awaitAgents(createRunners(context), {
     log,
     absences: knownAgents(store),
@@ -166,6 +172,7 @@ async function startExecutor({
     clock,
     log,
     run: runners,
+    watches,
     result: (result) => service.publish(result),
     report: (to, report) => bus.publish(subjects.policy(to), encodeExecutorReport(report)),
     progress: (diskWaitMs) => membership.progress(diskWaitMs),
@@ -249,17 +256,16 @@ interface RunnerContext {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly closers: Closer[];
+  readonly starter: ProcessStarter;
   readonly overrides?: UnitOverrides;
 }
 
 /** As under Pacemaker, other users cannot read the files that an agent or its daemon creates. */
 const AGENT_UMASK = 0o026;
 
-function createRunners({ config, log, closers, ...init }: RunnerContext): AgentRunner {
+function createRunners({ config, log, closers, starter, ...init }: RunnerContext): AgentRunner {
   const { node, paths } = config;
   const host = { node, ocfRoot: paths.ocfRoot, stateDirectory: agentState(config) };
-  const starter = createProcessStarter(log, AGENT_UMASK);
-  closers.push(() => starter.close());
   const shipped = findShippedFiles(paths.ocfAgents);
   const ocf = createOcfRunner({
     directories: paths.ocfAgents,

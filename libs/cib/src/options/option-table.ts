@@ -13,11 +13,13 @@
  * - `number`: an integer or INFINITY
  * - `positive`: like `number`, but at least 1
  * - `delay`: a time, or a negative number to derive the time from the watchdog
+ * - `boolean-or-path`: a boolean, or an absolute path
  * - `text`: anything
  */
 export type OptionKind =
   | "text"
   | "boolean"
+  | "boolean-or-path"
   | "time"
   | "timeout"
   | "wait"
@@ -172,6 +174,7 @@ export const META = {
     kind: ["Started", "Stopped", "Promoted", "Unpromoted", "Master", "Slave", "default"],
     defaultValue: null,
   },
+  watch: { kind: "boolean-or-path", defaultValue: true },
 } as const;
 
 export type MetaName = keyof typeof META;

@@ -34,8 +34,8 @@ type MeaningOf<O extends Option> =
   | Extract<O["defaultValue"], null>
   | (O["kind"] extends "boolean"
       ? boolean
-      : O["kind"] extends "text"
-        ? string
+      : O["kind"] extends "text" | "boolean-or-path"
+        ? string | (O["kind"] extends "text" ? never : boolean)
         : O["kind"] extends readonly (infer Word)[]
           ? Word
           : number)
@@ -91,6 +91,8 @@ function parseOption(kind: OptionKind, text: string): Option["defaultValue"] {
       return text;
     case "boolean":
       return parseBoolean(text);
+    case "boolean-or-path":
+      return text.startsWith("/") ? text : parseBoolean(text);
     case "time":
       return readIntervalMs(text) === null ? null : parseIntervalMs(text);
     case "timeout":
@@ -139,6 +141,7 @@ const TIME = "a time such as 10s";
 const EXPECTED: Readonly<Record<Extract<OptionKind, string>, string>> = {
   text: "text",
   boolean: "true or false",
+  "boolean-or-path": "true, false or an absolute path",
   time: TIME,
   timeout: TIME,
   wait: TIME,

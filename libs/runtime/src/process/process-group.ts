@@ -12,14 +12,16 @@ export interface ProcessStat {
   readonly startTime: string;
 }
 
-/** Parses the fields after the command name, which may contain spaces and parentheses (proc(5)). */
 export function readStat(pid: number | string): ProcessStat | null {
-  let text: string;
   try {
-    text = readFileSync(`/proc/${pid}/stat`, "latin1");
+    return parseStat(readFileSync(`/proc/${pid}/stat`, "latin1"));
   } catch {
     return null; // gone
   }
+}
+
+/** Parses the fields after the command name, which may contain spaces and parentheses (proc(5)). */
+export function parseStat(text: string): ProcessStat | null {
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
   const [state, parent, group, session] = fields;
   const startTime = fields[19];

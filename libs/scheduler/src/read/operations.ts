@@ -2,7 +2,8 @@
  * Reads a resource's configured operations, and the effective options of an action (see
  * libs/scheduler/rules/1-state.md E8, E9, F5).
  */
-import { type XmlElement, child, readOperationOption } from "@quorate/cib";
+import { type XmlElement, child, readMeta, readOperationOption } from "@quorate/cib";
+import { WATCH_PARAMETER } from "@quorate/ocf";
 import { isAddressedByHost } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { noteRecheck, plainContext } from "../model/cluster.ts";
@@ -115,6 +116,10 @@ function readOptions(
     for (const [name, value] of Object.entries(configured.element.attributes))
       meta.set(name, value);
     readSets(configured.element, "instance_attributes", parameters, { ids: cluster.ids, context });
+  }
+  if (task === "monitor" && intervalMs > 0) {
+    const watch = String(readMeta("watch", resource.meta.get("watch")));
+    if (watch !== "true") parameters.set(WATCH_PARAMETER, watch);
   }
   meta.delete("id");
   meta.set("name", task);

@@ -86,6 +86,8 @@ export const META_DESCRIPTIONS: Descriptions = {
   requires: "What the cluster must have before the resource may start",
   "resource-stickiness": "The score added for the node on which the resource already runs",
   "target-role": "The state that the cluster keeps the resource in",
+  watch:
+    "Run the monitor as soon as the resource's process, unit, mount or address is gone; a path names its pid file",
 };
 
 /** The `pcmk_ACTION_*` parameters are described in option-lists.ts. */

@@ -73,6 +73,7 @@ function clusterOption(name: string, option: Option): DescribedParameter {
 const TYPES: Readonly<Record<Extract<Option["kind"], string>, string>> = {
   text: "string",
   boolean: "boolean",
+  "boolean-or-path": "string",
   time: "duration",
   timeout: "timeout",
   wait: "timeout",

@@ -1,0 +1,66 @@
+/**
+ * Runs a `Trial` against the real kernel, in a worker thread as in quorate-node, and prints its
+ * `TrialResult`. It must run in new PID, mount and network namespaces.
+ */
+import { execFileSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { workerData } from "node:worker_threads";
+import type { WatchTarget } from "@quorate/executor";
+import { openKernelEvents, runProcess, silentLogger } from "@quorate/runtime";
+import { createWatches } from "../src/watches/watches.ts";
+
+/** The shell commands run before the watch, as disturbances, and as the failure. */
+export interface Trial {
+  readonly target: WatchTarget;
+  readonly before: string;
+  readonly harmless: string;
+  readonly failure: string;
+  readonly hasNoKoffi?: boolean;
+}
+
+export interface TrialResult {
+  readonly falseEvents: readonly string[];
+  readonly event: string;
+  /** The additional descriptors of a shell that is started during the watch. */
+  readonly inherited: number;
+  /** The descriptors that renewals of the watch have left open. */
+  readonly leaked: number;
+}
+
+const SETTLE_MS = 400;
+
+async function run(trial: Trial): Promise<TrialResult> {
+  const shell = (command: string): string =>
+    execFileSync("sh", ["-ec", command], { encoding: "utf8" });
+  const openKernel: typeof openKernelEvents = () => {
+    if (trial.hasNoKoffi === true) throw new Error("Cannot find module 'koffi'");
+    return openKernelEvents();
+  };
+  const watches = createWatches({ start: runProcess, log: silentLogger, openKernel });
+  const events: string[] = [];
+  const onEvent = (event: string): void => void events.push(event);
+  const watch = (): Promise<void> =>
+    new Promise((onReady) => watches.watch("it", [trial.target], { onReady, onEvent }));
+  const descriptors = async (): Promise<number> => {
+    await sleep(SETTLE_MS);
+    return readdirSync("/proc/self/fd").length;
+  };
+  const ofChild = (): number => Number(shell("ls /proc/self/fd | wc -l"));
+  const usual = ofChild();
+  shell(trial.before);
+  await watch();
+  const first = await descriptors();
+  for (let round = 0; round < 3; round += 1) await watch();
+  const leaked = (await descriptors()) - first;
+  const inherited = ofChild() - usual;
+  shell(trial.harmless);
+  await sleep(SETTLE_MS);
+  const falseEvents = events.splice(0);
+  shell(trial.failure);
+  while (events.length === 0) await sleep(10);
+  watches.close();
+  return { falseEvents, event: events[0] ?? "", inherited, leaked };
+}
+
+process.stdout.write(JSON.stringify(await run(JSON.parse(workerData as string) as Trial)));
