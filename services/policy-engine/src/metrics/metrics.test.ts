@@ -243,11 +243,12 @@ ${metricTable(pacemakerMetrics(STATUS, cib))}`).toMatchFileSnapshot(
 });
 
 function metricTable(families: readonly MetricFamily[]): string {
-  const rows = families.map(({ name, kind, help, samples: [sample] }) => {
+  const sorted = families.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const rows = sorted.map(({ name, kind, help, samples: [sample] }) => {
     expect(sample, `a sample of ${name}, which shows its labels`).toBeDefined();
     return [code(name), kind, Object.keys(sample.labels).map(code).join(", "), help];
   });
-  return markdownTable(["metric", "type", "labels", "meaning"], rows.toSorted());
+  return markdownTable(["metric", "type", "labels", "meaning"], rows);
 }
 
 /** Presents this process as a node's membership service. */
