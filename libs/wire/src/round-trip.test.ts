@@ -514,6 +514,15 @@ const command: Arbitrary<Command> = fc.oneof(
     device: maybe,
     detail: line,
   }),
+  record({
+    kind: fc.constant("fenceEnded"),
+    ...at,
+    fenceId: name,
+    outcome: fc.constant("succeeded"),
+    device: name,
+    detail: line,
+    offTime: record({ devicesDigest: name, elapsedMs: fc.nat() }),
+  }),
   record({ kind: fc.constant("fenceConfirmed"), ...asked, target: name, by: line }),
   record({ kind: fc.constant("fenceConfirmed"), ...asked, target: name, by: line, refused: line }),
   record({

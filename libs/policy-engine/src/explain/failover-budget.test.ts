@@ -44,7 +44,8 @@ function budget(given: Given): FailoverBudget {
   const { cib } = parsed.value;
   const { graph } = schedule(cib, 0);
   const mode = given.isTwoNode === true ? { twoNodes: { raceDelayMs: 10_000 } } : {};
-  return failoverBudget({ cib, nodes: ["a", "b"], graph, settings: SETTINGS, ...mode });
+  const settings = { ...SETTINGS, raceDelays: given.raceDelays };
+  return failoverBudget({ cib, nodes: ["a", "b"], graph, settings, ...mode });
 }
 
 const PDU = device("pdu", "");
@@ -142,6 +143,11 @@ test.each([
     name: "priority-fencing-delay",
     given: { resources: GROUP + PDU, options: "priority-fencing-delay=25s" },
     want: 25_000,
+  },
+  {
+    name: "the longer delay after a slow off",
+    given: { resources: GROUP + PDU, raceDelays: [{ maxMs: 10_000 }, { maxMs: 17_000 }] },
+    want: 17_000,
   },
   {
     name: "none if the device has a random delay",
