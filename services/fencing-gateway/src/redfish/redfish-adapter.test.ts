@@ -64,7 +64,7 @@ async function setUp(bmcOptions: Partial<BmcOptions> = {}, given: Parameters = {
     return {
       adapter,
       /** One call of the adapter. */
-      run(action: FenceAction, more: Partial<DeviceRun> = {}, signal?: AbortSignal) {
+      run: (action: FenceAction, more: Partial<DeviceRun> = {}, signal?: AbortSignal) => {
         const run = { device, action, actionName: action, target: "node2", plug: "node2" };
         return adapter.run({ ...run, timeoutMs: 30_000, ...more }, signal);
       },
@@ -433,11 +433,14 @@ describe("credentials", () => {
   ])("%s to another server is not followed", async ([, fault, kind]) => {
     const other = await setUp();
     const unchecked = { ssl_fingerprint: "", ssl_insecure: "1" };
-    const url = `https://127.0.0.1:${other.bmc.port}/redfish/v1`;
-    const { run, adapter } = await setUp(fault(url), unchecked);
-    expect(await run("off")).toMatchObject({ kind });
+    const url = `https://127.0.0.1:${other.bmc.port}/foreign`;
+    const { run, adapter, routes } = await setUp(fault(url), unchecked);
+    expect(await run("off")).toMatchObject(
+      saying(kind, kind === "done" ? "accepted" : "refers to"),
+    );
     await adapter.close();
     expect(other.bmc.requests).toEqual([]);
+    expect(routes().join()).not.toContain("/foreign");
   });
 
   test("a message of the BMC loses the password and control characters", async () => {
