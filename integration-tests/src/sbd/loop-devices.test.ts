@@ -128,7 +128,7 @@ async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watch
     loop.stop();
     disks.close();
     bootListDisks.close();
-    gateway.close();
+    void gateway.close();
   };
   onTestFinished(stop);
   loop.start();

@@ -20,8 +20,8 @@ const LOGIN = { ip: "127.0.0.1", username: "apc", password: "apc" };
 const directory = mkdtempSync(join(tmpdir(), "quorate-abort-"));
 mkdirSync(join(directory, "external"));
 const adapters = createAdapters({ agentDirectories: [directory] });
-afterAll(() => {
-  adapters.close();
+afterAll(async () => {
+  await adapters.close();
   rmSync(directory, { recursive: true });
 });
 

@@ -19,7 +19,7 @@ test.each(["external/cloud", "fence_cloud"])(
     const order = { action: "off", actionName: "off", target: "n2", plug: "n2" } as const;
     await adapters.run({ device, ...order, timeoutMs: 60_000 });
     const seen = readFileSync(join(folder, "seen"), "utf8");
-    adapters.close();
+    await adapters.close();
     rmSync(folder, { recursive: true, force: true });
     expect(seen).toMatch(/^(http:\/\/proxy:3128\n)+$/);
   },
@@ -36,7 +36,7 @@ test.each(["external/sbd", "fence_sbd"])("%s fails without being called", async 
   const order = { action: "off", actionName: "off", target: "n2", plug: "n2" } as const;
   const result = await adapters.run({ device, ...order, timeoutMs: 60_000 });
   const isCalled = existsSync(join(folder, "called"));
-  adapters.close();
+  await adapters.close();
   rmSync(folder, { recursive: true, force: true });
   expect([result.kind, isCalled]).toEqual(["failed", false]);
 });

@@ -14,8 +14,8 @@ beforeEach(() => {
   agents = createFenceAgents({ directories: [dir] });
   writeAgent("exit 0");
 });
-afterEach(() => {
-  agents.close();
+afterEach(async () => {
+  await agents.close();
   rmSync(dir, { recursive: true, force: true });
 });
 

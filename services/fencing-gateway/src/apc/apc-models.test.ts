@@ -122,7 +122,7 @@ test.runIf(program).each(MODELS_KNOWN)("$name", async (model) => {
     const list = await ask("list", null);
     expect(list.list).toContainEqual({ plug: model.plug, alias: "node2" });
   } finally {
-    adapter.close();
+    await adapter.close();
     await agent.close();
     rmSync(dir, { recursive: true, force: true });
   }

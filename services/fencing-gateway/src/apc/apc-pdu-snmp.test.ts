@@ -287,6 +287,6 @@ test("close ends runs in progress", async () => {
     timeoutMs: 5_000,
   });
   await new Promise((resolve) => setImmediate(resolve));
-  own.close();
+  await own.close();
   expect(await running).toMatchObject({ kind: "unknown" });
 });

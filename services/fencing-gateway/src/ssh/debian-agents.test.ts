@@ -61,7 +61,7 @@ const gateway = createGateway({
 const root = mkdtempSync(join(tmpdir(), "quorate-field-"));
 afterAll(async () => {
   await gateway.stop();
-  adapters.close();
+  await adapters.close();
   rmSync(root, { recursive: true, force: true });
 });
 

@@ -42,7 +42,7 @@ describe.runIf(program)("over SSH", () => {
     sshd = await startSshd({ program: program!, dir: join(dir, "sshd"), port, command });
   });
   afterAll(async () => {
-    adapters.close();
+    await adapters.close();
     await sshd?.close();
     rmSync(dir, { recursive: true, force: true });
   });
