@@ -7,11 +7,11 @@ import { TwoNodeScript } from "./faults/two-node-script.ts";
 import { devicePlan } from "./world/fence-device-wiring.ts";
 
 /** n1 runs the only group, so n2 yields. */
-function cluster({ seed = 1, slowness = () => 0, layout = "one" } = {}) {
+function cluster({ seed = 1, slowness = () => 0, layout = "one", pauseToleranceMs = 2_000 } = {}) {
   const edit = (cib) => withLongFenceTimeout(cib).replace('value="20s"', 'value="60s"');
   const initialNodes = layout === "each" ? ["n1", "n2"] : ["n1"];
   const plan = devicePlan({ layout, action: "off", initialNodes, prng: new Prng(seed) });
-  const { stage, n1, n2 } = start({ seed, edit, plan, pauseToleranceMs: 2_000 });
+  const { stage, n1, n2 } = start({ seed, edit, plan, pauseToleranceMs });
   const { world } = stage;
   world.power.slowness = slowness;
   const rejoin = () => {
@@ -36,8 +36,9 @@ function cluster({ seed = 1, slowness = () => 0, layout = "one" } = {}) {
         rejoin();
       }
     },
-    split() {
+    split(before = () => {}) {
       const { bootId } = n1;
+      before();
       stage.cutOff(n1);
       awaitTakeover();
       stage.forbid("n1 is switched off too", 3_000, () => !n1.powered || n1.bootId !== bootId);
@@ -101,6 +102,37 @@ test("a device that has become slow gets more time than it needed when it was ti
   pair.stage.world.power.slowness = ({ action, target }) =>
     action === "off" && target === "n2" ? 4_000 : 1_500;
   pair.split();
+});
+
+test.each([
+  { name: "fails in one direction first", steps: [["n1>n2", 4_000]] },
+  {
+    name: "returns briefly in one direction",
+    steps: [
+      ["n1>n2 n2>n1", 3_500],
+      ["n1>n2", 150],
+    ],
+  },
+])("the primary survives a link that $name", ({ steps }) => {
+  const pair = cluster({ slowness: offTakes(1_000), pauseToleranceMs: 10_000 });
+  const { cut } = pair.stage.world.network;
+  pair.split();
+  pair.split(() => {
+    for (const [directions, lastsMs] of steps) {
+      cut.clear();
+      for (const direction of directions.split(" ")) cut.add(direction);
+      pair.stage.run(lastsMs);
+    }
+  });
+  expect(pair.stage.world.power.commands.filter(({ target }) => target === "n1")).toEqual([]);
+});
+
+test("a machine that loses its power late in the wait is not timed", () => {
+  const pair = cluster({ slowness: offTakes(4_000), pauseToleranceMs: 10_000 });
+  pair.stage.cutOff(pair.n1);
+  pair.stage.run(8_500);
+  pair.cutPowerOfStandby();
+  expect(pair.secondsUntilFencing()).toBe(10);
 });
 
 describe.each([

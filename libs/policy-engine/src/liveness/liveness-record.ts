@@ -35,6 +35,11 @@ export interface Limits {
   /** The longest time without a round trip that is tolerated. */
   readonly roundTripMs: number;
   readonly announcedUntilMs: number;
+  /**
+   * Two nodes count a silence from the moment when heartbeats stopped passing in either direction,
+   * so that both reach their deadlines together. Infinity in larger clusters.
+   */
+  readonly apartSinceMs: number;
   /** How long a hold outlasts its cause, so that the executor has time to answer. */
   readonly commandDeadTimeMs: number;
   readonly initialDeadTimeMs: number;
@@ -117,7 +122,7 @@ export class LivenessRecord {
     ]);
     if (this.#silentSinceMs === null) return roundTrip;
     if (this.endedBy !== null) return { atMs: -Infinity, hold: null };
-    const silence = this.#endOfSilence(this.#silentSinceMs, limits);
+    const silence = this.#endOfSilence(Math.min(this.#silentSinceMs, limits.apartSinceMs), limits);
     return silence.atMs <= roundTrip.atMs ? silence : roundTrip;
   }
 

@@ -12,7 +12,7 @@ import type { LivenessRules } from "../io/engine-config.ts";
 import { ExpectedPauses } from "../state-queries/expected-pause.ts";
 import { LivenessClock } from "./liveness-clock.ts";
 import { type HoldReason, type Limits, LivenessRecord } from "./liveness-record.ts";
-import { isStarting, isWaitingForDisk } from "./peer-symptoms.ts";
+import { isApart, isStarting, isWaitingForDisk } from "./peer-symptoms.ts";
 import { QuorumLoss } from "./quorum-loss.ts";
 
 /** The state of an open record. */
@@ -60,6 +60,8 @@ export class Liveness {
   readonly #dormant = new Set<NodeName>();
   #report: MembershipReport | null = null;
   #pair: { readonly peer: NodeName; readonly hasLeader: boolean } | null = null;
+  /** Since when heartbeats between the two voters of two-node mode have not passed both ways. */
+  #apartSinceMs = Infinity;
   #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
   #nowMs = 0;
   #listeningSinceMs = 0;
@@ -98,6 +100,11 @@ export class Liveness {
    */
   setPair(peer: NodeName | null, hasLeader: boolean): void {
     this.#pair = peer === null ? null : { peer, hasLeader };
+    const seen = peer === null ? undefined : this.#peer(peer);
+    this.#apartSinceMs =
+      seen !== undefined && isApart(seen)
+        ? Math.min(this.#apartSinceMs, this.#nowMs - this.#options.rules.deadTimeMs)
+        : Infinity;
     this.update();
   }
 
@@ -235,6 +242,7 @@ export class Liveness {
       toleranceMs: this.#toleranceMs,
       roundTripMs: Math.max(hasRebooted ? 0 : this.#toleranceMs, answerMs),
       announcedUntilMs: announcedMs > 0 && !hasRebooted ? this.#nowMs + announcedMs : -Infinity,
+      apartSinceMs: this.#pair?.peer === node ? this.#apartSinceMs : Infinity,
       commandDeadTimeMs,
       initialDeadTimeMs,
     };

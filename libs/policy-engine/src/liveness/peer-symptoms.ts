@@ -8,6 +8,11 @@ export function isStarting({ state, majoritySuspects, progress, links }: PeerRep
   return isAway || progress?.executorAgeMs === null || progress?.policyEngineAgeMs === null;
 }
 
+/** True if heartbeats fail in either direction between this node and the peer. */
+export function isApart({ state, mutual, links }: PeerReport): boolean {
+  return state === "suspected" || (state === "alive" && !mutual && links.some(({ up }) => up));
+}
+
 export function isWaitingForDisk({ state, progress }: PeerReport): boolean {
   return state === "alive" && progress?.diskWaitMs !== undefined;
 }

@@ -131,11 +131,12 @@ export class DeviceWatch {
     return (this.#answering ?? []).reduce((sum, { slowestMs }) => sum + slowestMs, 0);
   }
 
-  /** True if every step of the first level reported "on" in its latest routine query. */
+  /** True if every step of the first level has just reported "on". */
   reportsOn(nowMs: MonotonicMs): boolean {
-    const sinceMs = nowMs - PAUSES_MS.at(-1)! - LEAD_MS;
     const level = this.#watch?.levels[0];
-    return level?.every(({ answer }) => answer?.isOn === true && answer.atMs >= sinceMs) ?? false;
+    const isOn = (step: Step): boolean =>
+      step.answer?.isOn === true && !isOutdated(step, level!, nowMs);
+    return level?.every(isOn) ?? false;
   }
 
   /** True if every step of some level has just answered. */
@@ -184,7 +185,7 @@ export class DeviceWatch {
     const watch = this.#watch!;
     if (watch.pending !== null) return null;
     const byDueTime = watch.levels.flat().toSorted((a, b) => a.dueAtMs - b.dueAtMs);
-    const urgent = round.yields ? this.#urgent(round.suspect, nowMs) : [];
+    const urgent = this.#urgent(round.suspect, nowMs);
     for (const step of [...urgent, ...byDueTime.filter(({ dueAtMs }) => dueAtMs <= nowMs)]) {
       const limitMs = this.#limitMs(step, round);
       const recent = (this.#askedAtMs.get(step.key) ?? []).filter((at) => nowMs - at <= MINUTE_MS);
