@@ -47,6 +47,13 @@ const BMC: AgentTraits = {
   addressing: "one-machine",
   variants: [flag("port_as_ip", { addressing: "plug" })],
 };
+/** Unlike the agents, the built-in driver reads `port_as_ip=false` as false. */
+const REDFISH: AgentTraits = {
+  ...BMC,
+  variants: [
+    { parameter: "port_as_ip", value: /^(?:1|y|yes|on|true)$/i, traits: { addressing: "plug" } },
+  ],
+};
 /** The cycle succeeds as soon as the BMC has accepted the command. */
 const IPMI: AgentTraits = { ...BMC, hasCycle: true };
 const ILO_SHELL: AgentTraits = { ...BMC, falseOff: 'in every state other than "enabled"' };
@@ -334,7 +341,7 @@ export const AGENT_TABLE: ReadonlyMap<string, AgentTraits> = new Map([
     .flatMap((agents) => Object.entries(agents))
     .map(([name, traits]) => [`fence_${name}`, traits] as const),
   // The only built-in driver that is no power switch with plugs
-  ["redfish", BMC],
+  ["redfish", REDFISH],
 ]);
 
 function flag(parameter: string, traits: AgentVariant["traits"]): AgentVariant {

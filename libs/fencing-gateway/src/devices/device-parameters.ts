@@ -86,7 +86,12 @@ export function builtInDeviceParameters(agent: string): readonly DeviceParameter
   if (isSbd({ agent })) return SBD.map(optional);
   const names = BUILT_IN.get(agent);
   if (names === undefined) return null;
-  const address = { ...optional("ip"), required: true, obsoletes: "ipaddr" };
+  // With `port_as_ip`, the plug is the address
+  const address = {
+    ...optional("ip"),
+    required: !names.includes("port_as_ip"),
+    obsoletes: "ipaddr",
+  };
   return [address, { ...optional("ipaddr"), deprecated: true }, ...names.map(optional)];
 }
 

@@ -152,8 +152,8 @@ describe("power", () => {
     ["On", true],
     ["PoweringOn", true],
     ["Paused", true],
-    ["PoweringOff", null],
-    ["Unknown", null],
+    ["PoweringOff", true],
+    ["Unknown", true],
     ["", null],
     [null, null],
     [["Off"], null],
@@ -293,9 +293,14 @@ describe("the right machine", () => {
     expect(bmc.requests).toEqual([]);
   });
 
-  test("with port_as_ip, the plug is the BMC's address", async () => {
-    const given = { ip: "127.0.0.2", port_as_ip: "1", pcmk_host_map: "node2:127.0.0.1" };
-    const { ask } = await setUp({}, given);
+  test.for<Parameters>([
+    { port_as_ip: "1", ip: "", pcmk_host_map: "node2:127.0.0.1" },
+    { port_as_ip: "1", ip: "", plug: "127.0.0.1" },
+    { port_as_ip: "1", ip: "127.0.0.2", plug: "127.0.0.1" },
+    { port_as_ip: "false", pcmk_host_map: "node2:127.0.0.2" },
+  ])("the plug is the BMC's address only if port_as_ip is true: %j", async (given) => {
+    const { ask, run } = await setUp({}, given);
+    expect(await run("monitor", { target: null, plug: null })).toMatchObject({ kind: "done" });
     expect(await ask("off")).toMatchObject({ outcome: "succeeded" });
   });
 });

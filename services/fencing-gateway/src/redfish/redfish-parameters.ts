@@ -6,6 +6,7 @@ import {
   agentArguments,
   describeDevice,
   parseDurationMs,
+  readDeviceOptions,
 } from "@quorate/fencing-gateway";
 
 /** How the BMC's certificate is checked. */
@@ -73,9 +74,7 @@ export function readRedfishParameters(run: DeviceRun): Result<RedfishParameters,
     return invalid(`${name} must be a number of seconds, up to ${PAUSE_MS_MAX / 1_000}`);
   };
 
-  // With `port_as_ip`, each node's plug is the address of its BMC
-  const plug = describeDevice(run.device).addressing === "plug" ? run.plug : null;
-  const origin = readOrigin(plug ?? read("ip", "ipaddr"), read("ipport") ?? "443");
+  const origin = readOrigin(addressOf(run, read("ip", "ipaddr")), read("ipport") ?? "443");
   const trust = readTrust(read("ssl_fingerprint"), read("ssl_insecure") ?? "false");
   if (!origin.ok) problems.push(origin.error);
   if (!trust.ok) problems.push(trust.error);
@@ -91,6 +90,16 @@ export function readRedfishParameters(run: DeviceRun): Result<RedfishParameters,
   const endpoint = { origin: origin.value, trust: trust.value };
   const target = { ...endpoint, username, password: password ?? "", rootPath, systemPath };
   return ok({ target, passwordScript, ...pauses });
+}
+
+/**
+ * With `port_as_ip`, a node's plug is the address of its BMC. A monitor names no node, so without a
+ * fixed plug or an `ip` it checks the first BMC of the host map.
+ */
+function addressOf({ device, plug }: DeviceRun, ip: string | null): string | null {
+  if (describeDevice(device).addressing !== "plug") return ip;
+  const { hostArgument, hostMap } = readDeviceOptions(device);
+  return plug ?? hostArgument.fixedPlug ?? ip ?? hostMap.values().next().value ?? null;
 }
 
 /** As with `fence_redfish`, a port in the address overrides `ipport`. */

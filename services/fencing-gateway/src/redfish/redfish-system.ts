@@ -31,13 +31,6 @@ interface Found {
 }
 
 const RESET = ["Actions", "#ComputerSystem.Reset"] as const;
-/** Any other state, such as `PoweringOff`, confirms neither an `off` nor an `on`. */
-const POWERED: ReadonlyMap<string, boolean> = new Map([
-  ["Off", false],
-  ["On", true],
-  ["PoweringOn", true],
-  ["Paused", true],
-]);
 const MOVED: readonly number[] = [404, 405, 410];
 const ACCEPTED = 202;
 const TASK_PAUSES_MS: readonly number[] = [0, 100, 200, 400, 800, ...Array<number>(8).fill(1_000)];
@@ -176,9 +169,14 @@ function resourceOf(answer: Answer, link: string): unknown {
   return answer.json;
 }
 
+/**
+ * Every stated state but `Off` counts as on. A machine that hangs in its shutdown stays in
+ * `PoweringOff`, and one of two nodes fences its peer only after a status that has an answer.
+ */
 function powerOf(resource: unknown): DeviceResult {
-  const state = textAt(resource, "PowerState")?.trim() ?? "missing";
-  const powered = POWERED.get(state) ?? null;
+  const state = textAt(resource, "PowerState")?.trim() ?? "";
+  if (state === "") return done("the system reports no PowerState");
+  const powered = state !== "Off";
   const detail = state === "On" || state === "Off" ? state.toLowerCase() : `PowerState is ${state}`;
   return { kind: "done", powered, targets: [], detail };
 }
