@@ -33,7 +33,12 @@ export type CallRight =
   | "local";
 
 const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
-  "cib.v1.CibService": { Query: "readCib", Apply: "changeCib", Verify: "readCib" },
+  "cib.v1.CibService": {
+    Query: "readCib",
+    Apply: "changeCib",
+    Check: "readCib",
+    Verify: "readCib",
+  },
   "cib.v1.HistoryService": {
     ListVersions: "readAll",
     GetVersion: "readAll",

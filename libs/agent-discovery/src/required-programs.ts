@@ -15,9 +15,9 @@ import {
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { type MissingProgram, OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
-import type { CliEnvironment } from "@quorate/cli";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 import { validate } from "./validate-parameters.ts";
+import { type AgentEnvironment } from "./remote-agents.ts";
 
 /** The maximum number of distinct agents to query. Normal configurations use far fewer. */
 const AGENTS_MAX = 32;
@@ -27,7 +27,7 @@ const AGENTS_MAX = 32;
  * `root`.
  */
 export async function programWarnings(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   root: XmlElement,
   resources: readonly XmlElement[],
 ): Promise<readonly Issue[]> {
@@ -62,7 +62,7 @@ export async function programWarnings(
  * Lists the programs that the CIB's agents need and this machine lacks, for the node's self-check.
  */
 export async function programsMissingHere(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   root: XmlElement,
 ): Promise<readonly string[]> {
   const primitives = resourcesOf(root).filter(({ name }) => name === "primitive");
@@ -96,7 +96,7 @@ interface Missing {
  * parameters of the first resource that uses the agent.
  */
 async function missingHere(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   root: XmlElement,
   primitives: readonly XmlElement[],
 ): Promise<readonly Missing[]> {

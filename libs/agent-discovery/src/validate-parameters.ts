@@ -10,8 +10,8 @@ import {
 import type { Issue } from "@quorate/core";
 import { OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime/agents";
-import type { CliEnvironment } from "@quorate/cli";
 import { askOcfAgents, runOcfAgent } from "./ocf-agents.ts";
+import { type AgentEnvironment } from "./remote-agents.ts";
 
 const TIMEOUT_MS = 5_000;
 /** The maximum number of resources to validate. An interactive change rarely has more. */
@@ -26,13 +26,13 @@ export interface Validation {
 }
 
 /** Result cache for the current command, keyed by agent and parameters. */
-const cache = new WeakMap<CliEnvironment, Map<string, Promise<RunResult | null>>>();
+const cache = new WeakMap<AgentEnvironment, Map<string, Promise<RunResult | null>>>();
 
 /**
  * Runs `validate-all`. Returns null if the agent is not installed or does not support that action.
  */
 export async function validate(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   root: XmlElement,
   resource: XmlElement,
 ): Promise<Validation | null> {
@@ -79,7 +79,7 @@ export interface Refusals {
  * reported here.
  */
 export async function refusals(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   root: XmlElement,
   resources: readonly XmlElement[],
 ): Promise<Refusals> {

@@ -31,13 +31,6 @@ export type { MoveSpec } from "./changes/move-constraint.ts";
 export { movesInForce } from "./changes/list-move-constraints.ts";
 export type { MoveInForce } from "./changes/list-move-constraints.ts";
 export {
-  clearOperation,
-  enableOperation,
-  metaOperation,
-  moveOperations,
-  nodeOperation,
-} from "./changes/operations.ts";
-export {
   BAN_PREFIX,
   PREFER_PREFIX,
   findResource,
@@ -136,7 +129,13 @@ export {
 export { nodeAttributeMasker } from "./secrets/node-attributes.ts";
 export { expandReferences, hasReferences, referenceResolver } from "./references.ts";
 export type { ResolveReference } from "./references.ts";
-export { freeId, nodeAttributePairs, nodeAttributeXml, pairIn } from "./nvpair-edit.ts";
+export {
+  freeId,
+  nodeAttributePairs,
+  nodeAttributeXml,
+  nodeOperation,
+  pairIn,
+} from "./nvpair-edit.ts";
 export type { PairSetting } from "./nvpair-edit.ts";
 export { plainParameters } from "./options/read-parameters-ignoring-rules.ts";
 export { serializeXml } from "./xml/serialize-xml.ts";

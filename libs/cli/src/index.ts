@@ -12,6 +12,8 @@ export { documentTimeMs, readCibFile, printEvaluationTime } from "./cib/cib-file
 export { endOfLifetime, endOfSpan } from "./cib/move-lifetime.ts";
 export { fetchCib } from "./cib/live-cib.ts";
 export { setNodeAttribute } from "./cib/node-attribute.ts";
+export { performIntents, planIntents, storePlan } from "./cib/perform-intents.ts";
+export { activityOf, awaitActivity, failedResources } from "./cib/resource-activity.ts";
 export { fetchDecision, fetchTransition } from "./cib/fetch-scheduler-decision.ts";
 export type { FetchedDecision } from "./cib/fetch-scheduler-decision.ts";
 export { createCli, withOutputAs } from "./cli.ts";

@@ -47,6 +47,7 @@ export interface Action {
   readonly meta?: Readonly<Record<string, string>>;
   readonly group?: ResourceId;
   readonly version?: CibVersion;
+  readonly force?: boolean;
 }
 
 export interface ActionPreview {

@@ -132,6 +132,18 @@ export interface FencingProof {
   readonly detail: string;
 }
 
+/** The changes of one command: CIB operations in order, and calls that change the status. */
+export interface ChangeCheck {
+  readonly operations: readonly CibOperation[];
+  readonly calls: readonly {
+    readonly method: "Cleanup" | "FenceNode" | "SetAttribute";
+    readonly resource?: ResourceId;
+    readonly node?: NodeName | null;
+    readonly name?: string;
+    readonly value?: string | null;
+  }[];
+}
+
 export interface QuorateClient
   extends
     ActionCalls,
@@ -170,6 +182,8 @@ export interface QuorateClient
   }>;
   /** Applies a change to the CIB. `by` names the requester in the log and in events. */
   cibApply(operation: CibOperation, by: string): Promise<{ version: CibVersion }>;
+  /** Fails as these changes would fail for the caller's role, and changes nothing. */
+  cibCheck(request: ChangeCheck): Promise<void>;
   cibVerify(xml: string): Promise<readonly Issue[]>;
   /**
    * Fences a node and waits for the outcome. If fencing fails, the promise still resolves, with the
@@ -323,6 +337,7 @@ type PolicyCalls = Omit<
   QuorateClient,
   | "cibQuery"
   | "cibApply"
+  | "cibCheck"
   | "cibVerify"
   | "followEvents"
   | "listEvents"
@@ -443,7 +458,7 @@ function keyCalls(client: KeyServiceClient, limits: CallLimits): Pick<QuorateCli
 function cibCalls(
   client: CibServiceClient,
   limits: CallLimits,
-): Pick<QuorateClient, "cibQuery" | "cibApply" | "cibVerify"> {
+): Pick<QuorateClient, "cibQuery" | "cibApply" | "cibCheck" | "cibVerify"> {
   return {
     async cibQuery(section = "all", { latest = false } = {}) {
       const request = { section: cibSectionToProto(section), latest };
@@ -465,6 +480,10 @@ function cibCalls(
           (await unaryCall(client, "apply", request, limits.change, "cibApply")).version,
         ),
       };
+    },
+    async cibCheck({ operations, calls }) {
+      const request = { operations: operations.map(cibOperationToProto), calls: [...calls] };
+      await unaryCall(client, "check", request, limits.change, "cibCheck");
     },
     async cibVerify(xml) {
       return (await unaryCall(client, "verify", { xml }, limits.read, "cibVerify")).issues.map(

@@ -1,14 +1,13 @@
-export { changedDefinitions, withAdvisedOperations } from "./change/advised-operations.ts";
 export { changeConfiguration } from "./change/change-configuration.ts";
 export type { ChangeMode } from "./change/configuration-draft.ts";
 export { printConfiguration } from "./print/print-configuration.ts";
 export type { PrintedConfiguration } from "./print/print-configuration.ts";
 export { readArguments, readStatements, readWords } from "./read/read-statements.ts";
-export type { PairChange, ReadStatements, Statement } from "./read/read-statements.ts";
+export type { ReadStatements, Statement } from "./read/read-statements.ts";
+export { selectedIds } from "./print/select-elements.ts";
 export { nearestWord } from "./read/keywords.ts";
 export { planPcsStep, readPcsLine } from "./pcs/interpret.ts";
 export type { PcsStepResult } from "./pcs/interpret.ts";
 export type { PcsLine, Step as PcsStep } from "./pcs/call.ts";
 export { waitArguments } from "./pcs/commands/cluster-actions.ts";
-export type { Refusal as PcsRefusal } from "./pcs/refusal.ts";
 export type { PcsAgent, PcsWorld } from "./pcs/world.ts";

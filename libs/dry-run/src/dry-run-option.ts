@@ -11,7 +11,7 @@ import {
 } from "@quorate/cli";
 import { visibleLine } from "@quorate/terminal";
 import { describeEffect } from "./change-effect.ts";
-import { inMemoryCluster } from "./in-memory-cluster.ts";
+import { checkChanges, inMemoryCluster } from "./in-memory-cluster.ts";
 
 interface DryRunOptions {
   readonly dryRun?: boolean;
@@ -67,6 +67,7 @@ async function tryChange(
   const silent = { print: say, printText: say, printLine: say, printJson: say };
   const exit = await change({ ...cli, ...silent, client: async () => tried.client });
   if (exit !== EXIT.ok) return exit;
+  await checkChanges(real, tried.changes);
   const { effect, lines: changes, warnings } = describeEffect(before, tried, nowMs);
   if (outputAs === "json") {
     cli.printJson({

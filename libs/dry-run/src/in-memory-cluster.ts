@@ -4,6 +4,7 @@
  */
 import {
   type Cib,
+  type CibOperation,
   applyOperation,
   compareVersions,
   liveErrors,
@@ -15,16 +16,18 @@ import {
   serializeCib,
   timeZoneErrors,
 } from "@quorate/cib";
-import type { QuorateClient } from "@quorate/client";
+import type { ChangeCheck, QuorateClient } from "@quorate/client";
 import { isSameEpoch } from "@quorate/replica";
 import { fenceRequest, whyNotFenced } from "@quorate/policy-engine";
-import { QuorateError } from "@quorate/core";
+import { QuorateError, isUnknownCall } from "@quorate/core";
 import type { Decision } from "@quorate/scheduler";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { simulatedReplica } from "./simulated-replica.ts";
 
 export interface InMemoryCluster {
   readonly client: QuorateClient;
+  /** The changes that were made through `client`, for `checkChanges`. */
+  readonly changes: ChangeCheck;
   /**
    * Simulates the last pending transition, then returns all scheduler decisions and the final CIB.
    */
@@ -33,6 +36,8 @@ export interface InMemoryCluster {
 
 export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number): InMemoryCluster {
   const { replica, decisions, apply, settle } = simulatedReplica(start, nowMs);
+  const operations: CibOperation[] = [];
+  const calls: ChangeCheck["calls"][number][] = [];
   const client: QuorateClient = {
     ...readingCalls(real),
     async cibQuery() {
@@ -43,6 +48,7 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
     async cibApply(operation, by) {
       refuseUnsupported(replica.cib, operation);
       apply((about) => ({ kind: "cib", ...about, by, operation }));
+      operations.push(operation);
       return { version: replica.cib.version };
     },
     async cibRevert({ version, expected = start.version, by }) {
@@ -57,9 +63,11 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
     },
     async setAttribute(setting) {
       apply((about) => ({ kind: "attribute", ...about, ...setting }));
+      calls.push({ method: "SetAttribute", ...setting });
     },
     async cleanup({ resource, node = null, by }) {
       apply((about) => ({ kind: "cleanup", ...about, resource, node, by }));
+      calls.push({ method: "Cleanup", resource, node });
     },
     async fenceNode({ node, action, by }) {
       if (action !== "off" && action !== "reboot") {
@@ -69,16 +77,25 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
       const why = whyNotFenced(replica, node);
       if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `nothing would be fenced: ${why}`);
       apply((about) => fenceRequest({ action, by }, { ...about, node }));
+      calls.push({ method: "FenceNode", node });
       return { outcome: "succeeded", detail: "", action };
     },
   };
   return {
     client,
+    changes: { operations, calls },
     finish() {
       settle();
       return { decisions, cib: replica.cib };
     },
   };
+}
+
+/** Fails if the real cluster would refuse the changes. A node before 0.5.0 cannot tell. */
+export async function checkChanges(real: QuorateClient, changes: ChangeCheck): Promise<void> {
+  await real.cibCheck(changes).catch((error: unknown) => {
+    if (!isUnknownCall(error)) throw error;
+  });
 }
 
 /**
@@ -110,6 +127,7 @@ function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
   return {
     status: () => real.status(),
     why: (request) => real.why(request),
+    cibCheck: (request) => real.cibCheck(request),
     cibVerify: (xml) => real.cibVerify(xml),
     cibHistory: (request) => real.cibHistory(request),
     cibVersion: (version) => real.cibVersion(version),

@@ -2,7 +2,7 @@ export { describeEffect } from "./change-effect.ts";
 export type { DescribedEffect } from "./change-effect.ts";
 export { addChange } from "./dry-run-option.ts";
 export type { Preview } from "./dry-run-option.ts";
-export { inMemoryCluster } from "./in-memory-cluster.ts";
+export { checkChanges, inMemoryCluster } from "./in-memory-cluster.ts";
 export {
   actionText,
   actionsOfDecision,

@@ -1,6 +1,6 @@
 export { injectOperation } from "./inject-operation.ts";
 export type { Injected, PretendedResult } from "./inject-operation.ts";
-export { moveOutlook, moveSubject } from "./move-progress.ts";
+export { moveOutlook } from "./move-progress.ts";
 export type { MoveOutlook } from "./move-progress.ts";
 export { dateExpressionPasses, parseDate } from "./read/dates.ts";
 export { PENDING_NAMES } from "./read/to-public-cluster-state.ts";
@@ -41,3 +41,4 @@ export type { Exclusion, Move, Outage, Placements } from "./node-loss.ts";
 export { withoutNegativeProbes } from "./without-probes.ts";
 export { simulateCib } from "./simulation-report.ts";
 export type { Execution, SimulationReport } from "./simulation-report.ts";
+export { withAssumedDigests } from "./masked-digests.ts";

@@ -3,7 +3,7 @@
  * impossible. Pure.
  */
 import type { Cib, MoveSpec } from "@quorate/cib";
-import { readState, schedule } from "./schedule.ts";
+import { schedule } from "./schedule.ts";
 import type { Assignment, ClusterState, ResourceTree } from "./types.ts";
 
 export type MoveGoal = Omit<MoveSpec, "endMs">;
@@ -43,27 +43,6 @@ export function moveOutlook(cib: Cib, nowMs: number, goal: MoveGoal): MoveOutloo
   if (left.length === 0 && !isBusy && isPlaced) return outlook("there");
   if (!isBusy && left.every(({ blocked }) => blocked)) return outlook("refused");
   return { ...outlook("coming"), progress: progressOf(own) };
-}
-
-/**
- * Returns the role that a move applies to (Promoted for a promotable clone), and the nodes where
- * the resource now has that role.
- */
-export function moveSubject(
-  cib: Cib,
-  nowMs: number,
-  resource: string,
-): Pick<MoveSpec, "role"> & { readonly nodes: readonly string[] } {
-  const { tree, resources } = readState(cib, nowMs);
-  const parts = partsOf(tree, resource);
-  const isPromotable = tree.some(
-    (top) => top.promotable && [...partsOf([top], resource)].length > 0,
-  );
-  const own = resources.filter(({ id, role }) => {
-    return parts.has(id) && (!isPromotable || role === "Promoted");
-  });
-  const nodes = [...new Set(own.flatMap(({ runningOn }) => runningOn))].sort();
-  return { role: isPromotable ? "Promoted" : "Started", nodes };
 }
 
 /**

@@ -2,7 +2,7 @@ export { ATTEMPTS_MAX, changeCib, configurationOf, replaceCib } from "./configur
 export { runSession } from "./configure/session.ts";
 export { targetOf, type Target } from "./configure/cib-target.ts";
 export { addTypedChange, type TypedWords } from "./configure/pcs-style-change-command.ts";
-export { pairOf, pairsOf } from "./configure/typed-words/subcommand.ts";
+export { readClone, readDefinition, readPairs } from "./configure/typed-words/resource-intents.ts";
 export { runPcs } from "./pcs/run-pcs.ts";
 export { runCrmsh } from "./run-crmsh.ts";
 export { toolCallOf } from "./detect-crm-or-pcs-call.ts";

@@ -1,5 +1,13 @@
 /** Translates `crm node ...`. If the node is omitted, the local node is used. */
-import { type Subcommand, calls, readAttributeWords, refused, tool } from "./subcommand.ts";
+import {
+  type Meaning,
+  type Subcommand,
+  calls,
+  readAttributeWords,
+  refused,
+  tool,
+} from "./subcommand.ts";
+import { nodeLines, serverLines } from "./node-queries.ts";
 
 function onNode(node: string | undefined): readonly string[] {
   return node === undefined ? [] : ["-N", node];
@@ -33,26 +41,37 @@ const LIST: Subcommand = {
   make: (args) => (args.length > 0 ? null : calls(tool("crm_node", "-l"))),
 };
 
+const SHOW: Subcommand = {
+  usage: "[NODE]",
+  make([node, ...more], flags) {
+    if (node === undefined) return LIST.make([], flags);
+    if (more.length > 0) return null;
+    return calls({ words: ["node", "show", node], query: (root) => nodeLines(root, node) });
+  },
+};
+
+function onEach(nodes: readonly string[], make: (where: readonly string[]) => string[]): Meaning {
+  return calls(...(nodes.length === 0 ? [[]] : nodes.map(onNode)).map(make));
+}
+
 const LIFETIMES = ["reboot", "forever"];
 
 export const NODE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   status: LIST,
-  show: LIST,
-  list: LIST,
+  show: SHOW,
+  list: SHOW,
   standby: {
-    usage: "[NODE] [reboot|forever]",
+    usage: "[NODE ...] [reboot|forever]",
     make(args) {
       const lifetime = args.find((word) => LIFETIMES.includes(word));
-      const [node, ...more] = args.filter((word) => word !== lifetime);
-      if (more.length > 0) return null;
       const span = lifetime === undefined ? [] : ["-l", lifetime];
-      return calls(tool("crm_standby", "-v", "on", ...onNode(node), ...span));
+      const nodes = args.filter((word) => word !== lifetime);
+      return onEach(nodes, (where) => tool("crm_standby", "-v", "on", ...where, ...span));
     },
   },
   online: {
-    usage: "[NODE]",
-    make: ([node, ...more]) =>
-      more.length > 0 ? null : calls(tool("crm_standby", "-v", "off", ...onNode(node))),
+    usage: "[NODE ...]",
+    make: (nodes) => onEach(nodes, (where) => tool("crm_standby", "-v", "off", ...where)),
   },
   maintenance: setting("maintenance", "true"),
   ready: setting("maintenance", "false"),
@@ -70,5 +89,9 @@ export const NODE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   "status-attr": attributes("-l", "reboot"),
   utilization: attributes("-z"),
   clearstate: refused("to confirm that a node is off, run: quorate fence confirm NODE"),
-  server: refused("the addresses of the nodes are in quorate.yaml"),
+  server: {
+    usage: "[NODE ...]",
+    make: (nodes) =>
+      calls({ words: ["node", "server", ...nodes], query: (root) => serverLines(root, nodes) }),
+  },
 };

@@ -1,5 +1,7 @@
 /** Translates `crm resource ...`. */
+import { metaIntent } from "@quorate/operations";
 import {
+  type Call,
   type Meaning,
   type Subcommand,
   calls,
@@ -22,6 +24,50 @@ function meta(resource: string, name: string, value: string): string[] {
 function role(value: string): Subcommand {
   return ofEach((resource) => [meta(resource, "target-role", value)]);
 }
+
+const SWITCHES = {
+  start: ["target-role", "Started"],
+  stop: ["target-role", "Stopped"],
+  manage: ["is-managed", "true"],
+  unmanage: ["is-managed", "false"],
+} as const;
+
+function switchCall(verb: keyof typeof SWITCHES, ids: readonly string[]): Call {
+  // An instance such as `db:1` stands for its primitive
+  const resources = ids.map((id) => id.replace(/:\d+$/, ""));
+  const intent = metaIntent(resources, SWITCHES[verb], "crmsh");
+  return { words: ["resource", verb, ...ids], intent };
+}
+
+function ofAll(make: (ids: readonly string[]) => readonly Call[]): Subcommand {
+  return {
+    usage: "RESOURCE|TAG ...",
+    make: (args) => (args.length === 0 ? null : calls(...make(args))),
+  };
+}
+
+function maintenanceCall(resource: string, isOn: boolean): Call {
+  const intent = metaIntent([resource], ["maintenance", String(isOn)], "crmsh");
+  return { words: ["resource", "maintenance", resource, isOn ? "on" : "off"], intent };
+}
+
+function maintenance(isOn: boolean): Subcommand {
+  return {
+    usage: "[RESOURCE]",
+    make([resource, ...more]) {
+      if (more.length > 0) return null;
+      if (resource !== undefined) return calls(maintenanceCall(resource, isOn));
+      return calls(["property", "set", `maintenance-mode=${isOn}`]);
+    },
+  };
+}
+
+/** `crm maintenance`, for one resource or the whole cluster. */
+export const MAINTENANCE_COMMANDS: Readonly<Record<string, Subcommand>> = {
+  on: maintenance(true),
+  off: maintenance(false),
+  action: refused("unmanage the resource, and call its agent yourself"),
+};
 
 /**
  * Translates `RESOURCE [NODE] [LIFETIME] [force]`. The optional arguments may come in any order.
@@ -103,23 +149,23 @@ export const RESOURCE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   status: LIST,
   show: LIST,
   list: LIST,
-  start: role("Started"),
-  stop: role("Stopped"),
+  start: ofAll((ids) => [switchCall("start", ids)]),
+  stop: ofAll((ids) => [switchCall("stop", ids)]),
   promote: role("Promoted"),
   demote: role("Unpromoted"),
-  restart: ofEach((resource) => [
-    meta(resource, "target-role", "Stopped"),
+  restart: ofAll((ids) => [
+    switchCall("stop", ids),
     tool("crm_resource", "--wait"),
-    meta(resource, "target-role", "Started"),
+    switchCall("start", ids),
   ]),
-  manage: ofEach((resource) => [meta(resource, "is-managed", "true")]),
-  unmanage: ofEach((resource) => [meta(resource, "is-managed", "false")]),
+  manage: ofAll((ids) => [switchCall("manage", ids)]),
+  unmanage: ofAll((ids) => [switchCall("unmanage", ids)]),
   maintenance: {
     usage: "RESOURCE [on|off]",
     make: ([resource, state = "on", ...more]) =>
       resource === undefined || more.length > 0 || !["on", "off", "true", "false"].includes(state)
         ? null
-        : calls(meta(resource, "maintenance", /^(?:on|true)$/.test(state) ? "true" : "false")),
+        : calls(maintenanceCall(resource, /^(?:on|true)$/.test(state))),
   },
   move: moving("-M"),
   migrate: moving("-M"),

@@ -1,7 +1,16 @@
 /** Runs translated crmsh command lines. */
-import { type CliEnvironment, EXIT } from "@quorate/cli";
+import {
+  type CliEnvironment,
+  EXIT,
+  createCli,
+  explainError,
+  fetchCib,
+  performIntents,
+} from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
 import { type Translation, WAIT_CALL } from "./translate.ts";
+import { targetOf } from "./configure/cib-target.ts";
+import { type DirectCall, wordsOf } from "./subcommand.ts";
 
 /**
  * Runs the translated commands, and returns the exit code of the last command that ran. The
@@ -11,6 +20,7 @@ export async function runCrmsh(
   translation: Translation,
   environment: CliEnvironment,
   run: (args: readonly string[]) => Promise<number>,
+  connect?: string,
 ): Promise<number> {
   if (translation.kind === "usage" && translation.isAsked === true) {
     environment.write(`${translation.problem}\n`);
@@ -24,13 +34,39 @@ export async function runCrmsh(
   const isFile = [environment.env["CIB_file"], environment.env["CIB_shadow"]].some(Boolean);
   for (const [at, args] of translation.calls.entries()) {
     if (args === WAIT_CALL && isFile) continue; // no cluster acts on a file
-    const code = await run(args);
+    const code = await ("words" in args ? runDirectly(args, environment, connect) : run(args));
     if (code === EXIT.ok) continue;
     // List the commands that were skipped, because the user may need to run them. For example, a
     // restart that fails between stop and start leaves the resource stopped
-    const left = translation.calls.slice(at + 1).map((words) => `  quorate ${words.join(" ")}\n`);
+    const left = translation.calls
+      .slice(at + 1)
+      .map((call) => `  quorate ${wordsOf(call).join(" ")}\n`);
     if (left.length > 0) environment.writeError(visibleText(`Not done:\n${left.join("")}`));
     return code;
   }
   return EXIT.ok;
+}
+
+async function runDirectly(
+  call: DirectCall,
+  outside: CliEnvironment,
+  connect: string | undefined,
+): Promise<number> {
+  const writeError = (text: string): void => outside.writeError(visibleText(text));
+  const own = createCli({ ...outside, writeError }, () => connect);
+  try {
+    const { client } = await targetOf(own, undefined);
+    if ("query" in call) {
+      for (const line of call.query((await fetchCib(client)).root)) own.printLine(line);
+      return EXIT.ok;
+    }
+    const { pairs } = await performIntents({ ...own, client: async () => client }, [call.intent]);
+    for (const { resource, name, value } of pairs)
+      own.printLine(`${resource}: ${value === null ? `${name} removed` : `${name}=${value}`}`);
+    return EXIT.ok;
+  } catch (error) {
+    return await explainError(error, { program: "quorate crm", command: "configure", cli: own });
+  } finally {
+    await own.close();
+  }
 }

@@ -2,6 +2,8 @@
  * Types for translating a crmsh command. The result is either a list of `quorate` command lines, or
  * advice on what to use instead. Pure.
  */
+import { type XmlElement } from "@quorate/cib";
+import { type Intent } from "@quorate/operations";
 
 export interface Subcommand {
   /** The arguments, as shown in the usage line. */
@@ -17,13 +19,26 @@ export interface GlobalFlags {
   readonly wait: boolean;
 }
 
+/** A step that no `quorate` command line expresses. `words` are its crmsh form, for messages. */
+export type DirectCall = { readonly words: readonly string[] } & (
+  | { readonly intent: Intent }
+  | { readonly query: (root: XmlElement) => readonly string[] }
+);
+
+/** The arguments of a `quorate` command, or a direct call. */
+export type Call = readonly string[] | DirectCall;
+
 export type Meaning =
-  /** A list of `quorate` command lines to run in order, stopping at the first failure. */
-  | { readonly kind: "calls"; readonly calls: readonly (readonly string[])[] }
+  /** The steps to run in order, stopping at the first failure. */
+  | { readonly kind: "calls"; readonly calls: readonly Call[] }
   | { readonly kind: "refused"; readonly instead: string };
 
-export function calls(...all: readonly (readonly string[])[]): Meaning {
+export function calls(...all: readonly Call[]): Meaning {
   return { kind: "calls", calls: all };
+}
+
+export function wordsOf(call: Call): readonly string[] {
+  return "words" in call ? ["crm", ...call.words] : call;
 }
 
 /**

@@ -3,27 +3,25 @@ import { describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
 import { runCrmsh } from "./run-crmsh.ts";
 import { translate } from "./translate.ts";
+import { wordsOf } from "./subcommand.ts";
 
 function meaningOf(line: string): string {
   const meant = translate(line.split(" "));
   if (meant === null) return "not a crmsh command";
   if (meant.kind === "usage") return meant.problem;
   if (meant.kind === "refused") return `refused: ${meant.instead}`;
-  return meant.calls.map((args) => args.join(" ")).join("; ");
+  return meant.calls.map((args) => wordsOf(args).join(" ")).join("; ");
 }
 
 test("lists the skipped steps after a failure", async () => {
   let reported = "";
   const environment = fakeCliEnvironment({ writeError: (text: string) => void (reported += text) });
   const code = await runCrmsh(
-    translate(["resource", "restart", "web"])!,
+    translate(["node", "online", "a", "b"])!,
     environment,
-    async (args) => (args.includes("--wait") ? 124 : 0),
+    async () => 124,
   );
-  expect([code, reported]).toEqual([
-    124,
-    "Not done:\n  quorate crm crm_resource -r web -m -p target-role -v Started\n",
-  ]);
+  expect([code, reported]).toEqual([124, "Not done:\n  quorate crm crm_standby -v off -N b\n"]);
 });
 
 test.each([
@@ -53,7 +51,7 @@ describe("crm", () => {
     ["conf show", "configure show"],
     ["ra list ocf heartbeat", "agent list ocf:heartbeat"],
     ["ra info ocf:heartbeat:nginx", "agent describe ocf:heartbeat:nginx"],
-    ["resource start web", "crm crm_resource -r web -m -p target-role -v Started"],
+    ["resource start web", "crm resource start web"],
     ["resource status", "crm crm_resource -L"],
     ["resource status web", "crm crm_resource -W -r web"],
     ["resource migrate web n2 PT1H", "crm crm_resource -M -r web -N n2 -u PT1H"],
@@ -65,8 +63,7 @@ describe("crm", () => {
     ["resource failcount web set n1 0", "crm crm_failcount -D -r web -N n1"],
     [
       "resource restart web",
-      "crm crm_resource -r web -m -p target-role -v Stopped; crm crm_resource --wait; " +
-        "crm crm_resource -r web -m -p target-role -v Started",
+      "crm resource stop web; crm crm_resource --wait; crm resource start web",
     ],
     ["node standby", "crm crm_standby -v on"],
     ["node standby n1 reboot", "crm crm_standby -v on -N n1 -l reboot"],
@@ -77,7 +74,7 @@ describe("crm", () => {
     ["cib new test empty", "crm crm_shadow -e test"],
     ["cib commit test", "crm crm_shadow -C test --force"],
     ["-w node standby", "crm crm_standby -v on; crm crm_resource --wait"],
-    ["-Fw configure delete a", "configure delete a; crm crm_resource --wait"],
+    ["-Fw configure delete a", "configure delete a --force; crm crm_resource --wait"],
     ["-w configure --dry-run delete a", "configure --dry-run delete a"],
     ["-w resource status", "crm crm_resource -L"],
     ["-F resource move web n2", "crm crm_resource -M -r web -N n2 --force"],
@@ -89,7 +86,7 @@ describe("crm", () => {
   test.each([
     ["resource web stop", "crm resource takes one of status, show"],
     ["resource move", "usage: crm resource move RESOURCE [NODE] [LIFETIME] [force]"],
-    ["node standby n1 n2", "usage: crm node standby [NODE] [reboot|forever]"],
+    ["node fence n1 n2", "usage: crm node fence NODE"],
     ["cib list", "crm cib takes one of new, reset, use, commit"],
     ["resource stop web --dry-run", "unknown option --dry-run; usage: crm resource stop"],
     ["resource stop web -f draft.xml", "unknown option -f"],

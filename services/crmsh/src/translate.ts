@@ -3,7 +3,7 @@
  * status`. Pure.
  */
 import { NODE_COMMANDS } from "./node-commands.ts";
-import { RESOURCE_COMMANDS } from "./resource-commands.ts";
+import { MAINTENANCE_COMMANDS, RESOURCE_COMMANDS } from "./resource-commands.ts";
 import {
   type GlobalFlags,
   type Meaning,
@@ -121,12 +121,13 @@ const LEVELS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
   resource: RESOURCE_COMMANDS,
   node: NODE_COMMANDS,
   cib: CIB_COMMANDS,
+  maintenance: MAINTENANCE_COMMANDS,
 };
 
 /** Matches the flags that may precede the command. There is no debug output for `-d` to turn on. */
 const GLOBAL_FLAG = /^(?:-[Fdw]+|--(?:force|wait|debug))$/;
 const HELP: ReadonlySet<string> = new Set(["--help", "-h"]);
-const QUERIES = /^(?:status|show|list|locate|operations|constraints|scores)$/;
+const QUERIES = /^(?:status|show|list|locate|operations|constraints|scores|server)$/;
 /** With `crm -w`, this call follows those of a change. */
 export const WAIT_CALL: readonly string[] = tool("crm_resource", "--wait");
 
@@ -139,11 +140,13 @@ export function translate(args: readonly string[]): Translation | null {
   if (from < 0) return null;
   const has = (flag: RegExp): boolean => args.slice(0, from).some((arg) => flag.test(arg));
   const flags = { force: has(/^-\w*F|^--force/), wait: has(/^-\w*w|^--wait/) };
-  const [name = "", ...rest] = args.slice(from);
+  const [name = "", ...given] = args.slice(from);
+  const rest = given[0] === "xml" ? given : given.map(unquoted);
   if (name.startsWith("conf") && "configure".startsWith(name)) {
     const isLive = !rest.some((word) => HELP.has(word) || /^--(?:dry-run|file)/.test(word));
-    const isChange = isLive && rest[0] !== "show" && rest[0] !== "verify";
-    return calls(["configure", ...rest], ...(flags.wait && isChange ? [WAIT_CALL] : []));
+    const isChange = isLive && !/^(?:show|verify|get[_-]property)$/.test(rest[0] ?? "");
+    const force = flags.force && rest[0] === "delete" ? ["--force"] : [];
+    return calls(["configure", ...rest, ...force], ...(flags.wait && isChange ? [WAIT_CALL] : []));
   }
   if (Object.hasOwn(TOP_COMMANDS, name)) {
     return meaningOf(TOP_COMMANDS[name]!, { command: `crm ${name}`, args: rest, flags });
@@ -161,6 +164,14 @@ export function translate(args: readonly string[]): Translation | null {
   const problem = `crm ${name} takes one of ${Object.keys(words).join(", ")}`;
   if (HELP.has(verb)) return { kind: "usage", problem, isAsked: true };
   return { kind: "usage", problem: verb === "" ? problem : `${problem}, not ${verb}` };
+}
+
+/**
+ * Removes the quotes around a word or its value. crmsh parses its arguments like a line of a file,
+ * except for those that contain a space.
+ */
+function unquoted(word: string): string {
+  return word.replace(/^([^\s="']+=)?(?:"([^ "]*)"|'([^ ']*)')$/, "$1$2$3");
 }
 
 interface Line {

@@ -164,6 +164,7 @@ const client: QuorateClient = {
     cib = changed.value;
     return { version: cib.version };
   },
+  cibCheck: async () => {},
   cibVerify: async () => [],
   fenceNode: async (request) => {
     const said = { outcome: fenceOutcome, detail: "pdu outlet 2", ...fenceDone };

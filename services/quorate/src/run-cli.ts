@@ -34,7 +34,12 @@ export async function runCli(
       return runCrm(crm.args, given, { ...crm, version });
     }
     const place = crm.connect === undefined ? [] : ["--connect", crm.connect];
-    return runCrmsh(meant, given, (words) => runCli([...place, ...words], given, version));
+    return runCrmsh(
+      meant,
+      given,
+      (words) => runCli([...place, ...words], given, version),
+      crm.connect,
+    );
   }
   // Always escape control characters on standard error, because that output is meant for people and
   // not for scripts

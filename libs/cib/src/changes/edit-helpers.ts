@@ -1,12 +1,6 @@
-/**
- * Helpers for commands that edit a resource or node: they look up elements in the current CIB and
- * build the XML for a `modify` operation. An existing nvpair is updated in place, whatever its id.
- * Pure.
- */
-import { pairIn } from "../nvpair-edit.ts";
+/** Looks up the resources, moves and transient attributes that commands act on. Pure. */
 import type { XmlElement } from "../types.ts";
-import { attribute, child, descendants, findById, makeElement } from "../xml/element.ts";
-import { serializeXml } from "../xml/serialize-xml.ts";
+import { attribute, child, descendants, findById } from "../xml/element.ts";
 
 const RESOURCE_NAMES: ReadonlySet<string> = new Set([
   "primitive",
@@ -15,27 +9,6 @@ const RESOURCE_NAMES: ReadonlySet<string> = new Set([
   "master",
   "bundle",
 ]);
-
-interface MetaSetting {
-  readonly resource: string;
-  readonly name: string;
-  readonly value: string;
-}
-
-/**
- * Returns the XML that sets the meta attribute, for the `resources` section, or null if the
- * resource does not exist.
- */
-export function metaAttributeXml(root: XmlElement, setting: MetaSetting): string | null {
-  const resource = findResource(root, setting.resource);
-  if (resource === null) return null;
-  const newSetId = `${setting.resource}-meta_attributes`;
-  return serializeXml(
-    makeElement(resource.name, { id: setting.resource }, [
-      pairIn(root, resource, { ...setting, kind: "meta_attributes", newSetId }),
-    ]),
-  );
-}
 
 export function findResource(root: XmlElement, id: string): XmlElement | null {
   const resources = child(child(root, "configuration") ?? root, "resources");

@@ -4,7 +4,7 @@ import { inflate } from "node:zlib";
 import { type Cib, parseCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { QuorateError, isQuorateError } from "@quorate/core";
-import type { DecisionOutline } from "@quorate/scheduler";
+import { type DecisionOutline, withAssumedDigests } from "@quorate/scheduler";
 import type { KeptDecision } from "@quorate/wire";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 
@@ -34,7 +34,8 @@ export async function fetchDecision(client: QuorateClient, id: number): Promise<
       );
     throw error;
   });
-  return { decision, ...(await openDocument(document, id)) };
+  const { cib, outline } = await openDocument(document, id);
+  return { decision, cib: withAssumedDigests(cib, decision.atMs), outline };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Fetches and parses the live CIB, for commands that read it before they change it. */
 import { type Cib, parseCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { QuorateError } from "@quorate/core";
+import { QuorateError, SECRET_MASK } from "@quorate/core";
 import { issueLine } from "@quorate/terminal";
 
 /**
@@ -24,11 +24,19 @@ export async function fetchCib(
   if (last?.xml === xml) return last.cib;
   const loaded = parseCib(xml);
   if (loaded.ok) {
-    last = { xml, cib: loaded.value.cib };
-    return last.cib;
+    const cib = await withUsableDigests(xml, loaded.value.cib);
+    last = { xml, cib };
+    return cib;
   }
   throw new QuorateError(
     "QUORATE_CIB_INVALID",
     `the running CIB cannot be read:\n${loaded.error.issues.map((issue) => issueLine("live CIB", issue)).join("\n")}`,
   );
+}
+
+/** The scheduler is loaded only for a user who may not read the secrets. */
+async function withUsableDigests(xml: string, cib: Cib): Promise<Cib> {
+  if (!xml.includes(`op-digest="${SECRET_MASK}"`)) return cib;
+  const { withAssumedDigests } = await import("./masked-digests.ts");
+  return withAssumedDigests(cib, Date.now());
 }

@@ -22,6 +22,8 @@ const READING: ReadonlySet<string> = new Set([
   "cib history",
   "cib diff",
   "node list",
+  "constraint list",
+  "property list",
   "resource list",
   "resource log",
   "fence history",

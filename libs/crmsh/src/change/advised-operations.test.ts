@@ -1,6 +1,6 @@
 import { type AdvisedOperation, type XmlElement, parseCib } from "@quorate/cib";
+import { withAdvisedOperations } from "@quorate/operations";
 import { expect, test } from "vitest";
-import { withAdvisedOperations } from "./advised-operations.ts";
 import { changeConfiguration } from "./change-configuration.ts";
 import type { ChangeMode } from "./configuration-draft.ts";
 import { printConfiguration } from "../print/print-configuration.ts";

@@ -41,7 +41,7 @@ export function changeConfiguration(
     if (statement.kind === "define") draft.define(statement.element, statement.word);
     else if (statement.kind === "delete") draft.delete(statement.ids);
     else if (statement.kind === "regroup") draft.regroup(statement.change);
-    else if (statement.kind === "set") draft.setPairs(statement.change);
+    else if (statement.kind === "set") draft.setValue(statement.path, statement.value);
     else draft.addMonitor(statement.resource, statement.operation);
   }
   const changed = withReferences(draft.finish(), draft.issues);

@@ -9,19 +9,30 @@ import {
   child,
   children,
   makeElement,
+  readNvpairs,
   withChildren,
   withSection,
 } from "@quorate/cib";
 import type { Issue, Place } from "@quorate/core";
-import { completeIds, freeId, targetOf, withOldIds } from "./complete-ids.ts";
-import { withoutReferences } from "./delete-references.ts";
-import { membersOf, nestResources, flattenResources } from "./flatten-resources.ts";
-import { changedPairs, isPlainSet, withPair, withPairs } from "./merge-nvpairs.ts";
-import { referencedIds, areEquivalent } from "../print/element-equivalence.ts";
-import type { GroupChange, PairChange } from "../read/read-statements.ts";
-import { redirectConstraint } from "./redirect-constraints.ts";
+import {
+  Draft,
+  completeIds,
+  deleteElements,
+  freeId,
+  orRefusal,
+  propertyNames,
+  redirectConstraint,
+  targetOf,
+  updateOtherNames,
+  withOldIds,
+} from "@quorate/operations";
+import { flattenResources, membersOf, nestResources } from "./flatten-resources.ts";
+import { isPlainSet, withPair, withPairs } from "./merge-nvpairs.ts";
+import { areEquivalent, referencedIds } from "../print/element-equivalence.ts";
+import type { GroupChange } from "../read/read-statements.ts";
 import { regroup } from "./modgroup.ts";
 import { type Word, nearestWord } from "../read/keywords.ts";
+import { setByPath } from "./set-by-path.ts";
 
 /**
  * How crmsh definitions are applied to the existing configuration:
@@ -97,7 +108,7 @@ export class ConfigurationDraft {
     const { name } = element;
     for (const id of referencedIds(element)) this.#referenced.add(id);
     if (name === "node") this.#setNode(element);
-    else if (name === "cluster_property_set") this.#setOptions("crm_config", element);
+    else if (name === "cluster_property_set") this.#setProperties(element);
     else if (name === "fencing-topology") this.#setLevels(element);
     else if (Object.hasOwn(OPTION_SETS, name) && name !== "crm_config") {
       for (const set of element.children) this.#setOptions(name, set);
@@ -116,29 +127,13 @@ export class ConfigurationDraft {
    * its last member is deleted too.
    */
   delete(ids: readonly Word[]): void {
-    const gone = new Set<string>();
     const isTopology = ({ text }: Word): boolean =>
       /^fencing[_-]topology$/i.test(text) && this.#sectionOf(text) === null;
     if (ids.some(isTopology)) this.#sections.set("fencing-topology", []);
-    for (const { text: id, place } of ids.filter((word) => !isTopology(word))) {
-      const home = this.#sectionOf(id);
-      if (home === "nodes") {
-        this.addError(`${id} is a node: remove it with quorate node remove ${id}`, place);
-      } else if (home === null) {
-        const known = [...this.#sections.values()].flat().map((one) => attribute(one, "id") ?? "");
-        const nearest = nearestWord(id, known);
-        const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
-        this.addError(`${id} does not exist${hint}`, place, "QUORATE_NOT_FOUND");
-      } else {
-        gone.add(id);
-      }
-    }
-    const result = withoutReferences(this.#sections, gone);
-    for (const { device, target } of result.devices) {
-      const message = `${device} is used to fence ${target}: change fencing_topology first`;
-      this.addError(message, ids.find(({ text }) => text === device)?.place ?? null);
-    }
-    for (const [name, entries] of result.sections) this.#sections.set(name, entries);
+    const others = ids.filter((word) => !isTopology(word));
+    this.#edit(others[0]?.place ?? null, (draft) =>
+      deleteElements(draft, { kind: "delete", ids: others.map(({ text }) => text) }),
+    );
   }
 
   addMonitor({ text: id, place }: Word, operation: XmlElement): void {
@@ -164,24 +159,8 @@ export class ConfigurationDraft {
     );
   }
 
-  setPairs({ resource: id, set, pairs }: PairChange): void {
-    if (id === null) {
-      const wanted = { name: set, id: OPTION_SETS["crm_config"] ?? null };
-      this.#sections.set("crm_config", changedPairs(this.#entries("crm_config"), pairs, wanted));
-      return;
-    }
-    const resources = this.#entries("resources");
-    const at = resources.findIndex((one) => attribute(one, "id") === id);
-    const old = resources[at];
-    if (old === undefined) {
-      const known = resources.map((one) => attribute(one, "id") ?? "");
-      const nearest = nearestWord(id, known);
-      const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
-      this.addError(`there is no resource ${id}${hint}`, null, "QUORATE_NOT_FOUND");
-      return;
-    }
-    const changed = withChildren(old, changedPairs(old.children, pairs, { name: set, id: null }));
-    this.#sections.set("resources", resources.with(at, changed));
+  setValue({ text, place }: Word, value: string): void {
+    this.#edit(place, (draft) => setByPath(draft, text, value));
   }
 
   regroup(change: GroupChange): void {
@@ -305,6 +284,32 @@ export class ConfigurationDraft {
     const index = new Map(entries.map((entry, at) => [attribute(entry, "id") ?? "", at]));
     this.#indexes.set(entries, index);
     return index;
+  }
+
+  /** Runs an edit of @quorate/operations on the configuration as it is defined so far. */
+  #edit(place: Place | null, edit: (draft: Draft) => void): void {
+    const sections = [...this.#sections].map(([name, entries]) =>
+      makeElement(name, {}, name === "resources" ? nestResources(entries, []) : entries),
+    );
+    const draft = new Draft(makeElement("cib", {}, [makeElement("configuration", {}, sections)]));
+    const edited = orRefusal(() => edit(draft));
+    if (!edited.ok) {
+      const { errorCode, message } = edited.error;
+      this.addError(message, place, errorCode === "QUORATE_NOT_FOUND" ? errorCode : undefined);
+      return;
+    }
+    for (const { name, children: entries } of child(draft.toRoot(), "configuration")!.children)
+      this.#sections.set(name, name === "resources" ? flattenResources(entries) : entries);
+  }
+
+  #setProperties(set: XmlElement): void {
+    this.#setOptions("crm_config", set);
+    const pairs = isPlainSet(set) ? readNvpairs(set) : new Map<string, string>();
+    for (const [name, value] of pairs) {
+      const others = propertyNames(name).slice(1);
+      if (others.length > 0 && !others.some((one) => pairs.has(one)))
+        this.#edit(set.place, (draft) => updateOtherNames(draft, name, value));
+    }
   }
 
   #setOptions(section: string, set: XmlElement): void {

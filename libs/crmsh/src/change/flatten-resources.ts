@@ -34,7 +34,7 @@ export function membersOf({ children }: XmlElement): readonly string[] {
 
 /**
  * Moves members back into their groups and clones; other resources keep their order. Invalid
- * memberships are added to `issues`.
+ * memberships are added to `issues`, and stay references.
  */
 export function nestResources(resources: readonly XmlElement[], issues: Issue[]): XmlElement[] {
   const byId = new Map(resources.map((resource) => [attribute(resource, "id") ?? "", resource]));
@@ -53,29 +53,26 @@ export function nestResources(resources: readonly XmlElement[], issues: Issue[])
         addError(member, `${holderId}: there is no resource ${id}${hint}`);
       } else if (other !== undefined) {
         addError(member, `${id} cannot be in both ${other} and ${holderId}`);
+      } else if (isWithin(holderId, id, holders)) {
+        addError(holder, `${id} would contain itself`);
+      } else {
+        holders.set(id, holderId);
       }
-      holders.set(id, holderId);
     }
   }
-  const circle = resources.find((resource) => isInItself(attribute(resource, "id") ?? "", holders));
-  if (circle !== undefined)
-    addError(circle, `${attribute(circle, "id") ?? ""} would contain itself`);
-  if (issues.some(({ severity }) => severity === "error")) return [];
   const inside = (resource: XmlElement): XmlElement => {
     if (!resource.children.some(({ name }) => name === MEMBER)) return resource;
-    const children = resource.children.map((inner) =>
-      inner.name === MEMBER ? inside(byId.get(attribute(inner, "id") ?? "") as XmlElement) : inner,
-    );
+    const children = resource.children.map((inner) => {
+      const id = attribute(inner, "id") ?? "";
+      const isHeld = inner.name === MEMBER && holders.get(id) === attribute(resource, "id");
+      return isHeld ? inside(byId.get(id) as XmlElement) : inner;
+    });
     return { ...resource, children };
   };
   return resources.filter((one) => !holders.has(attribute(one, "id") ?? "")).map(inside);
 }
 
-function isInItself(id: string, holders: ReadonlyMap<string, string>): boolean {
-  const seen = new Set<string>();
-  for (let at = holders.get(id); at !== undefined && !seen.has(at); at = holders.get(at)) {
-    if (at === id) return true;
-    seen.add(at);
-  }
-  return false;
+function isWithin(id: string, outer: string, holders: ReadonlyMap<string, string>): boolean {
+  const holder = holders.get(id);
+  return id === outer || (holder !== undefined && isWithin(holder, outer, holders));
 }

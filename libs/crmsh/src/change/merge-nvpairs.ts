@@ -50,31 +50,6 @@ export function withPair(set: XmlElement, pair: XmlElement): XmlElement {
   return { ...set, children: set.children.map((inner) => (inner === old ? changed : inner)) };
 }
 
-/**
- * Like `withPairs`, but a pair with an empty value is removed. An nvpair set that becomes empty is
- * removed too.
- */
-export function changedPairs(
-  sets: readonly XmlElement[],
-  pairs: readonly (readonly [name: string, value: string])[],
-  wanted: Wanted,
-): XmlElement[] {
-  const gone = new Set(pairs.flatMap(([name, value]) => (value === "" ? [name] : [])));
-  const kept = sets.flatMap((one) =>
-    one.name === wanted.name && isPlainSet(one) ? withoutPairs(one, gone) : [one],
-  );
-  const added = pairs
-    .filter(([, value]) => value !== "")
-    .map(([name, value]) => makeElement("nvpair", { name, value }));
-  return withPairs(kept, added, wanted);
-}
-
-function withoutPairs(set: XmlElement, names: ReadonlySet<string>): XmlElement[] {
-  const children = set.children.filter((pair) => !names.has(attribute(pair, "name") ?? ""));
-  if (children.length === set.children.length) return [set];
-  return children.length === 0 ? [] : [{ ...set, children }];
-}
-
 function pairNamed(set: XmlElement, pair: XmlElement): XmlElement | undefined {
   const name = attribute(pair, "name");
   return set.children.find((inner) => inner.name === "nvpair" && attribute(inner, "name") === name);

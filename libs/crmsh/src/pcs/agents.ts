@@ -1,11 +1,15 @@
 /** Resolves agent names, and checks parameters and clone options against an agent's metadata. */
 import { isTrue } from "@quorate/cib";
-import { providerOf } from "../read/agent-name.ts";
+import {
+  type DraftElement,
+  type Pairs,
+  allResources,
+  pairsIn,
+  providerOf,
+  refuse,
+  suggestion,
+} from "@quorate/operations";
 import type { Call } from "./call.ts";
-import { type DraftElement, pairsIn } from "./draft.ts";
-import { refuse } from "./refusal.ts";
-import { allResources } from "./resources.ts";
-import { type Pairs, suggestion } from "./words.ts";
 import type { PcsAgent } from "./world.ts";
 
 export type KnownAgent = Extract<PcsAgent, { kind: "known" }>;
@@ -27,12 +31,6 @@ export function fullAgentName(call: Call, given: string): string {
   const names = call.world.agentsOfType(name) ?? [`ocf:${providerOf(name)}:${name}`];
   if (names.length > 1) refuse("usage", `${name} is ambiguous: write ${names.join(" or ")}`);
   return names[0] ?? refuse("notFound", `there is no agent ${name}; see \`quorate agent list\``);
-}
-
-export function agentAttributes(name: string): Record<string, string> {
-  const [standard = "", second = "", ...rest] = name.split(":");
-  if (standard === "ocf") return { class: standard, provider: second, type: rest.join(":") };
-  return { class: standard, type: [second, ...rest].join(":") };
 }
 
 export function agentNameOf({ draft }: Call, primitive: DraftElement): string {

@@ -1,8 +1,14 @@
 /** The input and the result of the code that implements one pcs command. */
 import { type CibSection, type XmlElement, parseTimeMs } from "@quorate/cib";
-import { Draft } from "./draft.ts";
+import {
+  Draft,
+  type Facts,
+  type Intent,
+  type Outcome,
+  applyIntent,
+  refuse,
+} from "@quorate/operations";
 import type { SplitLine } from "./options.ts";
-import { refuse } from "./refusal.ts";
 import type { PcsWorld } from "./world.ts";
 import { ROLES, TIME, oneOfAnyCase } from "./words.ts";
 
@@ -72,6 +78,17 @@ export class Call {
 
   option(name: string): string | undefined {
     return this.line.options.get(name);
+  }
+
+  get facts(): Facts {
+    return { nowMs: this.world.nowMs, state: () => this.world.state(this.root) };
+  }
+
+  /** Applies an intent to the draft. */
+  apply(intent: Intent): Outcome {
+    const outcome = applyIntent(this.draft, intent, this.facts);
+    this.warnings.push(...outcome.warnings);
+    return outcome;
   }
 
   usage(): never {

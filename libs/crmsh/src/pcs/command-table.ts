@@ -17,6 +17,7 @@ import { MOVE_COMMANDS } from "./commands/moves.ts";
 import { NODE_COMMANDS } from "./commands/nodes.ts";
 import { PROPERTY_COMMANDS } from "./commands/properties.ts";
 import { QUERY_COMMANDS } from "./commands/query.ts";
+import { RELOCATE_COMMANDS } from "./commands/relocate.ts";
 import { SET_COMMANDS } from "./commands/resource-sets.ts";
 import { SHOW_COMMANDS } from "./commands/show.ts";
 import { TAG_COMMANDS } from "./commands/tags.ts";
@@ -34,6 +35,7 @@ const ENTRIES: readonly (readonly [string, Command | string])[] = [
   GROUP_COMMANDS,
   CLONE_COMMANDS,
   MOVE_COMMANDS,
+  RELOCATE_COMMANDS,
   DEFAULTS_COMMANDS,
   CLUSTER_ACTION_COMMANDS,
   LEVEL_COMMANDS,

@@ -1,7 +1,6 @@
 /** The checks that all commands share which create a constraint. */
+import { type DraftElement, ancestorsOf, resourceOf } from "@quorate/operations";
 import type { Call } from "./call.ts";
-import type { DraftElement } from "./draft.ts";
-import { ancestorsOf, resourceOf } from "./resources.ts";
 
 /** Checks that a constraint may name this resource. */
 export function constrained(call: Call, id: string): DraftElement {

@@ -6,11 +6,11 @@
  */
 import { type XmlElement, equalElements, loadCib } from "@quorate/cib";
 import type { Result } from "@quorate/core";
+import { type Refusal, orRefusal, promotedMonitorWarnings, refuse } from "@quorate/operations";
 import { nearestWord } from "../read/keywords.ts";
 import { Call, type PcsLine, type Plan, type Step, usageOf, waitSeconds } from "./call.ts";
 import { COMMANDS, helpText, wordsAfter } from "./command-table.ts";
 import { splitOptions } from "./options.ts";
-import { type Refusal, orRefusal, refuse } from "./refusal.ts";
 import type { PcsWorld } from "./world.ts";
 
 /** The version of pcs whose syntax is implemented. Scripts choose their syntax by it. */
@@ -97,6 +97,7 @@ export function planPcsStep(
       const errors = loaded.error.issues.filter(({ severity }) => severity === "error");
       refuse("invalid", errors.map(({ message }) => message).join("; "));
     }
-    return { plan, root: edited, warnings: call.warnings };
+    const warnings = [...call.warnings, ...promotedMonitorWarnings(root, edited)];
+    return { plan, root: edited, warnings };
   });
 }

@@ -1,10 +1,16 @@
 /** Reads the operations of a resource from the command line, and writes them to a draft. */
 import { parseIntervalMs } from "@quorate/cib";
+import {
+  type DraftElement,
+  type Pairs,
+  operationsOf,
+  pairsIn,
+  refuse,
+  suggestion,
+} from "@quorate/operations";
 import type { KnownAgent } from "./agents.ts";
 import type { Call } from "./call.ts";
-import { type DraftElement, pairsIn } from "./draft.ts";
-import { refuse } from "./refusal.ts";
-import { type Pairs, TIME, isPair, readKnownPairs, refuseEmpty, suggestion } from "./words.ts";
+import { TIME, isPair, readKnownPairs, refuseEmpty } from "./words.ts";
 import type { PcsAgentAction } from "./world.ts";
 
 /** The options of one operation, including its `name`. */
@@ -109,10 +115,6 @@ function inUsualCase(call: Call, operation: Operation): Operation {
 
 function intervalOf(operation: Operation): string {
   return operation.get("interval") ?? (operation.get("name") === "monitor" ? "60s" : "0s");
-}
-
-export function operationsOf(primitive: DraftElement): DraftElement[] {
-  return primitive.named("operations").flatMap((list) => list.named("op"));
 }
 
 export function checkLevelOf(op: DraftElement): string | undefined {

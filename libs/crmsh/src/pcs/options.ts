@@ -1,5 +1,5 @@
 /** Separates the options of a pcs command line from its words. Options may stand anywhere. */
-import { refuse } from "./refusal.ts";
+import { refuse } from "@quorate/operations";
 
 const WITH_VALUE: ReadonlySet<string> = new Set(
   "-f --group --before --after --name --output-format --request-timeout".split(" "),

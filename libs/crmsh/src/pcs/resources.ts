@@ -1,31 +1,15 @@
-/** Finds resources in a draft, and tells where they run. */
+/** Resolves the resources that a pcs command names, and tells where they run. */
+import {
+  type DraftElement,
+  RESOURCES,
+  nodesOf,
+  refuse,
+  resourceOf,
+  suggestion,
+  withTagsExpanded,
+} from "@quorate/operations";
 import type { Call } from "./call.ts";
-import type { Draft, DraftElement } from "./draft.ts";
-import { refuse } from "./refusal.ts";
-import { suggestion } from "./words.ts";
 import type { PcsInstance } from "./world.ts";
-
-export const CLONES: readonly string[] = ["clone", "master"];
-export const RESOURCES: readonly string[] = ["primitive", "group", "bundle", ...CLONES];
-
-export function allResources(draft: Draft): DraftElement[] {
-  return draft.items("resources").flatMap((one) => one.all(...RESOURCES));
-}
-
-/** Returns the resource with this id, which must be an element of one of the `kinds`. */
-export function resourceOf(
-  draft: Draft,
-  id: string,
-  kinds: readonly string[] = RESOURCES,
-): DraftElement {
-  const all = allResources(draft);
-  const found = all.find((one) => one.id === id);
-  const ids = all.map((one) => one.id);
-  if (found === undefined) refuse("notFound", `there is no resource ${id}${suggestion(id, ids)}`);
-  if (kinds.includes(found.name)) return found;
-  const wanted = kinds.filter((kind) => kind !== "master").join(" or ");
-  return refuse("usage", `${id} is a ${found.name}, but a ${wanted} is expected`);
-}
 
 /** Like `resourceOf`, and checks that `stonith` names a fence device and `resource` does not. */
 export function subjectOf(
@@ -43,34 +27,17 @@ export function subjectOf(
 
 /** Resolves ids of resources and of tags. */
 export function subjectsOf(call: Call, ids: readonly string[]): DraftElement[] {
-  const members = ids.flatMap((id) => {
-    const tag = call.draft.items("tags").find((one) => one.id === id);
-    return tag?.children.map((one) => one.id) ?? id;
-  });
-  return [...new Set(members)].map((id) => subjectOf(call, id));
+  return withTagsExpanded(call.draft, ids).map((id) => subjectOf(call, id));
 }
 
 export function isDevice(resource: DraftElement): boolean {
   return resource.get("class") === "stonith";
 }
 
-/** Returns the resources that contain this one, innermost first. */
-export function ancestorsOf({ parent }: DraftElement): DraftElement[] {
-  return parent !== null && RESOURCES.includes(parent.name) ? [parent, ...ancestorsOf(parent)] : [];
-}
-
-export function cloneAround(resource: DraftElement): DraftElement | undefined {
-  return ancestorsOf(resource).find(({ name }) => CLONES.includes(name));
-}
-
 /** Returns the instances of all primitives in a resource. */
 export function instancesOf(call: Call, resource: DraftElement): readonly PcsInstance[] {
   const ids = new Set(resource.all("primitive").map(({ id }) => id));
   return call.world.state(call.root).resources.filter(({ configId }) => ids.has(configId));
-}
-
-export function nodesOf(instances: readonly PcsInstance[]): readonly string[] {
-  return [...new Set(instances.flatMap(({ runningOn }) => runningOn))];
 }
 
 export function runningOn(call: Call, id: string): readonly string[] {

@@ -2,8 +2,7 @@
  * Parses a rule expression of pcs into a `rule` element. As in pcs, `and` and `or` have the same
  * precedence and are read from left to right.
  */
-import { type Draft, DraftElement } from "./draft.ts";
-import { refuse } from "./refusal.ts";
+import { type Draft, DraftElement, refuse } from "@quorate/operations";
 import { TIME, isPair, readKnownPairs } from "./words.ts";
 
 /** The kinds of expression that not every rule may have. Dates are always allowed. */

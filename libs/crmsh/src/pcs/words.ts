@@ -1,8 +1,5 @@
 /** Reads the words that many pcs commands share: pairs, clauses, scores, times and roles. */
-import { similarName } from "@quorate/cib";
-import { refuse } from "./refusal.ts";
-
-export type Pairs = ReadonlyMap<string, string>;
+import { type Pairs, refuse } from "@quorate/operations";
 
 export const SCORE: RegExp = /^[+-]?(?:\d+|INFINITY)$/;
 export const TIME: RegExp = /^\d+(?:s|sec|m|min|h|hr|ms|msec)?$/;
@@ -64,11 +61,6 @@ export function oneOfAnyCase(what: string, given: string, allowed: readonly stri
 export function checkedScore(score: string): string {
   if (SCORE.test(score)) return score;
   return refuse("usage", `expected a score (an integer, INFINITY or -INFINITY), found "${score}"`);
-}
-
-export function suggestion(given: string, names: Iterable<string>): string {
-  const similar = similarName(given, names);
-  return similar === null ? "" : `; did you mean ${similar}?`;
 }
 
 export interface Clauses {

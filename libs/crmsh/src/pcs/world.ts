@@ -1,6 +1,7 @@
 /** The facts that a pcs command needs besides the CIB. The caller supplies them. */
 import type { Result } from "@quorate/core";
 import type { XmlElement } from "@quorate/cib";
+import { type Instance } from "@quorate/operations";
 
 export interface PcsAgentParameter {
   readonly name: string;
@@ -29,12 +30,8 @@ export type PcsAgent =
   /** This machine has no agents of that kind at all, so it cannot judge the name. */
   | { readonly kind: "unchecked" };
 
-/** One instance of a primitive. */
-export interface PcsInstance {
+export interface PcsInstance extends Instance {
   readonly id: string;
-  readonly configId: string;
-  readonly role: string;
-  readonly runningOn: readonly string[];
 }
 
 export interface PcsState {

@@ -3,7 +3,7 @@
  * can lose details, so the caller must check that the statement describes the whole element.
  */
 import { type XmlElement, attribute, children } from "@quorate/cib";
-import { targetOf } from "../change/complete-ids.ts";
+import { targetOf } from "@quorate/operations";
 import {
   idWords,
   pairSetWords,

@@ -11,11 +11,11 @@ import {
   serializeXml,
   withChildren,
 } from "@quorate/cib";
-import { targetOf } from "../change/complete-ids.ts";
+import { targetOf } from "@quorate/operations";
 import { describeElement } from "./element-to-statement.ts";
 import { flattenResources } from "../change/flatten-resources.ts";
 import { readStatements } from "../read/read-statements.ts";
-import { referencedIds, areEquivalent } from "./element-equivalence.ts";
+import { areEquivalent, referencedIds } from "./element-equivalence.ts";
 import { layOut } from "./statement-layout.ts";
 
 interface Printed {
@@ -39,6 +39,8 @@ const SECTIONS: readonly string[] = [
 
 export interface PrintedConfiguration {
   readonly text: string;
+  /** The text of each statement, by its ids. */
+  readonly statements: ReadonlyMap<string, string>;
   /** All ids that `configure show ID` accepts. */
   readonly ids: readonly string[];
   /** The requested ids that do not exist. */
@@ -66,6 +68,7 @@ export function printConfiguration(
       .filter(isWanted)
       .map(({ text }) => text)
       .join(""),
+    statements: new Map(statements.flatMap((one) => one.ids.map((id) => [id, one.text]))),
     ids: [...known],
     unknown: ids.filter((id) => !known.has(id)),
   };

@@ -1,4 +1,5 @@
 /** Parses a resource agent name: `[CLASS:[PROVIDER:]]TYPE`. */
+import { providerOf } from "@quorate/operations";
 import type { WordReader } from "./word-reader.ts";
 
 const CLASSES: readonly string[] = [
@@ -11,27 +12,6 @@ const CLASSES: readonly string[] = [
   "upstart",
   "nagios",
 ];
-
-/**
- * Agent types that only the OCF provider `pacemaker` has. Any other type that is given without a
- * provider defaults to `heartbeat`.
- */
-const PACEMAKER_AGENTS: ReadonlySet<string> = new Set([
-  "attribute",
-  "ClusterMon",
-  "controld",
-  "HealthCPU",
-  "HealthIOWait",
-  "HealthSMART",
-  "ifspeed",
-  "NodeUtilization",
-  "ping",
-  "pingd",
-  "remote",
-  "Stateful",
-  "SysInfo",
-  "SystemHealth",
-]);
 
 export function readAgent(words: WordReader): Readonly<Record<string, string>> {
   const expected = "a resource agent such as ocf:heartbeat:IPaddr2";
@@ -54,8 +34,4 @@ export function readAgent(words: WordReader): Readonly<Record<string, string>> {
   if (first.toLowerCase() !== "ocf") return { class: first.toLowerCase(), type: second };
   if (third === "") return { class: "ocf", provider: providerOf(second), type: second };
   return { class: "ocf", provider: second, type: third };
-}
-
-export function providerOf(type: string): string {
-  return PACEMAKER_AGENTS.has(type) ? "pacemaker" : "heartbeat";
 }

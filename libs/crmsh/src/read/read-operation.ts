@@ -1,41 +1,10 @@
 /** Parses a resource's `op NAME [interval=TIME] [timeout=TIME] ...` clause. */
 import type { XmlElement } from "@quorate/cib";
+import { OPERATION_ATTRIBUTES, OPERATION_NAMES } from "@quorate/operations";
 import { elementAt } from "./element-with-source-position.ts";
 import { readPairSet, readPairs } from "./read-pairs.ts";
 import type { WordReader } from "./word-reader.ts";
 import { nearestWord } from "./keywords.ts";
-
-const OPERATIONS: readonly string[] = [
-  "start",
-  "stop",
-  "monitor",
-  "promote",
-  "demote",
-  "notify",
-  "migrate_to",
-  "migrate_from",
-  "reload",
-  "reload-agent",
-  "validate-all",
-];
-
-/**
- * The option names that the cluster interprets in an `op` clause. Any other NAME=VALUE pair is
- * passed to the agent as a parameter of that operation only.
- */
-const OPTIONS: ReadonlySet<string> = new Set([
-  "interval",
-  "timeout",
-  "role",
-  "on-fail",
-  "start-delay",
-  "interval-origin",
-  "enabled",
-  "record-pending",
-  "description",
-  // `requires` is obsolete on an operation; it is now a meta-attribute of the resource
-  "requires",
-]);
 
 const TIME = String.raw`\d+(?:us|ms|s|m|h|usec|msec|sec|min|hr)?`;
 const BARE_TIMES = new RegExp(`^(${TIME})(?::(${TIME}))?$`, "i");
@@ -45,8 +14,8 @@ export function readOperation(words: WordReader): XmlElement {
   const place = words.place();
   const expected = "an operation such as monitor, start or stop";
   const name = words.peek()?.text ?? "";
-  const isMisspelt = !OPERATIONS.includes(name) && nearestWord(name, OPERATIONS) !== null;
-  if (name.includes("=") || isMisspelt) words.fail(expected, OPERATIONS);
+  const isMisspelt = !OPERATION_NAMES.includes(name) && nearestWord(name, OPERATION_NAMES) !== null;
+  if (name.includes("=") || isMisspelt) words.fail(expected, OPERATION_NAMES);
   words.take(expected);
   const [interval, timeout] = words.takeMatch(BARE_TIMES) ?? [];
   const [second] = timeout === "" ? (words.takeMatch(BARE_TIMES) ?? []) : [];
@@ -58,7 +27,7 @@ export function readOperation(words: WordReader): XmlElement {
   for (const pair of readPairs(words)) {
     const { name: written = "", value = "" } = pair.attributes;
     const option = written.replaceAll("_", "-");
-    if (OPTIONS.has(option)) attributes[option] = value;
+    if (OPERATION_ATTRIBUTES.has(option)) attributes[option] = value;
     else parameters.push(pair);
   }
   if (attributes["interval"] === undefined) {

@@ -23,20 +23,8 @@ export type Statement =
   /** Adds an operation to a primitive. */
   | { readonly kind: "monitor"; readonly resource: Word; readonly operation: XmlElement }
   | { readonly kind: "regroup"; readonly change: GroupChange }
-  /**
-   * Sets individual name/value pairs. This statement has no crmsh syntax: CLI commands construct it
-   * directly.
-   */
-  | { readonly kind: "set"; readonly change: PairChange };
-
-/** Changes individual parameters or meta-attributes of an existing resource, or cluster options. */
-export interface PairChange {
-  /** The id of the resource to change, or null to change cluster options. */
-  readonly resource: string | null;
-  readonly set: "cluster_property_set" | "instance_attributes" | "meta_attributes";
-  /** The pairs to set. A pair with an empty value is removed. */
-  readonly pairs: readonly (readonly [name: string, value: string])[];
-}
+  /** Changes one existing value. The path is `ID.NAME` or `ID.OPERATION[.INTERVAL].NAME`. */
+  | { readonly kind: "set"; readonly path: Word; readonly value: string };
 
 /** Adds a resource to a group, or removes a resource from a group. */
 export interface GroupChange {
@@ -134,7 +122,6 @@ const UNSUPPORTED_ADVICE: Readonly<Record<string, string>> = {
   save: "run configure show > FILE",
   load: "run it as a separate command: configure load update FILE",
   filter: "save the output of configure show, edit it, and apply it with configure load push FILE",
-  set: "write the whole statement, and apply it with configure load update FILE",
   ptest: "quorate simulate shows what would happen",
   simulate: "quorate simulate shows what would happen",
   upgrade: "a running cluster always uses the newest schema",
@@ -203,6 +190,11 @@ function readStatement(words: WordReader): Statement | null {
       return readMonitorStatement(words);
     case "modgroup":
       return { kind: "regroup", change: readGroupChange(words) };
+    case "set": {
+      const [path, value] = [words.take("ID.NAME"), words.take("a value")];
+      words.end("the end of the statement");
+      return { kind: "set", path, value: value.text };
+    }
     case "delete":
       return { kind: "delete", ids: [words.take("an id to delete"), ...words.takeAll()] };
     case "xml":

@@ -45,7 +45,7 @@ function wordsOf(action: Action, privateNames: readonly string[]): readonly stri
         ...(seconds === 0 ? ["--keep"] : ["--no-wait", ...lifetime]),
       ];
     case "ban":
-      return ["crm", "crm_resource", "--ban", "-r", resource, "-N", node, ...lifetime];
+      return ["resource", kind, resource, node, ...lifetime];
     case "create": {
       const placement = group ? ["--group", group] : [];
       return ["resource", kind, resource, agent, ...settings(action, privateNames), ...placement];

@@ -2,11 +2,12 @@
  * Applies statements as a single CIB change. The result is validated as a whole, and the write is
  * retried if the CIB changed concurrently.
  */
+import { askAgents, findMistakes, unitWarnings } from "@quorate/agent-discovery";
 import {
   type Cib,
+  type CibOperation,
   SCHEMA_NAME,
   type XmlElement,
-  agentWarnings,
   attribute,
   changedResources,
   child,
@@ -14,11 +15,12 @@ import {
   descendants,
   equalElements,
   formatVersion,
-  loadCib,
+  makeCib,
   makeElement,
-  serializeXml,
+  replaceOperation,
   upgradeCib,
   withAttribute,
+  withCanonicalCase,
   withSection,
   withoutPlaces,
 } from "@quorate/cib";
@@ -29,18 +31,23 @@ import {
   type OutputAs,
   changesBetween,
   fetchCib,
+  planIntents,
 } from "@quorate/cli";
-import { type DescribedEffect, inMemoryCluster, describeEffect } from "@quorate/dry-run";
-import { askAgents, unitWarnings, programWarnings, refusals } from "@quorate/agent-discovery";
+import {
+  type DescribedEffect,
+  checkChanges,
+  describeEffect,
+  inMemoryCluster,
+} from "@quorate/dry-run";
+import {
+  type Intent,
+  changedDefinitions,
+  promotedMonitorWarnings,
+  withAdvisedOperations,
+} from "@quorate/operations";
 import { countText, issueLine, visibleLine } from "@quorate/terminal";
 import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
-import {
-  type ChangeMode,
-  type ReadStatements,
-  changeConfiguration,
-  changedDefinitions,
-  withAdvisedOperations,
-} from "@quorate/crmsh";
+import { type ChangeMode, type ReadStatements, changeConfiguration } from "@quorate/crmsh";
 import { readState } from "@quorate/scheduler";
 import { checkCib } from "@quorate/service-pacemaker-tools";
 import type { Target } from "./cib-target.ts";
@@ -49,6 +56,8 @@ import { twoNodeWarnings } from "./two-node-warnings.ts";
 export interface CibChange {
   readonly read: ReadStatements;
   readonly mode: ChangeMode;
+  /** If present, the change consists of these intents, and `read` is empty. */
+  readonly intents?: readonly Intent[];
   /** The name of the input, for messages. */
   readonly name: string;
   readonly dryRun: boolean;
@@ -71,7 +80,7 @@ export const ATTEMPTS_MAX = 10;
 export async function changeCib(cli: Cli, target: Target, change: CibChange): Promise<number> {
   const { read, name, dryRun, outputAs = "text" } = change;
   reportIssues(cli, read.issues, change, target);
-  if (read.statements.length === 0) {
+  if (read.statements.length === 0 && change.intents === undefined) {
     throw new CommandFailure(EXIT.badData, `${name} contains no statements; nothing was changed`);
   }
   let plan: Plan | null = null;
@@ -111,6 +120,8 @@ async function printPlan(
   target: Target,
   { present, plan, outputAs }: Planned,
 ): Promise<number> {
+  const operations = [replacementOf(withSection(present.root, plan.after))];
+  if (plan.changes.length > 0) await checkChanges(target.client, { operations, calls: [] });
   const predicted =
     plan.changes.length === 0 ? null : await predictEffect(cli, target, { present, plan });
   const warnings = predicted?.warnings ?? [];
@@ -203,18 +214,16 @@ export async function replaceCib(
   { client }: Target,
   root: XmlElement,
 ): Promise<Cib["version"] | null> {
-  const operation = {
-    kind: "replace",
-    section: "all",
-    xml: serializeXml(withSection(root, makeElement("status"))),
-    force: false,
-  } as const;
   try {
-    return (await client.cibApply(operation, cli.environment.user)).version;
+    return (await client.cibApply(replacementOf(root), cli.environment.user)).version;
   } catch (error) {
     if (isQuorateError(error) && error.code === "QUORATE_CIB_STALE") return null;
     throw error;
   }
+}
+
+function replacementOf(root: XmlElement): CibOperation {
+  return replaceOperation(withSection(root, makeElement("status")));
 }
 
 interface Upgraded {
@@ -237,22 +246,8 @@ async function changedRoot(
   target: Target,
   { before, change }: { readonly before: XmlElement; readonly change: CibChange },
 ): Promise<Changed> {
-  const changed = changeConfiguration(before, change.read.statements, change.mode);
-  if (!changed.ok) {
-    const { code, issues } = changed.error;
-    const [only] = issues;
-    if (issues.length === 1 && only?.place === null) {
-      // For commands such as `resource create`, cut the message at its colon, because the advice
-      // after the colon applies only to `quorate configure`
-      const isKnown = change.typed !== undefined && code === "QUORATE_EXISTS";
-      throw new QuorateError(code, isKnown ? only.message.replace(/:.*/s, "") : only.message);
-    }
-    writeIssues(cli, issues, change, target);
-    throw new QuorateError(code, `${change.name} cannot be applied (${countText(issues)})`);
-  }
-  const asked = await askAgents(cli.environment, changedDefinitions(before, changed.value));
-  const advised = withAdvisedOperations(before, changed.value, asked.advice);
-  const { root, issues: notes } = upgraded(before, advised);
+  const { root: edited, asked, warnings } = await editedRoot(cli, target, { before, change });
+  const { root, issues: notes } = upgraded(before, edited);
   const isLive = target.file === null;
   const nodeErrors = isLive ? await unknownNodes(target, before, root) : [];
   const touched = touchedBy(before, root);
@@ -265,21 +260,13 @@ async function changedRoot(
   const known = new Set(old.map(keyOf));
   const own = found.filter((issue) => !known.has(keyOf(issue)));
   const changedOnes = changedResources(before, root);
-  const programs = isLive ? await programWarnings(cli.environment, root, changedOnes) : [];
+  const checked = { before, after: root, factsOf: asked.factsOf, isLive };
+  const validates = change.typed !== undefined;
+  const mistakes = await findMistakes(cli.environment, { ...checked, validates });
+  const { programs, wrong, doubtful } = mistakes;
   const units = isLive ? await unitWarnings(cli.environment, root, changedOnes) : [];
-  const isValidated = isLive && change.typed !== undefined;
-  const { wrong, doubtful } = isValidated
-    ? await refusals(cli.environment, root, changedOnes)
-    : { wrong: [], doubtful: [] };
   const silent = asked.silent.map(noMetadataWarning);
-  const loaded = loadCib(root);
-  const written = [
-    ...(loaded.ok ? loaded.value.issues : []),
-    ...agentWarnings(root, changedOnes, asked.factsOf),
-    ...programs,
-    ...wrong,
-    ...silent,
-  ];
+  const written = [...mistakes.written, ...programs, ...wrong, ...silent];
   return {
     root,
     issues: [
@@ -288,6 +275,12 @@ async function changedRoot(
       ...own,
       ...silent,
       ...missingMonitorWarnings(before, root),
+      ...warnings.map((message): Issue => ({
+        severity: "warning",
+        path: "",
+        place: null,
+        message,
+      })),
       ...programs,
       ...wrong,
       ...doubtful,
@@ -295,6 +288,44 @@ async function changedRoot(
     ],
     mistakes: new Set(written.map(({ message }) => message)),
   };
+}
+
+interface Edited {
+  readonly root: XmlElement;
+  readonly asked: Awaited<ReturnType<typeof askAgents>>;
+  readonly warnings: readonly string[];
+}
+
+/** Applies the intents or statements, and adds the operations that the agents advise. */
+async function editedRoot(
+  cli: Cli,
+  target: Target,
+  { before, change }: { readonly before: XmlElement; readonly change: CibChange },
+): Promise<Edited> {
+  const { intents } = change;
+  if (intents !== undefined) {
+    const cib = makeCib(before);
+    const bare = planIntents(cli, cib, intents).root;
+    const asked = await askAgents(cli.environment, changedDefinitions(before, bare));
+    const { root, warnings } = planIntents(cli, cib, intents, { advice: asked.advice });
+    return { root: withCanonicalCase(root), asked, warnings };
+  }
+  const changed = changeConfiguration(before, change.read.statements, change.mode);
+  if (!changed.ok) {
+    const { code, issues } = changed.error;
+    const [only] = issues;
+    if (issues.length === 1 && only?.place === null) {
+      // For commands such as `constraint order`, cut the message at its colon, because the advice
+      // after the colon applies only to `quorate configure`
+      const isKnown = change.typed !== undefined && code === "QUORATE_EXISTS";
+      throw new QuorateError(code, isKnown ? only.message.replace(/:.*/s, "") : only.message);
+    }
+    writeIssues(cli, issues, change, target);
+    throw new QuorateError(code, `${change.name} cannot be applied (${countText(issues)})`);
+  }
+  const asked = await askAgents(cli.environment, changedDefinitions(before, changed.value));
+  const root = withAdvisedOperations(before, changed.value, asked.advice);
+  return { root, asked, warnings: promotedMonitorWarnings(before, root) };
 }
 
 /**

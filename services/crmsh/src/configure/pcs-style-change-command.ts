@@ -10,10 +10,11 @@ import {
   type OutputAs,
   fetchCib,
   reportChange,
-  withJsonFailure,
   withChangeFormat,
+  withJsonFailure,
 } from "@quorate/cli";
-import { type ReadStatements, type Statement, readWords } from "@quorate/crmsh";
+import { type ReadStatements, readWords } from "@quorate/crmsh";
+import type { Intent } from "@quorate/operations";
 import type { Command } from "commander";
 import { changeCib } from "./change-cib.ts";
 import { targetOf } from "./cib-target.ts";
@@ -27,18 +28,15 @@ interface TypedOptions {
 }
 
 export interface TypedWords {
-  /** The arguments of the equivalent `pcs` command, such as `resource create ...`. */
+  /** The words of a group or constraint command, such as `constraint order a then b`. */
   readonly words: readonly string[];
   /** The usage line of the `quorate` command, for error messages. */
   readonly usage: string;
 }
 
-/**
- * A change given directly as crmsh statements. Used for changes that no single pcs command can
- * express.
- */
-export interface TypedStatements {
-  readonly statements: readonly Statement[];
+export interface TypedIntents {
+  readonly intents: readonly Intent[];
+  /** The name of the command, for messages. */
   readonly name: string;
 }
 
@@ -49,7 +47,7 @@ export interface TypedStatements {
 export function addTypedChange<Args extends readonly unknown[]>(
   cli: Cli,
   command: Command,
-  wordsOf: (isForced: boolean, ...args: Args) => Promise<TypedStatements | TypedWords>,
+  wordsOf: (isForced: boolean, ...args: Args) => Promise<TypedIntents | TypedWords>,
 ): void {
   withChangeFormat(cli, command)
     .option("--force", "apply the change even if validation finds mistakes")
@@ -68,18 +66,16 @@ export function addTypedChange<Args extends readonly unknown[]>(
 
 async function change(
   cli: Cli,
-  typed: TypedStatements | TypedWords,
+  typed: TypedIntents | TypedWords,
   { force = false, dryRun = false, outputAs = "text" }: TypedOptions,
 ): Promise<number> {
   const target = await targetOf(cli, undefined);
-  const isReady = "statements" in typed;
-  if (!isReady) refuseRepeated(typed.words);
-  const read = isReady
-    ? { statements: typed.statements, issues: [] }
-    : statementsOf(typed, (await fetchCib(target.client)).root);
-  const name = isReady ? typed.name : typed.words.slice(0, 2).join(" ");
-  const how = { mode: "create", name, dryRun, outputAs, typed: { force } } as const;
-  return changeCib(cli, target, { read, ...how });
+  const how = { mode: "create", dryRun, outputAs, typed: { force } } as const;
+  if ("intents" in typed)
+    return changeCib(cli, target, { ...how, ...typed, read: { statements: [], issues: [] } });
+  refuseRepeated(typed.words);
+  const read = statementsOf(typed, (await fetchCib(target.client)).root);
+  return changeCib(cli, target, { ...how, read, name: typed.words.slice(0, 2).join(" ") });
 }
 
 /**
@@ -106,11 +102,8 @@ function statementsOf({ words, usage }: TypedWords, root: XmlElement): ReadState
   switch (meaning.kind) {
     case "statements":
       return readWords(meaning.lines);
-    case "usage": {
-      const [problem = ""] = meaning.problem.split(/;? ?(?:usage: )?pcs /);
-      const prefix = problem === "" ? "" : `${problem}; `;
-      throw new CommandFailure(EXIT.usage, `${prefix}usage: quorate ${usage}`);
-    }
+    case "usage":
+      throw new CommandFailure(EXIT.usage, `usage: quorate ${usage}`);
     case "refused":
       throw new CommandFailure(EXIT.usage, meaning.instead);
   }

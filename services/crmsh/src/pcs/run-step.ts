@@ -1,13 +1,8 @@
 /** Plans one step of a pcs command against the current CIB, and stores its edit. */
 import { type XmlElement, equalElements, formatVersion, withSection } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, changesBetween, fetchCib } from "@quorate/cli";
-import {
-  type PcsLine,
-  type PcsRefusal,
-  type PcsStep,
-  type PcsStepResult,
-  planPcsStep,
-} from "@quorate/crmsh";
+import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/crmsh";
+import type { Refusal } from "@quorate/operations";
 import { visibleLine } from "@quorate/terminal";
 import { ATTEMPTS_MAX, configurationOf, replaceCib } from "../configure/change-cib.ts";
 import type { Target } from "../configure/cib-target.ts";
@@ -19,16 +14,8 @@ import { pcsWorld } from "./world.ts";
 /** The most agents and files that one step may ask for. */
 const FACTS_MAX = 100;
 
-const CODES = {
-  usage: "QUORATE_USAGE",
-  invalid: "QUORATE_CIB_INVALID",
-  notFound: "QUORATE_NOT_FOUND",
-  exists: "QUORATE_EXISTS",
-  unsafe: "QUORATE_UNSAFE",
-} as const;
-
-export function failureOf({ exit, message, kind }: PcsRefusal): CommandFailure {
-  return new CommandFailure(exit, message, CODES[kind]);
+export function failureOf({ exit, message, errorCode }: Refusal): CommandFailure {
+  return new CommandFailure(exit, message, errorCode);
 }
 
 export interface StepInput {
@@ -70,7 +57,7 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
       const issues = await checkEdit(cli, { before, after: root, isLive, validation });
       for (const issue of issues) say(`${issue.severity}: ${issue.message}`);
       if (issues.some((issue) => issue.severity === "error"))
-        throw new CommandFailure(EXIT.error, "the change was not made", CODES.invalid);
+        throw new CommandFailure(EXIT.error, "the change was not made", "QUORATE_CIB_INVALID");
       checked = configurationOf(root);
     }
     const version = await replaceCib(cli, target, withSection(before, checked));

@@ -53,6 +53,7 @@ export function cibFileClient(file: string, environment: CliEnvironment): Quorat
       await write(file, contentOf(changed.value, text, staysNew), environment);
       return { version: changed.value.version };
     },
+    async cibCheck() {}, // a file has no roles
     async cibVerify(xml) {
       const loaded = parseCib(xml);
       return loaded.ok ? loaded.value.issues : loaded.error.issues;

@@ -2,7 +2,7 @@
  * Implements `crm_resource --cleanup` and `--refresh`, which clear a resource's operation history
  * and probe the resource again.
  */
-import { EXIT, fetchCib } from "@quorate/cli";
+import { EXIT, failedResources, fetchCib } from "@quorate/cli";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { knownNode } from "./resolve-resource-and-node.ts";
 import type { ToolContext } from "../tool.ts";
@@ -12,14 +12,11 @@ export async function cleanUp(given: ResourceGiven, context: ToolContext): Promi
   const id = given.value("resource");
   if (id !== null) return forget([id], given, context);
   const client = await context.cli.client();
-  const { failCounts, failedOperations } = await client.status();
   const node = given.value("node");
   if (node !== null) knownNode((await fetchCib(client)).root, node);
-  const failed = [...failCounts, ...failedOperations]
-    .filter((one) => node === null || one.node === node)
-    .map(({ resource }) => resource.replace(/:\d+$/, ""));
+  const failed = await failedResources(client, node);
   if (failed.length === 0) context.cli.printLine("There are no failures to clean up");
-  return forget([...new Set(failed)], given, context);
+  return forget(failed, given, context);
 }
 
 /** Refreshes the given resource or, by default, all resources. */

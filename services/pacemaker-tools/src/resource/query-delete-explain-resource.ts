@@ -2,15 +2,9 @@
  * Implements `crm_resource -q` (print a resource's XML), `-D` (delete it) and `-Y` (explain its
  * placement).
  */
-import {
-  type XmlElement,
-  attribute,
-  child,
-  descendants,
-  makeElement,
-  serializeXml,
-} from "@quorate/cib";
+import { attribute, makeElement, serializeXml } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
+import { Draft, constraintsOn } from "@quorate/operations";
 import { renderResources } from "@quorate/status-view";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
@@ -42,7 +36,7 @@ export async function removeResource(given: ResourceGiven, context: ToolContext)
   if (owner.name !== type) {
     throw new CommandFailure(EXIT.notFound, `${id} is a ${owner.name}, not a ${type}`);
   }
-  const bound = constraintsOf(cib.root, id);
+  const bound = constraintsOn(new Draft(cib.root), id);
   if (bound.length > 0) {
     const message = `${id} is named in the constraints ${bound.join(", ")}: remove them first`;
     throw new CommandFailure(EXIT.configuration, message);
@@ -50,21 +44,6 @@ export async function removeResource(given: ResourceGiven, context: ToolContext)
   const xml = serializeXml(makeElement(type, { id: attribute(owner, "id") ?? id }));
   await client.cibApply({ kind: "delete", section: "resources", xml }, cli.environment.user);
   return EXIT.ok;
-}
-
-const REFERENCES = ["rsc", "with-rsc", "first", "then"] as const;
-
-/** Ids of the constraints that name the resource. */
-function constraintsOf(root: XmlElement, resource: string): readonly string[] {
-  const constraints = child(child(root, "configuration") ?? root, "constraints");
-  return (constraints?.children ?? [])
-    .filter((one) => [...descendants(one)].some((part) => refersTo(part, resource)))
-    .flatMap((one) => attribute(one, "id") ?? []);
-}
-
-function refersTo(part: XmlElement, resource: string): boolean {
-  const isMember = part.name === "resource_ref" && attribute(part, "id") === resource;
-  return isMember || REFERENCES.some((name) => attribute(part, name) === resource);
 }
 
 export async function explain(given: ResourceGiven, { cli }: ToolContext): Promise<number> {

@@ -1,7 +1,7 @@
 /** `crm_attribute`: cluster options, defaults, and permanent attributes of nodes. */
-import { makeElement } from "@quorate/cib";
-import type { XmlElement } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { type XmlElement, makeCib, makeElement } from "@quorate/cib";
+import { CommandFailure, EXIT, fetchCib, planIntents, storePlan } from "@quorate/cli";
+import { propertyNames } from "@quorate/operations";
 import {
   type PairLocation,
   type StoredPair,
@@ -147,9 +147,24 @@ async function change(
 ): Promise<number> {
   if (scope === "status") return changeTransient(context, { node, name, value });
   const place = placeOf(given, { root, scope, node });
+  if (scope === "crm_config" && (given.value("setName") ?? "") === "")
+    return changeProperty(context, place, { root, name, value });
   return value === null
     ? remove(context, place, { name, scope })
     : update(context, { root, place, name, value });
+}
+
+async function changeProperty(
+  { cli }: ToolContext,
+  place: PairLocation,
+  { root, name, value }: Pick<Change, "root" | "name" | "value">,
+): Promise<number> {
+  const settings = new Map([[name, value]]);
+  await storePlan(cli, planIntents(cli, makeCib(root), [{ kind: "property", settings }]));
+  const removed = value === null ? pairsIn(place) : [];
+  for (const pair of removed.filter((one) => propertyNames(name).includes(one.name)))
+    cli.printLine(`Deleted crm_config option: id=${pair.id} name=${pair.name}`);
+  return EXIT.ok;
 }
 
 /**

@@ -25,7 +25,7 @@ import {
 const ADVANCED = "ids are generated automatically; use cibadmin to change an element by id";
 const BYPASS = "set is-managed=false with -p and -m, and call the agent yourself";
 const COLOCATED =
-  "cibadmin -Q -o constraints lists constraints, and `quorate why RESOURCE` explains their effect";
+  "`quorate constraint list` lists constraints, and `quorate why RESOURCE` explains their effect";
 
 const RESOURCE_FLAGS = {
   list: works("-L, --list", "list all resources with their states (default)"),
@@ -54,7 +54,8 @@ const RESOURCE_FLAGS = {
   set: differs(
     "-p, --set-parameter=NAME",
     "set a parameter, or with -m a meta attribute",
-    "target-role, is-managed and old spellings such as target_role are meta attributes without -m too",
+    "target-role, is-managed and old spellings such as target_role are meta attributes without -m too. " +
+      "A meta attribute of a clone also replaces the values of the resources within it",
   ),
   deleteParameter: works(
     "-d, --delete-parameter=NAME",
@@ -67,7 +68,7 @@ const RESOURCE_FLAGS = {
     "remove the constraints of --move and --ban",
     "--un-migrate, --un-move",
   ),
-  expired: works("-e, --expired", "with --clear: only expired constraints"),
+  expired: works("-e, --expired", "with --clear: only expired constraints, of -r or of all"),
   lifetime: works(
     "-u, --lifetime=DURATION",
     "with -M and -B: expire after this time, such as PT1H or P2D",
@@ -97,7 +98,7 @@ const RESOURCE_FLAGS = {
     "the resource must be active there. A change of the DC or of the membership keeps the fail " +
       "count, but forgets a failure that has not been recovered yet",
   ),
-  restart: refused("--restart", "stop and start a resource", "use `quorate crm resource restart`"),
+  restart: refused("--restart", "stop and start a resource", "use `quorate resource restart`"),
   digests: refused("--digests", "digests of parameters", "digests are internal to the cluster"),
   forceDemote: refused("--force-demote", "demote locally, bypassing the cluster", BYPASS),
   forceStop: refused("--force-stop", "stop locally, bypassing the cluster", BYPASS),

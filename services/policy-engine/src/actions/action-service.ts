@@ -36,6 +36,7 @@ import { fingerprintOf, requireFresh } from "./fingerprint.ts";
 import { planAction } from "./plan-action.ts";
 import type { Prediction } from "./predict-action.ts";
 import { type StatusChange, authorizeStatusChange, statusCommand } from "./status-changes.ts";
+import { checkDefinitions } from "./resource-definitions.ts";
 
 export interface ActionParts extends DefinitionParts {
   readonly analyst: Pick<Analyst, "run">;
@@ -95,8 +96,12 @@ export function createActionService(parts: ActionParts): RpcService {
     const operation = changes.length === 0 ? null : replaceOperation(document);
     const admitted = operation && (await admit(real, operation, caller));
     if (status !== null) authorizeStatusChange(status, caller, real);
-    // Masked digests predict needless restarts. But if the caller replaces a secret that they may
-    // not read, the real prediction would reveal whether they have guessed it
+    const isDefinition = admitted !== null && ["create", "update"].includes(action.kind);
+    const refuses = action.force ? "nothing" : "mistakes";
+    const check = { before: real.root, document, refuses, config, agentSecrets } as const;
+    const findings = isDefinition ? await checkDefinitions(check) : [];
+    // If the caller replaces a secret that they may not read, a prediction from the real CIB would
+    // reveal whether they have guessed it
     const isGuess = masks !== null && changes.some(({ isMasked }) => isMasked);
     const job = { operation: isGuess ? operation : admitted, status, checksReadiness };
     const predicted = await analyst.run("predict", isGuess ? cib : real, job);
@@ -115,7 +120,7 @@ export function createActionService(parts: ActionParts): RpcService {
       operation,
       status,
       steps: predicted.steps,
-      warnings: [...warnings, ...caveats, ...predicted.warnings],
+      warnings: [...warnings, ...findings, ...caveats, ...predicted.warnings],
     };
   }
 

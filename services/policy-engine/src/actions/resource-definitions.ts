@@ -1,105 +1,97 @@
-/** Creates or updates a resource in a copy of the configuration, like `quorate configure`. */
+/** Plans the creation or update of a resource, and checks it as `quorate resource` does. */
 import {
   type XmlElement,
-  agentWarnings,
   changedResources,
   definitionsOf,
-  findResource,
+  keepMaskedValues,
+  makeCib,
+  secretValues,
 } from "@quorate/cib";
-import { type Issue, QuorateError } from "@quorate/core";
-import type { Statement } from "@quorate/crmsh";
+import { type Issue, QuorateError, SECRET_MASK } from "@quorate/core";
+import { type Intent, updateIntents } from "@quorate/operations";
 import type { QuorateConfig } from "@quorate/runtime";
 import type { CreateResourceRequestProto, UpdateResourceRequestProto } from "@quorate/wire";
 import { agentEnvironment } from "../inspect/agent-calls.ts";
+import type { AgentSecrets } from "../node/agent-secrets.ts";
+import { planned } from "./routine-changes.ts";
 
 export interface Edited {
   readonly document: XmlElement;
-  /** For example a parameter that the agent does not know. */
   readonly warnings: readonly string[];
 }
 
 type Config = Pick<QuorateConfig, "node" | "paths">;
-type Creation = Omit<CreateResourceRequestProto, "by">;
-type Update = Omit<UpdateResourceRequestProto, "by">;
-type Crmsh = typeof import("@quorate/crmsh");
-type Pairs = ReadonlyMap<string, string>;
-
-/** Ids and names become words of a crmsh statement, in which other characters have a meaning. */
-const NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_.:@/+-]*$/u;
 
 export function withCreatedResource(
   before: XmlElement,
-  request: Creation,
+  { resource, group, ...request }: Omit<CreateResourceRequestProto, "by">,
   config: Config,
 ): Promise<Edited> {
-  return edit(before, (crmsh) => creation(crmsh, before, request), config);
+  const filled = (pairs: ReadonlyMap<string, string>): Map<string, string> =>
+    new Map([...pairs].filter(([, value]) => value !== ""));
+  const { agent, operations } = request;
+  const settings = { parameters: filled(request.parameters), meta: filled(request.meta) };
+  const definition = { id: resource, agent, operations, ...settings, group: group || undefined };
+  return edit(before, [{ kind: "create", ...definition }], config);
 }
 
 export function withUpdatedResource(
   before: XmlElement,
-  request: Update,
+  request: Omit<UpdateResourceRequestProto, "by">,
   config: Config,
 ): Promise<Edited> {
-  return edit(before, () => update(request), config);
+  return edit(before, updateIntents(request.resource, request), config);
 }
 
 async function edit(
   before: XmlElement,
-  statementsOf: (crmsh: Crmsh) => readonly Statement[],
+  intents: readonly Intent[],
   config: Config,
 ): Promise<Edited> {
-  // These packages are loaded only when needed, to save the memory of an idle node
-  const [crmsh, { askAgents }] = await Promise.all([
-    import("@quorate/crmsh"),
-    import("@quorate/agent-discovery"),
-  ]);
-  const changed = crmsh.changeConfiguration(before, statementsOf(crmsh), "create");
-  if (!changed.ok) throw new QuorateError(changed.error.code, messageOf(changed.error.issues));
-  const definitions = definitionsOf(changed.value, changedResources(before, changed.value));
-  const { advice, factsOf } = await askAgents(agentEnvironment(config), definitions);
-  const document = crmsh.withAdvisedOperations(before, changed.value, advice);
-  const warnings = agentWarnings(document, changedResources(before, document), factsOf);
-  return { document, warnings: warnings.map(({ message }) => message) };
+  // This package is loaded only when needed, to save the memory of an idle node
+  const { askAgents } = await import("@quorate/agent-discovery");
+  const cib = makeCib(before);
+  const bare = planned(cib, intents).root;
+  const definitions = definitionsOf(bare, changedResources(before, bare));
+  const { advice } = await askAgents(agentEnvironment(config), definitions);
+  const { root, warnings } = planned(cib, intents, { advice });
+  return { document: root, warnings };
 }
 
-/** The values are set by `update`, so that no value is ever parsed as crmsh syntax. */
-function creation(crmsh: Crmsh, root: XmlElement, request: Creation): readonly Statement[] {
-  const { resource, agent, operations, group } = request;
-  const words = operations.flatMap(({ name, options }) => [
-    "op",
-    checked(name, "operation"),
-    ...[...options].map(
-      ([option, value]) => `${checked(option, "option")}=${checked(value, `value of ${option}`)}`,
-    ),
-  ]);
-  const lines = [
-    ["primitive", checked(resource, "resource id"), checked(agent, "agent"), ...words],
-  ];
-  if (group) {
-    const isNew = findResource(root, checked(group, "group id")) === null;
-    lines.push(isNew ? ["group", group, resource] : ["modgroup", group, "add", resource]);
-  }
-  const { statements, issues } = crmsh.readWords(lines);
-  const errors = issues.filter(({ severity }) => severity === "error");
-  if (errors.length > 0) throw new QuorateError("QUORATE_USAGE", messageOf(errors));
-  return [...statements, ...update(request)];
+export interface DefinitionCheck {
+  /** The current CIB, with its secrets. */
+  readonly before: XmlElement;
+  /** The new CIB, in which secrets may be masked. */
+  readonly document: XmlElement;
+  /** Which findings refuse the change: all mistakes, only the agent's own verdict, or none. */
+  readonly refuses: "mistakes" | "invalid" | "nothing";
+  readonly config: Config;
+  readonly agentSecrets: AgentSecrets;
 }
 
-function update({ resource, parameters, meta }: Update): readonly Statement[] {
-  const setting = (set: "instance_attributes" | "meta_attributes", pairs: Pairs): Statement[] =>
-    pairs.size === 0 ? [] : [{ kind: "set", change: { resource, set, pairs: [...pairs] } }];
-  return [...setting("instance_attributes", parameters), ...setting("meta_attributes", meta)];
-}
-
-function checked(text: string, what: string): string {
-  if (NAME.test(text)) return text;
-  const expected = "letters, digits and _ . : @ / + -";
-  throw new QuorateError(
-    "QUORATE_USAGE",
-    `${JSON.stringify(text)} is not a valid ${what}: use ${expected}`,
-  );
-}
-
-function messageOf(issues: readonly Issue[]): string {
-  return issues.map(({ message }) => message).join("\n");
+/**
+ * Returns the findings that do not refuse the change. Agents run with the new parameters, so the
+ * caller's right to make the change must have been checked.
+ * @throws QuorateError QUORATE_CIB_INVALID
+ */
+export async function checkDefinitions(check: DefinitionCheck): Promise<readonly string[]> {
+  const { before, refuses, agentSecrets } = check;
+  const { askAgents, findMistakes } = await import("@quorate/agent-discovery");
+  const environment = agentEnvironment(check.config);
+  const after = keepMaskedValues(check.document, before).element;
+  const definitions = definitionsOf(after, changedResources(before, after));
+  const { factsOf } = await askAgents(environment, definitions);
+  const change = { before, after, factsOf, isLive: true, validates: true };
+  const { wrong, written, programs, doubtful } = await findMistakes(environment, change);
+  const secrets = secretValues(after, { privateParameters: await agentSecrets(after) });
+  const textOf = ({ message }: Issue): string =>
+    secrets
+      .filter((secret) => secret !== "")
+      .toSorted((a, b) => b.length - a.length)
+      .reduce((text, secret) => text.replaceAll(secret, SECRET_MASK), message);
+  const mistakes = [...written, ...programs, ...wrong];
+  const refused = { mistakes, invalid: wrong, nothing: [] }[refuses];
+  if (refused.length > 0)
+    throw new QuorateError("QUORATE_CIB_INVALID", refused.map(textOf).join("\n"));
+  return [...mistakes, ...doubtful].map(textOf);
 }

@@ -1,26 +1,23 @@
-/** Computes the changes for routine actions on resources and nodes, as the CLI makes them. Pure. */
+/** Computes the changes for routine actions on resources and nodes, with the planner of the CLI. Pure. */
 import {
   type Cib,
   type CibOperation,
-  type MoveSpec,
-  clearOperation,
-  enableOperation,
   findResource,
+  findTag,
   hasTransientAttribute,
-  metaOperation,
-  moveOperations,
   nodeOperation,
-  setPropertyOperation,
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
+import { type Facts, type Intent, type Plan, metaIntent, plan } from "@quorate/operations";
 import type { Replica } from "@quorate/replica";
-import { moveSubject } from "@quorate/scheduler";
+import { readState } from "@quorate/scheduler";
 import type { StatusChange } from "./status-changes.ts";
 
 export interface Changes {
   readonly operations: readonly CibOperation[];
   /** Submitted after the operations. */
   readonly status?: StatusChange;
+  readonly warnings?: readonly string[];
 }
 
 type Optional<T> = T | null | undefined;
@@ -42,15 +39,7 @@ export function moveChanges(
   { resource, node, lifetimeMs, isBan = false }: MoveOrder,
   nowMs: number,
 ): Changes & { readonly endMs: number | null } {
-  if (findResource(cib.root, resource) === null) throw noResource(resource);
-  const subject = moveSubject(cib, nowMs, resource);
-  const [current, ...others] = subject.nodes;
-  const target = node ?? current;
-  if (target === undefined || (!node && others.length > 0)) {
-    const where = current === undefined ? "nowhere" : `on ${subject.nodes.join(", ")}`;
-    throw new QuorateError("QUORATE_USAGE", `${resource} runs ${where}: specify the target node`);
-  }
-  if (!nodes.has(target)) throw noNode(target);
+  if (node !== undefined && node !== null && !nodes.has(node)) throw noNode(node);
   const endMs = lifetimeMs === 0 ? null : nowMs + (lifetimeMs ?? HOUR_MS);
   if (endMs !== null && endMs >= END_MS_MAX) {
     throw new QuorateError(
@@ -58,22 +47,39 @@ export function moveChanges(
       "the lifetime is too long; use 0 to keep the move until ClearMoves is called",
     );
   }
-  const kind = node && !isBan ? "prefer" : "ban";
-  const role = isBan ? "Started" : subject.role;
-  const move: MoveSpec = { resource, node: target, kind, role, endMs };
-  return { operations: moveOperations(cib.root, move, nowMs), endMs };
+  const intent = { kind: isBan ? "ban" : "move", resource, node: node ?? null, endMs } as const;
+  return { ...changesOf(cib, resource, intent, nowMs), endMs };
 }
 
-export function clearChanges({ root }: Cib, resource: string): Changes {
-  if (findResource(root, resource) === null) throw noResource(resource);
-  const operation = clearOperation(root, resource);
-  return { operations: operation === null ? [] : [operation] };
+export function clearChanges(cib: Cib, resource: string): Changes {
+  return changesOf(cib, resource, { kind: "clear", resource });
 }
 
-export function enableChanges({ root }: Cib, resource: string, enabled: boolean): Changes {
-  const operation = enableOperation(root, { resource, enabled });
-  if (operation === null) throw noResource(resource);
-  return { operations: [operation] };
+export function enableChanges(cib: Cib, resource: string, enabled: boolean): Changes {
+  const role = enabled ? "Started" : "Stopped";
+  return changesOf(cib, resource, metaIntent([resource], ["target-role", role]));
+}
+
+/**
+ * `nowMs` matters only for a move.
+ * @throws QuorateError if an intent is refused
+ */
+export function planned(
+  cib: Cib,
+  intents: readonly Intent[],
+  { nowMs = 0, ...more }: Partial<Omit<Facts, "state">> = {},
+): Plan {
+  const result = plan(cib.root, intents, { nowMs, state: () => readState(cib, nowMs), ...more });
+  if (result.ok) return result.value;
+  throw new QuorateError(result.error.errorCode, result.error.message);
+}
+
+function changesOf(cib: Cib, resource: string, intent: Intent, nowMs = 0): Changes {
+  // The planner would suggest similar ids, which the caller may not be allowed to read
+  if ((findResource(cib.root, resource) ?? findTag(cib.root, resource)) === null)
+    throw new QuorateError("QUORATE_NOT_FOUND", `the CIB has no resource ${resource}`);
+  const { changes, warnings } = planned(cib, [intent], { nowMs });
+  return { operations: changes, warnings };
 }
 
 export function standbyChanges(cib: Cib, node: string, standby: boolean): Changes {
@@ -92,11 +98,9 @@ export function maintenanceChanges(
       "name a node, a resource, or neither for the whole cluster",
     );
   if (node) return nodeModeChanges(cib, { node, name: "maintenance", value });
-  const operation = resource
-    ? metaOperation(cib.root, { resource, name: "maintenance", value })
-    : setPropertyOperation(cib.root, { name: "maintenance-mode", value });
-  if (operation === null) throw noResource(resource ?? "");
-  return { operations: [operation] };
+  if (resource) return changesOf(cib, resource, metaIntent([resource], ["maintenance", value]));
+  const settings = new Map([["maintenance-mode", value]]);
+  return { operations: planned(cib, [{ kind: "property", settings }]).changes };
 }
 
 function nodeModeChanges(
@@ -108,10 +112,6 @@ function nodeModeChanges(
   if (!hasTransientAttribute(root, node, name)) return { operations: [operation] };
   // A transient attribute would override the permanent one, so it is removed
   return { operations: [operation], status: { kind: "attribute", node, name, value: null } };
-}
-
-function noResource(resource: string): QuorateError {
-  return new QuorateError("QUORATE_NOT_FOUND", `the CIB has no resource ${resource}`);
 }
 
 function noNode(node: string): QuorateError {

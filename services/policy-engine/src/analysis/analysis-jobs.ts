@@ -27,6 +27,7 @@ import {
   inject,
   schedule,
   simulateCib,
+  withAssumedDigests,
 } from "@quorate/scheduler";
 import { changedCib } from "../actions/changed-cib.ts";
 import { type Prediction, type PredictionJob, predictAction } from "../actions/predict-action.ts";
@@ -65,7 +66,7 @@ export interface Jobs {
 }
 
 export const JOBS: Jobs = {
-  predict: predictAction,
+  predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
   needs: (cib) => targetNeeds(preflightNeeds(cib, [])),
   readiness(cib, nowMs, { missing, ...input }) {
     const needs = preflightNeeds(cib, []);
@@ -76,7 +77,8 @@ export const JOBS: Jobs = {
     return evaluateReadiness({ cib, nowMs, lacks, unchecked, ...input });
   },
   budget: (cib, nowMs, settings) => budgetOf(cib, settings, nowMs),
-  simulate(cib, nowMs, { changes, withJson = false, ...events }) {
+  simulate(shown, nowMs, { changes, withJson = false, ...events }) {
+    const cib = withAssumedDigests(shown, nowMs);
     const injected = inject(changes.reduce(changedCib, cib), { ...NO_INJECTION, ...events }, nowMs);
     if (!injected.ok) throw new QuorateError("QUORATE_NOT_FOUND", injected.error);
     const report = withJson
@@ -87,7 +89,7 @@ export const JOBS: Jobs = {
     return { fencing, actions, assignments, warnings, json: report && JSON.stringify(report) };
   },
   explain(cib, nowMs, question) {
-    const explained = explainResource(cib, nowMs, question);
+    const explained = explainResource(withAssumedDigests(cib, nowMs), nowMs, question);
     if (!explained.ok) throw new QuorateError("QUORATE_NOT_FOUND", explained.error);
     return { ...explained.value, lines: explanationLines(explained.value) };
   },

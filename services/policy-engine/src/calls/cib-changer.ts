@@ -56,30 +56,15 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
       : { operation, description: { base: epochText(cib.version), changes } };
   }
 
-  /** Returns the operation to submit, or null if it would change nothing. */
-  async function admit(asked: CibOperation, caller: Caller): Promise<CibOperation | null> {
-    const askAgents = isRestricted(replica.cib, caller) ? agentSecrets : UNKNOWN_AGENTS;
-    const privateParameters = await askAgents(replica.cib.root);
-    // Catch up with the leader first. Access rights and the real values of masked secrets must come
-    // from the latest CIB.
-    if (caller.kind === "user" || mayHaveMask(asked))
-      await requests.ask((requestId) => ({ kind: "read", requestId }));
-    const { cib } = replica;
-    const operation = caller.kind === "user" ? asReadNow(asked, cib) : asked;
-    const admitted = admitChange({ cib, operation, caller, privateParameters });
-    if (!admitted.ok) throw new QuorateError(admitted.error.code, admitted.error.message);
-    return admitted.value;
-  }
-
   const change: ChangeCib = async (asked, { by, caller }) => {
     disk.demandRoom();
-    let operation = await admit(asked, caller);
+    let operation = await admitChangeOf(parts, asked, caller);
     for (let tries = 1; operation !== null; tries += 1) {
       const epoch = epochText(replica.cib.version);
       let prepared = await prepare(operation, { describes: true });
       if (epochText(replica.cib.version) !== epoch) {
         // Describing may wait for agents. Rights and secrets may have changed meanwhile
-        operation = await admit(asked, caller);
+        operation = await admitChangeOf(parts, asked, caller);
         if (operation === null) return;
         prepared = await prepare(operation, { describes: false });
       }
@@ -120,4 +105,23 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
       throw error;
     }
   };
+}
+
+/** Returns the operation to submit, or null if it would change nothing. */
+export async function admitChangeOf(
+  { engine: { replica }, requests, agentSecrets = UNKNOWN_AGENTS }: CibChangerParts,
+  asked: CibOperation,
+  caller: Caller,
+): Promise<CibOperation | null> {
+  const askAgents = isRestricted(replica.cib, caller) ? agentSecrets : UNKNOWN_AGENTS;
+  const privateParameters = await askAgents(replica.cib.root);
+  // Catch up with the leader first. Access rights and the real values of masked secrets must come
+  // from the latest CIB.
+  if (caller.kind === "user" || mayHaveMask(asked))
+    await requests.ask((requestId) => ({ kind: "read", requestId }));
+  const { cib } = replica;
+  const operation = caller.kind === "user" ? asReadNow(asked, cib) : asked;
+  const admitted = admitChange({ cib, operation, caller, privateParameters });
+  if (!admitted.ok) throw new QuorateError(admitted.error.code, admitted.error.message);
+  return admitted.value;
 }

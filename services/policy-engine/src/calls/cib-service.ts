@@ -1,11 +1,12 @@
 /** CibService: reads the CIB from the local replica, writes through the log, and validates XML. */
-import { type Caller, mayReadAll, seesSecrets, readableCib } from "@quorate/access";
-import { child, withoutChild, parseCib, serializeXml } from "@quorate/cib";
+import { type Caller, mayReadAll, readableCib, seesSecrets } from "@quorate/access";
+import { child, parseCib, serializeXml, withoutChild } from "@quorate/cib";
 import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import { rpcHandler } from "@quorate/runtime";
 import {
   type ApplyRequestProto,
+  type CheckRequestProto,
   type CibServiceServer,
   type QueryRequestProto,
   type VerifyRequestProto,
@@ -16,6 +17,7 @@ import {
 } from "@quorate/wire";
 import { UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
+import { checkChanges } from "./check-changes.ts";
 
 export interface CibServiceOptions extends CibChangerParts {
   readonly engine: Engine;
@@ -79,6 +81,10 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
       const who = { by: request.by, caller: callerOf(call) };
       await changeCib(cibOperationFromProto(request.operation), who);
       return { version: cibVersionToProto(replica.cib.version) };
+    }, log),
+    check: rpcHandler(async (request: CheckRequestProto, call: object) => {
+      await checkChanges(request, { replica, caller: callerOf(call), agentSecrets });
+      return {};
     }, log),
     verify: rpcHandler(({ xml }: VerifyRequestProto) => {
       const parsed = parseCib(xml);

@@ -15,12 +15,13 @@ import {
 } from "@quorate/wire";
 import {
   type Edited,
+  checkDefinitions,
   withCreatedResource,
   withUpdatedResource,
 } from "../actions/resource-definitions.ts";
 import type { CallerOf } from "../listeners/access-guard.ts";
 import { UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
-import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
+import { type CibChangerParts, admitChangeOf, createCibChanger } from "./cib-changer.ts";
 
 export interface DefinitionParts extends CibChangerParts {
   readonly config: Pick<QuorateConfig, "node" | "paths">;
@@ -58,8 +59,14 @@ export function definitionCalls(
   ): Promise<CreateResourceResponseProto> {
     return retryStale(async () => {
       const { document, warnings } = await editOf(await readLatest(who.caller));
-      await changeCib(replaceOperation(document), who);
-      return { version: cibVersionToProto(engine.replica.cib.version), warnings };
+      const operation = replaceOperation(document);
+      const isAllowed = (await admitChangeOf(parts, operation, who.caller)) !== null;
+      const before = engine.replica.cib.root;
+      const check = { before, document, refuses: "invalid", config, agentSecrets } as const;
+      const findings = isAllowed ? await checkDefinitions(check) : [];
+      await changeCib(operation, who);
+      const version = cibVersionToProto(engine.replica.cib.version);
+      return { version, warnings: [...warnings, ...findings] };
     });
   }
 

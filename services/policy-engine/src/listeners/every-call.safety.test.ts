@@ -120,6 +120,7 @@ test("each call is allowed only for the expected callers", async () => {
   expect(rows.join("\n")).toMatchInlineSnapshot(`
     "CibService Query: observer, operator, administrator, node
     CibService Apply: observer, operator, administrator, node
+    CibService Check: observer, operator, administrator, node
     CibService Verify: observer, operator, administrator, node
     HistoryService ListVersions: observer, operator, administrator, node
     HistoryService GetVersion: observer, operator, administrator, node

@@ -120,6 +120,7 @@ const client = {
     if (calls.length > 0) work();
     return { xml: serializeCib(cib), version: cib.version, dc: "node1", haveQuorum: true };
   },
+  cibCheck: async () => {},
   async cibApply(operation) {
     calls.push(`${operation.kind} ${operation.section}`);
     change(operation);

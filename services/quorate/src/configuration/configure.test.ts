@@ -74,6 +74,7 @@ const client: Partial<QuorateClient> = {
     dc: null,
     haveQuorum: true,
   }),
+  cibCheck: async () => {},
   async cibApply(operation) {
     meanwhile?.();
     operations.push(operation);

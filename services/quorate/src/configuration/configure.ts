@@ -1,28 +1,30 @@
 /** `quorate configure`: shows and changes the configuration in crmsh syntax. */
-import { type XmlElement, serializeXml } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
   EXIT,
   type OutputAs,
+  activityOf,
+  awaitActivity,
   fetchCib,
+  planIntents,
   readInputFile,
   reportChange,
-  withJsonFailure,
+  storePlan,
   withChangeFormat,
+  withJsonFailure,
 } from "@quorate/cli";
-import { visibleText } from "@quorate/terminal";
+import { metaIntent } from "@quorate/operations";
 import {
   type ChangeMode,
   type ReadStatements,
-  nearestWord,
-  printConfiguration,
   readArguments,
   readStatements,
 } from "@quorate/crmsh";
 import { type Target, changeCib, runSession, targetOf } from "@quorate/service-crmsh";
 import type { Command } from "commander";
 import { verifyCib } from "./cib.ts";
+import { getProperty, show } from "./configure-queries.ts";
 
 /**
  * Matches the commands with which crmsh scripts usually end. `quorate configure` accepts these
@@ -37,7 +39,10 @@ interface ConfigureOptions {
 }
 
 /** The read-only subcommands. */
-const READING: ReadonlySet<string> = new Set(["show", "verify"]);
+const READING: ReadonlySet<string> = new Set(["show", "verify", "get_property", "get-property"]);
+/** Matches `FORM POSITION OPTION` for crmsh's options. A later `-f` may be meant as in pcs. */
+const FORM_OPTIONS = /^(?:delete (?:1 -f|\d+ --force)|get[_-]property \d+ (?:-t|--true))$/;
+const STOP_SECONDS = 600;
 
 const FORMS = `
 Forms:
@@ -46,7 +51,10 @@ Forms:
   load replace FILE     replace the whole configuration with FILE (also: push)
   STATEMENT             create an object: primitive, group, clone, ms,
                         location, colocation, order, property, node ...
-  delete ID ...         delete objects and their constraints
+  set ID.NAME VALUE     change one value; also ID.OPERATION[.INTERVAL].NAME
+  get_property NAME     print the value of a cluster property
+  delete ID ...         delete objects and their constraints; --force stops
+                        running resources first
   verify                validate the configuration
   (nothing)             read statements from standard input or a prompt
 
@@ -77,7 +85,9 @@ async function configure(
   words: readonly string[],
   { file, dryRun = false, outputAs = "text" }: ConfigureOptions,
 ): Promise<number> {
-  const unknown = words.find((word) => /^--|^-[A-Za-z]$/.test(word));
+  const unknown = words.find(
+    (word, at) => /^--|^-[A-Za-z]$/.test(word) && !FORM_OPTIONS.test(`${words[0]} ${at} ${word}`),
+  );
   if (unknown !== undefined) {
     throw new CommandFailure(EXIT.usage, `unknown option ${unknown} (see configure --help)`);
   }
@@ -106,6 +116,15 @@ async function configure(
     }
     case "show":
       return show(cli, target, rest);
+    case "get_property":
+    case "get-property":
+      return getProperty(cli, target, rest);
+    case "delete": {
+      const ids = rest.filter((word) => !word.startsWith("-"));
+      const stopsFirst = ids.length < rest.length && target.file === null && !dryRun;
+      if (stopsFirst) await stopBeforeDeleting(cli, target, ids);
+      return change(readArguments([form, ...ids]), "create", "the statement");
+    }
     case "verify":
       if (rest.length > 0) {
         throw new CommandFailure(EXIT.usage, `verify takes no arguments, found ${rest.join(" ")}`);
@@ -152,23 +171,20 @@ function loadOf(words: readonly string[]): { readonly mode: ChangeMode; readonly
   throw new CommandFailure(EXIT.usage, usage);
 }
 
-async function show(cli: Cli, target: Target, ids: readonly string[]): Promise<number> {
-  const { root } = await fetchCib(target.client);
-  if (ids.length === 1 && ids[0] === "xml") {
-    cli.environment.write(serializeXml(root, { indent: true }));
-    return EXIT.ok;
-  }
-  const { text, unknown } = printConfiguration(root, ids);
-  if (unknown.length > 0) {
-    const missing = unknown.map((id) => describeMissing(root, id)).join("; ");
-    throw new CommandFailure(EXIT.notFound, missing);
-  }
-  // Escape control characters on a terminal, but write values unchanged to a file or pipe
-  cli.environment.write(cli.environment.isTerminal ? visibleText(text) : text);
-  return EXIT.ok;
-}
-
-function describeMissing(root: XmlElement, id: string): string {
-  const nearest = nearestWord(id, printConfiguration(root).ids);
-  return `there is no ${id}${nearest === null ? "" : `; did you mean ${nearest}?`}`;
+/** As in crmsh, running resources stop first, while their constraints still order the stops. */
+async function stopBeforeDeleting(cli: Cli, target: Target, ids: readonly string[]): Promise<void> {
+  const cib = await fetchCib(target.client);
+  const running = ids.filter((id) => activityOf(cli, cib, [id]).active.length > 0);
+  if (running.length === 0) return;
+  // A mistake in the ids must not leave resources stopped
+  planIntents(cli, cib, [{ kind: "delete", ids }]);
+  const stop = metaIntent(running, ["target-role", "Stopped"], "crmsh");
+  await storePlan(cli, planIntents(cli, cib, [stop]));
+  const hasStopped = await awaitActivity(cli, running, {
+    seconds: STOP_SECONDS,
+    isReached: ({ active }) => active.length === 0,
+  });
+  if (hasStopped) return;
+  const message = `${running.join(", ")}: disabled, but still running; nothing was deleted`;
+  throw new CommandFailure(EXIT.timeout, message);
 }

@@ -39,12 +39,14 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "resource list": { lines: [""], pacemaker: "pcs resource status" },
   "resource disable": { lines: ["web", "web --dry-run"], pacemaker: "pcs resource disable" },
   "resource enable": { lines: ["web"], pacemaker: "pcs resource enable" },
+  "resource restart": { lines: ["web"], pacemaker: "pcs resource restart" },
   "resource move": {
     lines: ["web node2", "web node2 --lifetime 8h", "web --dry-run"],
     pacemaker: "crm_resource --move",
   },
+  "resource ban": { lines: ["web node2", "web --lifetime 8h"], pacemaker: "pcs resource ban" },
   "resource clear": { lines: ["web"], pacemaker: "crm_resource --clear" },
-  "resource cleanup": { lines: ["web", "web --node node2"], pacemaker: "crm_resource --cleanup" },
+  "resource cleanup": { lines: ["", "web --node node2"], pacemaker: "crm_resource --cleanup" },
   "resource log": { lines: ["web", "web --failed"] },
   "resource create": {
     lines: [
@@ -91,6 +93,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
     pacemaker: "pcs stonith create",
   },
 
+  "constraint list": { lines: ["", "web"], pacemaker: "pcs constraint config" },
   "constraint location": {
     lines: ["web prefers node1=50", "web avoids node3"],
     pacemaker: "pcs constraint location",
@@ -101,6 +104,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
     pacemaker: "pcs constraint colocation add",
   },
   "constraint delete": { lines: ["location-web-node1-50"], pacemaker: "pcs constraint delete" },
+  "property list": { lines: ["", "--all"], pacemaker: "pcs property config" },
   "property set": {
     lines: ["maintenance-mode=true", "stonith-timeout=90s"],
     pacemaker: "pcs property set",

@@ -1,8 +1,9 @@
 /** `quorate constraint ...` and `quorate property set`. */
-import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
-import { readWords } from "@quorate/crmsh";
-import { type TypedWords, addTypedChange, pairsOf } from "@quorate/service-crmsh";
+import type { Cli } from "@quorate/cli";
+import { removingEmpty } from "@quorate/operations";
+import { type TypedWords, addTypedChange, readPairs } from "@quorate/service-crmsh";
 import type { Command } from "commander";
+import { addConstraintList, addPropertyList } from "./list-settings.ts";
 
 interface Kind {
   readonly usage: string;
@@ -41,7 +42,8 @@ export function addConstraintCommands(program: Command, cli: Cli): void {
       return { words, usage: `constraint ${kind} ${usage}` };
     });
   }
-  const text = "remove constraints; `quorate configure show` lists their ids";
+  addConstraintList(constraint, cli);
+  const text = "remove constraints; `quorate constraint list` shows their ids";
   addDeleteCommand(constraint, cli, "constraint", text);
 }
 
@@ -52,23 +54,20 @@ export function addDeleteCommand(parent: Command, cli: Cli, argument: string, te
     parent.command(`delete <${argument}...>`).description(text),
     async (_, ids: readonly string[]) => ({
       name: `${parent.name()} delete`,
-      statements: readWords([["delete", ...ids]]).statements,
+      intents: [{ kind: "delete", ids }],
     }),
   );
 }
 
 export function addPropertyCommands(program: Command, cli: Cli): void {
   const property = program.command("property").description("manage cluster properties");
+  addPropertyList(property, cli);
   const set = property
     .command("set <words...>")
     .description("set properties, such as stonith-timeout=90s; NAME= restores the default")
     .usage("NAME=VALUE ... [options]");
   addTypedChange(cli, set, async (_, given: readonly string[]) => {
-    const pairs = pairsOf(given);
-    if (pairs === null) {
-      throw new CommandFailure(EXIT.usage, "usage: quorate property set NAME=VALUE ...");
-    }
-    const change = { resource: null, set: "cluster_property_set", pairs } as const;
-    return { name: "property set", statements: [{ kind: "set", change }] };
+    const settings = removingEmpty(readPairs(given, "property set NAME=VALUE ..."));
+    return { name: "property set", intents: [{ kind: "property", settings }] };
   });
 }

@@ -11,7 +11,6 @@ import {
   findById,
   moveConstraint,
   moveId,
-  moveOperations,
   nodeOfMove,
   putConstraint,
   removeConstraints,
@@ -35,10 +34,13 @@ export interface Move {
 }
 
 /** Implements `--keep`: sets the move constraint and returns without waiting for the move. */
-export async function moveAndKeep(move: Move, cib: Cib): Promise<number> {
+export async function moveAndKeep(
+  move: Move,
+  operations: readonly CibOperation[],
+): Promise<number> {
   const { cli, request } = move;
   const { resource, node, kind, endMs } = request;
-  await send(move, moveOperations(cib.root, request, cli.environment.wallMs()));
+  await send(move, operations);
   const now = kind === "ban" ? `avoids ${node}` : `prefers ${node}`;
   const until = endMs === null ? "" : ` until ${endText(move)}`;
   const how = `To undo: quorate resource clear ${resource}`;
@@ -52,10 +54,13 @@ export async function moveAndKeep(move: Move, cib: Cib): Promise<number> {
  * resource cannot move, or if the resource has moved and would stay on the new node without the
  * constraint.
  */
-export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promise<number> {
+export async function moveAndWait(
+  move: Move,
+  { cib, operations }: { readonly cib: Cib; readonly operations: readonly CibOperation[] },
+  seconds: number,
+): Promise<number> {
   const { cli, client, request } = move;
   const { environment } = cli;
-  const operations = moveOperations(cib.root, request, environment.wallMs());
   const withConstraint = operations.reduce(changed, cib);
   const { kind } = moveOutlook(withConstraint, environment.wallMs(), request);
   if (kind === "refused") {

@@ -236,6 +236,7 @@ describe("a running cluster", () => {
     return {
       cibQuery: async () => ({ xml: serializeCib(cib), version: cib.version }),
       status: async () => ({ nodes: [{ name: "n1" }, { name: "n2" }] }),
+      cibCheck: async () => {},
       cibApply: () => Promise.reject(new Error("it was changed")),
       close: () => {},
     } as unknown as QuorateClient;

@@ -4,8 +4,14 @@
  */
 import type { AgentClass } from "@quorate/agent-discovery";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
-import type { PairChange, Statement } from "@quorate/crmsh";
-import { type TypedWords, addTypedChange, pairOf, pairsOf } from "@quorate/service-crmsh";
+import { type CreateIntent, updateIntents } from "@quorate/operations";
+import {
+  type TypedWords,
+  addTypedChange,
+  readClone,
+  readDefinition,
+  readPairs,
+} from "@quorate/service-crmsh";
 import type { Command } from "commander";
 import { agentNamed } from "../agents/agent.ts";
 import { addDeleteCommand } from "./constraint.ts";
@@ -37,29 +43,22 @@ export function addCreateCommand(resource: Command, cli: Cli): void {
     cli,
     create,
     async (isForced, id: string, agent: string, given: readonly string[], how: CreateOptions) => {
-      const { group, before, after, disabled = false } = how;
-      const place = [
-        ...(before === undefined ? [] : ["--before", before]),
-        ...(after === undefined ? [] : ["--after", after]),
-      ];
-      if (group === undefined && place.length > 0) {
-        throw new CommandFailure(EXIT.usage, `${place[0]} requires --group`);
-      }
-      if (group !== undefined && given.some((word) => /^(?:clone|promotable)$/.test(word))) {
-        const message =
-          "a group member cannot be a clone: create the group, then run quorate resource clone GROUP";
-        throw new CommandFailure(EXIT.usage, message);
-      }
-      const options = [
-        ...(group === undefined ? [] : ["--group", group]),
-        ...place,
-        ...(disabled ? ["--disabled"] : []),
-      ];
+      const definition = readDefinition(given, `resource create ${CREATE}`);
       const name = await wholeName(cli, agent, { isForced, classes: ["ocf"] });
-      const words = ["resource", "create", id, name, ...options, ...given];
-      return { words, usage: `resource create ${CREATE}` };
+      const intent = placed({ kind: "create", id, agent: name, ...definition }, how);
+      return { name: "resource create", intents: [intent] };
     },
   );
+}
+
+function placed(intent: CreateIntent, options: CreateOptions): CreateIntent {
+  const { group, before, after, disabled = false } = options;
+  const id = after ?? before;
+  const side = after === undefined ? "before" : "after";
+  if (group === undefined && id !== undefined)
+    throw new CommandFailure(EXIT.usage, `--${side} requires --group`);
+  const meta = disabled ? new Map([...intent.meta, ["target-role", "Stopped"]]) : intent.meta;
+  return { ...intent, meta, group, position: id === undefined ? null : { side, id } };
 }
 
 export function addFenceCreateCommand(fence: Command, cli: Cli): void {
@@ -72,8 +71,9 @@ export function addFenceCreateCommand(fence: Command, cli: Cli): void {
     create,
     async (isForced, id: string, agent: string, given: readonly string[]) => {
       const name = await wholeName(cli, agent, { isForced, classes: ["stonith"] });
-      const words = ["stonith", "create", id, name.replace(/^stonith:/, ""), ...given];
-      return { words, usage: `fence create ${CREATE}` };
+      const definition = readDefinition(given, `fence create ${CREATE}`);
+      const device = { id, agent: `stonith:${name.replace(/^stonith:/, "")}`, ...definition };
+      return { name: "fence create", intents: [{ kind: "create", ...device }] };
     },
   );
 }
@@ -106,27 +106,12 @@ export function addUpdateCommands(resource: Command, cli: Cli): void {
   addTypedChange(cli, update, async (_, id: string, given: readonly string[]) => {
     const at = given.indexOf("meta");
     const [own, meta] = at < 0 ? [given, []] : [given.slice(0, at), given.slice(at + 1)];
-    const statements = [
-      ...setting(id, "instance_attributes", own),
-      ...setting(id, "meta_attributes", meta),
-    ];
-    return { name: "resource update", statements };
+    const usage = `resource update ${UPDATE}`;
+    const settings = { parameters: readPairs(own, usage), meta: readPairs(meta, usage) };
+    return { name: "resource update", intents: updateIntents(id, settings) };
   });
   const text = "delete resources, groups or clones, and their constraints";
   addDeleteCommand(resource, cli, "resource", text);
-}
-
-function setting(
-  resource: string,
-  set: PairChange["set"],
-  words: readonly string[],
-): readonly Statement[] {
-  if (words.length === 0) return [];
-  const pairs = pairsOf(words);
-  if (pairs !== null) return [{ kind: "set", change: { resource, set, pairs } }];
-  const wrong = words.find((word) => pairOf(word) === null);
-  const message = `expected NAME=VALUE, found "${wrong}"; usage: quorate resource update ${UPDATE}`;
-  throw new CommandFailure(EXIT.usage, message);
 }
 
 /** Adds the `clone` or `promotable` subcommand. `clone` is also a top-level command. */
@@ -137,14 +122,10 @@ export function addCloneCommand(parent: Command, cli: Cli, word: "clone" | "prom
     .command(`${word} <resource> [words...]`)
     .description(`run a resource or a group ${what}`)
     .usage(`${usage} [options]`);
-  addTypedChange(
-    cli,
-    command,
-    async (_, id: string, given: readonly string[]): Promise<TypedWords> => ({
-      words: ["resource", word, id, ...given],
-      usage: `resource ${word} ${usage}`,
-    }),
-  );
+  addTypedChange(cli, command, async (_, resource: string, given: readonly string[]) => {
+    const clone = readClone(word, given, `resource ${word} ${usage}`);
+    return { name: `resource ${word}`, intents: [{ kind: "clone", resource, clone }] };
+  });
 }
 
 export function addGroupCommands(parent: Command, cli: Cli): void {

@@ -1,9 +1,15 @@
-/** `quorate resource move` and `clear`: move a resource, and remove leftover move constraints. */
-import { type Cli, CommandFailure, EXIT, endOfSpan, fetchCib, parseSeconds } from "@quorate/cli";
+/** `quorate resource move`, `ban` and `clear`, which write and remove move constraints. */
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  endOfSpan,
+  fetchCib,
+  parseSeconds,
+  performIntents,
+  planIntents,
+} from "@quorate/cli";
 import { addChange } from "@quorate/dry-run";
-import { moveSubject } from "@quorate/scheduler";
-import { type MoveSpec, findResource, movesOf, clearOperation } from "@quorate/cib";
-import { nodePlace } from "@quorate/service-pacemaker-tools";
 import { type Command, Option } from "commander";
 import { moveAndKeep, moveAndWait } from "./perform-move.ts";
 
@@ -36,6 +42,12 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
     )
     .option("--no-wait", "do not wait, and succeed even if the node cannot run the resource yet");
   addChange(cli, move, moveResource);
+  const ban = resource
+    .command("ban <resource> [node]")
+    .description("keep a resource off NODE, or off its current node, until `clear`")
+    .option("--lifetime <duration>", "end the ban after this time: 8h, PT8H")
+    .option("--promoted", "only keep it from being promoted there");
+  addChange(cli, ban, banResource);
   const clear = resource
     .command("clear <resource>")
     .description("remove a resource's move constraints");
@@ -43,19 +55,24 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
 }
 
 async function clearMoves(cli: Cli, id: string): Promise<number> {
-  const client = await cli.client();
-  const { root } = await fetchCib(client);
-  if (findResource(root, id) === null) throw noResource(id);
-  const moves = movesOf(root, id);
-  const operation = clearOperation(root, id);
-  if (operation !== null) await client.cibApply(operation, cli.environment.user);
-  cli.print(moves.length === 0 ? `${id} has no move constraints` : `Removed ${moves.join(", ")}`);
+  const { cleared } = await performIntents(cli, [{ kind: "clear", resource: id }]);
+  const removed = `Removed ${cleared.join(", ")}`;
+  cli.print(cleared.length === 0 ? `${id} has no move constraints` : removed);
   return EXIT.ok;
 }
 
-export function noResource(id: string): CommandFailure {
-  const message = `the CIB has no resource ${id}. See \`quorate resource list\`.`;
-  return new CommandFailure(EXIT.notFound, message);
+async function banResource(
+  cli: Cli,
+  resource: string,
+  node: string | undefined,
+  { lifetime, promoted = false }: { readonly lifetime?: string; readonly promoted?: boolean },
+): Promise<number> {
+  const client = await cli.client();
+  const endMs = lifetime === undefined ? null : endOf(cli, lifetime);
+  const role = promoted ? "Promoted" : "Started";
+  const intent = { kind: "ban", resource, node: node ?? null, endMs, role } as const;
+  const { moves, changes } = planIntents(cli, await fetchCib(client), [intent]);
+  return moveAndKeep({ cli, client, request: moves[0]! }, changes);
 }
 
 async function moveResource(
@@ -66,40 +83,20 @@ async function moveResource(
 ): Promise<number> {
   const client = await cli.client();
   const cib = await fetchCib(client);
-  if (findResource(cib.root, id) === null) throw noResource(id);
-  if (node !== undefined && nodePlace(cib.root, node) === null) {
-    const message = `the CIB has no node ${node}. See \`quorate node list\`.`;
-    throw new CommandFailure(EXIT.notFound, message);
-  }
   const endMs = keep && lifetime === undefined ? null : endOf(cli, lifetime ?? LIFETIME);
-  const kind = node === undefined ? "ban" : "prefer";
   // If both `--keep` and a node are given, the constraint always uses the Started role, as existing
   // scripts expect
-  const isPlain = keep && node !== undefined;
-  const subject = isPlain
-    ? ({ role: "Started", nodes: [node] } as const)
-    : moveSubject(cib, cli.environment.wallMs(), id);
-  const place = node ?? onlyNode(id, subject.nodes);
-  const request: MoveSpec = { resource: id, node: place, kind, role: subject.role, endMs };
-  const move = { cli, client, request };
-  return keep ? moveAndKeep(move, cib) : moveAndWait(move, cib, wait === false ? 0 : wait);
+  const role = keep && node !== undefined ? ({ role: "Started" } as const) : {};
+  const intent = { kind: "move", resource: id, node: node ?? null, endMs, ...role } as const;
+  const { moves, changes } = planIntents(cli, cib, [intent]);
+  const move = { cli, client, request: moves[0]! };
+  if (keep) return moveAndKeep(move, changes);
+  return moveAndWait(move, { cib, operations: changes }, wait === false ? 0 : wait);
 }
 
 function endOf({ environment }: Cli, lifetime: string): number {
   const endMs = endOfSpan(lifetime, environment.wallMs());
   if (endMs !== null) return endMs;
   const message = `--lifetime ${lifetime}: expected a duration such as 8h, 30min, 2d or PT8H`;
-  throw new CommandFailure(EXIT.usage, message);
-}
-
-/**
- * Returns the node on which the resource runs, which is the node to move it away from. Throws
- * unless the resource runs on exactly one node.
- */
-function onlyNode(id: string, nodes: readonly string[]): string {
-  const [node] = nodes;
-  if (node !== undefined && nodes.length === 1) return node;
-  const where = node === undefined ? "nowhere" : `on ${nodes.join(", ")}`;
-  const message = `${id} runs ${where}, so name the target node: quorate resource move ${id} NODE`;
   throw new CommandFailure(EXIT.usage, message);
 }

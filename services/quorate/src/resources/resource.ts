@@ -1,10 +1,20 @@
 /** `quorate resource`: lists, enables, disables, cleans up and moves resources. */
-import { type XmlElement, metaOperation } from "@quorate/cib";
-import { type Cli, EXIT, type OutputAs, fetchCib, withOutputAs } from "@quorate/cli";
+import type { XmlElement } from "@quorate/cib";
+import {
+  type Cli,
+  EXIT,
+  type OutputAs,
+  failedResources,
+  fetchCib,
+  planIntents,
+  storePlan,
+  withOutputAs,
+} from "@quorate/cli";
 import { addChange } from "@quorate/dry-run";
+import { metaIntent } from "@quorate/operations";
 import { renderResources } from "@quorate/status-view";
 import { visibleLine } from "@quorate/terminal";
-import { fenceDevices, fencingWarnings } from "@quorate/fencing-gateway";
+import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { ResourceStatus } from "@quorate/wire";
 import type { Command } from "commander";
 import {
@@ -14,7 +24,8 @@ import {
   addUpdateCommands,
 } from "./resource-create.ts";
 import { addLogCommand } from "./resource-log.ts";
-import { addMoveCommands, noResource } from "./resource-move.ts";
+import { addMoveCommands } from "./resource-move.ts";
+import { addRestartCommand } from "./resource-restart.ts";
 
 export function addResourceCommands(program: Command, cli: Cli): void {
   const resource = program.command("resource").description("manage resources, groups and clones");
@@ -36,10 +47,11 @@ export function addResourceCommands(program: Command, cli: Cli): void {
     .description("set a meta attribute, for example migration-threshold 3");
   addChange(cli, set, setMeta);
   const cleanup = resource
-    .command("cleanup <resource>")
-    .description("clear a resource's failures and probe it again")
+    .command("cleanup [resource]")
+    .description("clear the failures of a resource, or of all, and probe again")
     .option("--node <node>", "on this node only");
   addChange(cli, cleanup, cleanUp);
+  addRestartCommand(resource, cli);
   addMoveCommands(resource, cli);
   addLogCommand(resource, cli);
   withOutputAs(
@@ -58,25 +70,27 @@ export function addResourceCommands(program: Command, cli: Cli): void {
 
 async function cleanUp(
   cli: Cli,
-  id: string,
+  id: string | undefined,
   { node }: { readonly node?: string },
 ): Promise<number> {
   const where = node === undefined ? {} : { node };
-  await (await cli.client()).cleanup({ resource: id, by: cli.environment.user, ...where });
-  cli.print(`Cleared the failures of ${id}${node === undefined ? "" : ` on ${node}`}`);
+  const client = await cli.client();
+  const ids = id === undefined ? await failedResources(client, node ?? null) : [id];
+  if (ids.length === 0) cli.print("There are no failures to clean up");
+  for (const resource of ids) {
+    await client.cleanup({ resource, by: cli.environment.user, ...where });
+    cli.print(`Cleared the failures of ${resource}${node === undefined ? "" : ` on ${node}`}`);
+  }
   return EXIT.ok;
 }
 
 async function setMeta(cli: Cli, resource: string, name: string, value: string): Promise<number> {
-  const client = await cli.client();
-  const { root } = await fetchCib(client);
-  const operation = metaOperation(root, { resource, name, value });
-  if (operation === null) throw noResource(resource);
-  await client.cibApply(operation, cli.environment.user);
+  const cib = await fetchCib(await cli.client());
+  const intent = metaIntent([resource], [name, value]);
+  const planned = planIntents(cli, cib, [intent], { advice: () => null });
+  await storePlan(cli, planned);
   cli.print(`${resource}: ${name}=${value}`);
-  if (name === "target-role" && fenceDevices(root).length > 0) {
-    warnAboutFencing(cli, root, (await fetchCib(client)).root);
-  }
+  if (name === "target-role") warnAboutFencing(cli, cib.root, planned.root);
   return EXIT.ok;
 }
 

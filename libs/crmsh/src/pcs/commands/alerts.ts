@@ -1,8 +1,7 @@
 /** The pcs commands that change alerts and their recipients. */
+import { type DraftElement, type Pairs, refuse } from "@quorate/operations";
 import type { Call, Command, Commands, Plan } from "../call.ts";
-import type { DraftElement } from "../draft.ts";
-import { refuse } from "../refusal.ts";
-import { type Pairs, readKnownPairs, readPairs, splitClauses } from "../words.ts";
+import { readKnownPairs, readPairs, splitClauses } from "../words.ts";
 
 const REST = "[description=TEXT] [options NAME=VALUE ...] [meta NAME=VALUE ...]";
 

@@ -1,9 +1,8 @@
 /** `pcs cluster cib` and `cib-push`. */
 import { type CibSection, type XmlElement, child, parseCib, parseXml } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
+import { type DraftElement, draftOf, refuse } from "@quorate/operations";
 import { type Call, type Commands, type Plan, finalCheck } from "../call.ts";
-import { type DraftElement, draftOf } from "../draft.ts";
-import { refuse } from "../refusal.ts";
 import { isPair, oneOf, readKnownPairs, refuseEmpty } from "../words.ts";
 
 const SCOPES: readonly CibSection[] = [

@@ -1,6 +1,7 @@
 /** The pcs commands that act on the running cluster and leave its configuration alone. */
+import { ancestorsOf, resourceOf } from "@quorate/operations";
 import { type Call, type Commands, type Plan, run, waitSeconds } from "../call.ts";
-import { ancestorsOf, knownNode, resourceOf } from "../resources.ts";
+import { knownNode } from "../resources.ts";
 import { isPair, readKnownPairs } from "../words.ts";
 
 export const CLUSTER_ACTION_COMMANDS: Commands = {

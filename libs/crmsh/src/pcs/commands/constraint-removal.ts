@@ -1,8 +1,6 @@
 /** The pcs commands that remove constraints. None of them removes anything else. */
+import { type DraftElement, referencesTo, refuse, removeWithReferences } from "@quorate/operations";
 import type { Call, Commands, Plan } from "../call.ts";
-import type { DraftElement } from "../draft.ts";
-import { referencesTo, removeWithReferences } from "../references.ts";
-import { refuse } from "../refusal.ts";
 import { refuseRepeated } from "../words.ts";
 
 export const CONSTRAINT_REMOVAL_COMMANDS: Commands = {

@@ -1,6 +1,14 @@
 /** `pcs resource create` and `pcs stonith create`. */
 import {
+  type CloneSpec,
+  DraftElement,
+  type Position,
   agentAttributes,
+  refuse,
+  resourceOf,
+} from "@quorate/operations";
+import {
+  checkCloneOptions,
   checkGuestOptions,
   checkParameters,
   fullAgentName,
@@ -8,12 +16,10 @@ import {
 } from "../agents.ts";
 import type { Call, Commands, Plan } from "../call.ts";
 import { addOperation, readOperations, withDefaultOperations } from "../operations.ts";
-import { type Position, place, positionOf } from "../position.ts";
-import { refuse } from "../refusal.ts";
+import { positionOf } from "../position.ts";
 import { expectRunning } from "../resources.ts";
 import { readPairs, refuseEmpty, splitClauses } from "../words.ts";
-import { type CloneWords, readCloneWords, wrapInClone } from "./clones.ts";
-import { groupNamed } from "./groups.ts";
+import { readCloneWords } from "./clones.ts";
 
 const COMMON = "ID AGENT [NAME=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...]";
 const OPTIONS = "[--group GROUP [--before ID | --after ID]] [--disabled] [--agent-validation]";
@@ -38,7 +44,7 @@ interface Parts {
   readonly parameters: readonly string[];
   readonly operations: readonly (readonly string[])[];
   readonly meta: readonly string[];
-  readonly clone: CloneWords | null;
+  readonly clone: CloneSpec | null;
   readonly group: string | undefined;
   readonly position: Position | null;
 }
@@ -54,21 +60,20 @@ function create(call: Call): Plan {
   const name = fullAgentName(call, agentWord);
   if (name === "ocf:pacemaker:remote") call.unlessForced("this does not set up a remote node");
   const attributes = { id: draft.newId(id), ...agentAttributes(name) };
-  const primitive = draft.section("resources").add("primitive", attributes);
+  const candidate = new DraftElement("primitive", Object.entries(attributes));
   const agent = metadataOf(call, name);
-  if (agent !== null) checkParameters(call, primitive, { agent, given, isNew: true });
+  if (agent !== null) checkParameters(call, candidate, { agent, given, isNew: true });
   const cloneMeta = new Map(parts.clone?.meta);
+  checkCloneOptions(call, candidate, cloneMeta);
   if (call.has("--disabled")) (parts.clone ? cloneMeta : meta).set("target-role", "Stopped");
-  draft.addSet(primitive, "instance_attributes", given);
-  draft.addSet(primitive, "meta_attributes", meta);
+  const { group, position } = parts;
+  const clone = parts.clone === null ? undefined : { ...parts.clone, meta: cloneMeta };
+  const definition = { id, agent: name, parameters: given, meta, operations: [] };
+  call.apply({ kind: "create", ...definition, clone, group, position });
+  // pcs has its own default operations, and its own ids for them
   const isMinimal = call.has("--no-default-ops") || name.startsWith("stonith:");
   for (const operation of withDefaultOperations(call, entered, { agent, isMinimal }))
-    addOperation(call, primitive, { operation });
-  if (parts.clone !== null) {
-    const clone = wrapInClone(call, primitive, { ...parts.clone, meta: cloneMeta });
-    draft.addSet(clone, "meta_attributes", cloneMeta);
-  }
-  if (parts.group !== undefined) place(groupNamed(call, parts.group), [primitive], parts.position);
+    addOperation(call, resourceOf(draft, id), { operation });
   const isDisabled = [meta, cloneMeta].some((one) =>
     /^stopped$/i.test(one.get("target-role") ?? ""),
   );
@@ -123,7 +128,7 @@ function readFutureParts(call: Call, words: readonly string[]): Parts {
   return { ...plain, group, position: { side, id } };
 }
 
-function cloneOf(call: Call, keyword: string, words: readonly string[]): CloneWords {
+function cloneOf(call: Call, keyword: string, words: readonly string[]): CloneSpec {
   if (keyword === "bundle") refuse("usage", "Quorate does not run bundles");
   if (keyword === "master") call.older("`master`", "`promotable`");
   return readCloneWords(keyword, words);

@@ -1,7 +1,6 @@
 /** `pcs resource defaults ...` and `pcs resource op defaults ...`. */
+import { type DraftElement, refuse } from "@quorate/operations";
 import type { Call, Commands, Plan } from "../call.ts";
-import type { DraftElement } from "../draft.ts";
-import { refuse } from "../refusal.ts";
 import { addRule, readRule } from "../rule.ts";
 import {
   checkedScore,

@@ -1,15 +1,16 @@
 /** `pcs resource delete` and `pcs stonith delete`. */
+import { metaIntent, pairsIn, refuse } from "@quorate/operations";
 import { agentNameOf } from "../agents.ts";
 import type { Call, Commands, Plan } from "../call.ts";
-import { pairsIn } from "../draft.ts";
-import { removeWithReferences } from "../references.ts";
-import { refuse } from "../refusal.ts";
 import { expectStopped, runningOn, subjectOf } from "../resources.ts";
 import { refuseRepeated } from "../words.ts";
-import { setTargetRole } from "./enable.ts";
 
 export const DELETE_COMMANDS: Commands = {
-  "resource|stonith delete|remove": { usage: "ID ... [--force]", count: [1], run: stopAndDelete },
+  "resource|stonith delete|remove": {
+    usage: "ID ... [--no-stop] [--force]",
+    count: [1],
+    run: stopAndDelete,
+  },
 };
 
 /**
@@ -24,9 +25,9 @@ function stopAndDelete(call: Call): Plan {
     if (isGuest || agentNameOf(call, primitive) === "ocf:pacemaker:remote")
       refuse("unsafe", `${primitive.id} is a remote node; use \`quorate configure delete\``);
   }
-  const mustStop = call.world.isLive && !call.has("--force");
+  const mustStop = call.world.isLive && !call.has("--force") && !call.has("--no-stop");
   if (!mustStop || call.words.every((id) => runningOn(call, id).length === 0)) return remove(call);
-  for (const resource of resources) setTargetRole(call, resource, "Stopped");
+  call.apply(metaIntent(call.words, ["target-role", "Stopped"]));
   return {
     kind: "edit",
     next(later) {
@@ -37,7 +38,6 @@ function stopAndDelete(call: Call): Plan {
 }
 
 function remove(call: Call): Plan {
-  const resources = call.words.map((id) => subjectOf(call, id));
-  for (const resource of resources) removeWithReferences(call.draft, resource);
+  call.apply({ kind: "delete", ids: call.words, style: "pcs" });
   return { kind: "edit" };
 }

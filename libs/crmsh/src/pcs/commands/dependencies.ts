@@ -1,7 +1,7 @@
 /** The pcs commands that create order, colocation and ticket constraints without resource sets. */
+import { refuse } from "@quorate/operations";
 import type { Call, Commands, Plan } from "../call.ts";
 import { checkDuplicate, constrained } from "../constraints.ts";
-import { refuse } from "../refusal.ts";
 import {
   ACTIONS,
   SCORE,

@@ -1,20 +1,14 @@
 /** `pcs resource enable`, `disable`, `restart`, `manage` and `unmanage`. */
-import { type Call, type Commands, type Plan, finalCheck, print } from "../call.ts";
-import { type DraftElement, pairsIn } from "../draft.ts";
-import { operationsOf } from "../operations.ts";
-import { refuse } from "../refusal.ts";
 import {
-  CLONES,
-  RESOURCES,
-  ancestorsOf,
+  type DraftElement,
   cloneAround,
-  expectRunning,
-  expectStopped,
-  resourceOf,
-  runningOn,
-  subjectOf,
-  subjectsOf,
-} from "../resources.ts";
+  metaIntent,
+  operationsOf,
+  refuse,
+  undoIntents,
+} from "@quorate/operations";
+import { type Call, type Commands, type Plan, finalCheck, print } from "../call.ts";
+import { expectRunning, expectStopped, runningOn, subjectOf, subjectsOf } from "../resources.ts";
 import type { PcsAction } from "../world.ts";
 
 const IDS = "ID ... [--wait[=N]]";
@@ -44,29 +38,16 @@ export const ENABLE_COMMANDS: Commands = {
   "resource unmanage": { usage: "ID ... [--monitor]", count: [1], run: unmanage },
 };
 
-/** An empty role removes the attribute. */
-export function setTargetRole({ draft }: Call, resource: DraftElement, role: string): void {
-  draft.setPairs(resource, "meta_attributes", new Map([["target-role", role]]));
-}
-
-/** A clone and the resource directly inside it are enabled together. */
 function enable(call: Call): Plan {
-  const resources = subjectsOf(call, call.words);
-  const wrappers = [...CLONES, "bundle"];
-  for (const resource of resources) {
-    const inner = wrappers.includes(resource.name) ? resource.named(...RESOURCES) : [];
-    const outer = ancestorsOf(resource).slice(0, 1);
-    for (const one of [resource, ...inner, ...outer.filter(({ name }) => wrappers.includes(name))])
-      setTargetRole(call, one, "");
-  }
-  const ids = resources.map(({ id }) => id);
+  const ids = subjectsOf(call, call.words).map(({ id }) => id);
+  call.apply(metaIntent(ids, ["target-role", null], "pcs-enable"));
   return call.edit((later) => expectRunning(later, ids));
 }
 
 function disable(call: Call, isSafe: boolean): Plan {
   const resources = subjectsOf(call, call.words);
-  for (const resource of resources) setTargetRole(call, resource, "Stopped");
   const ids = resources.map(({ id }) => id);
+  call.apply(metaIntent(ids, ["target-role", "Stopped"], "own"));
   const plan = call.edit((later) => expectStopped(later, ids));
   if (!isSafe && !call.has("--simulate")) return plan;
   const { actions } = call.world.simulate(call.draft.toRoot());
@@ -85,7 +66,7 @@ export function configuredId({ resource }: PcsAction): string {
   return resource.replace(/:\d+$/, "");
 }
 
-function textOf({ task, resource, from, to }: PcsAction): string {
+export function textOf({ task, resource, from, to }: PcsAction): string {
   const nodes = [...new Set([from, to])].filter((node) => node !== null);
   return `would ${task.toLowerCase()} ${resource} (${nodes.join(" -> ")})`;
 }
@@ -97,11 +78,10 @@ function restart(call: Call): Plan {
   const resource = cloneAround(named) ?? named;
   const { id } = resource;
   if (runningOn(call, id).length === 0) refuse("unsafe", `${id} is not running`);
-  const role = pairsIn(resource.named("meta_attributes").slice(0, 1)).get("target-role") ?? "";
-  setTargetRole(call, resource, "Stopped");
+  const { pairs } = call.apply(metaIntent([id], ["target-role", "Stopped"]));
   const start = (later: Call): Plan => {
     const hasStopped = runningOn(later, id).length === 0;
-    setTargetRole(later, resourceOf(later.draft, id), role);
+    for (const intent of undoIntents(pairs)) later.apply(intent);
     const next = finalCheck((last) => {
       if (!hasStopped) refuse("unsafe", `${id} did not stop; see \`quorate why ${id}\``);
       expectRunning(last, [id]);
@@ -114,8 +94,7 @@ function restart(call: Call): Plan {
 /** Any resource around or within this one could keep it unmanaged. */
 function manage(call: Call): Plan {
   for (const resource of subjectsOf(call, call.words)) {
-    for (const one of [...ancestorsOf(resource), ...resource.all(...RESOURCES)])
-      call.draft.setPairs(one, "meta_attributes", new Map([["is-managed", ""]]));
+    call.apply(metaIntent([resource.id], ["is-managed", null], "pcs-manage"));
     for (const op of monitorsOf(call, resource)) op.attributes.delete("enabled");
   }
   return call.edit();
@@ -123,8 +102,7 @@ function manage(call: Call): Plan {
 
 function unmanage(call: Call): Plan {
   for (const resource of subjectsOf(call, call.words)) {
-    for (const one of resource.all("primitive", "bundle"))
-      call.draft.setPairs(one, "meta_attributes", new Map([["is-managed", "false"]]));
+    call.apply(metaIntent([resource.id], ["is-managed", "false"], "pcs-unmanage"));
     for (const op of monitorsOf(call, resource)) op.attributes.set("enabled", "false");
   }
   return call.edit();

@@ -1,7 +1,6 @@
 /** `pcs stonith level ...`. */
+import { type DraftElement, refuse } from "@quorate/operations";
 import { type Call, type Commands, type Plan, print } from "../call.ts";
-import type { DraftElement } from "../draft.ts";
-import { refuse } from "../refusal.ts";
 import { nodeNames, subjectOf } from "../resources.ts";
 import { isPair, readKnownPairs, splitClauses } from "../words.ts";
 

@@ -1,10 +1,19 @@
 /** `pcs resource group ...` and `pcs resource ungroup`. */
+import {
+  type DraftElement,
+  allResources,
+  ancestorsOf,
+  cloneAround,
+  groupNamed,
+  place,
+  referencesTo,
+  refuse,
+  removeWithReferences,
+  resourceOf,
+} from "@quorate/operations";
 import { type Call, type Command, type Commands, type Plan, print } from "../call.ts";
-import type { DraftElement } from "../draft.ts";
-import { place, positionOf } from "../position.ts";
-import { referencesTo, removeWithReferences } from "../references.ts";
-import { refuse } from "../refusal.ts";
-import { allResources, ancestorsOf, cloneAround, resourceOf, subjectOf } from "../resources.ts";
+import { positionOf } from "../position.ts";
+import { subjectOf } from "../resources.ts";
 import { refuseRepeated } from "../words.ts";
 
 const UNGROUP: Command = { usage: "GROUP [RESOURCE ...] [--wait[=N]]", count: [1], run: ungroup };
@@ -28,12 +37,6 @@ export const GROUP_COMMANDS: Commands = {
   },
 };
 
-/** Returns the group, and creates it if the id is unused. */
-export function groupNamed({ draft }: Call, id: string): DraftElement {
-  if (draft.find(id)?.name === "group") return resourceOf(draft, id);
-  return draft.section("resources").add("group", { id: draft.newId(id) });
-}
-
 function add(call: Call): Plan {
   const { draft } = call;
   const [name = "", ...ids] = call.words;
@@ -42,7 +45,7 @@ function add(call: Call): Plan {
   const sources = new Set(members.flatMap((member) => ancestorsOf(member).slice(0, 1)));
   for (const { name: kind, id } of [...sources].filter((one) => one.name !== "group"))
     refuse("invalid", `a member of the ${kind} ${id} cannot be put into a group`);
-  place(groupNamed(call, name), members, positionOf(call));
+  place(groupNamed(draft, name), members, positionOf(call));
   for (const group of [...sources].filter((one) => one.named("primitive").length === 0)) {
     if ([group, ...ancestorsOf(group)].some(({ id }) => referencesTo(draft, id).length > 0)) {
       const instead = `run \`pcs resource ungroup ${group.id}\` first`;

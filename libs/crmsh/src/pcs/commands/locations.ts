@@ -1,7 +1,7 @@
 /** The pcs commands that create location constraints. */
+import { refuse } from "@quorate/operations";
 import type { Call, Commands, Plan } from "../call.ts";
 import { checkDuplicate, constrained } from "../constraints.ts";
-import { refuse } from "../refusal.ts";
 import { addRule, expressionKey, readRule } from "../rule.ts";
 import { checkedScore, isPair, readKnownPairs, refuseEmpty } from "../words.ts";
 import { showConstraints } from "./show.ts";

@@ -1,16 +1,17 @@
 /** `pcs resource move`, `move-with-constraint`, `ban` and `clear`. */
+import { type MoveSpec, type XmlElement, moveId, movesInForce } from "@quorate/cib";
 import {
-  type MoveSpec,
-  type XmlElement,
-  isTrue,
-  moveConstraint,
-  moveId,
-  movesInForce,
-} from "@quorate/cib";
+  CLONES,
+  Draft,
+  type DraftElement,
+  cloneAround,
+  isPromotable,
+  nodesOf,
+  refuse,
+  resourceOf,
+} from "@quorate/operations";
 import { type Call, type Commands, type Plan, finalCheck } from "../call.ts";
-import { Draft, type DraftElement, draftOf, pairsIn } from "../draft.ts";
-import { refuse } from "../refusal.ts";
-import { CLONES, cloneAround, instancesOf, knownNode, nodesOf, resourceOf } from "../resources.ts";
+import { instancesOf } from "../resources.ts";
 import { isPair, readKnownPairs } from "../words.ts";
 import { configuredId } from "./enable.ts";
 
@@ -85,46 +86,27 @@ function putMove(call: Call, wanted: MoveSpec["kind"]): MoveSpec {
   const role = roleOf(call, resource);
   if (wanted === "prefer" && cloneAround(resource) !== undefined)
     refuse("usage", `${id} is part of ${cloneAround(resource)?.id}; name that instead`);
-  const current = placesOf(call, resource, role);
-  if (named === undefined && current.length !== 1) {
-    const where = current.length === 0 ? "nowhere" : `on ${current.join(", ")}`;
-    refuse("usage", `${id} runs ${where}, so name the node`);
-  }
-  const kind = named === undefined ? "ban" : wanted;
-  const node = knownNode(call, named ?? current[0] ?? "");
-  if (kind === "prefer" && current.length > 1 && !CLONES.includes(resource.name))
-    refuse("unsafe", `${id} is active on several nodes: ${current.join(", ")}`);
-  if (kind === "prefer" && current.length === 1 && current[0] === node)
-    refuse("exists", `${id} is already on ${node}`);
-  const spec = { resource: id, node, kind, role, endMs: endOf(call, words.filter(isPair)) };
-  const constraints = draft.section("constraints");
-  const old = draft.find(moveId(spec));
-  if (kind === "ban" && old && (old.named("rule").length === 0) !== (spec.endMs === null))
+  const isSpread = nodesOf(instancesOf(call, resource)).length > 1;
+  if (wanted === "prefer" && named !== undefined && isSpread && !CLONES.includes(resource.name))
+    refuse("unsafe", `${id} is active on several nodes`);
+  const endMs = endOf(call, words.filter(isPair));
+  const kind = wanted === "prefer" ? "move" : "ban";
+  const how = { role, endMs, mustMove: true, keepsOlder: true };
+  const spec = call.apply({ kind, resource: id, node: named ?? null, ...how }).moves[0]!;
+  const old = movesInForce(call.root).find((one) => one.id === moveId(spec));
+  if (spec.kind === "ban" && old !== undefined && (old.endMs === null) !== (endMs === null))
     refuse("exists", `${old.id} exists with another lifetime; run \`pcs resource clear\` first`);
-  if (kind === "prefer") draft.find(moveId({ ...spec, kind: "ban" }))?.remove();
-  constraints.adopt(draftOf(moveConstraint(spec)), kind === "ban" ? old : undefined);
-  old?.remove();
+  // pcs writes a preference last. In a cluster it keeps its place, as operators may not reorder
+  if (spec.kind === "prefer" && !call.world.isLive)
+    draft.section("constraints").adopt(draft.find(moveId(spec))!);
   return spec;
 }
 
 function roleOf(call: Call, resource: DraftElement): MoveSpec["role"] {
   if (call.has("--master")) call.older("--master", "--promoted");
   if (!call.has("--promoted") && !call.has("--master")) return "Started";
-  if (isPromotable(resource)) return "Promoted";
+  if (isPromotable(call.draft, resource)) return "Promoted";
   return refuse("usage", `--promoted needs the id of a promotable clone, not ${resource.id}`);
-}
-
-export function isPromotable(resource: DraftElement): boolean {
-  const flag = pairsIn(resource.named("meta_attributes")).get("promotable") ?? null;
-  return resource.name === "master" || (resource.name === "clone" && isTrue(flag));
-}
-
-/** Returns the nodes on which the resource is promoted or, failing that, runs. */
-function placesOf(call: Call, resource: DraftElement, role: MoveSpec["role"]): readonly string[] {
-  const instances = instancesOf(call, resource);
-  const promoted = instances.filter((one) => one.role === "Promoted");
-  const isByRole = role === "Promoted" || (isPromotable(resource) && promoted.length > 0);
-  return nodesOf(isByRole ? promoted : instances);
 }
 
 function endOf(call: Call, words: readonly string[]): number | null {
@@ -148,13 +130,9 @@ function expectMoved(call: Call, { resource, node, kind, role }: MoveSpec): void
 function clear(call: Call): Plan {
   const [id = "", node] = call.words;
   const role = roleOf(call, resourceOf(call.draft, id));
-  if (node !== undefined) knownNode(call, node);
-  for (const one of movesInForce(call.root)) {
-    const constraint = call.draft.find(one.id);
-    const hasExpired = one.endMs !== null && one.endMs <= call.world.nowMs;
-    const isMeant = one.resource === id && (node ?? one.node) === one.node;
-    const isOfRole = role === "Started" || constraint?.get("role") !== "Started";
-    if (isMeant && (!call.has("--expired") || (hasExpired && isOfRole))) constraint?.remove();
-  }
+  const onlyExpired = call.has("--expired");
+  // Without --expired, pcs clears the moves of all roles
+  const onlyPromoted = onlyExpired && role === "Promoted";
+  call.apply({ kind: "clear", resource: id, node: node ?? null, onlyExpired, onlyPromoted });
   return call.edit();
 }

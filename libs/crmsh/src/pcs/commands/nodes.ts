@@ -1,8 +1,14 @@
 /** `pcs node ...`. */
+import {
+  type DraftElement,
+  type Pairs,
+  Refusal,
+  pairsIn,
+  refuse,
+  suggestion,
+} from "@quorate/operations";
 import { type Call, type Command, type Commands, type Plan, finalCheck, print } from "../call.ts";
-import { type DraftElement, pairsIn } from "../draft.ts";
-import { Refusal, refuse } from "../refusal.ts";
-import { type Pairs, readPairs, suggestion } from "../words.ts";
+import { readPairs } from "../words.ts";
 
 const ATTRIBUTES = "instance_attributes";
 

@@ -1,9 +1,15 @@
 /** `pcs property set` and `unset`. */
 import { CLUSTER_OPTIONS, WATCHDOG_ATTRIBUTE, descendants, expectedOption } from "@quorate/cib";
+import {
+  type Pairs,
+  pairsIn,
+  propertyNames,
+  refuse,
+  removingEmpty,
+  suggestion,
+} from "@quorate/operations";
 import type { Call, Commands, Plan } from "../call.ts";
-import { pairsIn } from "../draft.ts";
-import { refuse } from "../refusal.ts";
-import { type Pairs, readPairs, refuseRepeated, suggestion } from "../words.ts";
+import { readPairs, refuseRepeated } from "../words.ts";
 
 const SET_ID = "cib-bootstrap-options";
 const MAINTAINED =
@@ -33,11 +39,10 @@ function set(call: Call, pairs: Pairs): Plan {
     if (MAINTAINED.includes(name))
       refuse("invalid", `pcs does not change ${name}; use \`quorate property set\``);
     if (value !== "") checkValue(call, name, value);
-    else if (!old.has(name)) call.unlessForced(`${name} is not set in ${SET_ID}`);
+    else if (!propertyNames(name).some((one) => old.has(one)))
+      call.unlessForced(`${name} is not set in ${SET_ID}`);
   }
-  const section = draft.section("crm_config");
-  const target = present[0] ?? section.add("cluster_property_set", { id: draft.newId(SET_ID) });
-  draft.updateSet(target, pairs);
+  call.apply({ kind: "property", settings: removingEmpty(pairs) });
   return call.edit();
 }
 

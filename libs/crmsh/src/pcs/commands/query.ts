@@ -1,16 +1,15 @@
 /** `pcs status query resource`. A question exits with 0 for yes and 2 for no. */
-import { type Call, type Commands, type Plan, print } from "../call.ts";
-import type { DraftElement } from "../draft.ts";
 import {
   CLONES,
+  type DraftElement,
   RESOURCES,
   allResources,
   cloneAround,
-  instancesOf,
-  isDevice,
   nodesOf,
   resourceOf,
-} from "../resources.ts";
+} from "@quorate/operations";
+import { type Call, type Commands, type Plan, print } from "../call.ts";
+import { instancesOf, isDevice } from "../resources.ts";
 import { oneOf } from "../words.ts";
 import type { PcsInstance } from "../world.ts";
 

@@ -1,10 +1,15 @@
 /** The pcs commands that only print. Their output is Quorate's: crmsh syntax, and `crm_mon`. */
 import { CLUSTER_OPTIONS, scoreText } from "@quorate/cib";
+import {
+  type DraftElement,
+  allResources,
+  constraintsOn,
+  pairsIn,
+  refuse,
+  resourceOf,
+} from "@quorate/operations";
 import { type Call, type Command, type Commands, type Plan, print, run } from "../call.ts";
-import { type DraftElement, pairsIn } from "../draft.ts";
-import { constraintsOn } from "../references.ts";
-import { refuse } from "../refusal.ts";
-import { allResources, isDevice, knownNode, resourceOf, subjectOf } from "../resources.ts";
+import { isDevice, knownNode, subjectOf } from "../resources.ts";
 import { isPair, readKnownPairs } from "../words.ts";
 import { tagOf } from "./tags.ts";
 

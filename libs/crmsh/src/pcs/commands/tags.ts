@@ -1,10 +1,7 @@
 /** `pcs tag create`, `update` and `delete`. */
+import { DraftElement, constraintsOn, place, refuse, resourceOf } from "@quorate/operations";
 import type { Call, Commands, Plan } from "../call.ts";
-import { DraftElement } from "../draft.ts";
-import { place, positionOf } from "../position.ts";
-import { constraintsOn } from "../references.ts";
-import { refuse } from "../refusal.ts";
-import { resourceOf } from "../resources.ts";
+import { positionOf } from "../position.ts";
 import { refuseRepeated, splitClauses } from "../words.ts";
 
 export const TAG_COMMANDS: Commands = {

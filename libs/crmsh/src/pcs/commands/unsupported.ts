@@ -30,7 +30,6 @@ export const UNSUPPORTED_COMMANDS: Commands = {
   "booth|dr": "Quorate manages one cluster, and grants no tickets",
   acl: "manage access with `quorate user add NAME --role ROLE`: see docs/security.md",
   "resource bundle": "Quorate does not run bundles",
-  "resource relocate": "use `pcs resource move`",
   "resource relations": "use `pcs constraint ref` or `quorate why`",
   "resource standards|providers": "use `quorate agent list`",
   "resource debug-start|debug-stop|debug-promote|debug-demote|debug-monitor":

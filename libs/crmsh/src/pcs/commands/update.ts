@@ -1,5 +1,16 @@
 /** The pcs commands that change a resource's parameters, operations and other attributes. */
 import {
+  CLONES,
+  type DraftElement,
+  type Pairs,
+  type SetKind,
+  allResources,
+  operationsOf,
+  pairsIn,
+  refuse,
+  removingEmpty,
+} from "@quorate/operations";
+import {
   agentNameOf,
   checkCloneOptions,
   checkGuestOptions,
@@ -7,18 +18,15 @@ import {
   metadataOf,
 } from "../agents.ts";
 import { type Call, type Commands, type Plan, print } from "../call.ts";
-import { type DraftElement, pairsIn } from "../draft.ts";
 import {
   type Operation,
   addOperation,
   checkLevelOf,
-  operationsOf,
   readOperation,
   readOperations,
 } from "../operations.ts";
-import { refuse } from "../refusal.ts";
-import { CLONES, allResources, subjectOf } from "../resources.ts";
-import { type Pairs, ROLES, oneOf, readPairs, splitClauses } from "../words.ts";
+import { subjectOf } from "../resources.ts";
+import { ROLES, oneOf, readPairs, splitClauses } from "../words.ts";
 import { pairLines, readUtilization } from "./nodes.ts";
 
 export const UPDATE_COMMANDS: Commands = {
@@ -65,7 +73,7 @@ function update(call: Call): Plan {
   const given = readPairs(clauses.head);
   const agent = metadataOf(call, agentNameOf(call, resource));
   if (agent !== null) checkParameters(call, resource, { agent, given, isNew: false });
-  call.draft.setPairs(resource, "instance_attributes", given);
+  setPairs(call, resource, { set: "instance_attributes", pairs: given });
   setMeta(call, resource, readPairs(meta));
   for (const operation of operations.map((one) => withRole(call, one))) {
     const replaced = operationsOf(resource).find((op) =>
@@ -79,7 +87,15 @@ function update(call: Call): Plan {
 function setMeta(call: Call, resource: DraftElement, meta: Pairs): void {
   checkGuestOptions(call, meta);
   if (CLONES.includes(resource.name)) checkCloneOptions(call, resource, meta);
-  call.draft.setPairs(resource, "meta_attributes", meta);
+  setPairs(call, resource, { set: "meta_attributes", pairs: meta });
+}
+
+function setPairs(
+  call: Call,
+  { id }: DraftElement,
+  { set, pairs }: { readonly set: SetKind; readonly pairs: Pairs },
+): void {
+  call.apply({ kind: "set", resources: [id], set, settings: removingEmpty(pairs), reach: "own" });
 }
 
 /** Checks the operation's role, and replaces an older name. */
@@ -133,7 +149,7 @@ function utilization(call: Call): Plan {
   const [id, ...words] = call.words;
   const resource = id === undefined ? null : subjectOf(call, id, ["primitive"]);
   if (resource !== null && words.length > 0) {
-    call.draft.setPairs(resource, "utilization", readUtilization(words));
+    setPairs(call, resource, { set: "utilization", pairs: readUtilization(words) });
     return call.edit();
   }
   const shown = resource === null ? allResources(call.draft) : [resource];

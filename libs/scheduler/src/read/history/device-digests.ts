@@ -4,8 +4,7 @@
  */
 import { operationDigest } from "@quorate/ocf";
 import { setExtraMeta } from "../../model/action.ts";
-import type { Cluster } from "../../model/cluster.ts";
-import { nodeContext } from "../../model/cluster.ts";
+import { type Cluster, nodeContext } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { isFenceDevice } from "../../model/resource.ts";
 import { resourceParameters } from "../operations.ts";
@@ -13,7 +12,7 @@ import { resourceParameters } from "../operations.ts";
 /** Parameters that are removed from sanitized CIBs. */
 const SECRET: ReadonlySet<string> = new Set(["passwd", "password", "user"]);
 
-interface DeviceDigest {
+export interface DeviceDigest {
   /** `id:agent:digest`, the format used in the node attributes. */
   readonly all: string;
   readonly secure: string;
@@ -34,7 +33,7 @@ export function devicesDiffer(cluster: Cluster, node: Node): boolean {
   );
 }
 
-function deviceDigests(cluster: Cluster, node: Node): DeviceDigest[] {
+export function deviceDigests(cluster: Cluster, node: Node): DeviceDigest[] {
   return cluster.allResources.filter(providesUnfencing).map((device) => {
     const parameters = Object.fromEntries(
       resourceParameters(cluster, device, nodeContext(cluster, node)),

@@ -3,13 +3,11 @@
  * libs/scheduler/rules/1-state.md G4, G5).
  */
 import { operationDigest } from "@quorate/ocf";
-import type { Cluster } from "../../model/cluster.ts";
-import { nodeContext } from "../../model/cluster.ts";
+import { type Cluster, nodeContext } from "../../model/cluster.ts";
 import type { OperationOptions } from "../../model/resource-definition-types.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { isFenceDevice } from "../../model/resource.ts";
-import { isProbe } from "./history-entry.ts";
-import type { HistoryEntry } from "./history-entry.ts";
+import { type HistoryEntry, isProbe } from "./history-entry.ts";
 import { operationOptions, optionsKey, resourceParameters } from "../operations.ts";
 
 export type DigestVerdict = "same" | "changed" | "restart" | "unknown";
@@ -84,7 +82,13 @@ export function presentDigest(
     task,
     intervalMs,
     node,
-  }: { readonly task: string; readonly intervalMs: number; readonly node: Node | null },
+    ...selection
+  }: {
+    readonly task: string;
+    readonly intervalMs: number;
+    readonly node: Node | null;
+    readonly only?: ReadonlySet<string>;
+  },
 ): string {
   const options = operationOptions(cluster, resource, task, intervalMs);
   const parameters = operationParameters(
@@ -93,6 +97,7 @@ export function presentDigest(
   );
   return operationDigest(parameters, {
     recurringTimeoutMs: intervalMs > 0 ? options.timeoutMs : null,
+    ...selection,
   });
 }
 

@@ -1,5 +1,5 @@
 /** Translates the words of `quorate constraint ...` to crmsh statements. Pure. */
-import { type PcsMeaning, pairOf, pairsOf, statements, usage } from "./subcommand.ts";
+import { type TypedMeaning, pairOf, pairsOf, statements, USAGE } from "./subcommand.ts";
 
 const INFINITY = "INFINITY";
 const SCORE = /^[+-]?(?:\d+|INFINITY)$/i;
@@ -11,10 +11,10 @@ const IN_CRMSH = "resource sets need crmsh syntax: quorate configure";
  * Translates `RESOURCE prefers|avoids NODE[=SCORE] ...` or `RESOURCE rule [NAME=VALUE ...]
  * EXPRESSION`.
  */
-export function location([resource, verb, ...rest]: readonly string[]): PcsMeaning {
+export function location([resource, verb, ...rest]: readonly string[]): TypedMeaning {
   const known = ["prefers", "avoids", "rule"].includes(verb ?? "");
   if (resource === undefined || !known || rest.length === 0) {
-    return usage("pcs constraint location RESOURCE prefers|avoids NODE[=SCORE] ..., or rule ...");
+    return USAGE;
   }
   if (verb === "rule") return rule(resource, rest);
   const sign = verb === "avoids" ? "-" : "";
@@ -27,7 +27,7 @@ export function location([resource, verb, ...rest]: readonly string[]): PcsMeani
   return statements(...lines);
 }
 
-function rule(resource: string, words: readonly string[]): PcsMeaning {
+function rule(resource: string, words: readonly string[]): TypedMeaning {
   const count = words.findIndex((word) => !/^(?:id|constraint-id|role|score)=/.test(word));
   const given = new Map(pairsOf(words.slice(0, count)) ?? []);
   const id = given.get("constraint-id") ?? `location-${resource}`;
@@ -42,7 +42,7 @@ function rule(resource: string, words: readonly string[]): PcsMeaning {
  * Translates `[ACTION] FIRST then [ACTION] SECOND [NAME=VALUE ...]`. Both actions default to
  * `start`, as in pcs.
  */
-export function order(words: readonly string[]): PcsMeaning {
+export function order(words: readonly string[]): TypedMeaning {
   if (words[0] === "set")
     return { kind: "refused", instead: `${IN_CRMSH} order ID Mandatory: A B C` };
   const then = words.indexOf("then");
@@ -54,9 +54,7 @@ export function order(words: readonly string[]): PcsMeaning {
     ACTION,
   );
   if (first === null || second === null) {
-    return usage(
-      "pcs constraint order [ACTION] FIRST then [ACTION] SECOND [kind=KIND] [symmetrical=true|false]",
-    );
+    return USAGE;
   }
   const given = new Map(pairsOf(options) ?? []);
   const kind = given.get("kind") ?? "Mandatory";
@@ -73,7 +71,7 @@ export function order(words: readonly string[]): PcsMeaning {
  * Translates `add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE ...]`. Older pcs
  * versions had no `with`.
  */
-export function colocation(words: readonly string[]): PcsMeaning {
+export function colocation(words: readonly string[]): TypedMeaning {
   const [verb = "", ...behind] = words;
   if (verb === "set") return { kind: "refused", instead: `${IN_CRMSH} colocation ID inf: A B C` };
   const options = behind.filter((word) => pairOf(word) !== null);
@@ -87,7 +85,7 @@ export function colocation(words: readonly string[]): PcsMeaning {
   const who = sideOf(names.slice(0, middle), ROLE);
   const other = sideOf(names.slice(joined < 0 ? middle : joined + 1), ROLE);
   if (verb !== "add" || who === null || other === null) {
-    return usage("pcs constraint colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE]");
+    return USAGE;
   }
   const score = hasScore ? last : (given.get("score") ?? INFINITY);
   const id = given.get("id") ?? `colocation-${who.id}-${other.id}-${score}`;

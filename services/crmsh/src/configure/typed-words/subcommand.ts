@@ -1,18 +1,16 @@
 /** The result of translating the pcs-style words of a `quorate` command. Pure. */
 
-export type PcsMeaning =
+export type TypedMeaning =
   /** crmsh statements, applied as one change. */
   | { readonly kind: "statements"; readonly lines: readonly (readonly string[])[] }
   | { readonly kind: "refused"; readonly instead: string }
-  | { readonly kind: "usage"; readonly problem: string };
+  | { readonly kind: "usage" };
 
-export function statements(...lines: readonly (readonly string[])[]): PcsMeaning {
+export function statements(...lines: readonly (readonly string[])[]): TypedMeaning {
   return { kind: "statements", lines };
 }
 
-export function usage(problem: string): PcsMeaning {
-  return { kind: "usage", problem };
-}
+export const USAGE: TypedMeaning = { kind: "usage" };
 
 /** Splits `NAME=VALUE`. Returns null if the argument is not a pair. */
 export function pairOf(word: string): readonly [name: string, value: string] | null {

@@ -1,22 +1,16 @@
-/**
- * Translates the words of `quorate resource create`, `group`, `clone` and `constraint` to crmsh
- * statements. The words resemble those of pcs, but the defaults and checks are Quorate's. Pure.
- */
-import type { XmlElement } from "@quorate/cib";
+/** Translates the words of `quorate group` and `quorate constraint` to crmsh statements. Pure. */
+import { type XmlElement, findResource } from "@quorate/cib";
 import { colocation, location, order } from "./constraint-commands.ts";
-import { cloneWords, createResource, groupLines } from "./create-commands.ts";
-import { type PcsMeaning, statements, usage } from "./subcommand.ts";
+import { type TypedMeaning, USAGE, statements } from "./subcommand.ts";
 
-export function translateWords(words: readonly string[], root: XmlElement): PcsMeaning {
-  const [level, verb, ...rest] = words;
-  const [first = "", second = "", ...more] = rest;
-  if (verb === "create") return createResource(rest, root, level === "stonith" ? "stonith:" : "");
-  if (verb === "clone" || verb === "promotable")
-    return statements(cloneWords(first, verb, rest.slice(1)));
-  if (verb === "group" && first === "add")
-    return statements(...groupLines(second, more, { root, place: [] }));
-  if (verb === "group") return statements(...more.map((id) => ["modgroup", second, "remove", id]));
+export function translateWords(words: readonly string[], root: XmlElement): TypedMeaning {
+  const [, verb, ...rest] = words;
   if (verb === "location") return location(rest);
   if (verb === "order") return order(rest);
-  return verb === "colocation" ? colocation(rest) : usage("");
+  if (verb === "colocation") return colocation(rest);
+  if (verb !== "group") return USAGE;
+  const [change = "", group = "", ...members] = rest;
+  const isNew = change === "add" && findResource(root, group)?.name !== "group";
+  if (isNew) return statements(["group", group, ...members]);
+  return statements(...members.map((id) => ["modgroup", group, change, id]));
 }

@@ -3,8 +3,7 @@
  * clone, as crmsh does. A constraint on a resource inside a clone would have no effect.
  */
 import { type XmlElement, attribute, withAttribute, withChildren } from "@quorate/cib";
-
-const SUBJECTS: readonly string[] = ["rsc", "with-rsc", "first", "then"];
+import { RESOURCE_ATTRIBUTES } from "./references.ts";
 
 /**
  * Rewrites a constraint so that it names `holder`, the id of a group or clone, instead of any
@@ -17,7 +16,7 @@ export function redirectConstraint(
   holder: string,
 ): XmlElement[] {
   const isMember = (id: string | null): boolean => id !== null && members.has(id);
-  const names = SUBJECTS.filter((name) => isMember(attribute(constraint, name)));
+  const names = RESOURCE_ATTRIBUTES.filter((name) => isMember(attribute(constraint, name)));
   let result = names.reduce((one, name) => withAttribute(one, name, holder), constraint);
   const seen = new Set<string>();
   const sets = result.children.map((set) => {
@@ -46,6 +45,6 @@ export function redirectConstraint(
 function tiesToItself(constraint: XmlElement, inSets: ReadonlySet<string>): boolean {
   if (!["rsc_colocation", "rsc_order"].includes(constraint.name)) return false;
   if (inSets.size > 0) return inSets.size === 1;
-  const [one, other] = SUBJECTS.flatMap((name) => attribute(constraint, name) ?? []);
+  const [one, other] = RESOURCE_ATTRIBUTES.flatMap((name) => attribute(constraint, name) ?? []);
   return one === other;
 }

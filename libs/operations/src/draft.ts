@@ -1,13 +1,17 @@
-/** A mutable copy of a CIB's configuration, which one step of a pcs command edits. */
+/** A mutable copy of a CIB's configuration, which a plan or one step of a pcs command edits. */
 import { type XmlElement, child, makeElement, withSection } from "@quorate/cib";
 import { refuse } from "./refusal.ts";
-import type { Pairs } from "./words.ts";
+
+export type Pairs = ReadonlyMap<string, string>;
 
 export class DraftElement {
   readonly name: string;
   readonly attributes: Map<string, string>;
   readonly children: DraftElement[] = [];
   parent: DraftElement | null = null;
+  /** The element that this one was copied from. The result reuses it if nothing has changed. */
+  source: XmlElement | null = null;
+  isWritten = false;
 
   constructor(name: string, attributes: Iterable<readonly [string, string]> = []) {
     this.name = name;
@@ -20,6 +24,15 @@ export class DraftElement {
 
   get(name: string): string | undefined {
     return this.attributes.get(name);
+  }
+
+  /**
+   * Sets an attribute. The element is stored even if it already had the value, because the copy of
+   * the CIB that was read may be out of date.
+   */
+  write(name: string, value: string): void {
+    this.attributes.set(name, value);
+    this.isWritten = true;
   }
 
   /** Returns the children that have one of the names. */
@@ -56,13 +69,18 @@ export class DraftElement {
     return element;
   }
 
+  replaceBy(elements: readonly DraftElement[]): void {
+    for (const element of elements) this.parent?.adopt(element, this);
+    this.remove();
+  }
+
   remove(): void {
     this.parent?.children.splice(this.parent.children.indexOf(this), 1);
     this.parent = null;
   }
 }
 
-const ID = /^[A-Za-z_][\w.-]*$/;
+const ID = /^[\p{L}_][\p{L}\p{N}_.-]*$/u;
 /** The `id` of these elements refers to something else, or is no XML id. */
 const NOT_DEFINING = new Set(["node", "obj_ref", "resource_ref", "role", "acl_target"]);
 
@@ -101,14 +119,14 @@ export class Draft {
         "usage",
         `"${id}" is no valid id: expected a letter or _, then letters, digits, . - _`,
       );
-    if (this.find(id) !== undefined) refuse("exists", `${id} already exists; choose another id`);
+    if (this.find(id) !== undefined) refuse("exists", `${id} already exists`);
     return id;
   }
 
   /** Returns the user's id if there is one, and otherwise an unused id derived from `wanted`. */
   idFor(wanted: string, given?: string): string {
     if (given !== undefined) return this.newId(given);
-    const base = wanted.replaceAll(/^[^A-Za-z_]+|[^\w.-]/g, "");
+    const base = wanted.replaceAll(/^[^\p{L}_]+|[^\p{L}\p{N}_.-]/gu, "");
     let id = base;
     for (let number = 1; this.find(id) !== undefined; number += 1) id = `${base}-${number}`;
     return id;
@@ -145,8 +163,8 @@ export class Draft {
     for (const [name, value] of pairs) this.addPair(set, name, value);
   }
 
-  addPair(set: DraftElement, name: string, value: string): void {
-    set.add("nvpair", { id: this.idFor(`${set.id}-${name}`), name, value });
+  addPair(set: DraftElement, name: string, value: string): DraftElement {
+    return set.add("nvpair", { id: this.idFor(`${set.id}-${name}`), name, value });
   }
 }
 
@@ -169,12 +187,42 @@ export function pairsIn(sets: readonly DraftElement[]): Map<string, string> {
   return pairs;
 }
 
-export function draftOf({ name, attributes, children }: XmlElement): DraftElement {
-  const element = new DraftElement(name, Object.entries(attributes));
-  for (const one of children) element.adopt(draftOf(one));
+/** Returns the owner's sets that always apply, and that are not a reference to another set. */
+export function plainSets(owner: DraftElement, kind: string): DraftElement[] {
+  return owner
+    .named(kind)
+    .filter((set) => set.get("id-ref") === undefined && set.named("rule").length === 0);
+}
+
+/** Returns the pairs of the plain sets that have one of the names and a value of their own. */
+export function plainPairs(
+  owner: DraftElement,
+  kind: string,
+  names: readonly string[],
+): DraftElement[] {
+  return plainSets(owner, kind)
+    .flatMap((set) => set.named("nvpair"))
+    .filter((pair) => names.includes(pair.get("name") ?? "") && pair.get("id-ref") === undefined);
+}
+
+export function draftOf(source: XmlElement): DraftElement {
+  const element = new DraftElement(source.name, Object.entries(source.attributes));
+  element.source = source;
+  for (const one of source.children) element.adopt(draftOf(one));
   return element;
 }
 
-function elementOf({ name, attributes, children }: DraftElement): XmlElement {
-  return makeElement(name, Object.fromEntries(attributes), children.map(elementOf));
+export function elementOf(element: DraftElement): XmlElement {
+  const { name, attributes, source, isWritten } = element;
+  const children = element.children.map(elementOf);
+  const isSame =
+    source !== null &&
+    !isWritten &&
+    children.length === source.children.length &&
+    children.every((one, at) => one === source.children[at]) &&
+    attributes.size === Object.keys(source.attributes).length &&
+    [...attributes].every(([key, value]) => source.attributes[key] === value);
+  if (isSame) return source;
+  const place = source?.place ?? null;
+  return { name, attributes: Object.fromEntries(attributes), children, place };
 }

@@ -24,18 +24,27 @@ export function constraintsOn(draft: Draft, id: string): readonly string[] {
   return found.map((one) => one.id);
 }
 
-/** Removes an element, the references to it, and the containers that cannot stay empty. */
-export function removeWithReferences(draft: Draft, element: DraftElement): void {
+/**
+ * Removes an element, the references to it, and the containers that cannot stay empty. With
+ * `keepsPermissions`, access rules that name the element stay.
+ */
+export function removeWithReferences(
+  draft: Draft,
+  element: DraftElement,
+  options: { readonly keepsPermissions?: boolean } = {},
+): void {
   const { parent } = element;
   if (parent === null) return;
   element.remove();
-  for (const { id } of element.all(...RESOURCES, "tag")) {
-    for (const reference of referencesTo(draft, id)) removeWithReferences(draft, reference);
+  for (const { id } of element.all(...RESOURCES, "tag", "template")) {
+    for (const reference of referencesTo(draft, id))
+      removeWithReferences(draft, reference, options);
     removeFromLevels(draft, id);
+    if (options.keepsPermissions === true) continue;
     for (const permission of draft.items("acls").flatMap((one) => one.named("acl_permission")))
       if (permission.get("reference") === id) permission.remove();
   }
-  if (isLeftEmpty(parent, element)) removeWithReferences(draft, parent);
+  if (isLeftEmpty(parent, element)) removeWithReferences(draft, parent, options);
 }
 
 export function isLeftEmpty(parent: DraftElement, removed: DraftElement): boolean {

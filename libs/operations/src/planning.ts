@@ -1,0 +1,52 @@
+/** The inputs and the working state that the planners of all intents share. */
+import type { Advice, MoveSpec } from "@quorate/cib";
+import type { Draft } from "./draft.ts";
+import type { SetKind } from "./intent.ts";
+
+/** One instance of a primitive. */
+export interface Instance {
+  readonly configId: string;
+  readonly role: string;
+  readonly runningOn: readonly string[];
+}
+
+/** What a plan needs besides the configuration. */
+export interface Facts {
+  readonly nowMs: number;
+  /** Reads the status section. Called only for moves, because it is costly. */
+  state(): {
+    readonly resources: readonly Instance[];
+    readonly nodes: readonly { readonly name: string }[];
+  };
+  /**
+   * The operations that agents advise. If present, the plan adds missing timeouts and monitors. If
+   * absent, it stores only what was asked for, and warns about a missing monitor.
+   */
+  readonly advice?: Advice;
+}
+
+export interface WrittenPair {
+  readonly resource: string;
+  readonly set: SetKind;
+  readonly setId: string;
+  readonly id: string;
+  readonly name: string;
+  /** Null if the pair was removed. */
+  readonly value: string | null;
+  /** Null if the pair is new. */
+  readonly previous: string | null;
+}
+
+/** The details that front ends report. Planners only append. */
+export interface Outcome {
+  readonly warnings: string[];
+  readonly pairs: WrittenPair[];
+  readonly moves: MoveSpec[];
+  /** The ids of the move constraints that were removed. */
+  readonly cleared: string[];
+}
+
+export interface Planning extends Outcome {
+  readonly draft: Draft;
+  readonly facts: Facts;
+}

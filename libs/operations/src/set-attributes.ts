@@ -1,0 +1,147 @@
+/** Sets and removes the parameters, meta attributes and utilization of resources. */
+import { isTrue, parseBoolean } from "@quorate/cib";
+import {
+  type SettingName,
+  attributeValue,
+  definitionOf,
+  setsByPrecedence,
+} from "./attribute-value.ts";
+import { type Draft, type DraftElement, plainPairs, plainSets } from "./draft.ts";
+import type { Intent, Reach, SetIntent } from "./intent.ts";
+import type { Planning, WrittenPair } from "./planning.ts";
+import {
+  CLONES,
+  RESOURCES,
+  ancestorsOf,
+  cloneAround,
+  resourceOf,
+  withTagsExpanded,
+} from "./resources.ts";
+
+interface Setting extends SettingName {
+  readonly value: string | null;
+}
+
+/** The meta attributes that switch something off, each with a test for the value that does. */
+const SWITCHES: ReadonlyMap<string, (value: string | null) => boolean> = new Map([
+  ["target-role", (value) => value?.toLowerCase() === "stopped"],
+  ["is-managed", (value) => parseBoolean(value ?? "") === false],
+  ["maintenance", (value: string | null) => isTrue(value)],
+]);
+
+export function setAttributes(planning: Planning, intent: SetIntent): void {
+  const { draft } = planning;
+  const { set, settings } = intent;
+  const reach = set === "meta_attributes" ? (intent.reach ?? "quorate") : "own";
+  for (const id of withTagsExpanded(draft, intent.resources)) {
+    const resource = resourceOf(draft, id, [...RESOURCES, "template"]);
+    for (const [name, value] of settings) {
+      const setting = { set, name, value };
+      const { written, overriding = [] } = targetsOf(draft, resource, { reach, setting });
+      for (const one of written) write(planning, one, setting);
+      for (const member of overriding) {
+        write(planning, member, { ...setting, value: null });
+        // A template or a shared set also applies to other resources, so it is not changed
+        if (definitionOf(draft, member, setting) !== undefined) write(planning, member, setting);
+      }
+      if (value !== null || reach === "pcs-enable") warnIfOverridden(planning, resource, setting);
+    }
+  }
+}
+
+/** Returns the intents that restore the pairs that a plan has written. */
+export function undoIntents(pairs: readonly WrittenPair[]): readonly Intent[] {
+  return pairs.toReversed().map(({ resource, set, name, previous }) => {
+    const settings = new Map([[name, previous]]);
+    return { kind: "set", resources: [resource], set, settings, reach: "own" };
+  });
+}
+
+interface Targets {
+  readonly written: readonly DraftElement[];
+  /** The members that lose their own value, so that they follow their group or clone. */
+  readonly overriding?: readonly DraftElement[];
+}
+
+function targetsOf(
+  draft: Draft,
+  resource: DraftElement,
+  { reach, setting }: { readonly reach: Reach; readonly setting: Setting },
+): Targets {
+  const ownValue = (one: DraftElement): string | null =>
+    definitionOf(draft, one, setting)?.value ?? null;
+  const settersIn = (outer: DraftElement): DraftElement[] =>
+    outer.all(...RESOURCES).filter((one) => one !== outer && ownValue(one) !== null);
+  const isWrapper = ({ name }: DraftElement): boolean => [...CLONES, "bundle"].includes(name);
+  const inner = isWrapper(resource) ? resource.named(...RESOURCES) : [];
+  const clone = resource.parent?.name === "group" ? undefined : cloneAround(resource);
+  switch (reach) {
+    case "own":
+      return { written: [resource] };
+    case "quorate": {
+      // Switching off reaches every member. Switching on leaves a member that is off by itself
+      const isOff = SWITCHES.get(setting.name);
+      if (isOff === undefined) return { written: [resource] };
+      const written = [resource, ...inner.filter((one) => ownValue(one) !== null)];
+      const others = isOff(setting.value) ? settersIn(resource) : [];
+      const overriding = others.filter((one) => !written.includes(one) && !isOff(ownValue(one)));
+      return { written, overriding };
+    }
+    case "crm_resource": {
+      const owner = ownValue(resource) === null ? (clone ?? resource) : resource;
+      return { written: [...settersIn(owner), owner] };
+    }
+    case "crmsh":
+      return { written: [clone ?? resource], overriding: settersIn(clone ?? resource) };
+    case "pcs-enable":
+      return {
+        written: [resource, ...inner, ...ancestorsOf(resource).slice(0, 1).filter(isWrapper)],
+      };
+    case "pcs-manage":
+      return { written: [...ancestorsOf(resource), ...resource.all(...RESOURCES)] };
+    case "pcs-unmanage":
+      return { written: resource.all("primitive", "bundle") };
+  }
+}
+
+function write({ draft, pairs }: Planning, owner: DraftElement, setting: Setting): void {
+  const { set, name, value } = setting;
+  const note = (pair: DraftElement, previous: string | null): void => {
+    const ids = { resource: owner.id, setId: pair.parent?.id ?? "", id: pair.id };
+    pairs.push({ ...ids, set, name, value, previous });
+  };
+  for (const pair of plainPairs(owner, set, [name])) {
+    note(pair, pair.get("value") ?? "");
+    if (value === null) pair.remove();
+    else pair.write("value", value);
+  }
+  if (value === null) return;
+  const isOwn = plainPairs(owner, set, [name]).length > 0;
+  if (isOwn && definitionOf(draft, owner, setting)?.value === value) return;
+  note(draft.addPair(winningSet(draft, owner, setting), name, value), null);
+}
+
+/** Returns a set of the owner in which a new pair takes effect. The set is created if needed. */
+function winningSet(draft: Draft, owner: DraftElement, setting: SettingName): DraftElement {
+  const rival = definitionOf(draft, owner, setting)?.set;
+  const order = setsByPrecedence(draft, owner, setting.set);
+  const wins = (set: DraftElement): boolean =>
+    rival === undefined || order.indexOf(set) < order.indexOf(rival);
+  const id = `${owner.id}-${setting.set}`;
+  return (
+    plainSets(owner, setting.set).find(wins) ??
+    owner.add(setting.set, { id: draft.idFor(id), score: rival?.get("score") })
+  );
+}
+
+function warnIfOverridden(planning: Planning, resource: DraftElement, setting: Setting): void {
+  const isOff = setting.set === "meta_attributes" ? SWITCHES.get(setting.name) : undefined;
+  if (isOff === undefined) return;
+  for (const member of resource.all("primitive")) {
+    const value = attributeValue(planning.draft, member, setting);
+    if (isOff(value) === isOff(setting.value)) continue;
+    planning.warnings.push(
+      `${member.id} still has ${setting.name}=${value}, so this change does not apply to it`,
+    );
+  }
+}

@@ -1,0 +1,49 @@
+/** CibService.Check: makes the checks of real changes, so that a dry run fails when they would. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type Caller, admitChange, isRestricted, refusalOf } from "@quorate/access";
+import { QuorateError } from "@quorate/core";
+import { admitCibOperation, asReadNow } from "@quorate/policy-engine";
+import type { Replica } from "@quorate/replica";
+import { type CheckRequestProto, cibOperationFromProto } from "@quorate/wire";
+import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
+
+const OPERATIONS_MAX = 16;
+const CALLS_MAX = 1_000;
+
+export interface CheckContext {
+  readonly replica: Pick<Replica, "cib" | "featureLevel">;
+  readonly caller: Caller;
+  readonly agentSecrets: AgentSecrets;
+}
+
+/** @throws QuorateError the error of the first change that would be refused */
+export async function checkChanges(
+  { operations, calls }: CheckRequestProto,
+  { replica, caller, agentSecrets }: CheckContext,
+): Promise<void> {
+  if (operations.length > OPERATIONS_MAX || calls.length > CALLS_MAX) {
+    const message = `at most ${OPERATIONS_MAX} operations and ${CALLS_MAX} calls can be checked`;
+    throw new QuorateError("QUORATE_USAGE", message);
+  }
+  let { cib } = replica;
+  const askAgents = isRestricted(cib, caller) ? agentSecrets : UNKNOWN_AGENTS;
+  const privateParameters = await askAgents(cib.root);
+  for (const asked of operations) {
+    // The checks run beside the policy loop, and must not hold it up
+    await nextTurn();
+    const operation = asReadNow(cibOperationFromProto(asked), cib);
+    const allowed = admitChange({ cib, operation, caller, privateParameters });
+    if (!allowed.ok) throw new QuorateError(allowed.error.code, allowed.error.message);
+    if (allowed.value === null) continue;
+    const valid = admitCibOperation({ cib, featureLevel: replica.featureLevel }, allowed.value);
+    if (!valid.ok) throw new QuorateError("QUORATE_CIB_INVALID", valid.error.join("\n"));
+    cib = valid.value.result ?? cib;
+  }
+  for (const { method, resource, node, name, value } of calls) {
+    await nextTurn();
+    const subject = { resource: resource ?? undefined, node, name: name ?? undefined, value };
+    const path = `/quorate.policy.v1.PolicyService/${method}`;
+    const refused = refusalOf({ path, subject }, caller, replica.cib);
+    if (refused !== null) throw new QuorateError("QUORATE_FORBIDDEN", refused);
+  }
+}

@@ -1,0 +1,317 @@
+/**
+ * Property: a random intent has the same result, the same refusal and the same preview through
+ * every front end that can express it, for each role. `QUORATE_FRONT_END_SEEDS` sets the count.
+ */
+import { type XmlElement, child, clusterValue, movesInForce, serializeXml } from "@quorate/cib";
+import { EXIT, exitOfCode } from "@quorate/cli";
+import type { Action, QuorateClient } from "@quorate/client";
+import { Prng, isQuorateError } from "@quorate/core";
+import {
+  Draft,
+  allResources,
+  attributeValue,
+  cloneAround,
+  operationsOf,
+} from "@quorate/operations";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import {
+  NODES,
+  ROLES,
+  type SimulatedCluster,
+  startSimulatedCluster,
+} from "../../../../integration-tests/peers/simulated-cluster.ts";
+
+const SEEDS = Number(process.env["QUORATE_FRONT_END_SEEDS"] ?? 33);
+const AGENT = "ocf:test:Service";
+const FORBIDDEN = exitOfCode("QUORATE_FORBIDDEN");
+const by = "test";
+
+let cluster: SimulatedCluster;
+beforeAll(async () => void (cluster = await startSimulatedCluster()));
+afterAll(() => cluster.stop());
+
+function pick<T>(prng: Prng, items: readonly T[]): T {
+  return items[prng.below(items.length)];
+}
+
+/**
+ * No member overrides its group with `Started` or its cloned group at all, because the syntaxes
+ * then differ on purpose.
+ */
+function randomConfiguration(prng: Prng): string {
+  const stopped = (): string => (prng.below(4) === 0 ? "meta target-role=Stopped" : "");
+  const primitive = (id: string, more = ""): string => {
+    const definition = pick(prng, [AGENT, "@base", `${AGENT} params $id-ref=shared`]);
+    const parameters = pick(prng, ["", "params size=1", "params password=hunter2"]);
+    return `primitive ${id} ${definition} ${parameters} ${more} op monitor interval=10s`;
+  };
+  return [
+    `rsc_template base ${AGENT} params size=3`,
+    `primitive owner ${AGENT} params $id=shared size=5`,
+    ...["lone", "first", "last", "lower", "upper"].map((id) => primitive(id)),
+    primitive("spare", stopped()),
+    primitive("copy", stopped()),
+    `group pair first last ${stopped()}`,
+    "group stack lower upper",
+    "clone copies copy",
+    `clone stacks stack ${stopped()}`,
+    pick(prng, ["", "order after Mandatory: lone pair", "colocation with inf: lone pair"]),
+    pick(prng, ["", "location cli-ban-lone-on-oak lone role=Started -inf: oak"]),
+    pick(prng, ["", "property stop-removed-resources=false"]),
+  ].join("\n");
+}
+
+/** One intent, as each front end expresses it. */
+interface Forms {
+  readonly native: string;
+  /** Lines in the syntax of pcs, crmsh or Pacemaker's tools. */
+  readonly foreign: readonly string[];
+  readonly action?: Action;
+  readonly call?: (client: QuorateClient) => Promise<unknown>;
+}
+
+const TOP = ["lone", "spare", "pair", "copies", "stacks", "missing"];
+const PRIMITIVES = ["lone", "spare", "first", "last", "copy", "upper", "missing"];
+
+const INTENTS: readonly ((prng: Prng) => Forms)[] = [
+  (prng) => {
+    const enabled = prng.below(2) === 0;
+    const resource = pick(prng, enabled ? TOP : [...TOP, "last", "upper", "stack"]);
+    const [kind, verb, role] = enabled
+      ? (["enable", "start", "Started"] as const)
+      : (["disable", "stop", "Stopped"] as const);
+    return {
+      native: `resource ${kind} ${resource}`,
+      foreign: [
+        `pcs resource ${kind} ${resource}`,
+        `crm resource ${verb} ${resource}`,
+        `crm crm_resource -r ${resource} -m -p target-role -v ${role}`,
+      ],
+      action: { kind, resource },
+      call: (client) => client.enableResource({ resource, enabled, by }),
+    };
+  },
+  (prng) => {
+    const resource = pick(prng, TOP);
+    return {
+      native: `resource set-meta ${resource} is-managed false`,
+      foreign: [`pcs resource unmanage ${resource}`, `crm resource unmanage ${resource}`],
+      action: { kind: "update", resource, meta: { "is-managed": "false" } },
+    };
+  },
+  (prng) => {
+    const resource = pick(prng, ["lone", "spare", "pair", "missing"]);
+    // pcs and crm_resource refuse a move to the current node
+    const others = NODES.filter(
+      (one) => !cluster.nodesOf(resource.replace("pair", "first")).includes(one),
+    );
+    const node = pick(prng, [...others, "nowhere"]);
+    return {
+      native: `resource move ${resource} ${node} --keep`,
+      foreign: [
+        `pcs resource move-with-constraint ${resource} ${node}`,
+        `crm resource move ${resource} ${node}`,
+        `crm crm_resource --move -r ${resource} -N ${node}`,
+      ],
+      action: { kind: "move", resource, node, lifetimeMs: 0 },
+      call: (client) => client.moveResource({ resource, node, lifetimeMs: null, by }),
+    };
+  },
+  (prng) => {
+    const [resource, node] = [pick(prng, TOP), pick(prng, [...NODES, "nowhere"])];
+    return {
+      native: `resource ban ${resource} ${node}`,
+      foreign: [`pcs resource ban ${resource} ${node}`, `crm resource ban ${resource} ${node}`],
+      action: { kind: "ban", resource, node, lifetimeMs: 0 },
+    };
+  },
+  (prng) => {
+    const resource = pick(prng, ["lone", "pair", "missing"]);
+    return {
+      native: `resource clear ${resource}`,
+      foreign: [`pcs resource clear ${resource}`, `crm resource clear ${resource}`],
+      action: { kind: "clear", resource },
+      call: (client) => client.clearMoves({ resource, by }),
+    };
+  },
+  (prng) => {
+    const [resource, size] = [pick(prng, PRIMITIVES), pick(prng, ["", "9"])];
+    const change = size === "" ? "delete size" : `set size ${size}`;
+    return {
+      native: `resource update ${resource} size=${size}`,
+      foreign: [
+        `pcs resource update ${resource} size=${size}`,
+        `crm resource param ${resource} ${change}`,
+      ],
+      action: { kind: "update", resource, parameters: { size } },
+      call: (client) => client.updateResource({ resource, parameters: { size }, by }),
+    };
+  },
+  (prng) => {
+    const [resource, ip] = [pick(prng, PRIMITIVES), pick(prng, ["10.0.0.1", "10.0.0.1000"])];
+    return {
+      native: `resource update ${resource} ip=${ip}`,
+      foreign: [`pcs resource update ${resource} ip=${ip} --agent-validation`],
+      action: { kind: "update", resource, parameters: { ip } },
+      call: (client) => client.updateResource({ resource, parameters: { ip }, by }),
+    };
+  },
+  (prng) => {
+    const name = pick(prng, [
+      "stop-orphan-resources",
+      "stop-removed-resources",
+      "maintenance-mode",
+    ]);
+    const isMode = name === "maintenance-mode";
+    return {
+      native: `property set ${name}=true`,
+      foreign: [
+        `pcs property set ${name}=true`,
+        `crm configure property ${name}=true`,
+        `crm crm_attribute -n ${name} -v true`,
+      ],
+      ...(isMode ? { action: { kind: "maintenance-on" } } : {}),
+    };
+  },
+  (prng) => {
+    const [resource, group] = [pick(prng, ["new", "lone"]), pick(prng, ["", "pair", "fresh"])];
+    const words = `resource create ${resource} ${AGENT} size=2${group && ` --group ${group}`}`;
+    const definition = { resource, agent: AGENT, parameters: { size: "2" }, group };
+    return {
+      native: words,
+      foreign: [`pcs ${words}`],
+      action: { kind: "create", ...definition },
+      call: (client) => client.createResource({ ...definition, by }),
+    };
+  },
+  (prng) => {
+    const resource = pick(prng, ["lone", "pair", "copy", "missing"]);
+    return {
+      native: `resource clone ${resource}`,
+      foreign: [
+        `pcs resource clone ${resource}`,
+        `crm configure clone ${resource}-clone ${resource}`,
+      ],
+    };
+  },
+  (prng) => {
+    const resource = pick(prng, PRIMITIVES);
+    return {
+      native: `resource delete ${resource}`,
+      foreign: [`pcs resource delete ${resource} --no-stop`, `crm configure delete ${resource}`],
+    };
+  },
+];
+
+/** What the configuration means, apart from ids and from the element that holds a value. */
+function meaning(): unknown {
+  const cib = cluster.cib();
+  const draft = new Draft(cib.root);
+  const primitives = allResources(draft).filter(({ name }) => name === "primitive");
+  const settings = primitives.map((one) => {
+    const meta = (name: string) => attributeValue(draft, one, { set: "meta_attributes", name });
+    const own = (name: string) => attributeValue(draft, one, { set: "instance_attributes", name });
+    const monitors = operationsOf(one).filter((op) => op.get("name") === "monitor");
+    return [
+      [one.id, one.parent?.id, cloneAround(one)?.id, monitors.map((op) => op.get("interval"))],
+      [meta("target-role") ?? "Started", meta("is-managed") ?? "true"],
+      ["size", "ip", "password"].map(own),
+    ].join(" ");
+  });
+  return {
+    settings: settings.toSorted(),
+    moves: movesInForce(cib.root),
+    constraints: draft.items("constraints").map(({ attributes }) => [...attributes].join()),
+    properties: [clusterValue(cib, "stop-orphan-resources"), clusterValue(cib, "maintenance-mode")],
+  };
+}
+
+interface Result {
+  /** The exit code, or null on success. */
+  readonly refusal: number | null;
+  readonly meaning: unknown;
+  readonly steps: readonly string[];
+  readonly xml: string;
+}
+
+async function command(line: string): Promise<number | null> {
+  return (await cluster.run(line)).code || null;
+}
+
+function refusalOf(call: Promise<unknown>): Promise<number | null> {
+  return call.then(
+    () => null,
+    (error: unknown) => (isQuorateError(error) ? exitOfCode(error.code) : Promise.reject(error)),
+  );
+}
+
+// The seed itself selects the intent and the role, so that 33 seeds cover all combinations
+test.each(Array.from({ length: SEEDS }, (_, seed) => seed))("seed %i", async (seed) => {
+  const prng = new Prng(seed);
+  const configuration = randomConfiguration(prng);
+  cluster.load(configuration);
+  const { native, foreign, action, call } = INTENTS[seed % INTENTS.length](prng);
+  cluster.role = ROLES[Math.floor(seed / INTENTS.length) % ROLES.length];
+  const { client } = cluster;
+  const about = (form: string): string => `${cluster.role}: ${native} / ${form}\n${configuration}`;
+  const resultOf = async (send: () => Promise<number | null>): Promise<Result> => {
+    cluster.load(configuration);
+    const refusal = await send();
+    const xml = serializeXml(child(cluster.cib().root, "configuration") as XmlElement);
+    return { refusal, meaning: meaning(), steps: cluster.steps(), xml };
+  };
+  const untouched = await resultOf(async () => null);
+  const expected = await resultOf(() => command(native));
+  if (expected.refusal !== null) expect(expected.xml, about("")).toBe(untouched.xml);
+
+  let said = "";
+  const tried = await resultOf(async () => {
+    said = (await cluster.run(`${native} --dry-run --output-as json`)).text;
+    return command(`${native} --dry-run`);
+  });
+  expect(tried, about("--dry-run")).toEqual({ ...untouched, refusal: expected.refusal });
+  if (expected.refusal === null) {
+    const { changes } = JSON.parse(/^\{$.*^\}$/ms.exec(said)[0]);
+    const predicted = changes.filter((line: string) => !line.startsWith("would keep"));
+    expect(instancesOf(predicted), about("--dry-run")).toEqual(instancesOf(expected.steps));
+  }
+
+  for (const line of foreign) {
+    const { refusal, xml, ...effect } = await resultOf(() => command(line));
+    // The syntaxes have their own exit codes and their own order of checks
+    const isRefused = refusal !== null;
+    // Enabling what is enabled is no change in pcs, and so needs no right
+    if (expected.refusal === FORBIDDEN && !isRefused && line.startsWith("pcs resource enable")) {
+      expect(xml, about(line)).toBe(untouched.xml);
+      continue;
+    }
+    expect({ isRefused, ...effect }, about(`${line}: ${refusal}`)).toEqual({
+      isRefused: expected.refusal !== null,
+      meaning: expected.meaning,
+      steps: expected.steps,
+    });
+    if (isRefused) expect(xml, about(line)).toBe(untouched.xml);
+  }
+  // The command validates before it sends. A node checks the role before it runs an agent
+  const isDoublyWrong = expected.refusal === EXIT.badData && cluster.role !== "administrator";
+  const ofApi = isDoublyWrong ? { ...expected, refusal: FORBIDDEN } : expected;
+  if (call !== undefined)
+    expect(await resultOf(() => refusalOf(call(client))), about("API")).toEqual(ofApi);
+  if (action === undefined) return;
+  const confirm = async (): Promise<void> => {
+    const { fingerprint, steps } = await client.previewAction(action);
+    const texts = steps.map(({ text }) => text);
+    expect(texts, about("preview")).toEqual(expected.steps);
+    await client.applyAction({ action, fingerprint, by });
+  };
+  expect(await resultOf(() => refusalOf(confirm())), about("console")).toEqual(ofApi);
+});
+
+/** A dry run joins the steps of a clone's instances in one line. */
+function instancesOf(lines: readonly string[]): readonly string[] {
+  return lines.flatMap((line) => {
+    const step = line.replace(/^would | \(.*\)$/g, "");
+    const [, action, nodes] = /^(\w+ \S+ on) (\w+(?:, \w+)+)$/.exec(step) ?? [];
+    return action === undefined ? step : nodes.split(", ").map((node) => `${action} ${node}`);
+  });
+}
