@@ -55,7 +55,7 @@ function cluster({ seed = 1, slowness = () => 0, layout = "one", pauseToleranceM
       const fromMs = world.queue.nowMs + world.pauseToleranceMs + 200;
       n1.crash();
       stage.await("n2 does not fence", 90_000, () => n2.disk.isFencing("n1"));
-      return Math.round((world.queue.nowMs - fromMs) / 1_000);
+      return Math.round((world.queue.nowMs - fromMs) / 500) / 2;
     },
   };
 }
@@ -64,18 +64,18 @@ const offTakes = (ms) => (request) => (request.action === "off" && request.isOn 
 
 test.each([
   { name: "no fencing", before: [], want: 10 },
-  { name: "a fencing by hand", before: ["fenceByHand"], want: 2 },
-  { name: "a split", before: ["split"], want: 2 },
+  { name: "a fencing by hand", before: ["fenceByHand"], want: 1.5 },
+  { name: "a split", before: ["split"], want: 1.5 },
   { name: "a fencing of a machine that was off", before: ["cutPowerOfStandby"], want: 10 },
-  { name: "an off of 2 s", before: ["fenceByHand"], slowness: offTakes(2_000), want: 5 },
-  { name: "an off of 8 s", before: ["fenceByHand"], slowness: offTakes(8_000), want: 14 },
+  { name: "an off of 2 s", before: ["fenceByHand"], slowness: offTakes(2_000), want: 4.5 },
+  { name: "an off of 8 s", before: ["fenceByHand"], slowness: offTakes(8_000), want: 13.5 },
   {
     name: "an off of 2 s, and three of a machine that was off",
     before: ["split", "cutPowerOfStandby", "cutPowerOfStandby", "cutPowerOfStandby"],
     slowness: offTakes(2_000),
-    want: 5,
+    want: 4.5,
   },
-  { name: "a fencing through two power supplies", before: ["split"], layout: "pair", want: 2 },
+  { name: "a fencing through two power supplies", before: ["split"], layout: "pair", want: 1.5 },
   { name: "a fencing with an untimed second level", before: ["split"], layout: "levels", want: 10 },
 ])("after $name, the standby waits $want s", ({ before, want, ...options }) => {
   const pair = cluster(options);
@@ -85,7 +85,7 @@ test.each([
 
 test.each([
   { parameter: "ip", want: 10 },
-  { parameter: "password", want: 2 },
+  { parameter: "password", want: 1.5 },
 ])("after a change of the device's $parameter, the standby waits $want s", (row) => {
   const pair = cluster();
   pair.fenceByHand();

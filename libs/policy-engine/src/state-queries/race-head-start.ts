@@ -11,9 +11,9 @@ export const RACE_DELAY_MS = 10_000;
 /** One very slow fencing must not delay later failovers by minutes. */
 const RACE_DELAY_MS_MAX = 30_000;
 /** Covers the difference between the deadlines of the two nodes, and a busy winner. */
-const FLOOR_MS = 2_000;
-/** If a link fails in one direction, one node notices that a dead time after the other. */
-const FLOOR_DEAD_TIMES = 3;
+const FLOOR_MS = 1_500;
+/** The deadlines differ by a few heartbeat intervals, which grow with the dead time. */
+const FLOOR_DEAD_TIMES = 2;
 /** The next `off` may take this many times as long as the slowest recent one. */
 const MARGIN_FACTOR = 1.5;
 /** An `off` needs at least a command and a confirmation. */
