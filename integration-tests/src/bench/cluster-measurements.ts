@@ -1,8 +1,8 @@
 /** The measurements that produce the rows of `npm run bench:cluster`. */
 import type { ChangesSample } from "./changes.ts";
 import type { RowName, Value } from "./cluster-metric-definitions.ts";
-import { POWER_LOSS, type Plan, type Sample, TOLERANCE_MS } from "./failover/samples.ts";
-import { type Side, measureSide } from "./failover/run-plan-on-cluster.ts";
+import type { Plan, Sample } from "./five-nodes/samples.ts";
+import { type Side, measureSide } from "./five-nodes/run-plan-on-cluster.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
 import { numberOf, withPeerCluster } from "./pacemaker-baseline-cluster.ts";
@@ -54,7 +54,7 @@ const fiveNodes: Source = {
   async peer(turn, dir) {
     const idleMeasurements = (["rest", "memory"] as const).filter((row) => turn.rows.has(row));
     const plan = planOf(turn, idleMeasurements);
-    if (idleMeasurements.length + plan.failovers.length + plan.colds === 0) return [];
+    if (idleMeasurements.length + plan.failovers + plan.colds === 0) return [];
     return (await samplesOf({ system: "pacemaker", peer: dir }, plan)).flatMap(valuesOf);
   },
 };
@@ -191,15 +191,9 @@ export const SOURCES: readonly Source[] = [
   manyPeers,
 ];
 
-/**
- * Builds the failover benchmark's plan for one round of measurements. Nodes fail by power loss, and
- * `pause-tolerance` has the value that `quorate init` writes.
- */
 function planOf({ rows, runs, colds }: Turn, idleMeasurements: Plan["idleMeasurements"]): Plan {
   return {
-    toleranceMs: TOLERANCE_MS,
-    failovers: Array.from({ length: rows.has("crash") ? runs : 0 }, () => POWER_LOSS),
-    searchSteps: null,
+    failovers: rows.has("crash") ? runs : 0,
     colds: rows.has("cold") ? colds : 0,
     idleMeasurements,
   };
@@ -240,7 +234,6 @@ function valuesOf(sample: Sample): Value[] {
       return [{ figure: "memory", value: sample.megabytes }];
     case "status":
       return [{ figure: "status", value: sample.tookMs }];
-    case "pause":
     case "error":
       return [];
   }

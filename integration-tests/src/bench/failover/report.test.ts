@@ -1,113 +1,94 @@
 import { expect, test } from "vitest";
-import { type Report, SCENARIOS, type Samples, makeReport } from "./report.ts";
-import { POWER_LOSS, type Sample, type Scenario, TWO_NODE_POWER_LOSS } from "./samples.ts";
+import { type Report, makeReport } from "./report.ts";
+import { ROWS, type RowSelection, selectRows } from "./rows.ts";
+import type { Column, Sample, Times } from "./samples.ts";
 import { renderReport } from "./table.ts";
 
-const FROZEN: Scenario = { ...POWER_LOSS, fault: "frozen" };
+const PACEMAKER: Column = { system: "pacemaker", agents: "heartbeat" };
+const COMMIT: Column = { system: "against", agents: "quorate" };
+const DEBIAN: Column = { system: "quorate", agents: "heartbeat" };
+const OWN: Column = { system: "quorate", agents: "quorate" };
+const COLUMNS = [PACEMAKER, COMMIT, DEBIAN, OWN];
+const ALL: RowSelection = { cases: null, devices: ["quick", "slow"], victims: ["non-dc"] };
 
-function failovers(scenario: Scenario, ...times: readonly number[]): Sample[] {
-  const unknown = { orderedMs: null, confirmedMs: null, addressMs: null, filesystemMs: null };
-  return times.map((lastMs) => ({
-    kind: "failover",
-    ...scenario,
-    ...unknown,
-    noticedMs: lastMs / 2,
-    lastMs,
-  }));
+function run(column: Column, row: string, outageMs: number, steps: Partial<Times> = {}): Sample {
+  return { ...column, kind: "outage", row, outageMs, noticedMs: null, fencingMs: null, ...steps };
 }
 
-function pauses(survivedMs: number, fencedMs: number): Sample[] {
-  return [
-    { kind: "pause", pauseMs: survivedMs, survived: true },
-    { kind: "pause", pauseMs: fencedMs, survived: false },
+function reportOf(samples: readonly Sample[], rows = ROWS): Report {
+  return makeReport(samples, { columns: COLUMNS, rows, toleranceMs: 10_000, commit: "0123abcd" });
+}
+
+test.each<{ change: Partial<RowSelection>; want: string }>([
+  { change: { cases: ["frozen"] }, want: "frozen-quick frozen-slow" },
+  { change: { cases: ["two-nodes-cord", "mount"] }, want: "mount two-nodes-cord" },
+  { change: { cases: ["daemon", "frozen"], devices: ["slow"] }, want: "daemon frozen-slow" },
+  {
+    change: { cases: ["panic", "two-nodes-cord"], victims: ["non-dc", "dc"] },
+    want: "panic panic-dc two-nodes-cord",
+  },
+])("the selection $change has the rows $want", ({ change, want }) => {
+  expect(selectRows({ ...ALL, ...change }).map(({ id }) => id)).toEqual(want.split(" "));
+});
+
+test("a line shows medians, ratios to Pacemaker and ranges", () => {
+  const samples = [
+    ...[12_000, 13_000, 12_500].map((ms) => run(PACEMAKER, "panic", ms)),
+    ...[1_000, 4_000, 1_250].map((ms) => run(OWN, "panic", ms)),
   ];
-}
-
-function reportOf(samples: Partial<Samples>): Report {
-  const all = { quorate: [], against: [], pacemaker: [], ...samples };
-  return makeReport(all, { toleranceMs: 10_000, commit: "0123abcd" });
-}
-
-test("the tables show medians, ranges, ratios, goals and failures", () => {
-  const report = reportOf({
-    quorate: [
-      ...failovers(POWER_LOSS, 1_400, 1_000, 1_300),
-      ...failovers({ ...POWER_LOSS, device: "slow" }, 4_000),
-      ...failovers(FROZEN, 10_400, 10_600),
-      ...pauses(9_500, 10_500),
-    ],
-    against: failovers(POWER_LOSS, 1_000),
-    pacemaker: [
-      ...failovers(POWER_LOSS, 12_000, 14_000),
-      ...pauses(4_750, 7_120),
-      { kind: "error", message: "frozen: no DC" },
-    ],
-  });
-  expect(`\n${renderReport(report)}\n`).toBe(`
-Longest pause, s            survived      fenced        tolerance of 10 s
-quorate                         9.50       10.50                 verified
-pacemaker                       4.75        7.12             NOT VERIFIED
-
-Failover, s                           quorate            pacemaker  ratio   runs
-power loss                   1.30 (1.00-1.40)  13.00 (12.00-14.00)   0.10    3/2
-power loss, slow device                  4.00                    -      -    1/0
-frozen                    10.50 (10.40-10.60)                    -      -    2/0
-
-Steps of power loss, s                quorate            pacemaker  ratio   runs
-node declared lost           0.65 (0.50-0.70)     6.50 (6.00-7.00)   0.10    3/2
-
-Against the commit, s                 quorate             0123abcd  ratio   runs
-power loss                   1.30 (1.00-1.40)                 1.00   1.30    3/1
-node declared lost           0.65 (0.50-0.70)                 0.50   1.30    3/1
-
-Goal                                        median   at most       result
-power loss: ratio to 0123abcd                1.300     1.200       MISSED
-power loss: ratio to pacemaker               0.100     0.150          met
-frozen                                     10.50 s   11.00 s          met
-
-Failed: pacemaker: frozen: no DC
+  expect(renderReport(reportOf(samples))).toContain(`
+kernel panic                       12.50            -      -         1.25   0.10
+                             12.00-13.00                        1.00-4.00
 `);
 });
 
-test.each([
-  { lastMs: 11_000, met: true },
-  { lastMs: 11_001, met: false },
-])("a frozen node may take the tolerance plus 1 s: $lastMs ms", ({ lastMs, met }) => {
-  expect(reportOf({ quorate: failovers(FROZEN, lastMs) }).goals).toMatchObject([{ met }]);
+test("goals are judged on medians, and only where they were measured", () => {
+  const { goals } = reportOf([
+    run(DEBIAN, "daemon", 2_000, { noticedMs: 101 }),
+    run(OWN, "daemon", 1_000, { noticedMs: 100 }),
+    run(PACEMAKER, "panic", 12_000),
+    run(COMMIT, "power-loss-quick", 1_000),
+    run(OWN, "power-loss-quick", 1_200),
+    run(OWN, "power-loss-slow", 4_000),
+    run(DEBIAN, "redfish", 14_000, { fencingMs: 3_000 }),
+    run(OWN, "redfish", 11_000, { fencingMs: 600 }),
+    run(OWN, "two-nodes-cord", 14_001),
+  ]);
+  expect(goals.map(({ title, agents, value, met }) => [title, agents, value, met])).toEqual([
+    ["daemon killed", "quorate", 1_000, true],
+    ["daemon killed: noticed", "heartbeat", 101, false],
+    ["daemon killed: noticed", "quorate", 100, true],
+    ["power loss: to commit", "quorate", 1.2, false],
+    ["hang, Redfish BMC: to fence_redfish", "quorate", 0.2, true],
+    ["two nodes, cord pulled", "quorate", 14_001, false],
+  ]);
 });
 
-test("a goal without its comparison is neither met nor missed", () => {
-  const report = reportOf({ quorate: failovers(POWER_LOSS, 900) });
-  expect(report.goals).toMatchObject([{ met: null }, { met: null }]);
-  expect(renderReport(report)).toContain("not measured");
-});
-
-test("a system that survives much longer than the tolerance is not verified", () => {
-  const report = reportOf({ pacemaker: pauses(11_500, 23_000) });
-  expect(report.pauses).toMatchObject([{ verified: false }]);
-});
-
-test("long failovers fit into 80 columns", () => {
-  const long = SCENARIOS.flatMap((scenario) => failovers(scenario, 61_000, 65_000, 99_000));
-  const text = renderReport(reportOf({ quorate: long, against: long, pacemaker: long }));
-  expect(Math.max(...text.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
-});
-
-test("two nodes get a row of their own, and are compared with five", () => {
-  const { failovers: rows, goals } = reportOf({
-    quorate: [
-      ...failovers(POWER_LOSS, 1_000),
-      ...failovers({ ...POWER_LOSS, victim: "dc" }, 1_200),
-      ...failovers(TWO_NODE_POWER_LOSS, 1_600),
-    ],
-    pacemaker: failovers(TWO_NODE_POWER_LOSS, 16_000),
+test("the tolerance is verified only by a survived and a fenced pause close to it", () => {
+  const pause = (column: Column, pauseMs: number, survived: boolean): Sample => ({
+    ...column,
+    kind: "pause",
+    pauseMs,
+    survived,
   });
-  expect(rows.map(({ title, quorate, ratios }) => [title, quorate?.max, ratios.pacemaker])).toEqual(
-    [
-      ["power loss", 1_000, null],
-      ["power loss, DC", 1_200, null],
-      ["power loss, two nodes", 1_600, 0.1],
-    ],
+  const { pauses } = reportOf([
+    pause(PACEMAKER, 9_500, false),
+    pause(PACEMAKER, 4_750, true),
+    pause(DEBIAN, 9_500, true),
+    pause(OWN, 9_500, true),
+    pause(OWN, 11_500, false),
+  ]);
+  expect(pauses.map(({ verified }) => verified)).toEqual([false, false, true]);
+});
+
+test("the fullest report fits 80 columns, and says that the panic is replayed", () => {
+  const rows = selectRows({ ...ALL, victims: ["non-dc", "dc"] });
+  const samples = rows.flatMap(({ id }) =>
+    COLUMNS.flatMap((column) =>
+      [11_000, 72_000].map((ms) => run(column, id, ms, { noticedMs: ms, fencingMs: ms })),
+    ),
   );
-  expect(goals.at(-1)).toMatchObject({ value: 1.6, limit: 1.5, met: false });
+  const text = renderReport(reportOf(samples, rows));
+  expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
+  expect(text).toContain("replayed");
 });

@@ -1,199 +1,152 @@
 /** Turns the samples of the failover benchmark into medians, ratios and goals. */
 import { median } from "../median.ts";
 import { JUST_ABOVE, JUST_BELOW, type PauseLimit, pauseLimit } from "./pause-search.ts";
-import {
-  POWER_LOSS,
-  type Phases,
-  type Sample,
-  type Scenario,
-  TWO_NODE_POWER_LOSS,
-  isSameScenario,
-  scenarioTitle,
-} from "./samples.ts";
-import type { System } from "./schedule.ts";
+import { type Row, isResourceFault } from "./rows.ts";
+import { type Column, type Sample, type Times, columnName, isSameColumn } from "./samples.ts";
 
-export type Samples = Readonly<Record<System, readonly Sample[]>>;
+export interface Setting {
+  readonly columns: readonly Column[];
+  readonly rows: readonly Row[];
+  readonly toleranceMs: number;
+  /** The commit given with `--against`. */
+  readonly commit: string | null;
+}
 
-export interface Spread {
+/** The runs of one column, in ms. */
+export interface Cell extends Column {
   readonly median: number;
   readonly min: number;
   readonly max: number;
   readonly count: number;
+  /** The median divided by Pacemaker's. */
+  readonly ratioToPacemaker: number | null;
+  /** The median divided by that of `--against` with the same agents. */
+  readonly ratioToCommit: number | null;
 }
 
-/**
- * One row of the report, with the results of each system, or null for a system that was not
- * measured.
- */
-export interface Row extends Readonly<Record<System, Spread | null>> {
+export interface Line {
+  readonly row: string;
   readonly title: string;
-  readonly unit: "ms" | "%";
-  /** Quorate's median divided by the median of each other system. */
-  readonly ratios: Readonly<Record<"against" | "pacemaker", number | null>>;
+  readonly figure: keyof Times;
+  /** Only the columns that have a run. */
+  readonly cells: readonly Cell[];
 }
 
 export interface Goal {
   readonly title: string;
+  readonly agents: Column["agents"];
   readonly unit: "ms" | "ratio";
-  readonly value: number | null;
+  readonly value: number;
   readonly limit: number;
-  /** True if the goal is met. Null if a figure that the goal needs was not measured. */
-  readonly met: boolean | null;
+  readonly met: boolean;
 }
 
-export interface PauseRow extends PauseLimit {
-  readonly system: System;
-  /**
-   * True if a node survived a pause just below the tolerance, and was fenced after a pause just
-   * above the tolerance.
-   */
+export interface PauseLine extends Column, PauseLimit {
+  /** True if a pause just below the tolerance was survived, and one just above it was not. */
   readonly verified: boolean;
 }
 
-export interface Report {
-  readonly toleranceMs: number;
-  /** The commit given with `--against`. */
-  readonly commit: string | null;
-  readonly pauses: readonly PauseRow[];
-  readonly failovers: readonly Row[];
-  /**
-   * The steps of a failover after a node other than the DC loses power, with the quick fence
-   * device.
-   */
-  readonly phases: readonly Row[];
-  readonly others: readonly Row[];
+export interface Report extends Omit<Setting, "rows"> {
+  readonly lines: readonly Line[];
+  /** The goals whose figures were measured. */
   readonly goals: readonly Goal[];
+  readonly pauses: readonly PauseLine[];
   readonly errors: readonly string[];
 }
 
-/**
- * The failover scenarios. The slow fence device adds the same delay whichever node fails, so no
- * scenario combines that device with a failure of the DC.
- */
-export const SCENARIOS: readonly Scenario[] = (["power-loss", "frozen"] as const).flatMap(
-  (fault): Scenario[] => [
-    { fault, device: "quick", victim: "non-dc" },
-    { fault, device: "quick", victim: "dc" },
-    { fault, device: "slow", victim: "non-dc" },
-  ],
-);
+const NOTICED_MS_MAX = 100;
+const RESTART_MS_MAX = 1_000;
+const PANIC_MS_MAX = 1_500;
+const TWO_NODES_BEYOND_TOLERANCE_MS_MAX = 4_000;
+const RATIO_TO_FENCE_REDFISH_MAX = 0.5;
+/** "No slower", with room for the noise of a few runs. */
+const RATIO_TO_COMMIT_MAX = 1.1;
 
-const PHASES: readonly (readonly [keyof Phases, string])[] = [
-  ["noticedMs", "node declared lost"],
-  ["orderedMs", "fencing ordered"],
-  ["confirmedMs", "fencing confirmed"],
-  ["addressMs", "address started"],
-  ["filesystemMs", "file system mounted"],
-];
-const SYSTEMS: readonly System[] = ["quorate", "against", "pacemaker"];
-const RATIO_TO_COMMIT_MAX = 1.2;
-const RATIO_TO_PACEMAKER_MAX = 0.15;
-const RATIO_TO_FIVE_NODES_MAX = 1.5;
-const BEYOND_TOLERANCE_MS_MAX = 1_000;
-
-export function makeReport(
-  samples: Samples,
-  { toleranceMs, commit }: Pick<Report, "toleranceMs" | "commit">,
-): Report {
-  const phaseRow = (title: string, scenario: Scenario, phase: keyof Phases): Row =>
-    rowOf(samples, { title, unit: "ms" }, (sample) =>
-      sample.kind === "failover" && isSameScenario(sample, scenario) ? sample[phase] : null,
-    );
-  const failovers = SCENARIOS.map((scenario) => ({
-    scenario,
-    row: phaseRow(scenarioTitle(scenario), scenario, "lastMs"),
-  })).filter(({ row }) => isMeasured(row));
-  const pair = phaseRow(scenarioTitle(TWO_NODE_POWER_LOSS), TWO_NODE_POWER_LOSS, "lastMs");
+export function makeReport(samples: readonly Sample[], setting: Setting): Report {
+  const { columns, rows, toleranceMs, commit } = setting;
+  const byRow = rows.map((row) => {
+    const lines = figuresOf(row).map((figure) => lineOf(samples, { row, figure, columns }));
+    return { lines, goals: lines.flatMap((line) => goalsOf(row, line, toleranceMs)) };
+  });
   return {
+    columns,
     toleranceMs,
     commit,
-    pauses: SYSTEMS.flatMap((system) => pauseRows(system, samples[system], toleranceMs)),
-    failovers: [...failovers.map(({ row }) => row), ...[pair].filter(isMeasured)],
-    phases: PHASES.map(([phase, title]) => phaseRow(title, POWER_LOSS, phase)).filter(isMeasured),
-    others: [
-      rowOf(samples, { title: "cold start", unit: "ms" }, (sample) =>
-        sample.kind === "cold" ? sample.runningMs : null,
-      ),
-      rowOf(samples, { title: "idle node, % of a core", unit: "%" }, (sample) =>
-        sample.kind === "rest" ? sample.daemonsPercent : null,
-      ),
-    ].filter(isMeasured),
-    goals: [
-      ...failovers.flatMap(({ scenario, row }) => goalsOf(scenario, row, { toleranceMs, commit })),
-      ...twoNodeGoals(pair.quorate, phaseRow("", POWER_LOSS, "lastMs").quorate),
-    ],
-    errors: SYSTEMS.flatMap((system) =>
-      samples[system].flatMap((sample) =>
-        sample.kind === "error" ? [`${systemName(system, commit)}: ${sample.message}`] : [],
-      ),
+    lines: byRow.flatMap(({ lines }) => lines),
+    goals: byRow.flatMap(({ goals }) => goals),
+    pauses: columns.flatMap((column) => pauseLines(samples, column, toleranceMs)),
+    errors: samples.flatMap((sample) =>
+      sample.kind === "error" ? [`${columnName(sample, commit)}: ${sample.message}`] : [],
     ),
   };
 }
 
-export function systemName(system: System, commit: string | null): string {
-  return system === "against" ? (commit ?? system) : system;
+function figuresOf({ fault, device }: Row): readonly (keyof Times)[] {
+  if (isResourceFault(fault)) return ["outageMs", "noticedMs"];
+  return device === "redfish" ? ["outageMs", "fencingMs"] : ["outageMs"];
 }
 
-function rowOf(
-  samples: Samples,
-  head: Pick<Row, "title" | "unit">,
-  read: (sample: Sample) => number | null,
-): Row {
-  const spreadOf = (system: System): Spread | null => {
-    const values = samples[system].map(read).filter((value) => value !== null);
-    if (values.length === 0) return null;
-    const [min, max] = [Math.min(...values), Math.max(...values)];
-    return { median: median(values), min, max, count: values.length };
-  };
-  const quorate = spreadOf("quorate");
-  const against = spreadOf("against");
-  const pacemaker = spreadOf("pacemaker");
-  const ratioTo = (other: Spread | null): number | null =>
-    quorate === null || other === null ? null : quorate.median / other.median;
-  const ratios = { against: ratioTo(against), pacemaker: ratioTo(pacemaker) };
-  return { ...head, quorate, against, pacemaker, ratios };
+function lineOf(
+  samples: readonly Sample[],
+  { row, figure, columns }: { row: Row; figure: keyof Times; columns: readonly Column[] },
+): Line {
+  const valuesOf = (column: Column): number[] =>
+    samples.flatMap((sample) => {
+      const fits = sample.kind === "outage" && sample.row === row.id;
+      return fits && isSameColumn(sample, column) ? (sample[figure] ?? []) : [];
+    });
+  const cells = columns.flatMap((column): Cell[] => {
+    const values = valuesOf(column);
+    if (values.length === 0) return [];
+    const ratioTo = (other: Column): number | null => {
+      const others = valuesOf(other);
+      return others.length === 0 ? null : median(values) / median(others);
+    };
+    return [
+      {
+        ...column,
+        median: median(values),
+        min: Math.min(...values),
+        max: Math.max(...values),
+        count: values.length,
+        ratioToPacemaker: ratioTo({ system: "pacemaker", agents: "heartbeat" }),
+        ratioToCommit: ratioTo({ ...column, system: "against" }),
+      },
+    ];
+  });
+  return { row: row.id, title: row.title, figure, cells };
 }
 
-function isMeasured(row: Row): boolean {
-  return SYSTEMS.some((system) => row[system] !== null);
+/** Goals apply to the medians of this checkout. */
+function goalsOf(row: Row, { title, figure, cells }: Line, toleranceMs: number): Goal[] {
+  const ours = cells.filter(({ system }) => system === "quorate");
+  return ours.flatMap(({ agents, median: ms, ratioToCommit }): Goal[] => {
+    const goal = (suffix: string, unit: Goal["unit"], value: number, limit: number): Goal[] => [
+      { title: `${title}${suffix}`, agents, unit, value, limit, met: value <= limit },
+    ];
+    if (figure === "noticedMs") return goal(": noticed", "ms", ms, NOTICED_MS_MAX);
+    if (figure === "fencingMs") {
+      const agent = ours.find((cell) => cell.agents === "heartbeat");
+      if (agents !== "quorate" || agent === undefined) return [];
+      return goal(": to fence_redfish", "ratio", ms / agent.median, RATIO_TO_FENCE_REDFISH_MAX);
+    }
+    if (isResourceFault(row.fault))
+      return agents === "quorate" ? goal("", "ms", ms, RESTART_MS_MAX) : [];
+    if (row.fault === "panic") return goal("", "ms", ms, PANIC_MS_MAX);
+    if (row.nodes === 2) return goal("", "ms", ms, toleranceMs + TWO_NODES_BEYOND_TOLERANCE_MS_MAX);
+    if (ratioToCommit === null) return [];
+    return goal(": to commit", "ratio", ratioToCommit, RATIO_TO_COMMIT_MAX);
+  });
 }
 
-function pauseRows(system: System, samples: readonly Sample[], toleranceMs: number): PauseRow[] {
-  const pauses = samples.filter((sample) => sample.kind === "pause");
+function pauseLines(samples: readonly Sample[], column: Column, toleranceMs: number): PauseLine[] {
+  const pauses = samples
+    .filter((sample) => sample.kind === "pause")
+    .filter((sample) => isSameColumn(sample, column));
   if (pauses.length === 0) return [];
   const limit = pauseLimit(pauses);
   const verified =
     (limit.survivedMs ?? 0) >= Math.round(toleranceMs * JUST_BELOW) &&
     (limit.fencedMs ?? Number.POSITIVE_INFINITY) <= Math.round(toleranceMs * JUST_ABOVE);
-  return [{ system, ...limit, verified }];
-}
-
-/** Goals apply to medians, and only to failovers with the quick fence device. */
-function goalsOf(
-  { fault, device }: Scenario,
-  { title, quorate, ratios }: Row,
-  { toleranceMs, commit }: Pick<Report, "toleranceMs" | "commit">,
-): Goal[] {
-  if (device !== "quick") return [];
-  if (fault === "frozen") {
-    const limit = toleranceMs + BEYOND_TOLERANCE_MS_MAX;
-    return [judge({ title, unit: "ms", value: quorate?.median ?? null, limit })];
-  }
-  const ratioGoal = (other: string, value: number | null, limit: number): Goal =>
-    judge({ title: `${title}: ratio to ${other}`, unit: "ratio", value, limit });
-  return [
-    ...(commit === null ? [] : [ratioGoal(commit, ratios.against, RATIO_TO_COMMIT_MAX)]),
-    ratioGoal("pacemaker", ratios.pacemaker, RATIO_TO_PACEMAKER_MAX),
-  ];
-}
-
-function twoNodeGoals(two: Spread | null, five: Spread | null): Goal[] {
-  if (two === null) return [];
-  const value = five === null ? null : two.median / five.median;
-  const title = "power loss, two nodes: ratio to five";
-  return [judge({ title, unit: "ratio", value, limit: RATIO_TO_FIVE_NODES_MAX })];
-}
-
-function judge(goal: Omit<Goal, "met">): Goal {
-  return { ...goal, met: goal.value === null ? null : goal.value <= goal.limit };
+  return [{ ...column, ...limit, verified }];
 }

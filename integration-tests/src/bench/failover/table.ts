@@ -1,44 +1,99 @@
 /** The failover benchmark's report as tables of at most 80 columns. */
-import { type Goal, type Report, type Row, type Spread, systemName } from "./report.ts";
+import { CLIENT_INTERVAL_MS } from "./client.ts";
+import { PACEMAKER_RACE_DELAY_S } from "./pacemaker-manager.ts";
+import type { Cell, Goal, Line, Report } from "./report.ts";
+import { type Column, columnName, isSameColumn } from "./samples.ts";
 
 /** The first column is aligned left, the others right. */
-const ROW_WIDTHS = [24, 21, 21, 7, 7];
-const PAUSE_WIDTHS = [24, 12, 12, 25];
-const GOAL_WIDTHS = [40, 10, 10, 13];
+const LINE_WIDTHS = [27, 13, 13, 7, 13, 7];
+const PAUSE_WIDTHS = [27, 13, 13, 27];
+const GOAL_WIDTHS = [41, 10, 10, 10, 9];
+const STEP_TITLES = { noticedMs: "  until noticed", fencingMs: "  the fencing alone" } as const;
+const AGENT_NAMES = { heartbeat: "Debian's", quorate: "own" } as const;
+
+/** Each note is shown if a row's id begins with its key. */
+const NOTES: Readonly<Record<string, string>> = {
+  daemon: "The daemon has a monitor every 20 s.",
+  address: "The address has a monitor every 10 s.",
+  mount: "The mount has a monitor every 20 s.",
+  panic:
+    "Kernel panic: the machine is frozen, and the recorded netconsole packets of a\n  real panic are replayed from its address.",
+  "power-loss-slow": "The slow device takes 1 s per request.",
+  redfish:
+    "The BMC takes 300 ms per request. Own agents: the built-in Redfish driver;\n  the other columns: fence_redfish.",
+  "two-nodes": `Two nodes: each was fenced once before. Pacemaker has a priority-fencing-delay\n  of ${PACEMAKER_RACE_DELAY_S} s.`,
+};
 
 export function renderReport(report: Report): string {
-  const { commit, toleranceMs, failovers, phases } = report;
-  const compare = (title: string, rows: readonly Row[], other: "against" | "pacemaker"): string =>
-    table(ROW_WIDTHS, [
-      [title, "quorate", systemName(other, commit), "ratio", "runs"],
-      ...rows.map((row) => [
-        row.title,
-        spreadText(row.quorate, row.unit),
-        spreadText(row[other], row.unit),
-        row.ratios[other]?.toFixed(2) ?? "-",
-        `${row.quorate?.count ?? 0}/${row[other]?.count ?? 0}`,
-      ]),
-    ]);
-  const ofCommit = [...failovers, ...phases].filter((row) => row.against !== null);
+  const { columns, commit, toleranceMs, lines } = report;
+  const intro = `Seconds from the fault until a client, which asks every ${CLIENT_INTERVAL_MS} ms, has its page
+again: the median, and below it the range. Both tolerate a pause of ${toleranceMs / 1_000} s.
+Pacemaker and Quorate run Debian's IPaddr2, Filesystem and nginx. Own agents:
+Quorate with its IPaddr2 and Filesystem, and systemd:nginx.`;
+  const pacemaker: Column = { system: "pacemaker", agents: "heartbeat" };
+  const ours = (["heartbeat", "quorate"] as const).map((agents): Column => ({
+    system: "quorate",
+    agents,
+  }));
+  const ofCommit = columns
+    .filter(({ system }) => system === "against")
+    .map((column) =>
+      compare(lines, {
+        head: [`With ${AGENT_NAMES[column.agents]} agents`, commit ?? "", "Quorate", "ratio"],
+        base: column,
+        others: [{ ...column, system: "quorate" }],
+      }),
+    );
+  const head = ["Failure", "Pacemaker", "Quorate", "ratio", "own agents", "ratio"];
   return [
+    intro,
+    compare(lines, { head, base: pacemaker, others: ours }),
+    Object.entries(NOTES)
+      .filter(([id]) => lines.some(({ row }) => row.startsWith(id)))
+      .map(([, note]) => `- ${note}`)
+      .join("\n"),
+    ...ofCommit,
     table(PAUSE_WIDTHS, [
-      ["Longest pause, s", "survived", "fenced", `tolerance of ${toleranceMs / 1_000} s`],
-      ...report.pauses.map(({ system, survivedMs, fencedMs, verified }) => [
-        system,
-        seconds(survivedMs),
-        seconds(fencedMs),
-        verified ? "verified" : "NOT VERIFIED",
+      ["Longest pause", "survived", "fenced", `tolerance of ${toleranceMs / 1_000} s`],
+      ...report.pauses.map((pause) => [
+        columnName(pause, commit),
+        seconds(pause.survivedMs),
+        seconds(pause.fencedMs),
+        pause.verified ? "verified" : "NOT VERIFIED",
       ]),
     ]),
-    compare("Failover, s", failovers, "pacemaker"),
-    compare("Steps of power loss, s", phases, "pacemaker"),
-    compare("Against the commit, s", ofCommit, "against"),
-    compare("Other figures", report.others, "pacemaker"),
-    table(GOAL_WIDTHS, [["Goal", "median", "at most", "result"], ...report.goals.map(goalCells)]),
+    table(GOAL_WIDTHS, [
+      ["Goal", "agents", "median", "at most", "result"],
+      ...report.goals.map(goalCells),
+    ]),
     report.errors.map((error) => `Failed: ${error}`).join("\n"),
   ]
     .filter((part) => part !== "")
     .join("\n\n");
+}
+
+interface Comparison {
+  readonly head: readonly string[];
+  readonly base: Column;
+  readonly others: readonly Column[];
+}
+
+function compare(lines: readonly Line[], { head, base, others }: Comparison): string {
+  const ratio = base.system === "pacemaker" ? "ratioToPacemaker" : "ratioToCommit";
+  const texts = lines.flatMap(({ title, figure, cells }) => {
+    const cellOf = (column: Column): Cell | undefined =>
+      cells.find((cell) => isSameColumn(cell, column));
+    const medians = [
+      figure === "outageMs" ? title : STEP_TITLES[figure],
+      seconds(cellOf(base)?.median ?? null),
+      ...others
+        .map(cellOf)
+        .flatMap((cell) => [seconds(cell?.median ?? null), cell?.[ratio]?.toFixed(2) ?? "-"]),
+    ];
+    const ranges = [rangeOf(cellOf(base)), ...others.flatMap((one) => [rangeOf(cellOf(one)), ""])];
+    return ranges.join("") === "" ? [medians] : [medians, ["", ...ranges]];
+  });
+  return table(LINE_WIDTHS, [head, ...texts]);
 }
 
 /** Formats a table whose first line is the heading. Returns "" if there are no other lines. */
@@ -46,21 +101,17 @@ function table(widths: readonly number[], lines: readonly (readonly string[])[])
   if (lines.length < 2) return "";
   const pad = (cell: string, column: number): string =>
     column === 0 ? cell.padEnd(widths[0]!) : ` ${cell}`.padStart(widths[column]!);
-  return lines.map((cells) => cells.map(pad).join("")).join("\n");
+  return lines.map((cells) => cells.map(pad).join("").trimEnd()).join("\n");
 }
 
-function goalCells({ title, unit, value, limit, met }: Goal): string[] {
+function goalCells({ title, agents, unit, value, limit, met }: Goal): string[] {
   const text = (number: number): string =>
-    unit === "ms" ? `${seconds(number)} s` : number.toFixed(3);
-  if (value === null) return [title, "-", text(limit), "not measured"];
-  return [title, text(value), text(limit), met === true ? "met" : "MISSED"];
+    unit === "ms" ? `${(number / 1_000).toFixed(3)} s` : number.toFixed(2);
+  return [title, AGENT_NAMES[agents], text(value), text(limit), met ? "met" : "MISSED"];
 }
 
-function spreadText(spread: Spread | null, unit: Row["unit"]): string {
-  if (spread === null) return "-";
-  const text = (value: number): string => (unit === "ms" ? seconds(value) : value.toFixed(1));
-  const { median, min, max, count } = spread;
-  return count === 1 ? text(median) : `${text(median)} (${text(min)}-${text(max)})`;
+function rangeOf(cell: Cell | undefined): string {
+  return cell === undefined || cell.count < 2 ? "" : `${seconds(cell.min)}-${seconds(cell.max)}`;
 }
 
 export function seconds(ms: number | null): string {

@@ -96,6 +96,8 @@ export interface ImageOptions {
   readonly withAnsible: boolean;
   /** True if some test needs machines with the npm package installed. */
   readonly withNpmPackage: boolean;
+  /** The npm package to install. Default: that of this checkout. */
+  readonly tarball?: string;
   /** Whether tests need databases and file servers. */
   readonly withServers: boolean;
   /** Whether tests need the real Pacemaker. */
@@ -110,7 +112,7 @@ export interface ImageOptions {
 export function makeImages(options: ImageOptions): void {
   const { dir, withNpmPackage, withServers, withDebianPackage, withFaketime } = options;
   mkdirSync(dir);
-  const tarball = withNpmPackage ? packProject(dir) : "";
+  const tarball = withNpmPackage ? (options.tarball ?? packProject(dir)) : "";
   const made = imagesFor(tarball, withDebianPackage ? makeDebianPackage(dir) : "");
   const recipe = {
     tarball,
@@ -126,7 +128,7 @@ export function makeImages(options: ImageOptions): void {
   mkdirSync(debianCache(), { recursive: true });
   const lock = ["--timeout", String(LOCK_TIMEOUT_S), join(debianCache(), "images.lock")];
   const args = [...lock, "unshare", ...unshareArgs(), ...node];
-  const { status } = spawnSync("flock", args, { stdio: "inherit" });
+  const { status } = spawnSync("flock", args, { stdio: ["inherit", process.stderr, "inherit"] });
   if (status !== 0) throw new Error("cannot build the disk images for the test machines");
   // Copy the archive, because another run in this checkout may replace the cached archive
   const installed = join(dir, "installed.tar");
@@ -134,11 +136,11 @@ export function makeImages(options: ImageOptions): void {
   process.env[IMAGES] = JSON.stringify({ ...made, installed });
 }
 
-/** Runs `npm pack`, and returns the path of the tarball. */
-function packProject(dir: string): string {
+/** Runs `npm pack` in `root`, and returns the path of the tarball in `dir`. */
+export function packProject(dir: string, root: string = installation.root): string {
   const pack = ["pack", "--silent", "--pack-destination", dir];
   const env = withoutNpm(process.env);
-  const packed = spawnSync("npm", pack, { cwd: installation.root, encoding: "utf8", env });
+  const packed = spawnSync("npm", pack, { cwd: root, encoding: "utf8", env });
   if (packed.status !== 0) throw new Error(`npm pack:\n${packed.stdout}${packed.stderr}`);
   return join(dir, packed.stdout.trim().split("\n").at(-1) ?? "");
 }

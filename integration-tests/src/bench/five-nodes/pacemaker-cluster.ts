@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { until } from "../../testbed/until.ts";
-import { namespaceOf } from "./freeze-machine.ts";
 import { type ClusterUnderTest, type Placement, type Steps, WAIT, lastStart } from "./trials.ts";
 
 const CALL_MS_MAX = 20_000;
@@ -16,8 +15,6 @@ const run = promisify(execFile);
 export interface PacemakerCluster extends ClusterUnderTest {
   /** Sets Corosync's consensus timeout, and resolves when every node uses the new value. */
   setConsensus(consensusMs: number): Promise<void>;
-  /** Sets Corosync's `two_node: 1`, and resolves when every node uses it. */
-  setTwoNode(): Promise<void>;
   /** Keeps resources where they are when a node returns, as in Quorate's cluster. */
   disableFailback(): Promise<void>;
 }
@@ -107,10 +104,6 @@ export function pacemakerCluster(
       const runtimeKey = "runtime.config.totem.consensus";
       return configureCorosync({ section: "totem", name: "consensus", value, runtimeKey });
     },
-    setTwoNode() {
-      const runtimeKey = "runtime.votequorum.two_node";
-      return configureCorosync({ section: "quorum", name: "two_node", value: 1, runtimeKey });
-    },
     async disableFailback() {
       const stickiness = ["-t", "rsc_defaults", "-n", "resource-stickiness", "-v", "200"];
       await runOn((await settle()).dc, "crm_attribute", ...stickiness);
@@ -132,13 +125,6 @@ export function pacemakerCluster(
       } finally {
         await ask(`on ${node}`);
       }
-    },
-    hasPower: async (node) => (await pidOf(node)) !== null,
-    setDeviceDelay: async (delayMs) => void (await ask(`delay ${delayMs / 1_000}`)),
-    async namespaces(node) {
-      const pid = await pidOf(node);
-      if (pid === null) throw new Error(`${node} is off`);
-      return { pid: namespaceOf(pid, "pid"), net: namespaceOf(pid, "net") };
     },
   };
 }
@@ -184,10 +170,7 @@ function readSteps(
     first(`Result of start operation for ${resource} on \\S+: ok`);
   return {
     noticedMs: first(`Node ${victim} state is now lost`),
-    orderedMs: first(`Requesting fencing .*\\b${victim}\\b`),
     confirmedMs: first(`Peer ${victim} was terminated`),
-    addressMs: lastStart(groups, "address", startOf),
-    filesystemMs: lastStart(groups, "fs", startOf),
-    lastMs: lastStart(groups, "daemon", startOf),
+    lastMs: lastStart(groups, startOf),
   };
 }

@@ -1,21 +1,18 @@
 /**
- * Measures a Quorate cluster of five nodes, as in the demo, or of two. run-plan-on-cluster.ts
- * starts this program in private namespaces. `--witnesses N` adds nodes that only vote;
- * `--programs DIR` runs the bundled programs of another version.
+ * Measures a Quorate cluster of five nodes, as in the demo. run-plan-on-cluster.ts starts this
+ * program in private namespaces. `--witnesses N` adds nodes that only vote.
  */
 import { execFile } from "node:child_process";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { whole, oneOf, readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
-import { AGENT_PROVIDERS } from "../../testbed/agents.ts";
+import { whole, readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../../testbed/installation.ts";
-import type { Release } from "../../testbed/machine.ts";
 import { startTestCluster } from "../../testbed/test-cluster.ts";
 import { until } from "../../testbed/until.ts";
 import { nodeMemories } from "../node-memory.ts";
 import { IDLE_WARM_UP_MS, idleCosts } from "../idle-cost.ts";
-import { type Plan, print, sizeOf } from "./samples.ts";
+import { type Plan, SIZE, TOLERANCE_MS, print } from "./samples.ts";
 import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
 
 /**
@@ -32,34 +29,25 @@ const run = promisify(execFile);
 
 const values = readToolOptions({
   plan: { type: "string", default: "" },
-  agents: { type: "string", default: "quorate" },
   witnesses: { type: "string", default: "0" },
-  programs: { type: "string", default: dirname(installation.program("node")) },
 });
 const plan = JSON.parse(values.plan) as Plan;
-const size = sizeOf(plan);
 const witnesses = Array.from(
   { length: whole("--witnesses", values.witnesses, 0) },
-  (_, at) => `node${size.nodes + 1 + at}`,
+  (_, at) => `node${SIZE.nodes + 1 + at}`,
 );
-const release: Release = {
-  program: (name) => join(values.programs, basename(installation.program(name))),
-};
+const program = installation.program("node");
 
 const measurements = { rest: measureIdleCpu, memory: measureMemory, status: callStatus };
 const cluster = await startTestCluster({
-  nodes: size.nodes + witnesses.length,
+  nodes: SIZE.nodes + witnesses.length,
   witnesses,
-  groups: size.groups,
-  agents: oneOf("--agents", values.agents, AGENT_PROVIDERS) ?? "quorate",
+  groups: SIZE.groups,
+  agents: "quorate",
   // Measure the idle cost with TLS and passwords, as `quorate init` sets them up
   secure: plan.idleMeasurements.length > 0,
   logLevel: "info",
-  properties: {
-    "pause-tolerance": `${plan.toleranceMs}ms`,
-    ...(plan.isTwoNode === true ? { "two-node": "true" } : {}),
-  },
-  releaseOf: () => release,
+  properties: { "pause-tolerance": `${TOLERANCE_MS}ms` },
 });
 try {
   // Stop the testbed's check for resources that run on two nodes, because the check uses more CPU
@@ -81,10 +69,8 @@ function underTest(): ClusterUnderTest {
       until(
         "a DC and a node for each group",
         async () => {
-          const { dc, twoNodes } = await cluster.settled();
-          const isWhole = [...cluster.machines.values()].every((machine) => machine.isOn());
-          if (isWhole && twoNodes?.failoverReady === false) return null;
-          const groups = Array.from({ length: size.groups }, (_, group) => cluster.nodeOf(group));
+          const { dc } = await cluster.settled();
+          const groups = Array.from({ length: SIZE.groups }, (_, group) => cluster.nodeOf(group));
           const nodes = await Promise.all(groups);
           const hasDc = dc !== null && cluster.machine(dc).isOn();
           return hasDc && nodes.every((node) => node !== null) ? { dc, nodes } : null;
@@ -99,34 +85,23 @@ function underTest(): ClusterUnderTest {
         cluster.events.find({ type: "resource.started", resource, after })[0]?.atMs ?? null;
       return () => ({
         noticedMs: at("node.lost"),
-        orderedMs: at("fencing.started"),
         confirmedMs: at("fencing.succeeded"),
-        addressMs: lastStart(groups, "address", startOf),
-        filesystemMs: lastStart(groups, "fs", startOf),
-        lastMs: lastStart(groups, "daemon", startOf),
+        lastMs: lastStart(groups, startOf),
       });
     },
     // Switch off the node's PDU outlet. `cluster.crash` would kill the node but leave the outlet
     // on.
     powerOff: async (node) => void (await cluster.pdu.command(cluster.outletOf(node), OUTLET_OFF)),
     powerOn: (node) => cluster.powerOn(node),
-    hasPower: async (node) => cluster.pdu.state()[cluster.outletOf(node)] === true,
-    setDeviceDelay: async (delayMs) => cluster.pdu.setFault("all", "none", delayMs),
-    async namespaces(node) {
-      const { stdout } = await cluster.machine(node).run("readlink /proc/1/ns/pid /proc/1/ns/net");
-      const [pid = "", net = ""] = stdout.split("\n");
-      return { pid, net };
-    },
   };
 }
 
 async function measureIdleCpu(): Promise<void> {
-  for (const cost of await idleCosts(release.program("node"), WATCHED_MS))
-    print({ kind: "rest", ...cost });
+  for (const cost of await idleCosts(program, WATCHED_MS)) print({ kind: "rest", ...cost });
 }
 
 async function measureMemory(): Promise<void> {
-  const memories = nodeMemories(release.program("node"));
+  const memories = nodeMemories(program);
   for (const megabytes of memories) print({ kind: "memory", megabytes });
 }
 
@@ -138,7 +113,7 @@ async function callStatus(): Promise<void> {
     // Five nodes cannot all have their socket at the default path
     QUORATE_SOCKET: join(dir, "run", "policy-engine.sock"),
   };
-  const command = join(values.programs, "..", "bin", "quorate");
+  const command = join(dirname(program), "..", "bin", "quorate");
   // The first call is not measured, because it may have to fill a cache
   for (let call = 0; call <= STATUS_CALLS; call++) {
     const startedMs = performance.now();

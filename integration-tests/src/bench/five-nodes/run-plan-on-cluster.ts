@@ -4,13 +4,7 @@ import { runBenchmarkProgram } from "../run-in-namespaces.ts";
 import type { Plan, Sample } from "./samples.ts";
 
 export type Side =
-  | {
-      readonly system: "quorate";
-      readonly agents?: string;
-      readonly witnesses?: number;
-      /** The directory with the bundled executables of another version. */
-      readonly programs?: string;
-    }
+  | { readonly system: "quorate"; readonly witnesses?: number }
   | { readonly system: "pacemaker"; readonly peer: string };
 
 /**
@@ -26,7 +20,7 @@ export async function measureSide(
     ([name, value]) => `--${name}=${value}`,
   );
   try {
-    await runBenchmarkProgram<Sample>(`failover/${system}-side.ts`, words, onSample);
+    await runBenchmarkProgram<Sample>(`five-nodes/${system}-side.ts`, words, onSample);
   } catch (error) {
     onSample({ kind: "error", message: reasonOf(error) });
   }

@@ -1,0 +1,36 @@
+/** Builds the images of machines with this checkout's package, or with that of a commit. */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { makeImages, packProject } from "../../systemd/machines/images.ts";
+import { installation } from "../../testbed/installation.ts";
+
+/** Returns the environment in which machines have that package installed. */
+export function installPackage(runDir: string, commit: string | null): NodeJS.ProcessEnv {
+  makeImages({
+    dir: join(runDir, `images-${commit ?? "checkout"}`),
+    withNpmPackage: true,
+    ...(commit === null ? {} : { tarball: packageOf(commit, runDir) }),
+    withPacemaker: true,
+    withAnsible: false,
+    withServers: false,
+    withDebianPackage: false,
+    withFaketime: false,
+  });
+  return { ...process.env };
+}
+
+/** Returns the path of the commit's npm package. The first call builds it, and needs the registry. */
+function packageOf(commit: string, runDir: string): string {
+  const cached = join(installation.cacheDir, "packages", commit);
+  if (!existsSync(cached)) {
+    const [source, unfinished] = [join(runDir, commit), `${cached}.new`];
+    rmSync(unfinished, { recursive: true, force: true });
+    for (const dir of [source, unfinished]) mkdirSync(dir, { recursive: true });
+    execFileSync("git", ["archive", "-o", `${source}.tar`, commit], { cwd: installation.root });
+    execFileSync("tar", ["--extract", "--file", `${source}.tar`, "--directory", source]);
+    packProject(unfinished, source);
+    renameSync(unfinished, cached);
+  }
+  return join(cached, readdirSync(cached)[0] ?? "");
+}

@@ -1,0 +1,53 @@
+/** Sets Quorate up as its guide does, with `quorate init` and `quorate join`, and observes it. */
+import type { ObservedCluster } from "../../systemd/machines/observed-cluster.ts";
+import { until } from "../../testbed/until.ts";
+import { type Manager, type Roles, WAIT } from "./manager.ts";
+
+export async function startQuorate(
+  cluster: ObservedCluster,
+  { toleranceMs, resources }: { toleranceMs: number; resources: readonly string[] },
+): Promise<Manager> {
+  const [first, ...others] = [...cluster.machines.values()];
+  const quorate = async (words: string): Promise<void> =>
+    void (await first!.must(`quorate ${words}`));
+  const tolerance = `--pause-tolerance ${toleranceMs / 1_000}s`;
+  const output = await first!.must(`quorate init --cluster web ${tolerance}`);
+  const [join] = /quorate join \S+ --token \S+/.exec(output) ?? [];
+  if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
+  await Promise.all(others.map((machine) => machine.must(join)));
+  for (const definition of resources) await quorate(`resource create ${definition}`);
+  await quorate("resource set-meta web resource-stickiness 1");
+
+  async function settle(): Promise<Roles> {
+    await cluster.settled(WAIT.timeoutMs);
+    const { dc, resources: all } = await cluster.status();
+    const active = all.find(({ id }) => id === "web")?.children.at(-1)?.nodes[0];
+    return dc === null || active === undefined ? settle() : { dc, active };
+  }
+
+  return {
+    settle,
+    async move(node) {
+      await quorate(`resource move web ${node}`);
+      await until(`the group to move`, async () => (await settle()).active === node, WAIT);
+      await quorate("resource clear web");
+    },
+    addDevice: ({ id, definition }) => quorate(`fence create ${id} ${definition}`),
+    removeDevice: ({ id }) => quorate(`fence delete ${id}`),
+    async steps(node, sinceMs) {
+      const timeOf = (type: string): number | null =>
+        cluster.events.find({ type, node }).find(({ atMs }) => atMs >= sinceMs)?.atMs ?? null;
+      return {
+        resourceFailedMs: timeOf("resource.failed"),
+        nodeLostMs: timeOf("node.lost"),
+        fencingOrderedMs: timeOf("fencing.started"),
+        fencingConfirmedMs: timeOf("fencing.succeeded"),
+      };
+    },
+    timeline: async (sinceMs) =>
+      cluster.events
+        .find({})
+        .filter(({ atMs }) => atMs >= sinceMs)
+        .map(({ atMs, type, message }) => ({ atMs, text: `${type}: ${message}` })),
+  };
+}

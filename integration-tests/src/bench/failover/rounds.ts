@@ -1,0 +1,99 @@
+/**
+ * Takes the clusters of all columns through the trials in step. A trial mostly waits, so the
+ * clusters can share that time. No cluster boots a machine or moves a resource while another one
+ * is measured.
+ */
+import { reasonOf } from "@quorate/core";
+import type { ClusterProcess } from "./cluster-process.ts";
+import { searchPauseLimit } from "./pause-search.ts";
+import { type Row, isResourceFault } from "./rows.ts";
+import type { Column, Sample } from "./samples.ts";
+import type { Outcome } from "./trials.ts";
+
+/** Separates the node faults of two columns, so that their recoveries do not coincide. */
+const STAGGER_MS = 3_000;
+
+export interface Plan {
+  /** The slowest first. */
+  readonly columns: readonly Column[];
+  /** A row appears once for each of its runs. */
+  readonly rounds: readonly Row[];
+  readonly toleranceMs: number;
+  /** The bisections in the search for the longest pause, or null to skip the search. */
+  readonly searchSteps: number | null;
+}
+
+export interface RoundPorts {
+  startCluster(column: Column, nodes: number): ClusterProcess;
+  onProgress(text: string): void;
+  onSample(sample: Sample, timeline?: Outcome["timeline"]): void;
+}
+
+/** A cluster that fails to recover is dropped, with an error sample. The others continue. */
+export async function runRounds(plan: Plan, ports: RoundPorts): Promise<void> {
+  for (const nodes of [3, 2]) {
+    const rounds = plan.rounds.filter((row) => row.nodes === nodes);
+    const searchSteps = nodes === 3 ? plan.searchSteps : null;
+    if (rounds.length === 0 && searchSteps === null) continue;
+    ports.onProgress(`starting ${plan.columns.length} clusters of ${nodes} nodes`);
+    const clusters = new Map(plan.columns.map((one) => [one, ports.startCluster(one, nodes)]));
+    try {
+      await runOn(clusters, { ...plan, rounds, searchSteps }, ports);
+    } finally {
+      await Promise.all([...clusters.values()].map((cluster) => cluster.close()));
+    }
+  }
+}
+
+type Work = (cluster: ClusterProcess, column: Column, position: number) => Promise<unknown>;
+
+async function runOn(
+  clusters: Map<Column, ClusterProcess>,
+  { rounds, toleranceMs, searchSteps }: Plan,
+  ports: RoundPorts,
+): Promise<void> {
+  async function onAll(title: string, work: Work): Promise<readonly Column[]> {
+    const failed: Column[] = [];
+    const attempts = [...clusters].map(([column, cluster], position) =>
+      work(cluster, column, position).catch((error: unknown) => {
+        ports.onSample({ ...column, kind: "error", message: `${title}: ${reasonOf(error)}` });
+        failed.push(column);
+      }),
+    );
+    await Promise.all(attempts);
+    return failed;
+  }
+  async function prepare(row: Pick<Row, "title" | "device" | "victim">): Promise<void> {
+    for (const column of await onAll(`before ${row.title}`, (one) => one.prepare(row))) {
+      await clusters.get(column)?.close();
+      clusters.delete(column);
+    }
+  }
+
+  const [first] = rounds;
+  if (first?.nodes === 2) {
+    ports.onProgress("fencing each node once, so that the time of its `off` is known");
+    for (const _ of [1, 2]) {
+      await prepare(first);
+      await onAll("first fencings", (one) => one.measure({ fault: "frozen", delayMs: 0 }));
+    }
+  }
+  for (const row of rounds) {
+    await prepare(row);
+    await onAll(row.title, async (cluster, column, position) => {
+      // The fault of a resource falls anywhere in a monitor's interval, which separates it enough
+      const delayMs = isResourceFault(row.fault) ? 0 : position * STAGGER_MS;
+      const { times, timeline } = await cluster.measure({ fault: row.fault, delayMs });
+      ports.onSample({ ...column, kind: "outage", row: row.id, ...times }, timeline);
+    });
+  }
+  if (searchSteps === null) return;
+  await onAll("pause", (cluster, column) =>
+    searchPauseLimit({ toleranceMs, steps: searchSteps }, async (pauseMs) => {
+      await cluster.prepare({ device: "quick", victim: "non-dc" });
+      const survived = await cluster.survivesPause(pauseMs);
+      ports.onSample({ ...column, kind: "pause", pauseMs, survived });
+      return survived;
+    }),
+  );
+}

@@ -1,0 +1,49 @@
+/**
+ * The measurement plan for one cluster, and the samples that the benchmark prints as JSON lines.
+ */
+
+/** One node is a spare, and each other runs a group. */
+export const SIZE = { nodes: 5, groups: 4 } as const;
+/** The `pause-tolerance` that `quorate init` writes on a virtual machine. */
+export const TOLERANCE_MS = 10_000;
+
+export interface Plan {
+  /** How often a node other than the DC loses its power. */
+  readonly failovers: number;
+  readonly colds: number;
+  /** Measurements to take while the cluster is idle. */
+  readonly idleMeasurements: readonly ("rest" | "memory" | "status")[];
+}
+
+/**
+ * The time of each failover step in ms since the fault, or null if the system did not report that
+ * step.
+ */
+export interface Phases {
+  /** When the cluster declared the node lost. */
+  readonly noticedMs: number | null;
+  readonly confirmedMs: number | null;
+  /** When the last resource started, which ends the failover. */
+  readonly lastMs: number;
+}
+
+export type Sample =
+  | ({ readonly kind: "failover" } & Phases)
+  /** The time from powering on all nodes until every resource runs. */
+  | { readonly kind: "cold"; readonly runningMs: number }
+  /** Percent of a core that the daemons of an idle node use. */
+  | {
+      readonly kind: "rest";
+      readonly daemonsPercent: number;
+      readonly withBusPercent?: number;
+      readonly wakes?: number;
+    }
+  /** Memory use of one node, including its nats-server. */
+  | { readonly kind: "memory"; readonly megabytes: number }
+  /** The duration of one run of `quorate status -1`. */
+  | { readonly kind: "status"; readonly tookMs: number }
+  | { readonly kind: "error"; readonly message: string };
+
+export function print(sample: Sample): void {
+  process.stdout.write(`${JSON.stringify(sample)}\n`);
+}
