@@ -16,7 +16,7 @@ export async function startQuorate(
   if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
   await Promise.all(others.map((machine) => machine.must(join)));
   for (const definition of resources) await quorate(`resource create ${definition}`);
-  await quorate("resource set-meta web resource-stickiness 1");
+  await quorate("configure rsc_defaults resource-stickiness=1");
 
   async function settle(): Promise<Roles> {
     await cluster.settled(WAIT.timeoutMs);
@@ -29,7 +29,7 @@ export async function startQuorate(
     settle,
     async move(node) {
       await quorate(`resource move web ${node}`);
-      await until(`the group to move`, async () => (await settle()).active === node, WAIT);
+      await until("the group to move", async () => (await settle()).active === node, WAIT);
       await quorate("resource clear web");
     },
     addDevice: ({ id, definition }) => quorate(`fence create ${id} ${definition}`),

@@ -6,12 +6,15 @@
 import { reasonOf } from "@quorate/core";
 import type { ClusterProcess } from "./cluster-process.ts";
 import { searchPauseLimit } from "./pause-search.ts";
-import { type Row, isResourceFault } from "./rows.ts";
+import { type Fault, type Row, isResourceFault } from "./rows.ts";
 import type { Column, Sample } from "./samples.ts";
+import { MEMBERS } from "./site.ts";
 import type { Outcome } from "./trials.ts";
 
-/** Separates the node faults of two columns, so that their recoveries do not coincide. */
+/** Separates the faults of two columns, so that their recoveries do not coincide. */
 const STAGGER_MS = 3_000;
+/** Covers the period of both managers' heartbeats. */
+const HEARTBEAT_WINDOW_MS = 1_000;
 
 export interface Plan {
   /** The slowest first. */
@@ -72,18 +75,17 @@ async function runOn(
 
   const [first] = rounds;
   if (first?.nodes === 2) {
-    ports.onProgress("fencing each node once, so that the time of its `off` is known");
-    for (const _ of [1, 2]) {
-      await prepare(first);
-      await onAll("first fencings", (one) => one.measure({ fault: "frozen", delayMs: 0 }));
-    }
+    // The fenced node returns as the standby
+    ports.onProgress("fencing a node once, so that the time of an `off` is known");
+    await prepare(first);
+    await onAll("first fencing", (one) => one.measure({ fault: "frozen", delayMs: 0 }));
   }
   for (const row of rounds) {
     await prepare(row);
+    const delays = faultDelays(row.fault, clusters.size);
     await onAll(row.title, async (cluster, column, position) => {
-      // The fault of a resource falls anywhere in a monitor's interval, which separates it enough
-      const delayMs = isResourceFault(row.fault) ? 0 : position * STAGGER_MS;
-      const { times, timeline } = await cluster.measure({ fault: row.fault, delayMs });
+      const trial = { fault: row.fault, delayMs: delays[position]! };
+      const { times, timeline } = await cluster.measure(trial);
       ports.onSample({ ...column, kind: "outage", row: row.id, ...times }, timeline);
     });
   }
@@ -96,4 +98,16 @@ async function runOn(
       return survived;
     }),
   );
+}
+
+/**
+ * Returns the wait before the fault for each column. The moment is random within the period of the
+ * monitor or the heartbeats. Pacemaker's column, the first, needs the tolerance for a node fault,
+ * which the others can use. It recovers a resource at any time, so there it comes last.
+ */
+function faultDelays(fault: Fault, columns: number): readonly number[] {
+  const windowMs = isResourceFault(fault) ? MEMBERS[fault].monitorMs : HEARTBEAT_WINDOW_MS;
+  const firstMs = Math.random() * windowMs;
+  const delays = Array.from({ length: columns }, (_, at) => firstMs + at * STAGGER_MS);
+  return isResourceFault(fault) ? delays.toReversed() : delays;
 }

@@ -21,7 +21,7 @@ const NOTES: Readonly<Record<string, string>> = {
   "power-loss-slow": "The slow device takes 1 s per request.",
   redfish:
     "The BMC takes 300 ms per request. Own agents: the built-in Redfish driver;\n  the other columns: fence_redfish.",
-  "two-nodes": `Two nodes: each was fenced once before. Pacemaker has a priority-fencing-delay\n  of ${PACEMAKER_RACE_DELAY_S} s.`,
+  "two-nodes": `Two nodes: the standby was fenced once before. Pacemaker has a\n  priority-fencing-delay of ${PACEMAKER_RACE_DELAY_S} s.`,
 };
 
 export function renderReport(report: Report): string {

@@ -1,10 +1,10 @@
 /** The trials on one cluster. The procedure is the same for both cluster managers. */
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { observe } from "../../systemd/machines/observed-cluster.ts";
 import { images } from "../../systemd/machines/images.ts";
 import { LAYER } from "../../systemd/machines/overlay.ts";
 import { makeSystemdMachines } from "../../systemd/machines/systemd-machines.ts";
-import { join } from "node:path";
 import { until } from "../../testbed/until.ts";
 import { awaitPage } from "./client.ts";
 import { duringFault } from "./faults.ts";
@@ -14,12 +14,12 @@ import { startPacemaker } from "./pacemaker-manager.ts";
 import { startQuorate } from "./quorate-manager.ts";
 import { type Fault, type Row, isResourceFault } from "./rows.ts";
 import type { Column, Times } from "./samples.ts";
-import { MEMBERS, resourceDefinitions } from "./site.ts";
+import { resourceDefinitions } from "./site.ts";
 
 /** The wait before a trial, in which the cluster finishes its work and enters idle mode. */
 const REST_MS = 4_000;
-/** Covers the period of both managers' heartbeats. */
-const HEARTBEAT_WINDOW_MS = 1_000;
+/** The wait after a recovery, so that reading the logs does not slow down its last steps. */
+const AFTER_RECOVERY_MS = 1_000;
 /** A cluster may decide to fence a node just before its pause ends, and do so a little later. */
 const AFTER_PAUSE_MS = 3_000;
 
@@ -38,7 +38,7 @@ export interface Outcome {
 export interface Trials {
   /** Boots what is off, configures the row's device, and puts the group on the row's victim. */
   prepare(row: Pick<Row, "device" | "victim">): Promise<void>;
-  /** Injects the fault at a random moment after `delayMs`. */
+  /** Injects the fault after a rest and `delayMs`. */
   measure(trial: { fault: Fault; delayMs: number }): Promise<Outcome>;
   survivesPause(pauseMs: number): Promise<boolean>;
 }
@@ -83,9 +83,8 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
 
     async measure({ fault, delayMs }) {
       const isOfResource = isResourceFault(fault);
-      const windowMs = isOfResource ? MEMBERS[fault].monitorMs : HEARTBEAT_WINDOW_MS;
-      await sleep(REST_MS + delayMs + Math.random() * windowMs);
-      await awaitPage(HEARTBEAT_WINDOW_MS);
+      await sleep(REST_MS + delayMs);
+      await awaitPage(REST_MS);
       const peers = machines.filter((machine) => machine !== victim);
       const target = { machine: victim, outlet: devices.outlet(victim.name), peers };
       let [faultMs, servedMs] = [0, 0];
@@ -99,7 +98,7 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
         const steps = await manager.steps(victim.name, faultMs);
         return steps[proof] === null ? null : steps;
       };
-      await sleep(HEARTBEAT_WINDOW_MS);
+      await sleep(AFTER_RECOVERY_MS);
       const steps = await until("the cluster to report the failure", readSteps, WAIT);
       const times = {
         outageMs: servedMs - faultMs,
