@@ -1,4 +1,7 @@
 /** Injects the faults. */
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
 import { setForwarding } from "../../systemd/machines/network.ts";
 import { ADDRESS } from "../../systemd/machines/node-config-files.ts";
@@ -6,6 +9,11 @@ import type { Outlet } from "../../systemd/machines/power-switch.ts";
 import { type Fault, type ResourceFault, isResourceFault } from "./rows.ts";
 import { MOUNT_POINT } from "./site.ts";
 
+const run = promisify(execFile);
+const REPLAY_PROGRAM = join(import.meta.dirname, "..", "..", "crash-reports", "replay-crash.ts");
+const REPLAY_TIMEOUT_MS = 10_000;
+/** Netconsole sends to the port of the heartbeats. */
+const HEARTBEAT_PORT = "7694";
 const COMMANDS: Readonly<Record<ResourceFault, string>> = {
   daemon: "read pid < /run/nginx.pid && kill -KILL -- -$pid",
   address: `ip address del ${ADDRESS}/24 dev eth0`,
@@ -21,7 +29,7 @@ export interface Target {
 /** Injects the fault, and then calls `observe` with the wall-clock time at which it began. */
 export async function duringFault(
   fault: Fault,
-  { machine, outlet }: Target,
+  { machine, outlet, peers }: Target,
   observe: (faultMs: number) => Promise<void>,
 ): Promise<void> {
   if (isResourceFault(fault)) {
@@ -30,6 +38,7 @@ export async function duringFault(
   }
   const faultMs = Date.now();
   await machine.pauseDuring(async () => {
+    if (fault === "panic") await replayPanic(machine, peers);
     // The machines share the host's kernel, which would still answer for this one, or reset its
     // connections. A dead machine is silent.
     await setForwarding(machine.name, false);
@@ -41,4 +50,12 @@ export async function duringFault(
       await machine.powerCut(); // if the fencing failed
     }
   });
+}
+
+/** The machines have no kernel of their own, so the last lines of a real one are replayed. */
+async function replayPanic(from: SystemdMachine, to: readonly SystemdMachine[]): Promise<void> {
+  const network = `--net=${join(from.root, "proc/1/ns/net")}`;
+  const words = ["panic", from.address, HEARTBEAT_PORT, ...to.map(({ address }) => address)];
+  const command = [network, process.execPath, REPLAY_PROGRAM, ...words];
+  await run("nsenter", command, { timeout: REPLAY_TIMEOUT_MS });
 }

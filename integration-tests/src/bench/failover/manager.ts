@@ -4,6 +4,12 @@ import type { FenceDevice } from "./fence-devices.ts";
 /** The timeout and poll interval for waiting on either cluster manager. */
 export const WAIT = { timeoutMs: 180_000, pollMs: 300, retryOnError: true } as const;
 
+export interface Site {
+  readonly toleranceMs: number;
+  /** The arguments of `resource create`. */
+  readonly resources: readonly string[];
+}
+
 export interface Roles {
   readonly dc: string;
   /** The node that runs the group. */

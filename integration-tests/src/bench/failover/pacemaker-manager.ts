@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
 import { until } from "../../testbed/until.ts";
 import { corosyncTimeouts } from "../corosync-timeouts.ts";
-import { type Entry, type Manager, type Roles, WAIT } from "./manager.ts";
+import { type Entry, type Manager, type Roles, type Site, WAIT } from "./manager.ts";
 
 /**
  * One of two nodes must wait before it fences, or a split ends with both off. The node without the
@@ -13,7 +13,7 @@ export const PACEMAKER_RACE_DELAY_S = 5;
 
 export async function startPacemaker(
   machines: readonly SystemdMachine[],
-  { toleranceMs, resources }: { toleranceMs: number; resources: readonly string[] },
+  { toleranceMs, resources }: Site,
 ): Promise<Manager> {
   const first = machines[0]!;
   const must = async (command: string): Promise<void> => void (await first.must(command));

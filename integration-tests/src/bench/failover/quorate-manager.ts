@@ -1,11 +1,15 @@
 /** Sets Quorate up as its guide does, with `quorate init` and `quorate join`, and observes it. */
 import type { ObservedCluster } from "../../systemd/machines/observed-cluster.ts";
 import { until } from "../../testbed/until.ts";
-import { type Manager, type Roles, WAIT } from "./manager.ts";
+import { type Manager, type Roles, type Site, WAIT } from "./manager.ts";
+
+export interface QuorateSite extends Site {
+  readonly hasCrashReports: boolean;
+}
 
 export async function startQuorate(
   cluster: ObservedCluster,
-  { toleranceMs, resources }: { toleranceMs: number; resources: readonly string[] },
+  { toleranceMs, resources, hasCrashReports }: QuorateSite,
 ): Promise<Manager> {
   const [first, ...others] = [...cluster.machines.values()];
   const quorate = async (words: string): Promise<void> =>
@@ -17,6 +21,8 @@ export async function startQuorate(
   await Promise.all(others.map((machine) => machine.must(join)));
   for (const definition of resources) await quorate(`resource create ${definition}`);
   await quorate("configure rsc_defaults resource-stickiness=1");
+  // `quorate crash-reports enable` sets this, but fails where the netconsole module is missing
+  if (hasCrashReports) await quorate("property set crash-reports=true");
 
   async function settle(): Promise<Roles> {
     await cluster.settled(WAIT.timeoutMs);

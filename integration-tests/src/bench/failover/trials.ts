@@ -57,7 +57,7 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
   const startObserved = async (): ReturnType<typeof startQuorate> => {
     const cluster = observe(rack);
     await cluster.pollingClient.stop(); // too coarse: see client.ts
-    return startQuorate(cluster, site);
+    return startQuorate(cluster, { ...site, hasCrashReports: system === "quorate" });
   };
   const manager = await (system === "pacemaker" ? startPacemaker(machines, site) : startObserved());
   let configured: readonly FenceDevice[] = [];
