@@ -39,7 +39,7 @@ export async function startQuorate(
       await quorate("resource clear web");
     },
     addDevice: ({ id, definition }) => quorate(`fence create ${id} ${definition}`),
-    removeDevice: ({ id }) => quorate(`fence delete ${id}`),
+    removeDevice: ({ id }) => quorate(`resource delete ${id}`),
     async steps(node, sinceMs) {
       const timeOf = (type: string): number | null =>
         cluster.events.find({ type, node }).find(({ atMs }) => atMs >= sinceMs)?.atMs ?? null;

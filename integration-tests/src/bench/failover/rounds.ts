@@ -78,7 +78,9 @@ async function runOn(
     // The fenced node returns as the standby
     ports.onProgress("fencing a node once, so that the time of an `off` is known");
     await prepare(first);
-    await onAll("first fencing", (one) => one.measure({ fault: "frozen", delayMs: 0 }));
+    await onAll("first fencing", (cluster, _column, position) =>
+      cluster.measure({ fault: "frozen", delayMs: position * STAGGER_MS }),
+    );
   }
   for (const row of rounds) {
     await prepare(row);
