@@ -29,6 +29,8 @@ export interface Manager {
   settle(): Promise<Roles>;
   /** Moves the group, and leaves no constraint behind. */
   move(node: string): Promise<void>;
+  /** Absent if the manager has no such feature. */
+  enableCrashReports?(): Promise<void>;
   addDevice(device: FenceDevice): Promise<void>;
   removeDevice(device: FenceDevice): Promise<void>;
   /** Returns the first time of each step that concerns `node`, from `sinceMs` on. */

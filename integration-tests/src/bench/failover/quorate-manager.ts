@@ -3,13 +3,9 @@ import type { ObservedCluster } from "../../systemd/machines/observed-cluster.ts
 import { until } from "../../testbed/until.ts";
 import { type Manager, type Roles, type Site, WAIT } from "./manager.ts";
 
-export interface QuorateSite extends Site {
-  readonly hasCrashReports: boolean;
-}
-
 export async function startQuorate(
   cluster: ObservedCluster,
-  { toleranceMs, resources, hasCrashReports }: QuorateSite,
+  { toleranceMs, resources }: Site,
 ): Promise<Manager> {
   const [first, ...others] = [...cluster.machines.values()];
   const quorate = async (words: string): Promise<void> =>
@@ -21,8 +17,6 @@ export async function startQuorate(
   await Promise.all(others.map((machine) => machine.must(join)));
   for (const definition of resources) await quorate(`resource create ${definition}`);
   await quorate("configure rsc_defaults resource-stickiness=1");
-  // `quorate crash-reports enable` sets this, but fails where the netconsole module is missing
-  if (hasCrashReports) await quorate("property set crash-reports=true");
 
   async function settle(): Promise<Roles> {
     await cluster.settled(WAIT.timeoutMs);
@@ -38,6 +32,8 @@ export async function startQuorate(
       await until("the group to move", async () => (await settle()).active === node, WAIT);
       await quorate("resource clear web");
     },
+    // `quorate crash-reports enable` sets this too, but fails without the netconsole module
+    enableCrashReports: () => quorate("property set crash-reports=true"),
     addDevice: ({ id, definition }) => quorate(`fence create ${id} ${definition}`),
     removeDevice: ({ id }) => quorate(`resource delete ${id}`),
     async steps(node, sinceMs) {

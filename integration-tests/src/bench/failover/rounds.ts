@@ -66,7 +66,7 @@ async function runOn(
     await Promise.all(attempts);
     return failed;
   }
-  async function prepare(row: Pick<Row, "title" | "device" | "victim">): Promise<void> {
+  async function prepare(row: Row): Promise<void> {
     for (const column of await onAll(`before ${row.title}`, (one) => one.prepare(row))) {
       await clusters.get(column)?.close();
       clusters.delete(column);
@@ -94,7 +94,7 @@ async function runOn(
   if (searchSteps === null) return;
   await onAll("pause", (cluster, column) =>
     searchPauseLimit({ toleranceMs, steps: searchSteps }, async (pauseMs) => {
-      await cluster.prepare({ device: "quick", victim: "non-dc" });
+      await cluster.prepare({ fault: "frozen", device: "quick", victim: "non-dc" });
       const survived = await cluster.survivesPause(pauseMs);
       ports.onSample({ ...column, kind: "pause", pauseMs, survived });
       return survived;

@@ -17,7 +17,7 @@ const NOTES: Readonly<Record<string, string>> = {
   address: "The address has a monitor every 10 s.",
   mount: "The mount has a monitor every 20 s.",
   panic:
-    "Kernel panic: the machine is frozen, and the recorded netconsole packets of a\n  real panic are replayed from its address.",
+    "Kernel panic: crash reports are on. The machine is frozen, and the recorded\n  netconsole packets of a real panic are replayed from its address.",
   "power-loss-slow": "The slow device takes 1 s per request.",
   redfish:
     "The BMC takes 300 ms per request. Own agents: the built-in Redfish driver;\n  the other columns: fence_redfish.",

@@ -37,7 +37,7 @@ export interface Outcome {
 /** `measure` and `survivesPause` cause little load. Call `prepare` before each of them. */
 export interface Trials {
   /** Boots what is off, configures the row's device, and puts the group on the row's victim. */
-  prepare(row: Pick<Row, "device" | "victim">): Promise<void>;
+  prepare(row: Pick<Row, "fault" | "device" | "victim">): Promise<void>;
   /** Injects the fault after a rest and `delayMs`. */
   measure(trial: { fault: Fault; delayMs: number }): Promise<Outcome>;
   survivesPause(pauseMs: number): Promise<boolean>;
@@ -57,7 +57,7 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
   const startObserved = async (): ReturnType<typeof startQuorate> => {
     const cluster = observe(rack);
     await cluster.pollingClient.stop(); // too coarse: see client.ts
-    return startQuorate(cluster, { ...site, hasCrashReports: system === "quorate" });
+    return startQuorate(cluster, site);
   };
   const manager = await (system === "pacemaker" ? startPacemaker(machines, site) : startObserved());
   let configured: readonly FenceDevice[] = [];
@@ -73,6 +73,8 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
         for (const device of configured) await manager.removeDevice(device);
         configured = wanted;
       }
+      // The commit may be older than this feature
+      if (row.fault === "panic" && system !== "against") await manager.enableCrashReports?.();
       const { dc, active } = await manager.settle();
       const fits = (node: string): boolean =>
         row.victim === null || (node === dc) === (row.victim === "dc");
