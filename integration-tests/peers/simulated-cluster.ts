@@ -9,7 +9,7 @@ import type { Caller } from "@quorate/access";
 import { type Cib, parseCib, serializeXml } from "@quorate/cib";
 import { type QuorateClient, connectClient } from "@quorate/client";
 import { changeConfiguration, readStatements } from "@quorate/crmsh";
-import { describeSteps, simulatedReplica } from "@quorate/dry-run";
+import { describeSteps, simulatedReplica } from "@quorate/policy-engine";
 import { parseConfig, serveRpc, silentLogger, systemClock } from "@quorate/runtime";
 import { readState } from "@quorate/scheduler";
 import { CibServiceService, InspectServiceService } from "@quorate/wire";

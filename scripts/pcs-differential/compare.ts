@@ -2,7 +2,8 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { planPcsStep, readPcsLine } from "@quorate/crmsh";
-import { MissingFact, machineFacts, pcsWorld } from "@quorate/service-crmsh";
+import { MissingFact, machineFacts } from "../../services/quorate/src/compat/pcs/machine-facts.ts";
+import { pcsWorld } from "../../services/quorate/src/compat/pcs/world.ts";
 import { fakeCliEnvironment } from "../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../../services/quorate/src/run-cli.ts";
 import { installAgents } from "./agents.ts";

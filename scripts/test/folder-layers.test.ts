@@ -16,6 +16,7 @@ const LAYERS = [
   "device-checks",
   "problems",
   "explain",
+  "preview",
   "consensus",
   "requests",
   "local",

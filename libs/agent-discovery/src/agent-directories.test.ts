@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { processEnvironment } from "@quorate/cli";
 import type { AgentPlaces } from "@quorate/machine/agents";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 
@@ -13,7 +12,7 @@ test("uses the default directories if the configuration has no paths", async () 
     const nodes = "nodes: [{ name: n1, address: 127.0.0.1 }]";
     const nats = "nats: { servers: [nats://127.0.0.1:4222] }";
     writeFileSync(file, `cluster: c\nnode: n1\n${nodes}\n${nats}\n${more}`);
-    return agentDirectoriesOf({ ...processEnvironment(), env: { ...env, QUORATE_CONFIG: file } });
+    return agentDirectoriesOf({ env: { ...env, QUORATE_CONFIG: file } });
   };
   try {
     const usual = await read("");

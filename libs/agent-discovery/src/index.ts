@@ -1,7 +1,6 @@
 export { askAgents } from "./agent-metadata.ts";
 export { type AgentQuestion, runAgent } from "./run-agent.ts";
 export { alertAgentWarnings } from "./alert-agents.ts";
-export { changeWarnings } from "./change-warnings.ts";
 export { askFenceAgents } from "./fence-agents.ts";
 export { findMistakes } from "./find-mistakes.ts";
 export {

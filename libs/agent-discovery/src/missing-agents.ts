@@ -1,7 +1,7 @@
 /** Finds the OCF agents that resources use but that this machine lacks. Runs no agent. */
-import type { CliEnvironment } from "@quorate/cli";
 import { findOcfAgent } from "@quorate/machine/agents";
 import { agentDirectoriesOf } from "./agent-directories.ts";
+import type { AgentEnvironment } from "./remote-agents.ts";
 
 export interface AgentUse {
   readonly resource: string;
@@ -21,7 +21,7 @@ const PACKAGES: ReadonlyMap<string, string> = new Map([
 
 /** Returns one message for each missing agent. */
 export async function agentsMissingHere(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   uses: readonly AgentUse[],
 ): Promise<readonly string[]> {
   if (environment.agentDirectories?.length === 0) return [];

@@ -1,14 +1,23 @@
 /** When the command talks to another machine, the agents that count are those of the cluster. */
-import type { CliEnvironment } from "@quorate/cli";
 import { isQuorateError } from "@quorate/core";
 import type { AgentPlaces } from "@quorate/machine/agents";
 import type { AgentMetaData } from "@quorate/ocf";
 
-/** The part of a command's environment that says where the agents are. */
-export interface AgentEnvironment extends Pick<
-  CliEnvironment,
-  "env" | "agentDirectories" | "remoteClient"
-> {
+/** The calls of a client that ask a node about its agents. */
+export interface AgentCalls {
+  listAgents(standard: string): Promise<{ node: string; agents: readonly string[] }>;
+  describeAgent(agent: string): Promise<AgentMetaData | null>;
+}
+
+/** Says where the agents are. A command's environment has these fields. */
+export interface AgentEnvironment {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Overrides the agent directories of the node's configuration. If empty, no agent is asked. */
+  readonly agentDirectories?: readonly string[];
+  /** The directory in which to look for enabled systemd units. Default: /etc. */
+  readonly etcDirectory?: string;
+  /** Resolves with the connection to the cluster if that leads to another machine. */
+  readonly remoteClient?: () => Promise<AgentCalls | null>;
   /** Default: the places in this machine's configuration file. */
   readonly agentPlaces?: AgentPlaces;
 }

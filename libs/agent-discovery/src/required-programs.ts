@@ -17,7 +17,7 @@ import type { Issue } from "@quorate/core";
 import { type MissingProgram, OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 import { validate } from "./validate-parameters.ts";
-import { type AgentEnvironment } from "./remote-agents.ts";
+import type { AgentEnvironment } from "./remote-agents.ts";
 
 /** The maximum number of distinct agents to query. Normal configurations use far fewer. */
 const AGENTS_MAX = 32;

@@ -1,12 +1,12 @@
 /** Runs a read-only action of a resource or fence agent, and returns its unparsed output. */
 import { type XmlElement, attribute } from "@quorate/cib";
-import type { CliEnvironment } from "@quorate/cli";
 import { AGENT_FILE, fenceEnvironment, findExecutable } from "@quorate/machine/agents";
 import { type RunResult, runProcess } from "@quorate/runtime/agents";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 import { FENCE_AGENT_NAME } from "./fence-agents.ts";
 import { PLUGINS } from "./installed-agents.ts";
 import { runOcfAgent } from "./ocf-agents.ts";
+import type { AgentEnvironment } from "./remote-agents.ts";
 
 export interface AgentQuestion {
   readonly task: "meta-data" | "validate-all";
@@ -19,7 +19,7 @@ export interface AgentQuestion {
  * no `validate-all`, and its meta-data is only the `parameters` element.
  */
 export async function runAgent(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   definition: XmlElement,
   question: AgentQuestion,
 ): Promise<RunResult | null> {

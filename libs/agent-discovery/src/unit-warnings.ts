@@ -6,12 +6,12 @@ import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { inspectUnits } from "@quorate/machine/agents";
 import { runProcess } from "@quorate/runtime/agents";
-import type { CliEnvironment } from "@quorate/cli";
 import { remoteAgentsOf } from "./remote-agents.ts";
+import type { AgentEnvironment } from "./remote-agents.ts";
 
 /** Returns the warnings for `resources`, which are primitives and templates of the CIB `root`. */
 export async function unitWarnings(
-  environment: CliEnvironment,
+  environment: AgentEnvironment,
   root: XmlElement,
   resources: readonly XmlElement[],
 ): Promise<readonly Issue[]> {

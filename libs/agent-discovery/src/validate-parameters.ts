@@ -11,7 +11,7 @@ import type { Issue } from "@quorate/core";
 import { OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime/agents";
 import { askOcfAgents, runOcfAgent } from "./ocf-agents.ts";
-import { type AgentEnvironment } from "./remote-agents.ts";
+import type { AgentEnvironment } from "./remote-agents.ts";
 
 const TIMEOUT_MS = 5_000;
 /** The maximum number of resources to validate. An interactive change rarely has more. */

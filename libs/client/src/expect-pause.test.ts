@@ -1,5 +1,4 @@
-import { EXPECTED_PAUSE_LEVEL } from "@quorate/core";
-import { parseExpectedPause } from "@quorate/policy-engine";
+import { EXPECTED_PAUSE_LEVEL, parseExpectedPause } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { expectPause } from "./expect-pause.ts";

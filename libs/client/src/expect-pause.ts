@@ -4,7 +4,14 @@
  * committed.
  */
 import { randomUUID } from "node:crypto";
-import { EXPECTED_PAUSE_LEVEL, type NodeName, QuorateError } from "@quorate/core";
+import {
+  EXPECTED_PAUSE_ATTRIBUTE,
+  EXPECTED_PAUSE_LEVEL,
+  EXPECTED_PAUSE_MS_MAX,
+  type NodeName,
+  QuorateError,
+  expectedPauseText,
+} from "@quorate/core";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import type { QuorateClient } from "./client.ts";
 
@@ -18,9 +25,6 @@ export async function expectPause(
   request: { readonly node: NodeName; readonly durationMs: number },
 ): Promise<void> {
   const { node, durationMs } = request;
-  // Loaded on demand, to keep the startup fast for programs that do not call this function.
-  const { EXPECTED_PAUSE_ATTRIBUTE, EXPECTED_PAUSE_MS_MAX, expectedPauseText } =
-    await import("@quorate/policy-engine");
   if (!(durationMs >= 1 && durationMs <= EXPECTED_PAUSE_MS_MAX)) {
     const limit = `longer than 0 and at most ${EXPECTED_PAUSE_MS_MAX / 60_000}min`;
     const message = `an expected pause must be ${limit}, got ${durationMs / 1_000}s`;
@@ -49,7 +53,6 @@ export async function cancelExpectedPause(
   client: Pick<QuorateClient, "status" | "setAttribute">,
   request: { readonly node: NodeName },
 ): Promise<void> {
-  const { EXPECTED_PAUSE_ATTRIBUTE } = await import("@quorate/policy-engine");
   const { name: node } = findNode(await client.status(), request.node);
   await client.setAttribute({ node, name: EXPECTED_PAUSE_ATTRIBUTE, value: null });
 }

@@ -121,3 +121,9 @@ export {
 } from "./shared-sinks.ts";
 export type { SharedSink } from "./shared-sinks.ts";
 export { FAILURE_REQUEST } from "./failure-request.ts";
+export {
+  EXPECTED_PAUSE_ATTRIBUTE,
+  EXPECTED_PAUSE_MS_MAX,
+  expectedPauseText,
+  parseExpectedPause,
+} from "./expected-pause.ts";

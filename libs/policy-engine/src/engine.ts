@@ -17,10 +17,11 @@
  */
 import { type Cib, clusterValue, serializeCib } from "@quorate/cib";
 import {
-  STALE_STORE_LEVEL,
+  EXPECTED_PAUSE_ATTRIBUTE,
   FEATURE_LEVEL,
   type LogIndex,
   type NodeName,
+  STALE_STORE_LEVEL,
   type Time,
   assert,
 } from "@quorate/core";
@@ -67,7 +68,6 @@ import { NoQuorumController } from "./local/no-quorum-controller.ts";
 import { QuorumOutages } from "./local/quorum-outages.ts";
 import { RestartController } from "./local/restart-controller.ts";
 import { Liveness, type Suspect } from "./liveness/liveness.ts";
-import { EXPECTED_PAUSE_ATTRIBUTE } from "./state-queries/expected-pause.ts";
 import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
 import { LogEnd } from "./two-node/log-end.ts";
 import type { TwoNodeStatus } from "./two-node/two-node-status.ts";

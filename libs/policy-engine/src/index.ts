@@ -130,13 +130,7 @@ export {
 } from "./requests/join-tokens.ts";
 export type { JoinToken, JoinTokens } from "./requests/join-tokens.ts";
 export { RosterPublisher } from "./member-list-publisher.ts";
-export {
-  EXPECTED_PAUSE_ATTRIBUTE,
-  EXPECTED_PAUSE_MS_MAX,
-  ExpectedPauses,
-  expectedPauseText,
-  parseExpectedPause,
-} from "./state-queries/expected-pause.ts";
+export { ExpectedPauses } from "./state-queries/expected-pause.ts";
 export { isAskedToLeave } from "./state-queries/leave-request.ts";
 export { fenceRequest, orderedAction, whyNotFenced } from "./state-queries/manual-fencing.ts";
 export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
@@ -186,3 +180,7 @@ export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
 export { withTimeZoneInForce } from "./state-queries/rule-times.ts";
 export { type PendingOperation, pendingOperations } from "./state-queries/pending-operations.ts";
+export { readinessWarnings } from "./preview/readiness-warnings.ts";
+export { simulatedReplica } from "./preview/simulated-replica.ts";
+export { describeSteps, fencingText, stepTexts, stepsOf } from "./preview/transition-steps.ts";
+export type { FencingStep, Step } from "./preview/transition-steps.ts";

@@ -1,6 +1,6 @@
 /** Lasting faults that keep the log or the DC's notifier from reporting them. */
+import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/core";
 import { alertUpdatesOf } from "@quorate/notifier";
-import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import { recoverBesideOthers } from "./faults/recovery.ts";
 import type { SimNode } from "./sim-node.ts";

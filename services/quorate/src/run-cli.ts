@@ -1,7 +1,7 @@
 /** Runs one command line and returns its exit code. All errors are caught and printed here. */
 import { type CliEnvironment, createCli, explainError } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
-import { toolCallOf } from "@quorate/service-crmsh";
+import { toolCallOf } from "./compat/detect-crm-or-pcs-call.ts";
 import { pathOf } from "./help/command-tree.ts";
 import { EXAMPLES } from "./help/examples.ts";
 import { commandsFor } from "./load-commands.ts";
@@ -22,17 +22,18 @@ export async function runCli(
     return runCli([...topic, "--help"], given, version);
   const pcs = toolCallOf("pcs", args);
   if (pcs !== null) {
-    const { runPcs } = await import("@quorate/service-crmsh");
+    const { runPcs } = await import("./compat/pcs/run-pcs.ts");
     return runPcs(pcs, given, (words, own) => runCli(words, own, version));
   }
   const crm = toolCallOf("crm", args);
   if (crm !== null) {
-    const { runCrmsh, translate } = await import("@quorate/service-crmsh");
+    const { translate } = await import("./compat/crm/translate.ts");
     const meant = translate(crm.args);
     if (meant === null) {
       const { runCrm } = await import("@quorate/service-pacemaker-tools");
       return runCrm(crm.args, given, { ...crm, version });
     }
+    const { runCrmsh } = await import("./compat/crm/run-crmsh.ts");
     const place = crm.connect === undefined ? [] : ["--connect", crm.connect];
     return runCrmsh(
       meant,

@@ -1,8 +1,8 @@
 import { parseCib } from "@quorate/cib";
+import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/core";
 import type { NearMiss } from "@quorate/membership";
 import { expect, test } from "vitest";
 import { type Command, applyCommand, createReplica } from "@quorate/replica";
-import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "../state-queries/expected-pause.ts";
 import { NearMissWarnings } from "./near-miss-warnings.ts";
 
 const PAUSE: NearMiss = { node: "b", durationMs: 6_240, cause: "paused", ageMs: 3_000 };

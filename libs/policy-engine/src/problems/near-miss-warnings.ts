@@ -5,10 +5,15 @@
  * raises one event. Pure.
  */
 import { clusterValue } from "@quorate/cib";
-import type { ClusterEvent, MonotonicMs, NodeName, WallMs } from "@quorate/core";
+import {
+  type ClusterEvent,
+  EXPECTED_PAUSE_ATTRIBUTE,
+  type MonotonicMs,
+  type NodeName,
+  type WallMs,
+} from "@quorate/core";
 import type { DelayCause, NearMiss } from "@quorate/membership";
 import { type Command, type Replica, ownAlarm, transientAttribute } from "@quorate/replica";
-import { EXPECTED_PAUSE_ATTRIBUTE } from "../state-queries/expected-pause.ts";
 
 type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
 

@@ -2,27 +2,13 @@
  * Announced pauses (`quorate node expect-pause`). The announcement is a private transient node
  * attribute, so every Quorate version replicates it and a reboot of the node clears it.
  */
-import type { MonotonicMs, NodeName } from "@quorate/core";
-import { privateName } from "./private-attributes.ts";
+import {
+  EXPECTED_PAUSE_ATTRIBUTE,
+  type MonotonicMs,
+  type NodeName,
+  parseExpectedPause,
+} from "@quorate/core";
 import { type Replica, transientAttribute } from "@quorate/replica";
-
-export const EXPECTED_PAUSE_ATTRIBUTE: string = privateName("quorate-expected-pause");
-/** The longest pause that can be announced. */
-export const EXPECTED_PAUSE_MS_MAX = 3_600_000;
-
-/**
- * Returns the attribute value that announces a pause. `id` must be unique, so that repeating an
- * announcement restarts its duration.
- */
-export function expectedPauseText(durationMs: number, id: string): string {
-  return `${Math.round(durationMs)}ms/${id}`;
-}
-
-/** Returns the announced duration, or null if the value is not an announcement. */
-export function parseExpectedPause(text: string | null): number | null {
-  const match = /^([1-9]\d{0,9})ms\/\S+$/.exec(text ?? "");
-  return match === null ? null : Math.min(Number(match[1]), EXPECTED_PAUSE_MS_MAX);
-}
 
 interface Window {
   readonly text: string;

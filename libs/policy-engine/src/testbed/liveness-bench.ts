@@ -1,9 +1,9 @@
 /** Node n1 of three members, with its liveness records. The tests supply reports and time. */
 import { type Cib, parseCib } from "@quorate/cib";
+import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, applyCommand, createReplica } from "@quorate/replica";
 import { Liveness } from "../liveness/liveness.ts";
-import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "../state-queries/expected-pause.ts";
 
 export const RULES = {
   commandDeadTimeMs: 5_000,

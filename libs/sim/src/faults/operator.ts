@@ -1,12 +1,12 @@
 /** An operator who moves resources, changes `pause-tolerance` and announces pauses. */
 import type { CibOperation } from "@quorate/cib";
-import type { NodeName, Prng } from "@quorate/core";
 import {
   EXPECTED_PAUSE_ATTRIBUTE,
-  type RequestCommand,
-  admitCibOperation,
+  type NodeName,
+  type Prng,
   expectedPauseText,
-} from "@quorate/policy-engine";
+} from "@quorate/core";
+import { type RequestCommand, admitCibOperation } from "@quorate/policy-engine";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 import { OPTIONS_SET, homeXml, toleranceXml } from "../world/cluster-cib.ts";

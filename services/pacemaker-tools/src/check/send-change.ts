@@ -10,10 +10,10 @@ import {
   withCanonicalCase,
 } from "@quorate/cib";
 import { type Cli, checkText } from "@quorate/cli";
-import { changeWarnings } from "@quorate/agent-discovery";
 import { countText, issueLine } from "@quorate/terminal";
 import { type Issue, QuorateError } from "@quorate/core";
 import type { CibOperation } from "@quorate/wire";
+import { changeWarnings } from "./change-warnings.ts";
 
 export interface ChangeSource {
   /** The file name or other label of the input, for error messages. */

@@ -4,7 +4,6 @@
  */
 import { HEARTBEAT_META_NAMES, type XmlElement, attribute, makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, planIntents, storePlan } from "@quorate/cli";
-import { changeWarnings } from "@quorate/agent-discovery";
 import { Draft, type Plan, type SetKind, attributeValue, resourceOf } from "@quorate/operations";
 import { issueLine } from "@quorate/terminal";
 import type { ResourceGiven } from "./parsed-flags.ts";
@@ -12,6 +11,7 @@ import { wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult, pacemakerTexts } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
 import { resourceId, resourcePath } from "./resolve-resource-and-node.ts";
+import { changeWarnings } from "../check/change-warnings.ts";
 
 interface Named {
   readonly kind: SetKind;

@@ -98,7 +98,7 @@ const RESOURCE_FLAGS = {
     "the resource must be active there. A change of the DC or of the membership keeps the fail " +
       "count, but forgets a failure that has not been recovered yet",
   ),
-  restart: refused("--restart", "stop and start a resource", "use `quorate resource restart`"),
+  restart: refused("--restart", "stop and start a resource", "use `quorate crm resource restart`"),
   digests: refused("--digests", "digests of parameters", "digests are internal to the cluster"),
   forceDemote: refused("--force-demote", "demote locally, bypassing the cluster", BYPASS),
   forceStop: refused("--force-stop", "stop locally, bypassing the cluster", BYPASS),

@@ -27,8 +27,8 @@ import {
 } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
 import { QuorateError, SHARED_SINKS_LEVEL, isMaskedSink } from "@quorate/core";
-import { ATTEMPTS_MAX, configurationOf, replaceCib } from "@quorate/service-crmsh";
 import type { Command } from "commander";
+import { ATTEMPTS_MAX, configurationOf, replaceCib } from "../configuration/change-cib.ts";
 import { backupText, contentText, originOf } from "./backup-file.ts";
 import { planRecipients, recipientsInstruction } from "./backup-recipients.ts";
 import { fetchSharedSinks, nameOf } from "../notify/shared-recipients.ts";

@@ -6,8 +6,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { findById, parseCib, serializeXml } from "@quorate/cib";
-import { inMemoryCluster } from "@quorate/dry-run";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { inMemoryCluster } from "../dry-run/in-memory-cluster.ts";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 

@@ -2,10 +2,10 @@
 import { type CibVersion, configChangeText, epochText, formatVersion } from "@quorate/cib";
 import { type Cli, EXIT, type OutputAs, parseNumber, withOutputAs } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
-import { type Preview, addChange } from "@quorate/dry-run";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import type { Revision } from "@quorate/wire";
 import { type Command, InvalidArgumentError } from "commander";
+import { type Preview, addChange } from "../dry-run/dry-run-option.ts";
 
 /** A version as typed. `adminEpoch` is null if the user gave only the epoch. */
 interface TypedVersion {

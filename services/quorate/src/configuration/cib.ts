@@ -1,11 +1,11 @@
 /** `quorate cib ...`: read, check and change the CIB. */
 import { formatVersion } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
-import { addChange } from "@quorate/dry-run";
 import { countText, issueLine } from "@quorate/terminal";
 import { checkCib, checkRunningCib, sendChange } from "@quorate/service-pacemaker-tools";
 import type { CibOperation, CibSection } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { addChange } from "../dry-run/dry-run-option.ts";
 import { addCibHistoryCommands } from "./cib-history.ts";
 import { agentHint } from "./suggest-faster-agents.ts";
 

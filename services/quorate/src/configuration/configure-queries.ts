@@ -13,8 +13,8 @@ import {
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { nearestWord, printConfiguration, selectedIds } from "@quorate/crmsh";
 import { propertyNames } from "@quorate/operations";
-import type { Target } from "@quorate/service-crmsh";
 import { visibleText } from "@quorate/terminal";
+import type { Target } from "./cib-target.ts";
 
 export async function show(cli: Cli, target: Target, words: readonly string[]): Promise<number> {
   const { root } = await fetchCib(target.client);

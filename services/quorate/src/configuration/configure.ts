@@ -21,8 +21,10 @@ import {
   readArguments,
   readStatements,
 } from "@quorate/crmsh";
-import { type Target, changeCib, runSession, targetOf } from "@quorate/service-crmsh";
 import type { Command } from "commander";
+import { type Target, targetOf } from "./cib-target.ts";
+import { changeCib } from "./change-cib.ts";
+import { runSession } from "./session.ts";
 import { verifyCib } from "./cib.ts";
 import { getProperty, show } from "./configure-queries.ts";
 

@@ -8,11 +8,11 @@ import {
   addChangeAction,
   withOutputAs,
 } from "@quorate/cli";
-import { addChange } from "@quorate/dry-run";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
 import type { FenceAction } from "@quorate/wire";
 import type { Command } from "commander";
+import { addChange } from "../dry-run/dry-run-option.ts";
 import { addFenceCreateCommand } from "../resources/resource-create.ts";
 import { listFenceDevices } from "./fence-list.ts";
 import { showFencePlan } from "./fence-plan.ts";

@@ -7,10 +7,10 @@ import {
   setNodeAttribute,
   withOutputAs,
 } from "@quorate/cli";
-import { addChange } from "@quorate/dry-run";
 import { textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { addChange } from "../dry-run/dry-run-option.ts";
 import { addExpectPauseCommand } from "./expect-pause.ts";
 import { removeFromNetwork } from "./remove-from-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";

@@ -1,8 +1,9 @@
 /** `quorate constraint ...` and `quorate property set`. */
 import type { Cli } from "@quorate/cli";
 import { removingEmpty } from "@quorate/operations";
-import { type TypedWords, addTypedChange, readPairs } from "@quorate/service-crmsh";
 import type { Command } from "commander";
+import { type TypedWords, addTypedChange } from "./typed-change.ts";
+import { readPairs } from "./typed-words/resource-intents.ts";
 import { addConstraintList, addPropertyList } from "./list-settings.ts";
 
 interface Kind {

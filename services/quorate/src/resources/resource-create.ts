@@ -5,14 +5,9 @@
 import type { AgentClass } from "@quorate/agent-discovery";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { type CreateIntent, updateIntents } from "@quorate/operations";
-import {
-  type TypedWords,
-  addTypedChange,
-  readClone,
-  readDefinition,
-  readPairs,
-} from "@quorate/service-crmsh";
 import type { Command } from "commander";
+import { type TypedWords, addTypedChange } from "./typed-change.ts";
+import { readClone, readDefinition, readPairs } from "./typed-words/resource-intents.ts";
 import { agentNamed } from "../agents/agent.ts";
 import { addDeleteCommand } from "./constraint.ts";
 

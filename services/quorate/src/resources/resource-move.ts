@@ -9,8 +9,8 @@ import {
   performIntents,
   planIntents,
 } from "@quorate/cli";
-import { addChange } from "@quorate/dry-run";
 import { type Command, Option } from "commander";
+import { addChange } from "../dry-run/dry-run-option.ts";
 import { moveAndKeep, moveAndWait } from "./perform-move.ts";
 
 const WAIT_SECONDS = 600;

@@ -13,10 +13,10 @@ import {
   storePlan,
 } from "@quorate/cli";
 import { isQuorateError } from "@quorate/core";
-import { addChange } from "@quorate/dry-run";
 import { Draft, metaIntent, undoIntents, withTagsExpanded } from "@quorate/operations";
 import { schedule } from "@quorate/scheduler";
 import type { Command } from "commander";
+import { addChange } from "../dry-run/dry-run-option.ts";
 
 const WAIT_SECONDS = 600;
 

@@ -10,13 +10,13 @@ import {
   storePlan,
   withOutputAs,
 } from "@quorate/cli";
-import { addChange } from "@quorate/dry-run";
 import { metaIntent } from "@quorate/operations";
 import { renderResources } from "@quorate/status-view";
 import { visibleLine } from "@quorate/terminal";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { ResourceStatus } from "@quorate/wire";
 import type { Command } from "commander";
+import { addChange } from "../dry-run/dry-run-option.ts";
 import {
   addCloneCommand,
   addCreateCommand,

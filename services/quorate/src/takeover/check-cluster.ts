@@ -4,7 +4,6 @@ import { type Cib, isTrue, serializeCib, withoutPlaces } from "@quorate/cib";
 import { checkText, inMachineTimeZone } from "@quorate/cli";
 import type { PreflightFinding } from "@quorate/client";
 import { DEFAULT_PORTS, FEATURE_LEVEL } from "@quorate/core";
-import { disruptions, withoutPastFailures } from "@quorate/dry-run";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import {
   type NodeNeed,
@@ -19,6 +18,7 @@ import {
   twoNodeGaps,
 } from "@quorate/preflight";
 import type { JournalNode } from "@quorate/setup";
+import { disruptions, withoutPastFailures } from "./planned-actions.ts";
 import { testFenceDevices } from "./check-fence-devices.ts";
 import { type LiveCib, quorateOf } from "./cluster-managers.ts";
 import type { Handover } from "./handover.ts";

@@ -12,10 +12,10 @@ import {
 } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import type { Issue, Result } from "@quorate/core";
-import { type PlannedAction, actionsUntilStable } from "@quorate/dry-run";
 import { readPacemakerCib, withoutMaintenance } from "@quorate/preflight";
 import type { TransientAttribute } from "@quorate/setup";
 import { issueLine } from "@quorate/terminal";
+import { type PlannedAction, actionsUntilStable } from "./planned-actions.ts";
 import type { Handover } from "./handover.ts";
 import type { NodeSession } from "./node-session.ts";
 

@@ -1,7 +1,6 @@
 /** The steps that are the same whichever cluster manager hands over to the other. */
 import { type Cib, attribute, clusterValue, isTrue } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
-import { actionText, activeResources, disruptions } from "@quorate/dry-run";
 import {
   MAINTENANCE,
   hasSameConfiguration,
@@ -10,6 +9,7 @@ import {
 } from "@quorate/preflight";
 import { readState } from "@quorate/scheduler";
 import { type Journal, type Snapshot, attributesToCopy } from "@quorate/setup";
+import { actionText, activeResources, disruptions } from "./planned-actions.ts";
 import type { ClusterManager, LiveCib } from "./cluster-managers.ts";
 import { type Handover, NotYet } from "./handover.ts";
 import type { NodeSession } from "./node-session.ts";

@@ -1,13 +1,16 @@
 /** Builds the events that the DC raises for suspected nodes and announced pauses. */
-import type { MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
+import {
+  EXPECTED_PAUSE_ATTRIBUTE,
+  type MonotonicMs,
+  type NodeName,
+  type SessionId,
+  type Time,
+  parseExpectedPause,
+} from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness, Suspect } from "../../liveness/liveness.ts";
-import {
-  EXPECTED_PAUSE_ATTRIBUTE,
-  parseExpectedPause,
-} from "../../state-queries/expected-pause.ts";
 import { secondsText } from "../../liveness/format-seconds.ts";
 
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;

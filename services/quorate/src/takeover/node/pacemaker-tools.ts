@@ -3,10 +3,10 @@ import { existsSync, lstatSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parseXml } from "@quorate/cib";
-import { type PlannedAction, actionsOfPacemakerGraph } from "@quorate/dry-run";
 import { MAINTENANCE } from "@quorate/preflight";
 import { writeDurable } from "@quorate/runtime";
 import type { TransientAttribute } from "@quorate/setup";
+import { type PlannedAction, actionsOfPacemakerGraph } from "../planned-actions.ts";
 import { type ProgramOptions, runProgram } from "./run-program.ts";
 
 const CIB_FILE = "/var/lib/pacemaker/cib/cib.xml";

@@ -3,9 +3,9 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { documentTimeMs, inMachineTimeZone } from "@quorate/cli";
 import { reasonOf } from "@quorate/core";
-import { actionsOfDecision, extraActions } from "@quorate/dry-run";
 import { readPacemakerCib } from "@quorate/preflight";
 import { schedule } from "@quorate/scheduler";
+import { actionsOfDecision, extraActions } from "../planned-actions.ts";
 import { pacemakerPlan, pacemakerTool } from "./pacemaker-tools.ts";
 
 export interface Replayed {

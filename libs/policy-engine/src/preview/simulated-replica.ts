@@ -1,7 +1,6 @@
 /** Applies commands to a copy of the state machine, and simulates their transitions. Pure. */
 import { type Cib, makeCib, withAttribute } from "@quorate/cib";
 import { QuorateError, type QuorateErrorCode } from "@quorate/core";
-import { orderedAction } from "@quorate/policy-engine";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
 import {
   type Decision,
@@ -11,6 +10,7 @@ import {
   schedule,
   simulateGraph,
 } from "@quorate/scheduler";
+import { orderedAction } from "../state-queries/manual-fencing.ts";
 
 export interface SimulatedReplica {
   readonly replica: Replica;

@@ -16,8 +16,8 @@ import {
 import { type ReadStatements, readWords } from "@quorate/crmsh";
 import type { Intent } from "@quorate/operations";
 import type { Command } from "commander";
-import { changeCib } from "./change-cib.ts";
-import { targetOf } from "./cib-target.ts";
+import { changeCib } from "../configuration/change-cib.ts";
+import { targetOf } from "../configuration/cib-target.ts";
 import { pairOf } from "./typed-words/subcommand.ts";
 import { translateWords } from "./typed-words/translate.ts";
 

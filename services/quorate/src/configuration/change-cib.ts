@@ -34,12 +34,6 @@ import {
   planIntents,
 } from "@quorate/cli";
 import {
-  type DescribedEffect,
-  checkChanges,
-  describeEffect,
-  inMemoryCluster,
-} from "@quorate/dry-run";
-import {
   type Intent,
   changedDefinitions,
   promotedMonitorWarnings,
@@ -50,6 +44,8 @@ import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
 import { type ChangeMode, type ReadStatements, changeConfiguration } from "@quorate/crmsh";
 import { readState } from "@quorate/scheduler";
 import { checkCib } from "@quorate/service-pacemaker-tools";
+import { type DescribedEffect, describeEffect } from "../dry-run/change-effect.ts";
+import { checkChanges, inMemoryCluster } from "../dry-run/in-memory-cluster.ts";
 import type { Target } from "./cib-target.ts";
 import { twoNodeWarnings } from "./two-node-warnings.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "@quorate/cli";
 import { type PcsLine, type PcsStep, readPcsLine, waitArguments } from "@quorate/crmsh";
 import { visibleText } from "@quorate/terminal";
-import { targetOf } from "../configure/cib-target.ts";
+import { targetOf } from "../../configuration/cib-target.ts";
 import type { ToolCall } from "../detect-crm-or-pcs-call.ts";
 import { machineFacts } from "./machine-facts.ts";
 import { failureOf, runStep } from "./run-step.ts";

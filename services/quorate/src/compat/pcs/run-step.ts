@@ -4,9 +4,9 @@ import { type Cli, CommandFailure, EXIT, changesBetween, fetchCib } from "@quora
 import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/crmsh";
 import type { Refusal } from "@quorate/operations";
 import { visibleLine } from "@quorate/terminal";
-import { ATTEMPTS_MAX, configurationOf, replaceCib } from "../configure/change-cib.ts";
-import type { Target } from "../configure/cib-target.ts";
-import { twoNodeWarnings } from "../configure/two-node-warnings.ts";
+import { ATTEMPTS_MAX, configurationOf, replaceCib } from "../../configuration/change-cib.ts";
+import type { Target } from "../../configuration/cib-target.ts";
+import { twoNodeWarnings } from "../../configuration/two-node-warnings.ts";
 import { checkEdit } from "./check-edit.ts";
 import { type MachineFacts, MissingFact } from "./machine-facts.ts";
 import { pcsWorld } from "./world.ts";

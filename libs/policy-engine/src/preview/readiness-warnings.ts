@@ -1,6 +1,7 @@
 /** Warns if a change would keep resources down after the loss of a node. Pure. */
 import type { Cib } from "@quorate/cib";
-import { type NodeReadiness, evaluateReadiness, namesText } from "@quorate/policy-engine";
+import { type NodeReadiness, namesText } from "../explain/readiness-report.ts";
+import { evaluateReadiness } from "../explain/readiness.ts";
 
 /** Votes, timers and installed agents do not depend on the change, so any values will do. */
 const UNCHANGED = {

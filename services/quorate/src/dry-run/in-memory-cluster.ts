@@ -7,10 +7,10 @@ import {
   type CibOperation,
   applyOperation,
   compareVersions,
-  liveErrors,
-  pauseToleranceErrors,
   epochText,
+  liveErrors,
   parseXml,
+  pauseToleranceErrors,
   replaceOperation,
   revertedDocument,
   serializeCib,
@@ -18,11 +18,10 @@ import {
 } from "@quorate/cib";
 import type { ChangeCheck, QuorateClient } from "@quorate/client";
 import { isSameEpoch } from "@quorate/replica";
-import { fenceRequest, whyNotFenced } from "@quorate/policy-engine";
+import { fenceRequest, simulatedReplica, whyNotFenced } from "@quorate/policy-engine";
 import { QuorateError, isUnknownCall } from "@quorate/core";
 import type { Decision } from "@quorate/scheduler";
 import { CommandFailure, EXIT } from "@quorate/cli";
-import { simulatedReplica } from "./simulated-replica.ts";
 
 export interface InMemoryCluster {
   readonly client: QuorateClient;

@@ -15,7 +15,7 @@ import {
 import type { Issue } from "@quorate/core";
 import type { CibOperation, CibSection } from "@quorate/wire";
 import type { Cli } from "@quorate/cli";
-import { askAgents } from "./agent-metadata.ts";
+import { askAgents } from "@quorate/agent-discovery";
 
 const WITH_RESOURCES: ReadonlySet<CibSection> = new Set(["all", "configuration", "resources"]);
 

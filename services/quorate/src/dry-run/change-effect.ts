@@ -5,15 +5,15 @@ import { type Cib, movesInForce } from "@quorate/cib";
 import { type Decision, schedule } from "@quorate/scheduler";
 import { placeOfMove } from "@quorate/status-view";
 import { localMomentText } from "@quorate/terminal";
-import type { InMemoryCluster } from "./in-memory-cluster.ts";
-import { readinessWarnings } from "./readiness-warnings.ts";
 import {
   type FencingStep,
   type Step,
   fencingText,
+  readinessWarnings,
   stepTexts,
   stepsOf,
-} from "./transition-steps.ts";
+} from "@quorate/policy-engine";
+import type { InMemoryCluster } from "./in-memory-cluster.ts";
 
 export interface Effect {
   readonly fencing: readonly FencingStep[];
