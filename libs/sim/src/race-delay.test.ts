@@ -127,6 +127,17 @@ test.each([
   expect(pair.stage.world.power.commands.filter(({ target }) => target === "n1")).toEqual([]);
 });
 
+test("a pause of one node does not shorten the tolerance for the other", () => {
+  const { stage, n1, n2 } = cluster({ pauseToleranceMs: 10_000 });
+  const pause = { stopsClock: false, buffered: 2_000, readsFirst: true };
+  stage.run(1_000);
+  n1.pause({ ...pause, lastsMs: 3_000 });
+  stage.run(3_000.1);
+  n2.pause({ ...pause, lastsMs: 9_700 });
+  stage.run(13_000);
+  expect(stage.world.power.commands).toEqual([]);
+});
+
 test("a machine that loses its power late in the wait is not timed", () => {
   const pair = cluster({ slowness: offTakes(4_000), pauseToleranceMs: 10_000 });
   pair.stage.cutOff(pair.n1);

@@ -101,10 +101,10 @@ export class Liveness {
   setPair(peer: NodeName | null, hasLeader: boolean): void {
     this.#pair = peer === null ? null : { peer, hasLeader };
     const seen = peer === null ? undefined : this.#peer(peer);
+    // A peer's suspicion is not backdated, because a pause of this node may have caused it
+    const sinceMs = this.#nowMs - (seen?.state === "alive" ? 0 : this.#options.rules.deadTimeMs);
     this.#apartSinceMs =
-      seen !== undefined && isApart(seen)
-        ? Math.min(this.#apartSinceMs, this.#nowMs - this.#options.rules.deadTimeMs)
-        : Infinity;
+      seen !== undefined && isApart(seen) ? Math.min(this.#apartSinceMs, sinceMs) : Infinity;
     this.update();
   }
 

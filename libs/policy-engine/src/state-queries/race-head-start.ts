@@ -12,7 +12,7 @@ export const RACE_DELAY_MS = 10_000;
 const RACE_DELAY_MS_MAX = 30_000;
 /** Covers the difference between the deadlines of the two nodes, and a busy winner. */
 const FLOOR_MS = 1_500;
-/** The deadlines differ by a few heartbeat intervals, which grow with the dead time. */
+/** If a link fails in one direction first, the deadlines differ by one dead time. */
 const FLOOR_DEAD_TIMES = 2;
 /** The next `off` may take this many times as long as the slowest recent one. */
 const MARGIN_FACTOR = 1.5;
