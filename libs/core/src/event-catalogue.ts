@@ -25,7 +25,11 @@ export const EVENT_CATALOGUE = {
   "node.lost": {
     severity: "error",
     meaning: "A node is unreachable or hung. It is fenced before its resources start elsewhere.",
-    facts: { reason: "which nodes cannot reach it, and since when", bootId: "the node's boot id" },
+    facts: {
+      reason: "which nodes cannot reach it, and since when",
+      bootId: "the node's boot id",
+      kernelLog: "the last lines of its kernel, if a crash report arrived",
+    },
     example: {
       node: "node2",
       message:
@@ -878,8 +882,8 @@ export const EVENT_CATALOGUE = {
 export type EventType = keyof typeof EVENT_CATALOGUE;
 
 type FactName<T extends EventType> = keyof (typeof EVENT_CATALOGUE)[T]["facts"];
-/** Events have these facts only from feature level 5 on, and the last two from level 6 on. */
-type OptionalFact = "changes" | "oldValue" | "isolated" | "member";
+/** Events have these facts only from feature level 5 on, and the last three from level 6 on. */
+type OptionalFact = "changes" | "oldValue" | "isolated" | "member" | "kernelLog";
 
 /** The `data` of an event type: the fields that the catalogue lists for it under `facts`. */
 export type EventFacts<T extends EventType> = {

@@ -81,3 +81,5 @@ export const FAILURE_REQUEST_LEVEL = 6;
  * delays restarts as a monitor does, and alerts learn of fail counts, health and fenced members.
  */
 export const FAILURE_COUNTING_LEVEL = 6;
+/** From this feature level on, every node receives crash reports and quotes them (ADR 0037). */
+export const CRASH_REPORTS_LEVEL = 6;

@@ -47,6 +47,7 @@ export {
   CIB_HISTORY_LEVEL,
   CLEANED_HISTORY_LEVEL,
   CLEARED_FAILURE_LEVEL,
+  CRASH_REPORTS_LEVEL,
   DEVICE_DESCRIPTION_LEVEL,
   REDFISH_LEVEL,
   DIRECT_ALARMS_LEVEL,
@@ -127,3 +128,5 @@ export {
   expectedPauseText,
   parseExpectedPause,
 } from "./expected-pause.ts";
+export { CRASH_REPORTS_ATTRIBUTE, parseCrashReportStatus } from "./crash-report-status.ts";
+export type { CrashReportStatus } from "./crash-report-status.ts";

@@ -4,6 +4,7 @@ export { createMembership } from "./membership.ts";
 export type { Membership } from "./membership.ts";
 export type {
   Beat,
+  Crash,
   KeyReport,
   LinkName,
   LinkReport,
@@ -27,3 +28,8 @@ export type { Delay, DelayCause, SchedulingCounters } from "./near-miss/delay-ca
 export { NearMissDetector } from "./near-miss/near-miss-detector.ts";
 export type { NearMiss } from "./near-miss/near-miss-record.ts";
 export { IdleRing } from "./idle-ring.ts";
+export { CrashReport } from "./crash-reports/crash-report.ts";
+export { DATAGRAM_BYTES_MAX, parseKernelLine } from "./crash-reports/kernel-line.ts";
+export type { KernelLine } from "./crash-reports/kernel-line.ts";
+export { receiptFor, testLine, tokenOfReceipt } from "./crash-reports/path-test.ts";
+export type { TestReceipt } from "./crash-reports/path-test.ts";

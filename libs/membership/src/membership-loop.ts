@@ -11,6 +11,7 @@ import {
   type Timers,
   WakeTimer,
 } from "@quorate/core";
+import type { KernelLine } from "./crash-reports/kernel-line.ts";
 import type { Membership } from "./membership.ts";
 import type {
   Beat,
@@ -81,6 +82,10 @@ export class MembershipLoop {
 
   onBeat(link: LinkName, beat: Beat): void {
     this.#step({ kind: "beat", link, beat });
+  }
+
+  onKernelLine(from: NodeName, line: KernelLine): void {
+    this.#step({ kind: "kernelLine", from, line });
   }
 
   /** Records a liveness signal from a local service. */

@@ -64,6 +64,14 @@ const CONNECT_MS = DAEMON_DOWN_MS_MAX;
  */
 const PROGRESS_STEP_MS = 1_000;
 
+/** Every other input ends idle mode. */
+const ROUTINE_INPUTS: ReadonlySet<MembershipInput["kind"]> = new Set([
+  "tick",
+  "beat",
+  "progress",
+  "kernelLine",
+]);
+
 export function createMembership(
   config: MembershipConfig,
   self: MembershipSelf,
@@ -142,8 +150,7 @@ class FailureDetector implements Membership {
     // After a pause, buffered input may arrive before the overdue tick, so account for the pause
     // first.
     if (input.kind !== "tick" && this.#health.isBehind(input.nowMs)) this.#onTick(input.nowMs);
-    const isRoutine = input.kind === "tick" || input.kind === "beat" || input.kind === "progress";
-    if (!isRoutine) this.#wake(input.nowMs);
+    if (!ROUTINE_INPUTS.has(input.kind)) this.#wake(input.nowMs);
     switch (input.kind) {
       case "wake":
         break;
@@ -152,6 +159,9 @@ class FailureDetector implements Membership {
         break;
       case "beat":
         this.#onBeat(input.beat, input.link, input.nowMs);
+        break;
+      case "kernelLine":
+        this.#onKernelLine(input);
         break;
       case "progress":
         this.#progress.note(input.part, input.diskWaitMs ?? 0, input.nowMs, input.isIdle);
@@ -350,7 +360,10 @@ class FailureDetector implements Membership {
     }
     const { heard, echo, latest, latestAtMs, upLinks, mayHaveRestarted } = peer;
     const reception = peer.receive(beat, link, nowMs);
-    if (reception === "counted") this.#isolation.onHeard(this.#peers.values(), nowMs);
+    if (reception === "counted") {
+      this.#isolation.onHeard(this.#peers.values(), nowMs);
+      this.#refuteCrashes(peer, beat, nowMs);
+    }
     if (peer.upLinks !== upLinks) this.#wake(nowMs);
     if (this.#idle.ring !== null) {
       if (reception === "counted") this.#idle.ring.onHeartbeat(peer, nowMs);
@@ -367,6 +380,27 @@ class FailureDetector implements Membership {
     const { suspicionsValidFromMs } = this.#health;
     if (latestAtMs < suspicionsValidFromMs && peer.latestAtMs >= suspicionsValidFromMs)
       this.#reportDue = true;
+  }
+
+  /** A crash ends idle mode, because the peer's heartbeats must be able to refute it. */
+  #onKernelLine({ from, line, nowMs }: Extract<MembershipInput, { kind: "kernelLine" }>): void {
+    const peer = this.#peers.get(from);
+    if (peer === undefined) return;
+    const wasKnown = peer.crashReport.crash !== null;
+    if (!peer.crashReport.onLine(line, nowMs)) return;
+    this.#wake(nowMs);
+    this.#reportDue ||= peer.suspected && !wasKnown;
+  }
+
+  /**
+   * A peer that this node cannot reach is refuted by the nodes that can. They list it for up to two
+   * dead times after its last heartbeat (local-pause-detector.ts).
+   */
+  #refuteCrashes(sender: Peer, beat: Beat, nowMs: MonotonicMs): void {
+    sender.crashReport.onHeartbeat(beat);
+    const { deadTimeMs, beatIntervalMs } = this.#config;
+    const aliveAtMs = nowMs - 2 * deadTimeMs - beatIntervalMs;
+    for (const node of beat.hears) this.#peers.get(node)?.crashReport.refuteBefore(aliveAtMs);
   }
 
   #sendAtOnce(nowMs: MonotonicMs): void {

@@ -10,6 +10,7 @@
  * our session id still gives us the peer's session id to echo.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
+import { CrashReport } from "./crash-reports/crash-report.ts";
 import type { Beat, LinkName, LinkReport } from "./types.ts";
 
 /**
@@ -66,6 +67,7 @@ interface LinkState {
 
 export class Peer {
   readonly node: NodeName;
+  readonly crashReport: CrashReport = new CrashReport();
   readonly #config: PeerConfig;
   readonly #linkStates = new Map<LinkName, LinkState>();
   readonly #retired = new Set<SessionId>();

@@ -117,6 +117,7 @@ function reportPeer(
   suspectedBy: readonly NodeName[],
   input: ReportInput,
 ): Omit<PeerReport, "heardBy"> {
+  const crash = peer.suspected ? peer.crashReport.crash : null;
   return {
     node: peer.node,
     state: stateOf(peer),
@@ -128,6 +129,7 @@ function reportPeer(
     progress: peer.latest?.progress ?? null,
     ...(peer.latest?.version === undefined ? {} : { version: peer.latest.version }),
     links: peer.linkReports(input.nowMs),
+    ...(crash === null ? {} : { crash }),
   };
 }
 

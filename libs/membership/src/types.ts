@@ -3,6 +3,8 @@
  * services.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
+import type { KernelLine } from "./crash-reports/kernel-line.ts";
+import type { TestReceipt } from "./crash-reports/path-test.ts";
 import type { KeyRolloutReport } from "./key-rollout.ts";
 import type { Delay } from "./near-miss/delay-cause.ts";
 import type { NearMiss } from "./near-miss/near-miss-record.ts";
@@ -100,6 +102,14 @@ export interface LinkReport {
   readonly lost?: number;
 }
 
+/** What a peer's kernel printed when it crashed. Not authenticated. */
+export interface Crash {
+  /** The first line that announced the crash. */
+  readonly headline: string;
+  /** The lines around it, shortened. */
+  readonly lines: readonly string[];
+}
+
 export interface PeerReport {
   readonly node: NodeName;
   /**
@@ -130,6 +140,8 @@ export interface PeerReport {
   /** The peer's Quorate version from its last heartbeat, if known. */
   readonly version?: string;
   readonly links: readonly LinkReport[];
+  /** Set if this node suspects the peer, and a kernel crash is the last thing that came from it. */
+  readonly crash?: Crash;
 }
 
 /**
@@ -165,6 +177,8 @@ export interface MembershipReport {
   readonly key?: KeyReport;
   /** Recent heartbeat gaps and scheduling delays. Absent if none are recorded. */
   readonly nearMisses?: readonly NearMiss[];
+  /** The peers' recent receipts for this node's test of crash reports. Absent if there are none. */
+  readonly testReceipts?: readonly TestReceipt[];
   /** This node's Quorate version. Older versions omit it. */
   readonly version?: string;
 }
@@ -223,6 +237,13 @@ export type MembershipInput =
       readonly nowMs: MonotonicMs;
       readonly link: LinkName;
       readonly beat: Beat;
+    }
+  /** A line of the kernel log has arrived from a peer's address. */
+  | {
+      readonly kind: "kernelLine";
+      readonly nowMs: MonotonicMs;
+      readonly from: NodeName;
+      readonly line: KernelLine;
     }
   /** A local service sent a liveness signal. */
   | {

@@ -184,3 +184,9 @@ export { readinessWarnings } from "./preview/readiness-warnings.ts";
 export { simulatedReplica } from "./preview/simulated-replica.ts";
 export { describeSteps, fencingText, stepTexts, stepsOf } from "./preview/transition-steps.ts";
 export type { FencingStep, Step } from "./preview/transition-steps.ts";
+export type {
+  CrashReportPath,
+  CrashReportPorts,
+  CrashReportTarget,
+  TargetResults,
+} from "./background/crash-report-sender.ts";

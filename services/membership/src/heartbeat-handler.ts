@@ -2,7 +2,7 @@
  * Connects the MembershipLoop of @quorate/membership to real links and gRPC, and signs and verifies
  * heartbeats with the cluster key.
  */
-import type { KnownRoster } from "@quorate/core";
+import type { KnownRoster, NodeName } from "@quorate/core";
 import {
   type Beat,
   type LinkName,
@@ -26,6 +26,7 @@ import {
 import { HeartbeatReader } from "@quorate/wire";
 import { DropLog } from "./dropped-packet-log.ts";
 import type { HeartbeatKeys } from "./heartbeat-keys.ts";
+import { KernelLogReceiver } from "./kernel-log-receiver.ts";
 import type { BeatLink } from "./links.ts";
 import { type MembershipRpc, createMembershipRpc } from "./membership-rpc.ts";
 import { openPacket, sealBeat } from "./packet.ts";
@@ -59,6 +60,7 @@ export class HeartbeatHandler {
   readonly #loop: MembershipLoop;
   readonly #links = new Map<LinkName, BeatLink>();
   readonly #reader = new HeartbeatReader();
+  readonly #kernelLog = new KernelLogReceiver((from, line) => this.#loop.onKernelLine(from, line));
   readonly #drops: DropLog;
   readonly #reports: ReportLog;
   /** Caches signed packets, so that a heartbeat is signed once for all peers. */
@@ -122,10 +124,11 @@ export class HeartbeatHandler {
     this.#loop.useLinks(names);
   }
 
-  onPacket(packet: Uint8Array, link: LinkName): void {
+  onPacket(packet: Uint8Array, link: LinkName, source?: NodeName): void {
     const { keys, clusterId, nearMisses, clock, core } = this.#options;
     const opened = openPacket(packet, keys.ring, this.#reader);
     if (!opened.ok) {
+      if (source !== undefined && this.#receiveKernelLog(packet, link, source)) return;
       const isOtherKeyCopy = opened.why === "signature" && keys.isOtherKeyCopy(packet);
       return isOtherKeyCopy ? undefined : this.#drops.count(link, opened.why);
     }
@@ -168,6 +171,11 @@ export class HeartbeatHandler {
         this.#loop.progress(part, signs.diskWaitMs(part), signs.isIdle(part));
   }
 
+  #receiveKernelLog(packet: Uint8Array, link: LinkName, from: NodeName): boolean {
+    const reply = (receipt: Uint8Array): void => this.#links.get(link)?.send(receipt, from);
+    return this.#kernelLog.receive({ packet, from, reply }, this.#options.clock.nowMs());
+  }
+
   async #flush(): Promise<void> {
     await Promise.all([...this.#links.values()].map((link) => link.flush()));
   }
@@ -194,12 +202,17 @@ export class HeartbeatHandler {
   }
 
   /**
-   * Adds data that the failure detector does not track: the cluster key's status, and recent
-   * heartbeat gaps and delays.
+   * Adds data that the failure detector does not track: the cluster key's status, recent
+   * heartbeat gaps and delays, and receipts for the test of crash reports.
    */
   #complete(report: MembershipReport): MembershipReport {
     const { keys, nearMisses, clock } = this.#options;
-    return { ...report, key: keys.report(report), nearMisses: nearMisses.list(clock.nowMs()) };
+    const nowMs = clock.nowMs();
+    const recent = {
+      nearMisses: nearMisses.list(nowMs),
+      testReceipts: this.#kernelLog.receipts(nowMs),
+    };
+    return { ...report, key: keys.report(report), ...recent };
   }
 
   async #read(): Promise<KnownRoster | null> {

@@ -29,7 +29,8 @@ export interface NatsLink extends BeatLink {
   useServers(servers: readonly string[]): void;
 }
 
-export type PacketHandler = (packet: Uint8Array, link: LinkName) => void;
+/** `source` is the peer that has the packet's source address. Only UDP links know it. */
+export type PacketHandler = (packet: Uint8Array, link: LinkName, source?: NodeName) => void;
 
 interface LinkContext {
   readonly config: QuorateConfig;

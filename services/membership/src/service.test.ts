@@ -9,7 +9,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Beat, MembershipReport, PeerReport } from "@quorate/membership";
+import { type Beat, type MembershipReport, type PeerReport, testLine } from "@quorate/membership";
 import {
   connectBus,
   createRingSeal,
@@ -33,6 +33,7 @@ import {
   startNatsServer,
 } from "../../../integration-tests/peers/nats-server.ts";
 import { programFile } from "../../../integration-tests/peers/program-file.ts";
+import { replayCrash } from "../../../integration-tests/src/crash-reports/replay-crash.ts";
 import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 
 /** A dead time far above the default, so that a process that waits for a CPU is not suspected. */
@@ -397,6 +398,36 @@ describe("five nodes", () => {
       ),
     ).toEqual([null, null, null, null, null]);
     await until(allMutual, "everybody");
+  });
+
+  test("a peer's test line gets a receipt, and that of another sender none", async () => {
+    const send = async (from: string, token: string): Promise<void> => {
+      const socket = createSocket("udp4");
+      await once(socket.bind({ address: from }), "listening");
+      const datagram = `11,700,9000000,-;${testLine(token)}\n`;
+      await new Promise((resolve) => socket.send(datagram, udpPort, "127.0.0.1", resolve));
+      socket.close();
+    };
+    await send("127.0.0.99", "f".repeat(16));
+    await send("127.0.0.2", "a".repeat(16));
+    await until(() => nodes[1]!.last()!.testReceipts !== undefined, "the receipt");
+    const receipts = nodes.flatMap(({ reports }) => reports.at(-1)!.report.testReceipts ?? []);
+    expect(receipts).toEqual([{ node: "n1", token: "a".repeat(16) }]);
+  });
+
+  test("a recorded panic is reported to the peers that it reaches, until the node is back", async () => {
+    await nodes[1]!.end("SIGKILL");
+    await replayCrash({ crash: "panic", from: "127.0.0.2", to: ["127.0.0.1"], port: udpPort });
+    await replayCrash({ crash: "panic", from: "127.0.0.99", to: ["127.0.0.3"], port: udpPort });
+    const [reached, , other] = nodes;
+    const isSuspected = (node: Node): boolean => node.peer("n2")?.state === "suspected";
+    await until(() => isSuspected(reached!) && isSuspected(other!), "the suspicions");
+    expect([reached!.peer("n2")!.crash?.headline, other!.peer("n2")!.crash]).toEqual([
+      "Kernel panic - not syncing: sysrq triggered crash",
+      undefined,
+    ]);
+    await relaunch(nodes[1]!);
+    expect(reached!.peer("n2")!.crash).toBeUndefined();
   });
 
   test("kill -9: all suspect the node after the dead time, and replayed heartbeats change nothing", async () => {

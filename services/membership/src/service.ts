@@ -7,7 +7,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
-import { type LinkName, NearMissDetector, createMembership } from "@quorate/membership";
+import { NearMissDetector, createMembership } from "@quorate/membership";
 import {
   type Clock,
   type LivenessSignals,
@@ -146,7 +146,7 @@ async function start(
   const context = {
     config,
     log,
-    onPacket: (packet: Uint8Array, link: LinkName) => handler.onPacket(packet, link),
+    onPacket: handler.onPacket.bind(handler),
   };
   const linkManager = new LinkManager(handler, context);
   closers.push(() => linkManager.close());

@@ -4,6 +4,7 @@
  * readdressed before or after the configuration changes. For some minutes after a change,
  * heartbeats are therefore also sent and received on the previous addresses.
  */
+import { SocketAddress, isIPv6 } from "node:net";
 import type { NodeName } from "@quorate/core";
 import { type LinkConfig, type Logger, type UdpSocket, openUdp } from "@quorate/runtime";
 import type { BeatLink, PacketHandler } from "./links.ts";
@@ -26,6 +27,7 @@ export class UdpLink implements BeatLink {
   readonly name: string;
   readonly #context: UdpLinkContext;
   #present: LinkConfig;
+  #nodeByAddress: ReadonlyMap<string, NodeName>;
   readonly #previous = new Map<LinkConfig, NodeJS.Timeout>();
   /** Sockets by bind address. */
   readonly #sockets = new Map<string, RebindingSocket>();
@@ -34,6 +36,7 @@ export class UdpLink implements BeatLink {
     this.name = link.name;
     this.#context = context;
     this.#present = link;
+    this.#nodeByAddress = nodeByAddress(link);
   }
 
   /**
@@ -54,6 +57,7 @@ export class UdpLink implements BeatLink {
     const previous = this.#present;
     if (JSON.stringify(link) === JSON.stringify(previous)) return;
     this.#present = link;
+    this.#nodeByAddress = nodeByAddress(link);
     this.#previous.set(
       previous,
       setTimeout(() => this.#forget(previous), PREVIOUS_ADDRESS_MS).unref(),
@@ -104,7 +108,10 @@ export class UdpLink implements BeatLink {
   async #openSocket(link: LinkConfig): Promise<void> {
     const bind = this.#bindOf(link);
     if (this.#sockets.has(bind)) return;
-    const socket = new RebindingSocket(link, this.#context);
+    const { onPacket } = this.#context;
+    const socket = new RebindingSocket(link, this.#context, (packet, host) =>
+      onPacket(packet, this.name, this.#nodeByAddress.get(host)),
+    );
     this.#sockets.set(bind, socket);
     await socket.bind();
   }
@@ -114,17 +121,28 @@ export class UdpLink implements BeatLink {
   }
 }
 
+/** The keys are spelt like the source addresses of packets, but for a zone such as `%eth0`. */
+function nodeByAddress({ addresses }: LinkConfig): ReadonlyMap<string, NodeName> {
+  const canonical = (address: string): string =>
+    isIPv6(address) ? new SocketAddress({ address, family: "ipv6" }).address : address;
+  return new Map(Object.entries(addresses).map(([node, address]) => [canonical(address), node]));
+}
+
+type Receiver = (packet: Uint8Array, host: string) => void;
+
 /** A UDP socket that keeps retrying until it can bind this node's address. */
 class RebindingSocket {
   readonly #link: LinkConfig;
   readonly #context: UdpLinkContext;
+  readonly #receive: Receiver;
   #socket: UdpSocket | null = null;
   #retry: NodeJS.Timeout | null = null;
   #closed = false;
   #warned = false;
 
-  constructor(link: LinkConfig, context: UdpLinkContext) {
+  constructor(link: LinkConfig, context: UdpLinkContext, receive: Receiver) {
     this.#link = link;
+    this.#receive = receive;
     this.#context = context;
   }
 
@@ -134,7 +152,7 @@ class RebindingSocket {
    */
   async bind(): Promise<void> {
     const { name, port, addresses, multicast: group } = this.#link;
-    const { node, log, onPacket } = this.#context;
+    const { node, log } = this.#context;
     const own = addresses[node] ?? "";
     try {
       const opened = await openUdp(
@@ -143,7 +161,7 @@ class RebindingSocket {
           : { bind: `0.0.0.0:${port}`, multicast: { group, interfaceAddress: own } },
       );
       if (this.#closed) return await opened.close();
-      opened.onMessage((packet) => onPacket(packet, name));
+      opened.onMessage((packet, { host }) => this.#receive(packet, host.split("%", 1)[0]!));
       this.#socket = opened;
       log.info({ link: name, address: own, port }, "link open");
     } catch (error) {

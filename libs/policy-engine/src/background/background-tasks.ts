@@ -3,6 +3,7 @@ import type { Finding } from "@quorate/core";
 import { AgentReader } from "./agent-reader.ts";
 import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
+import { type CrashReportPorts, CrashReportSender } from "./crash-report-sender.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
@@ -19,6 +20,8 @@ export interface BackgroundPorts {
   readonly alarms: AlarmPorts;
   readonly deviceChecks: DeviceCheckPorts;
   readonly networkFile: NetworkFilePorts;
+  /** If absent, this node sends no crash reports. */
+  readonly crashReports?: CrashReportPorts;
   /** If absent, the readiness is never evaluated. */
   readonly evaluateReadiness?: EvaluateReadiness;
 }
@@ -42,7 +45,11 @@ export class BackgroundTasks {
     this.recipients = new RecipientCoverage(context, this.attributes);
     const votes = new VoteWatch(context, ports.alarms.storeless);
     const executor = new ExecutorRestartWatch(context);
-    const watches = [this.alarms, this.recipients, executor];
+    const crashReports =
+      ports.crashReports === undefined
+        ? []
+        : [new CrashReportSender(context, this.attributes, ports.crashReports)];
+    const watches = [this.alarms, this.recipients, executor, ...crashReports];
     this.problems = new ProblemReporter(
       context,
       this.attributes,

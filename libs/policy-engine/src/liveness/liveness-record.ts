@@ -65,6 +65,8 @@ export class LivenessRecord {
   /** Evidence that the silent node is dead, which ends the wait. Heartbeats refute it. */
   endedBy: string | null = null;
   #silentSinceMs: number | null = null;
+  /** The evidence that a crash report has given during this silence. */
+  #crash: string | null = null;
   readonly #holds = new Map<ObservedHold, Hold>();
 
   /** A node that keeps rebooting gets no new time to start: `previous` is its last boot's record. */
@@ -86,8 +88,22 @@ export class LivenessRecord {
   /** `sinceMs` is the time of the first missed heartbeat, or null if heartbeats arrive. */
   noteSilence(sinceMs: number | null, nowMs: number): void {
     this.#silentSinceMs = sinceMs === null ? null : (this.#silentSinceMs ?? sinceMs);
-    if (sinceMs === null) this.endedBy = null;
+    if (sinceMs === null) {
+      this.endedBy = null;
+      this.#crash = null;
+    }
     this.noteCause("pause", sinceMs, nowMs);
+  }
+
+  /**
+   * Takes a crash report as evidence, or drops it once it is refuted. It counts once per silence, so
+   * that it does not return after a failed fencing has dropped it.
+   */
+  noteCrash(evidence: string | null): void {
+    if (evidence === null && this.endedBy === this.#crash) this.endedBy = null;
+    if (evidence === null || this.#crash !== null || this.#silentSinceMs === null) return;
+    this.#crash = evidence;
+    this.endedBy ??= evidence;
   }
 
   /** Grants the hold from `fromMs` unless it was granted before. Null: the cause is absent. */

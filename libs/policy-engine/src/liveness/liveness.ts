@@ -6,9 +6,11 @@
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import type { MonotonicMs, NodeName } from "@quorate/core";
-import type { MembershipReport, PeerReport } from "@quorate/membership";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
+import type { Crash, MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import type { LivenessRules } from "../io/engine-config.ts";
+import { usesCrashReports } from "../state-queries/crash-reports-enabled.ts";
 import { ExpectedPauses } from "../state-queries/expected-pause.ts";
 import { LivenessClock } from "./liveness-clock.ts";
 import { type HoldReason, type Limits, LivenessRecord } from "./liveness-record.ts";
@@ -31,6 +33,8 @@ export interface Suspect {
   readonly leftMs: number;
   readonly hold: HoldReason | null;
   readonly endedBy: string | null;
+  /** The last lines of the silent node's kernel, if it has reported a crash. */
+  readonly kernelLog?: string;
   /** True if the node is silent, or has had the time that every executor gets. */
   readonly isUnresponsive: boolean;
   /** True if the node is not silent, and neither a pause, a restart nor its disk explains it. */
@@ -165,6 +169,7 @@ export class Liveness {
     const explains = (reason: "pause" | "restart" | "disk"): boolean =>
       record.isExplainedBy(reason, limits, nowMs);
     const otherSymptom = this.#isAbsent(node) ? "absent" : "unanswered";
+    const crash = isSilent ? this.#crashOf(node) : null;
     return {
       node,
       episode,
@@ -173,6 +178,7 @@ export class Liveness {
       leftMs: Math.max(atMs - nowMs, 0),
       hold,
       endedBy,
+      ...(crash === null ? {} : { kernelLog: crash.lines.join("\n") }),
       isUnresponsive: isSilent || isLate,
       isUnexplained: !explains("pause") && !explains("restart") && !explains("disk"),
       isWaitingForDisk: explains("disk"),
@@ -276,6 +282,7 @@ export class Liveness {
     const note = (reason: "boot" | "restart" | "disk" | "election", isPresent: boolean): void =>
       record.noteCause(reason, isPresent ? nowMs : null, nowMs);
     record.noteSilence(silentSinceMs, nowMs);
+    record.noteCrash(this.#crashEvidence(node));
     record.noteCause("outage", this.#quorumLoss.awaitedSinceMs(node, isSilent === true), nowMs);
     note("boot", isUnseen || (isAbsent && !this.#isInView(node)));
     // Only heartbeats tell whether the other causes last
@@ -283,6 +290,18 @@ export class Liveness {
     note("restart", isStarting(peer));
     note("disk", isWaitingForDisk(peer));
     note("election", owesVote);
+  }
+
+  /** Without fencing, a forged report would start resources before the node has stopped them. */
+  #crashEvidence(node: NodeName): string | null {
+    const crash = this.#crashOf(node);
+    if (crash === null || !isFencingEnabled(this.#options.replica.cib.root)) return null;
+    return `its kernel reported "${crash.headline}"`;
+  }
+
+  #crashOf(node: NodeName): Crash | null {
+    const crash = this.#peer(node)?.crash;
+    return crash !== undefined && usesCrashReports(this.#options.replica) ? crash : null;
   }
 
   #recordOf(node: NodeName, seen: Pick<LivenessRecord, "bootId" | "sinceMs">): LivenessRecord {

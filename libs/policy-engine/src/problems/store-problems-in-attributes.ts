@@ -4,6 +4,7 @@
  * raised events.
  */
 import {
+  CRASH_REPORTS_ATTRIBUTE,
   type NodeName,
   PROBLEM_SEVERITIES,
   type Problem,
@@ -106,10 +107,12 @@ export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly 
 }
 
 /**
- * True if the command updates a list of problems or sinks. Such a command triggers no scheduler run
- * and aborts no transition.
+ * True if the command updates a list of problems or sinks, or a test result. Such a command triggers
+ * no scheduler run and aborts no transition.
  */
 export function isProblemNote(command: Command): boolean {
   if (command.kind !== "attribute") return false;
-  return [OWN_PROBLEMS, ANNOUNCED_PROBLEMS, OWN_SINKS].includes(command.name);
+  return [OWN_PROBLEMS, ANNOUNCED_PROBLEMS, OWN_SINKS, CRASH_REPORTS_ATTRIBUTE].includes(
+    command.name,
+  );
 }

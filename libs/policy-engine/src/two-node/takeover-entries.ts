@@ -10,6 +10,8 @@ export interface Loss {
   /** When this node stopped waiting for the peer, and how long the peer had been silent by then. */
   readonly atMs: WallMs;
   readonly silentMs: number | null;
+  /** The last lines of the peer's kernel, if it has reported a crash. */
+  readonly kernelLog?: string | undefined;
 }
 
 export interface TakeoverRecord extends Loss {
@@ -21,14 +23,16 @@ export interface TakeoverRecord extends Loss {
 /** `replica` is the state at the end of the log. The entries are in the order that a DC uses. */
 export function takeoverEntries(
   { nodes, view, applied }: Replica,
-  { self, peer, reason, atMs, silentMs, members, proof }: TakeoverRecord,
+  { self, peer, reason, atMs, silentMs, kernelLog, members, proof }: TakeoverRecord,
   nowMs: WallMs,
 ): readonly Command[] {
   const isInView = view.members.some(({ node }) => node === peer);
   const condition = nodes.get(peer)?.condition;
   const isExpected = isInView || condition === "member" || condition === "pending";
   const silence = silentMs === null ? {} : { silentMs: Math.round(silentMs) };
-  const gone = isExpected ? [{ node: peer, reason, how: "lost", ...silence } as const] : [];
+  const quote = kernelLog === undefined ? {} : { kernelLog };
+  const lost = { node: peer, reason, how: "lost", ...silence, ...quote } as const;
+  const gone = isExpected ? [lost] : [];
   return [
     { kind: "view", atMs, dc: self.node, members: [self], gone },
     ...proof,

@@ -372,7 +372,8 @@ export class Takeover {
     const { node, bootId } = this.#context.observations.report!;
     const { record, overdue = null } = this.#wait ?? {};
     const silentMs = record?.symptom === "silent" ? record.silentMs : null;
-    return { self: { node, bootId }, peer, ...(overdue ?? { atMs, silentMs }) };
+    const kernelLog = record?.kernelLog;
+    return { self: { node, bootId }, peer, kernelLog, ...(overdue ?? { atMs, silentMs }) };
   }
 
   /** No DC has had a newer authority, because every committed view is in this node's log. */

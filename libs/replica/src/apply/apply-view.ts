@@ -4,6 +4,7 @@
  */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import {
+  CRASH_REPORTS_LEVEL,
   type LogIndex,
   type NodeName,
   MONITOR_FAILURE_LEVEL,
@@ -200,7 +201,7 @@ function admitNode(
 }
 
 function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[] {
-  const { node, reason, how, silentMs } = gone;
+  const { node, reason, how, silentMs, kernelLog } = gone;
   const record = replica.nodes.get(node) ?? newNodeRecord();
   const settled: readonly NodeCondition[] = ["fenced", "fencing", "left", "lost"];
   if (record.condition === "fencing" && how === "lost") markLostAfterIntent(replica, node, atMs);
@@ -228,10 +229,11 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
         data: { reason },
       }),
     ];
+  const quotes = kernelLog !== undefined && replica.featureLevel >= CRASH_REPORTS_LEVEL;
   return [
     draft("node.lost", "error", atMs, `${node} is lost: ${reason}`, {
       node,
-      data: { reason, bootId: record.bootId ?? "" },
+      data: { reason, bootId: record.bootId ?? "", ...(quotes ? { kernelLog } : {}) },
     }),
   ];
 }

@@ -41,6 +41,8 @@ export interface LostNode {
    * duration is unknown.
    */
   readonly silentMs?: number;
+  /** The last lines of the node's crashed kernel. Proposed only from `CRASH_REPORTS_LEVEL` on. */
+  readonly kernelLog?: string;
 }
 
 /** The reason for an action, kept for `quorate why`. The most direct cause comes first. */

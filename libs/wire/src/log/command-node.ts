@@ -36,11 +36,12 @@ export function viewToProto(command: View): ViewProto {
       node: text(node, inMember("node")),
       bootId: text(bootId, inMember("boot_id")),
     })),
-    gone: command.gone.map(({ node, reason, how, silentMs = 0 }) => ({
+    gone: command.gone.map(({ node, reason, how, silentMs = 0, kernelLog = null }) => ({
       node: text(node, inLost("node")),
       reason,
       how: losses.toProto(how, inLost("how")),
       silentMs: count32(silentMs, inLost("silent_ms")),
+      kernelLog,
     })),
   };
 }
@@ -54,11 +55,12 @@ export function viewFromProto(proto: ViewProto, atMs: WallMs): View {
       node: text(node, inMember("node")),
       bootId: text(bootId, inMember("boot_id")),
     })),
-    gone: proto.gone.map(({ node, reason, how, silentMs }) => ({
+    gone: proto.gone.map(({ node, reason, how, silentMs, kernelLog = null }) => ({
       node: text(node, inLost("node")),
       reason,
       how: losses.fromProto(how, inLost("how")),
       ...(silentMs === 0 ? {} : { silentMs }),
+      ...(kernelLog === null ? {} : { kernelLog }),
     })),
   };
 }

@@ -65,6 +65,7 @@ export function membershipReportToProto(report: MembershipReport): MembershipRep
     nearMisses: (report.nearMisses ?? []).map(nearMissToProto),
     diskWaitMs: count(report.diskWaitMs ?? 0, at("disk_wait_ms")),
     isIdle: report.isIdle ?? null,
+    testReceipts: report.testReceipts ?? [],
   };
 }
 
@@ -89,6 +90,7 @@ export function membershipReportFromProto(
     ...(version === "" ? {} : { version }),
     ...(given.diskWaitMs === 0 ? {} : { diskWaitMs: given.diskWaitMs }),
     ...(given.isIdle === true ? { isIdle: true } : {}),
+    ...(given.testReceipts.length === 0 ? {} : { testReceipts: given.testReceipts }),
   };
 }
 
@@ -123,6 +125,7 @@ function peerToProto(peer: PeerReport): PeerReportProto {
     heardBy: peer.heardBy ?? [],
     progress: peer.progress === null ? null : progressToProto(peer.progress),
     version: peer.version ?? "",
+    crash: peer.crash ?? null,
     links: peer.links.map(({ link, silentMs, up, lost = 0 }) => ({
       link: text(link, inLink("link")),
       silentMs: optionalMilliseconds(silentMs, inLink("silent_ms")),
@@ -144,6 +147,7 @@ function peerFromProto(proto: PeerReportProto): PeerReport {
     heardBy: proto.heardBy,
     progress: proto.progress === null ? null : progressFromProto(proto.progress),
     ...(proto.version === "" ? {} : { version: proto.version }),
+    ...(proto.crash === null ? {} : { crash: proto.crash }),
     links: proto.links.map(({ link, silentMs, up, lost }) => ({
       link: text(link, inLink("link")),
       silentMs: silentMs ?? null,

@@ -105,3 +105,9 @@ test("the takeover of one of two nodes has a silence", () => {
   const events = eventsOf([["*9000 node.lost a", { reason: "no heartbeat reached b for 3.2 s" }]]);
   expect(timelineOf(events).startMs).toBe(5800);
 });
+
+test("the loss of a crashed node quotes its kernel", () => {
+  const kernelLog = "Kernel panic - not syncing: <b>\nCall Trace:";
+  const { lanes } = timelineOf(eventsOf([["*1000 node.lost a", { ...LOST, kernelLog }]]));
+  expect(lanes[0]!.spans[0]!.details).toEqual(["Kernel panic - not syncing: <b>", "Call Trace:"]);
+});

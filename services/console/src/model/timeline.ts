@@ -18,7 +18,7 @@ export interface Span {
   readonly startMs: number;
   /** Null until the result is known. */
   readonly endMs: number | null;
-  /** For a fencing attempt, one line for each device that was tried. */
+  /** For a fencing attempt, one line for each device. For a loss, the kernel's last lines. */
   readonly details: readonly string[];
 }
 
@@ -75,7 +75,8 @@ function spanOf(event: ClusterEvent, all: readonly ClusterEvent[]): Span | null 
     case "node.lost": {
       const sinceMs = silentSinceMs(event, all);
       const label = sinceMs < atMs ? "Silent, then declared lost" : "Declared lost";
-      return { ...span, kind: "silence", label, startMs: sinceMs };
+      const details = data["kernelLog"]?.split("\n") ?? [];
+      return { ...span, kind: "silence", label, startMs: sinceMs, details };
     }
     case "node.suspect": {
       const loss = all.find((other) => other.type === "node.lost" && other.node === node);

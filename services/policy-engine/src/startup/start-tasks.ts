@@ -18,6 +18,7 @@ import { detectPlatform, inspectPacemaker } from "@quorate/machine";
 import { reasonOf } from "@quorate/core";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createDiskWatch } from "../store/disk-watch.ts";
+import { crashReportPorts } from "../netconsole/crash-report-ports.ts";
 import { configNotes } from "../node/config-notices-for-status.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
 import { ownFindings } from "../node/local-problems.ts";
@@ -88,6 +89,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
         askGateway: (gateway, request, onReply) => void ask(gateway, request).then(onReply),
       },
       networkFile: networkFile(options),
+      crashReports: crashReportPorts(live, runProcess),
       evaluateReadiness: (onDone) =>
         void parts.checkReadiness({ thorough: false }).then(onDone, (error: unknown) => {
           log.warn({ why: reasonOf(error) }, "cannot evaluate the failover readiness");

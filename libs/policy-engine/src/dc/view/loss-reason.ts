@@ -16,7 +16,7 @@ export interface LossEvidence {
 
 export function describeLoss(evidence: LossEvidence): LostNode {
   const { suspect, report, reportAgeMs, featureLevel, rules } = evidence;
-  const { node, symptom, hold, endedBy } = suspect;
+  const { node, symptom, hold, endedBy, kernelLog } = suspect;
   const peer = report.peers.find((one) => one.node === node);
   const lost = (reason: string): LostNode => ({ node, reason, how: "lost" });
   if (peer === undefined || (peer.bootId === null && (hold === "boot" || symptom === "absent")))
@@ -36,7 +36,7 @@ export function describeLoss(evidence: LossEvidence): LostNode {
   // Older versions would not store `silentMs`
   const isKnown = times.length > 0 && featureLevel >= DOCUMENTS_LEVEL;
   const more = isKnown ? { silentMs: Math.round(Math.min(...times)) } : {};
-  return { ...lost(reason.join("; ")), ...more };
+  return { ...lost(reason.join("; ")), ...more, ...(kernelLog === undefined ? {} : { kernelLog }) };
 }
 
 function describeFailedRoundTrip({ symptom, silentMs, isWaitingForDisk }: Suspect): string {
