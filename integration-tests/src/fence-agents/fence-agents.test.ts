@@ -11,6 +11,7 @@ import { BRIDGE, ip } from "../testbed/bridge.ts";
 import { KIND } from "../testbed/test-cluster.ts";
 import { panic } from "./crash-kernel.ts";
 import { type FencingCluster, NODES, WAIT_MS, startFencingCluster } from "./fencing-cluster.ts";
+import { HEARTBEAT_PORT } from "../testbed/cluster-addresses-and-paths.ts";
 import { provideKdumpFiles, providePing } from "./machine-files.ts";
 import { keyOf, makeMultipathDisk } from "./multipath-disk.ts";
 import {
@@ -150,6 +151,29 @@ describe.skipIf(programs === null)("Debian's fence agents", { timeout: TEST_MS }
     }
     await expectFailover();
     expect(cluster.journal.lines()).toEqual([`start on ${standby}`]);
+  });
+
+  test("a crash report ends the tolerance, and fence_kdump still saves the dump", async () => {
+    await useKdumpBeforeBmcs({ timeoutSeconds: 100 });
+    expect(await cluster.quorate("property", "set", "pause-tolerance=10min")).toMatchObject({
+      code: 0,
+    });
+    // These machines have no kernel of their own, so they can only receive
+    const { output } = await cluster.quorate("crash-reports", "enable");
+    expect(output).toMatch(/^Crash reports are enabled.\n {2}node1 {2}\S/);
+    const finishDump = await panic(cluster, victim, HEARTBEAT_PORT);
+    try {
+      const { message, data } = await event("node.lost");
+      expect(message).toContain('its kernel reported "BUG: kernel NULL pointer dereference');
+      expect(data["kernelLog"]).toContain("Oops: 0002 [#1]");
+      expect((await event("fencing.succeeded")).data).toMatchObject({ device: "kdump" });
+    } finally {
+      await finishDump();
+    }
+    await expectFailover();
+    expect(cluster.journal.lines()).toEqual([`start on ${standby}`]);
+    expect(await cluster.quorate("crash-reports", "disable")).toMatchObject({ code: 0 });
+    expect((await cluster.quorate("crash-reports", "status")).output).toContain("are disabled");
   });
 
   test("without a message from a crash kernel, level 2 reboots the node", async () => {

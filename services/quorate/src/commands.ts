@@ -16,6 +16,7 @@ import { addConsoleCommands } from "./console/console.ts";
 import { addContextCommands } from "./access/login-and-cluster-contexts.ts";
 import { addConfigureCommand } from "./configuration/configure.ts";
 import { addConstraintCommands, addPropertyCommands } from "./resources/constraint.ts";
+import { addCrashReportsCommands } from "./crash-reports/crash-reports.ts";
 import { addCrmCommand } from "./crm.ts";
 import { addDemoCommand } from "./demo/demo.ts";
 import { addEventCommands } from "./status/events.ts";
@@ -64,6 +65,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addPropertyCommands(program, cli);
   addFenceCommands(program, cli);
   addSbdCommands(program, cli);
+  addCrashReportsCommands(program, cli);
   addAgentCommands(program, cli);
   addInitCommands(program, cli);
   addTokenCommands(program, cli);

@@ -16,6 +16,7 @@ import { toleranceText } from "./set-initial-pause-tolerance.ts";
 import { type JoinOptions, type Joining, joinCluster } from "./join-cluster.ts";
 import { type BootstrapMachine, bootstrapMachine } from "./bootstrap-machine.ts";
 import { joinCommand } from "./create-join-token.ts";
+import { crashReportsAdvice } from "../crash-reports/kernel-support.ts";
 import { twoNodesAdvice } from "./two-nodes-advice.ts";
 
 const INIT_HELP = `
@@ -89,6 +90,8 @@ async function init(cli: Cli, options: InitOptions, machine: BootstrapMachine): 
   cli.print(`\n  ${command}\n`);
   cli.printText(`The token is valid until ${until}; \`quorate token\` prints a new one.`);
   cli.printText(`\n${toleranceText(tolerance)}`);
+  const advice = tolerance.source === "existing" ? null : await crashReportsAdvice();
+  if (advice !== null) cli.printText(`\n${advice}`);
   return EXIT.ok;
 }
 

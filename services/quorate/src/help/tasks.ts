@@ -57,6 +57,7 @@ export const TASKS: readonly Task[] = [
       token: "create, list and revoke join tokens",
       takeover: "take over a running Pacemaker cluster without an outage",
       import: "convert the files of Heartbeat 2 or Corosync",
+      "crash-reports": "fail over at once when a node's kernel crashes",
       sbd: "prepare and check shared disks for SBD fencing",
       pvfs2: "check and generate configurations for PVFS2 (OrangeFS)",
     },
