@@ -3,7 +3,8 @@
  *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
- * [--production] [--random-options] [--lasting-fault NAME|random] [--verbose]`
+ * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
+ * [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
@@ -56,6 +57,7 @@ const values = readToolOptions({
   isolation: { type: "boolean", default: false },
   idle: { type: "boolean", default: false },
   nodes: { type: "string" },
+  "kernel-crashes": { type: "boolean", default: false },
   production: { type: "boolean", default: false },
   "random-options": { type: "boolean", default: false },
   "lasting-fault": { type: "string" },
@@ -108,6 +110,7 @@ async function replay(): Promise<number> {
         ...(isPair ? { twoNodes: true } : {}),
         ...(hasSbd ? { sbd: true } : {}),
         ...(mutation === null ? {} : NO_EXTRAS),
+        ...(values["kernel-crashes"] ? { kernelCrashes: true } : {}),
         ...(values.production ? { production: true } : {}),
         ...(values["random-options"] ? { randomOptions: true } : {}),
         ...(lastingFault === null ? {} : { lastingFault }),
@@ -158,6 +161,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     values.idle ? " --idle" : "",
     timeout === undefined ? "" : ` --watchdog-timeout ${timeout}`,
     nodes === null ? "" : ` --nodes ${nodes}`,
+    values["kernel-crashes"] ? " --kernel-crashes" : "",
     values.production ? " --production" : "",
     values["random-options"] ? " --random-options" : "",
     lastingFault === null ? "" : ` --lasting-fault ${lastingFault}`,

@@ -12,6 +12,7 @@ import type { Mutation } from "./faults/mutation.ts";
 import { drawTolerance } from "./faults/operator.ts";
 import { applyPatch } from "./faults/method-mutations.ts";
 import { PROFILES, type Profile } from "./faults/profile.ts";
+import { injectKernelCrashes } from "./faults/kernel-crashes.ts";
 import { injectFaults } from "./faults/inject-faults.ts";
 import { injectTwoNodeFailures } from "./faults/two-node-failures.ts";
 import { injectTwoNodeRace, withLongFenceTimeout } from "./faults/two-node-races.ts";
@@ -87,12 +88,14 @@ export interface ScenarioOptions {
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
   /**
-   * Uses the timeouts of a real installation. This and the next two are drawn by default in the
+   * Uses the timeouts of a real installation. This and the next three are drawn by default in the
    * runs whose profile is chosen at random, and are off in the others.
    */
   readonly production?: boolean;
   /** Draws cluster options and meta attributes. */
   readonly randomOptions?: boolean;
+  /** Adds kernel crashes, and forged, late and repeated reports of them. */
+  readonly kernelCrashes?: boolean;
   /** Leaves one fault unhealed when the others end. Such a run has no administrator. */
   readonly lastingFault?: FaultId | "random" | null;
 }
@@ -100,7 +103,7 @@ export interface ScenarioOptions {
 const FAULTS_MS = 30_000;
 const ADMINISTRATED_ONE_OF = 4;
 /** The shares of the runs with random faults. */
-const PERCENT = { production: 30, randomOptions: 50, lastingFault: 30 };
+const PERCENT = { production: 30, randomOptions: 50, lastingFault: 30, kernelCrashes: 30 };
 /** The values that `quorate init` sets on hardware, on virtual machines and in a cloud. */
 const PRODUCTION_TOLERANCES_MS = [3_000, 3_000, 3_000, 10_000, 10_000, 30_000];
 const PRODUCTION_WATCHDOG_TIMEOUT_MS = 5_000;
@@ -111,7 +114,12 @@ const PRODUCTION_WATCHDOG_TIMEOUT_MS = 5_000;
 const FRAIL_DEVICES: ReadonlySet<Profile> = new Set(["mixed", "pauses", "suspects"] as const);
 
 /** The options that switch off everything that is drawn besides the faults and the cluster's shape. */
-export const NO_EXTRAS: Extras = { production: false, randomOptions: false, lastingFault: null };
+export const NO_EXTRAS: Extras = {
+  production: false,
+  randomOptions: false,
+  lastingFault: null,
+  kernelCrashes: false,
+};
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
   const undo = applyPatch(options.mutation ?? null);
@@ -159,7 +167,7 @@ function play({
   const isolation = isolates ? ISOLATIONS[seed % ISOLATIONS.length]! : null;
   const isCalm = profile === "daemons" && draw < 3;
   const hasRandomFaults = !isDirected && !isCalm && profile !== "recovery";
-  const { production, randomOptions, lastingFault } = {
+  const { production, randomOptions, lastingFault, kernelCrashes } = {
     ...drawExtras(seed, { isAllowed: wanted === null && hasRandomFaults, profile }),
     ...(hasRandomFaults ? extras : {}),
   };
@@ -246,6 +254,7 @@ function play({
       }
       injectSbdFaults(world, { seed, lastsMs: FAULTS_MS });
       disturb(world, { seed, profile, lastsMs: FAULTS_MS });
+      if (kernelCrashes) injectKernelCrashes(world, { seed, lastsMs: FAULTS_MS });
       const count = profile === "daemons" ? 3 + daemonPrng.below(6) : daemonPrng.below(3);
       if (backgroundTasks) injectDaemonFaults(world, daemonPrng, { count, lastsMs: FAULTS_MS });
       injectFaults(world, { profile, prng: shape, lastsMs: FAULTS_MS });
@@ -277,6 +286,7 @@ function drawExtras(
     production: has(PERCENT.production),
     randomOptions: has(PERCENT.randomOptions),
     lastingFault: has(PERCENT.lastingFault) && !needsAdministrator(profile) ? "random" : null,
+    kernelCrashes: has(PERCENT.kernelCrashes),
   };
 }
 

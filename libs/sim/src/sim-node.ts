@@ -19,7 +19,7 @@ import {
   recordedAuthority,
 } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
-import type { Beat } from "@quorate/membership";
+import type { Beat, KernelLine } from "@quorate/membership";
 import { Agents } from "./daemons/agents.ts";
 import type { PolicyEngine } from "./daemons/policy-engine.ts";
 import { Process } from "./daemons/process.ts";
@@ -318,6 +318,11 @@ export class SimNode implements Machine {
   onBeat(link: string, beat: Beat): void {
     const { membership } = this.services;
     membership?.process.receive(() => membership.loop.onBeat(link, beat));
+  }
+
+  onKernelLine(from: NodeName, line: KernelLine): void {
+    const { membership } = this.services;
+    membership?.process.receive(() => membership.loop.onKernelLine(from, line));
   }
 
   onPacket(packet: Packet): void {

@@ -42,6 +42,7 @@ import { EventQueue } from "./world/event-queue.ts";
 import { withIsolation } from "./world/isolating-cib.ts";
 import { NaiveGateway } from "./world/gateway-mutations.ts";
 import { heartbeatBytes, packetBytes } from "./world/message-sizes.ts";
+import { KernelLogs } from "./world/kernel-logs.ts";
 import { Network } from "./world/network.ts";
 import { SBD_DEVICE_ID, SbdDisks, withSbdDevice } from "./world/sbd-disks.ts";
 import { FenceDevices } from "./world/fence-devices.ts";
@@ -113,6 +114,7 @@ export class World implements Environment {
   readonly queue: EventQueue = new EventQueue();
   readonly prng: Prng;
   readonly network: Network;
+  readonly kernelLogs: KernelLogs = new KernelLogs(this);
   readonly bus: Bus;
   readonly timing: Timing;
   readonly options: ClusterOptions;
@@ -405,9 +407,11 @@ export class World implements Environment {
     this.tolerance.silences.onHeartbeatSent(beat);
     const claimsToHear = this.mutated("stale-suspicion-counts") && beat.suspects.includes(to);
     const sent = claimsToHear ? { ...beat, hears: [...beat.hears, to] } : beat;
+    const sentAtMs = this.queue.nowMs;
     const deliver = (): void => {
       const node = this.nodes.get(to);
       if (node === undefined) return;
+      this.kernelLogs.onHeartbeat(from, to, sentAtMs);
       const wasBuffered = node.bufferedSinceMs !== null;
       this.tolerance.suspicions.arrived(to, beat, wasBuffered);
       node.onBeat(link, sent);

@@ -11,6 +11,7 @@ import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
 import type { FenceDevices } from "../world/fence-devices.ts";
+import type { KernelLogs } from "../world/kernel-logs.ts";
 import type { FatalFailures } from "./fatal-failures.ts";
 import type { MemberLists } from "./member-lists.ts";
 import type { SbdSurvival } from "./sbd-survival.ts";
@@ -39,6 +40,7 @@ export interface Observed {
   readonly queue: EventQueue;
   readonly network: Network;
   readonly power: FenceDevices;
+  readonly kernelLogs: KernelLogs;
   /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
@@ -136,7 +138,7 @@ export class Silences {
   }
 
   sample(): void {
-    const { queue, names, nodes, checker } = this.#world;
+    const { queue, names, nodes, checker, kernelLogs } = this.#world;
     const machines = names.map((name) => nodes.get(name)!);
     this.#readReplicas(machines);
     const { voters } = checker.lists;
@@ -150,8 +152,10 @@ export class Silences {
       !machines.some(({ disk }) => disk.isStalled);
     const workedMs = isWorking ? queue.nowMs - this.#sampledAtMs : 0;
     for (const node of nodes.values()) {
-      const hasFailed = this.#hasFailed(node) || isRegrouped;
-      this.#record(node, { hasFailed, isSilent: this.#isSilent(node, voters), workedMs });
+      const isSilent = this.#isSilent(node, voters);
+      const seemsCrashed = isSilent && kernelLogs.unrefutedAtMs(node.name) === queue.nowMs;
+      const hasFailed = this.#hasFailed(node) || isRegrouped || seemsCrashed;
+      this.#record(node, { hasFailed, isSilent, workedMs });
     }
     this.#sampledAtMs = queue.nowMs;
   }

@@ -181,7 +181,7 @@ export class Tolerance {
   }
 
   #checkDeadline(name: NodeName, death: Death): void {
-    const { queue, power } = this.#world;
+    const { queue, power, kernelLogs } = this.#world;
     death.toleranceMs = Math.max(death.toleranceMs, this.silences.toleranceMs.most);
     const deadMs = Math.round(queue.nowMs - death.atMs);
     const earliestMs = SUSPECTED_MS + (death.wasDc ? ELECTION_MS : 0);
@@ -189,6 +189,10 @@ export class Tolerance {
     if (death.isVisible && !power.hasEverFailed)
       throw new Violation(
         `invariant 10: the fence device shows ${name} as off, and it is not lost after ${deadMs} ms`,
+      );
+    if (kernelLogs.crashedBoots.has(death.bootId))
+      throw new Violation(
+        `invariant 10: ${name} has reported a crash, and is not lost after ${deadMs} ms`,
       );
     const fromMs = Math.max(death.atMs, this.#announcedUntilMs.get(name) ?? 0);
     if (queue.nowMs <= fromMs + Math.max(death.toleranceMs, earliestMs) + MARGIN_MS) return;

@@ -41,7 +41,7 @@ export class Takeovers {
 
   asked(from: NodeName, { fenceId, action, target, targetBootId }: FenceRequest): void {
     if (!fenceId.startsWith("takeover.") || (action !== "off" && action !== "reboot")) return;
-    const { nodes, power, queue } = this.#world;
+    const { nodes, power, queue, kernelLogs } = this.#world;
     if (!this.#led.has(nodes.get(from)!.bootId))
       throw new Violation(
         `invariant 12: ${from} fences ${target}, and has had no leader since it booted`,
@@ -49,10 +49,11 @@ export class Takeovers {
     if (nodes.get(from)!.engine!.raftStatus.role === "leader")
       throw new Violation(`invariant 12: ${from} fences ${target}, and still leads`);
     const silentMs = Math.round(queue.nowMs - this.#connectedAtMs);
-    const isShownOff = power.shownOffAtMs(target!) >= this.#connectedAtMs;
+    const evidenceAtMs = Math.max(power.shownOffAtMs(target!), kernelLogs.unrefutedAtMs(target!));
+    const seemsDead = evidenceAtMs >= this.#connectedAtMs;
     const boot = { node: target!, bootId: targetBootId ?? "" };
     const isDecided = hasFenceIntent(nodes.get(from)!.engine!.replica, boot);
-    if (isShownOff || isDecided || silentMs + MEASURING_ERROR_MS >= this.#toleranceMs) return;
+    if (seemsDead || isDecided || silentMs + MEASURING_ERROR_MS >= this.#toleranceMs) return;
     throw new Violation(
       `invariant 10: ${from} fences ${target} after ${silentMs} ms, with a tolerance of ${this.#toleranceMs} ms`,
     );

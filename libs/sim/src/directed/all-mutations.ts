@@ -1,6 +1,7 @@
 /** All directed mutations. `npm run sim -- --directed` tries them. */
 import { CHECKER_MUTATIONS } from "./checker-mutations.ts";
 import { COINCIDENCE_MUTATIONS } from "./coincidence-mutations.ts";
+import { CRASH_MUTATIONS } from "./crash-mutations.ts";
 import { DEVICE_MUTATIONS } from "./device-mutations.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
@@ -13,6 +14,7 @@ import { VOTE_MUTATIONS } from "./vote-mutations.ts";
 
 export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
   ...PAUSE_MUTATIONS,
+  ...CRASH_MUTATIONS,
   ...SBD_MUTATIONS,
   ...RESET_MUTATIONS,
   ...TWO_NODE_MUTATIONS,

@@ -68,6 +68,7 @@ export function simulatedCib({
   const { priorityFencingDelayMs: delayMs } = options;
   const properties = pairsXml({
     ...options.properties,
+    "crash-reports": "true",
     "stonith-timeout": seconds(timing.fenceTimeoutMs),
     ...(delayMs === 0 ? {} : { "priority-fencing-delay": seconds(delayMs) }),
   });
