@@ -74,7 +74,8 @@ describe.runIf(HAS_MACHINES)("a cut link", { timeout: LIMIT_MS }, () => {
       const off = cluster.power.commands
         .slice(commandCount)
         .filter(({ command }) => command === "off");
-      expect(off.map(({ node }) => node)).toEqual([standby.name]);
+      // On a stalled host the agent times out, and the winner repeats its command
+      expect([...new Set(off.map(({ node }) => node))]).toEqual([standby.name]);
       expect(active.boots()).toBe(boots);
 
       const budget = JSON.parse(await active.must("quorate budget --output-as json"));
