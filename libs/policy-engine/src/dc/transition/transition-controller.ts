@@ -22,20 +22,20 @@ import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { withoutFailedLeaving } from "../../state-queries/leave-request.ts";
-import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
-import { devicesBefore, withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
+import { devicesBefore } from "../fencing/implied-unfencing.ts";
 import { ReadingWait } from "../fencing/reading-wait.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
 import { PendingPublisher } from "./publish-pending-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
-import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
+import type { Reconciled } from "./adopt-running-operations.ts";
+import { applyGraphPasses } from "./graph-passes.ts";
 import { RestartPauses } from "../../state-queries/restart-pause.ts";
 import { StartDelays } from "./start-delays.ts";
 import { topOf } from "./related-resources.ts";
 import { unmonitoredPromotion } from "./unmonitored-promotion.ts";
 import { TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
-import { PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
+import { PendingNotifications } from "./pending-notifications.ts";
 import type { HeldPlan } from "./unresponsive-nodes.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
@@ -181,30 +181,27 @@ export class TransitionController {
     const ended = this.#ended;
     this.#ended = [];
     this.#asked = false;
-    const open = [...this.#leftover, ...ended];
-    const planned = withImpliedUnfencing(withoutNeedlessFencing(decision.graph, replica), replica);
-    const possible = restrict?.(planned) ?? { graph: planned, held: [] };
-    const fitted = reconcile(possible.graph, open, replica);
-    const parts = { ...fitted, held: new Set([...fitted.held, ...possible.held]) };
-    const missed = parts.left.find(
-      (one) => ended.includes(one) && changesState(one.operation.task),
-    );
-    // The decision assumed that this operation was still running, so schedule again
-    if (missed !== undefined) return ports.want(`${textOf(missed.operation)} ended`);
-    const noticed = { ...parts, graph: withoutLateNotices(parts, replica) };
-    const graph = this.#pendingNotifications.addTo(noticed);
+    const plan = applyGraphPasses(decision.graph, {
+      replica,
+      open: [...this.#leftover, ...ended],
+      ended,
+      restrict: restrict ?? ((graph) => ({ graph, held: new Set() })),
+      pendingNotifications: this.#pendingNotifications,
+    });
+    if ("outdatedBy" in plan) return ports.want(`${textOf(plan.outdatedBy.operation)} ended`);
+    const { graph } = plan;
     if (!graph.actions.some(({ kind }) => kind !== "pseudo")) return;
-    this.#leftover = parts.left;
+    this.#leftover = plan.left;
     this.#transition = this.nextTransition;
     const transition = this.#transition;
-    const reasons = newReasons(decision, parts, replica);
+    const reasons = newReasons(decision, plan, replica);
     const command = { atMs: time.wallMs, transition, trigger, reasons };
     ports.emit({ kind: "propose", command: { kind: "transitionStarted", ...command } });
     const run = new TransitionRun({
       transition,
       trigger,
       graph,
-      adopted: parts.adopted,
+      adopted: plan.adopted,
       nodeActionLimit,
       session: this.nameOf(term),
       replica,
@@ -218,7 +215,7 @@ export class TransitionController {
     });
     this.#run = run;
     run.begin(time);
-    for (const [id, one] of parts.adopted) if (ended.includes(one)) run.actionSucceeded(id, time);
+    for (const [id, one] of plan.adopted) if (ended.includes(one)) run.actionSucceeded(id, time);
   }
 
   /**

@@ -1,0 +1,102 @@
+/**
+ * The changes that the DC makes to the scheduler's graph before executing it. The scheduler decides
+ * from the CIB alone, as Pacemaker's does; these passes add what only the DC knows.
+ * docs/architecture.md shows the same list, and a test keeps the two equal.
+ */
+import { changesState } from "@quorate/executor";
+import type { Replica } from "@quorate/replica";
+import type { Graph } from "@quorate/transition";
+import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
+import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
+import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
+import type { OpenOperation } from "./in-flight-operations.ts";
+import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
+import type { HeldPlan } from "./unresponsive-nodes.ts";
+
+export interface PassContext {
+  readonly replica: Replica;
+  /** The operations of earlier transitions that the scheduler took to be in progress. */
+  readonly open: readonly OpenOperation[];
+  /** Those of `open` that ended while the scheduler was running. */
+  readonly ended: readonly OpenOperation[];
+  /** Removes the actions that must wait for unresponsive nodes. */
+  readonly restrict: (graph: Graph) => HeldPlan;
+  readonly pendingNotifications: PendingNotifications;
+}
+
+/** The decision assumed that this operation was still running, so it must not be executed. */
+export interface Outdated {
+  readonly outdatedBy: OpenOperation;
+}
+
+export interface GraphPass {
+  readonly name: string;
+  readonly reason: string;
+  readonly apply: (plan: Reconciled, context: PassContext) => Outdated | Reconciled;
+}
+
+/**
+ * The order matters. Holding actions back renumbers them, so it precedes the adoption, which
+ * records action ids. The last pass changes `pendingNotifications`, so it runs only for a decision
+ * that is not outdated.
+ */
+export const GRAPH_PASSES: readonly GraphPass[] = [
+  {
+    name: "drop needless waits for fencing",
+    reason:
+      "The scheduler orders every start after every fencing. A start does not wait for a node " +
+      "on which the log proves the resource inactive, and fencings run in parallel unless " +
+      "`concurrent-fencing` is false, so one hung device does not block all recovery.",
+    apply: (plan, { replica }) => ({ ...plan, graph: withoutNeedlessFencing(plan.graph, replica) }),
+  },
+  {
+    name: "add implied unfencing",
+    reason: "A fence agent may need unfencing although the CIB does not say so.",
+    apply: (plan, { replica }) => ({ ...plan, graph: withImpliedUnfencing(plan.graph, replica) }),
+  },
+  {
+    name: "hold back actions for unresponsive nodes",
+    reason: "The rest of the cluster keeps working while the DC waits for a paused node.",
+    apply: (plan, { restrict }) => ({ ...plan, ...restrict(plan.graph) }),
+  },
+  {
+    name: "adopt running operations",
+    reason:
+      "A new transition does not wait for the previous one. It takes over the running " +
+      "operations that it contains, and holds back the resources that the others are changing. " +
+      "If one of those others has just ended, the DC schedules again.",
+    apply(plan, { replica, open, ended }) {
+      const fitted = reconcile(plan.graph, open, replica);
+      const outdatedBy = fitted.left.find(
+        (one) => ended.includes(one) && changesState(one.operation.task),
+      );
+      if (outdatedBy !== undefined) return { outdatedBy };
+      return { ...fitted, held: new Set([...fitted.held, ...plan.held]) };
+    },
+  },
+  {
+    name: "drop late notifications",
+    reason:
+      "An agent would take the pre-notification of an adopted operation as the announcement " +
+      "of another one.",
+    apply: (plan, { replica }) => ({ ...plan, graph: withoutLateNotices(plan, replica) }),
+  },
+  {
+    name: "add pending notifications",
+    reason:
+      "An aborted transition must not lose its post-notifications: a database replica that " +
+      "misses a promotion would follow no primary.",
+    apply: (plan, context) => ({ ...plan, graph: context.pendingNotifications.addTo(plan) }),
+  },
+];
+
+/** Applies the passes in order, and stops at one that finds the decision outdated. */
+export function applyGraphPasses(graph: Graph, context: PassContext): Outdated | Reconciled {
+  let plan: Reconciled = { graph, adopted: new Map(), left: [], held: new Set() };
+  for (const { apply } of GRAPH_PASSES) {
+    const next = apply(plan, context);
+    if ("outdatedBy" in next) return next;
+    plan = next;
+  }
+  return plan;
+}
