@@ -28,6 +28,7 @@ const ENTRIES = {
   "power-command": "services/fencing-gateway/src/power/power-main.ts",
   "fence-status": "services/fencing-gateway/src/status-main.ts",
   "module-thread": "services/notifier/src/programs/module-thread.ts",
+  "direct-disk-process": "libs/runtime/src/machine/direct-disk-process.ts",
   watchdog: "services/watchdog/src/main.ts",
   console: "services/console/src/main.ts",
   "console-launch": "services/console/src/console-launch.ts",

@@ -5,8 +5,8 @@
  * request that timed out in the queue never reaches the disk.
  */
 import type { ChildProcess } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { spawnWithoutLeaks } from "../process/spawn-without-leaks.ts";
-import { DIRECT_DISK_PROGRAM } from "./direct-disk-script.ts";
 
 /** `sector` and `count` are in logical sectors of the device. */
 export type SectorAccess = { readonly path: string; readonly sector: number } & (
@@ -36,7 +36,17 @@ interface Request {
   readonly settle: (result: SectorResult) => void;
 }
 
-type Reply = { readonly id: number } & ({ readonly bytes: Uint8Array } | { readonly why: string });
+/** The messages between this process and direct-disk-process.ts. */
+export type DiskRequest = { readonly id: number } & SectorAccess;
+export type DiskReply = { readonly id: number } & (
+  | { readonly bytes: Uint8Array }
+  | { readonly why: string }
+);
+
+const PROGRAM = new URL(
+  `./direct-disk-process${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`,
+  import.meta.url,
+);
 
 /** The child ends after this long without a request. */
 const IDLE_MS = 5_000;
@@ -79,7 +89,7 @@ export function openDirectDisks(): DirectDisks {
   function send({ id, access: wanted }: Request): void {
     try {
       child ??= startChild();
-      child.send({ id, ...wanted });
+      child.send({ id, ...wanted } satisfies DiskRequest);
     } catch (error) {
       const failed = child;
       setImmediate(() => child === failed && stop(`cannot start a process: ${String(error)}`));
@@ -87,7 +97,7 @@ export function openDirectDisks(): DirectDisks {
   }
 
   function startChild(): ChildProcess {
-    const args = [...NODE_OPTIONS, "--eval", DIRECT_DISK_PROGRAM];
+    const args = [...NODE_OPTIONS, fileURLToPath(PROGRAM)];
     const started = spawnWithoutLeaks(process.execPath, args, {
       // Share no output with the child, because a reader of that pipe would wait for it
       stdio: ["ignore", "ignore", "ignore", "ipc"],
@@ -98,7 +108,7 @@ export function openDirectDisks(): DirectDisks {
     const onGone = (why: string): void => {
       if (child === started) stop(`the process for disk I/O ended: ${why}`);
     };
-    started.on("message", (reply: Reply) => onReply(reply));
+    started.on("message", (reply: DiskReply) => onReply(reply));
     started.on("error", (error) => onGone(error.message));
     started.on("exit", (code, signal) => onGone(signal ?? `exit code ${code}`));
     started.unref();
@@ -106,7 +116,7 @@ export function openDirectDisks(): DirectDisks {
     return started;
   }
 
-  function onReply(reply: Reply): void {
+  function onReply(reply: DiskReply): void {
     const queue = [...queues.values()].find(([first]) => first?.id === reply.id);
     const request = queue?.shift();
     if (queue === undefined || request === undefined) return;
