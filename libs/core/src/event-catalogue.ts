@@ -37,6 +37,7 @@ export const EVENT_CATALOGUE = {
       data: {
         reason: "silent on udp:lan for 648 ms, nats for 648 ms; suspected by node1, node3",
         bootId: "7f7a2e9c-1c53-4a5e-9d0b-4f0f8f7f2f11",
+        kernelLog: "Kernel panic - not syncing: Fatal exception in interrupt",
       },
     },
   },
