@@ -21,7 +21,7 @@ export async function panic(
   const { nodes, networkBits } = cluster.layout;
   const peers = nodes.filter(({ name }) => name !== node).map(({ address }) => address);
   const { address } = cluster.machine(node).place;
-  const report = `${process.execPath} ${REPLAY} fatal-oops ${address} ${reportPort} ${peers.join(" ")}`;
+  const report = [process.execPath, REPLAY, "fatal-oops", address, reportPort, ...peers].join(" ");
   const script = [
     "echo the namespace exists",
     "until ip link set eth0 up 2>/dev/null; do sleep 0.1; done",

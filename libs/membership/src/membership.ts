@@ -386,10 +386,10 @@ class FailureDetector implements Membership {
   #onKernelLine({ from, line, nowMs }: Extract<MembershipInput, { kind: "kernelLine" }>): void {
     const peer = this.#peers.get(from);
     if (peer === undefined) return;
-    const wasKnown = peer.crashReport.crash !== null;
+    const wasFatal = peer.crashReport.crash?.isFatal;
     if (!peer.crashReport.onLine(line, nowMs)) return;
     this.#wake(nowMs);
-    this.#reportDue ||= peer.suspected && !wasKnown;
+    this.#reportDue ||= peer.suspected && peer.crashReport.crash?.isFatal !== wasFatal;
   }
 
   /**

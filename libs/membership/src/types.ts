@@ -108,6 +108,8 @@ export interface Crash {
   readonly headline: string;
   /** The lines around it, shortened. */
   readonly lines: readonly string[];
+  /** False after an oops that the kernel has survived. The node may still be running. */
+  readonly isFatal: boolean;
 }
 
 export interface PeerReport {

@@ -54,6 +54,16 @@ describe("recorded crashes", () => {
     expect(report.crash).toBeNull();
   });
 
+  test.each([
+    ["a panic", panic, true],
+    ["an oops with kdump", fatalOops, true],
+    ["a survived oops", oops, false],
+    ["an oops that leads to a panic", [...oops, ...panic], true],
+    ["a panic with a later warning", [...panic, "4,9000,1,-;---[ end trace 0000 ]---"], true],
+  ])("%s: is fatal or not", (_, datagrams, want) => {
+    expect(receive(new CrashReport(), datagrams).crash?.isFatal).toBe(want);
+  });
+
   test("a panic after a survived oops is a new crash", () => {
     const report = receive(new CrashReport(), oops);
     heartbeat(report, 1);
@@ -98,6 +108,8 @@ test.each([
   ["WARNING: CPU: 1 PID: 7 at net/core/dev.c:1 dev_watchdog+0x1/0x2", false],
   ["watchdog: BUG: soft lockup - CPU#0 stuck for 22s! [kworker/0:1:7]", false],
   ["BUG: scheduling while atomic: swapper/0/0/0x00000102", false],
+  ["kernel BUG at [812]: segfault at 0 ip 000055d0 sp 00007ffd error 6", false],
+  ["Oops [#1] invoked oom-killer: gfp_mask=0x140cca, order=0", false],
   ["Out of memory: Killed process 4711 (Kernel panic)", false],
 ])("%s: is a crash: %s", (text, want) => expect(isCrashLine(text)).toBe(want));
 

@@ -1,12 +1,12 @@
 /**
  * Follows one peer's kernel log, and tells whether a crash is the last thing that came from the
  * peer. The lines are not authenticated, so every new heartbeat refutes them. Other processors may
- * still send heartbeats while one prints the crash, so each further line of that crash counts again.
+ * send heartbeats while one prints the crash, so each further line of that crash counts again.
  * Source: docs/adr/0037-crash-reports.md.
  */
 import type { MonotonicMs } from "@quorate/core";
 import type { Beat, Crash } from "../types.ts";
-import { type KernelLine, isCrashLine, isEndOfTrace } from "./kernel-line.ts";
+import { type KernelLine, isCrashLine, isEndOfTrace, isPanicLine } from "./kernel-line.ts";
 
 /** The longest time that a kernel may take to print a crash, also to a serial console. */
 const PRINTING_MS_MAX = 3_000;
@@ -27,6 +27,9 @@ interface Printout {
   lastSequence: number;
   lastAtMs: MonotonicMs;
   isRefuted: boolean;
+  hasPanicked: boolean;
+  /** True if the last line ended a trace. A fatal oops stops before that, or panics after it. */
+  hasContinued: boolean;
 }
 
 export class CrashReport {
@@ -38,7 +41,8 @@ export class CrashReport {
   /** The crash, unless the peer has shown since that it is alive. */
   get crash(): Crash | null {
     if (this.#printout === null || this.#printout.isRefuted) return null;
-    return { headline: this.#printout.headline, lines: [...this.#printout.lines] };
+    const { headline, lines, hasPanicked, hasContinued } = this.#printout;
+    return { headline, lines: [...lines], isFatal: hasPanicked || !hasContinued };
   }
 
   /** Returns true if the line is part of a crash. */
@@ -59,7 +63,7 @@ export class CrashReport {
     return this.#append(printout, line, nowMs);
   }
 
-  /** Call for each accepted heartbeat. One that another link has already delivered proves nothing. */
+  /** Call for each accepted heartbeat. A copy from another link proves nothing. */
   onHeartbeat(beat: Pick<Beat, "session" | "sequence" | "state">): void {
     // Proxy heartbeats have their own sequence, and only one link
     if (beat.state !== "daemon-down") {
@@ -97,7 +101,8 @@ export class CrashReport {
       .filter((line) => line.sequence < sequence && uptimeUs - line.uptimeUs <= CONTEXT.ageUsMax)
       .map((line) => line.text);
     const progress = { printsUntilMs: nowMs, lastSequence: sequence, lastAtMs: nowMs };
-    this.#printout = { headline: text, lines, ...progress, isRefuted: false };
+    const findings = { isRefuted: false, hasPanicked: false, hasContinued: false };
+    this.#printout = { headline: text, lines, ...progress, ...findings };
     return this.#printout;
   }
 
@@ -105,7 +110,9 @@ export class CrashReport {
     printout.lastSequence = sequence;
     printout.lastAtMs = nowMs;
     printout.isRefuted = false;
-    if (isEndOfTrace(text)) printout.printsUntilMs = Number.NEGATIVE_INFINITY;
+    printout.hasPanicked ||= isPanicLine(text);
+    printout.hasContinued = isEndOfTrace(text);
+    if (printout.hasContinued) printout.printsUntilMs = Number.NEGATIVE_INFINITY;
     const { lines } = printout;
     if (!DETAIL.test(text)) lines.push(text);
     if (lines.length > QUOTED.firstLines + 1 + QUOTED.lastLines)

@@ -23,14 +23,18 @@ const LATER_FRAGMENT = /,ncfrag=[1-9]/;
 /** A priority is 8 times the facility plus the level. Only the kernel can use facility 0. */
 const KERNEL_PRIORITY_MAX = 7;
 
-/** With kdump loaded, a fatal oops starts the crash kernel without printing "Kernel panic". */
+const PANIC_LINE = /^(?:---\[ end )?Kernel panic - not syncing/;
+/**
+ * With kdump loaded, a fatal oops starts the crash kernel without printing a panic. Some harmless
+ * lines begin with the name of a process, so no pattern may be satisfied by 15 chosen characters.
+ */
 const CRASH_LINES: readonly RegExp[] = [
-  /^(?:---\[ end )?Kernel panic - not syncing/,
+  PANIC_LINE,
   /^BUG: (?:kernel NULL pointer dereference|unable to handle )/,
   /^Unable to handle kernel /,
-  /^kernel BUG at /,
+  /^kernel BUG at \S+:\d+!$/,
   // The header of an oops, with its number: "general protection fault: 0000 [#1] SMP"
-  /^(?:Oops|Internal error: |[^:]+: [0-9a-f]{4})[^[]* \[#\d+\]/,
+  /^(?:Oops|Internal error: |[^:]+: [0-9a-f]{4})[^[]* \[#\d+\][ A-Z\d_]*$/,
 ];
 
 /** Returns null for other data, and for the fragments of a record after its first. */
@@ -50,6 +54,10 @@ export function parseKernelLine(datagram: string): KernelLine | null {
 /** True if the line announces a panic or an oops. */
 export function isCrashLine(text: string): boolean {
   return CRASH_LINES.some((pattern) => pattern.test(text));
+}
+
+export function isPanicLine(text: string): boolean {
+  return PANIC_LINE.test(text);
 }
 
 /** True for the last line of an oops or a warning. The kernel then continues, or panics. */

@@ -1,7 +1,11 @@
 import { expect, test } from "vitest";
 import { LivenessBench, SILENT } from "../testbed/liveness-bench.ts";
 
-const crash = { headline: "Oops: 0002 [#1]", lines: ["Oops: 0002 [#1]", "Call Trace:"] };
+const crash = {
+  headline: "Oops: 0002 [#1]",
+  lines: ["Oops: 0002 [#1]", "Call Trace:"],
+  isFatal: true,
+};
 const OPTIONS = { "pause-tolerance": "10s", "crash-reports": "true" };
 const WAITS = { leftMs: 9_600, endedBy: null };
 
@@ -30,6 +34,12 @@ test.each([
 ])("a crash ends no wait if %s", (_, b) => {
   b.see({ ...SILENT, crash });
   expect(b.liveness.of("n3")).toMatchObject(WAITS);
+});
+
+test("an oops that the kernel has survived is quoted, but ends no wait", () => {
+  const b = bench();
+  b.see({ ...SILENT, crash: { ...crash, isFatal: false } });
+  expect(b.liveness.of("n3")).toMatchObject({ ...WAITS, kernelLog: crash.lines.join("\n") });
 });
 
 test("a refuted crash is dropped, but not the word of a fence device", () => {

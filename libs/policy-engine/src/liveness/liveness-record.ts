@@ -96,8 +96,8 @@ export class LivenessRecord {
   }
 
   /**
-   * Takes a crash report as evidence, or drops it once it is refuted. It counts once per silence, so
-   * that it does not return after a failed fencing has dropped it.
+   * Takes a crash report as evidence, or drops it once it is refuted. It counts once per silence,
+   * so that it does not return after a failed fencing has dropped it.
    */
   noteCrash(evidence: string | null): void {
     if (evidence === null && this.endedBy === this.#crash) this.endedBy = null;

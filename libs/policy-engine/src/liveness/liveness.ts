@@ -295,7 +295,7 @@ export class Liveness {
   /** Without fencing, a forged report would start resources before the node has stopped them. */
   #crashEvidence(node: NodeName): string | null {
     const crash = this.#crashOf(node);
-    if (crash === null || !isFencingEnabled(this.#options.replica.cib.root)) return null;
+    if (crash?.isFatal !== true || !isFencingEnabled(this.#options.replica.cib.root)) return null;
     return `its kernel reported "${crash.headline}"`;
   }
 

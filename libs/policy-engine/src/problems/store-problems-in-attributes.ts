@@ -107,8 +107,8 @@ export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly 
 }
 
 /**
- * True if the command updates a list of problems or sinks, or a test result. Such a command triggers
- * no scheduler run and aborts no transition.
+ * True if the command updates a list of problems or sinks, or a test result. Such a command
+ * triggers no scheduler run and aborts no transition.
  */
 export function isProblemNote(command: Command): boolean {
   if (command.kind !== "attribute") return false;

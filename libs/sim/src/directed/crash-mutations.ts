@@ -2,7 +2,12 @@
 import { CrashReport } from "@quorate/membership";
 import { LivenessRecord } from "@quorate/policy-engine";
 import { type Undo, replace } from "../faults/patch-methods.ts";
-import { crashFollower, pauseAfterOops, pauseBehindBrokenPath } from "./crash-scenarios.ts";
+import {
+  crashFollower,
+  loseLinkAfterOops,
+  pauseAfterOops,
+  pauseBehindBrokenPath,
+} from "./crash-scenarios.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 
 const LOST_IN_PAUSE = /^invariant 10: n\d is declared lost .*its kernel reported/;
@@ -42,6 +47,18 @@ export const CRASH_MUTATIONS: readonly DirectedMutation[] = [
       }),
     scenario: () => pauseAfterOops({ idleMode: true }),
     want: /was fenced for a short pause/,
+  },
+  {
+    name: "survived-oops-ends-race-delay",
+    fault: "an oops counts as fatal although its trace has ended",
+    patch: () =>
+      replace(CrashReport, "onLine", (original) => {
+        return function (this: CrashReport, line, nowMs) {
+          return !line.text.includes("end trace") && original.call(this, line, nowMs);
+        };
+      }),
+    scenario: loseLinkAfterOops,
+    want: /the passive node has joined the race/,
   },
   {
     name: "crash-counts-twice",

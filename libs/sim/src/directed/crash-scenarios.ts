@@ -44,7 +44,8 @@ export function pauseAfterOops(
   const { kernelLogs, names } = stage.world;
   // In idle mode, the DC receives few heartbeats from its successor in the ring
   const node = stage.nodes[(stage.nodes.indexOf(stage.dc) + 1) % stage.nodes.length]!;
-  const lines = kernelLogs.print("survivedOops");
+  // The end of the trace is lost, so the oops seems fatal
+  const lines = kernelLogs.print("fatalOops");
   kernelLogs.send(node.name, lines);
   stage.run(300);
   node.pause(PAUSE);
@@ -65,4 +66,18 @@ export function pauseBehindBrokenPath(): void {
   stage.run(2_000);
   node.pause({ ...PAUSE, lastsMs: 1_500 });
   stage.forbid(`${node.name} was fenced for a short pause`, 2_000, () => !node.powered);
+}
+
+/** Without a tolerance, the active node fences its peer as soon as the report could count. */
+export function loseLinkAfterOops(): void {
+  const stage = settledStage({ nodes: 2, twoNodes: true, pauseToleranceMs: 0 });
+  const active = stage.node("n1");
+  forge(stage.world, "n1", ["n2"], stage.world.kernelLogs.print("survivedOops"));
+  stage.cutOff(active);
+  const isAttacked = (): boolean => stage.node("n2").engine?.twoNodes?.phase === "fencing";
+  stage.forbid(
+    "the passive node has joined the race",
+    3_000,
+    () => !active.powered || isAttacked(),
+  );
 }

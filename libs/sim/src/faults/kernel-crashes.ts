@@ -36,7 +36,8 @@ export function injectKernelCrashes(
   function surviveAndPause(node: SimNode): void {
     if (!node.powered || node.clock.isPaused) return;
     world.note(`the kernel of ${node.name} survives an oops`);
-    const lines = world.kernelLogs.print("survivedOops");
+    // If the end of the trace is lost, the oops seems fatal
+    const lines = world.kernelLogs.print(pick(["survivedOops", "fatalOops"]));
     world.kernelLogs.send(node.name, lines);
     const pauseAfterMs = prng.below(pick([200, 1_500, 8_000]));
     after(pauseAfterMs, () => pause(node));

@@ -117,7 +117,7 @@ async function writeTarget(directory: string, settings: Settings): Promise<"chan
     try {
       await writeFile(join(directory, name), `${value}\n`);
     } catch (error) {
-      const refusal = `the kernel refuses ${name}=${value} for netconsole on ${settings["dev_name"]}`;
+      const refusal = `netconsole refuses ${name}=${value} on ${settings["dev_name"]}`;
       throw new Error(`${refusal}. \`dmesg | grep netconsole\` says why`, { cause: error });
     }
   }
