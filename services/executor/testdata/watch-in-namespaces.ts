@@ -2,11 +2,11 @@
  * Runs a `Trial` against the real kernel, in a worker thread as in quorate-node, and prints its
  * `TrialResult`. It must run in new PID, mount and network namespaces.
  */
-import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
 import type { WatchTarget } from "@quorate/executor";
+import { AGENT_PATH } from "@quorate/ocf";
 import { openKernelEvents, runProcess, silentLogger } from "@quorate/runtime";
 import { createWatches } from "../src/watches/watches.ts";
 
@@ -22,17 +22,16 @@ export interface Trial {
 export interface TrialResult {
   readonly falseEvents: readonly string[];
   readonly event: string;
-  /** The additional descriptors of a shell that is started during the watch. */
+  /** The descriptors of the watch that a child process would inherit. */
   readonly inherited: number;
   /** The descriptors that renewals of the watch have left open. */
   readonly leaked: number;
 }
 
 const SETTLE_MS = 400;
+const O_CLOEXEC = 0o2000000;
 
 async function run(trial: Trial): Promise<TrialResult> {
-  const shell = (command: string): string =>
-    execFileSync("sh", ["-ec", command], { encoding: "utf8" });
   const openKernel: typeof openKernelEvents = () => {
     if (trial.hasNoKoffi === true) throw new Error("Cannot find module 'koffi'");
     return openKernelEvents();
@@ -46,21 +45,34 @@ async function run(trial: Trial): Promise<TrialResult> {
     await sleep(SETTLE_MS);
     return readdirSync("/proc/self/fd").length;
   };
-  const ofChild = (): number => Number(shell("ls /proc/self/fd | wc -l"));
-  const usual = ofChild();
-  shell(trial.before);
+  const usual = countInheritable();
+  await shell(trial.before);
   await watch();
   const first = await descriptors();
   for (let round = 0; round < 3; round += 1) await watch();
   const leaked = (await descriptors()) - first;
-  const inherited = ofChild() - usual;
-  shell(trial.harmless);
+  const inherited = countInheritable() - usual;
+  await shell(trial.harmless);
   await sleep(SETTLE_MS);
   const falseEvents = events.splice(0);
-  shell(trial.failure);
+  await shell(trial.failure);
   while (events.length === 0) await sleep(10);
   watches.close();
   return { falseEvents, event: events[0] ?? "", inherited, leaked };
+}
+
+async function shell(script: string): Promise<void> {
+  const call = { command: "sh", args: ["-ec", script], env: { PATH: AGENT_PATH } };
+  const { code, stderr } = await runProcess({ ...call, timeoutMs: 60_000 }).result;
+  if (code !== 0) throw new Error(`${script}: ${stderr}`);
+}
+
+function countInheritable(): number {
+  return readdirSync("/proc/self/fdinfo")
+    .map((fd) => `/proc/self/fdinfo/${fd}`)
+    .filter((file) => existsSync(file))
+    .map((file) => /^flags:\s*(\d+)/m.exec(readFileSync(file, "utf8"))?.[1] ?? "")
+    .filter((flags) => (Number.parseInt(flags, 8) & O_CLOEXEC) === 0).length;
 }
 
 process.stdout.write(JSON.stringify(await run(JSON.parse(workerData as string) as Trial)));

@@ -25,7 +25,7 @@ export class UnitEvents {
 
   async watch(name: string, subscriber: Subscriber): Promise<void> {
     if (!existsSync(LINKS)) return;
-    this.#watcher ??= this.#open();
+    if (this.#watcher === null) this.#watcher = this.#open();
     const unit = hasLink(name) ? name : await this.#resolveAlias(name);
     addUntil(subscriber.signal, this.#watches, { ...subscriber, unit });
   }
