@@ -4,7 +4,7 @@
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
- * [--verbose]`
+ * [--watches] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
@@ -56,6 +56,7 @@ const values = readToolOptions({
   sbd: { type: "boolean", default: false },
   isolation: { type: "boolean", default: false },
   idle: { type: "boolean", default: false },
+  watches: { type: "boolean", default: false },
   nodes: { type: "string" },
   "kernel-crashes": { type: "boolean", default: false },
   production: { type: "boolean", default: false },
@@ -104,6 +105,7 @@ async function replay(): Promise<number> {
         fencing,
         pauseToleranceMs,
         idleMode: values.idle,
+        watches: values.watches,
         isolation: values.isolation,
         ...(nodes === null ? {} : { nodes }),
         ...(watchdogTimeoutMs === undefined ? {} : { watchdogTimeoutMs }),
@@ -159,6 +161,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     hasSbd ? " --sbd" : "",
     values.isolation ? " --isolation" : "",
     values.idle ? " --idle" : "",
+    values.watches ? " --watches" : "",
     timeout === undefined ? "" : ` --watchdog-timeout ${timeout}`,
     nodes === null ? "" : ` --nodes ${nodes}`,
     values["kernel-crashes"] ? " --kernel-crashes" : "",

@@ -85,6 +85,8 @@ export interface ScenarioOptions {
   readonly watchdogTimeoutMs?: number | "random";
   /** Allows idle mode, and starts the faults once the cluster is idle. Default: no. */
   readonly idleMode?: boolean;
+  /** Gives the executors watch events, true and false. Default: no. */
+  readonly watches?: boolean;
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
   /**
@@ -143,6 +145,7 @@ function play({
   sbd: sbdWanted,
   watchdogTimeoutMs,
   idleMode = false,
+  watches = false,
   nodes: sizeWanted,
   ...extras
 }: ScenarioOptions): ScenarioResult {
@@ -184,6 +187,7 @@ function play({
     seed,
     backgroundTasks,
     idleMode,
+    watches,
     twoNodes,
     sbd,
     nodes,

@@ -287,7 +287,7 @@ export class SimNode implements Machine {
     this.services.start("policy-engine");
   }
 
-  /** Crashes a resource without notifying any daemon. */
+  /** Crashes a resource. Only a watch or a monitor can notice it. */
   kill(resource: string): void {
     this.agents.lose(resource);
   }

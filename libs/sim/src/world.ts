@@ -93,6 +93,8 @@ export interface WorldOptions {
   readonly backgroundTasks?: boolean;
   /** Whether the nodes allow idle mode. Default: no. */
   readonly idleMode?: boolean;
+  /** Whether executors get watch events, true and false. Default: no. */
+  readonly watches?: boolean;
   /** How all resource agents reload. Default: they cannot. */
   readonly reload?: OperationResult["reload"];
   /** Sets the property `two-node`. Default: no. */
@@ -153,6 +155,7 @@ export class World implements Environment {
   readonly monitoredDevices: boolean;
   readonly backgroundTasks: boolean;
   readonly idleMode: boolean;
+  readonly watches: boolean;
   readonly ownProblems: Map<NodeName, readonly Finding[]> = new Map();
   /**
    * The trace of the run. Lines are formatted lazily, because most runs pass and never print the
@@ -191,6 +194,7 @@ export class World implements Environment {
     this.backgroundTasks = options.backgroundTasks ?? false;
     this.reload = options.reload;
     this.idleMode = options.idleMode ?? false;
+    this.watches = options.watches ?? false;
     this.witnesses = witnesses;
     this.prng = new Prng(seed);
     this.#mutation = mutation;

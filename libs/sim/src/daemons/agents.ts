@@ -29,6 +29,8 @@ export class Agents {
   readonly promoted: Set<string> = new Set();
   /** The chance, per thousand, that an agent run is slow and takes up to `SLOW_MS`. */
   slow = 0;
+  /** Called when a resource has stopped or crashed. */
+  onLoss: (resource: string) => void = () => {};
   /** The key of the agent run in progress on each resource. */
   readonly #running = new Map<string, string>();
 
@@ -70,6 +72,7 @@ export class Agents {
   lose(resource: string): void {
     this.active.delete(resource);
     this.promoted.delete(resource);
+    this.onLoss(resource);
   }
 
   /** Simulates a power loss. */

@@ -12,6 +12,7 @@ import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
 import { Writer } from "./disk-write-queue.ts";
+import { simulateWatches } from "./watches.ts";
 
 export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress" | "onCrash"> {
   readonly node: Machine;
@@ -74,6 +75,7 @@ export function startExecutor({
       },
     },
     agents: agentsOf({ node, world, process, losesInput }),
+    ...(world.watches ? { watches: simulateWatches(node.agents, process, prng) } : {}),
     report: (to, report) => world.sendReport(name, to, report),
     result: (found) => process.after(0.2, () => result(found)),
     progress,
