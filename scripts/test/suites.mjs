@@ -184,6 +184,7 @@ const SYSTEM = [
   },
   UNITS,
   onDebian13(UNITS),
+  machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   ANSIBLE,
   onDebian13(ANSIBLE),
   onDebian13(machines("debian-package", "the Debian package", 240, ["systemd/debian-package"])),
