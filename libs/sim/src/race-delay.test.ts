@@ -75,6 +75,13 @@ test.each([
     slowness: offTakes(2_000),
     want: 4.5,
   },
+  {
+    name: "a split with a slow device",
+    before: ["split"],
+    slowness: () => 700,
+    pauseToleranceMs: 2_500,
+    want: 3.5,
+  },
   { name: "a fencing through two power supplies", before: ["split"], layout: "pair", want: 1.5 },
   { name: "a fencing with an untimed second level", before: ["split"], layout: "levels", want: 10 },
 ])("after $name, the standby waits $want s", ({ before, want, ...options }) => {

@@ -257,7 +257,8 @@ export class DeviceWatch {
   #limitMs(step: Step, { suspect: { leftMs }, yields }: WatchRound): number {
     const showsPower = step.devices.some(canConfirm);
     if (step.action === "none") return 0;
-    if (!yields) return showsPower ? leftMs : 0;
+    // A query that is cut short would only discard the previous answer
+    if (!yields) return showsPower && leftMs > (step.answer?.tookMs ?? 0) ? leftMs : 0;
     const level = this.#answering;
     if (level === undefined || level.includes(step)) return Number.POSITIVE_INFINITY;
     // A dead device would block the queries of the level that answers

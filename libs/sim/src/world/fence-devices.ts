@@ -316,10 +316,11 @@ export class FenceDevices {
     const { action, target, device } = run;
     const isOn = target !== null && !this.isOff(device.id, target);
     switch (fault) {
-      case undefined:
-        return after(soonMs + this.slowness({ action, target, isOn }), () =>
-          answer(done(this.#act(run))),
-        );
+      case undefined: {
+        const extraMs = this.slowness({ action, target, isOn });
+        if (action === "status" && extraMs > run.timeoutMs) return silent();
+        return after(soonMs + extraMs, () => answer(done(this.#act(run))));
+      }
       case "slow":
       case "stale":
       case "crossed":
