@@ -31,6 +31,8 @@ export interface Manager {
   move(node: string): Promise<void>;
   /** Absent if the manager has no such feature. */
   enableCrashReports?(): Promise<void>;
+  /** Clears the failures of a resource. */
+  cleanUp(resource: string): Promise<void>;
   addDevice(device: FenceDevice): Promise<void>;
   removeDevice(device: FenceDevice): Promise<void>;
   /** Returns the first time of each step that concerns `node`, from `sinceMs` on. */

@@ -65,6 +65,7 @@ pcs cluster cib-push new.xml --config`);
       await until("the group to move", async () => (await settle()).active === node, WAIT);
       await must("crm_resource --resource web --clear");
     },
+    cleanUp: (resource) => must(`crm_resource --cleanup --resource ${resource}`),
     addDevice: ({ id, definition }) => must(`pcs stonith create ${id} ${definition}`),
     removeDevice: ({ id }) => must(`pcs stonith delete ${id}`),
     async steps(node, sinceMs) {

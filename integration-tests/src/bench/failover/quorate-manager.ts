@@ -34,6 +34,7 @@ export async function startQuorate(
     },
     // `quorate crash-reports enable` sets this too, but fails without the netconsole module
     enableCrashReports: () => quorate("property set crash-reports=true"),
+    cleanUp: (resource) => quorate(`resource cleanup ${resource}`),
     addDevice: ({ id, definition }) => quorate(`fence create ${id} ${definition}`),
     removeDevice: ({ id }) => quorate(`resource delete ${id}`),
     async steps(node, sinceMs) {

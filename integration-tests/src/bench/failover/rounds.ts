@@ -82,9 +82,12 @@ async function runOn(
       cluster.measure({ fault: "frozen", delayMs: position * STAGGER_MS }),
     );
   }
-  for (const row of rounds) {
+  for (const [at, row] of rounds.entries()) {
     await prepare(row);
-    const delays = faultDelays(row.fault, clusters.size);
+    // Each run has its own part of the period, so that a few runs cover all of it
+    const runs = rounds.filter((other) => other === row).length;
+    const phase = (at - rounds.indexOf(row) + Math.random()) / runs;
+    const delays = faultDelays(row.fault, { phase, columns: clusters.size });
     await onAll(row.title, async (cluster, column, position) => {
       const trial = { fault: row.fault, delayMs: delays[position]! };
       const { times, timeline } = await cluster.measure(trial);
@@ -103,13 +106,16 @@ async function runOn(
 }
 
 /**
- * Returns the wait before the fault for each column. The moment is random within the period of the
+ * Returns the wait before the fault for each column. `phase` is a fraction of the period of the
  * monitor or the heartbeats. Pacemaker's column, the first, needs the tolerance for a node fault,
  * which the others can use. It recovers a resource at any time, so there it comes last.
  */
-function faultDelays(fault: Fault, columns: number): readonly number[] {
+function faultDelays(
+  fault: Fault,
+  { phase, columns }: { phase: number; columns: number },
+): readonly number[] {
   const windowMs = isResourceFault(fault) ? MEMBERS[fault].monitorMs : HEARTBEAT_WINDOW_MS;
-  const firstMs = Math.random() * windowMs;
+  const firstMs = phase * windowMs;
   const delays = Array.from({ length: columns }, (_, at) => firstMs + at * STAGGER_MS);
   return isResourceFault(fault) ? delays.toReversed() : delays;
 }

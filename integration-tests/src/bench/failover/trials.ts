@@ -14,7 +14,7 @@ import { startPacemaker } from "./pacemaker-manager.ts";
 import { startQuorate } from "./quorate-manager.ts";
 import { type Fault, type Row, isResourceFault } from "./rows.ts";
 import type { Column, Times } from "./samples.ts";
-import { resourceDefinitions } from "./site.ts";
+import { MEMBERS, resourceDefinitions } from "./site.ts";
 
 /** The wait before a trial, in which the cluster finishes its work and enters idle mode. */
 const REST_MS = 4_000;
@@ -61,12 +61,16 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
   };
   const manager = await (system === "pacemaker" ? startPacemaker(machines, site) : startObserved());
   let configured: readonly FenceDevice[] = [];
+  let failedResource: string | null = null;
   let victim = machines[0]!;
 
   return {
     async prepare(row) {
       await devices.restorePower();
       if (configured.length > 0) await manager.settle();
+      // Quorate delays the restart of a resource that has failed shortly before
+      if (failedResource !== null) await manager.cleanUp(failedResource);
+      failedResource = null;
       const wanted = devices.select(row.device);
       if (wanted !== configured) {
         for (const device of wanted) await manager.addDevice(device);
@@ -85,6 +89,7 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
 
     async measure({ fault, delayMs }) {
       const isOfResource = isResourceFault(fault);
+      if (isOfResource) failedResource = MEMBERS[fault].id;
       await sleep(REST_MS + delayMs);
       await awaitPage(REST_MS);
       const peers = machines.filter((machine) => machine !== victim);
