@@ -22,7 +22,7 @@ const ROUNDS = Array.from({ length: SPLITS }, (_, at) => at + 1);
 const DEVICES = [
   { name: "a quick device", requestMs: () => 0 },
   { name: "a slow device", requestMs: () => 1_000 },
-  { name: "two unequal BMCs", requestMs: (_action, node) => (node === "node1" ? 100 : 2_500) },
+  { name: "two unequal BMCs", requestMs: (_action, node) => (node === "node1" ? 100 : 2_000) },
   { name: "a quick status and a slow off", requestMs: (action) => (action === "off" ? 4_000 : 0) },
 ];
 
