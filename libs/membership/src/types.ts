@@ -102,7 +102,7 @@ export interface LinkReport {
   readonly lost?: number;
 }
 
-/** What a peer's kernel printed when it crashed. Not authenticated. */
+/** The kernel log of a peer that has crashed. Not authenticated. */
 export interface Crash {
   /** The first line that announced the crash. */
   readonly headline: string;

@@ -10,7 +10,7 @@ export interface Instance {
   readonly runningOn: readonly string[];
 }
 
-/** What a plan needs besides the configuration. */
+/** The inputs of a plan other than the configuration. */
 export interface Facts {
   readonly nowMs: number;
   /** Reads the status section. Called only for moves, because it is costly. */

@@ -1,4 +1,4 @@
-/** What a trial needs from a cluster manager. */
+/** The interface through which a trial drives Quorate or Pacemaker. */
 import type { FenceDevice } from "./fence-devices.ts";
 
 /** The timeout and poll interval for waiting on either cluster manager. */

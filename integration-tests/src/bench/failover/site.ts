@@ -1,4 +1,4 @@
-/** What both cluster managers run, as arguments of `pcs` and of `quorate`. */
+/** The resources that both cluster managers run, as arguments of `pcs` and of `quorate`. */
 import { ADDRESS } from "../../systemd/machines/node-config-files.ts";
 import type { AgentProvider } from "../../testbed/agents.ts";
 import type { ResourceFault } from "./rows.ts";

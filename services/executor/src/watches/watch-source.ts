@@ -1,4 +1,4 @@
-/** What the sources of watch events have in common. */
+/** The types shared by all sources of watch events. */
 import type { KernelEvents } from "@quorate/runtime";
 
 /** One resource's interest in a source. It ends when `signal` is aborted. */

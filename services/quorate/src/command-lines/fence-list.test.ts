@@ -14,7 +14,7 @@ const DEVICES = `
 interface Given {
   readonly third?: string;
   readonly devices?: string;
-  /** What the user types on a terminal; null for the end of input. Absent: no terminal. */
+  /** The user's answer at the prompt; null for the end of input. Absent: no terminal. */
   readonly answer?: string | null;
 }
 

@@ -203,7 +203,7 @@ const INTENTS: readonly ((prng: Prng) => Forms)[] = [
   },
 ];
 
-/** What the configuration means, apart from ids and from the element that holds a value. */
+/** Normalises the configuration: ignores ids, and which element holds a value. */
 function meaning(): unknown {
   const cib = cluster.cib();
   const draft = new Draft(cib.root);

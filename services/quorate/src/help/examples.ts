@@ -5,7 +5,7 @@
  */
 
 export interface Examples {
-  /** What follows the command's name on the command line; "" for the command by itself. */
+  /** The arguments of each example; "" for the command by itself. */
   readonly lines: readonly string[];
   /** The closest command of Pacemaker, pcs or crmsh, for the reference. */
   readonly pacemaker?: string;

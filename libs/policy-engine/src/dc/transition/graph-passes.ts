@@ -17,7 +17,7 @@ export interface PassContext {
   readonly replica: Replica;
   /** The operations of earlier transitions that the scheduler took to be in progress. */
   readonly open: readonly OpenOperation[];
-  /** Those of `open` that ended while the scheduler was running. */
+  /** The operations in `open` that ended while the scheduler was running. */
   readonly ended: readonly OpenOperation[];
   /** Removes the actions that must wait for unresponsive nodes. */
   readonly restrict: (graph: Graph) => HeldPlan;
