@@ -26,6 +26,8 @@ export interface Finding {
    * that change often.
    */
   readonly text: string;
+  /** If set, the fault is normal for this long from now, and is a problem only after that. */
+  readonly graceMs?: number;
 }
 
 export interface Problem extends Finding {

@@ -193,3 +193,23 @@ test("a resource that was active on several nodes is reported, however soon it i
   pass(30);
   expect([events[0], ended(events)]).toEqual([`cluster.problem: ${text}`, [text]]);
 });
+
+test("a finding with a grace period is announced only if it outlasts that period", () => {
+  const { events, decide, pass } = cluster();
+  const unpromoted = { ...STOPPED, kind: "resource-unpromoted", resource: "db" };
+  const start = (): void => {
+    decide("a", [{ ...unpromoted, graceMs: 60_000 }]);
+    // The instances run before the next tick
+    decide("a", [unpromoted]);
+  };
+  start();
+  pass(50);
+  decide("a", []);
+  pass(30);
+  start();
+  pass(50);
+  expect(events).toEqual([]);
+  start();
+  pass(15);
+  expect(events).toEqual([`cluster.problem: ${unpromoted.text}`]);
+});

@@ -11,6 +11,7 @@ import {
 } from "@quorate/core";
 import { transientAttribute } from "@quorate/replica";
 import { clusterFindings } from "../problems/cluster-findings.ts";
+import { GracePeriods } from "../problems/grace-periods.ts";
 import { maskedProblems } from "../problems/superseded-problems.ts";
 import {
   OWN_PROBLEMS,
@@ -63,6 +64,7 @@ export class ProblemReporter {
    * next scheduler run may no longer report them.
    */
   readonly #momentary = new Map<string, Finding>();
+  readonly #grace = new GracePeriods();
   #dc: DcState | null = null;
   #wasDcAtMs: MonotonicMs;
   #isSubmitting = false;
@@ -90,6 +92,7 @@ export class ProblemReporter {
 
   onDecision(findings: readonly Finding[]): void {
     this.#schedulerFindings = findings;
+    this.#grace.onDecision(findings, this.#context.timers.nowMs());
     for (const one of findings.filter(isMomentary)) this.#momentary.set(problemKey(one), one);
   }
 
@@ -121,7 +124,7 @@ export class ProblemReporter {
       ...ownProblems(replica),
       ...this.#own,
       ...this.#momentary.values(),
-      ...schedulerFindings,
+      ...schedulerFindings.filter((one) => this.#grace.isOver(one, time.nowMs)),
       ...clusterFindings(replica),
       ...this.#findVoteless(),
       ...(this.#findUnready() ?? dc.announced.filter(({ kind }) => kind === NO_FAILOVER)),

@@ -83,7 +83,10 @@ function findings({
     <status>${states.join("")}</status></cib>`);
   if (!cib.ok) throw new Error(JSON.stringify(cib.error));
   const found = schedule(cib.value.cib, NOW_MS, "acted").findings ?? [];
-  return found.map(({ kind, severity, text }) => `${severity} ${kind}: ${text}`);
+  return found.map(
+    ({ kind, severity, text, graceMs }) =>
+      `${severity} ${kind}${graceMs === undefined ? "" : ` after ${graceMs} ms`}: ${text}`,
+  );
 }
 
 const FAILED = {
@@ -92,6 +95,13 @@ const FAILED = {
 };
 const ban = (id: string, rsc: string, node: string): string =>
   `<rsc_location id="${id}" rsc="${rsc}" node="${node}" score="-INFINITY"/>`;
+const DEVICE_FOR_N2 = {
+  resources: '<primitive id="bmc" class="stonith" type="t"/>',
+  constraints: ban("a", "bmc", "n2"),
+};
+const LEAVING = { shutdown: "1" };
+const promotable = (operations = ""): string =>
+  `<clone id="c"><meta_attributes id="cm">${pairs("cm", { promotable: "true" })}</meta_attributes>${primitive("db", {}, operations)}</clone>`;
 
 test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
   {
@@ -232,7 +242,7 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
   {
     name: "no instance is promoted",
     given: {
-      resources: `<clone id="c"><meta_attributes id="cm">${pairs("cm", { promotable: "true" })}</meta_attributes>${primitive("db")}</clone>`,
+      resources: promotable(),
       history: ["start db n1", "start db n2"],
       attributes: { "master-db": "-1" },
     },
@@ -241,6 +251,53 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
         /^critical resource-unpromoted: c is running, but no instance is promoted: /,
       ),
     ],
+  },
+  {
+    name: "a clone that starts gets the time for its start and four monitors to be promoted",
+    given: {
+      resources: promotable(`<operations><op id="s" name="start" interval="0" timeout="60s"/>
+        <op id="m" name="monitor" interval="10s"/></operations>`),
+    },
+    want: [expect.stringMatching(/^critical resource-unpromoted after 100000 ms: /)],
+  },
+  {
+    name: "a clone that starts after a failure gets no time",
+    given: { resources: promotable(), history: ["start db n1 1"] },
+    want: [expect.stringMatching(/^critical resource-unpromoted: /)],
+  },
+  {
+    name: "the address of the promoted instance is not reported beside its clone",
+    given: {
+      resources: promotable() + primitive("ip"),
+      constraints:
+        '<rsc_colocation id="at" rsc="ip" with-rsc="c" with-rsc-role="Promoted" score="INFINITY"/>',
+    },
+    want: [expect.stringMatching(/^critical resource-unpromoted after /)],
+  },
+  {
+    name: "intended: the only node that may run a fence device is leaving",
+    given: { ...DEVICE_FOR_N2, attributes: LEAVING },
+    want: [],
+  },
+  {
+    name: "intended: the only node that may run a fence device has left",
+    given: { ...DEVICE_FOR_N2, nodes: "n1- n2", attributes: LEAVING },
+    want: [],
+  },
+  {
+    name: "the only node that may run a fence device was fenced",
+    given: { ...DEVICE_FOR_N2, nodes: "n1- n2" },
+    want: [expect.stringMatching(/^critical resource-stopped: bmc /)],
+  },
+  {
+    name: "the only node that may run a service has left",
+    given: {
+      nodes: "n1- n2",
+      resources: primitive("web"),
+      constraints: ban("a", "web", "n2"),
+      attributes: LEAVING,
+    },
+    want: [expect.stringMatching(/^critical resource-stopped: web /)],
   },
 ])("$name", ({ given, want }) => {
   expect(findings(given)).toEqual(want);

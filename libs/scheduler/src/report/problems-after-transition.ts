@@ -13,7 +13,12 @@ import type { Node, Resource } from "../model/working-types.ts";
 import { displayId, leavesOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import { countsFailures } from "../read/history/fail-counts.ts";
+import { operationOptions } from "../read/operations.ts";
 import { blockedText } from "../why/obstacles.ts";
+
+/** An agent may compare its data with its peers' in several monitors before it sets a score. */
+const MONITORS_UNTIL_PROMOTION = 4;
+const PROMOTION_GRACE_MS_MAX = 300_000;
 
 /**
  * Returns the problems found. A top-level resource that is down is reported once, not once per
@@ -63,7 +68,7 @@ function findingsOf(cluster: Cluster, top: Resource): readonly Finding[] {
     const text =
       `${top.id} is running, but no instance is promoted: ${unpromoted}. ` +
       `For a fix, run: quorate why ${top.id}`;
-    return [about(top, "resource-unpromoted", text)];
+    return [{ ...about(top, "resource-unpromoted", text), ...promotionGrace(cluster, leaves) }];
   }
   return failureBans(cluster, leaves);
 }
@@ -114,14 +119,21 @@ function strandedOf(cluster: Cluster, top: Resource, leaves: readonly Resource[]
 
 function isStranded(cluster: Cluster, leaf: Resource): boolean {
   if (leaf.assigned !== null || !leaf.managed || isToBeStopped(leaf)) return false;
-  // Do not report a resource whose colocation primary is stopped too. The primary is either
-  // reported itself or stopped on purpose.
+  // Do not report a resource whose colocation primary is stopped too, or is not promoted. The
+  // primary is either reported itself or in that state on purpose.
   const isFollower = asDependent(leaf).some(
-    ({ score, primary }) => score >= INFINITY && leavesOf(primary).every(isNowhere),
+    ({ score, primary, primaryRole }) =>
+      score >= INFINITY &&
+      (leavesOf(primary).every(isNowhere) ||
+        (primaryRole === "Promoted" && awaitsPromotion(primary))),
   );
   // A joining node may be able to run the resource shortly.
   if (isFollower || cluster.nodes.some(({ pending }) => pending)) return false;
   return cluster.nodes.some((node) => node.kind !== "ping" && mayRun(leaf, node));
+}
+
+function awaitsPromotion(resource: Resource): boolean {
+  return resource.clone?.promotable === true && !isPromoted(resource);
 }
 
 function isNowhere({ assigned }: Resource): boolean {
@@ -138,6 +150,8 @@ const ADMIN_SOURCES: ReadonlySet<string> = new Set(["location", "ticket", "targe
 /** True if no administrator setting excludes the node for this resource. */
 function mayRun(leaf: Resource, node: Node): boolean {
   if ((node.standby && !node.standbyOnFail) || node.maintenance) return false;
+  // A fence device serves no client, so it may wait for a node that was shut down on purpose
+  if (node.shutdown && leaf.agent.class === "stonith") return false;
   if (!leaf.scores.has(node.index)) return false;
   const against = leaf.terms.filter((one) => one.node === node.index);
   return !against.some(({ term }) => term.score <= -INFINITY && ADMIN_SOURCES.has(term.source));
@@ -158,6 +172,23 @@ function whyUnpromoted({ clone, managed, children, targetRole }: Resource): stri
     ) === true;
   if (running.every(isWanted)) return null;
   return running.find((child) => !isWanted(child))?.promotion?.choice ?? "";
+}
+
+/**
+ * Returns the time that a clone gets for its first promotion if none of its instances runs yet.
+ * Only a running agent sets a promotion score.
+ */
+function promotionGrace(cluster: Cluster, leaves: readonly Resource[]): Pick<Finding, "graceMs"> {
+  const hasRun = ({ runningOn, failures }: Resource): boolean =>
+    runningOn.length > 0 || failures.some((failure) => failure !== "");
+  if (leaves.some(hasRun)) return {};
+  const timesMs = leaves.map(
+    (leaf) =>
+      operationOptions(cluster, leaf, "start", 0).timeoutMs +
+      MONITORS_UNTIL_PROMOTION *
+        Math.max(0, ...leaf.operations.map(({ intervalMs }) => intervalMs)),
+  );
+  return { graceMs: Math.min(Math.max(...timesMs), PROMOTION_GRACE_MS_MAX) };
 }
 
 function isPromoted(instance: Resource): boolean {
