@@ -3,6 +3,7 @@ import { type Cib, attribute, child, clusterValue, descendants } from "@quorate/
 import { allFenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
 import { asFreshCluster, fullNodes, schedule } from "@quorate/scheduler";
 import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
+import { withAgentAttributes } from "./agent-attributes.ts";
 import { type FailoverBudget, type NoticeSettings, failoverBudget } from "./failover-budget.ts";
 
 /** Without `isTwoNode`, the CIB decides whether two-node mode is on. */
@@ -14,7 +15,8 @@ export function budgetOf(
   const nodes = nodesOf(cib);
   const isTwoNode = settings.isTwoNode ?? (nodes.length === 2 && clusterValue(cib, "two-node"));
   const mode = isTwoNode ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
-  const { graph } = schedule(asFreshCluster(cib, nowMs, nodes), nowMs);
+  const fresh = withAgentAttributes(asFreshCluster(cib, nowMs, nodes), cib, nodes);
+  const { graph } = schedule(fresh, nowMs);
   return failoverBudget({ cib, nodes, graph, settings, ...mode });
 }
 
