@@ -72,3 +72,11 @@ test("only a new cluster gets the time zone of its machine", async () => {
   await init();
   expect(clusterOption(cib, "time-zone")).toBe("Asia/Tokyo");
 });
+
+test("only a new cluster gets a default stickiness", async () => {
+  await init();
+  expect(serializeCib(cib)).not.toContain("resource-stickiness");
+  await markTolerancePending(dataDir);
+  await init();
+  expect(serializeCib(cib)).toMatch(/"rsc-options">\s*<nvpair [^>]*stickiness" value="1"/);
+});

@@ -7,9 +7,14 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import {
+  type Cib,
+  type CibOperation,
   addPauseToleranceOperation,
+  attribute,
+  child,
   clusterOption,
   clusterValue,
+  descendants,
   pauseToleranceProblem,
   readClusterOption,
 } from "@quorate/cib";
@@ -37,6 +42,19 @@ export interface ToleranceRequest {
 
 const NAME = "pause-tolerance";
 const MARKER = "pause-tolerance.pending";
+/**
+ * The least stickiness: no resource moves only to balance the nodes, and location preferences still
+ * count. The set has the id that `quorate configure rsc_defaults` changes.
+ */
+const DEFAULT_STICKINESS: CibOperation = {
+  kind: "modify",
+  section: "rsc_defaults",
+  xml:
+    '<rsc_defaults><meta_attributes id="rsc-options">' +
+    '<nvpair id="rsc-options-resource-stickiness" name="resource-stickiness" value="1"/>' +
+    "</meta_attributes></rsc_defaults>",
+  allowCreate: true,
+};
 
 /** @throws CommandFailure if the value of `--pause-tolerance` is invalid */
 export function checkToleranceOption(given: string | undefined): void {
@@ -50,7 +68,8 @@ export async function markTolerancePending(dataDir: string, given = ""): Promise
 }
 
 /**
- * Sets `pause-tolerance` and `time-zone` in a new cluster, and returns the tolerance in effect.
+ * Sets `pause-tolerance`, `time-zone` and the default stickiness in a new cluster, and returns the
+ * tolerance in effect.
  * @throws CommandFailure if the value given with `--pause-tolerance` would change an existing
  *   cluster
  */
@@ -67,6 +86,7 @@ export async function applyInitialTolerance(
     const value = chosen || recommendedPauseTolerance(platform);
     const zone = timeZoneDefault(cib);
     if (zone !== null) await client.cibApply(zone, by);
+    if (!hasDefaultStickiness(cib)) await client.cibApply(DEFAULT_STICKINESS, by);
     await client.cibApply(addPauseToleranceOperation(cib.root, value), by);
     await rm(marker, { force: true });
     return { value, source: chosen ? "option" : "platform", platform };
@@ -78,6 +98,13 @@ export async function applyInitialTolerance(
     throw new CommandFailure(EXIT.exists, message);
   }
   return { value: current, source: "existing", platform };
+}
+
+/** An administrator may have set one between an interrupted `init` and its repetition. */
+function hasDefaultStickiness({ root }: Cib): boolean {
+  const defaults = child(child(root, "configuration") ?? root, "rsc_defaults");
+  const elements = defaults === null ? [] : [...descendants(defaults)];
+  return elements.some((one) => attribute(one, "name") === "resource-stickiness");
 }
 
 /** Returns a text that explains the chosen `pause-tolerance` and how to change it. */
