@@ -12,7 +12,14 @@ export const INCIDENT_TYPES: readonly string[] = [
   "group.*",
   "transition.completed",
   "cib.changed",
+  "cluster.problem",
+  "cluster.problem-ended",
 ];
+
+/** The kinds of problem which mean that a resource does not provide its service. */
+const OUTAGES = /^resource-(?:stopped|blocked|failed|unpromoted)$/;
+/** A restart has not helped if the resource fails again within this time. */
+const RELAPSE_MS = 60_000;
 
 /** A replica may have to catch up, or its agent to raise its score, before it is promoted. */
 const AFTERMATH_MS = 5 * 60_000;
@@ -20,11 +27,15 @@ const FENCING = /^fencing\.(?:started|failed|succeeded|confirmed)$/;
 
 /**
  * The cluster closes an incident after an hour. This gives later fencing attempts, and the failover
- * that follows them, the incident of the node's loss. `all` is in log order.
+ * that follows them, the incident of the node's loss. Problems other than outages are left out.
+ * `all` is in log order.
  */
 export function withLongIncidents(all: readonly ClusterEvent[]): readonly ClusterEvent[] {
   const lost = new Map<string | null, string | undefined>();
-  return all.map((event) => {
+  const relevant = all.filter(
+    ({ type, data }) => !type.startsWith("cluster.") || OUTAGES.test(data["problem"] ?? ""),
+  );
+  return relevant.map((event) => {
     const { type, node, data } = event;
     if (type === "node.lost") lost.set(node, event.incident);
     const isFollowUp = FENCING.test(type) || type === "group.failover-completed";
@@ -36,21 +47,40 @@ export function withLongIncidents(all: readonly ClusterEvent[]): readonly Cluste
 
 /**
  * Returns the incident's own events, the suspicion and the election before it, the other operations
- * of its transitions, and promotions shortly after them. `all` is in log order.
+ * of its transitions, and the promotions, outages and repeated failure shortly after them. `all`
+ * comes from `withLongIncidents`.
  */
 export function incidentEvents(id: string, all: readonly ClusterEvent[]): readonly ClusterEvent[] {
   const own = all.filter(({ incident }) => incident === id);
-  const last = own.findLast(({ type }) => type === "node.lost" || !type.startsWith("node."));
+  const last = own.findLast(
+    ({ type }) => type === "node.lost" || !/^(?:node|cluster)\./.test(type),
+  );
   if (last === undefined) return [];
   const lost = own.filter(({ type }) => type === "node.lost");
   const during = all.slice(all.indexOf(own[0]!), all.indexOf(last));
   const related = [...during, ...aftermathOf(last, all)].filter(
     ({ type, incident }) =>
-      incident === undefined && (OPERATION_TYPES.includes(type) || type === "dc.elected"),
+      incident === undefined &&
+      [...OPERATION_TYPES, "dc.elected", "cluster.problem"].includes(type),
   );
-  return [
-    ...new Set([...lost.flatMap((loss) => preludeOf(loss, all)), ...own, ...related]),
-  ].toSorted(compareEvents);
+  const prelude = lost.flatMap((loss) => preludeOf(loss, all));
+  const sequel = [...own, ...related].flatMap((event) => sequelOf(event, all) ?? []);
+  return [...new Set([...prelude, ...own, ...related, ...sequel])].toSorted(compareEvents);
+}
+
+/** Returns the end of an outage, however late, or a failure that soon follows another one. */
+function sequelOf(event: ClusterEvent, all: readonly ClusterEvent[]): ClusterEvent | null {
+  const next = (type: string): ClusterEvent | null =>
+    all.find(
+      (one) =>
+        one.type === type &&
+        one.resource === event.resource &&
+        one.data["problem"] === event.data["problem"] &&
+        compareEvents(one, event) > 0,
+    ) ?? null;
+  if (event.type === "cluster.problem") return next("cluster.problem-ended");
+  const failure = event.type === "resource.failed" ? next(event.type) : null;
+  return failure !== null && failure.atMs <= event.atMs + RELAPSE_MS ? failure : null;
 }
 
 /** The aftermath ends when something else could be the cause of an operation. */
@@ -59,12 +89,14 @@ function aftermathOf(last: ClusterEvent, all: readonly ClusterEvent[]): readonly
   let isSettled = false;
   for (const event of all.slice(all.indexOf(last) + 1)) {
     const { type, atMs, incident = last.incident } = event;
-    if (atMs > last.atMs + AFTERMATH_MS || type === "cib.changed" || incident !== last.incident)
-      break;
+    const hasOtherCause =
+      type === "cib.changed" || type === "node.left" || incident !== last.incident;
+    if (atMs > last.atMs + AFTERMATH_MS || hasOtherCause) break;
     if (type === "transition.completed") isSettled = true;
     // The resources that depend on the promoted instance start in the same transition
     if (type === "resource.promoted") isSettled = false;
-    if (!isSettled) found.push(event);
+    // An outage is reported only after it has lasted for some seconds
+    if (!isSettled || type === "cluster.problem") found.push(event);
   }
   return found;
 }

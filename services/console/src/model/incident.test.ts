@@ -4,11 +4,11 @@ import { incidentEvents, withLongIncidents } from "./incident-events.ts";
 import { summarize } from "./incident.ts";
 import { timelineOf } from "./timeline.ts";
 
-/** Each row is `TIME TYPE NODE RESOURCE` and the facts. A `*` marks events of the incident. */
+/** Each row is `TIME TYPE NODE RESOURCE` and the facts. `*` and `+` mark two incidents. */
 function eventsOf(rows: [string, object?][]) {
   return rows.map(([line, data = {}], index) => {
     const [atMs, type, node = null, resource = null] = line.replace("*", "").split(" ");
-    const incident = line.startsWith("*") ? { incident: "i" } : {};
+    const incident = { "*": { incident: "i" }, "+": { incident: "next" } }[line[0]];
     return {
       index,
       ordinal: 0,
@@ -69,13 +69,94 @@ test.each([
   ],
   ["Rejoined", "node.lost a, node.joined a"],
   ["Promoted", "node.lost a, fencing.succeeded a, resource.promoted b db"],
-  ["Restarted", "resource.failed a db, resource.failed b db, resource.started c db"],
+  ["Moved", "resource.failed a db, resource.failed b db, resource.started c db"],
   ["No recovery recorded", "resource.failed a db, resource.failed b db, resource.started a db"],
   ["No recovery recorded", "resource.failed a db, resource.started a ip"],
   ["Restarted", "resource.failed a db, resource.started a db"],
 ])("the outcome is %s after %s", (label, lines) => {
   const events = eventsOf(lines.split(", ").map((line) => [`*0 ${line}`]));
   expect(summarize("i", events).outcome.label).toBe(label);
+});
+
+const [START, MONITOR] = [{ task: "start" }, { task: "monitor" }];
+const STOPPED = { problem: "resource-stopped" };
+const FAILOVER = [
+  ["*0 node.lost a"],
+  ["*1 fencing.succeeded a"],
+  ["*2 group.failover-completed b web", { from: "a" }],
+  ["3 transition.completed"],
+];
+const RESTART = [
+  ["*0 resource.failed a db", MONITOR],
+  ["*1 resource.started a db"],
+  ["2 transition.completed"],
+];
+
+test.each([
+  {
+    name: "one resource finds no node",
+    rows: [...FAILOVER, ["*5000 cluster.problem - db", STOPPED]],
+    want: "critical: db is down",
+  },
+  {
+    name: "a clone, which the cluster does not tag, finds no node",
+    rows: [...FAILOVER, ["5000 cluster.problem - db", STOPPED]],
+    want: "critical: db is down",
+  },
+  {
+    name: "the resource without a node is repaired on the next day",
+    rows: [
+      ...FAILOVER,
+      ["*5000 cluster.problem - db", STOPPED],
+      ["90000000 cib.changed"],
+      ["90009000 cluster.problem-ended - db", STOPPED],
+    ],
+    want: "warning: db was down",
+  },
+  {
+    name: "a resource is blocked only until the fencing succeeds",
+    rows: [
+      FAILOVER[0],
+      ["*1 cluster.problem - web", { problem: "resource-blocked" }],
+      ...FAILOVER.slice(1),
+      ["9000 cluster.problem-ended - web", { problem: "resource-blocked" }],
+    ],
+    want: "ok: Failed over",
+  },
+  {
+    name: "a later change stops a resource",
+    rows: [...FAILOVER, ["4000 cib.changed"], ["9000 cluster.problem - db", STOPPED]],
+    want: "ok: Failed over",
+  },
+  {
+    name: "a problem is no outage",
+    rows: [...FAILOVER, ["5000 cluster.problem - web", { problem: "no-failover" }]],
+    want: "ok: Failed over",
+  },
+  {
+    name: "the restart fails",
+    rows: [RESTART[0], ["*1 resource.failed a db", START]],
+    want: "critical: Start failed",
+  },
+  {
+    name: "the restart fails, and another node takes the resource",
+    rows: [RESTART[0], ["*1 resource.failed a db", START], ["*2 resource.started b db"]],
+    want: "warning: Moved after a failed start",
+  },
+  {
+    name: "the restarted resource fails at its next monitor",
+    rows: [...RESTART, ["+10000 resource.failed a db", MONITOR], ["+10001 resource.started a db"]],
+    want: "warning: Failed again",
+  },
+  {
+    name: "the restarted resource fails minutes later",
+    rows: [...RESTART, ["+200000 resource.failed a db", MONITOR]],
+    want: "ok: Restarted",
+  },
+])("$name: $want", ({ rows, want }) => {
+  const events = incidentEvents("i", withLongIncidents(eventsOf(rows)));
+  const { tone, label } = summarize("i", events).outcome;
+  expect(`${tone}: ${label}`).toBe(want);
 });
 
 test("the wait for a manual confirmation counts as fencing", () => {

@@ -9,7 +9,7 @@ export interface IncidentSummary {
   readonly cause: string;
   /** The last step that the events prove. */
   readonly outcome: Condition;
-  /** The resources that failed, failed over or were promoted. */
+  /** The resources that failed, failed over, were promoted or stayed down. */
   readonly resources: readonly string[];
 }
 
@@ -20,24 +20,24 @@ const OUTCOMES: Readonly<Record<string, Condition>> = {
   "fencing.contradicted": { label: "Fenced, but still running", tone: "critical" },
   "fencing.succeeded": { label: "Fenced", tone: "off" },
   "fencing.confirmed": { label: "Confirmed off", tone: "off" },
-  // The event of the restart may also have expired, which happens earlier than for the failure
-  "resource.failed": { label: "No recovery recorded", tone: "warning" },
   "group.failover-completed": { label: "Failed over", tone: "ok" },
 };
+
+const FAILED_AGAIN: Condition = { label: "Failed again", tone: "warning" };
 
 /** `events` come from `incidentEvents`, and must not be empty. */
 export function summarize(id: string, events: readonly ClusterEvent[]): IncidentSummary {
   const own = events.filter(({ incident }) => incident === id);
   const first = own[0]!;
   const affected = events.filter(({ type }) =>
-    /^resource\.(?:failed|promoted)$|^group\./.test(type),
+    /^resource\.(?:failed|promoted)$|^group\.|^cluster\.problem$/.test(type),
   );
   return {
     id,
     atMs: first.atMs,
     title: titleOf(own),
     cause: first.message,
-    outcome: outcomeOf(events),
+    outcome: outcomeOf(id, events),
     resources: [...new Set(affected.flatMap(({ resource }) => resource ?? []))],
   };
 }
@@ -51,7 +51,7 @@ function titleOf(events: readonly ClusterEvent[]): string {
 }
 
 /** Tracks each node and resource separately, so that a success hides no other failure. */
-function outcomeOf(events: readonly ClusterEvent[]): Condition {
+function outcomeOf(id: string, events: readonly ClusterEvent[]): Condition {
   const latest = new Map<string, Condition>();
   const unrecovered = new Map<string, ClusterEvent>();
   for (const event of events) {
@@ -59,22 +59,56 @@ function outcomeOf(events: readonly ClusterEvent[]): Condition {
     const subject = `${node} ${resource}`;
     const outcome = OUTCOMES[type];
     if (outcome !== undefined) latest.set(subject, outcome);
-    if (type === "resource.failed") unrecovered.set(subject, event);
+    if (type === "resource.failed") {
+      unrecovered.set(subject, event);
+      latest.set(subject, failureOutcome(id, event));
+    }
     if (type === "resource.promoted") latest.set(subject, { label: "Promoted", tone: "ok" });
     if (type === "node.joined" && latest.get(subject)?.label === OUTCOMES["node.lost"]!.label)
       latest.set(subject, { label: "Rejoined", tone: "off" });
     // A restart in place says nothing about a clone's failures on other nodes
     const candidates = [...unrecovered].filter(([, failure]) => recovers(event, failure));
     const isInPlace = candidates.some(([key]) => key === subject);
-    for (const [key] of candidates.filter(([one]) => !isInPlace || one === subject)) {
+    for (const [key, failure] of candidates.filter(([one]) => !isInPlace || one === subject)) {
       unrecovered.delete(key);
-      latest.set(key, { label: "Restarted", tone: "ok" });
+      latest.set(key, recoveryOutcome(id, failure, event));
     }
   }
+  const outcomes = [...latest.values(), ...outageOutcomes(events)];
   const [worst] = ["critical", "warning", "busy", "ok", "off"].flatMap(
-    (tone) => [...latest.values()].findLast((outcome) => outcome.tone === tone) ?? [],
+    (tone) => outcomes.findLast((outcome) => outcome.tone === tone) ?? [],
   );
   return worst ?? { label: "Unknown", tone: "warning" };
+}
+
+function failureOutcome(id: string, { incident, data }: ClusterEvent): Condition {
+  if (incident !== id) return FAILED_AGAIN;
+  if (data["task"] === "start") return { label: "Start failed", tone: "critical" };
+  // The event of the restart may also have expired, which happens earlier than for the failure
+  return { label: "No recovery recorded", tone: "warning" };
+}
+
+function recoveryOutcome(id: string, failure: ClusterEvent, { node }: ClusterEvent): Condition {
+  if (failure.incident !== id) return FAILED_AGAIN;
+  if (node === failure.node) return { label: "Restarted", tone: "ok" };
+  if (failure.data["task"] === "start")
+    return { label: "Moved after a failed start", tone: "warning" };
+  return { label: "Moved", tone: "ok" };
+}
+
+/** An outage that ends without a failover may have ended because the resource was disabled. */
+function outageOutcomes(events: readonly ClusterEvent[]): readonly Condition[] {
+  return events.flatMap(({ type, resource, data }, at): Condition[] => {
+    if (type !== "cluster.problem") return [];
+    const later = events.slice(at).filter((one) => one.resource === resource);
+    if (later.some((one) => one.type === "group.failover-completed")) return [];
+    const hasEnded = later.some(
+      (one) => one.type === "cluster.problem-ended" && one.data["problem"] === data["problem"],
+    );
+    const state = data["problem"] === "resource-unpromoted" ? "not promoted" : "down";
+    if (hasEnded) return [{ label: `${resource} was ${state}`, tone: "warning" }];
+    return [{ label: `${resource} is ${state}`, tone: "critical" }];
+  });
 }
 
 function recovers({ type, resource }: ClusterEvent, failure: ClusterEvent): boolean {
