@@ -116,6 +116,8 @@ test("a power loss appears step by step, and its timeline agrees with `quorate e
   cluster.pdu.setFault("all", "none");
   const target = (await cluster.nodeOf(1))!;
   await see(target, region("Resources").getByRole("row").filter({ hasText: "server1_daemon" }));
+  const top = async (name: string) => (await region(name).boundingBox())!.y;
+  expect(await top("Resources")).toBeLessThan(await top("Latest events"));
   await review("after-failover");
   await follow("Timeline");
   await see("Failed over");
@@ -241,6 +243,21 @@ test("an operator's preview does not predict a restart of resources with secrets
   }
 });
 
+test("an operator is offered only what operators may do", async () => {
+  const own = await newPage(browser, faults);
+  await own.goto(await first.link("--user", "olga"));
+  await own.getByRole("button", { name: "Start maintenance" }).waitFor();
+  expect(await own.getByRole("link", { name: "New resource" }).count()).toBe(0);
+  await own.getByRole("link", { name: "db", exact: true }).click();
+  await own.getByText("********").waitFor();
+  const offers = own.locator("main").locator("button, a.button");
+  expect(await offers.allInnerTexts()).toEqual(["Move", "Ban", "Disable", "Clean up", "Refresh"]);
+  await own.getByRole("link", { name: "Changes" }).click();
+  await own.getByText("root@node1").first().waitFor();
+  expect(await offers.allInnerTexts()).toEqual([]);
+  await own.close();
+});
+
 test("a hang shows its evidence, and markup from users and agents stays text", async () => {
   await quorate(
     "configure",
@@ -293,9 +310,7 @@ test("an observer behind a proxy cannot act, and loses the page when removed", a
     expect(await own.getByRole("button").allInnerTexts()).toEqual(["Log out", "Refresh"]);
     expect(await own.context().cookies()).toMatchObject([{ path: "/ha/web/api", httpOnly: true }]);
     await own.goto(`${proxy.url}#/resources/db/edit`);
-    await own.getByLabel("config").fill("/c");
-    await own.getByRole("button", { name: "Preview" }).click();
-    await own.getByText("otto may not change").waitFor();
+    await own.getByText("otto (observer) may not make this change").waitFor();
     await quorate("user", "remove", "otto");
     await own.getByText("Your session has ended").waitFor();
   } finally {

@@ -1,3 +1,4 @@
+export { abilitiesOf } from "./abilities.ts";
 export { admitChange, mayHaveMask } from "./admit-change.ts";
 export {
   hiddenFrom,

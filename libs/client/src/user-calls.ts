@@ -1,10 +1,11 @@
 /** The caller's identity, and the users with their roles. */
+import type { Abilities } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import type { UserServiceClient } from "@quorate/wire";
 import type { CallLimits } from "./call-limits.ts";
 
 export interface UserCalls {
-  whoAmI(): Promise<Identity>;
+  whoAmI(request?: { readonly withAbilities?: boolean }): Promise<Identity>;
   listUsers(): Promise<readonly User[]>;
   /** Creates a user, or changes a user's role. `invite` returns the token for the first login. */
   putUser(request: { name: string; role: string; by: string }): Promise<void>;
@@ -19,6 +20,8 @@ export interface Identity {
   /** The paths of the gRPC methods that the caller may call. */
   readonly methods: readonly string[];
   readonly isAdministrator: boolean;
+  /** Present if requested. */
+  readonly abilities?: Abilities;
 }
 
 export interface User {
@@ -30,9 +33,12 @@ export interface User {
 
 export function userCalls(client: UserServiceClient, limits: CallLimits): UserCalls {
   return {
-    async whoAmI() {
-      const identity = await unaryCall(client, "whoAmI", {}, limits.read);
-      return { ...identity, user: identity.user ?? null };
+    async whoAmI(request = {}) {
+      const { abilities, ...rest } = await unaryCall(client, "whoAmI", request, limits.read);
+      const identity = { ...rest, user: rest.user ?? null };
+      if (request.withAbilities !== true) return identity;
+      const entries = abilities.map(({ name, subjects }) => [name, subjects] as const);
+      return { ...identity, abilities: Object.fromEntries(entries) };
     },
     listUsers: async () => (await unaryCall(client, "listUsers", {}, limits.read)).users,
     putUser: async (request) => void (await unaryCall(client, "putUser", request, limits.change)),

@@ -1,3 +1,5 @@
+export { ABILITIES, EVERY_SUBJECT, isAble } from "./abilities.ts";
+export type { Abilities, Ability } from "./abilities.ts";
 export { alarmTypeError, isReservedEventType } from "./validate-user-event-type.ts";
 export { AssertionError, assert } from "./assert.ts";
 export { parseEnvironment } from "./environment-file.ts";

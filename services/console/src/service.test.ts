@@ -12,6 +12,7 @@ import {
   startRoleCluster,
 } from "../../../integration-tests/peers/access-control-cluster.ts";
 import { commandLine } from "./model/command-line.ts";
+import { isOffered } from "./model/offered-actions.ts";
 import { type RunningConsole, startConsole } from "./service.ts";
 
 const READS = [
@@ -177,6 +178,22 @@ describe("actions", () => {
     expect((await post("apply", { action, fingerprint: "x" }, observer)).status).toBe(403);
     expect((await version()).epoch).toBe(epoch);
   });
+
+  test.each(["observer", "operator", "administrator", "db-team", "almost-admin"] as const)(
+    "the role %s is offered exactly the actions that it may perform",
+    async (role) => {
+      const cookie = await logIn(role);
+      const session = await (await get("session", cookie)).json();
+      const resourceActions = [
+        { kind: "maintenance-on", resource: "db" },
+        { kind: "cleanup", resource: "web" },
+      ];
+      for (const action of [...CHANGES, ...resourceActions]) {
+        const { status } = await post("preview", action, cookie);
+        expect(status, JSON.stringify(action)).toBe(isOffered(action, session) ? 200 : 403);
+      }
+    },
+  );
 
   test.each(CHANGES)("the command line makes the same change: %j", async (action) => {
     const from = await revertAfterwards();

@@ -55,16 +55,17 @@ export function sessionRoutes({ pool, isSecure, isDemo }: Options): Hono<Session
   routes.get("/session", async (c) => {
     const { client, spareTicket } = c.var;
     const [identity, consoles] = await Promise.all([
-      client.whoAmI(),
+      client.whoAmI({ withAbilities: true }),
       client.getDocument(CONSOLES_DOCUMENT),
     ]).catch((error: unknown) => {
       throw isQuorateError(error) && error.code === "QUORATE_FORBIDDEN" ? notLoggedIn() : error;
     });
-    const { user, roles, methods, isAdministrator } = identity;
+    const { user, roles, methods, isAdministrator, abilities = {} } = identity;
     const info: SessionInfo = {
       user: user ?? "",
       roles: isAdministrator ? ["administrator"] : roles,
-      mayChange: methods.includes("/quorate.cib.v1.CibService/Apply"),
+      abilities,
+      methods,
       isAdministrator,
       consoles: [...parseConsoleUrls(consoles?.text ?? null)].map(([node, url]) => ({ node, url })),
       spareTicket,

@@ -9,6 +9,7 @@ import type {
   Readiness,
   ResourceLog,
 } from "@quorate/client";
+import type { Abilities } from "@quorate/core";
 import type { IncidentSummary } from "./incident.ts";
 import type { ResourceDefinition } from "./resource-definition.ts";
 import type { Timeline } from "./timeline.ts";
@@ -33,8 +34,9 @@ export interface Reads {
 export interface SessionInfo {
   readonly user: string;
   readonly roles: readonly string[];
-  /** Only decides which buttons are shown. The policy-engine checks each action. */
-  readonly mayChange: boolean;
+  /** These three only decide what is offered. The policy-engine checks each action. */
+  readonly abilities: Abilities;
+  readonly methods: readonly string[];
   readonly isAdministrator: boolean;
   readonly consoles: readonly { readonly node: string; readonly url: string }[];
   /** Continues the login at another node's address, once. */

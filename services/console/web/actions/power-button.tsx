@@ -6,7 +6,7 @@ import { useCluster } from "../state/cluster.ts";
 /** Switches a node's power. Only the demo has this button, and the route that it calls. */
 export function PowerButton({ node: { name, online } }: { node: NodeRow }): VNode | null {
   const { session, announce } = useCluster();
-  if (!session.isDemo) return null;
+  if (!session.isDemo || !session.isAdministrator) return null;
   const label = online ? "Cut power" : "Power on";
   const press = (): Promise<void> =>
     post("demo/power", { node: name, isOn: !online }).then(

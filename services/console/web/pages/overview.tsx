@@ -46,9 +46,9 @@ export function OverviewPage(): VNode {
         }}
       />
       <Nodes />
-      <LatestEvents />
-      {haveQuorum && <Obstacles readiness={readiness} />}
       <ResourceList />
+      {haveQuorum && <Obstacles readiness={readiness} />}
+      <LatestEvents />
     </Page>
   );
 }

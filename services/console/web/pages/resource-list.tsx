@@ -1,6 +1,7 @@
 /** The overview's table of resources, with its search and filters. */
 import type { VNode } from "preact";
 import { useMemo } from "preact/hooks";
+import { isOffered } from "../../src/model/offered-actions.ts";
 import type { ResourceRow } from "../../src/model/overview.ts";
 import { Section } from "../components/layout.tsx";
 import { ResourceTable } from "../components/resource-table.tsx";
@@ -37,7 +38,7 @@ export function ResourceList(): VNode {
       title="Resources"
       aside={<span role="status">{count}</span>}
       actions={
-        session.isAdministrator && (
+        isOffered({ kind: "create" }, session) && (
           <a class="button" href="#/new-resource">
             New resource
           </a>

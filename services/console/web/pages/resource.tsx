@@ -1,5 +1,6 @@
 /** One resource: its state, placement, operations and settings. */
 import type { VNode } from "preact";
+import { isOffered } from "../../src/model/offered-actions.ts";
 import type { ResourceRow } from "../../src/model/overview.ts";
 import type { ResourceDefinition } from "../../src/model/resource-definition.ts";
 import { ActionButton } from "../actions/action-button.tsx";
@@ -33,7 +34,7 @@ export function ResourcePage({ row }: { row: ResourceRow }): VNode {
           <ActionButton kind={disabled ? "enable" : "disable"} resource={id} />
           <ActionButton kind="cleanup" resource={id} />
           <ActionButton kind={isMaintenance ? "maintenance-off" : "maintenance-on"} resource={id} />
-          {session.mayChange && (
+          {isOffered({ kind: "update", resource: id }, session) && (
             <a class="button" href={href(["resources", id, "edit"])}>
               Edit
             </a>

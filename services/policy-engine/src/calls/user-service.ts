@@ -2,6 +2,7 @@
 import {
   type Caller,
   type UserStore,
+  abilitiesOf,
   isRestricted,
   listUsers,
   listedCalls,
@@ -18,6 +19,7 @@ import {
   type RemoveUserRequestProto,
   type UserServiceServer,
   UserServiceService,
+  type WhoAmIRequestProto,
 } from "@quorate/wire";
 import { randomBytes } from "node:crypto";
 import type { CallerOf } from "../listeners/access-guard.ts";
@@ -52,14 +54,16 @@ export function createUserService(parts: UserServiceParts): RpcService {
   }
 
   const implementation: UserServiceServer = {
-    whoAmI: rpcHandler((_, call: object) => {
+    whoAmI: rpcHandler(({ withAbilities }: WhoAmIRequestProto, call: object) => {
       const [caller, { cib }] = [callerOf(call), replica];
       const user = caller.kind === "user" ? caller.user : null;
+      const abilities = Object.entries(withAbilities ? abilitiesOf(cib, caller) : {});
       return {
         user: user?.name,
         roles: user === null ? [] : rolesOf(cib, user),
         methods: listedCalls().filter((path) => mayEverCall(path, caller, cib)),
         isAdministrator: !isRestricted(cib, caller),
+        abilities: abilities.map(([name, subjects]) => ({ name, subjects })),
       };
     }, log),
     listUsers: rpcHandler(
