@@ -40,7 +40,7 @@ export default defineConfig({
     // Many tests wait for programs that they have started
     maxWorkers: 2 * availableParallelism(),
     sequence: { sequencer: SlowFirstSequencer },
-    globalSetup: [join(root, "integration-tests", "peers", "program-file.ts")],
+    globalSetup: [join(root, "libs", "fixtures", "src", "program-file.ts")],
     projects: [
       { test: { ...native, name: "unit", include: UNIT_TESTS, exclude: MOCKING } },
       { test: { ...native, name: "docs", include: DOCS_TESTS } },

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CloudEvent } from "@quorate/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import {
   STEP_TIMEOUT_MS,
   type TestCluster,

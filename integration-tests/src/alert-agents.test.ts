@@ -6,10 +6,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../peers/free-ports.ts";
-import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { type MailSink, startMailSink } from "@quorate/fixtures/mail-sink";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
-import { installation } from "./testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import {
   KIND,
   STEP_TIMEOUT_MS,

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findDrbdFiles } from "./testbed/drbd-programs.ts";
-import { installation } from "./testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import {
   STEP_TIMEOUT_MS,
   type TestCluster,

@@ -10,10 +10,10 @@ import { join } from "node:path";
 import { createRpcClient, unaryCall } from "@quorate/runtime";
 import { PolicyServiceClient, type SetAttributeRequestProto } from "@quorate/wire";
 import { beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
-import { freePorts } from "../peers/free-ports.ts";
-import { findNatsServer, startNatsServer } from "../peers/nats-server.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { findNatsServer, startNatsServer } from "@quorate/fixtures/nats-server";
 import { enableLoopback } from "./debian-servers/packages.ts";
-import { type OwnProgram, installation } from "./testbed/installation.ts";
+import { type OwnProgram, installation } from "@quorate/fixtures/installation";
 
 const POLL = { timeout: 90_000, interval: 100 };
 const PAUSE = "will restart after a pause";

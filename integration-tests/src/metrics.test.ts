@@ -7,10 +7,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { findDebianProgram } from "../peers/debian-programs.ts";
-import { freePorts } from "../peers/free-ports.ts";
-import { type Prometheus, startPrometheus } from "../peers/prometheus.ts";
-import { installation } from "./testbed/installation.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { type Prometheus, startPrometheus } from "@quorate/fixtures/prometheus";
+import { installation } from "@quorate/fixtures/installation";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const METRICS_PORT = 9664;

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import type { EventPosition } from "@quorate/client";
 import { type ClusterEvent, compareEvents, eventId } from "@quorate/core";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
-import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
+import { type MailSink, startMailSink } from "@quorate/fixtures/mail-sink";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { isHeldByNobody, ownersOf } from "./testbed/double-active-resource-detector.ts";
 import {
   KIND,

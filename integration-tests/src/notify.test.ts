@@ -2,7 +2,7 @@
 import type { DeadLetterStatus, RecipientStatus } from "@quorate/client";
 import type { RunResult } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;

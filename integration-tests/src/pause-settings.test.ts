@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { detectPlatform } from "@quorate/machine";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { cliArguments } from "./testbed/installation.ts";
+import { cliArguments } from "@quorate/fixtures/installation";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const EXIT = { forbidden: 4, usage: 64, notFound: 105 };

@@ -5,7 +5,7 @@ import { jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
 import { compareEvents, eventId, eventStreamName } from "@quorate/core";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { natsLogin, runProcess, tlsFilesOf } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { findDebianProgram } from "../peers/debian-programs.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";
-import { cliArguments, installation } from "./testbed/installation.ts";
+import { cliArguments, installation } from "@quorate/fixtures/installation";
 import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 

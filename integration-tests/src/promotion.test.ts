@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { installation } from "./testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import {
   STEP_TIMEOUT_MS,
   type TestCluster,

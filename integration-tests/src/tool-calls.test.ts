@@ -9,7 +9,7 @@ import { type RunResult, runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { readCallList } from "../../scripts/tool-calls/pacemaker-tool-call-list.ts";
 import { insteadOf } from "../../scripts/tool-calls/is-pacemaker-call-supported.ts";
-import { installation } from "./testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import {
   STEP_TIMEOUT_MS,
   type TestCluster,

@@ -9,7 +9,7 @@ import { FEATURE_LEVEL, reasonOf } from "@quorate/core";
 import { openStore, programVersion } from "@quorate/runtime";
 import { createLogStore } from "@quorate/service-policy-engine";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { installation } from "./testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import type { ProgramName, Release } from "./testbed/machine.ts";
 import { type Server, serversOf } from "./testbed/double-active-resource-detector.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";

@@ -6,10 +6,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { processEnvironment } from "@quorate/cli";
-import { listedCommands, pathOf } from "../../services/quorate/src/help/command-tree.ts";
-import { EXAMPLES } from "../../services/quorate/src/help/examples.ts";
-import { SUPERSEDED, TASKS } from "../../services/quorate/src/help/tasks.ts";
-import { helpTextOf, wholeProgram } from "../../services/quorate/src/help/whole-program.ts";
+import { listedCommands, pathOf } from "../../services/quorate/src/commands/help/command-tree.ts";
+import { EXAMPLES } from "../../services/quorate/src/commands/help/examples.ts";
+import { SUPERSEDED, TASKS } from "../../services/quorate/src/commands/help/tasks.ts";
+import {
+  helpTextOf,
+  wholeProgram,
+} from "../../services/quorate/src/commands/help/whole-program.ts";
 import { PROJECT } from "./project-files.ts";
 
 export const PAGE = "docs/reference/commands.md";

@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type ClusterEvent, EVENT_CATALOGUE } from "@quorate/core";
-import { parseWebhookForm } from "@quorate/runtime";
+import { parseWebhookForm } from "@quorate/setup";
 import { composeEmail } from "../../services/notifier/src/mail/email-message.ts";
 import { fillForm } from "../../services/notifier/src/web/render-webhook-template.ts";
 import { PROJECT } from "./project-files.ts";

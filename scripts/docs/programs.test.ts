@@ -20,6 +20,9 @@ test("every package is compiled", () => {
   const { references } = JSON.parse(readText("tsconfig.json")) as {
     references: { path: string }[];
   };
-  const packages = globSync("{libs,services}/*/tsconfig.json", { cwd: PROJECT }).map(dirname);
+  // The fixtures run from their sources
+  const packages = globSync("{libs,services}/!(fixtures)/tsconfig.json", { cwd: PROJECT }).map(
+    dirname,
+  );
   expect(references.map(({ path }) => join(path)).toSorted()).toEqual(packages.toSorted());
 });

@@ -1,10 +1,10 @@
 /** Generates docs/reference/properties.md from the CIB's option tables. */
 import { NEWER_NAMES, OPERATION_OPTIONS, OPTIONS_WITHOUT_EFFECT } from "@quorate/cib";
-import type { DescribedParameter } from "../../services/pacemaker-tools/src/options/metadata-xml.ts";
+import type { DescribedParameter } from "../../services/quorate/src/compat/pacemaker/options/metadata-xml.ts";
 import {
   OPTION_LISTS,
   contentOf,
-} from "../../services/pacemaker-tools/src/options/option-lists.ts";
+} from "../../services/quorate/src/compat/pacemaker/options/option-lists.ts";
 import { code, markdownTable } from "./markdown-table.ts";
 
 /** Facts about a running cluster that the short descriptions in the option lists leave out. */

@@ -1,5 +1,5 @@
 /** Starts an emulated BMC with a fault, for the built-in Redfish driver. */
-import { startRedfishServer } from "../../integration-tests/peers/redfish-server.ts";
+import { startRedfishServer } from "@quorate/fixtures/redfish-server";
 import {
   type MeasuredDevice,
   type Setting,

@@ -2,9 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { findDebianProgram } from "../../integration-tests/peers/debian-programs.ts";
-import { freePorts } from "../../integration-tests/peers/free-ports.ts";
-import { startIpmiSim } from "../../integration-tests/peers/ipmi-sim.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { startIpmiSim } from "@quorate/fixtures/ipmi-sim";
 import { type MeasuredDevice, type Setting, secretFor } from "./device-fault-cases.ts";
 import { LOGIN, PLUG, bySsh, byUdp, startPdu } from "./transports.ts";
 

@@ -1,8 +1,8 @@
 /** The transports between the fencing-gateway and a device, with fault injection. */
-import { type MenuFault, startMenuServer } from "../../integration-tests/peers/pdu-ssh-server.ts";
-import { type PduEmulator, startPduEmulator } from "../../integration-tests/peers/pdu-emulator.ts";
-import type { PowerMenu } from "../../integration-tests/peers/fake-pdu-text-menu.ts";
-import { startUdpRelay } from "../../integration-tests/peers/udp-relay.ts";
+import { type MenuFault, startMenuServer } from "@quorate/fixtures/pdu-ssh-server";
+import { type PduEmulator, startPduEmulator } from "@quorate/fixtures/pdu-emulator";
+import type { PowerMenu } from "@quorate/fixtures/fake-pdu-text-menu";
+import { startUdpRelay } from "@quorate/fixtures/udp-relay";
 import { type Condition, type Setting, changesNothing } from "./device-fault-cases.ts";
 
 export const PLUG = 2;

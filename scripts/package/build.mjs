@@ -36,7 +36,7 @@ const ENTRIES = {
   "worker-thread": "services/membership/src/worker-thread.ts",
   "scheduler-thread": "services/policy-engine/src/scheduler/scheduler-thread.ts",
   "analysis-thread": "services/policy-engine/src/analysis/analysis-thread.ts",
-  "tool-thread": "services/pacemaker-tools/src/tool-thread.ts",
+  "tool-thread": "services/quorate/src/compat/pacemaker/tool-thread.ts",
   demo: "integration-tests/src/demo/start.ts",
   "demo-main": "integration-tests/src/demo/main.ts",
 };

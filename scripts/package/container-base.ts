@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { makeMinimalDebian } from "../../integration-tests/peers/minimal-debian.ts";
+import { makeMinimalDebian } from "@quorate/fixtures/minimal-debian";
 
 const MIRROR = "http://deb.debian.org/debian";
 const SOURCES = `deb ${MIRROR} bookworm main

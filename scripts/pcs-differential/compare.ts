@@ -1,10 +1,10 @@
 /** Runs the recorded lines through `quorate pcs`, and compares the results with those of pcs. */
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { planPcsStep, readPcsLine } from "@quorate/crmsh";
+import { planPcsStep, readPcsLine } from "@quorate/dialects";
 import { MissingFact, machineFacts } from "../../services/quorate/src/compat/pcs/machine-facts.ts";
 import { pcsWorld } from "../../services/quorate/src/compat/pcs/world.ts";
-import { fakeCliEnvironment } from "../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../../services/quorate/src/run-cli.ts";
 import { installAgents } from "./agents.ts";
 import {

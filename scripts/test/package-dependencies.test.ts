@@ -4,7 +4,6 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
-const COMMANDS = ["services/quorate", "services/pacemaker-tools"];
 
 const packages = globSync("{libs,services}/*/package.json", { cwd: ROOT }).map((file) => {
   const manifest = JSON.parse(readFileSync(join(ROOT, file), "utf8"));
@@ -27,7 +26,7 @@ test("no package depends on itself, not even for its tests", () => {
 
 test("no daemon depends on the command's library", () => {
   const daemons = packages.filter(
-    ({ folder }) => folder.startsWith("services/") && !COMMANDS.includes(folder),
+    ({ folder }) => folder.startsWith("services/") && folder !== "services/quorate",
   );
   expect(daemons.length).toBeGreaterThan(5);
   expect(daemons.filter(({ name }) => reached(name, "uses").has("@quorate/cli"))).toEqual([]);

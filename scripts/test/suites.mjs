@@ -38,7 +38,7 @@ const SEEDED_TESTS = [
   "libs/sim/src/isolation.test.ts",
   "libs/sim/src/scenario.test.ts",
   "libs/sim/src/unfencing.test.ts",
-  "services/quorate/src/access/roles.property.test.ts",
+  "services/quorate/src/commands/access/roles.property.test.ts",
 ];
 
 /** @type {Suite[]} */
@@ -56,7 +56,7 @@ const FAST = [
     command: () => ["vitest", "run", "--project", "docs", "--reporter=dot"],
     count: countVitest,
   },
-  // See integration-tests/peers/program-file.ts
+  // See libs/fixtures/src/program-file.ts
   { ...unit([]), env: { QUORATE_TEST_BUNDLED: "1" } },
   {
     ...clusters("clusters", "failover, quorum and recovery on loopback", 140, [

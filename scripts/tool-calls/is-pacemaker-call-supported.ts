@@ -2,10 +2,10 @@
  * Determines whether Quorate supports a call of a Pacemaker tool, using the option tables of
  * Quorate's versions of the tools. Pure.
  */
-import { HELP_GROUP } from "../../services/pacemaker-tools/src/common-flags.ts";
-import { MISSING_TOOLS } from "../../services/pacemaker-tools/src/missing-tools.ts";
-import { parseFlags } from "../../services/pacemaker-tools/src/parse-flags.ts";
-import { toolNamed } from "../../services/pacemaker-tools/src/tools.ts";
+import { HELP_GROUP } from "../../services/quorate/src/compat/pacemaker/common-flags.ts";
+import { MISSING_TOOLS } from "../../services/quorate/src/compat/pacemaker/missing-tools.ts";
+import { parseFlags } from "../../services/quorate/src/compat/pacemaker/parse-flags.ts";
+import { toolNamed } from "../../services/quorate/src/compat/pacemaker/tools.ts";
 
 /** The suggested alternative to a call that Quorate refuses, or null if the call is supported. */
 export type Instead = string | null;

@@ -5,7 +5,7 @@
  */
 import { existsSync, lstatSync, readFileSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
-import { unpackDebianPackage } from "../../integration-tests/peers/debian-package.ts";
+import { unpackDebianPackage } from "@quorate/fixtures/debian-package";
 import { readToolOptions } from "../parse-dev-script-options.ts";
 import {
   ALIASES,

@@ -1,7 +1,7 @@
 /** The options of Pacemaker's tools: their alternative spellings, and whether they take a value. */
-import { spellingsOf } from "../../services/pacemaker-tools/src/parse-flags.ts";
-import { works } from "../../services/pacemaker-tools/src/tool.ts";
-import { toolNamed } from "../../services/pacemaker-tools/src/tools.ts";
+import { spellingsOf } from "../../services/quorate/src/compat/pacemaker/parse-flags.ts";
+import { works } from "../../services/quorate/src/compat/pacemaker/tool.ts";
+import { toolNamed } from "../../services/quorate/src/compat/pacemaker/tools.ts";
 
 export interface Spelled {
   /** The canonical name, shared by all spellings of the option. */

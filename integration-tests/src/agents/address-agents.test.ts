@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { parseMetaData } from "@quorate/ocf";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { type AgentSandbox, startAgentSandbox } from "./agent-sandbox.ts";
 import {

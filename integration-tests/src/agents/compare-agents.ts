@@ -30,7 +30,7 @@
 import { join } from "node:path";
 import { operationEnvironment } from "@quorate/ocf";
 import { expect } from "vitest";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { type AgentSandbox, startAgentSandbox } from "./agent-sandbox.ts";
 

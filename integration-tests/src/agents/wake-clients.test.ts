@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { type AgentSandbox, startAgentSandbox } from "./agent-sandbox.ts";
 import { canCompareAgents } from "./compare-agents.ts";
 

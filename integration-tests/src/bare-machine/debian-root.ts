@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { selectedDebian } from "../../peers/debian-release.ts";
-import { debianCache, cachedMinimalDebian } from "../../peers/minimal-debian.ts";
+import { selectedDebian } from "@quorate/fixtures/debian-release";
+import { debianCache, cachedMinimalDebian } from "@quorate/fixtures/minimal-debian";
 import { mustRun } from "../testbed/run-setup-command.ts";
 import { shareNetwork } from "./network.ts";
 

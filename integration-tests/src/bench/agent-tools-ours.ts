@@ -11,7 +11,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { processorSeconds } from "./process-cpu.ts";
 

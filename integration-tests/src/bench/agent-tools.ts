@@ -4,9 +4,9 @@
  * run with a stub tool gives the cost of the agent itself. Needs root.
  */
 import { availableParallelism, cpus } from "node:os";
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import type { MonitorCost } from "./agent-tools-ours.ts";
 import { median } from "./median.ts";

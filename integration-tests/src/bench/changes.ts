@@ -8,7 +8,7 @@ import { readdirSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type QuorateClient, connectClient } from "@quorate/client";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { IDLE_WARM_UP_MS } from "./idle-cost.ts";
 import { nodeMemories } from "./node-memory.ts";

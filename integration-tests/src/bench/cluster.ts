@@ -5,9 +5,9 @@
  * speed varies over time. Needs root.
  */
 import { availableParallelism, cpus } from "node:os";
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { oneOf, readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { ROW_NAMES, type RowName, type Value } from "./cluster-metric-definitions.ts";
 import { SOURCES, type Turn } from "./cluster-measurements.ts";

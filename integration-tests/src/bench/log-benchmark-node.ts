@@ -11,7 +11,7 @@ import { reasonOf } from "@quorate/core";
 import { loadConfig, openStore } from "@quorate/runtime";
 import { createLogStore } from "@quorate/service-policy-engine";
 import { makeTestbed } from "../testbed/cluster.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { makeLayout } from "../testbed/cluster-addresses-and-paths.ts";
 import { killAllOf, processesOf } from "../testbed/processes.ts";
 import { writeLog } from "./fill-raft-log.ts";

@@ -5,9 +5,9 @@
  * measured with several starts, spread over one snapshot interval.
  */
 import { availableParallelism, cpus } from "node:os";
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { median } from "./median.ts";
 import { type Start, type Stored, makeLogNode } from "./log-benchmark-node.ts";
 

@@ -4,7 +4,7 @@
  * resources. Prints one JSON line.
  */
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { processorSeconds } from "./process-cpu.ts";
 

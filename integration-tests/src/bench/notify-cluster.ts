@@ -4,9 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { type OwnProgram, installation } from "../testbed/installation.ts";
+import { type OwnProgram, installation } from "@quorate/fixtures/installation";
 import { processesOf } from "../testbed/processes.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { processorSeconds } from "./process-cpu.ts";

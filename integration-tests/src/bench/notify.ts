@@ -4,9 +4,9 @@
  * Runs three nodes as namespaces, so it needs root. Exits with 1 if a goal is missed.
  */
 import { availableParallelism, cpus } from "node:os";
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { type NotifySample, notifyTable } from "./notify-table.ts";
 import { runBenchmarkProgram } from "./run-in-namespaces.ts";

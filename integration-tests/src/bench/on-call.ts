@@ -12,8 +12,8 @@ import { promisify } from "node:util";
 import { parseCib } from "@quorate/cib";
 import { withoutNegativeProbes } from "@quorate/scheduler";
 import { createAnalyst } from "../../../services/policy-engine/src/analysis/analyst.ts";
-import { startSingleNodeCluster } from "../../peers/single-node-cluster.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { startSingleNodeCluster } from "@quorate/fixtures/single-node-cluster";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { LARGE_CIB_NOW_MS, largeCib } from "./large-cib.ts";
 import { median } from "./median.ts";
 

@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { largeCib } from "./large-cib.ts";
 import { measure } from "./measure-process.ts";
 

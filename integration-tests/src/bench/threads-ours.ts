@@ -6,7 +6,7 @@
 import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { IDLE_WARM_UP_MS, countThreads } from "./idle-cost.ts";
 import { isProgram } from "./process-cpu.ts";

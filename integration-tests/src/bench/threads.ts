@@ -3,9 +3,9 @@
  * thread of an idle node. Needs root.
  */
 import { availableParallelism, cpus } from "node:os";
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { median } from "./median.ts";
 import { runBenchmarkProgram } from "./run-in-namespaces.ts";
 import type { ThreadCost } from "./threads-ours.ts";

@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync, readdirSync, readlinkSync, writeFileSync } fro
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { startTestCluster, testAgents } from "../testbed/test-cluster.ts";
 import { IDLE_WARM_UP_MS, type ThreadCount, countThreads } from "./idle-cost.ts";
 import { nodeProcesses } from "./node-memory.ts";

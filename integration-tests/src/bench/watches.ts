@@ -2,9 +2,9 @@
  * `npm run bench:watches [-- --resources N --rounds N]`: compares the idle CPU use of a node whose
  * resources are watched with that of an equal node without watches. Needs root.
  */
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { runBenchmarkProgram } from "./run-in-namespaces.ts";
 import type { WatchCost } from "./watches-ours.ts";
 

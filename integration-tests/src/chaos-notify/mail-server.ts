@@ -18,7 +18,7 @@ import {
 import { createConnection } from "node:net";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { findDebianProgram } from "../../peers/debian-programs.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 import type { Arrival } from "./check-delivered-events.ts";
 
 export interface MailServer {

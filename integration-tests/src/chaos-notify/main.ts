@@ -5,11 +5,11 @@
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { oneOf, readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { runChaosProgram } from "../chaos/run-in-namespaces.ts";
 import { seconds } from "../chaos/result.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { describeFault } from "./fault.ts";
 import { findExim } from "./mail-server.ts";

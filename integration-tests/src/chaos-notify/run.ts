@@ -11,7 +11,7 @@ import { type Bus, connectBus, silentLogger } from "@quorate/runtime";
 import { PROGRAMS } from "../chaos/options.ts";
 import { fit, seconds } from "../chaos/result.ts";
 import { startSupervisor } from "../chaos/supervisor.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { type Layout, NATS_PORT } from "../testbed/cluster-addresses-and-paths.ts";
 import type { Release } from "../testbed/machine.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";

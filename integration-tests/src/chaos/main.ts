@@ -5,9 +5,9 @@
  */
 import { spawnSync } from "node:child_process";
 import { join, resolve } from "node:path";
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { oneOf, readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { bundlePrograms, installation } from "../testbed/installation.ts";
+import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { packetFilter } from "../testbed/packet-filter.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { describeFault } from "./fault.ts";

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { loadConfig } from "@quorate/runtime";
-import { freePorts } from "../../peers/free-ports.ts";
-import { installation } from "../testbed/installation.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { installation } from "@quorate/fixtures/installation";
 
 export interface ConsoleProcess {
   readonly url: string;

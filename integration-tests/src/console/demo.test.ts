@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { dirname } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { findNatsServer } from "../../peers/nats-server.ts";
-import { installation } from "../testbed/installation.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
+import { installation } from "@quorate/fixtures/installation";
 import { launchBrowser, newPage } from "./browser.ts";
 import { reviewView } from "./review-view.ts";
 

@@ -1,4 +1,4 @@
-import { findDebianProgram } from "../../peers/debian-programs.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 
 /** Unpacks Debian's package if Chromium is not installed. Returns null if that fails too. */
 export function findChromium(): Promise<string | null> {

@@ -18,7 +18,7 @@ import {
 } from "testcontainers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type GuideStep, guideSteps, isAsShown } from "../testbed/guide-steps.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { STEP_TIMEOUT_MS } from "../testbed/test-cluster.ts";
 import { removeGroups } from "./container-cgroups.ts";
 import { type Engine, findEngine, startEngine } from "./docker-daemon.ts";

@@ -6,8 +6,8 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { createWriteStream, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { findDebianProgram } from "../../peers/debian-programs.ts";
-import { installation } from "../testbed/installation.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { installation } from "@quorate/fixtures/installation";
 import { ownGroup } from "./container-cgroups.ts";
 
 export interface Engine {

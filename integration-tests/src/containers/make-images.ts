@@ -5,8 +5,8 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { cachedMinimalDebian } from "../../peers/minimal-debian.ts";
-import { installation } from "../testbed/installation.ts";
+import { cachedMinimalDebian } from "@quorate/fixtures/minimal-debian";
+import { installation } from "@quorate/fixtures/installation";
 import { removeGroups } from "./container-cgroups.ts";
 import { findEngine, startEngine } from "./docker-daemon.ts";
 

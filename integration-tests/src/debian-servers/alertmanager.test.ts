@@ -9,8 +9,8 @@ import { join } from "node:path";
 import type { ClusterEvent, EventSeverity } from "@quorate/core";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { createWebhookSink } from "../../../services/notifier/src/web/webhook-sink.ts";
-import { freePorts } from "../../peers/free-ports.ts";
-import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { SUITES, debianServer, enableLoopback } from "./packages.ts";
 
 const WAIT = { timeout: 60_000 };

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { connect } from "@nats-io/transport-node";
 import { natsServerConfig } from "@quorate/setup";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { freePorts } from "../../peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import { SUITES, debianServer, enableLoopback } from "./packages.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../../bin/quorate-bus-server");

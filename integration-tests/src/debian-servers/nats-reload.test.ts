@@ -25,8 +25,8 @@ import {
   type BusConfigSync,
   createBusConfigSync,
 } from "../../../services/policy-engine/src/bus/bus-config-sync.ts";
-import { freePorts } from "../../peers/free-ports.ts";
-import { type NatsServerHandle, runNatsServer } from "../../peers/nats-server.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { type NatsServerHandle, runNatsServer } from "@quorate/fixtures/nats-server";
 import { SUITES, debianServer, enableLoopback } from "./packages.ts";
 
 const [OLD, NEW] = ["the old key, long enough", "the new key, long enough"];

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { unpackDebianPackage } from "../../peers/debian-package.ts";
+import { unpackDebianPackage } from "@quorate/fixtures/debian-package";
 
 export const SUITES: readonly string[] = ["bookworm", "trixie"];
 const PACKAGES = ["nats-server", "prometheus-alertmanager"] as const;

@@ -6,8 +6,8 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { findNatsServer } from "../../peers/nats-server.ts";
-import { bundlePrograms, installation, isCheckout } from "../testbed/installation.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
+import { bundlePrograms, installation, isCheckout } from "@quorate/fixtures/installation";
 
 const NEEDED_FOR_NAMESPACES = ["unshare", "nsenter", "ip", "losetup", "mkfs.ext4", "mount"];
 

@@ -6,7 +6,7 @@ import { plugIn, unplug } from "../testbed/bridge.ts";
 import type { FencingCluster } from "./fencing-cluster.ts";
 
 const PORT = "crash-kernel";
-const REPLAY = join(import.meta.dirname, "../crash-reports/replay-crash.ts");
+const REPLAY = join(import.meta.dirname, "../../../libs/fixtures/src/replay-crash.ts");
 
 /**
  * Crashes the node, whose power stays on, and runs `fence_kdump_send` from its address. Returns a

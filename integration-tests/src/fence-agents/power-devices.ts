@@ -7,9 +7,9 @@ import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { type IpmiSim, startIpmiSim } from "../../peers/ipmi-sim.ts";
-import { type VirtualMachine, startProxmoxServer } from "../../peers/proxmox-server.ts";
-import { startRedfishServer } from "../../peers/redfish-server.ts";
+import { type IpmiSim, startIpmiSim } from "@quorate/fixtures/ipmi-sim";
+import { type VirtualMachine, startProxmoxServer } from "@quorate/fixtures/proxmox-server";
+import { startRedfishServer } from "@quorate/fixtures/redfish-server";
 import { type FencingCluster, NODES } from "./fencing-cluster.ts";
 
 const LOGIN = { user: "admin", password: "topsecret" } as const;

@@ -1,6 +1,6 @@
 /** Debian's fence agents, the tools that they call, and the servers that they talk to. */
 import { dirname, join } from "node:path";
-import { findDebianProgram } from "../../peers/debian-programs.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 
 export interface FencePrograms {
   /** The directory of the fence agents. */

@@ -7,7 +7,7 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { onTestFinished } from "vitest";
-import { runSnmpd } from "../../peers/snmpd.ts";
+import { runSnmpd } from "@quorate/fixtures/snmpd";
 import { ip } from "../testbed/bridge.ts";
 import { type FencingCluster, NODES } from "./fencing-cluster.ts";
 

@@ -15,8 +15,8 @@ import { WatchdogLoop, type WatchdogNoticeRequest } from "@quorate/watchdog";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { createAdapters } from "../../../services/fencing-gateway/src/adapters.ts";
 import { runCli } from "../../../services/quorate/src/run-cli.ts";
-import { fakeCliEnvironment } from "../../peers/cli-environment.ts";
-import { findDebianProgram } from "../../peers/debian-programs.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 
 const isRoot = process.getuid?.() === 0;
 const SBD = isRoot ? await findDebianProgram({ package: "sbd", name: "sbd" }) : null;

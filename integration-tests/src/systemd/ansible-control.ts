@@ -2,7 +2,7 @@
 import { execFile, execFileSync } from "node:child_process";
 import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { CONTROL } from "./machines/ansible-images.ts";
 import type { Images } from "./machines/images.ts";
 import type { SystemdMachine } from "./machines/machine.ts";

@@ -6,7 +6,7 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { guideSections } from "../testbed/guide-steps.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { ADDRESS } from "./machines/node-config-files.ts";
 import { images } from "./machines/images.ts";

@@ -12,7 +12,7 @@ import {
   guideSections,
   isAsShown,
 } from "../testbed/guide-steps.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import type { SystemdMachine } from "./machines/machine.ts";
 
 /** The timeout for one step. The slowest step installs 200 packages on three machines at once. */

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { SITE } from "./machines/node-config-files.ts";
 import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";

@@ -1,5 +1,5 @@
 /** Fresh Debian machines that are plugged into an emulated APC PDU, as the tutorials assume. */
-import { type PduEmulator, startPduEmulator } from "../../peers/pdu-emulator.ts";
+import { type PduEmulator, startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 import { until } from "../testbed/until.ts";
 import { WAIT_MS } from "./docs-page-runner.ts";
 import { TEST_ADDRESS } from "./machines/network.ts";

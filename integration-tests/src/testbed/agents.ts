@@ -7,7 +7,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { GroupAgents } from "./cluster-cib.ts";
-import { installation } from "./installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import type { Layout } from "./cluster-addresses-and-paths.ts";
 
 const run = promisify(execFile);

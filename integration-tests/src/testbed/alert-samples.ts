@@ -1,9 +1,9 @@
 /** Finds Debian's copies of ClusterLabs' sample alert agents, and the programs that they call. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { unpackDebianPackage } from "../../peers/debian-package.ts";
-import { findDebianProgram } from "../../peers/debian-programs.ts";
-import { installation } from "./installation.ts";
+import { unpackDebianPackage } from "@quorate/fixtures/debian-package";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { installation } from "@quorate/fixtures/installation";
 
 export interface AlertSamples {
   /** The directory with `alert_file.sh.sample` and the other samples. */

@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type QuorateClient, connectClient } from "@quorate/client";
-import { type PduEmulator, startPduEmulator } from "../../peers/pdu-emulator.ts";
+import { type PduEmulator, startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 import { makeBridge, removeBridge } from "./bridge.ts";
 import type { Layout } from "./cluster-addresses-and-paths.ts";
 import { loopbackMachine } from "./loopback-machine.ts";

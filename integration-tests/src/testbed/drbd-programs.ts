@@ -1,8 +1,8 @@
 /** Finds Debian's copies of DRBD's handlers. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { unpackDebianPackage } from "../../peers/debian-package.ts";
-import { installation } from "./installation.ts";
+import { unpackDebianPackage } from "@quorate/fixtures/debian-package";
+import { installation } from "@quorate/fixtures/installation";
 
 export interface DrbdFiles {
   /** The directory with `crm-fence-peer.9.sh` and the other handlers. */

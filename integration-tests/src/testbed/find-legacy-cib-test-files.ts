@@ -1,7 +1,7 @@
 /** Finds the external files and programs that first-cluster.test.ts needs. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { findDebianProgram } from "../../peers/debian-programs.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 
 /** The path of the CIB from 2008, which is not part of this project. */
 export const DOCUMENT: string = join(

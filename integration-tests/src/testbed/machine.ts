@@ -1,7 +1,7 @@
 /** The interface of a test machine, which can be powered on, crashed and disconnected. */
 import { existsSync } from "node:fs";
 import type { RunResult } from "@quorate/runtime";
-import { installation } from "./installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import type { Layout, TestNode } from "./cluster-addresses-and-paths.ts";
 
 /**

@@ -9,8 +9,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { unpackDebianPackage } from "../../peers/debian-package.ts";
-import { installation } from "./installation.ts";
+import { unpackDebianPackage } from "@quorate/fixtures/debian-package";
+import { installation } from "@quorate/fixtures/installation";
 
 export interface Postgres {
   /** The directory of the PostgreSQL binaries on each machine. */

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { unpackDebianPackage } from "../../peers/debian-package.ts";
-import { installation } from "./installation.ts";
+import { unpackDebianPackage } from "@quorate/fixtures/debian-package";
+import { installation } from "@quorate/fixtures/installation";
 
 /**
  * Returns the environment variables that Python needs to import gRPC. If gRPC is unavailable,

@@ -1,7 +1,7 @@
 /** Finds Debian's resource agents, installed or unpacked from their package into the cache. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { unpackDebianPackage } from "../../peers/debian-package.ts";
+import { unpackDebianPackage } from "@quorate/fixtures/debian-package";
 
 /** Returns the OCF root that contains `resource.d/heartbeat/IPaddr2`, or null if unavailable. */
 export async function findResourceAgents(cacheDir: string): Promise<string | null> {

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterStatus, type ResourceStatus } from "@quorate/wire";
 import { type RunResult, runProcess } from "@quorate/runtime";
-import { findNatsServer } from "../../peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import {
   type AgentProvider,
   type Disks,
@@ -20,7 +20,7 @@ import { type GroupAgents, clusterCib } from "./cluster-cib.ts";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./cluster.ts";
 import { mountDataDisks, removeDataDisks } from "./data-disks.ts";
 import { type EventLog, followCluster } from "./event-log.ts";
-import { cliArguments, installation } from "./installation.ts";
+import { cliArguments, installation } from "@quorate/fixtures/installation";
 import { type Layout, makeLayout } from "./cluster-addresses-and-paths.ts";
 import type { NodeLayout } from "./cluster-addresses-and-paths.ts";
 import type { Release } from "./machine.ts";

@@ -1,6 +1,6 @@
 /** Turns the statements of a scenario into the XML that both cluster managers get. */
 import { type XmlElement, child, serializeXml } from "@quorate/cib";
-import { changeConfiguration, readStatements } from "@quorate/crmsh";
+import { changeConfiguration, readStatements } from "@quorate/dialects";
 import { device } from "./scenarios/phrases.ts";
 
 /**

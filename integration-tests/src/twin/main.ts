@@ -11,7 +11,7 @@ import {
   usage,
   whole,
 } from "../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { SIDES, type Side } from "./cluster-managers.ts";
 import { KEPT_RECORDINGS, readRecording, writeRecording } from "./recording.ts";
 import { report } from "./report.ts";

@@ -9,7 +9,7 @@ import {
   attribute,
   descendants,
 } from "@quorate/cib";
-import { readStatements } from "@quorate/crmsh";
+import { readStatements } from "@quorate/dialects";
 import type { Scenario } from "./scenario.ts";
 
 const NO_EFFECT = "it tunes Pacemaker's daemons; `takeover check` warns that it has no effect";

@@ -29,7 +29,7 @@ import {
   type PolicyServiceServer,
 } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { connectClient, type QuorateClient } from "./index.ts";
 
 const clusterStatus = fakeClusterStatus({

@@ -1,3 +1,4 @@
+export { isPacemakerRunning } from "./detect-pacemaker.ts";
 export { detectPlatform } from "./detect-platform.ts";
 export { GATHER_MS, gatherFacts } from "./gather-facts.ts";
 export type { FactsOptions } from "./gather-facts.ts";

@@ -48,3 +48,33 @@ export type {
   UndoStep,
   UnitState,
 } from "./takeover-journal.ts";
+export { isLoopback, parseHostPort } from "./host-port.ts";
+export type { CommonSinkConfig, SinkFile } from "./sinks/common.ts";
+export type { EmailSinkConfig } from "./sinks/email.ts";
+export { QUIET_HOURS } from "./sinks/filters.ts";
+export type { HeartbeatSinkConfig } from "./sinks/heartbeat.ts";
+export { sinkFiles, sinkFlaws, sinkSchema } from "./sinks/kinds.ts";
+export type { SinkConfig } from "./sinks/kinds.ts";
+export type { ModuleSinkConfig } from "./sinks/module.ts";
+export type { NatsSinkConfig } from "./sinks/nats.ts";
+export type { ProgramSinkConfig, ProgramStyle } from "./sinks/program.ts";
+export { checkSharedSettings, secretFilesOf, sinkFlawText, usableSink } from "./sinks/shared.ts";
+export type { SnmpSinkConfig } from "./sinks/snmp.ts";
+export { SYSLOG_FACILITIES } from "./sinks/syslog.ts";
+export type { SyslogFacility, SyslogSinkConfig } from "./sinks/syslog.ts";
+export { PLACEHOLDER, namesIn, parseWebhookForm } from "./sinks/webhook-template.ts";
+export type { FormValue, Json, JsonObject, Markup, WebhookForm } from "./sinks/webhook-template.ts";
+export type { WebhookSinkConfig } from "./sinks/webhook.ts";
+export {
+  flag,
+  integer,
+  list,
+  nullable,
+  path,
+  pathOrNull,
+  paths,
+  secretFile,
+  text,
+  word,
+} from "./value-schemas.ts";
+export type { EnvKind } from "./value-schemas.ts";

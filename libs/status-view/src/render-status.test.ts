@@ -10,7 +10,7 @@ import type {
   ResourceStatus,
 } from "@quorate/wire";
 import { describe, expect, test } from "vitest";
-import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { displayWidth, foldText } from "@quorate/terminal";
 import { renderResources } from "./render-resources.ts";
 import { renderStatus } from "./render-status.ts";

@@ -3,7 +3,7 @@ import type { EventStream, FollowOptions, QuorateClient } from "@quorate/client"
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import type { CliEnvironment } from "@quorate/cli";
 import { fitRows, watchStatus } from "./watch-status.ts";
 

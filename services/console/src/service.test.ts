@@ -10,7 +10,7 @@ import {
   type RoleCluster,
   type RoleName,
   startRoleCluster,
-} from "../../../integration-tests/peers/access-control-cluster.ts";
+} from "@quorate/fixtures/access-control-cluster";
 import { commandLine } from "./model/command-line.ts";
 import { isOffered } from "./model/offered-actions.ts";
 import { type RunningConsole, startConsole } from "./service.ts";

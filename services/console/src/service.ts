@@ -8,7 +8,7 @@ import { createServer as createHttpsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { getRequestListener } from "@hono/node-server";
-import { parseHostPort } from "@quorate/runtime";
+import { parseHostPort } from "@quorate/setup";
 import { type AppOptions, createApp } from "./http/app.ts";
 
 export interface ConsoleOptions extends AppOptions {

@@ -45,13 +45,13 @@ import {
   operationResultFromProto,
 } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../integration-tests/peers/nats-server.ts";
-import { programFile } from "../../../integration-tests/peers/program-file.ts";
+} from "@quorate/fixtures/nats-server";
+import { programFile } from "@quorate/fixtures/program-file";
 
 /**
  * A test agent that starts a daemon in its own session and logs its calls. The action named by

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { busSubjects } from "@quorate/core";
 import { type ExecutorLoop, type Operation, createExecutorCore } from "@quorate/executor";
+import { isPacemakerRunning } from "@quorate/machine";
 import {
   type Bus,
   type Logger,
@@ -17,7 +18,6 @@ import {
   createProcessStarter,
   createReadiness,
   findShippedFiles,
-  isPacemakerRunning,
   lockService,
   openStore,
   readBootId,

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
 import { groupAlive } from "@quorate/runtime";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { startMenuServer } from "../../../integration-tests/peers/pdu-ssh-server.ts";
-import { startPduEmulator } from "../../../integration-tests/peers/pdu-emulator.ts";
+import { startMenuServer } from "@quorate/fixtures/pdu-ssh-server";
+import { startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 import { createAdapters } from "./adapters.ts";
 import { ABORTED } from "./device-adapter.ts";
 

@@ -23,16 +23,13 @@ import {
   fenceRequestToProto,
 } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../integration-tests/peers/nats-server.ts";
-import {
-  type PduEmulator,
-  startPduEmulator,
-} from "../../../integration-tests/peers/pdu-emulator.ts";
+} from "@quorate/fixtures/nats-server";
+import { type PduEmulator, startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 import { type FencingGateway, createFencingGateway } from "./service.ts";
 
 let nats: NatsServerHandle;

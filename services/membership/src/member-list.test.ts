@@ -22,7 +22,7 @@ import {
   partToProto,
 } from "@quorate/wire";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import { createMembershipService } from "./service.ts";
 
 const WAIT = { timeout: 100_000 };

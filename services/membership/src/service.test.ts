@@ -26,14 +26,14 @@ import {
   partToProto,
 } from "@quorate/wire";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../integration-tests/peers/nats-server.ts";
-import { programFile } from "../../../integration-tests/peers/program-file.ts";
-import { replayCrash } from "../../../integration-tests/src/crash-reports/replay-crash.ts";
+} from "@quorate/fixtures/nats-server";
+import { programFile } from "@quorate/fixtures/program-file";
+import { replayCrash } from "@quorate/fixtures/replay-crash";
 import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 
 /** A dead time far above the default, so that a process that waits for a CPU is not suspected. */

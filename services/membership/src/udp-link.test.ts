@@ -1,6 +1,6 @@
 import { silentLogger } from "@quorate/runtime";
 import { afterEach, expect, test } from "vitest";
-import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import type { BeatLink } from "./links.ts";
 import { UdpLink } from "./udp-link.ts";
 

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { lockService, parseConfig, silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { programFile } from "../../../integration-tests/peers/program-file.ts";
+import { programFile } from "@quorate/fixtures/program-file";
 
 let dir: string;
 beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), "quorate-second-"))));

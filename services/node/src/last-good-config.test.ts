@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readConfigProblems } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { programFile } from "../../../integration-tests/peers/program-file.ts";
+import { programFile } from "@quorate/fixtures/program-file";
 
 const SERVICES = [
   "membership",

@@ -17,15 +17,11 @@ import { hostname, tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { programVersion } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { findDebianProgram } from "../../../integration-tests/peers/debian-programs.ts";
-import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
-import { findNatsServer, startNatsServer } from "../../../integration-tests/peers/nats-server.ts";
-import {
-  type Prometheus,
-  type Sample,
-  startPrometheus,
-} from "../../../integration-tests/peers/prometheus.ts";
-import { programFile } from "../../../integration-tests/peers/program-file.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { findNatsServer, startNatsServer } from "@quorate/fixtures/nats-server";
+import { type Prometheus, type Sample, startPrometheus } from "@quorate/fixtures/prometheus";
+import { programFile } from "@quorate/fixtures/program-file";
 
 const WAIT = { timeout: 120_000, interval: 100 };
 const SECRET = "only-the-fence-device-knows";

@@ -8,7 +8,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { programFile } from "../../../integration-tests/peers/program-file.ts";
+import { programFile } from "@quorate/fixtures/program-file";
 
 const SERVICES = [
   "membership",

@@ -1,7 +1,7 @@
 import type { Alarm } from "@quorate/notifier";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { expect, onTestFinished, test } from "vitest";
-import { startWebhookSink } from "../../../integration-tests/peers/webhook-sink.ts";
+import { startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { sendHeartbeats } from "./heartbeats.ts";
 import { createWebhookSink } from "./web/webhook-sink.ts";
 

@@ -37,18 +37,15 @@ import {
   clusterStatusToProto,
 } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
-import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../integration-tests/peers/nats-server.ts";
-import { type MailSink, startMailSink } from "../../../integration-tests/peers/mail-sink.ts";
-import {
-  type WebhookSink,
-  startWebhookSink,
-} from "../../../integration-tests/peers/webhook-sink.ts";
+} from "@quorate/fixtures/nats-server";
+import { type MailSink, startMailSink } from "@quorate/fixtures/mail-sink";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { type Notifier, createNotifier } from "./service.ts";
 
 /** A fake policy-engine that serves the outbox, the cursors and the name of the DC. */

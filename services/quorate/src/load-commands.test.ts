@@ -1,7 +1,7 @@
 import { createCli, processEnvironment } from "@quorate/cli";
 import { Command } from "commander";
 import { expect, test } from "vitest";
-import { addCommands } from "./commands.ts";
+import { addCommands } from "./commands/all-commands.ts";
 import { STANDALONE_COMMANDS, commandsFor } from "./load-commands.ts";
 
 const cli = createCli(processEnvironment(), () => undefined);

@@ -68,6 +68,6 @@ function exitIfFlushed(): void {
 
 async function toolOf(program: string): Promise<string | null> {
   if (basename(program).startsWith("quorate")) return null;
-  const { crmToolOf } = await import("@quorate/service-pacemaker-tools");
+  const { crmToolOf } = await import("./compat/pacemaker/run-crm.ts");
   return crmToolOf(program);
 }

@@ -1,8 +1,8 @@
 /** Creates the parser of the `quorate` command, without its subcommands. */
 import type { CliEnvironment } from "@quorate/cli";
 import { Command } from "commander";
-import { withSuggestion } from "./help/guesses.ts";
-import { configureHelp } from "./help/help.ts";
+import { withSuggestion } from "./commands/help/guesses.ts";
+import { configureHelp } from "./commands/help/help.ts";
 
 /** Subcommands copy the output and error handling configured here when they are added. */
 export function createProgram(

@@ -19,9 +19,9 @@ import { type ClusterEvent, FEATURE_LEVEL, QuorateError } from "@quorate/core";
 import { outlineOf, schedule } from "@quorate/scheduler";
 import type { ClusterStatus, FenceRecord, KeptDecision } from "@quorate/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
-import { OLDER_NODE } from "../../../integration-tests/peers/older-node.ts";
-import { fakeClusterStatus } from "../../../integration-tests/peers/cluster-status.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { OLDER_NODE } from "@quorate/fixtures/older-node";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { runCli } from "./run-cli.ts";
 
 const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_epoch="0" epoch="4" num_updates="2" have-quorum="1">

@@ -2,8 +2,8 @@
 import { type CliEnvironment, createCli, explainError } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
 import { toolCallOf } from "./compat/detect-crm-or-pcs-call.ts";
-import { pathOf } from "./help/command-tree.ts";
-import { EXAMPLES } from "./help/examples.ts";
+import { pathOf } from "./commands/help/command-tree.ts";
+import { EXAMPLES } from "./commands/help/examples.ts";
 import { commandsFor } from "./load-commands.ts";
 import { createProgram } from "./program.ts";
 
@@ -30,7 +30,7 @@ export async function runCli(
     const { translate } = await import("./compat/crm/translate.ts");
     const meant = translate(crm.args);
     if (meant === null) {
-      const { runCrm } = await import("@quorate/service-pacemaker-tools");
+      const { runCrm } = await import("./compat/pacemaker/run-crm.ts");
       return runCrm(crm.args, given, { ...crm, version });
     }
     const { runCrmsh } = await import("./compat/crm/run-crmsh.ts");
@@ -83,7 +83,8 @@ function connectionOf(
   if (!isSet || isNamed) return {};
   return {
     async connect() {
-      const { cibFileClient, cibFileOf } = await import("@quorate/service-pacemaker-tools");
+      const { cibFileClient } = await import("./targets/cib-file/cib-file-client.ts");
+      const { cibFileOf } = await import("./targets/cib-file/shadow-file.ts");
       return cibFileClient(cibFileOf(given.env) ?? "", given);
     },
   };

@@ -10,7 +10,7 @@ import { type Fault, type ResourceFault, isResourceFault } from "./rows.ts";
 import { MOUNT_POINT } from "./site.ts";
 
 const run = promisify(execFile);
-const REPLAY_PROGRAM = join(import.meta.dirname, "..", "..", "crash-reports", "replay-crash.ts");
+const REPLAY_PROGRAM = join(import.meta.dirname, "../../../../libs/fixtures/src/replay-crash.ts");
 const REPLAY_TIMEOUT_MS = 10_000;
 /** Netconsole sends to the port of the heartbeats. */
 const HEARTBEAT_PORT = "7694";

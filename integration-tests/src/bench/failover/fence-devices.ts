@@ -3,7 +3,7 @@
  * boot when its outlet is switched on, but only at `restorePower`: here its boot would take CPU
  * time from the nodes that are being measured.
  */
-import { startRedfishServer } from "../../../peers/redfish-server.ts";
+import { startRedfishServer } from "@quorate/fixtures/redfish-server";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
 import { type Outlet, startPowerSwitch } from "../../systemd/machines/power-switch.ts";
 import { BRIDGE, ip } from "../../testbed/bridge.ts";

@@ -6,7 +6,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus, tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import { DEBIAN_12 } from "../../../peers/debian-release.ts";
+import { DEBIAN_12 } from "@quorate/fixtures/debian-release";
 import { orUsage, usage } from "../../../../scripts/parse-dev-script-options.ts";
 import { cleanUpAfter } from "../../clean-up.ts";
 import { makeGroupOfRun } from "../../systemd/machines/control-group.ts";

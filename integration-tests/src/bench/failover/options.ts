@@ -6,7 +6,7 @@ import {
   usage,
   whole,
 } from "../../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import type { Plan } from "./rounds.ts";
 import { ROWS, ROW_FAMILIES, type Row, VICTIMS, selectRows } from "./rows.ts";
 import type { Column } from "./samples.ts";

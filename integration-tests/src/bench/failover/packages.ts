@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { makeImages, packProject } from "../../systemd/machines/images.ts";
-import { installation } from "../../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 
 /** Returns the environment in which machines have that package installed. */
 export function installPackage(runDir: string, commit: string | null): NodeJS.ProcessEnv {

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { whole, readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { startTestCluster } from "../../testbed/test-cluster.ts";
 import { until } from "../../testbed/until.ts";
 import { nodeMemories } from "../node-memory.ts";

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { busSubjects } from "@quorate/core";
 import { connectBus, createLogger, createPacketSeal } from "@quorate/runtime";
 import { readToolOptions, whole } from "../../../../scripts/parse-dev-script-options.ts";
-import { installation } from "../../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import { IDLE_WARM_UP_MS } from "../idle-cost.ts";
 import { processorShares } from "../process-cpu.ts";
 import { EmulatedEngines } from "./emulated-engines.ts";

@@ -9,10 +9,10 @@ import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 import { BRIDGE } from "../../testbed/bridge.ts";
 import { type Cluster, makeNetwork, makeTestbed } from "../../testbed/cluster.ts";
-import { installation } from "../../testbed/installation.ts";
+import { installation } from "@quorate/fixtures/installation";
 import {
   type Layout,
   NATS_PORT,

@@ -1,6 +1,6 @@
 /** The cluster of this suite: the default cluster, with a BMC for each machine and a pager. */
 import { DEFAULT_SETTINGS, type Settings } from "@quorate/sim";
-import { type WebhookSink, startWebhookSink } from "../../../peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { until } from "../../testbed/until.ts";
 import { startDefaultCluster } from "../disturbances/default-cluster.ts";

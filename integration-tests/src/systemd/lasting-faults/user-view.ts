@@ -1,5 +1,5 @@
 /** The users' view of a cluster: answers, alarms, and machines that go off. */
-import type { ReceivedEvent } from "../../../peers/webhook-sink.ts";
+import type { ReceivedEvent } from "@quorate/fixtures/webhook-sink";
 import { watchHolders } from "../two-nodes/holder-watch.ts";
 import type { Lab } from "./lab.ts";
 

@@ -1,7 +1,7 @@
 /** Builds the missing images from the list in `images.ts`. Runs in private namespaces. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { selectedDebian } from "../../../peers/debian-release.ts";
+import { selectedDebian } from "@quorate/fixtures/debian-release";
 import { installAnsible } from "./ansible-images.ts";
 import { installPackages, makeBare } from "./debian-images.ts";
 import { installFaketime } from "./faketime.ts";

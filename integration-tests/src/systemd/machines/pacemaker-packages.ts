@@ -1,5 +1,5 @@
 /** Debian's Pacemaker with pcs, Redis and SSH, for tests that take over a running cluster. */
-import { DEBIAN_12, selectedDebian } from "../../../peers/debian-release.ts";
+import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import { makeLayer } from "./layer.ts";
 
 const PACKAGES = [

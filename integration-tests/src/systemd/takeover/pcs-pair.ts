@@ -3,8 +3,8 @@
  * address with `systemd:nginx`, a ping clone with its rule, and an alert agent.
  */
 import { join } from "node:path";
-import { findDebianProgram } from "../../../peers/debian-programs.ts";
-import { type IpmiSim, startIpmiSim } from "../../../peers/ipmi-sim.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { type IpmiSim, startIpmiSim } from "@quorate/fixtures/ipmi-sim";
 import { until } from "../../testbed/until.ts";
 import { images } from "../machines/images.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";

@@ -1,5 +1,5 @@
 import { emptyCib, serializeXml } from "@quorate/cib";
-import { changeConfiguration, readStatements } from "@quorate/crmsh";
+import { changeConfiguration, readStatements } from "@quorate/dialects";
 import { expect, test } from "vitest";
 import { changesBetween } from "./describe-changes.ts";
 

@@ -3,9 +3,9 @@ import { connect as dialTcp } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type NatsConnection, connect, credsAuthenticator, errors } from "@nats-io/transport-node";
 import { QuorateError, reasonOf } from "@quorate/core";
-import { deferred } from "../deferred.ts";
-import { TimeLimit } from "../time-limit.ts";
-import { every } from "../timers.ts";
+import { deferred } from "../time/deferred.ts";
+import { TimeLimit } from "../time/time-limit.ts";
+import { every } from "../time/timers.ts";
 
 /** Paths of the PEM files for mutual TLS. */
 export interface TlsFiles {

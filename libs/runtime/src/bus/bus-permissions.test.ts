@@ -7,12 +7,12 @@ import { type NatsConnection, connect } from "@nats-io/transport-node";
 import { type ClusterNetwork, SUBJECT_WILDCARD, busSubjects, eventStreamName } from "@quorate/core";
 import { NATS_ROLES } from "@quorate/setup";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   runNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 import { natsLogin } from "../keys/derived-keys.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
 import { busConfigOf, writeBusFiles } from "./write-nats-server-config.ts";

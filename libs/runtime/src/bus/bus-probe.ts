@@ -10,7 +10,7 @@ import { type Socket, connect as connectTcp } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { reasonOf } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { readText } from "../files.ts";
+import { readText } from "../files/files.ts";
 import type { DerivedLogin } from "../keys/derived-keys.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
 import { readBusLogins } from "./write-nats-server-config.ts";

@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 import { silentLogger } from "../logger.ts";
 import { type Bus, type BusStatus, connectBus } from "./bus.ts";
 

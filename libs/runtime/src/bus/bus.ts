@@ -15,9 +15,9 @@ import {
   errors,
 } from "@nats-io/transport-node";
 import { QuorateError, assert, reasonOf } from "@quorate/core";
-import { deferred } from "../deferred.ts";
+import { deferred } from "../time/deferred.ts";
 import type { Logger } from "../logger.ts";
-import { every } from "../timers.ts";
+import { every } from "../time/timers.ts";
 import { type Link, type LinkOptions, inboxPrefix, openFirst, openLink } from "./bus-link.ts";
 import {
   LargeReplyCache,

@@ -3,9 +3,9 @@
  * Until all nodes have run it, the previous NATS setup stays in use. This node then switches to the
  * new setup together with the other nodes, without a restart.
  */
+import { isLoopback } from "@quorate/setup";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { readSecret } from "../files.ts";
-import { isLoopback } from "../host-port.ts";
+import { readSecret } from "../files/files.ts";
 import { type Bus, type BusOptions, connectBus } from "./bus.ts";
 import { type PreviousBus, readPreviousBus } from "./previous-bus-settings.ts";
 

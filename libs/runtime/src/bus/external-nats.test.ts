@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nkeys } from "@nats-io/transport-node";
 import { expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import { findNatsServer, runNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { findNatsServer, runNatsServer } from "@quorate/fixtures/nats-server";
 import { createExternalNats } from "./external-nats.ts";
 
 type Key = ReturnType<typeof nkeys.createUser>;

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { type StreamInfo, jetstreamManager } from "@nats-io/jetstream";
 import { type ClusterNetwork, eventStreamName } from "@quorate/core";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   runNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
-import { writeDurable } from "../files.ts";
+} from "@quorate/fixtures/nats-server";
+import { writeDurable } from "../files/files.ts";
 import { natsLogin } from "../keys/derived-keys.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
 import { silentLogger } from "../logger.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { jetstreamManager } from "@nats-io/jetstream";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type Bus, connectBus, connectionOf } from "./bus.ts";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import { type QuorateError, eventStreamName } from "@quorate/core";
 import { ensureEventStream } from "./jet-stream.ts";
 import { silentLogger } from "../logger.ts";
@@ -12,7 +12,7 @@ import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-js-"));
 const servers: NatsServerHandle[] = [];

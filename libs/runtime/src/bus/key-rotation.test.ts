@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ClusterNetwork, DEFAULT_PORTS } from "@quorate/core";
 import { afterAll, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   runNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 import { parseConfig } from "../config/config.ts";
 import { type KeyRing, keepCommonKey, readKeyRing, replaceKey } from "../keys/key-ring.ts";
 import { silentLogger } from "../logger.ts";

@@ -4,14 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { type Bus, connectBus } from "./bus.ts";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import { type Logger, silentLogger } from "../logger.ts";
 import { type NatsRole, type NatsServerOptions, natsServerConfig } from "@quorate/setup";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-nats-"));
 const ROLES: readonly NatsRole[] = [

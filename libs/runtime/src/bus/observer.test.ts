@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterNetwork, DEFAULT_PORTS } from "@quorate/core";
 import { afterAll, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   runNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 import { natsLogin } from "../keys/derived-keys.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
 import { silentLogger } from "../logger.ts";

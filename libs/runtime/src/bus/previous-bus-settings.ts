@@ -7,7 +7,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { isQuorateError } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { readText, writeDurable } from "../files.ts";
+import { readText, writeDurable } from "../files/files.ts";
 
 type Paths = Pick<QuorateConfig["paths"], "data">;
 

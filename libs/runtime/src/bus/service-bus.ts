@@ -1,7 +1,7 @@
 /** Connects a service to the bus according to the node's configuration. */
 import type { QuorateConfig } from "../config/config-schema.ts";
 import type { ServiceName } from "../config/referenced-files.ts";
-import { readSecret } from "../files.ts";
+import { readSecret } from "../files/files.ts";
 import { natsLogin, validKeysOf } from "../keys/derived-keys.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import { openKeyRing } from "../keys/key-ring-signer.ts";

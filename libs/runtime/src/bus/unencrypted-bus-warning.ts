@@ -1,6 +1,6 @@
 /** Warns about unencrypted cluster traffic. */
+import { isLoopback } from "@quorate/setup";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { isLoopback } from "../host-port.ts";
 
 /** Returns the warning, or null if the bus is encrypted or uses only loopback. */
 export function unencryptedBusWarning({

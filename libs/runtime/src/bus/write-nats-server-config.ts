@@ -9,7 +9,7 @@ import { dirname, join, relative } from "node:path";
 import type { ClusterNetwork } from "@quorate/core";
 import { NATS_ROLES, type NatsLogin, restartOnlySettings, secureNatsConfig } from "@quorate/setup";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { readText, writeDurable } from "../files.ts";
+import { readText, writeDurable } from "../files/files.ts";
 import { type DerivedLogin, natsLogin, validKeysOf } from "../keys/derived-keys.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import { tlsFilesOf, writeTlsFiles } from "../keys/tls-files.ts";

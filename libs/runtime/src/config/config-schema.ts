@@ -17,9 +17,8 @@ import {
   nodeFlaws,
   unknownNodeFlaws,
 } from "@quorate/core";
-import { z } from "zod";
-import type { BusTlsFiles, TlsFiles } from "../bus/bus-link.ts";
 import {
+  type SinkConfig,
   flag,
   integer,
   list,
@@ -28,10 +27,13 @@ import {
   pathOrNull,
   paths,
   secretFile,
+  sinkFlaws,
+  sinkSchema,
   text,
   word,
-} from "./value-schemas.ts";
-import { type SinkConfig, sinkFlaws, sinkSchema } from "./sinks/kinds.ts";
+} from "@quorate/setup";
+import { z } from "zod";
+import type { BusTlsFiles, TlsFiles } from "../bus/bus-link.ts";
 
 export type DeepReadonly<T> = T extends readonly (infer E)[]
   ? readonly DeepReadonly<E>[]

@@ -1,4 +1,5 @@
 /** Where a configuration value came from: a line of the YAML file, or an environment variable. */
+import type { EnvKind } from "@quorate/setup";
 import {
   type Document,
   LineCounter,
@@ -10,7 +11,6 @@ import {
   parseDocument,
 } from "yaml";
 import { z } from "zod";
-import type { EnvKind } from "./value-schemas.ts";
 import type { ConfigPath } from "./config-path.ts";
 
 export interface ConfigText {

@@ -1,6 +1,6 @@
 /** Checks the files that the configuration names, and warns about valid but suspicious values. */
 import { isIP } from "node:net";
-import { parseHostPort } from "../host-port.ts";
+import { parseHostPort } from "@quorate/setup";
 import { rpcListen } from "../rpc/rpc-listen.ts";
 import type { ConfigPath } from "./config-path.ts";
 import type { ConfigNote, ConfigProblem } from "./config-problem.ts";

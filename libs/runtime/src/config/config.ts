@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { QuorateError } from "@quorate/core";
-import { type DecodedText, decodeText } from "../decode-text.ts";
+import { type DecodedText, decodeText } from "../files/decode-text.ts";
 import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
 import {
   type ConfigSourceText,

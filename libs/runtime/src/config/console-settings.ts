@@ -2,9 +2,9 @@
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { QuorateError, isConsoleUrl, reasonOf } from "@quorate/core";
+import { isLoopback, parseHostPort } from "@quorate/setup";
 import { z } from "zod";
-import { decodeText } from "../decode-text.ts";
-import { isLoopback, parseHostPort } from "../host-port.ts";
+import { decodeText } from "../files/decode-text.ts";
 
 export interface ConsoleSettings {
   /** `HOST:PORT`. The host `*` means all addresses. */

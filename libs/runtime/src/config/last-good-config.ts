@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { readFile, readdir, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { writeDurable } from "../files.ts";
+import { writeDurable } from "../files/files.ts";
 import type { NetworkCopy } from "./config-network.ts";
 import { type Environment, isOverride } from "./config-reading.ts";
 import type { ServiceName } from "./referenced-files.ts";

@@ -3,8 +3,8 @@
  * for a list. Also suggests corrections for unknown keys.
  */
 import { editDistance } from "@quorate/core";
+import type { EnvKind } from "@quorate/setup";
 import { z } from "zod";
-import type { EnvKind } from "./value-schemas.ts";
 import { type ConfigPath, dottedPath } from "./config-path.ts";
 
 type Schema = z.core.$ZodType;

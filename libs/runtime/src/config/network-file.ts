@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type ClusterNetwork, networkText, parseNetwork } from "@quorate/core";
-import { readText, writeDurable } from "../files.ts";
+import { readText, writeDurable } from "../files/files.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 
 type Paths = Pick<QuorateConfig["paths"], "data">;

@@ -1,7 +1,7 @@
 /** Collects every secret that a node's configuration names, so that output can be redacted. */
 import { readFileSync } from "node:fs";
 import { parameterSecrets } from "@quorate/core";
-import { readAgentEnvironment } from "../process/agent-environment.ts";
+import { readAgentEnvironment } from "../agents/agent-environment.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import { isSecret, namedFiles } from "./referenced-files.ts";
 

@@ -2,12 +2,10 @@
 import { X509Certificate, createPrivateKey } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { reasonOf } from "@quorate/core";
+import { type SinkFile, parseWebhookForm, sinkFiles } from "@quorate/setup";
 import { createPacketSeal } from "../keys/packet-hmac.ts";
 import type { ConfigPath } from "./config-path.ts";
 import type { QuorateConfig } from "./config-schema.ts";
-import type { SinkFile } from "./sinks/common.ts";
-import { sinkFiles } from "./sinks/kinds.ts";
-import { parseWebhookForm } from "./sinks/webhook-template.ts";
 
 export type ServiceName =
   | "membership"

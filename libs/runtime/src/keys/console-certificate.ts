@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { QuorateError, isSameNode, reasonOf } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import type { ConsoleSettings } from "../config/console-settings.ts";
-import { readText } from "../files.ts";
+import { readText } from "../files/files.ts";
 import { commonKeyOf, consoleKey } from "./derived-keys.ts";
 import { readKeyRing } from "./key-ring.ts";
 import { tlsFilesOf, writeTlsFiles } from "./tls-files.ts";

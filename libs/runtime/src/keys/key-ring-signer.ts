@@ -1,11 +1,11 @@
 /** Signs and verifies packets with the currently valid keys, which may change at any time. */
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { FileWatch } from "../file-watch.ts";
+import { FileWatch } from "../files/file-watch.ts";
 import type { Logger } from "../logger.ts";
-import { readWhenChanged } from "../read-when-changed.ts";
+import { readWhenChanged } from "../files/read-when-changed.ts";
 import { type KeyRing, isSameRing, readKeyRing, ringFiles } from "./key-ring.ts";
 import { type PacketSeal, createPacketSeal } from "./packet-hmac.ts";
-import { every } from "../timers.ts";
+import { every } from "../time/timers.ts";
 
 export interface OpenedPacket {
   readonly body: Uint8Array;

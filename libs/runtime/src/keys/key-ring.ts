@@ -8,7 +8,7 @@ import { chown, realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { QuorateError } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { readSecret, writeDurable } from "../files.ts";
+import { readSecret, writeDurable } from "../files/files.ts";
 import { createPacketSeal, readKey } from "./packet-hmac.ts";
 
 export interface KeyRing {

@@ -4,7 +4,7 @@
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { QuorateError, isQuorateError } from "@quorate/core";
-import { readSecret } from "../files.ts";
+import { readSecret } from "../files/files.ts";
 
 /** Length of the HMAC that precedes the body. */
 export const SEAL_BYTES = 32;

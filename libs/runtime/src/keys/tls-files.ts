@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { isQuorateError } from "@quorate/core";
 import type { TlsFiles } from "../bus/bus-link.ts";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { readText, writeDurable } from "../files.ts";
+import { readText, writeDurable } from "../files/files.ts";
 import type { Authority } from "./certificates.ts";
 import { authorityKey, commonKeyOf, pinOf, shortKeyId, validKeysOf } from "./derived-keys.ts";
 import type { KeyRing } from "./key-ring.ts";

@@ -5,11 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client, type ServiceDefinition, makeClientConstructor } from "@grpc/grpc-js";
 import { afterAll, describe, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import {
-  findNatsServer,
-  startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { findNatsServer, startNatsServer } from "@quorate/fixtures/nats-server";
 import type { TlsFiles } from "../bus/bus-link.ts";
 import { connectBus } from "../bus/bus.ts";
 import { silentLogger } from "../logger.ts";

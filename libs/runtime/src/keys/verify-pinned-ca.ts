@@ -6,8 +6,8 @@ import type { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { connect } from "node:tls";
 import { QuorateError, reasonOf } from "@quorate/core";
-import { deferred } from "../deferred.ts";
-import { parseHostPort } from "../host-port.ts";
+import { parseHostPort } from "@quorate/setup";
+import { deferred } from "../time/deferred.ts";
 import { pinOf } from "./derived-keys.ts";
 import { type Token, tokenPin } from "./token.ts";
 

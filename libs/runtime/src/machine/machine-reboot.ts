@@ -1,9 +1,9 @@
 /** Reboots the machine immediately, without stopping anything: the last resort for self-fencing. */
 import { readlink, writeFile } from "node:fs/promises";
 import { reasonOf } from "@quorate/core";
+import { isLoopback } from "@quorate/setup";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { exists } from "../files.ts";
-import { isLoopback } from "../host-port.ts";
+import { exists } from "../files/files.ts";
 import { runProcess } from "../process/spawn.ts";
 
 /**

@@ -1,5 +1,5 @@
+import { parseHostPort } from "@quorate/setup";
 import { afterEach, expect, test } from "vitest";
-import { parseHostPort } from "../host-port.ts";
 import { type UdpOptions, type UdpSocket, openUdp } from "./udp.ts";
 
 const open: UdpSocket[] = [];

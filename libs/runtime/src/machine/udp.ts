@@ -2,7 +2,7 @@
 import { createSocket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import { QuorateError } from "@quorate/core";
-import { parseHostPort } from "../host-port.ts";
+import { parseHostPort } from "@quorate/setup";
 
 export interface UdpAddress {
   readonly host: string;

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { closeSync, constants, openSync, readlinkSync } from "node:fs";
 import type { Socket } from "node:net";
 import { getSystemErrorName } from "node:util";
-import { deferred } from "../deferred.ts";
+import { deferred } from "../time/deferred.ts";
 import {
   type ChildCommand,
   type ChildStreams,

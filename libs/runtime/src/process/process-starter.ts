@@ -8,7 +8,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";
 import { PassThrough } from "node:stream";
 import { getSystemErrorName } from "node:util";
-import { deferred } from "../deferred.ts";
+import { deferred } from "../time/deferred.ts";
 import type { Logger } from "../logger.ts";
 import { SYSTEM_PATH, commandFields, findPerl, perlArguments } from "./perl-child-setup.ts";
 import { killGroup } from "./process-group.ts";

@@ -4,7 +4,7 @@
  * cannot be opened as /dev/stdin, its own raised limit, and the stores. Source: ADR 0020.
  */
 import { PassThrough, type Writable } from "node:stream";
-import { deferred } from "../deferred.ts";
+import { deferred } from "../time/deferred.ts";
 import type { ChildCommand, ChildStreams, ForkedChild } from "./child.ts";
 import { startWrapped } from "./exec-wrapper.ts";
 import { killGroup } from "./process-group.ts";

@@ -3,8 +3,8 @@
  * even if a daemon that it left behind keeps stdout and stderr open.
  */
 import { setImmediate as nextRound, setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "../deferred.ts";
-import { TimeLimit } from "../time-limit.ts";
+import { deferred } from "../time/deferred.ts";
+import { TimeLimit } from "../time/time-limit.ts";
 import { groupAlive, killGroup } from "./process-group.ts";
 import type { HangEvidence } from "./process-tree.ts";
 

@@ -3,7 +3,7 @@ import { chmodSync, rmSync } from "node:fs";
 import { type Socket, createServer } from "node:net";
 import { reasonOf } from "@quorate/core";
 import type { Logger } from "../logger.ts";
-import { TimeLimit } from "../time-limit.ts";
+import { TimeLimit } from "../time/time-limit.ts";
 import { SOCKET_MODE, removeStaleSocket } from "./rpc-server.ts";
 
 export interface LineServer {

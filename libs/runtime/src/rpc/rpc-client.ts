@@ -9,7 +9,7 @@ import {
   credentials,
 } from "@grpc/grpc-js";
 import { QuorateError } from "@quorate/core";
-import { PAUSE_EXTENSION_MS_MAX, TimeLimit } from "../time-limit.ts";
+import { PAUSE_EXTENSION_MS_MAX, TimeLimit } from "../time/time-limit.ts";
 import { type RpcProof, proofInterceptor } from "./rpc-identity-proof.ts";
 import { quorateErrorOf } from "./rpc-status.ts";
 

@@ -1,6 +1,6 @@
 /** Chooses the TCP listener for the control API, whose clients can change the cluster. */
+import { isLoopback, parseHostPort } from "@quorate/setup";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { isLoopback, parseHostPort } from "../host-port.ts";
 
 export interface RpcListen {
   /** Address to listen on in addition to the unix socket, or null. */

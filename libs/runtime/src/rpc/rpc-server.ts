@@ -15,7 +15,7 @@ import {
 } from "@grpc/grpc-js";
 import { AssertionError, QuorateError, isQuorateError } from "@quorate/core";
 import type { TlsFiles } from "../bus/bus-link.ts";
-import { deferred } from "../deferred.ts";
+import { deferred } from "../time/deferred.ts";
 import type { Logger } from "../logger.ts";
 import { LOCAL_KEEPALIVE, rpcChannelOptions } from "./rpc-client.ts";
 import { type RpcGuard, guardServices } from "./rpc-guard.ts";

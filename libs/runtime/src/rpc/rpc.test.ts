@@ -12,7 +12,7 @@ import {
 } from "@grpc/grpc-js";
 import { AssertionError, QUORATE_ERRORS, QuorateError, type QuorateErrorCode } from "@quorate/core";
 import { afterAll, afterEach, expect, test } from "vitest";
-import { deferred } from "../deferred.ts";
+import { deferred } from "../time/deferred.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import { type UnaryMethod, createRpcClient, followStream, unaryCall } from "./rpc-client.ts";
 import {

@@ -6,9 +6,9 @@
 import { join } from "node:path";
 import { type KnownRoster, type NodeName, isQuorateError } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { FileWatch } from "../file-watch.ts";
-import { readText, writeDurable } from "../files.ts";
-import { readWhenChanged } from "../read-when-changed.ts";
+import { FileWatch } from "../files/file-watch.ts";
+import { readText, writeDurable } from "../files/files.ts";
+import { readWhenChanged } from "../files/read-when-changed.ts";
 
 type Paths = Pick<QuorateConfig["paths"], "data">;
 

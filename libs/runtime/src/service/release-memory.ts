@@ -4,7 +4,7 @@
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { every } from "../timers.ts";
+import { every } from "../time/timers.ts";
 import { loadLibc } from "./libc.ts";
 
 export interface MemoryPorts {

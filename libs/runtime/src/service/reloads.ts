@@ -3,9 +3,9 @@
  * changes to network.json are picked up automatically.
  */
 import { networkFileOf } from "../config/network-file.ts";
-import { FileWatch } from "../file-watch.ts";
+import { FileWatch } from "../files/file-watch.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
-import { every } from "../timers.ts";
+import { every } from "../time/timers.ts";
 
 /**
  * The interval for checking network.json. It must be well below the heartbeat timeout

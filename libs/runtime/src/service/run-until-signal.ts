@@ -1,7 +1,7 @@
 import { isatty } from "node:tty";
 import { QUORATE_ERRORS, type QuorateError } from "@quorate/core";
 import type { Logger } from "../logger.ts";
-import { TimeLimit } from "../time-limit.ts";
+import { TimeLimit } from "../time/time-limit.ts";
 import { createMemoryLock } from "./memory-lock.ts";
 import { honourNice } from "./cpu-priority.ts";
 import { Reloads } from "./reloads.ts";

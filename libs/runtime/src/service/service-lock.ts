@@ -8,7 +8,7 @@ import { closeSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync 
 import { join } from "node:path";
 import { QuorateError } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { deferred } from "../deferred.ts";
+import { deferred } from "../time/deferred.ts";
 import type { Logger } from "../logger.ts";
 import { spawnWithoutLeaks } from "../process/spawn-without-leaks.ts";
 import { socketAnswers } from "../rpc/rpc-server.ts";

@@ -1,7 +1,7 @@
 /** Service startup: loads the configuration and creates the logger, or exits with one message. */
 import { QUORATE_ERRORS, QuorateError, isQuorateError } from "@quorate/core";
 import type { LivenessSignals } from "./liveness-signals.ts";
-import type { Clock } from "../clock.ts";
+import type { Clock } from "../time/clock.ts";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { configFileOf } from "../config/config.ts";
 import type { ServiceName } from "../config/referenced-files.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { overviewOf } from "./overview.ts";
 
 const resource = (id: string, more = {}) => ({

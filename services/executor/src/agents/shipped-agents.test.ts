@@ -16,7 +16,7 @@ import type { Operation, RunOutcome } from "@quorate/executor";
 import { parseMetaData } from "@quorate/ocf";
 import { runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import { createOcfRunner } from "./ocf-agent.ts";
 
 const OCF = join(import.meta.dirname, "../../../../deploy/ocf");

@@ -1,8 +1,8 @@
 /**
  * Handles calls to Quorate's Pacemaker-compatible tools (such as `crm_attribute`) on the socket
  * `tools.sock`, for agents and other frequent callers. The calls run in a worker thread
- * (services/pacemaker-tools/src/calls), so that a crash or hang does not affect the executor. The
- * thread starts on the first call and exits when idle.
+ * (services/quorate/src/compat/pacemaker/calls), so that a crash or hang does not affect the
+ * executor. The thread starts on the first call and exits when idle.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -18,8 +18,8 @@ import {
   startWorker,
 } from "@quorate/runtime";
 
-/** Locations of the thread's module in the npm package and in a built source tree. */
-const THREAD = ["tool-thread.js", "../../../pacemaker-tools/dist/tool-thread.js"];
+/** The thread's program, which is installed beside the executor's. */
+const THREAD = "tool-thread.js";
 /** Only root may connect, because the tools run with the executor's privileges. */
 const MODE = 0o600;
 /**
@@ -64,8 +64,8 @@ export async function serveToolCalls({
   programs = import.meta.dirname,
   idleMs = IDLE_MS,
 }: ToolCallOptions): Promise<LineServer | null> {
-  const module = THREAD.map((path) => join(programs, path)).find((path) => existsSync(path));
-  if (module === undefined) return null;
+  const module = join(programs, THREAD);
+  if (!existsSync(module)) return null;
   const toolThread = new ToolThread(pathToFileURL(module), log, idleMs);
   const answer = (line: string): Promise<string> => toolThread.ask(line);
   const server = await serveLines({ path: join(run, "tools.sock"), answer, log, mode: MODE });

@@ -4,7 +4,7 @@
  */
 import { parseMetaData } from "@quorate/ocf";
 import { describe, expect, test } from "vitest";
-import { debianFenceMetadata } from "../../../../integration-tests/peers/debian-fence-agents.ts";
+import { debianFenceMetadata } from "@quorate/fixtures/debian-fence-agents";
 import { AGENT_TABLE } from "../../../../libs/fencing-gateway/src/agents/agent-table.ts";
 import type { AgentTraits } from "../../../../libs/fencing-gateway/src/agents/agent-traits.ts";
 

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { startPduEmulator } from "../../../../integration-tests/peers/pdu-emulator.ts";
+import { startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 import { createFenceAgents } from "./fence-agent.ts";
 
 const AGENT = `#!/bin/sh

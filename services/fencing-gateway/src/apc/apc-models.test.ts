@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
-import { startSnmpd } from "../../../../integration-tests/peers/snmpd.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { startSnmpd } from "@quorate/fixtures/snmpd";
 import { createApcPduSnmp } from "./apc-pdu-snmp.ts";
 
 const MODELS = "1.3.6.1.4.1.318.1.3.4";

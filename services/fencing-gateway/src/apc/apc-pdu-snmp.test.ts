@@ -2,10 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import {
-  type PduEmulator,
-  startPduEmulator,
-} from "../../../../integration-tests/peers/pdu-emulator.ts";
+import { type PduEmulator, startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 import { createApcPduSnmp } from "./apc-pdu-snmp.ts";
 
 const switched: string[] = [];

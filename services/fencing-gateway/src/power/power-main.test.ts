@@ -7,10 +7,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import {
-  type PduEmulator,
-  startPduEmulator,
-} from "../../../../integration-tests/peers/pdu-emulator.ts";
+import { type PduEmulator, startPduEmulator } from "@quorate/fixtures/pdu-emulator";
 
 const COMMANDS = join(import.meta.dirname, "../../../../deploy/power");
 

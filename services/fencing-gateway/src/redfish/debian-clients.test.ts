@@ -2,11 +2,8 @@
 import { builtInDeviceParameters, managerParameters } from "@quorate/fencing-gateway";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { expect, onTestFinished, test } from "vitest";
-import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
-import {
-  type RedfishOptions,
-  startRedfishServer,
-} from "../../../../integration-tests/peers/redfish-server.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { type RedfishOptions, startRedfishServer } from "@quorate/fixtures/redfish-server";
 
 const [agent, tool] = await Promise.all([
   findDebianProgram({ package: "fence-agents", name: "fence_redfish" }),

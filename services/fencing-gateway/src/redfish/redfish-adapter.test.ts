@@ -8,12 +8,12 @@ import {
 } from "@quorate/fencing-gateway";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { ApiResponse } from "../../../../integration-tests/peers/json-api-server.ts";
+import type { ApiResponse } from "@quorate/fixtures/json-api-server";
 import {
   type RedfishOptions as BmcOptions,
   problem,
   startRedfishServer,
-} from "../../../../integration-tests/peers/redfish-server.ts";
+} from "@quorate/fixtures/redfish-server";
 import { createGateway } from "../gateway.ts";
 import { type RedfishOptions, createRedfish } from "./redfish-adapter.ts";
 

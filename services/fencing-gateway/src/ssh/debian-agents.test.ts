@@ -13,17 +13,17 @@ import {
 } from "@quorate/fencing-gateway";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { afterAll, expect, test } from "vitest";
-import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import { startIpmiSim } from "../../../../integration-tests/peers/ipmi-sim.ts";
-import { startPduEmulator } from "../../../../integration-tests/peers/pdu-emulator.ts";
-import { startSnmpd } from "../../../../integration-tests/peers/snmpd.ts";
-import { startSshd } from "../../../../integration-tests/peers/sshd.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { startIpmiSim } from "@quorate/fixtures/ipmi-sim";
+import { startPduEmulator } from "@quorate/fixtures/pdu-emulator";
+import { startSnmpd } from "@quorate/fixtures/snmpd";
+import { startSshd } from "@quorate/fixtures/sshd";
 import { createAdapters } from "../adapters.ts";
 import { createGateway } from "../gateway.ts";
 
 const DEPLOY = join(import.meta.dirname, "../../../../deploy");
-const PEERS = join(import.meta.dirname, "../../../../integration-tests/peers");
+const PEERS = join(import.meta.dirname, "../../../../libs/fixtures/src");
 /**
  * Timeout for one fence request. It is generous, because agents start a Python interpreter for
  * every action.

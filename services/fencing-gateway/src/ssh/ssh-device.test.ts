@@ -14,13 +14,13 @@ import {
   test,
   vi,
 } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
-import { type Sshd, startSshd } from "../../../../integration-tests/peers/sshd.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
+import { type Sshd, startSshd } from "@quorate/fixtures/sshd";
 import { createAdapters } from "../adapters.ts";
 
 const OUTLETS = "1 node1 ON\n2 node2 ON\n3 node2b ON\n";
-const MENU = join(import.meta.dirname, "../../../../integration-tests/peers/fake-pdu-text-menu.ts");
+const MENU = join(import.meta.dirname, "../../../../libs/fixtures/src/fake-pdu-text-menu.ts");
 
 const program = await findDebianProgram({ package: "openssh-server", name: "sshd" });
 

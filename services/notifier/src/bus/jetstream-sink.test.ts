@@ -8,12 +8,12 @@ import { type ClusterEvent, eventId, eventStreamName } from "@quorate/core";
 import type { DeliveryOutcome, EventSink, Position } from "@quorate/notifier";
 import { type Bus, connectBus, ensureEventStream, silentLogger } from "@quorate/runtime";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 import { createJetStreamSink } from "./jetstream-sink.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-jetstream-sink-"));

@@ -4,14 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import { type Bus, type NatsSinkConfig, connectBus, silentLogger } from "@quorate/runtime";
+import { type Bus, connectBus, silentLogger } from "@quorate/runtime";
+import type { NatsSinkConfig } from "@quorate/setup";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   runNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+} from "@quorate/fixtures/nats-server";
 import { createNatsSink } from "./nats-sink.ts";
 
 const EVENT: ClusterEvent = {

@@ -1,12 +1,8 @@
 /** Publishes events as CloudEvents 1.0 JSON to NATS servers outside the cluster. */
 import { type ClusterEvent, isQuorateError, reasonOf } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import {
-  type NatsSinkConfig,
-  type ExternalNats,
-  createExternalNats,
-  readSecret,
-} from "@quorate/runtime";
+import { type ExternalNats, createExternalNats, readSecret } from "@quorate/runtime";
+import type { NatsSinkConfig } from "@quorate/setup";
 import { eventToCloudEvent } from "@quorate/wire";
 import type { ReadSecret, SinkContext } from "../recipients/recipient.ts";
 

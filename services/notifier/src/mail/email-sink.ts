@@ -1,5 +1,5 @@
 /** The e-mail sink. Each address is a separate recipient. */
-import type { EmailSinkConfig } from "@quorate/runtime";
+import type { EmailSinkConfig } from "@quorate/setup";
 import { composeEmail } from "./email-message.ts";
 import type { Recipient, SinkContext } from "../recipients/recipient.ts";
 import { CombinedMail } from "./combined-mail.ts";

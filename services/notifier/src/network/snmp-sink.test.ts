@@ -8,9 +8,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
 import type { DeliveryOutcome } from "@quorate/notifier";
-import type { SnmpSinkConfig } from "@quorate/runtime";
+import type { SnmpSinkConfig } from "@quorate/setup";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 import { createSnmpSink } from "./snmp-sink.ts";
 
 const EVENT: ClusterEvent = {

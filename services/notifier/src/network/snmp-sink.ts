@@ -8,7 +8,8 @@
 import { lookup } from "node:dns/promises";
 import { type ClusterEvent, EVENT_SEVERITIES } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import { type SnmpSinkConfig, readSecret } from "@quorate/runtime";
+import { readSecret } from "@quorate/runtime";
+import type { SnmpSinkConfig } from "@quorate/setup";
 import snmp, { type Session, type User, type Varbind } from "net-snmp";
 import type { ReadSecret, SinkContext } from "../recipients/recipient.ts";
 

@@ -4,7 +4,7 @@
  */
 import { type EventSeverity, eventId, incidentId } from "@quorate/core";
 import type { ClusterEvent } from "@quorate/core";
-import { SYSLOG_FACILITIES, type SyslogFacility } from "@quorate/runtime";
+import { SYSLOG_FACILITIES, type SyslogFacility } from "@quorate/setup";
 
 export interface SyslogOrigin {
   readonly cluster: string;

@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { hostname } from "node:os";
 import { type ClusterEvent, reasonOf } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import type { SyslogSinkConfig } from "@quorate/runtime";
+import type { SyslogSinkConfig } from "@quorate/setup";
 import type { ProgramHost } from "../programs/program-sink.ts";
 import { plain, syslogMessage } from "./syslog-message.ts";
 

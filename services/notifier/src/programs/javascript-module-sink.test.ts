@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterEvent } from "@quorate/core";
 import type { EventSink } from "@quorate/notifier";
-import type { Logger, ModuleSinkConfig } from "@quorate/runtime";
+import type { Logger } from "@quorate/runtime";
+import type { ModuleSinkConfig } from "@quorate/setup";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { createModuleSink } from "./javascript-module-sink.ts";
 

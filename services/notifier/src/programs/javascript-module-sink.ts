@@ -5,7 +5,8 @@
  */
 import { stat } from "node:fs/promises";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import { type ModuleSinkConfig, type WorkerHandle, startWorker } from "@quorate/runtime";
+import { type WorkerHandle, startWorker } from "@quorate/runtime";
+import type { ModuleSinkConfig } from "@quorate/setup";
 import type { ModuleReply, ModuleRequest, ModuleThreadData } from "./module-thread.ts";
 import type { SinkContext } from "../recipients/recipient.ts";
 

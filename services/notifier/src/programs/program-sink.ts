@@ -8,7 +8,7 @@ import {
   type EventSink,
   alertVariables,
 } from "@quorate/notifier";
-import type { ProgramSinkConfig } from "@quorate/runtime";
+import type { ProgramSinkConfig } from "@quorate/setup";
 import { eventToCloudEvent } from "@quorate/wire";
 import { withRetryLimit } from "../recipients/retry-limit.ts";
 import type { ProgramCall, ProgramRunner } from "./program-runner.ts";

@@ -10,7 +10,7 @@ import {
   WEEKDAYS,
   type Weekday,
 } from "@quorate/notifier";
-import { type CommonSinkConfig, QUIET_HOURS } from "@quorate/runtime";
+import { type CommonSinkConfig, QUIET_HOURS } from "@quorate/setup";
 import { localClock } from "../cluster/local-clock.ts";
 
 const MINUTE_MS = 60_000;

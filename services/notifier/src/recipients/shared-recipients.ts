@@ -1,6 +1,6 @@
 /** Creates the cluster-wide recipients, and closes those that were changed or removed. */
 import { type SharedSink, parseSharedSinks } from "@quorate/core";
-import { usableSink } from "@quorate/runtime";
+import { usableSink } from "@quorate/setup";
 import type { Recipient, SinkContext } from "./recipient.ts";
 import { recipientsOf } from "./sink-kinds.ts";
 

@@ -1,6 +1,6 @@
 /** Creates the recipients for each kind of sink. Register new kinds here. */
 import type { EventSink, Route } from "@quorate/notifier";
-import type { SinkConfig } from "@quorate/runtime";
+import type { SinkConfig } from "@quorate/setup";
 import { createModuleSink } from "../programs/javascript-module-sink.ts";
 import { createNatsSink } from "../bus/nats-sink.ts";
 import { createProgramSink } from "../programs/program-sink.ts";

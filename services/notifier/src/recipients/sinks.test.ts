@@ -5,13 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterEvent, eventId } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import type { EmailSinkConfig } from "@quorate/runtime";
+import type { EmailSinkConfig } from "@quorate/setup";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { type MailSink, startMailSink } from "../../../../integration-tests/peers/mail-sink.ts";
-import {
-  type WebhookSink,
-  startWebhookSink,
-} from "../../../../integration-tests/peers/webhook-sink.ts";
+import { type MailSink, startMailSink } from "@quorate/fixtures/mail-sink";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { emailRecipients } from "../mail/email-sink.ts";
 import type { SmtpLimits } from "../mail/smtp-timeouts.ts";
 import { createWebhookSink } from "../web/webhook-sink.ts";

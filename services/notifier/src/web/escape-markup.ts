@@ -5,7 +5,7 @@
  * Source: Slack, "Formatting message text" (only `&`, `<` and `>` can be escaped); CommonMark 0.31,
  * 2.4; Mattermost, "Mention teammates".
  */
-import type { Markup } from "@quorate/runtime";
+import type { Markup } from "@quorate/setup";
 
 const SLACK_ESCAPES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;" };
 const MARKDOWN_SPECIALS = /[\\`*_[\]#~|<>]/;

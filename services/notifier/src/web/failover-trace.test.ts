@@ -1,11 +1,8 @@
 /** Tests the trace that an OpenTelemetry collector receives for a failover. */
 import type { ClusterEvent } from "@quorate/core";
-import type { WebhookSinkConfig } from "@quorate/runtime";
+import type { WebhookSinkConfig } from "@quorate/setup";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import {
-  type WebhookSink,
-  startWebhookSink,
-} from "../../../../integration-tests/peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { createWebhookSink } from "./webhook-sink.ts";
 
 const ENDED_MS = 1_800_000_000_000;

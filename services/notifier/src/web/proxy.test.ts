@@ -3,10 +3,7 @@ import { type Server, createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { ClusterEvent } from "@quorate/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import {
-  type WebhookSink,
-  startWebhookSink,
-} from "../../../../integration-tests/peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { createWebhookSink } from "./webhook-sink.ts";
 
 let hook: WebhookSink;

@@ -10,7 +10,7 @@ import {
   type JsonObject,
   PLACEHOLDER,
   type WebhookForm,
-} from "@quorate/runtime";
+} from "@quorate/setup";
 import { inMarkup } from "./escape-markup.ts";
 
 export interface FormContext {

@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
 import { alertUpdatesOf } from "@quorate/notifier";
-import { type WebhookForm, namesIn, parseWebhookForm } from "@quorate/runtime";
+import { type WebhookForm, namesIn, parseWebhookForm } from "@quorate/setup";
 import { type CloudEvent, eventToCloudEvent } from "@quorate/wire";
 import { type FormContext, fillForm } from "./render-webhook-template.ts";
 

@@ -4,12 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
 import type { DeliveryOutcome } from "@quorate/notifier";
-import { type WebhookSinkConfig, silentLogger } from "@quorate/runtime";
+import { silentLogger } from "@quorate/runtime";
+import type { WebhookSinkConfig } from "@quorate/setup";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import {
-  type WebhookSink,
-  startWebhookSink,
-} from "../../../../integration-tests/peers/webhook-sink.ts";
+import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { ProgramRunner } from "../programs/program-runner.ts";
 import { recipientsOf } from "../recipients/sink-kinds.ts";
 import { type WebhookOptions, createWebhookSink } from "./webhook-sink.ts";

@@ -4,7 +4,8 @@
  */
 import { reasonOf } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import { RefusedAddressError, type WebhookSinkConfig, readSecret } from "@quorate/runtime";
+import { RefusedAddressError, readSecret } from "@quorate/runtime";
+import type { WebhookSinkConfig } from "@quorate/setup";
 import { createFailoverTraces } from "./failover-trace.ts";
 import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
 import { type Answer, httpOutcome, isAccepted } from "./http-outcome.ts";

@@ -14,7 +14,7 @@ import {
   writeNetwork,
 } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { findNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { type BusConfigSync, createBusConfigSync } from "./bus-config-sync.ts";
 import { createExtraSettings } from "./extra-nats-settings.ts";
 

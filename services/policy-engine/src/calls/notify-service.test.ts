@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type SingleNodeCluster,
   startSingleNodeCluster,
-} from "../../../../integration-tests/peers/single-node-cluster.ts";
+} from "@quorate/fixtures/single-node-cluster";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
   <nodes><node id="1" uname="n1"/></nodes><resources/><constraints/></configuration><status/></cib>`;

@@ -6,7 +6,7 @@ import {
   parseSharedSinks,
   sharedSinksText,
 } from "@quorate/core";
-import { usableSink } from "@quorate/runtime";
+import { usableSink } from "@quorate/setup";
 
 const SINKS_MAX = 64;
 

@@ -4,7 +4,7 @@ import {
   PLANTED,
   type RoleCluster,
   startRoleCluster,
-} from "../../../../integration-tests/peers/access-control-cluster.ts";
+} from "@quorate/fixtures/access-control-cluster";
 
 let cluster: RoleCluster;
 beforeAll(async () => {

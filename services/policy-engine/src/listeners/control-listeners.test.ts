@@ -17,7 +17,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type SingleNodeCluster,
   startSingleNodeCluster,
-} from "../../../../integration-tests/peers/single-node-cluster.ts";
+} from "@quorate/fixtures/single-node-cluster";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
   <crm_config><cluster_property_set id="o"><nvpair id="o-a" name="enable-acl" value="true"/></cluster_property_set></crm_config>

@@ -16,12 +16,12 @@ import {
   type RpcService,
   type TlsRpcServer,
   every,
-  parseHostPort,
   rpcListen,
   serveRpc,
   serveTlsRpc,
   tlsFilesOf,
 } from "@quorate/runtime";
+import { parseHostPort } from "@quorate/setup";
 import { type CallerOf, createAccessGuard } from "./access-guard.ts";
 import { keepControlPort } from "./control-port.ts";
 import { type LoginParts, createLoginService } from "../calls/login-service.ts";

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type SingleNodeCluster,
   startSingleNodeCluster,
-} from "../../../../integration-tests/peers/single-node-cluster.ts";
+} from "@quorate/fixtures/single-node-cluster";
 
 const ROLES = ["observer", "operator", "administrator", "revoked"] as const;
 const TARGETS = ROLES.map((name) => {

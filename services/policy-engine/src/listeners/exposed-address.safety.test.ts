@@ -13,7 +13,7 @@ import {
 } from "@quorate/runtime";
 import { PolicyServiceClient } from "@quorate/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import { type PolicyEngine, createPolicyEngine } from "../service.ts";
 
 let folder: string;

@@ -18,7 +18,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type SingleNodeCluster,
   startSingleNodeCluster,
-} from "../../../../integration-tests/peers/single-node-cluster.ts";
+} from "@quorate/fixtures/single-node-cluster";
 import { type ControlListenersOptions, openControlListeners } from "./control-listeners.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>

@@ -1,7 +1,8 @@
 /** The read-only HTTP listener that Prometheus scrapes. */
 import { type IncomingMessage, type ServerResponse, createServer } from "node:http";
 import { reasonOf } from "@quorate/core";
-import { type Logger, parseHostPort } from "@quorate/runtime";
+import type { Logger } from "@quorate/runtime";
+import { parseHostPort } from "@quorate/setup";
 
 export interface MetricsListener {
   /** The port that the listener is bound to, or null while the address cannot be bound. */

@@ -8,7 +8,7 @@ import type { ClusterEvent } from "@quorate/core";
 import type { NodeStatus, ResourceStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { code, markdownTable } from "../../../../scripts/docs/markdown-table.ts";
-import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import type { MetricFamily } from "./metric-family.ts";
 import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { COMMIT_METRIC } from "./node-metrics.ts";

@@ -25,17 +25,14 @@ import {
   membershipReportFromProto,
 } from "@quorate/wire";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
-import { programFile } from "../../../../integration-tests/peers/program-file.ts";
-import {
-  type SteppedClock,
-  createSteppedClock,
-} from "../../../../integration-tests/peers/stepped-clock.ts";
+} from "@quorate/fixtures/nats-server";
+import { programFile } from "@quorate/fixtures/program-file";
+import { type SteppedClock, createSteppedClock } from "@quorate/fixtures/stepped-clock";
 import { createLocalServices } from "./local-services.ts";
 import { startProxyHeartbeats } from "./proxy-heartbeats.ts";
 

@@ -12,13 +12,13 @@ import {
   cibOperationToProto,
 } from "@quorate/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
 import {
   type NatsServerHandle,
   findNatsServer,
   startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
-import { programFile } from "../../../../integration-tests/peers/program-file.ts";
+} from "@quorate/fixtures/nats-server";
+import { programFile } from "@quorate/fixtures/program-file";
 
 const MOUNT = ["--mount", "--propagation", "private"];
 const canMount = process.getuid?.() === 0 && spawnSync("unshare", [...MOUNT, "true"]).status === 0;

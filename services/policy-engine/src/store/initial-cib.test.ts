@@ -24,11 +24,8 @@ import {
   membershipReportToProto,
 } from "@quorate/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import {
-  findNatsServer,
-  startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { findNatsServer, startNatsServer } from "@quorate/fixtures/nats-server";
 import { readInitialCib } from "./initial-cib.ts";
 import { createPolicyEngine } from "../service.ts";
 

@@ -42,11 +42,8 @@ import {
   decodeCommand,
 } from "@quorate/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import {
-  findNatsServer,
-  startNatsServer,
-} from "../../../../integration-tests/peers/nats-server.ts";
+import { freePorts } from "@quorate/fixtures/free-ports";
+import { findNatsServer, startNatsServer } from "@quorate/fixtures/nats-server";
 import type { DecisionDocument } from "./decision-record.ts";
 import { openDecisionStore } from "./decision-store.ts";
 import { createLogStore } from "./log-store.ts";

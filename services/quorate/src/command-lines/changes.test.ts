@@ -11,10 +11,10 @@ import {
 import type { QuorateClient } from "@quorate/client";
 import { QuorateError } from "@quorate/core";
 import { type PretendedResult, injectOperation, schedule, simulateGraph } from "@quorate/scheduler";
-import { runCrm } from "@quorate/service-pacemaker-tools";
+import { runCrm } from "../compat/pacemaker/run-crm.ts";
 import type { ClusterStatus } from "@quorate/wire";
 import { beforeEach, describe, expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 /** 14:05 local time. */

@@ -14,9 +14,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CliEnvironment } from "@quorate/cli";
-import { runCrm } from "@quorate/service-pacemaker-tools";
+import { runCrm } from "../compat/pacemaker/run-crm.ts";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<?xml version="1.0"?>

@@ -1,7 +1,7 @@
 /** Tests `quorate fence list` and `fence node`, also with nodes that are named like them. */
 import type { QuorateClient } from "@quorate/client";
 import { expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 const DEVICES = `

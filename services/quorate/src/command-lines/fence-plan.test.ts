@@ -1,6 +1,6 @@
 /** Tests what `quorate fence plan` prints. */
 import { expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 function device(id, agent, parameters) {

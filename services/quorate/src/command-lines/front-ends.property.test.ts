@@ -19,7 +19,7 @@ import {
   ROLES,
   type SimulatedCluster,
   startSimulatedCluster,
-} from "../../../../integration-tests/peers/simulated-cluster.ts";
+} from "@quorate/fixtures/simulated-cluster";
 
 const SEEDS = Number(process.env["QUORATE_FRONT_END_SEEDS"] ?? 33);
 const AGENT = "ocf:test:Service";

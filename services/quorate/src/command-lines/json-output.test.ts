@@ -7,8 +7,8 @@ import { type CliEnvironment, createCli } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
 import { Command } from "commander";
 import { beforeEach, expect, test } from "vitest";
-import { addCommands } from "../commands.ts";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { addCommands } from "../commands/all-commands.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 /**

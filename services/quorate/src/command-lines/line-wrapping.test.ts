@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { displayWidth } from "@quorate/terminal";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 const NODE = "storage-controller-17.rack-4.example.com";

@@ -1,10 +1,7 @@
 /** Commands use a node's typed calls, and print the same if the node is too old to have them. */
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import {
-  type RoleCluster,
-  startRoleCluster,
-} from "../../../../integration-tests/peers/access-control-cluster.ts";
-import { OLDER_NODE } from "../../../../integration-tests/peers/older-node.ts";
+import { type RoleCluster, startRoleCluster } from "@quorate/fixtures/access-control-cluster";
+import { OLDER_NODE } from "@quorate/fixtures/older-node";
 
 let cluster: RoleCluster;
 beforeAll(async () => void (cluster = await startRoleCluster()));

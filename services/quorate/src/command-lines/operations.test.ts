@@ -5,7 +5,7 @@ import {
   NODES,
   type SimulatedCluster,
   startSimulatedCluster,
-} from "../../../../integration-tests/peers/simulated-cluster.ts";
+} from "@quorate/fixtures/simulated-cluster";
 
 const AGENT = "ocf:test:Service";
 const primitives = (ids: string, more = ""): string =>

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { findById, parseCib, serializeXml } from "@quorate/cib";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { inMemoryCluster } from "../dry-run/in-memory-cluster.ts";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { inMemoryCluster } from "../targets/dry-run/in-memory-cluster.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 const dummy = (id: string): string =>

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseCib, parseXml } from "@quorate/cib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 /**

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type XmlElement, child, children, parseXml } from "@quorate/cib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
-import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 import { runCli } from "../run-cli.ts";
 
 const crmSimulate = await findDebianProgram(

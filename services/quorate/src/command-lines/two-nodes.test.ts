@@ -2,10 +2,10 @@
 import type { QuorateClient } from "@quorate/client";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
-import { OLDER_NODE } from "../../../../integration-tests/peers/older-node.ts";
-import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
-import { twoNodesAdvice } from "../bootstrap/two-nodes-advice.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { OLDER_NODE } from "@quorate/fixtures/older-node";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
+import { twoNodesAdvice } from "../commands/bootstrap/two-nodes-advice.ts";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="4" num_updates="2" validate-with="pacemaker-3.9">

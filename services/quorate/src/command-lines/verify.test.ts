@@ -5,7 +5,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 interface Given {

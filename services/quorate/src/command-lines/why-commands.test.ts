@@ -7,7 +7,7 @@ import type { QuorateClient } from "@quorate/client";
 import type { CliEnvironment } from "@quorate/cli";
 import { explainResource } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { runCli } from "../run-cli.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1);

@@ -9,7 +9,7 @@ import {
 } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
 import { type Translation, WAIT_CALL } from "./translate.ts";
-import { targetOf } from "../../configuration/cib-target.ts";
+import { targetOf } from "../../targets/cib-target.ts";
 import { type DirectCall, wordsOf } from "./subcommand.ts";
 
 /**

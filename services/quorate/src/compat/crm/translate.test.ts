@@ -1,6 +1,6 @@
 /** Tests the translation of crmsh command lines as they appear in how-tos. */
 import { describe, expect, test } from "vitest";
-import { fakeCliEnvironment } from "../../../../../integration-tests/peers/cli-environment.ts";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCrmsh } from "./run-crmsh.ts";
 import { translate } from "./translate.ts";
 import { wordsOf } from "./subcommand.ts";

@@ -3,7 +3,7 @@ import { unitWarnings, programWarnings, refusals } from "@quorate/agent-discover
 import { type XmlElement, attribute, changedResources } from "@quorate/cib";
 import type { Cli } from "@quorate/cli";
 import type { Issue } from "@quorate/core";
-import { checkCib } from "@quorate/service-pacemaker-tools";
+import { checkCib } from "../../targets/check/check-cib.ts";
 
 export interface Edit {
   readonly before: XmlElement;

@@ -2,7 +2,7 @@
 import { askAgents, definitionOf, installedAgents, metaDataOf } from "@quorate/agent-discovery";
 import { similarName } from "@quorate/cib";
 import { type CliEnvironment, readInputFile } from "@quorate/cli";
-import type { PcsAgent, PcsWorld } from "@quorate/crmsh";
+import type { PcsAgent, PcsWorld } from "@quorate/dialects";
 
 export type MachineFacts = Pick<PcsWorld, "agent" | "agentsOfType" | "fileText">;
 

@@ -1,4 +1,4 @@
-/** Runs `quorate pcs ...`. `@quorate/crmsh` decides what a line means; this file performs it. */
+/** Runs `quorate pcs ...`. `@quorate/dialects` decides what a line means; this file performs it. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { emptyCib, serializeCib } from "@quorate/cib";
@@ -10,9 +10,9 @@ import {
   explainError,
   writeOutputFile,
 } from "@quorate/cli";
-import { type PcsLine, type PcsStep, readPcsLine, waitArguments } from "@quorate/crmsh";
+import { type PcsLine, type PcsStep, readPcsLine, waitArguments } from "@quorate/dialects";
 import { visibleText } from "@quorate/terminal";
-import { targetOf } from "../../configuration/cib-target.ts";
+import { targetOf } from "../../targets/cib-target.ts";
 import type { ToolCall } from "../detect-crm-or-pcs-call.ts";
 import { machineFacts } from "./machine-facts.ts";
 import { failureOf, runStep } from "./run-step.ts";

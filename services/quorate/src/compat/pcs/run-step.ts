@@ -1,12 +1,16 @@
 /** Plans one step of a pcs command against the current CIB, and stores its edit. */
 import { type XmlElement, equalElements, formatVersion, withSection } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, changesBetween, fetchCib } from "@quorate/cli";
-import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/crmsh";
+import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/dialects";
 import type { Refusal } from "@quorate/operations";
 import { visibleLine } from "@quorate/terminal";
-import { ATTEMPTS_MAX, configurationOf, replaceCib } from "../../configuration/change-cib.ts";
-import type { Target } from "../../configuration/cib-target.ts";
-import { twoNodeWarnings } from "../../configuration/two-node-warnings.ts";
+import {
+  ATTEMPTS_MAX,
+  configurationOf,
+  replaceCib,
+} from "../../commands/configuration/change-cib.ts";
+import type { Target } from "../../targets/cib-target.ts";
+import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.ts";
 import { checkEdit } from "./check-edit.ts";
 import { type MachineFacts, MissingFact } from "./machine-facts.ts";
 import { pcsWorld } from "./world.ts";

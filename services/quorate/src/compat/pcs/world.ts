@@ -2,9 +2,10 @@
 import { type XmlElement, makeCib } from "@quorate/cib";
 import { endOfLifetime } from "@quorate/cli";
 import { ok } from "@quorate/core";
-import type { PcsWorld } from "@quorate/crmsh";
+import type { PcsWorld } from "@quorate/dialects";
 import { type ClusterState, readState, schedule, simulateGraph } from "@quorate/scheduler";
-import { applyPatch, makePatch } from "@quorate/service-pacemaker-tools";
+import { applyPatch } from "../pacemaker/diff/apply-patch.ts";
+import { makePatch } from "../pacemaker/diff/make-patch.ts";
 import type { MachineFacts } from "./machine-facts.ts";
 
 export function pcsWorld(

@@ -1,0 +1,168 @@
+/** `quorate cib history`, `diff` and `revert`: list, compare and undo configuration changes. */
+import { type CibVersion, configChangeText, epochText, formatVersion } from "@quorate/cib";
+import { type Cli, EXIT, type OutputAs, parseNumber, withOutputAs } from "@quorate/cli";
+import type { QuorateClient } from "@quorate/client";
+import { localTimeText, visibleLine } from "@quorate/terminal";
+import type { Revision } from "@quorate/wire";
+import { type Command, InvalidArgumentError } from "commander";
+import { type Preview, addChange } from "../../targets/dry-run/dry-run-option.ts";
+
+/** A version as typed. `adminEpoch` is null if the user gave only the epoch. */
+interface TypedVersion {
+  readonly adminEpoch: number | null;
+  readonly epoch: number;
+}
+
+const LISTED = 20;
+const VERSION_HELP = "a version from `quorate cib history`, such as 0.42 or 42";
+
+export function addCibHistoryCommands(cib: Command, cli: Cli): void {
+  withOutputAs(
+    cib
+      .command("history")
+      .description("list configuration changes with their old and new values, newest first")
+      .option("-n, --count <count>", "how many to list; 0 lists all", parseNumber, LISTED),
+  ).action(cli.action((options: ListOptions) => list(cli, options)));
+  withOutputAs(
+    cib
+      .command("diff")
+      .description("compare two versions of the configuration; exit 1 if they differ")
+      .argument("<from>", VERSION_HELP, parseVersion)
+      .argument("[to]", "the other version (default: the current one)", parseVersion)
+      .option("--xml", "compare the XML instead of the crmsh text"),
+  ).action(
+    cli.action((from: TypedVersion, to: TypedVersion | undefined, options: DiffOptions) =>
+      diff(cli, { from, to }, options),
+    ),
+  );
+  const command = cib
+    .command("revert")
+    .description("restore the configuration of an earlier version")
+    .argument("<version>", VERSION_HELP, parseVersion)
+    .option(
+      "--if-version <version>",
+      "refuse unless this is still the current version; --dry-run prints it",
+      parseVersion,
+    );
+  addChange(cli, command, revert, (on, version, _options) => previewRevert(on, version));
+}
+
+interface ListOptions {
+  readonly count: number;
+  readonly outputAs: OutputAs;
+}
+
+async function list(cli: Cli, { count, outputAs }: ListOptions): Promise<number> {
+  const history = await (await cli.client()).cibHistory({ limit: count });
+  const { current, revisions, hasMore, isRecording } = history;
+  if (outputAs === "json") {
+    cli.printJson({
+      ...history,
+      current: epochText(current),
+      revisions: revisions.map(revisionJson),
+    });
+    return EXIT.ok;
+  }
+  if (revisions.length > 0)
+    cli.printText(revisions.flatMap(revisionLines).map(visibleLine).join("\n"));
+  if (!isRecording) cli.printText("The cluster keeps a history after `quorate upgrade finish`.");
+  else if (hasMore) cli.printText("There are older changes: list all with --count 0.");
+  else if (revisions.length === 0)
+    cli.printText(`No change is recorded yet. The current version is ${epochText(current)}.`);
+  return EXIT.ok;
+}
+
+function revisionLines({ version, atMs, by, changes, omitted }: Revision): string[] {
+  return [
+    `${epochText(version)}  ${localTimeText(atMs)}  ${by}`,
+    ...changes.map((change) => `  ${configChangeText(change)}`),
+    ...(omitted > 0 ? [`  and ${omitted} more: see \`quorate cib diff\``] : []),
+  ];
+}
+
+function revisionJson({ version, previous, ...rest }: Revision): object {
+  return { version: epochText(version), previous: epochText(previous), ...rest };
+}
+
+interface DiffOptions {
+  readonly xml?: boolean;
+  readonly outputAs: OutputAs;
+}
+
+async function diff(
+  cli: Cli,
+  typed: { readonly from: TypedVersion; readonly to: TypedVersion | undefined },
+  { xml = false, outputAs }: DiffOptions,
+): Promise<number> {
+  const client = await cli.client();
+  const from = await resolve(client, typed.from);
+  const other = typed.to === undefined ? {} : { to: await resolve(client, typed.to) };
+  const found = await client.cibDiff({ from, ...other });
+  const { changes } = found;
+  const names = { from: epochText(from), to: epochText(found.to) };
+  if (outputAs === "json") cli.printJson({ ...names, changes });
+  else if (changes.length === 0)
+    cli.printText(`Versions ${names.from} and ${names.to} are the same.`);
+  else {
+    const { diffLines } = await import("../../output/render-cib-diff.ts");
+    for (const line of diffLines(found, { ...names, xml })) cli.print(line);
+  }
+  return changes.length === 0 ? EXIT.ok : EXIT.error;
+}
+
+interface RevertOptions {
+  readonly ifVersion?: TypedVersion;
+}
+
+async function revert(
+  cli: Cli,
+  typed: TypedVersion,
+  { ifVersion }: RevertOptions,
+): Promise<number> {
+  const client = await cli.client();
+  const target = await resolve(client, typed);
+  const guard = ifVersion === undefined ? {} : { expected: await resolve(client, ifVersion) };
+  const { user: by } = cli.environment;
+  const { version, changes } = await client.cibRevert({ version: target, ...guard, by });
+  cli.note({ changes });
+  if (changes.length === 0) {
+    cli.printText(`Nothing to revert: the configuration equals version ${epochText(target)}.`);
+    return EXIT.ok;
+  }
+  cli.note({ cib: formatVersion(version) });
+  cli.printText(`Reverted to version ${epochText(target)}, as new version ${epochText(version)}:`);
+  for (const change of changes) cli.printLine(`  ${configChangeText(change)}`);
+  return EXIT.ok;
+}
+
+/** The settings that a revert would change, and the command that applies exactly that. */
+async function previewRevert(cli: Cli, typed: TypedVersion): Promise<Preview> {
+  const client = await cli.client();
+  const to = await resolve(client, typed);
+  const { current } = await client.cibHistory({ limit: 1 });
+  const { changes: all } = await client.cibDiff({ from: current, to });
+  // A revert neither adds nor removes nodes
+  const settings = all.filter(
+    ({ kind, subject }) => kind === "changed" || !subject.startsWith("node "),
+  );
+  const command = `quorate cib revert ${epochText(to)} --if-version ${epochText(current)}`;
+  return {
+    before: settings.map((change) => `would change ${configChangeText(change)}`),
+    after: settings.length === 0 ? [] : ["To apply exactly this:", `  ${command}`],
+    facts: { settings, command },
+  };
+}
+
+async function resolve(client: QuorateClient, typed: TypedVersion): Promise<CibVersion> {
+  const adminEpoch = typed.adminEpoch ?? (await client.cibHistory({ limit: 1 })).current.adminEpoch;
+  return { adminEpoch, epoch: typed.epoch, numUpdates: 0 };
+}
+
+function parseVersion(text: string): TypedVersion {
+  if (!/^\d{1,15}(?:\.\d{1,15}){0,2}$/.test(text))
+    throw new InvalidArgumentError("A version looks like 0.42 or 42. See `quorate cib history`.");
+  const [first = 0, second] = text.split(".").map(Number);
+  return second === undefined
+    ? { adminEpoch: null, epoch: first }
+    : { adminEpoch: first, epoch: second };
+}

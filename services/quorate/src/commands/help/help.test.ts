@@ -1,0 +1,148 @@
+/** Tests the help's layout, its examples, and that release 0.4.0's command lines still parse. */
+import { readFileSync } from "node:fs";
+import type { QuorateClient } from "@quorate/client";
+import type { Command } from "commander";
+import { describe, expect, test } from "vitest";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { COMMANDS } from "../../../../../libs/dialects/src/pcs/command-table.ts";
+import { parseFlags } from "../../compat/pacemaker/parse-flags.ts";
+import { toolNamed } from "../../compat/pacemaker/tools.ts";
+import { readTypedLine } from "../completion/typed-line.ts";
+import { runCli } from "../../run-cli.ts";
+import { listedChildren, listedCommands, pathOf } from "./command-tree.ts";
+import { EXAMPLES } from "./examples.ts";
+import { GUESSES } from "./guesses.ts";
+import { examplesOf } from "./help.ts";
+import { TASKS } from "./tasks.ts";
+import { helpTextOf, wholeProgram } from "./whole-program.ts";
+
+const EMPTY_CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
+  <configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`;
+
+const program = wholeProgram(fakeCliEnvironment());
+const commands = listedCommands(program);
+const paths = commands.map(pathOf);
+
+/** Parses a command line without running it, and returns the command that would have run. */
+async function parse(line: string): Promise<Command> {
+  const client = { cibQuery: async () => ({ xml: EMPTY_CIB }) } as unknown as QuorateClient;
+  const parser = wholeProgram(fakeCliEnvironment({ connect: async () => client }));
+  const reached = new Error("reached the action");
+  let acting = parser;
+  parser.hook("preAction", (_, command) => {
+    acting = command;
+    throw reached;
+  });
+  // run-cli.ts runs these two itself, so they have no action
+  for (const command of parser.commands)
+    if (["crm", "pcs"].includes(command.name())) command.helpOption(false).action(() => {});
+  const { words } = readTypedLine(`${line} `);
+  await expect(parser.parseAsync(words, { from: "user" }), line).rejects.toBe(reached);
+  return acting;
+}
+
+async function run(line: string): Promise<{ exit: number; out: string }> {
+  let out = "";
+  const write = (text: string): void => void (out += text);
+  const exit = await runCli(line.split(" "), fakeCliEnvironment({ write, writeError: write }), "1");
+  return { exit, out };
+}
+
+describe("help", () => {
+  test("lists each command under one task, the daily ones first", async () => {
+    const listed = TASKS.flatMap((task) => Object.keys(task.commands));
+    expect(listedChildren(program).map(pathOf)).toEqual(listed);
+    const { out } = await run("--help");
+    expect(out).toMatch(/^Every day:\n {2}status /m);
+    expect(out).not.toMatch(/^ {2}(?:group|clone) /m);
+  });
+
+  test("fits 80 columns", () => {
+    const lines = [program, ...commands].flatMap((command) => helpTextOf(command).split("\n"));
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  });
+
+  test("examples.ts has an entry for each command that has no subcommands", () => {
+    const leaves = commands.filter((command) => command.commands.length === 0).map(pathOf);
+    expect(leaves.filter((path) => EXAMPLES[path] === undefined)).toEqual([]);
+  });
+
+  test("the tables name only commands that the help lists", () => {
+    const named = [
+      ...Object.keys(EXAMPLES),
+      ...Object.values(EXAMPLES).flatMap(({ seeAlso = {} }) => Object.keys(seeAlso)),
+      ...Object.values(GUESSES).flat(),
+    ];
+    expect(named.filter((path) => ![...paths, "configure show"].includes(path))).toEqual([]);
+    expect(Object.keys(GUESSES).filter((path) => paths.includes(path))).toEqual([]);
+  });
+
+  test.each(commands.map((command) => [pathOf(command), command] as const))(
+    "%s shows examples that parse",
+    async (path, command) => {
+      const shown = helpTextOf(command).replaceAll(/ \\\n +/g, " ");
+      expect(examplesOf(command)).not.toEqual([]);
+      for (const line of examplesOf(command)) {
+        expect(shown).toContain(`\n  ${line}\n`);
+        expect(`${pathOf(await parse(line))} `).toMatch(new RegExp(`^${path} `));
+      }
+    },
+  );
+
+  test("an unlisted spelling shows the examples of the preferred one", async () => {
+    expect((await run("group add --help")).out).toContain("quorate resource group add site");
+  });
+
+  test("`help` takes a command of several words", async () => {
+    expect(await run("help resource move")).toEqual(await run("resource move --help"));
+  });
+
+  test.each([
+    ["resource stop web", "`quorate resource disable`?"],
+    ["stop web", "`quorate resource disable` or `quorate node stop`?"],
+    ["standby node1", "`quorate node standby`?"],
+    ["stauts", "status?"],
+  ])("the guess `%s` names the command", async (line, meant) => {
+    expect(await run(line)).toEqual({
+      exit: 64,
+      out: expect.stringContaining(`(Did you mean ${meant})`),
+    });
+  });
+});
+
+function released(name: string): readonly string[] {
+  return readFileSync(new URL(`testdata/${name}-0.4.0.txt`, import.meta.url), "utf8")
+    .split("\n")
+    .filter((line) => line !== "" && !line.startsWith("#"));
+}
+
+describe("release 0.4.0", () => {
+  const lines = released("commands").map((line) => line.split(/ \| ?/) as [string, string]);
+
+  test.each([...Map.groupBy(lines, ([path]) => path)])("%s", async (path, own) => {
+    for (const [, rest] of own) {
+      const command = await parse(`quorate ${path} ${rest}`);
+      expect(pathOf(command)).toBe(path);
+      // Some commands accept unknown options, so check that each flag is a known one
+      const known = [command, program].flatMap(({ options }) =>
+        options.flatMap(({ short, long }) => [short, long]),
+      );
+      expect(known).toEqual(expect.arrayContaining(rest.match(/(?<!\S)-[\w-]+/g) ?? []));
+    }
+  });
+
+  test("the flags of Pacemaker's tools", () => {
+    const refused = released("tool-flags").filter((line) => {
+      const [name = "", ...words] = line.split(" ");
+      const { flags } = toolNamed(name)!;
+      const { all } = parseFlags(flags, words).given;
+      return all.length !== 1 || flags[all[0]!.name]!.support.kind === "refused";
+    });
+    expect(refused).toEqual([]);
+  });
+
+  test("the commands of pcs", () => {
+    const refused = released("pcs-commands").filter((one) => typeof COMMANDS.get(one) !== "object");
+    expect(refused).toEqual([]);
+  });
+});

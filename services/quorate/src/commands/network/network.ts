@@ -1,0 +1,227 @@
+/** `quorate network`: shows and changes node addresses and links without downtime. */
+import { isIP } from "node:net";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  reportChange,
+  withJsonFailure,
+  withChangeFormat,
+  withOutputAs,
+} from "@quorate/cli";
+import {
+  type ClusterNetwork,
+  LINK_PORT,
+  type NetworkChange,
+  networkText,
+  parseNetwork,
+  retryStale,
+  withAddress,
+  withLink,
+  withoutLink,
+} from "@quorate/core";
+import type { Command } from "commander";
+import { cutOffNodes } from "./cut-off-nodes.ts";
+import { acceptsConnections } from "./probe-port.ts";
+import { networkChanges, renderNetwork } from "../../output/render-network.ts";
+
+const DOCUMENT = "network";
+
+interface ChangeOptions {
+  readonly dryRun?: boolean;
+  readonly outputAs?: OutputAs;
+  readonly force?: boolean;
+}
+
+export function addNetworkCommands(program: Command, cli: Cli): void {
+  const network = program
+    .command("network")
+    .description("show and change node addresses and heartbeat links");
+  withOutputAs(network.command("show").description("show addresses, links and ports")).action(
+    cli.action(({ outputAs }: { readonly outputAs: OutputAs }) => show(cli, outputAs)),
+  );
+  const set = network
+    .command("set <node> <address>")
+    .description("change a node's address without downtime")
+    .option("--link <name>", "change it only on this link");
+  addNetworkChange(
+    cli,
+    set,
+    (on, node: string, address: string, options: ChangeOptions & { link?: string }) =>
+      setAddress(on, { node, address, link: options.link ?? null }, options),
+  );
+  const add = network
+    .command("add-link <name> <node=address...>")
+    .description("add a heartbeat network, so that one broken cable does not get a node fenced")
+    .option("--port <port>", `UDP port (default: ${LINK_PORT}, with --multicast the next free one)`)
+    .option("--multicast <group>", "send heartbeats to this IPv4 group instead of by unicast");
+  addNetworkChange(
+    cli,
+    add,
+    (on, name: string, places: readonly string[], options: ChangeOptions & LinkOptions) =>
+      change(on, options, (present) => withLink(present, linkOf(present, name, places, options))),
+  );
+  const remove = network.command("remove-link <name>").description("remove a heartbeat network");
+  addNetworkChange(cli, remove, (on, name: string, options: ChangeOptions) =>
+    change(on, options, (present) => withoutLink(present, name)),
+  );
+}
+
+interface LinkOptions {
+  readonly port?: string;
+  readonly multicast?: string;
+}
+
+function addNetworkChange<Args extends readonly unknown[]>(
+  cli: Cli,
+  command: Command,
+  make: (cli: Cli, ...args: Args) => Promise<number>,
+): void {
+  withChangeFormat(cli, command)
+    .option("--dry-run", "show what would change, but change nothing")
+    .option("--force", "proceed even if a node has no other working link")
+    .action(
+      cli.action((...args: Args) => {
+        const { dryRun = false, outputAs = "text" } = command.opts<ChangeOptions>();
+        const work = (on: Cli): Promise<number> => make(on, ...args);
+        if (dryRun) return withJsonFailure(cli, outputAs, () => work(cli));
+        return reportChange(cli, outputAs, work);
+      }),
+    );
+}
+
+async function show(cli: Cli, outputAs: OutputAs): Promise<number> {
+  const { network, version } = await present(cli);
+  if (outputAs === "json") cli.printJson({ version, ...network });
+  else cli.printText(renderNetwork(network));
+  return EXIT.ok;
+}
+
+async function setAddress(
+  cli: Cli,
+  wanted: Parameters<typeof withAddress>[1],
+  options: ChangeOptions,
+): Promise<number> {
+  const { node, address, link } = wanted;
+  numeric(address);
+  const { network } = await present(cli);
+  const possible = withAddress(network, wanted);
+  if (!possible.ok) throw new CommandFailure(EXIT.usage, possible.error);
+  const isThere = link === null && (await acceptsConnections(address, network.ports.nats));
+  const exit = await change(cli, { ...options, isHarmless: isThere }, (before) =>
+    withAddress(before, wanted),
+  );
+  if (options.dryRun === true) return exit;
+  cli.printText(
+    isThere
+      ? `${node} is reachable at ${address}. You can remove its previous address in ten minutes`
+      : `Give ${node} the address ${address} within ten minutes. Until then, both addresses are used`,
+  );
+  return exit;
+}
+
+interface Present {
+  readonly network: ClusterNetwork;
+  readonly version: number;
+}
+
+async function present(cli: Cli): Promise<Present> {
+  const document = await (await cli.client()).getDocument(DOCUMENT);
+  if (document === null) {
+    const message =
+      "this cluster's addresses are in quorate.yaml on each node: change them there and reload " +
+      "the services, or run `quorate init --adopt` on all nodes first (see docs/operations.md)";
+    throw new CommandFailure(EXIT.notFound, message);
+  }
+  const network = parseNetwork(document.text);
+  if (network.ok) return { network: network.value, version: document.version };
+  const message = `cannot parse the cluster's network configuration: ${network.error.join("; ")}`;
+  throw new CommandFailure(EXIT.badData, message);
+}
+
+/**
+ * Changes the cluster's stored network configuration with the function `make`. Retries if another
+ * client changed the configuration concurrently.
+ */
+function change(
+  cli: Cli,
+  options: ChangeOptions & { readonly isHarmless?: boolean },
+  make: (network: ClusterNetwork) => NetworkChange,
+): Promise<number> {
+  return retryStale(async () => {
+    const { network: before, version } = await present(cli);
+    const changed = make(before);
+    if (!changed.ok) throw new CommandFailure(EXIT.usage, changed.error);
+    const changes = networkChanges(before, changed.value);
+    const isPlan = options.dryRun === true;
+    if (changes.length === 0) {
+      if (isPlan && options.outputAs === "json") cli.printJson({ changes });
+      else cli.print("Nothing to change");
+      return EXIT.ok;
+    }
+    const isForced = options.force === true || options.isHarmless === true;
+    if (!isForced) await refuseCutOff(cli, before, changed.value);
+    if (isPlan) {
+      const lines = ["Would change:", ...changes.map((line) => `  ${line}`)];
+      if (options.outputAs === "json") cli.printJson({ changes });
+      else cli.printText(lines.join("\n"));
+      return EXIT.ok;
+    }
+    const document = { name: DOCUMENT, expected: version, text: networkText(changed.value) };
+    await (await cli.client()).putDocument({ ...document, by: cli.environment.user });
+    cli.printText(changes.join("\n"));
+    return EXIT.ok;
+  });
+}
+
+async function refuseCutOff(
+  cli: Cli,
+  before: ClusterNetwork,
+  after: ClusterNetwork,
+): Promise<void> {
+  const [node] = cutOffNodes(await (await cli.client()).status(), { before, after });
+  if (node === undefined) return;
+  const address = after.nodes.find(({ name }) => name === node)?.address ?? "";
+  const isMoved = before.nodes.every((known) => known.address !== address);
+  const advice = isMoved
+    ? `First add ${address} to the machine alongside its current address, add another link, or use --force`
+    : "Add another link first, or use --force";
+  const message = `${node} has no other working link, and could be fenced. ${advice}`;
+  throw new CommandFailure(EXIT.unsafe, message);
+}
+
+function linkOf(
+  { links }: ClusterNetwork,
+  name: string,
+  places: readonly string[],
+  { port, multicast }: LinkOptions,
+): ClusterNetwork["links"][number] {
+  const addresses: Record<string, string> = {};
+  for (const place of places) {
+    const [, node = "", address = ""] = /^([^=]+)=(.+)$/.exec(place) ?? [];
+    if (node === "") throw new CommandFailure(EXIT.usage, `expected NODE=ADDRESS, got "${place}"`);
+    if (addresses[node] !== undefined) {
+      throw new CommandFailure(EXIT.usage, `${node} is listed twice`);
+    }
+    addresses[node] = numeric(address);
+  }
+  const ports = new Set(links.map((link) => link.port));
+  let free = LINK_PORT;
+  while (multicast !== undefined && ports.has(free)) free += 1;
+  return {
+    name,
+    port: port === undefined ? free : Number(port),
+    addresses,
+    ...(multicast === undefined ? {} : { multicast }),
+  };
+}
+
+/**
+ * Returns `address` if it is an IP address. Rejects host names, because DNS may be unavailable
+ * during a network fault.
+ */
+function numeric(address: string): string {
+  if (isIP(address.split("%")[0] ?? "") !== 0) return address;
+  throw new CommandFailure(EXIT.usage, `expected a numeric address, got "${address}"`);
+}

@@ -1,0 +1,138 @@
+/** `quorate node`: lists nodes and manages their standby, maintenance and membership. */
+import {
+  type Cli,
+  EXIT,
+  type OutputAs,
+  addChangeAction,
+  setNodeAttribute,
+  withOutputAs,
+} from "@quorate/cli";
+import { textOfLines } from "@quorate/terminal";
+import type { NodeStatus } from "@quorate/wire";
+import { type Command, Option } from "commander";
+import { addChange } from "../../targets/dry-run/dry-run-option.ts";
+import { addExpectPauseCommand } from "./expect-pause.ts";
+import { removeFromNetwork } from "./remove-from-network.ts";
+import { addLeaveCommands } from "./node-leave.ts";
+
+export function addNodeCommands(program: Command, cli: Cli): void {
+  const node = program.command("node").description("list and manage nodes");
+  const standbyCommand = node
+    .command("standby <node>")
+    .description("move all resources away from a node; it stays a member and keeps its vote")
+    .addOption(
+      new Option("--for-reboot <answer>", "end the standby when the node leaves or reboots")
+        .choices(["yes", "no"])
+        .default("no"),
+    );
+  addChange(cli, standbyCommand, standby);
+  const onlineCommand = node.command("online <node>").description("take a node out of standby");
+  addChange(cli, onlineCommand, online);
+  const maintenanceCommand = node
+    .command("maintenance <node>")
+    .description("put a node in maintenance: its resources are not started, stopped or monitored")
+    .option("--off", "end maintenance");
+  addChange(cli, maintenanceCommand, maintenance);
+  addExpectPauseCommand(node, cli);
+  addLeaveCommands(node, cli);
+  addMemberCommands(node, cli);
+  withOutputAs(node.command("list").description("list nodes and their states")).action(
+    cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
+      const { nodes } = await (await cli.client()).status();
+      if (outputAs === "json") cli.printJson(nodes);
+      else cli.environment.write(nodeTable(nodes));
+      return EXIT.ok;
+    }),
+  );
+}
+
+async function standby(
+  cli: Cli,
+  name: string,
+  { forReboot }: { readonly forReboot: "yes" | "no" },
+): Promise<number> {
+  if (forReboot === "yes")
+    await (await cli.client()).setAttribute({ node: name, name: "standby", value: "on" });
+  else await setNodeAttribute(cli, { node: name, name: "standby", value: "on" });
+  cli.print(
+    `${name} is going into standby${forReboot === "yes" ? " until it reboots" : ""}: ` +
+      `its resources will move to other nodes. To undo: quorate node online ${name}`,
+  );
+  return EXIT.ok;
+}
+
+async function online(cli: Cli, name: string): Promise<number> {
+  await setNodeAttribute(cli, { node: name, name: "standby", value: "off" });
+  cli.print(`${name} may run resources again`);
+  return EXIT.ok;
+}
+
+async function maintenance(
+  cli: Cli,
+  name: string,
+  { off = false }: { readonly off?: boolean },
+): Promise<number> {
+  await setNodeAttribute(cli, { node: name, name: "maintenance", value: off ? "false" : "true" });
+  cli.print(
+    off
+      ? `${name} is managed again`
+      : `${name} is in maintenance: its resources are left as they are`,
+  );
+  return EXIT.ok;
+}
+
+function addMemberCommands(node: Command, cli: Cli): void {
+  const add = (
+    change: "add" | "remove" | "replace",
+    about: string,
+    done: (name: string) => string,
+  ): void => {
+    const command = node.command(`${change} <node>`).description(about);
+    addChangeAction(cli, command, async (on, name: string) => {
+      const client = await on.client();
+      const by = on.environment.user;
+      await client.changeNode({ change, node: name, by });
+      const hasNetwork = change === "remove" && (await removeFromNetwork(client, name, by));
+      on.printText(hasNetwork ? `${name} was removed from the cluster` : done(name));
+      if (change === "remove") on.printText(rotationAdvice(name));
+      return EXIT.ok;
+    });
+  };
+  add(
+    "add",
+    "add a node to the cluster; its services must be running",
+    (name) =>
+      `${name} was added to the cluster, and will vote once it has caught up. ` +
+      "Add it to `nodes` in quorate.yaml on all nodes",
+  );
+  add(
+    "remove",
+    "remove a node from the cluster permanently; it must be off",
+    (name) =>
+      `${name} was removed from the cluster. Remove it from \`nodes\` in quorate.yaml on all nodes`,
+  );
+  add(
+    "replace",
+    "readmit a node whose store is new or was lost",
+    (name) => `${name} is fetching the cluster's data, and will vote once it has caught up`,
+  );
+}
+
+function rotationAdvice(name: string): string {
+  return (
+    `${name} still has the cluster key. Unless its disk was wiped, replace the key while ` +
+    `it is off: quorate keys rotate`
+  );
+}
+
+/** Formats one line per node: name, state and number of resource instances. */
+function nodeTable(nodes: readonly NodeStatus[]): string {
+  const width = Math.max(...nodes.map(({ name }) => name.length), 0);
+  const stateWidth = Math.max(...nodes.map(({ state }) => state.length), 0);
+  const lines = nodes.map(
+    ({ name, state, resourceCount }) =>
+      `${name.padEnd(width)}  ${state.padEnd(stateWidth)}  ${resourceCount} ` +
+      `resource${resourceCount === 1 ? "" : "s"}`,
+  );
+  return `${textOfLines(lines)}${lines.length === 0 ? "" : "\n"}`;
+}

@@ -1,0 +1,30 @@
+/** Reads the input of `quorate notify add`, with the secret files that it names. */
+import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
+import type { SharedSink } from "@quorate/core";
+import { parseRecipientFile } from "@quorate/runtime";
+import { secretFilesOf } from "@quorate/setup";
+
+export async function readRecipientFile(
+  cli: Cli,
+  file: string,
+  text: string,
+): Promise<readonly SharedSink[]> {
+  const name = file === "-" ? "standard input" : file;
+  const { sinks, errors, skipped } = parseRecipientFile(name, text);
+  if (errors.length > 0)
+    throw new CommandFailure(EXIT.badData, [...errors, "Nothing was changed."].join("\n"));
+  for (const line of skipped) cli.printText(`Skipped: ${line}`);
+  if (sinks.length === 0)
+    throw new CommandFailure(
+      EXIT.badData,
+      `${name} has no recipient to add. See notify add --help`,
+    );
+  const shared: SharedSink[] = [];
+  for (const config of sinks) {
+    const secrets: Record<string, string> = {};
+    for (const path of secretFilesOf(config))
+      secrets[path] = (await readInputFile(path, cli.environment)).replace(/\r?\n$/, "");
+    shared.push({ settings: { ...config }, secrets });
+  }
+  return shared;
+}

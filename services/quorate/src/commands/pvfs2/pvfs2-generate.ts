@@ -1,0 +1,168 @@
+/** `quorate pvfs2 generate`: creates the CIB and the PVFS2 configuration from a short YAML file. */
+import { join } from "node:path";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  addChangeAction,
+  checkText,
+  readInputFile,
+} from "@quorate/cli";
+import { issueLine, visibleLine } from "@quorate/terminal";
+import { platformText, recommendedPauseTolerance } from "@quorate/preflight";
+import {
+  CONF_PATH,
+  type ClusterDescription,
+  EXAMPLE_DESCRIPTION,
+  type FieldProblem,
+  generateCib,
+  generateConf,
+  nodesOf,
+  readDescription,
+} from "@quorate/pvfs2";
+import { schedulerWarnings } from "../../targets/check/scheduler-warnings.ts";
+import type { Command } from "commander";
+import { longestFailover } from "../failover-time/longest-failover.ts";
+import { bootstrapMachine } from "../bootstrap/bootstrap-machine.ts";
+import { writeNewFiles } from "./write-new-files.ts";
+
+interface GenerateOptions {
+  readonly outputDir?: string;
+  readonly example?: boolean;
+}
+
+const CIB_NAME = "cib.xml";
+const CONF_NAME = "pvfs2-fs.conf";
+/**
+ * The maximum length of the YAML input. A description of 64 servers needs a tenth of this length.
+ */
+const LENGTH_MAX = 262_144;
+/**
+ * The maximum number of syntax errors to print. Later errors are usually caused by the first error.
+ */
+const SYNTAX_PROBLEMS_MAX = 3;
+
+export function addPvfs2GenerateCommand(pvfs2: Command, cli: Cli): void {
+  const command = pvfs2
+    .command("generate [cluster-yaml]")
+    .description(
+      `generate ${CIB_NAME} and ${CONF_NAME} from a short YAML description ` +
+        "(- for standard input)",
+    )
+    .option("--output-dir <dir>", "output directory; existing files are never overwritten")
+    .option("--example", "print an example YAML file");
+  addChangeAction(cli, command, generate);
+}
+
+async function generate(
+  cli: Cli,
+  file: string | undefined,
+  { outputDir, example = false }: GenerateOptions,
+): Promise<number> {
+  if (example && file === undefined && outputDir === undefined) {
+    cli.environment.write(EXAMPLE_DESCRIPTION);
+    return EXIT.ok;
+  }
+  if (example || file === undefined || outputDir === undefined) {
+    const usage =
+      "give CLUSTER.yaml and --output-dir DIR, or only --example to print an example file";
+    throw new CommandFailure(EXIT.usage, usage);
+  }
+  const description = await readClusterFile(cli, file);
+  const tolerance = await chooseTolerance(description);
+  const xml = generateCib(description, tolerance.value);
+  const { cib, issues } = checkText(xml, true);
+  const warnings = cib === null ? [] : schedulerWarnings(cib, cli.environment.wallMs());
+  for (const issue of [...issues, ...warnings]) {
+    cli.environment.writeError(`${issueLine(CIB_NAME, issue)}\n`);
+  }
+  const longest = cib === null ? null : await longestFailover(cli, cib);
+  if (longest === null) {
+    throw new CommandFailure(
+      EXIT.badData,
+      "no server could fail over with this configuration: nothing was written",
+    );
+  }
+  const conf = generateConf(description, longest.maxMs);
+  const files = [
+    { name: CIB_NAME, content: xml },
+    { name: CONF_NAME, content: conf },
+  ];
+  await writeNewFiles(outputDir, files, cli.environment);
+  cli.printText(nextSteps(description, outputDir, tolerance));
+  cli.note({ pauseTolerance: tolerance.value });
+  return EXIT.ok;
+}
+
+interface Tolerance {
+  readonly value: string;
+  readonly reason: string;
+}
+
+async function chooseTolerance({ pauseTolerance }: ClusterDescription): Promise<Tolerance> {
+  if (pauseTolerance !== null) return { value: pauseTolerance, reason: "as in the YAML file" };
+  const platform = await bootstrapMachine().platform();
+  return {
+    value: recommendedPauseTolerance(platform),
+    reason: `because this command runs ${platformText(platform)}; pauseTolerance in the YAML file changes it`,
+  };
+}
+
+/**
+ * Parses the YAML description, and prints each problem with its line and field.
+ * @throws CommandFailure
+ */
+async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescription> {
+  const name = file === "-" ? "standard input" : file;
+  const text = await readInputFile(file, cli.environment);
+  if (text.length > LENGTH_MAX) {
+    const message = `${name} has ${text.length} characters; the limit is ${LENGTH_MAX}`;
+    throw new CommandFailure(EXIT.badData, message);
+  }
+  // imported lazily: slow to load
+  const { dottedPath, parseConfigText } = await import("@quorate/runtime");
+  const source = parseConfigText(text, "failsafe");
+  const refuse = (problems: readonly string[]): CommandFailure => {
+    for (const problem of problems) cli.environment.writeError(`${visibleLine(problem)}\n`);
+    const count = `${problems.length} error${problems.length === 1 ? "" : "s"}`;
+    return new CommandFailure(EXIT.badData, `${name} has ${count}: nothing was written`);
+  };
+  if (source.problems.length > 0) {
+    throw refuse(source.problems.slice(0, SYNTAX_PROBLEMS_MAX).map((one) => `${name}:${one}`));
+  }
+  const read = readDescription(source.value);
+  if (read.ok) return read.value;
+  const describe = ({ path, message }: FieldProblem): string => {
+    const line = source.lineOf(path);
+    const field = path.length === 0 ? "" : `${dottedPath(path)}: `;
+    return `${name}${line === null ? "" : `:${line}`}: ${field}${message}`;
+  };
+  throw refuse(read.error.map(describe));
+}
+
+function nextSteps(
+  description: ClusterDescription,
+  outputDir: string,
+  tolerance: Tolerance,
+): string {
+  const { servers, spares, port, fileSystem } = description;
+  const [cibFile, confFile] = [join(outputDir, CIB_NAME), join(outputDir, CONF_NAME)];
+  const nodes = nodesOf(description).length;
+  return [
+    `Wrote ${cibFile} and ${confFile}:`,
+    `${servers.length} servers on ${nodes} nodes, ${spares.length} of them spare`,
+    `pause-tolerance is ${tolerance.value}, ${tolerance.reason}`,
+    ...(nodes === 2
+      ? ["two-node is true: either node can continue alone (docs/two-nodes.md)"]
+      : []),
+    "",
+    "Next:",
+    `  * Copy ${confFile} to ${CONF_PATH} on every node`,
+    "  * Add these lines to /etc/hosts of every node and client:",
+    ...servers.map(({ ip, name }) => `      ${ip} ${name}`),
+    `  * Load the CIB: quorate cib replace ${cibFile}`,
+    "    (or set policyEngine.initialCib in quorate.yaml before the cluster's first start)",
+    `  * Clients mount tcp://${servers[0]?.name}:${port}/${fileSystem}`,
+    "",
+  ].join("\n");
+}

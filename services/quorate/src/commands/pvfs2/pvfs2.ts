@@ -1,0 +1,80 @@
+/** `quorate pvfs2`: checks and generates failover configurations for PVFS2 (OrangeFS). */
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  readCibFile,
+  readInputFile,
+  withOutputAs,
+} from "@quorate/cli";
+import { type Pvfs2Check, checkPvfs2, readPvfs2Config } from "@quorate/pvfs2";
+import type { Command } from "commander";
+import { readHosts } from "./hosts-file.ts";
+import { longestFailover } from "../failover-time/longest-failover.ts";
+import { countFindings, renderPvfs2Check } from "../../output/render-pvfs2-check.ts";
+import { addPvfs2GenerateCommand } from "./pvfs2-generate.ts";
+
+interface CheckOptions {
+  readonly cib?: string;
+  readonly strict?: boolean;
+  readonly outputAs: OutputAs;
+}
+
+export function addPvfs2Commands(program: Command, cli: Cli): void {
+  const pvfs2 = program
+    .command("pvfs2")
+    .description("check and generate failover configurations for PVFS2 (OrangeFS)");
+  withOutputAs(
+    pvfs2
+      .command("check <fs-conf> [server-conf...]")
+      .description(
+        "check that a file system's configuration survives a server failover; " +
+          "exit 65 if it does not",
+      )
+      .option("--cib <file>", "CIB of the cluster that runs the servers (- for standard input)")
+      .option("--strict", "exit 78 if there are warnings"),
+  ).action(
+    cli.action((file: string, others: readonly string[], options: CheckOptions) =>
+      check(cli, [file, ...others], options),
+    ),
+  );
+  addPvfs2GenerateCommand(pvfs2, cli);
+}
+
+async function check(
+  cli: Cli,
+  names: readonly string[],
+  { cib: cibName, strict = false, outputAs }: CheckOptions,
+): Promise<number> {
+  if ([...names, cibName].filter((name) => name === "-").length > 1) {
+    throw new CommandFailure(EXIT.usage, "only one file can come from standard input");
+  }
+  const files = await Promise.all(
+    names.map(async (name) => ({
+      name: nameOf(name),
+      text: await readInputFile(name, cli.environment),
+    })),
+  );
+  const cib = cibName === undefined ? null : (await readCibFile(cli, cibName)).cib;
+  const found = checkPvfs2(readPvfs2Config(files), {
+    cib,
+    budget: cib === null ? null : await longestFailover(cli, cib),
+    addressesOf: await readHosts(cli.environment),
+  });
+  const cibFile = nameOf(cibName ?? "");
+  if (outputAs === "json") cli.printJson(asJson(found, cibFile));
+  else cli.printText(renderPvfs2Check(found, { name: files[0]!.name, cibName: cibFile }));
+  const { errors, warnings } = countFindings(found);
+  if (errors > 0) return EXIT.badData;
+  return strict && warnings > 0 ? EXIT.configuration : EXIT.ok;
+}
+
+function nameOf(file: string): string {
+  return file === "-" ? "standard input" : file;
+}
+
+function asJson(found: Pvfs2Check, cibName: string): Readonly<Record<string, unknown>> {
+  const findings = found.findings.map((one) => ({ ...one, file: one.file ?? cibName }));
+  return { ...countFindings(found), findings, unchecked: found.unchecked };
+}

@@ -1,0 +1,104 @@
+/** `quorate property list` and `quorate constraint list`. */
+import { CLUSTER_OPTIONS, NEWER_NAMES } from "@quorate/cib";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  fetchCib,
+  withOutputAs,
+} from "@quorate/cli";
+import { maskValue } from "@quorate/core";
+import { printConfiguration } from "@quorate/dialects";
+import {
+  Draft,
+  RESOURCES,
+  ancestorsOf,
+  constraintsOn,
+  orRefusal,
+  pairsIn,
+  resourceOf,
+} from "@quorate/operations";
+import { visibleText } from "@quorate/terminal";
+import type { Command } from "commander";
+import { defaultProperty, storedProperty } from "../configuration/configure-queries.ts";
+
+interface ListOptions {
+  readonly all?: boolean;
+  readonly outputAs: OutputAs;
+}
+
+export function addPropertyList(property: Command, cli: Cli): void {
+  const list = property
+    .command("list")
+    .description("list the properties that are set")
+    .option("--all", "also list the others, with their defaults");
+  withOutputAs(list).action(cli.action((options: ListOptions) => listProperties(cli, options)));
+}
+
+async function listProperties(cli: Cli, { all = false, outputAs }: ListOptions): Promise<number> {
+  const cib = await fetchCib(await cli.client());
+  const sets = new Draft(cib.root).items("crm_config");
+  const byRule = pairsIn(sets.filter((set) => set.named("rule").length > 0));
+  const stored = [...pairsIn(sets).keys()];
+  const others = Object.keys(CLUSTER_OPTIONS).filter(
+    (name) => storedProperty(cib, name) === null && !NEWER_NAMES.some(([, one]) => one === name),
+  );
+  const rows = [...new Set([...stored, ...(all ? others : [])])].toSorted().map((name) => {
+    const own = storedProperty(cib, name);
+    const value = own === null ? defaultProperty(name) : maskValue(name, own).text;
+    return { name, value, isDefault: own === null, hasRule: byRule.has(name) };
+  });
+  if (outputAs === "json") cli.printJson(rows);
+  else if (rows.length === 0) cli.print("No property is set. Use --all to see the defaults");
+  for (const { name, value, isDefault, hasRule } of outputAs === "json" ? [] : rows) {
+    const notes = `${isDefault ? " (default)" : ""}${hasRule ? " (a rule can change it)" : ""}`;
+    cli.printLine(`${name}=${value ?? ""}${notes}`);
+  }
+  return EXIT.ok;
+}
+
+export function addConstraintList(constraint: Command, cli: Cli): void {
+  const list = constraint
+    .command("list [resource]")
+    .description("list all constraints, or those of one resource, with their ids");
+  withOutputAs(list).action(
+    cli.action((id: string | undefined, options: ListOptions) => listConstraints(cli, id, options)),
+  );
+}
+
+async function listConstraints(
+  cli: Cli,
+  resource: string | undefined,
+  { outputAs }: ListOptions,
+): Promise<number> {
+  const { root } = await fetchCib(await cli.client());
+  const draft = new Draft(root);
+  const meant = resource === undefined ? null : constraintsAround(draft, resource);
+  const listed = draft.items("constraints").filter(({ id }) => meant?.has(id) !== false);
+  const rows = listed.map(({ id, name }) => ({ id, kind: name.replace(/^rsc_/, "") }));
+  const text = printConfiguration(
+    root,
+    rows.map(({ id }) => id),
+  );
+  if (outputAs === "json") {
+    cli.printJson(
+      rows.map((row) => ({ ...row, statement: text.statements.get(row.id)?.trimEnd() })),
+    );
+  } else if (rows.length === 0) cli.print("No constraints");
+  else cli.environment.write(visibleText(text.text));
+  return EXIT.ok;
+}
+
+/** A constraint on a member, on a group or clone around it, or on its tag affects a resource too. */
+function constraintsAround(draft: Draft, id: string): ReadonlySet<string> {
+  const found = orRefusal(() => resourceOf(draft, id));
+  if (!found.ok) throw new CommandFailure(EXIT.notFound, found.error.message);
+  const ids = [...ancestorsOf(found.value), ...found.value.all(...RESOURCES)].map((one) => one.id);
+  const tags = draft
+    .items("tags")
+    .filter((tag) => tag.children.some((one) => ids.includes(one.id)));
+  return new Set(
+    [...ids, ...tags.map((tag) => tag.id)].flatMap((one) => constraintsOn(draft, one)),
+  );
+}

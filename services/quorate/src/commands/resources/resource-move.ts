@@ -1,0 +1,102 @@
+/** `quorate resource move`, `ban` and `clear`, which write and remove move constraints. */
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  endOfSpan,
+  fetchCib,
+  parseSeconds,
+  performIntents,
+  planIntents,
+} from "@quorate/cli";
+import { type Command, Option } from "commander";
+import { addChange } from "../../targets/dry-run/dry-run-option.ts";
+import { moveAndKeep, moveAndWait } from "./perform-move.ts";
+
+const WAIT_SECONDS = 600;
+const LIFETIME = "1h";
+
+interface MoveOptions {
+  readonly keep?: boolean;
+  readonly lifetime?: string;
+  /** Seconds to wait, or false for `--no-wait`. */
+  readonly wait: number | false;
+}
+
+export function addMoveCommands(resource: Command, cli: Cli): void {
+  const move = resource
+    .command("move <resource> [node]")
+    .description(
+      "move a resource to NODE, or off its current node, and wait; the constraint is then " +
+        "removed if stickiness keeps the resource there",
+    )
+    .option(
+      "--lifetime <duration>",
+      `how long the constraint lasts if stickiness is too low: 8h, PT8H (default: ${LIFETIME})`,
+    )
+    .option("--keep", "keep the constraint until `clear` or the end of --lifetime, and do not wait")
+    .addOption(
+      new Option("--wait <seconds>", "how long to wait; 0 returns at once")
+        .argParser(parseSeconds)
+        .default(WAIT_SECONDS),
+    )
+    .option("--no-wait", "do not wait, and succeed even if the node cannot run the resource yet");
+  addChange(cli, move, moveResource);
+  const ban = resource
+    .command("ban <resource> [node]")
+    .description("keep a resource off NODE, or off its current node, until `clear`")
+    .option("--lifetime <duration>", "end the ban after this time: 8h, PT8H")
+    .option("--promoted", "only keep it from being promoted there");
+  addChange(cli, ban, banResource);
+  const clear = resource
+    .command("clear <resource>")
+    .description("remove a resource's move constraints");
+  addChange(cli, clear, clearMoves);
+}
+
+async function clearMoves(cli: Cli, id: string): Promise<number> {
+  const { cleared } = await performIntents(cli, [{ kind: "clear", resource: id }]);
+  const removed = `Removed ${cleared.join(", ")}`;
+  cli.print(cleared.length === 0 ? `${id} has no move constraints` : removed);
+  return EXIT.ok;
+}
+
+async function banResource(
+  cli: Cli,
+  resource: string,
+  node: string | undefined,
+  { lifetime, promoted = false }: { readonly lifetime?: string; readonly promoted?: boolean },
+): Promise<number> {
+  const client = await cli.client();
+  const endMs = lifetime === undefined ? null : endOf(cli, lifetime);
+  const role = promoted ? "Promoted" : "Started";
+  const intent = { kind: "ban", resource, node: node ?? null, endMs, role } as const;
+  const { moves, changes } = planIntents(cli, await fetchCib(client), [intent]);
+  return moveAndKeep({ cli, client, request: moves[0]! }, changes);
+}
+
+async function moveResource(
+  cli: Cli,
+  id: string,
+  node: string | undefined,
+  { keep = false, lifetime, wait }: MoveOptions,
+): Promise<number> {
+  const client = await cli.client();
+  const cib = await fetchCib(client);
+  const endMs = keep && lifetime === undefined ? null : endOf(cli, lifetime ?? LIFETIME);
+  // If both `--keep` and a node are given, the constraint always uses the Started role, as existing
+  // scripts expect
+  const role = keep && node !== undefined ? ({ role: "Started" } as const) : {};
+  const intent = { kind: "move", resource: id, node: node ?? null, endMs, ...role } as const;
+  const { moves, changes } = planIntents(cli, cib, [intent]);
+  const move = { cli, client, request: moves[0]! };
+  if (keep) return moveAndKeep(move, changes);
+  return moveAndWait(move, { cib, operations: changes }, wait === false ? 0 : wait);
+}
+
+function endOf({ environment }: Cli, lifetime: string): number {
+  const endMs = endOfSpan(lifetime, environment.wallMs());
+  if (endMs !== null) return endMs;
+  const message = `--lifetime ${lifetime}: expected a duration such as 8h, 30min, 2d or PT8H`;
+  throw new CommandFailure(EXIT.usage, message);
+}

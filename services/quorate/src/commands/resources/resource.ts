@@ -1,0 +1,106 @@
+/** `quorate resource`: lists, enables, disables, cleans up and moves resources. */
+import type { XmlElement } from "@quorate/cib";
+import {
+  type Cli,
+  EXIT,
+  type OutputAs,
+  failedResources,
+  fetchCib,
+  planIntents,
+  storePlan,
+  withOutputAs,
+} from "@quorate/cli";
+import { metaIntent } from "@quorate/operations";
+import { renderResources } from "@quorate/status-view";
+import { visibleLine } from "@quorate/terminal";
+import { fencingWarnings } from "@quorate/fencing-gateway";
+import type { ResourceStatus } from "@quorate/wire";
+import type { Command } from "commander";
+import { addChange } from "../../targets/dry-run/dry-run-option.ts";
+import {
+  addCloneCommand,
+  addCreateCommand,
+  addGroupCommands,
+  addUpdateCommands,
+} from "./resource-create.ts";
+import { addLogCommand } from "./resource-log.ts";
+import { addMoveCommands } from "./resource-move.ts";
+import { addRestartCommand } from "./resource-restart.ts";
+
+export function addResourceCommands(program: Command, cli: Cli): void {
+  const resource = program.command("resource").description("manage resources, groups and clones");
+  addCreateCommand(resource, cli);
+  addUpdateCommands(resource, cli);
+  addGroupCommands(resource, cli);
+  addCloneCommand(resource, cli, "clone");
+  addCloneCommand(resource, cli, "promotable");
+  const enable = resource
+    .command("enable <resource>")
+    .description("allow a resource to run (target-role=Started)");
+  addChange(cli, enable, (on, id: string) => setMeta(on, id, "target-role", "Started"));
+  const disable = resource
+    .command("disable <resource>")
+    .description("stop a resource and keep it stopped (target-role=Stopped)");
+  addChange(cli, disable, (on, id: string) => setMeta(on, id, "target-role", "Stopped"));
+  const set = resource
+    .command("set-meta <resource> <name> <value>")
+    .description("set a meta attribute, for example migration-threshold 3");
+  addChange(cli, set, setMeta);
+  const cleanup = resource
+    .command("cleanup [resource]")
+    .description("clear the failures of a resource, or of all, and probe again")
+    .option("--node <node>", "on this node only");
+  addChange(cli, cleanup, cleanUp);
+  addRestartCommand(resource, cli);
+  addMoveCommands(resource, cli);
+  addLogCommand(resource, cli);
+  withOutputAs(
+    resource.command("list").description("list resources with their states and nodes"),
+  ).action(
+    cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
+      const { resources, nodes } = await (await cli.client()).status();
+      if (outputAs === "json") cli.printJson(resources satisfies readonly ResourceStatus[]);
+      else
+        for (const line of renderResources(resources, { depth: 0, inactive: true, nodes }))
+          cli.printLine(line);
+      return EXIT.ok;
+    }),
+  );
+}
+
+async function cleanUp(
+  cli: Cli,
+  id: string | undefined,
+  { node }: { readonly node?: string },
+): Promise<number> {
+  const where = node === undefined ? {} : { node };
+  const client = await cli.client();
+  const ids = id === undefined ? await failedResources(client, node ?? null) : [id];
+  if (ids.length === 0) cli.print("There are no failures to clean up");
+  for (const resource of ids) {
+    await client.cleanup({ resource, by: cli.environment.user, ...where });
+    cli.print(`Cleared the failures of ${resource}${node === undefined ? "" : ` on ${node}`}`);
+  }
+  return EXIT.ok;
+}
+
+async function setMeta(cli: Cli, resource: string, name: string, value: string): Promise<number> {
+  const cib = await fetchCib(await cli.client());
+  const intent = metaIntent([resource], [name, value]);
+  const planned = planIntents(cli, cib, [intent], { advice: () => null });
+  await storePlan(cli, planned);
+  cli.print(`${resource}: ${name}=${value}`);
+  if (name === "target-role") warnAboutFencing(cli, cib.root, planned.root);
+  return EXIT.ok;
+}
+
+/**
+ * Warns if the change leaves a node without a fence device, which can happen when a device or its
+ * group is disabled.
+ */
+function warnAboutFencing(cli: Cli, before: XmlElement, after: XmlElement): void {
+  const known = new Set(fencingWarnings(before).map(({ message }) => message));
+  for (const { message } of fencingWarnings(after)) {
+    if (!known.has(message)) cli.environment.writeError(`warning: ${visibleLine(message)}\n`);
+  }
+}

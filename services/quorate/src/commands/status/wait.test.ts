@@ -1,0 +1,97 @@
+/** Tests the conditions and exit codes of `quorate wait`. */
+import type { QuorateClient } from "@quorate/client";
+import { QuorateError } from "@quorate/core";
+import type { ClusterStatus } from "@quorate/wire";
+import { beforeEach, expect, test } from "vitest";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { runCli } from "../../run-cli.ts";
+
+const node = (name: string, online = true): object => {
+  return { name, online, unclean: false, state: online ? "online" : "OFFLINE" };
+};
+const leaf = (id: string, more: object = {}): object => {
+  const calm = { failed: false, blocked: false, disabled: false, pendingTask: null };
+  return { id, kind: "primitive", nodes: ["n1"], children: [], ...calm, ...more };
+};
+const status = (more: object = {}): ClusterStatus => {
+  const whole = { dc: "n1", haveQuorum: true, votes: { present: 2, needed: 2 } };
+  const web = leaf("web", { kind: "group", children: [leaf("ip"), leaf("daemon")] });
+  const spare = leaf("spare", { disabled: true, nodes: [] });
+  const rest = { nodes: [node("n1"), node("n2")], resources: [web, spare], pendingFencing: [] };
+  return { ...whole, ...rest, ...more } as object as ClusterStatus;
+};
+
+/**
+ * The responses to successive status calls. The last response is repeated for all further calls.
+ */
+let answers: (ClusterStatus | Error)[];
+let errors: string;
+
+const client = {
+  async status() {
+    const [answer = status()] = answers.length > 1 ? answers.splice(0, 1) : answers;
+    if (answer instanceof Error) throw answer;
+    return answer;
+  },
+  close() {},
+} as Partial<QuorateClient> as QuorateClient;
+
+const environment = fakeCliEnvironment({
+  cwd: "/",
+  writeError: (text: string) => void (errors += text),
+  connect: async () => client,
+});
+
+const run = (line: string): Promise<number> => runCli(line.split(" "), environment, "1.2.3");
+
+beforeEach(() => {
+  [answers, errors] = [[], ""];
+});
+
+const GONE = new QuorateError("QUORATE_DISCONNECTED", "it has not started");
+
+test.each([
+  { line: "wait healthy", first: GONE },
+  { line: "wait healthy", first: status({ nodes: [node("n1"), node("n2", false)] }) },
+  { line: "wait healthy", first: status({ resources: [leaf("a", { nodes: [] })] }) },
+  { line: "wait healthy", first: status({ isInTransition: true }) },
+  { line: "wait node n2", first: status({ nodes: [node("n1"), node("n2", false)] }) },
+  { line: "wait resource ip", first: status({ resources: [leaf("ip", { nodes: [] })] }) },
+])("$line returns only once the condition holds", async ({ line, first }) => {
+  answers = [first, status()];
+  expect([await run(`${line} --timeout 30s`), errors]).toStrictEqual([0, ""]);
+  expect(answers).toHaveLength(1);
+});
+
+const TOO_MANY = leaf("all", {
+  kind: "clone",
+  children: [leaf("d:0"), leaf("d:1", { nodes: [] })],
+});
+
+test.each([
+  { line: "healthy", now: status({ haveQuorum: false }), says: "there is no quorum" },
+  { line: "healthy", now: status({ pendingFencing: [{ target: "n9" }] }), says: "n9 is being" },
+  { line: "healthy", now: GONE, says: "it has not started" },
+  { line: "resource spare", now: status(), says: "spare is disabled" },
+  {
+    line: "resource daemon",
+    now: status({ resources: [leaf("daemon", { failed: true })] }),
+    says: "daemon has failed",
+  },
+])("wait $line exits with 124 and the reason: $says", async ({ line, now, says }) => {
+  answers = [now];
+  expect(await run(`wait ${line} --timeout 10ms`)).toBe(124);
+  expect(errors).toContain(says);
+  expect(errors).toMatch(/\n\(QUORATE_TIMEOUT\)\n$/);
+});
+
+test("accepts a clone with some stopped instances", async () => {
+  answers = [status({ resources: [TOO_MANY] })];
+  expect(await run("wait healthy --timeout 1s")).toBe(0);
+});
+
+test.each(["resource nosuch", "node nosuch"])("%s exits with 105 without waiting", async (what) => {
+  answers = [status()];
+  expect(await run(`wait ${what}`)).toBe(105);
+  expect(errors).toContain("nosuch");
+});

@@ -1,0 +1,90 @@
+/** `crm_verify`: validates a CIB and reports the warnings that the cluster would raise. */
+import { EXIT, readInputFile, replaceOutputFile } from "@quorate/cli";
+import { issueLine } from "@quorate/terminal";
+import type { Issue } from "@quorate/core";
+import { checkCib, checkRunningCib } from "../../../targets/check/check-cib.ts";
+import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
+import { wantsXml, writeResult } from "../output.ts";
+import { pacemakerResult } from "../pacemaker-result.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  type Usage,
+  differs,
+  works,
+} from "../tool.ts";
+
+const FLAGS = {
+  live: differs("-L, --live-check", "check the live CIB", "this is also the default"),
+  file: differs(
+    "-x, --xml-file=FILE",
+    "check this file (- for standard input)",
+    "old schemas are accepted too",
+  ),
+  pipe: works("-p, --xml-pipe", "read the CIB from standard input"),
+  text: works("-X, --xml-text=XML", "check this XML text"),
+  save: works("-S, --save-xml=FILE", "save the checked CIB to this file"),
+  ...OUTPUT_FLAGS,
+  ...generalFlags("-h, --help"),
+  verbose: differs(
+    "-V, --verbose",
+    "show warnings too",
+    "warnings alone do not cause exit code 78",
+  ),
+} as const;
+
+type Given = GivenFlags<keyof typeof FLAGS>;
+
+const USAGE: Usage<keyof typeof FLAGS> = { exclusive: [["live", "file", "pipe", "text"]] };
+
+export const CRM_VERIFY: CrmTool = {
+  name: "crm_verify",
+  about: "Checks a CIB. The exit code is 78 when it is not valid.",
+  flags: FLAGS,
+  usage: USAGE,
+  async run(given: Given, context) {
+    const { cli } = context;
+    context.actsAs("cib verify");
+    const { text, name, isLive } = await sourceOf(given, context);
+    const { issues } = await (isLive ? checkRunningCib(cli, text) : checkCib(cli, text, false));
+    const errors = issues.filter(({ severity }) => severity === "error");
+    const reported = given.has("verbose") ? issues : errors;
+    for (const issue of reported) cli.environment.writeError(`${issueLine(name, issue)}\n`);
+    cli.environment.writeError(summaryOf(issues, { errors, reported }));
+    const file = given.value("save");
+    if (file !== null) await replaceOutputFile(file, text, cli.environment);
+    const exit = errors.length > 0 ? EXIT.configuration : EXIT.ok;
+    if (wantsXml(given))
+      await writeResult(given, context, pacemakerResult(context.request, [], exit));
+    return exit;
+  },
+};
+
+function summaryOf(
+  issues: readonly Issue[],
+  { errors, reported }: { readonly errors: readonly Issue[]; readonly reported: readonly Issue[] },
+): string {
+  const more = reported.length < issues.length ? " Use -V to show all issues." : "";
+  if (errors.length > 0) return `crm_verify: Errors found during check: config not valid.${more}\n`;
+  const text = "Warnings found during check: the config is valid, but may not work as intended";
+  return issues.length === 0 ? "" : `crm_verify: ${text}.${more}\n`;
+}
+
+interface Source {
+  readonly text: string;
+  readonly name: string;
+  readonly isLive: boolean;
+}
+
+async function sourceOf(given: Given, { cli, cibFile }: ToolContext): Promise<Source> {
+  const text = given.value("text");
+  if (text !== null) return { text, name: "--xml-text", isLive: false };
+  const file = given.has("pipe") ? "-" : given.value("file");
+  if (given.has("live") || file === null) {
+    const { xml } = await (await cli.client()).cibQuery("all");
+    return { text: xml, name: cibFile ?? "live CIB", isLive: cibFile === null };
+  }
+  const name = file === "-" ? "standard input" : file;
+  return { text: await readInputFile(file, cli.environment), name, isLive: false };
+}
