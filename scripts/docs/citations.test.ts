@@ -27,8 +27,8 @@ const SOURCES: readonly Source[] = [
   {
     name: "[Dd]ecisions?",
     page: "docs/decisions.md",
-    id: String.raw`D\d+`,
-    definition: /^### (D\d+)\. /gm,
+    id: String.raw`"[A-Z][^"]*"`,
+    definition: /^### (.+)$/gm,
   },
   {
     name: "[Ii]nvariants?",
@@ -46,8 +46,8 @@ const GAP = String.raw`\s+(?:(?:\*|//|#)\s+)?`;
  * brackets may follow an id.
  */
 function citationsOf({ name, id }: Source): RegExp {
-  const next = String.raw`(?:${GAP}\([^()]*\))?(?:,|${GAP}(?:and|or|to))${GAP}${id}\b`;
-  return new RegExp(String.raw`\b${name}(?:\.md)?${GAP}(${id}\b(?:${next})*)`, "g");
+  const next = String.raw`(?:${GAP}\([^()]*\))?(?:,|${GAP}(?:and|or|to))${GAP}${id}(?!\w)`;
+  return new RegExp(String.raw`\b${name}(?:\.md)?${GAP}(${id}(?!\w)(?:${next})*)`, "g");
 }
 
 function definedIn({ page, definition }: Source): ReadonlySet<string> {
@@ -56,13 +56,15 @@ function definedIn({ page, definition }: Source): ReadonlySet<string> {
 
 test.each(SOURCES)("every citation of $name is defined in $page", (source) => {
   const defined = definedIn(source);
-  const ids = new RegExp(String.raw`\b${source.id}\b`, "g");
+  const ids = new RegExp(String.raw`(?<!\w)${source.id}(?!\w)`, "g");
   let count = 0;
   const missing = textFiles().flatMap((path) => {
     const text = readText(path);
     return [...text.matchAll(citationsOf(source))].flatMap((citation) => {
       const list = citation[1]!.replaceAll(/\([^()]*\)/g, "");
-      const cited = [...list.matchAll(ids)].map(([id]) => id);
+      const cited = [...list.matchAll(ids)].map(([id]) =>
+        id.replaceAll(new RegExp(GAP, "g"), " ").replaceAll('"', ""),
+      );
       count += cited.length;
       const place = placeOf(path, text, citation.index);
       return cited.filter((id) => !defined.has(id)).map((id) => `${place} cites ${id}`);

@@ -1,6 +1,4 @@
-/**
- * Reports the nine steps of a failover (docs/recipes/demo.md), each with its time since the crash.
- */
+/** Reports the steps of a failover, each with its time since the crash. */
 import type { ClusterEvent } from "@quorate/core";
 
 export interface SeenEvent {

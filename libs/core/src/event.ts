@@ -1,6 +1,6 @@
 /**
  * Cluster events for users and programs. They are derived from committed log entries, except for
- * direct alarms (decision D9).
+ * direct alarms (decision "Events").
  */
 import type { LogIndex, NodeName, ResourceId, WallMs } from "./ids.ts";
 

@@ -18,7 +18,7 @@ export type MonotonicMs = number;
 /**
  * The fencing token attached to each command from the DC: the DC's Raft term and membership view.
  * Tokens are ordered by term, then by view. A receiver rejects a token that is older than the
- * newest token it has seen (decision D4).
+ * newest token it has seen (decision "Authority").
  */
 export interface Authority {
   readonly term: number;

@@ -1,7 +1,7 @@
 /**
  * Decides which DC's commands the executor accepts. A DC first sends a `claim` request with its
  * authority (its Raft term and membership view number), which opens a session of numbered commands.
- * Source: decision D4.
+ * Source: decision "Authority".
  *
  * Invariants:
  * - The accepted authority never decreases, even across restarts.

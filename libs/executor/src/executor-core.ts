@@ -5,7 +5,7 @@
  *
  * See also command-admission.ts (command admission), restart-permits.ts (restarts without quorum),
  * resource-queues.ts (scheduling), resource-watches.ts (early monitors) and store-records.ts
- * (persistent state). Source: decision D4.
+ * (persistent state). Source: decision "Authority".
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";

@@ -1,7 +1,7 @@
 /**
  * The protocol between the DC (or, without quorum, this node's own policy-engine) and an executor.
  * Carried by NATS request/reply on `executor.<node>` and, on the same node, by gRPC. Source:
- * decision D4.
+ * decision "Authority".
  */
 import type { Authority, BootId, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
 import type { ReloadSupport } from "@quorate/ocf";

@@ -3,7 +3,7 @@
  * probably this node's own link or the switch, so the silence says nothing about any one peer. For
  * one dead time after heartbeats resume, this node does not list the still silent peers as
  * suspects, which gives them time to reconnect too. Peers that were already silent before the
- * outage stay listed. Source: decision D3.
+ * outage stay listed. Source: decision "Failure detection".
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { MISSING_INTERVALS, type Peer } from "./peer.ts";

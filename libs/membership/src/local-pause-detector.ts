@@ -1,7 +1,7 @@
 /**
  * Detects that this process itself ran late. A process that was stopped, swapped out or starved of
  * CPU sees silence that its peers did not cause, and must allow for that before it suspects a peer.
- * Source: decision D3; Dadgar et al., "Lifeguard: Local Health Awareness" (2018).
+ * Source: decision "Failure detection"; Dadgar et al., "Lifeguard: Local Health Awareness" (2018).
  *
  * Two corrections are derived from the gaps between ticks:
  * - A gap counts as silence of peers only for its planned length plus one heartbeat interval. The

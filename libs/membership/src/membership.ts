@@ -1,7 +1,7 @@
 /**
  * One node's failure detector: sends and receives heartbeats, and reports which peers are
  * reachable. Pure. The caller passes in each authenticated heartbeat and a tick at `nextTickMs`,
- * and performs the effects in order. Source: decision D3.
+ * and performs the effects in order. Source: decision "Failure detection".
  *
  * - A heartbeat goes to every peer on every link each `beatIntervalMs` (see choose-heartbeat-links.ts for
  *   the exception), and at once when its content changes. At most `BURST_MAX` extra heartbeats are

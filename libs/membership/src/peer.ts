@@ -1,7 +1,7 @@
 /**
  * This node's state for one peer: which heartbeats to accept, how long the peer has been silent,
  * and the peer's latest heartbeat. The caller has already verified the signatures. Source: decision
- * D3.
+ * "Failure detection".
  *
  * A heartbeat is accepted only if it proves that the peer is alive now and has received a heartbeat
  * from this process. The heartbeat must echo our session id (chosen at process start), must not

@@ -1,6 +1,6 @@
 /**
  * Proxy heartbeats, which the policy-engine sends while its node's membership process is down.
- * Source: decision D3.
+ * Source: decision "Failure detection".
  */
 import type { SessionId } from "@quorate/core";
 import type { Beat, LinkName, MembershipReport, Progress } from "./types.ts";

@@ -2,7 +2,7 @@
  * Delivers the events in the outbox to all recipients while this notifier is active, that is, on
  * the DC's node. Each recipient gets every event that matches its filters at least once and in
  * order. After another notifier takes over, events beyond the committed cursor are delivered again
- * with the same id. Source: decision D9 and invariant 6.
+ * with the same id. Source: decision "Events" and invariant 6.
  */
 import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
 import type { KeptCursor } from "./start-position.ts";

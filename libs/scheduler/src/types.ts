@@ -1,6 +1,6 @@
 /**
  * The scheduler's result types. `schedule(cib, nowMs)` is pure: the same input gives byte-identical
- * output (decision D7).
+ * output (decision "Scheduler").
  */
 import type { Finding, NodeName, ResourceId } from "@quorate/core";
 import type { Action, Graph } from "@quorate/transition";

@@ -1,6 +1,6 @@
 /**
  * Generates nats-server.conf: one server per node, routes in a full mesh, JetStream on, and one
- * user per service (decision D2).
+ * user per service (decision "Bus").
  */
 import { ANY_NAME, SUBJECT_WILDCARD, busSubjects, eventStreamName } from "@quorate/core";
 

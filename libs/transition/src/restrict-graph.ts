@@ -23,10 +23,10 @@ export function withoutActions(graph: Graph, left: ReadonlySet<ActionId>): Graph
 }
 
 /**
- * Returns the part of a graph that a node may execute without quorum (decision D6): the node's own
- * stop, demote and cancel actions. These actions keep their relative order, even if they were
- * ordered only through removed actions. Without quorum, a node must not start resources or command
- * other nodes.
+ * Returns the part of a graph that a node may execute without quorum (decision "No quorum"): the
+ * node's own stop, demote and cancel actions. These actions keep their relative order, even if they
+ * were ordered only through removed actions. Without quorum, a node must not start resources or
+ * command other nodes.
  */
 export function restrictToNode(graph: Graph, node: NodeName): Graph {
   const kept = graph.actions.filter(

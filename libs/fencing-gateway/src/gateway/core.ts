@@ -1,5 +1,5 @@
 /**
- * The fencing-gateway's core. It refuses power commands from an outdated DC (decision D4),
+ * The fencing-gateway's core. It refuses power commands from an outdated DC (decision "Authority"),
  * deduplicates requests using its ledger of past commands, and schedules concurrent attempts. The
  * caller passes in one input at a time and performs the effects in order; a `persist` must be
  * durable before the next effect.

@@ -4,7 +4,7 @@
  * Every node's store (its Raft data on disk) gets a random id when it is created. The member list
  * (`roster`) is fixed once all configured voters have reported an empty store and the same
  * configuration, and only the listed store ids may vote. A wiped store has a new id, so its node
- * can never vote twice in one term. Source: decision D1.
+ * can never vote twice in one term. Source: decision "Consensus".
  */
 import { FEATURE_LEVEL, FIRST_LEVEL, type NodeName } from "@quorate/core";
 import { joinAdvice } from "./join-advice.ts";

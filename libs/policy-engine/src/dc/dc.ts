@@ -6,7 +6,7 @@
  * The class is pure: inputs arrive through the methods, and effects leave through `drain`. The DC
  * acts only on committed state, so views, joins, fencing and results take effect when their log
  * entry is applied. `#advance` runs after every input and calls the parts in view/, transition/ and
- * fencing/. Source: docs/architecture.md; decisions D4 and D5.
+ * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
 import type { Cib } from "@quorate/cib";
 import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";

@@ -2,7 +2,7 @@
  * Decides when a node is lost, for clusters of every size. Turns membership reports and unanswered
  * requests into one record per node (liveness-record.ts). Every node keeps the records, so that a
  * new DC continues a wait. A deadline only delays the loss, and never proves that a node is off.
- * Source: decision D14, docs/adr/0034-liveness-record.md.
+ * Source: decision "Suspects", docs/adr/0034-liveness-record.md.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import type { MonotonicMs, NodeName } from "@quorate/core";

@@ -1,6 +1,6 @@
 /**
  * This node's own losses of quorum: how long it waits before it applies `no-quorum-policy`, and
- * which peers it has not reached since quorum returned. Source: decision D14.
+ * which peers it has not reached since quorum returned. Source: decision "Suspects".
  */
 import { type NodeName, OUTAGE_EVENTS_LEVEL } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";

@@ -1,6 +1,6 @@
 /**
  * A node without quorum stops its resources even if messages between its policy-engine and its
- * executor are lost (decision D6). Uses the real executor core and scheduler.
+ * executor are lost (decision "No quorum"). Uses the real executor core and scheduler.
  */
 import { type Cib, parseCib } from "@quorate/cib";
 import {

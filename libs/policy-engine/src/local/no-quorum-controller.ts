@@ -1,6 +1,6 @@
 /**
  * Applies `no-quorum-policy`. A node without quorum runs the scheduler on its last committed CIB
- * with `have-quorum=0`, and performs only its own stops and demotes. Source: decision D6.
+ * with `have-quorum=0`, and performs only its own stops and demotes. Source: decision "No quorum".
  *
  * Startup is not a loss of quorum: a node that has never had quorum waits `graceMs` before touching
  * running resources (invariant 8). Operations that finish after quorum is lost cannot be committed,

@@ -1,8 +1,9 @@
 /**
  * Sends proxy heartbeats for this node while its membership process is down or hangs, so that
- * restarting that process does not get the node fenced (decision D3). Proxy heartbeats start well
- * within the dead time, and stop when a membership process reports again. Peers accept proxy
- * heartbeats only for a limited time, so an unnecessary proxy heartbeat does no harm.
+ * restarting that process does not get the node fenced (decision "Failure detection"). Proxy
+ * heartbeats start well within the dead time, and stop when a membership process reports again.
+ * Peers accept proxy heartbeats only for a limited time, so an unnecessary proxy heartbeat does no
+ * harm.
  */
 import { type Log, type MonotonicMs, type SessionId, Ticker, type Timers } from "@quorate/core";
 import { type Beat, type MembershipReport, daemonDownBeat } from "@quorate/membership";

@@ -1,6 +1,6 @@
 /**
  * The fence devices that reported a node as off while its current boot kept running. Such a device
- * must be controlling some other machine (decision D5).
+ * must be controlling some other machine (decision "Recovery").
  */
 import type { BootId, NodeName } from "@quorate/core";
 import { type Replica, transientAttribute } from "@quorate/replica";

@@ -174,7 +174,7 @@ function admitNode(
   const record = replica.nodes.get(node) ?? newNodeRecord();
   if (record.condition === "member" && record.bootId === bootId) return [];
   // This view was proposed before the node's fence intent was known. Ignore the node here; the next
-  // view removes it (decision D5).
+  // view removes it (decision "Recovery").
   if (hasFenceIntent(replica, { node, bootId })) return [];
   const newLife = record.bootId !== bootId;
   const { session, reportSequence, order, cleaned } = newLife ? newNodeRecord() : record;
@@ -263,7 +263,7 @@ export function asLost(state: XmlElement, reason: string): XmlElement {
 
 /**
  * Handles a node that is still running after it was confirmed off. The node must be fenced again,
- * without the devices that gave the false report (decision D5).
+ * without the devices that gave the false report (decision "Recovery").
  */
 function markContradicted(
   replica: Replica,

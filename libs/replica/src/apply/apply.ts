@@ -1,6 +1,6 @@
 /**
  * Applies one log command to the replica. Applying is deterministic, and no other code changes a
- * `Replica`. All events are derived here (decision D9).
+ * `Replica`. All events are derived here (decision "Events").
  */
 import type { ClusterEvent, LogIndex } from "@quorate/core";
 import { INITIAL_CIB_REQUEST, applyCibCommand } from "./apply-cib.ts";

@@ -1,6 +1,7 @@
 /**
- * A boot that has a fence intent is never admitted to the view again (decision D5). Such boots are
- * recorded by boot id and node name, because nodes in containers on one machine share a boot id.
+ * A boot that has a fence intent is never admitted to the view again (decision "Recovery"). Such
+ * boots are recorded by boot id and node name, because nodes in containers on one machine share a
+ * boot id.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import type { Replica } from "./replica.ts";

@@ -1,6 +1,6 @@
 /**
- * The JetStream copy of all events, for external subscribers (decision D9). Cluster decisions never
- * wait for it: every call has a timeout, and fails if JetStream is unavailable.
+ * The JetStream copy of all events, for external subscribers (decision "Events"). Cluster decisions
+ * never wait for it: every call has a timeout, and fails if JetStream is unavailable.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import {

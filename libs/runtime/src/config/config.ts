@@ -59,7 +59,7 @@ export function invalidConfig(problems: readonly ConfigProblem[]): QuorateError 
 
 /**
  * Hash of the bootstrap configuration. Nodes bootstrap together only if their hashes match
- * (decision D1). It is the hex SHA-256 of the cluster name and the nodes sorted by name.
+ * (decision "Consensus"). It is the hex SHA-256 of the cluster name and the nodes sorted by name.
  */
 export function configHash(config: Pick<QuorateConfig, "cluster" | "nodes">): string {
   const nodes = config.nodes

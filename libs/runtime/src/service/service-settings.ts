@@ -1,7 +1,7 @@
 /**
  * Manages a service's configuration: chooses it on startup, saves it after a successful start, and
  * reloads it on request. If the file is unusable after a restart, the service continues with the
- * last good configuration and reports that (decision D13).
+ * last good configuration and reports that (decision "Bad configuration").
  */
 import { type QuorateError, reasonOf } from "@quorate/core";
 import { type Chosen, chooseConfig } from "../config/choose-config.ts";

@@ -2,7 +2,8 @@
  * Checks the handling of a node that keeps running after a reportedly successful fencing, because
  * its fence device switched another machine. The DC must notice the node's heartbeats and report
  * the survival. The DC must then start nothing until the node is off or restarted, and must not use
- * that device for that node again. Until the DC notices, resources may run twice (decision D5).
+ * that device for that node again. Until the DC notices, resources may run twice (decision
+ * "Recovery").
  */
 import type { Replica } from "@quorate/replica";
 import type { BootId, NodeName } from "@quorate/core";

@@ -1,4 +1,7 @@
-/** Pauses and total outages that coincide with a fault of a daemon (decisions D3, D5 and D14). */
+/**
+ * Pauses and total outages that coincide with a fault of a daemon (decisions "Failure detection",
+ * "Recovery" and "Suspects").
+ */
 import { DEAD_MS } from "../daemons/membership.ts";
 import { Stage } from "./stage.ts";
 

@@ -1,7 +1,7 @@
 /**
  * A fault: one node's services restart with an invalid configuration. The services must fall back
- * to the last good configuration (decision D13), so the fault should have the same effect as an
- * ordinary restart.
+ * to the last good configuration (decision "Bad configuration"), so the fault should have the same
+ * effect as an ordinary restart.
  */
 import { Prng } from "@quorate/core";
 import type { World } from "../world.ts";

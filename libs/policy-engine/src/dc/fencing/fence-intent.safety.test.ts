@@ -1,6 +1,6 @@
 /**
  * A boot that has a fence intent is never readmitted, in whatever order views, fencing outcomes and
- * manual confirmations arrive (decision D5, invariant 3).
+ * manual confirmations arrive (decision "Recovery", invariant 3).
  */
 import { attribute, parseCib } from "@quorate/cib";
 import { Prng } from "@quorate/core";

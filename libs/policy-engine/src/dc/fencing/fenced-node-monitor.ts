@@ -1,7 +1,7 @@
 /**
  * Detects a node that keeps running after it was confirmed off, which means that its fence device
- * controls another machine (decision D5). Heartbeats sent just before the power-off may be reported
- * late, so a node counts as running only if the fenced boot keeps sending heartbeats for
+ * controls another machine (decision "Recovery"). Heartbeats sent just before the power-off may be
+ * reported late, so a node counts as running only if the fenced boot keeps sending heartbeats for
  * `STILL_RUNNING_MS`. A node that was only isolated is expected to keep running.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";

@@ -1,6 +1,7 @@
 /**
  * A node is off only when all its power supplies are off. Tests the requests that a fencing sends,
- * and that a device is no longer used after it wrongly reported a node as off (decision D5).
+ * and that a device is no longer used after it wrongly reported a node as off (decision
+ * "Recovery").
  */
 import { parseCib } from "@quorate/cib";
 import type { FenceAction } from "@quorate/fencing-gateway";

@@ -1,7 +1,7 @@
 /**
  * Holds back a power-off request until its gateway has answered a probe. A request queued at a
  * paused gateway could otherwise run after the target was fenced through another gateway and has
- * rejoined. Source: decision D14.
+ * rejoined. Source: decision "Suspects".
  */
 import type { Authority } from "@quorate/core";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";

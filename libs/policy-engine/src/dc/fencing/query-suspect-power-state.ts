@@ -1,7 +1,7 @@
 /**
  * Asks the fence devices whether a suspected node still has power. The answer "off" does not
  * replace fencing: it only stops the DC from waiting for the node, which is then declared lost and
- * fenced as usual. Source: decision D14.
+ * fenced as usual. Source: decision "Suspects".
  */
 import type { Authority, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {

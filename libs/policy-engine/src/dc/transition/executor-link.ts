@@ -2,7 +2,7 @@
  * The DC's side of the protocol with one executor. The DC first claims the executor, which then
  * refuses older DCs. Numbered commands follow, and each command is repeated until the executor
  * accepts it. The protocol is go-back-N: the executor accepts commands only in order, and reports
- * which number it expects next. Source: decision D4.
+ * which number it expects next. Source: decision "Authority".
  */
 import {
   type Authority,

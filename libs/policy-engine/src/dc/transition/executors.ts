@@ -1,7 +1,7 @@
 /**
  * Manages the members' executors for one leadership term. Claims each executor (makes it obey only
  * this DC), commits the executor's operation history, sends commands and receives results. Source:
- * decision D4.
+ * decision "Authority".
  */
 import {
   type Authority,

@@ -1,5 +1,6 @@
 /**
- * Keeps the cluster working while the DC waits for unresponsive members. Source: decision D14.
+ * Keeps the cluster working while the DC waits for unresponsive members. Source: decision
+ * "Suspects".
  *
  * - No resource is placed on an unresponsive node unless it already runs there.
  * - Actions that need an unresponsive node are held back, together with the actions of all

@@ -1,6 +1,7 @@
 /**
  * Computes the next view (the agreed list of members) at every step of the DC. Whether a member is
- * lost is decided by its record (liveness/liveness.ts). Source: decisions D3 and D5.
+ * lost is decided by its record (liveness/liveness.ts). Source: decisions "Failure detection" and
+ * "Recovery".
  */
 import type { BootId, NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
