@@ -5,7 +5,8 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-const IMPORT = /^import \{([^}]*)\} from "(@quorate\/[^"]+)";/gm;
+/** The fixtures have no index, and are imported file by file. */
+const IMPORT = /^import \{([^}]*)\} from "(@quorate\/(?!fixtures\/)[^"]+)";/gm;
 const EXPORT = /^export \{([^}]*)\} from "(\.[^"]+)";/gm;
 
 /** @typedef {{ from: string, file: string }} Definition a name and the file that defines it */
