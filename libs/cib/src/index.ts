@@ -215,3 +215,4 @@ export {
   withoutTimeZone,
   zoneOffsetMs,
 } from "./options/time-zone.ts";
+export { CLUSTER_STOP_DOCUMENT, isClusterStopRequested, withClusterStop } from "./cluster-stop.ts";

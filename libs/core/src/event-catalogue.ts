@@ -635,6 +635,24 @@ export const EVENT_CATALOGUE = {
       data: { document: "users", by: "root", changes: "user ada: added" },
     },
   },
+  "cluster.stopping": {
+    severity: "info",
+    meaning: "An administrator ran `quorate cluster stop`: all resources are being stopped.",
+    facts: { by: "the user" },
+    example: { message: "root is stopping the cluster", data: { by: "root" } },
+  },
+  "cluster.stopped": {
+    severity: "info",
+    meaning: "All resources have stopped, and all nodes have left the cluster.",
+    facts: {},
+    example: { message: "The cluster is stopped", data: {} },
+  },
+  "cluster.starting": {
+    severity: "info",
+    meaning: "An administrator ran `quorate cluster start`, or the nodes were powered on again.",
+    facts: { by: "the user, or `the cluster`" },
+    example: { message: "root is starting the cluster", data: { by: "root" } },
+  },
   "cluster.recovered": {
     severity: "critical",
     meaning: "An operator rebuilt the cluster from one node's data after most nodes were lost.",

@@ -83,3 +83,5 @@ export const FAILURE_REQUEST_LEVEL = 6;
 export const FAILURE_COUNTING_LEVEL = 6;
 /** From this feature level on, every node receives crash reports and quotes them (ADR 0037). */
 export const CRASH_REPORTS_LEVEL = 6;
+/** From this feature level on, every node honours `quorate cluster stop` (ADR 0042). */
+export const CLUSTER_STOP_LEVEL = 6;

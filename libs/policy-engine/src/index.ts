@@ -190,3 +190,4 @@ export type {
   CrashReportTarget,
   TargetResults,
 } from "./background/crash-report-sender.ts";
+export { isClusterStopped } from "./state-queries/stopped-cluster.ts";

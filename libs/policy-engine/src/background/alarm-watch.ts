@@ -18,6 +18,7 @@ import { type Outage, directAlarms } from "../problems/direct-alarms.ts";
 import type { DiskStall } from "../problems/disk-stalls.ts";
 import { ownProblems } from "../problems/store-problems-in-attributes.ts";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import { RECIPIENTS_PROBLEM } from "./recipient-coverage.ts";
 import type { TaskContext } from "./task-context.ts";
 
@@ -184,10 +185,13 @@ export class AlarmWatch {
     return exceeds(this.#noQuorumMs, NO_QUORUM_MS_MIN) || exceeds(unableMs, noDcMs);
   }
 
-  /** True if the node is not in a cluster, or if announced pauses explain all. */
+  /** True if the node is not in a running cluster, or if announced pauses explain all. */
   #isPlanned(): boolean {
     const { node, engine } = this.#context;
     if (engine.replica.view.id === 0 || this.#ports.isOutside()) return true;
+    // A node that was powered on again, and finds too few others, does raise the alarm
+    const isStoppedBoot = engine.replica.nodes.get(node)?.bootId === this.#report?.bootId;
+    if (isClusterStopped(engine.replica) && (this.#hadQuorum || isStoppedBoot)) return true;
     const isPausing = (name: NodeName): boolean => this.#ports.pauseLeftMs(name) > 0;
     const silent = this.#silentPeers();
     return isPausing(node) || (silent.length > 0 && silent.every(isPausing));

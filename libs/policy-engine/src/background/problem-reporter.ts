@@ -24,6 +24,7 @@ import {
 } from "../problems/store-problems-in-attributes.ts";
 import { ProblemDebounce, isMomentary } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
+import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 
@@ -97,8 +98,8 @@ export class ProblemReporter {
   }
 
   tick(): void {
-    if (this.#isSubmitting) return;
     const { engine, node } = this.#context;
+    if (this.#isSubmitting || isClusterStopped(engine.replica)) return;
     const time = timeOf(this.#context);
     this.#own = this.#ownDebounce.update(this.#findOwn(), time);
     this.#record(OWN_PROBLEMS, this.#own);

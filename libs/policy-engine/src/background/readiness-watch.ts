@@ -2,7 +2,7 @@
  * On the DC, evaluates the failover readiness once the cluster has settled after a change, and
  * turns a "no" into problems. While nothing changes, a tick only compares a few references.
  */
-import { type Cib, clusterValue } from "@quorate/cib";
+import { type Cib, clusterValue, isClusterStopRequested } from "@quorate/cib";
 import { type Finding, type MonotonicMs, NO_FAILOVER } from "@quorate/core";
 import { type Readiness, namesText } from "../explain/readiness-report.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
@@ -45,7 +45,7 @@ export class ReadinessWatch {
   }
 
   tick(): void {
-    if (!isDc(this.#context)) {
+    if (!isDc(this.#context) || isClusterStopRequested(this.#context.engine.replica.cib)) {
       this.#readiness = this.#findings = this.#seen = null;
       return;
     }

@@ -8,7 +8,7 @@
  * entry is applied. `#advance` runs after every input and calls the parts in view/, transition/ and
  * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
-import type { Cib } from "@quorate/cib";
+import { CLUSTER_STOP_DOCUMENT, type Cib } from "@quorate/cib";
 import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
@@ -34,8 +34,10 @@ import { AttributeDampening } from "./attribute-dampening.ts";
 import { Executors } from "./transition/executors.ts";
 import { FencedNodeMonitor } from "./fencing/fenced-node-monitor.ts";
 import { LeadershipTransfer } from "./view/leadership-transfer.ts";
+import { ClusterStop, type DcActivity } from "./view/cluster-stop.ts";
 import { Readmission } from "./view/readmission.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
+import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { isPrivateNote, withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";
@@ -63,6 +65,7 @@ interface Leading {
   readonly schedulerTrigger: SchedulerTrigger;
   readonly transfer: LeadershipTransfer;
   readonly readmission: Readmission;
+  readonly clusterStop: ClusterStop;
   readonly dampening: AttributeDampening;
   readonly suspectMembers: SuspectMembers;
   readonly probes: GatewayProbes;
@@ -153,10 +156,12 @@ export class Dc {
     const name = this.#transitions.nameOf(term);
     const nextToken = (): number => ++this.#requestToken;
     const ports = { emit, want: this.#want, transitions: this.#transitions, nextToken };
+    const executors = new Executors({ node, term, replica, liveness, rules, ports });
     this.#leading = {
       term,
       sinceMs: time.nowMs,
-      executors: new Executors({ node, term, replica, liveness, rules, ports }),
+      executors,
+      clusterStop: new ClusterStop({ name, replica, executors, rules, emit }),
       readmission: new Readmission(node, nextToken),
       suspectMembers: new SuspectMembers({ node, name, replica, liveness, recentChecks, emit }),
       probes: new GatewayProbes(),
@@ -188,7 +193,8 @@ export class Dc {
   get isSettled(): boolean {
     if (this.#leading === null || this.#transitions.running) return false;
     const { schedulerTrigger, executors, viewProposedAtMs } = this.#leading;
-    return schedulerTrigger.wanted === null && viewProposedAtMs === null && executors.isSettled;
+    const isDecided = schedulerTrigger.wanted === null || isClusterStopped(this.#replica);
+    return isDecided && viewProposedAtMs === null && executors.isSettled;
   }
 
   tick(time: Time, isInIdleMode: boolean): void {
@@ -307,11 +313,14 @@ export class Dc {
         this.#onChange(leading, command, outcome, time);
         break;
       }
+      case "document":
+        if (command.name === CLUSTER_STOP_DOCUMENT && outcome.error === null)
+          this.#want(`${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`);
+        break;
       case "transitionStarted":
       case "transitionEnded":
       case "alarm":
       case "members":
-      case "document":
       case "letters":
       case "cursor":
         break;
@@ -323,6 +332,7 @@ export class Dc {
     leading.viewProposedAtMs = null;
     if (command.dc !== this.#config.node) return;
     leading.executors.onView(index, command.members, time);
+    leading.clusterStop.onView();
     leading.readmission.onView(command.gone, this.#replica);
     this.#want(reasonOf(command.gone));
   }
@@ -361,12 +371,14 @@ export class Dc {
     const leading = this.#leading;
     const report = this.#report;
     if (leading === null) return;
-    const { schedulerTrigger, executors, suspectMembers, readmission } = leading;
+    const { schedulerTrigger, executors, suspectMembers, readmission, clusterStop } = leading;
     const liveness = this.#liveness;
     const { unclaimed } = executors;
     suspectMembers.unresponsive.noteUnclaimed(unclaimed);
     if (report === null || !report.connectedQuorum || liveness.clock.isReportStale) return;
     liveness.update();
+    const emptyView = clusterStop.advance(report, this.#activity(leading), time);
+    if (emptyView !== null) return void this.#changeView(leading, emptyView, time);
     this.#considerTransfer(leading, report, time);
     const proposal = proposeView({
       replica: this.#replica,
@@ -376,7 +388,7 @@ export class Dc {
       ownView: executors.authority !== null,
       answered: readmission.answered,
       contradicted: this.#fencedNodes.contradicted,
-      closed: executors.closed,
+      closed: clusterStop.holdsMembers ? new Set() : executors.closed,
       rules: this.#config,
     });
     this.#awaited = proposal.awaited;
@@ -394,6 +406,7 @@ export class Dc {
       this.#emit({ kind: "executorRequest", ...request });
     if (this.#transitions.running || !schedulerTrigger.isDue(time) || !this.#mayDecide(leading))
       return;
+    if (clusterStop.isGathering(report, time.nowMs)) return;
     const transition = this.#transitions.nextTransition;
     const input = leading.dampening.asBefore(this.#transitions.schedulerInput(time));
     const cib = withoutPrivateAttributes(
@@ -421,7 +434,8 @@ export class Dc {
     const { node: dc } = this.#config;
     const { members, gone } = proposal;
     const isOwn = leading.executors.authority !== null;
-    if (isOwn && !viewDiffers(proposal, this.#replica, dc)) return false;
+    const isNeeded = !isOwn || leading.clusterStop.needsView;
+    if (!isNeeded && !viewDiffers(proposal, this.#replica, dc)) return false;
     leading.viewProposedAtMs = time.nowMs;
     this.#emit({
       kind: "propose",
@@ -437,6 +451,12 @@ export class Dc {
   #mayDecide({ executors, suspectMembers }: Leading): boolean {
     if (executors.authority === null || this.#awaited.length > 0) return false;
     return executors.missing.every((node) => suspectMembers.unresponsive.has(node));
+  }
+
+  #activity({ schedulerTrigger, executors, viewProposedAtMs }: Leading): DcActivity {
+    if (!this.#transitions.isIdle) return "acting";
+    const isDecided = schedulerTrigger.isIdle && viewProposedAtMs === null;
+    return isDecided && executors.unclaimed.length === 0 ? "idle" : "deciding";
   }
 
   #context({ term, executors, suspectMembers }: Leading): RunContext {

@@ -40,7 +40,9 @@ export class PeerVote {
     const { store, consensus, replica } = this.#context;
     const { voters } = store.electorate;
     const marks = voters.flatMap((node) => this.#markIfDue(node, time) ?? []);
-    const isOut = OUT_OF_VIEW.has(replica.nodes.get(peer)?.condition);
+    // Both nodes of a stopped cluster keep their votes, so that both disks have the whole log
+    const isOut =
+      OUT_OF_VIEW.has(replica.nodes.get(peer)?.condition) && replica.view.members.length > 0;
     if (!isOut || voters.length !== 2 || !consensus.isUpToDate(peer)) return marks;
     const requestId = `demote-${peer}-${replica.applied}`;
     const demote = { kind: "members", change: "demote", node: peer, by: "the cluster" } as const;

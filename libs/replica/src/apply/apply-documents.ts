@@ -4,7 +4,13 @@
  * content. Each update names the version that it replaces, so concurrent updates cannot overwrite
  * each other.
  */
-import { CHANGE_DETAILS_LEVEL, DOCUMENTS_LEVEL, type LogIndex } from "@quorate/core";
+import { CLUSTER_STOP_DOCUMENT, isClusterStopRequested, withClusterStop } from "@quorate/cib";
+import {
+  CHANGE_DETAILS_LEVEL,
+  CLUSTER_STOP_LEVEL,
+  DOCUMENTS_LEVEL,
+  type LogIndex,
+} from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
@@ -29,7 +35,22 @@ export function applyDocument(replica: Replica, index: LogIndex, command: Change
   if (error !== null) return { events: [], error };
   if (replica.documents.get(name)?.text === text) return { events: [], error: null };
   replica.documents.set(name, { version: index, text });
+  const isClusterStop =
+    name === CLUSTER_STOP_DOCUMENT && replica.featureLevel >= CLUSTER_STOP_LEVEL;
+  if (isClusterStop) return { events: applyClusterStop(replica, command), error: null };
   return { events: eventsOf(replica, command), error: null };
+}
+
+/** Copies the request into the CIB's status section, for the scheduler. */
+function applyClusterStop(replica: Replica, command: ChangeDocument): readonly EventDraft[] {
+  const { text, by, atMs } = command;
+  const isRequested = text !== "";
+  if (isRequested === isClusterStopRequested(replica.cib)) return [];
+  replica.cib = withClusterStop(replica.cib, isRequested);
+  const about = { data: { by } };
+  return isRequested
+    ? [draft("cluster.stopping", "info", atMs, `${by} is stopping the cluster`, about)]
+    : [draft("cluster.starting", "info", atMs, `${by} is starting the cluster`, about)];
 }
 
 function eventsOf({ featureLevel }: Replica, command: ChangeDocument): readonly EventDraft[] {

@@ -68,7 +68,12 @@ export function applyView(
       }),
     );
   }
-  events.push(viewEvent(replica));
+  // Only `quorate cluster stop` empties the view, which needs `CLUSTER_STOP_LEVEL`
+  if (command.members.length > 0) events.push(viewEvent(replica));
+  else if (before.members.length > 0)
+    events.push(
+      draft("cluster.stopped", "info", command.atMs, "The cluster is stopped", { data: {} }),
+    );
   return { events, error: null };
 }
 

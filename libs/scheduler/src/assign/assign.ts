@@ -142,6 +142,8 @@ function choose(
       node === null ? "it is not managed and does not run" : "it runs there and is not managed";
     return { node, reason };
   }
+  if (cluster.options.isClusterStopping === true)
+    return { node: null, reason: "the cluster was stopped: run `quorate cluster start`" };
   if (cluster.options.stopAllResources)
     return { node: null, reason: "all resources are disabled (stop-all-resources=true)" };
   const roomiest = cluster.options.placement === "default" ? null : banFullNodes(cluster, resource);

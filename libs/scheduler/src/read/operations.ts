@@ -273,7 +273,9 @@ export function onFailOf(
   if (resource.container !== null) return "restart-container";
   if (resource.remoteNode !== null && task !== "start" && !(task === "monitor" && intervalMs === 0))
     return resource.managed ? "reset-remote" : "stop";
-  if (isStop) return fencingEnabled ? "fence" : "block";
+  // Fencing would let the resource start elsewhere, which a cluster that stops does not need
+  if (isStop)
+    return fencingEnabled && cluster.options.isClusterStopping !== true ? "fence" : "block";
   return "restart";
 }
 

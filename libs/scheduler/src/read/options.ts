@@ -20,6 +20,8 @@ export interface Options {
   readonly symmetricCluster: boolean;
   readonly maintenanceMode: boolean;
   readonly stopAllResources: boolean;
+  /** True during `quorate cluster stop`: all resources stop, and a failed stop fences no node. */
+  readonly isClusterStopping?: boolean;
   readonly startupProbes: boolean;
   readonly concurrentFencing: boolean;
   readonly fencingEnabled: boolean;

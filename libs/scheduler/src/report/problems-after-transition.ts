@@ -49,6 +49,7 @@ function findingsOf(cluster: Cluster, top: Resource): readonly Finding[] {
       `For details, run: quorate why ${failed.configId}`;
     return [about(top, "resource-failed", text)];
   }
+  if (cluster.options.isClusterStopping === true) return [];
   const givenUp = leaves.find((leaf) => leaf.stoppedOnFail && !isToBeStopped(leaf));
   if (givenUp !== undefined && (top.kind !== "clone" || leaves.every(isNowhere))) {
     const text =

@@ -204,6 +204,12 @@ export class ExecutorLink {
     return this.#closing();
   }
 
+  /** Stops repeating `close`. The executor accepts commands again after the next claim. */
+  reopen(): void {
+    this.#isClosing = false;
+    this.#closeTokens = [];
+  }
+
   #closing(): OutgoingRequest[] {
     if (!this.#isClosing || this.#session === null || this.#heldFrom !== null) return [];
     const request = this.#out({

@@ -152,6 +152,12 @@ export class Executors {
     if (link !== undefined) this.#request(link.close(time.nowMs));
   }
 
+  /** Withdraws every `close`. Takes effect with the next view. */
+  reopen(): void {
+    for (const link of this.links.values()) link.reopen();
+    this.closed.clear();
+  }
+
   onReply(
     { node, token, reply }: { node: NodeName; token: number; reply: ExecutorReply },
     time: Time,

@@ -43,6 +43,11 @@ export class SchedulerTrigger {
     return this.#wanted;
   }
 
+  /** True if no scheduler run is wanted, delayed or in progress. */
+  get isIdle(): boolean {
+    return this.#wanted === null && this.#changed === null && this.#asked === null;
+  }
+
   /**
    * Requests a scheduler run. If several requests arrive before the run, the first `why` is
    * recorded as the run's trigger.

@@ -140,6 +140,13 @@ export class TransitionController {
     return this.#run?.isLeaving(node) ?? false;
   }
 
+  /** True if nothing is in progress, apart from the DC's own leave, which it cannot complete. */
+  get isIdle(): boolean {
+    const run = this.#run;
+    const isRunning = run !== null && (run.open.length > 0 || !run.isLeaving(this.#options.node));
+    return !isRunning && this.#leftover.length === 0 && this.#fencing.idle;
+  }
+
   /** Call when this node stops being the DC. */
   abandon(): void {
     this.#run = null;

@@ -21,7 +21,7 @@ import { evaluateParameterRules } from "../operations.ts";
 import { readOptionValues, typedOptions } from "../options.ts";
 import { ensureRemoteNode, linkRemoteNodes } from "../remote-nodes.ts";
 import { isTrue } from "../rules.ts";
-import { child, clusterValue, hasSelfFencing } from "@quorate/cib";
+import { child, clusterValue, isClusterStopRequested, hasSelfFencing } from "@quorate/cib";
 
 export interface KnownState {
   readonly cluster: Cluster;
@@ -68,7 +68,10 @@ function emptyCluster(cib: Cib, nowMs: number): Cluster {
   const haveQuorum = isTrue(root.attributes["have-quorum"]);
   const optionValues = readOptionValues(child(configuration, "crm_config") ?? EMPTY, ids, context);
   const panicAllowed = haveQuorum || (root.attributes["no-quorum-panic"] ?? "0") !== "0";
-  const options = typedOptions(optionValues, panicAllowed);
+  const options = {
+    ...typedOptions(optionValues, panicAllowed),
+    isClusterStopping: isClusterStopRequested(cib),
+  };
   const nodes = readNodes({
     section: child(configuration, "nodes") ?? EMPTY,
     dcId: root.attributes["dc-uuid"] ?? null,
