@@ -184,6 +184,9 @@ const SYSTEM = [
   },
   UNITS,
   onDebian13(UNITS),
+  machines("cluster-stop", "stop, power off and start of three and two machines", 400, [
+    "systemd/cluster-stop",
+  ]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   ANSIBLE,
   onDebian13(ANSIBLE),

@@ -87,6 +87,8 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
         ? `The policy-engine at ${attempt.address} is reachable, but slow or stuck. Try again, or query another node with --connect ADDRESS. Check that policy-engine's log for the cause.`
         : `The outcome is unknown: check ${verifyCommand(attempt.command)} before you try again.`;
     case "QUORATE_DISCONNECTED":
+      if (/^(?:node|cluster) start$/.test(attempt.command))
+        return `Nothing answers at ${attempt.address}. If the node's services were stopped, run \`systemctl start quorate.target\` there, which also makes the node rejoin.`;
       return `Is quorate-policy-engine running and reachable at ${attempt.address}? Name another one with --connect ADDRESS or QUORATE_SOCKET.${brokenAdvice(attempt.command)}`;
     case "QUORATE_STORE_CORRUPT":
       return 'The store of that node is damaged. Keep its data directory, and read "A store is lost" in docs/recovery.md before you start anything without it.';

@@ -21,7 +21,7 @@ function source(more: object, { condition = "member", status = "" } = {}): Parti
     connectedQuorum: true,
     raftStatus: { leader: "b" },
     report: { peers },
-    replica: { cib, nodes: new Map([["a", { condition }]]) },
+    replica: { cib, view: { members: [] }, nodes: new Map([["a", { condition }]]) },
     ...more,
   };
   return engine as unknown as ParticipationSource;
@@ -59,6 +59,12 @@ test.each([
     name: "a stopped node shows the command that starts it",
     of: source({}, { condition: "left", status: STOPPED }),
     awaited: "a was stopped. To start it: quorate node start a",
+    isLong: true,
+  },
+  {
+    name: "a node of a stopped cluster shows the command that starts the cluster",
+    of: source({}, { condition: "left", status: "<cluster_stop/>" }),
+    awaited: "the cluster was stopped. To start it: quorate cluster start",
     isLong: true,
   },
   {

@@ -2,7 +2,7 @@
  * Describes what this node is waiting for before it can participate in the cluster. The text is
  * only displayed, by `systemctl status`.
  */
-import { type Engine, isAskedToLeave } from "@quorate/policy-engine";
+import { type Engine, isAskedToLeave, isClusterStopped } from "@quorate/policy-engine";
 import type { Readiness } from "@quorate/runtime";
 
 /** The name of the startup condition that is met once this node participates in the cluster. */
@@ -33,6 +33,8 @@ export function participationOf(engine: ParticipationSource, node: string): Part
     const silent = report.peers.filter(({ mutual }) => !mutual).map((peer) => peer.node);
     return { awaited: `no quorum: cannot reach ${silent.join(", ")}`, isLong: true };
   }
+  if (isClusterStopped(replica))
+    return { awaited: "the cluster was stopped. To start it: quorate cluster start", isLong: true };
   const isOut = replica.nodes.get(node)?.condition === "left" && isAskedToLeave(replica.cib, node);
   const why = `${node} was stopped. To start it: quorate node start ${node}`;
   return isOut ? { awaited: why, isLong: true } : { awaited: "", isLong: false };

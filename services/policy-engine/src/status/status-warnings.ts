@@ -1,8 +1,10 @@
 /** The warnings of `quorate status`, worst first. */
+import { isClusterStopRequested } from "@quorate/cib";
 import {
   type Engine,
   type Outlook,
   anotherMachineText,
+  isClusterStopped,
   isDiskStall,
   staleStoreText,
 } from "@quorate/policy-engine";
@@ -46,13 +48,22 @@ export interface BusState {
   readonly ownServer: string;
 }
 
+const STOPPING =
+  "The cluster is STOPPING. `quorate cluster stop` says when the nodes may be powered off, or " +
+  "why the stop has halted. To cancel: quorate cluster start";
+const STOPPED =
+  "The cluster is STOPPED. It starts when all nodes have been off and a majority is up again, " +
+  "or with: quorate cluster start";
+
 export function statusWarnings(source: WarningSource): string[] {
   const { engine, outlook } = source;
   const { awaited } = outlook;
   const { closedAddress, isActive } = source;
   const { cib, view } = engine.replica;
   const { listWarning } = engine.electorate;
+  if (isClusterStopped(engine.replica)) return [STOPPED, ...busWarnings(source)];
   return [
+    ...(isClusterStopRequested(cib) ? [STOPPING] : []),
     ...(engine.bootstrapWhy === "" ? [] : [engine.bootstrapWhy]),
     ...(engine.staleStoreWhy === "" ? [] : [engine.staleStoreWhy]),
     ...engine.peersWithStaleStore.map(staleStoreText),

@@ -199,7 +199,7 @@ test("shows and deletes constraints and resources", async () => {
 
 test.each([
   ["cluster setup web n1 n2", "`quorate init` creates a cluster"],
-  ["cluster start --all", "use systemctl to start or stop quorate.target"],
+  ["cluster kill", "use systemctl to start or stop quorate.target"],
   ["resource crate a Dummy", "did you mean create?"],
   ["resource create a", "pcs resource create ID AGENT"],
   ["resource create a Dummy fake", 'expected NAME=VALUE, found "fake"'],

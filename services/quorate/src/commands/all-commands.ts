@@ -28,6 +28,7 @@ import { addInitCommands } from "./bootstrap/init.ts";
 import { addTokenCommands } from "./bootstrap/token.ts";
 import { addInstallCommand } from "./install/install.ts";
 import { addNetworkCommands } from "./network/network.ts";
+import { addClusterCommands } from "./nodes/cluster.ts";
 import { addNodeCommands } from "./nodes/node.ts";
 import { addNotifyCommands } from "./notify/notify.ts";
 import { addPreflightCommand } from "./nodes/preflight.ts";
@@ -57,6 +58,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addConfigCommands(program, cli);
   addBackupCommands(program, cli);
   addNodeCommands(program, cli);
+  addClusterCommands(program, cli);
   addNetworkCommands(program, cli);
   addResourceCommands(program, cli);
   addGroupCommands(program, cli);

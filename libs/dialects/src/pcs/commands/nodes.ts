@@ -7,7 +7,16 @@ import {
   refuse,
   suggestion,
 } from "@quorate/operations";
-import { type Call, type Command, type Commands, type Plan, finalCheck, print } from "../call.ts";
+import {
+  type Call,
+  type Command,
+  type Commands,
+  type Plan,
+  finalCheck,
+  print,
+  run,
+  waitSeconds,
+} from "../call.ts";
 import { readPairs } from "../words.ts";
 
 const ATTRIBUTES = "instance_attributes";
@@ -19,6 +28,8 @@ export const NODE_COMMANDS: Commands = {
   "node unmaintenance": mode("maintenance", ""),
   "cluster standby": { ...mode("standby", "on"), replacedBy: "node standby" },
   "cluster unstandby": { ...mode("standby", ""), replacedBy: "node unstandby" },
+  "cluster start": wholeCluster("start"),
+  "cluster stop": wholeCluster("stop"),
   "node attribute": {
     usage: "[NODE [NAME=[VALUE] ...]] [--name NAME] [--force]",
     run: (call) => showOrSet(call, ATTRIBUTES),
@@ -28,6 +39,22 @@ export const NODE_COMMANDS: Commands = {
     run: (call) => showOrSet(call, "utilization"),
   },
 };
+
+/** For single nodes, pcs starts and stops daemons, which only systemd does here. */
+function wholeCluster(verb: "start" | "stop"): Command {
+  return {
+    usage: verb === "start" ? "--all [--wait[=N]]" : "--all [--force]",
+    needsCluster: true,
+    run(call) {
+      if (call.words.length > 0 || !call.has("--all")) {
+        const instead = `use systemctl to ${verb} quorate.target on a single node`;
+        refuse("usage", `pcs cluster ${verb} is supported only with --all: ${instead}`);
+      }
+      const wait = call.has("--wait") ? ["--wait", String(waitSeconds(call.option("--wait")))] : [];
+      return run("cluster", verb, ...wait);
+    },
+  };
+}
 
 function mode(name: string, value: string): Command {
   return {

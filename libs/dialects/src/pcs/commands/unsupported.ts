@@ -11,7 +11,7 @@ export const UNSUPPORTED_COMMANDS: Commands = {
   host: BY_INIT_AND_JOIN,
   "cluster node":
     "add a node by running `quorate join` on it, and remove one with `quorate node remove`",
-  "cluster start|stop|kill":
+  "cluster kill":
     "use systemctl to start or stop quorate.target on a node; " +
     "`quorate node stop` takes the node out of the cluster first",
   "cluster enable|disable": "use systemctl to enable or disable quorate.target on each node",

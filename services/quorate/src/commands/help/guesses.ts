@@ -11,7 +11,6 @@ export const GUESSES: Readonly<Record<string, readonly string[]>> = {
   start: ["resource enable", "node start"],
   stop: ["resource disable", "node stop"],
   stonith: ["fence"],
-  cluster: ["status", "node", "init"],
   alert: ["notify"],
   undo: ["cib revert"],
   "resource start": ["resource enable"],

@@ -65,6 +65,7 @@ export const TASKS: readonly Task[] = [
   {
     title: "Maintain a cluster",
     commands: {
+      cluster: "stop all nodes for a power cut or a move, and start them again",
       install: "install this version on this machine",
       upgrade: "show, perform or finish a rolling upgrade",
       network: "show and change node addresses and heartbeat links",

@@ -14,6 +14,7 @@ import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { awaitTakeover, awaitVoteHandover } from "./await-two-nodes.ts";
 import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
+import { isReachable, isStopped, offText, quorumWarning } from "./cluster-state.ts";
 
 /**
  * The name of the node attribute that requests a shutdown, as in Pacemaker. The attribute's value
@@ -62,8 +63,15 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     return EXIT.ok;
   }
   const target = nodeOf(before, wanted);
-  if (isWitness(target)) return reportWitness(cli, target);
   const { name, online, unclean, pending } = target;
+  if (isStopped(before)) {
+    if (before.haveQuorum) await awaitDisarmed(cli, before, { name, seconds: wait });
+    cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
+    return EXIT.ok;
+  }
+  const warning = isReachable(before, target) ? quorumWarning(before, name) : null;
+  if (warning !== null) cli.environment.writeError(`warning: ${warning}\n`);
+  if (isWitness(target)) return reportWitness(cli, target);
   let wasOut = !online && !pending;
   if (wasOut) {
     if (unclean) throw new CommandFailure(EXIT.error, lostText(name));
@@ -87,6 +95,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   let latest = before;
   const outcome = await until(cli, leftSeconds, (status) => {
     latest = status;
+    if (isStopped(status)) return outText(name);
     const node = nodeOf(status, name);
     const isOut = !node.online && !node.pending;
     wasOut &&= isOut;
@@ -129,7 +138,8 @@ async function awaitSafeToStop(
   status: ClusterStatus,
   node: { readonly name: string; readonly seconds: number },
 ): Promise<void> {
-  await awaitVoteHandover(cli, status, { ...node, isLast: isLast(status, node.name) });
+  if (!isStopped(status))
+    await awaitVoteHandover(cli, status, { ...node, isLast: isLast(status, node.name) });
   await awaitDisarmed(cli, status, node);
 }
 
@@ -144,6 +154,11 @@ async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): P
   if (shutdown || name === before.node) {
     await client.setAttribute({ node: name, name: REQUEST, value: null });
   }
+  if (isStopped(before)) {
+    cli.printText(`${name} joins when the cluster starts. To start it: quorate cluster start`);
+    return EXIT.ok;
+  }
+  if (!isReachable(before, target)) cli.environment.writeError(`${offText(name)}\n`);
   if (!shutdown) {
     cli.printText(
       `${name} ` +
@@ -231,7 +246,8 @@ function outText(name: string): string {
 function leftText(name: string): string {
   return (
     `${name} has left the cluster and runs no resources. You can power it off or stop its ` +
-    `services. It rejoins after a reboot, or with: quorate node start ${name}`
+    "services. It rejoins after a reboot, after `systemctl start quorate.target` if its services " +
+    `were stopped, or else with: quorate node start ${name}`
   );
 }
 

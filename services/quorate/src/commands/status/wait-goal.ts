@@ -1,9 +1,16 @@
 /** Evaluates the conditions that `quorate wait` waits for. Pure. */
-import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quorate/wire";
+import {
+  type ClusterStatus,
+  type NodeStatus,
+  type ResourceStatus,
+  isParticipating,
+} from "@quorate/wire";
 
 export type WaitGoal =
   | { readonly kind: "healthy" }
   | { readonly kind: "node"; readonly name: string }
+  /** The node is online in another boot than `bootId`, and the cluster is healthy. */
+  | { readonly kind: "reboot"; readonly name: string; readonly bootId: string | null }
   | { readonly kind: "resource"; readonly name: string };
 
 /**
@@ -19,11 +26,14 @@ export function unmetCondition(
   const { phase = "off", message = "" } = status.twoNodes ?? {};
   const votes = `${present} votes, ${needed} needed`;
   if (!status.haveQuorum) return lack(`there is no quorum: ${phase === "off" ? votes : message}`);
+  if (status.view?.members.length === 0) return lack("the cluster is stopped");
   if (status.dc === null) return lack("there is no DC yet");
-  if (goal.kind === "node") {
+  if (goal.kind === "node" || goal.kind === "reboot") {
     const node = status.nodes.find(({ name }) => name === goal.name);
     if (node === undefined) return { unknown: true, text: `the cluster has no node ${goal.name}` };
-    return isUp(node) ? null : lack(`${node.name} is ${node.state}`);
+    if (!isUp(node)) return lack(awayText(node));
+    if (goal.kind === "node") return null;
+    if (node.bootId === goal.bootId) return lack(`${node.name} has not rebooted yet`);
   }
   if (goal.kind === "resource") {
     const resource = findResource(status.resources, goal.name);
@@ -31,7 +41,7 @@ export function unmetCondition(
     return { unknown: true, text: `the CIB has no resource ${goal.name}` };
   }
   const away = status.nodes.find((node) => !isUp(node));
-  if (away !== undefined) return lack(`${away.name} is ${away.state}`);
+  if (away !== undefined) return lack(awayText(away));
   const [fencing] = status.pendingFencing;
   if (fencing !== undefined) return lack(`${fencing.target} is being fenced`);
   if (phase !== "off" && phase !== "ready") return lack(message);
@@ -73,6 +83,10 @@ function findResource(resources: readonly ResourceStatus[], id: string): Resourc
   return null;
 }
 
-function isUp(node: ClusterStatus["nodes"][number]): boolean {
-  return isParticipating(node) && !node.unclean && node.suspect === undefined;
+function isUp(node: NodeStatus): boolean {
+  return isParticipating(node) && !node.unclean && !node.shutdown && node.suspect === undefined;
+}
+
+function awayText({ name, online, shutdown, state }: NodeStatus): string {
+  return `${name} is ${online && shutdown ? "leaving" : state}`;
 }

@@ -59,7 +59,10 @@ test.each([
   { line: "wait resource ip", first: status({ resources: [leaf("ip", { nodes: [] })] }) },
 ])("$line returns only once the condition holds", async ({ line, first }) => {
   answers = [first, status()];
-  expect([await run(`${line} --timeout 30s`), errors]).toStrictEqual([0, ""]);
+  expect([
+    await run(`${line} --timeout ${line === "wait healthy" ? "30s --stable 0" : "30s"}`),
+    errors,
+  ]).toStrictEqual([0, ""]);
   expect(answers).toHaveLength(1);
 });
 
@@ -94,4 +97,22 @@ test.each(["resource nosuch", "node nosuch"])("%s exits with 105 without waiting
   answers = [status()];
   expect(await run(`wait ${what}`)).toBe(105);
   expect(errors).toContain("nosuch");
+});
+
+const withN2 = (more: object): ClusterStatus =>
+  status({ nodes: [node("n1"), { ...node("n2"), bootId: "old", ...more }] });
+
+test("wait healthy notices a node that announces its leave a moment later", async () => {
+  answers = [status(), status(), withN2({ shutdown: true })];
+  expect(await run("wait healthy --timeout 2s")).toBe(124);
+  expect(errors).toContain("n2 is leaving");
+});
+
+test("wait reboot returns only when the node is back with another boot", async () => {
+  answers = [withN2({})];
+  expect(await run("wait reboot n2 --timeout 10ms")).toBe(124);
+  expect(errors).toContain("n2 has not rebooted yet");
+  const busy = { ...withN2({ bootId: "new" }), isInTransition: true };
+  answers = [withN2({}), withN2({ online: false }), busy, withN2({ bootId: "new" }), GONE];
+  expect([await run("wait reboot n2"), answers]).toEqual([0, [GONE]]);
 });

@@ -1,16 +1,32 @@
 /** `quorate wait`: blocks until the cluster is healthy, a resource runs or a node is online. */
 import { type Cli, CommandFailure, EXIT, pollUntil, parseDuration } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
+import type { ClusterStatus } from "@quorate/wire";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitGoal, unmetCondition } from "./wait-goal.ts";
 
 const TIMEOUT_MS = 60_000;
+/** `reboot` returns at once, and the node announces its leave only a moment later. */
+const STABLE_MS = 3_000;
+
+interface Times {
+  readonly timeout: number;
+  /** How long the goal must hold without a break. */
+  readonly stable?: number;
+}
+
+/** Returns the goal, given the first status that the cluster gives. */
+type GoalOf = (first: ClusterStatus) => WaitGoal;
 
 export function addWaitCommands(program: Command, cli: Cli): void {
   const wait = program
     .command("wait")
     .description("wait until the cluster, a resource or a node is ready (for scripts)");
-  const add = (words: string, about: string, goalOf: (name: string) => WaitGoal): void => {
+  const add = (
+    words: string,
+    about: string,
+    goalOf: (name: string, first: ClusterStatus) => WaitGoal,
+  ): Command => {
     const command = wait.command(words).description(about);
     command.addOption(
       new Option("--timeout <duration>", "how long to wait before exiting with 124: 90s, 5min")
@@ -19,9 +35,9 @@ export function addWaitCommands(program: Command, cli: Cli): void {
     );
     // `wait healthy` takes no name argument, so for that command commander passes the options
     // object as `name`
-    command.action(
+    return command.action(
       cli.action((name: unknown) =>
-        waitFor(cli, goalOf(String(name)), command.opts<{ readonly timeout: number }>().timeout),
+        waitFor(cli, (first) => goalOf(String(name), first), command.opts<Times>()),
       ),
     );
   };
@@ -32,20 +48,38 @@ export function addWaitCommands(program: Command, cli: Cli): void {
     () => ({
       kind: "healthy",
     }),
+  ).addOption(
+    new Option("--stable <duration>", "how long that must hold without a break")
+      .argParser(parseStable)
+      .default(STABLE_MS, "3s"),
   );
   add("resource <resource>", "wait until a resource and all its members are running", (name) => ({
     kind: "resource",
     name,
   }));
   add("node <node>", "wait until a node is online", (name) => ({ kind: "node", name }));
+  add(
+    "reboot <node>",
+    "wait until a node that is about to reboot has done so, and the cluster is healthy",
+    (name, { nodes }) => ({
+      kind: "reboot",
+      name,
+      bootId: nodes.find((node) => node.name === name)?.bootId ?? null,
+    }),
+  );
 }
 
-async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<number> {
+async function waitFor(cli: Cli, goalOf: GoalOf, times: Times): Promise<number> {
+  const { timeout: timeoutMs, stable: stableMs = 0 } = times;
+  let goal: WaitGoal | null = null;
+  let metSinceMs: number | null = null;
   let lack = "the cluster has not answered yet";
   const poll = async (): Promise<true | null> => {
     try {
-      const found = unmetCondition(goal, await (await cli.client()).status());
-      if (found === null) return true;
+      const status = await (await cli.client()).status();
+      const found = unmetCondition((goal ??= goalOf(status)), status);
+      metSinceMs = found === null ? (metSinceMs ?? performance.now()) : null;
+      if (found === null) return performance.now() - metSinceMs! >= stableMs || null;
       if (found.unknown) throw new CommandFailure(EXIT.notFound, found.text);
       lack = found.text;
       return null;
@@ -53,7 +87,7 @@ async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<num
       if (isQuorateError(error) && error.code === "QUORATE_FORBIDDEN") {
         throw new CommandFailure(4, error.message, error.code);
       }
-      lack = reasonOf(error);
+      [lack, metSinceMs] = [reasonOf(error), null];
       throw error; // the poll loop retries service errors, such as "not started yet"
     }
   };
@@ -63,11 +97,19 @@ async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<num
   forget();
   if (found !== null) return EXIT.ok;
   if (stop.signal.aborted) return EXIT.interrupted;
+  // The timeout cuts `--stable` short
+  if (metSinceMs !== null) return EXIT.ok;
   throw new CommandFailure(EXIT.timeout, `timed out after ${timeoutMs / 1000} s: ${lack}`);
 }
 
 function parseTimeout(text: string): number {
   const ms = parseDuration(text, { bareUnitMs: 1_000 });
   if (ms === null || ms <= 0) throw new InvalidArgumentError("A duration looks like 90s or 5min.");
+  return ms;
+}
+
+function parseStable(text: string): number {
+  const ms = parseDuration(text, { bareUnitMs: 1_000 });
+  if (ms === null || ms < 0) throw new InvalidArgumentError("A duration looks like 0 or 10s.");
   return ms;
 }

@@ -8,6 +8,8 @@ import { type Intent } from "@quorate/operations";
 export interface Subcommand {
   /** The arguments, as shown in the usage line. */
   readonly usage: string;
+  /** The options that the subcommand accepts. Default: none. */
+  readonly flags?: readonly string[];
   /** Translates the subcommand's arguments. Returns null if the arguments are invalid. */
   readonly make: (args: readonly string[], flags: GlobalFlags) => Meaning | null;
 }

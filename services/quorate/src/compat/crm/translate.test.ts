@@ -65,6 +65,8 @@ describe("crm", () => {
       "resource restart web",
       "crm resource stop web; crm crm_resource --wait; crm resource start web",
     ],
+    ["cluster stop --all", "cluster stop"],
+    ["cluster start --all", "cluster start"],
     ["node standby", "crm crm_standby -v on"],
     ["node standby n1 reboot", "crm crm_standby -v on -N n1 -l reboot"],
     ["node online n1", "crm crm_standby -v off -N n1"],

@@ -59,6 +59,19 @@ const AGENTS: Subcommand = {
   },
 };
 
+const CLUSTER: Subcommand = {
+  usage: "start|stop --all",
+  flags: ["--all"],
+  make([verb = "", ...rest]) {
+    if (["start", "stop"].includes(verb) && rest.join() === "--all")
+      return calls(["cluster", verb]);
+    const instead =
+      "use systemctl to start or stop quorate.target on a node, and `crm cluster stop --all` or " +
+      "`start --all` for the whole cluster";
+    return { kind: "refused", instead };
+  },
+};
+
 const IN_YAML = "nodes, addresses and keys are in quorate.yaml: see docs/operations.md";
 
 /** The top-level `crm` commands that have no subcommand table. */
@@ -67,10 +80,7 @@ const TOP_COMMANDS: Readonly<Record<string, Subcommand>> = {
   st: STATUS,
   verify: withoutArguments(["configure", "verify"]),
   ra: AGENTS,
-  cluster: refused(
-    "use systemctl to start or stop the cluster on a node; " +
-      "`quorate node stop` takes the node out of the cluster first",
-  ),
+  cluster: CLUSTER,
   corosync: refused(IN_YAML),
   options: refused("crmsh options are not supported"),
   site: refused("tickets cannot be granted or revoked in a running cluster; crm_ticket shows them"),
@@ -186,7 +196,10 @@ function meaningOf(word: Subcommand, { command, args, flags }: Line): Translatio
   const problem = `usage: ${command} ${word.usage}`.trimEnd();
   if (args.some((arg) => HELP.has(arg))) return { kind: "usage", problem, isAsked: true };
   // No name starts with a dash, but the value in `ID set NAME VALUE` may
-  const flag = args.find((arg, at) => arg.startsWith("-") && !(at === 3 && args[1] === "set"));
+  const flag = args.find(
+    (arg, at) =>
+      arg.startsWith("-") && word.flags?.includes(arg) !== true && !(at === 3 && args[1] === "set"),
+  );
   if (flag !== undefined) return { kind: "usage", problem: `unknown option ${flag}; ${problem}` };
   return meaning ?? { kind: "usage", problem };
 }
