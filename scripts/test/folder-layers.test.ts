@@ -26,6 +26,7 @@ const LAYERS = [
   "dc/view",
   "dc",
   "two-node",
+  "fence-drill",
   ".",
   "testbed",
 ];

@@ -441,6 +441,62 @@ export const EVENT_CATALOGUE = {
       data: {},
     },
   },
+  "drill.switching": {
+    severity: "info",
+    meaning: "`quorate drill` switches a drained node off and on. Ordinary fencing is held.",
+    facts: { devices: "the fence devices", holdMs: "the limit of the hold" },
+    example: {
+      node: "node2",
+      message: "Drill: switching node2 off and on with pdu. Other fencing is held for up to 190 s",
+      data: { devices: "pdu", holdMs: "190000" },
+    },
+  },
+  "drill.fenced": {
+    severity: "info",
+    meaning: "The drilled node came back with a new boot id, and no other node went down.",
+    facts: { devices: "the fence devices" },
+    example: {
+      node: "node2",
+      message: "Drill: pdu (plug 2) switched off node2 and no other node",
+      data: { devices: "pdu" },
+    },
+  },
+  "drill.failed": {
+    severity: "warning",
+    meaning: "A fence drill ended without showing whether the wiring is right.",
+    facts: { devices: "the fence devices" },
+    example: {
+      node: "node2",
+      message: "Drill: node2 was not switched off: no other node can read its power through pdu",
+      data: { devices: "pdu" },
+    },
+  },
+  "drill.miswired": {
+    severity: "critical",
+    meaning:
+      "A drill switched off another node, or none. The affected plugs are no longer used for fencing.",
+    facts: {
+      devices: "the fence devices",
+      outcome: "`wrong-machine` or `no-effect`",
+      nodes: "the nodes whose plugs are quarantined",
+    },
+    example: {
+      node: "node2",
+      message:
+        "Drill: pdu (plug 2) switched off node3 instead of node2. Correct the cabling or the fence devices, then run `quorate drill clear node2 node3`",
+      data: { devices: "pdu", outcome: "wrong-machine", nodes: "node2 node3" },
+    },
+  },
+  "drill.cleared": {
+    severity: "warning",
+    meaning: "An administrator ended the quarantine of a node's plugs.",
+    facts: { by: "the user" },
+    example: {
+      node: "node2",
+      message: "root@node1 allowed fencing node2 through the plugs that a drill found miswired",
+      data: { by: "root@node1" },
+    },
+  },
   "resource.started": {
     severity: "info",
     meaning: "A resource has started.",

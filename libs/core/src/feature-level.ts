@@ -72,6 +72,8 @@ export const TIME_ZONE_LEVEL = 6;
 export const PENDING_OPERATIONS_LEVEL = 6;
 /** From this feature level on, the operation history stores shutdown locks. */
 export const SHUTDOWN_LOCK_LEVEL = 6;
+/** From this feature level on, every node holds fencing during a drill (ADR 0041). */
+export const DRILL_LEVEL = 6;
 /** From this feature level on, the ledger records the duration of an `off` (ADR 0029). */
 export const OFF_TIME_LEVEL = 6;
 /** From this feature level on, every node applies the request of `crm_resource --fail`. */

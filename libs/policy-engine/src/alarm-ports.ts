@@ -8,7 +8,11 @@ export function alarmPorts(loop: PolicyLoop, clock: Pick<Timers, "nowMs">): Alar
   const { engine } = loop;
   return {
     twoNodes: () => engine.twoNodes,
-    pauseLeftMs: (node) => engine.liveness.expectedPauses.leftMs(node, clock.nowMs()),
+    pauseLeftMs: (node) =>
+      Math.max(
+        engine.liveness.expectedPauses.leftMs(node, clock.nowMs()),
+        engine.fenceDrills.excusedMs(node, clock.nowMs()),
+      ),
     results: () => engine.lastResults.values(),
     latestReport: () => loop.latestReport,
     storeless: () => engine.storeless,

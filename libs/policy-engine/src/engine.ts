@@ -14,6 +14,7 @@
  * - local/no-quorum-controller.ts: behaviour without quorum
  * - local/restart-controller.ts: restarts in place, on one of two nodes without quorum
  * - two-node/two-node.ts: continuing alone in a cluster of two
+ * - fence-drill/fence-drills.ts: switching a node off and on for `quorate drill`
  */
 import { type Cib, clusterValue, serializeCib } from "@quorate/cib";
 import {
@@ -69,6 +70,7 @@ import { QuorumOutages } from "./local/quorum-outages.ts";
 import { RestartController } from "./local/restart-controller.ts";
 import { Liveness, type Suspect } from "./liveness/liveness.ts";
 import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
+import { FenceDrills } from "./fence-drill/fence-drills.ts";
 import { LogEnd } from "./two-node/log-end.ts";
 import type { TwoNodeStatus } from "./two-node/two-node-status.ts";
 import { TwoNodeMode } from "./two-node/two-node.ts";
@@ -98,6 +100,7 @@ export class Engine {
    */
   readonly leases: LeaseQuorum;
   readonly idleMode: IdleMode;
+  readonly fenceDrills: FenceDrills;
   /** The last result of each resource on this node, including recurring monitors. */
   readonly lastResults: Map<string, OperationResult> = new Map();
   /**
@@ -202,6 +205,14 @@ export class Engine {
       stores,
       liveness,
       distrusted: (target) => twoNode.distrusted(target),
+    });
+    this.fenceDrills = new FenceDrills({
+      ...shared,
+      liveness,
+      isDc: () => this.#dc.leading,
+      isReadyPair: () => twoNode.status()?.phase === "ready",
+      submit: (command) =>
+        this.#clientRequests.add(command.requestId, command, observations.tickedAtMs),
     });
     const { node, session, noQuorumGraceMs: graceMs, commandDeadTimeMs: retryMs } = config;
     this.#noQuorum = new NoQuorumController({ node, session, graceMs, retryMs }, time.nowMs);
@@ -376,6 +387,7 @@ export class Engine {
 
   get #hasWork(): boolean {
     if (this.#clientRequests.hasPending || this.electorate.learners.length > 0) return true;
+    if (this.replica.drills.current !== null) return true;
     return this.#observations.leads && !this.#dc.isSettled;
   }
 
@@ -397,6 +409,7 @@ export class Engine {
         this.#contacts.note(input.report.node, time.nowMs);
         return this.#dc.onExecutorReport(input.report, time);
       case "fenceReply":
+        this.fenceDrills.onFenceReply(input.reply);
         this.#twoNode.takeover.onFenceReply(input.reply, time);
         return this.#dc.onFenceReply(input.reply, time);
       case "localResult":
@@ -481,6 +494,7 @@ export class Engine {
     for (const alarm of this.#staleStore.announce(time, this.#twoNode.peer, idleMs))
       this.#clientRequests.add(alarm.requestId, alarm, nowMs);
     this.#reportOutages(time);
+    this.fenceDrills.tick(time);
     this.#consensus.proposeAgain(this.#observations.leads);
     this.#consensus.campaignIfDue(nowMs, () => mayCampaign);
     this.#store.persistPeerCounts(nowMs);

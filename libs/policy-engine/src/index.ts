@@ -191,3 +191,6 @@ export type {
   TargetResults,
 } from "./background/crash-report-sender.ts";
 export { isClusterStopped } from "./state-queries/stopped-cluster.ts";
+export { drillResults } from "./state-queries/drill-results.ts";
+export type { DrillResults } from "./state-queries/drill-results.ts";
+export { drillLevels, fenceDrillRequest } from "./state-queries/drill-levels.ts";

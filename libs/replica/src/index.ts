@@ -15,6 +15,16 @@ export type {
   ResourceReason,
   ViewMember,
 } from "./state/command.ts";
+export type {
+  DrillChange,
+  DrilledStart,
+  FenceDrill,
+  FenceDrillOutcome,
+  FenceDrillPhase,
+  FenceDrillRequest,
+  FenceDrillResult,
+  QuarantinedPlug,
+} from "./state/drill-state.ts";
 export { draft, ownAlarm } from "./state/event-draft.ts";
 export { withFailedMonitor } from "./state/failed-monitors.ts";
 export { STARTING_TASKS, currentStreak, streakKey } from "./state/failure-streaks.ts";

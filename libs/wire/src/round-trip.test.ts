@@ -539,6 +539,45 @@ const command: Arbitrary<Command> = fc.oneof(
     outcome: fc.constantFrom("complete", "aborted", "failed"),
     detail: line,
   }),
+  record({
+    kind: fc.constant("drill"),
+    ...asked,
+    by: line,
+    change: fc.oneof(
+      record({
+        kind: fc.constant("request"),
+        id: name,
+        target: name,
+        devices: few(name),
+        devicesDigest: name,
+        returnMs: nat32,
+      }),
+      record({
+        kind: fc.constant("switch"),
+        id: name,
+        gateways: few(name),
+        boots: few(record({ node: name, bootId: name })),
+        holdMs: nat32,
+      }),
+      record({ kind: fc.constant("seenOff"), id: name, devices: few(name) }),
+      record({ kind: fc.constant("rebooting"), id: name }),
+      record({
+        kind: fc.constant("end"),
+        id: name,
+        phase: fc.constantFrom("checking", "switching", "rebooting"),
+        outcome: fc.constantFrom("passed", "wrong-machine", "no-effect", "failed"),
+        detail: line,
+        quarantine: few(record({ node: name, device: name, plug: line, cause: line })),
+      }),
+      record({
+        kind: fc.constant("starts"),
+        starts: few(
+          record({ resource: name, node: name, definition: name, failure: fc.option(line) }),
+        ),
+      }),
+      record({ kind: fc.constant("clear"), nodes: few(name) }),
+    ),
+  }),
   record({ kind: fc.constant("cleanup"), ...asked, resource: name, node: maybe, by: line }),
   record({ kind: fc.constant("attribute"), ...asked, node: name, name, value: fc.option(line) }),
   record({

@@ -16,6 +16,8 @@ export interface FencingGap {
 export interface GapQuery extends PlanQuery {
   /** The devices that an administrator has disabled. */
   readonly disabled: readonly FenceDevice[];
+  /** Set if `devices` lacks devices whose plugs a drill has found miswired. */
+  readonly quarantine?: FencingGap | null;
 }
 
 /** Returns null if a device or the node's watchdog can fence it while it is running. */
@@ -26,7 +28,7 @@ export function fencingGap(query: GapQuery): FencingGap | null {
 
 /** Returns why no device can fence the node. Call only if none can. */
 export function deviceGap(query: GapQuery): FencingGap {
-  return disabledGap(query) ?? banGap(query) ?? descriptionGap(query);
+  return query.quarantine ?? disabledGap(query) ?? banGap(query) ?? descriptionGap(query);
 }
 
 export function fencingGapText(target: NodeName, { cause, remedy }: FencingGap): string {

@@ -6,7 +6,8 @@ import { type XmlElement, isTrue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { ConfiguredDevice } from "./configured-devices.ts";
 import { isSwitch } from "./device-description.ts";
-import { mayFence, plugFor } from "./devices-for-node.ts";
+import { readDeviceOptions } from "./device-options.ts";
+import { mayFence, nameAt, plugFor } from "./devices-for-node.ts";
 import { switchesOneMachine } from "./sole-target.ts";
 import type { FenceDevice } from "../types.ts";
 
@@ -37,6 +38,21 @@ export function sharedOutlets(
     }
   }
   return [...byOutlet.values()].flatMap((feeds) => problemOf(feeds) ?? []);
+}
+
+/**
+ * Returns the plug that selects the node on this device, or null for a BMC. A device that is asked
+ * for its hosts finds the plug by this name.
+ */
+export function configuredPlug(device: FenceDevice, node: NodeName): string | null {
+  if (switchesOneMachine(device)) return null;
+  return readDeviceOptions(device).hostArgument.fixedPlug ?? nameAt(device, node);
+}
+
+/** Identifies the outlet or BMC that the device switches for the node, by address and plug. */
+export function plugIdentity(device: FenceDevice, node: NodeName): string {
+  const plug = configuredPlug(device, node);
+  return plug === null ? boxOf(device) : `${addressOf(device, plug)} ${plug}`;
 }
 
 function feedsOf(

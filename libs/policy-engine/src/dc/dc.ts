@@ -317,6 +317,7 @@ export class Dc {
         if (command.name === CLUSTER_STOP_DOCUMENT && outcome.error === null)
           this.#want(`${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`);
         break;
+      case "drill":
       case "transitionStarted":
       case "transitionEnded":
       case "alarm":

@@ -6,6 +6,7 @@ export type RequestCommand = Extract<Command, { kind: (typeof KINDS)[number] }>;
 const KINDS = [
   "cib",
   "fenceConfirmed",
+  "drill",
   "cleanup",
   "attribute",
   "alarm",

@@ -11,6 +11,7 @@ import type { Crash, MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import type { LivenessRules } from "../io/engine-config.ts";
 import { usesCrashReports } from "../state-queries/crash-reports-enabled.ts";
+import { DrillTimer } from "../state-queries/drill-hold.ts";
 import { ExpectedPauses } from "../state-queries/expected-pause.ts";
 import { LivenessClock } from "./liveness-clock.ts";
 import { type HoldReason, type Limits, LivenessRecord } from "./liveness-record.ts";
@@ -52,6 +53,7 @@ export interface LivenessOptions {
 
 export class Liveness {
   readonly expectedPauses: ExpectedPauses;
+  readonly drillTimer: DrillTimer = new DrillTimer();
   readonly clock: LivenessClock = new LivenessClock();
   readonly #options: LivenessOptions;
   readonly #quorumLoss: QuorumLoss = new QuorumLoss();
@@ -238,7 +240,10 @@ export class Liveness {
     const { commandDeadTimeMs, initialDeadTimeMs } = rules;
     // One of two nodes cannot tell its own pause or lost link from its peer's
     const paused = this.#pair === null ? [node] : [node, self];
+    // A drill announces the silence of its target
+    const drill = replica.drills.current;
     const announcedMs = Math.max(
+      drill?.target === node ? this.drillTimer.leftMs(drill, node, this.clock.nowMs) : 0,
       ...paused.map((name) => this.expectedPauses.leftMs(name, this.clock.nowMs)),
     );
     // The resources of a boot that has ended are down, so its successor gets no time for a pause

@@ -2,6 +2,7 @@
 import type { Cib } from "@quorate/cib";
 import type { Finding, NodeName } from "@quorate/core";
 import {
+  type FencingGap,
   allFenceDevices,
   fencingGap,
   fencingGapText,
@@ -11,12 +12,15 @@ import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import type { Replica } from "@quorate/replica";
 import { planQuery } from "../state-queries/fence-planning.ts";
 import { isIsolated } from "../state-queries/isolated-nodes.ts";
+import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
 
 export function clusterFindings(replica: Replica): readonly Finding[] {
   if (!isFencingEnabled(replica.cib.root)) return [];
   const gaps = configurationGaps(replica);
   return [...replica.nodes.keys()].flatMap((node) => {
     if (isIsolated(replica, node)) return [isolationFinding(node)];
+    const miswired = quarantineGap(replica, node);
+    if (miswired !== null) return [miswiredFinding(replica, node, miswired)];
     const text = unfencedText(replica, node) ?? gaps.get(node) ?? unprovenText(replica, node);
     return text === null ? [] : [{ kind: "fencing", node, resource: null, ...text }];
   });
@@ -31,13 +35,25 @@ function configurationGaps(replica: Replica): ReadonlyMap<NodeName, Judgement> {
   const known = knownGaps.get(cib);
   if (known !== undefined) return known;
   const gaps = new Map<NodeName, Judgement>();
+  // The cache is keyed by the CIB, and a quarantine has its own finding
+  const configured = { ...replica, drills: { ...replica.drills, quarantine: [] } };
   const isChecked = nodes.size > 1 && allFenceDevices(cib.root).length > 0;
   for (const { node: target } of isChecked ? view.members : []) {
-    const gap = fencingGap(planQuery(replica, target));
+    const gap = fencingGap(planQuery(configured, target));
     if (gap !== null) gaps.set(target, { severity: "warning", text: fencingGapText(target, gap) });
   }
   knownGaps.set(cib, gaps);
   return gaps;
+}
+
+function miswiredFinding(replica: Replica, node: NodeName, { cause, remedy }: FencingGap): Finding {
+  const condition = replica.nodes.get(node)?.condition;
+  const waiting =
+    condition === "lost" || condition === "fencing"
+      ? `. ${node} is lost: unless it reboots, power it off and run \`quorate fence confirm ${node}\``
+      : "";
+  const text = `${cause}. ${remedy}${waiting}`;
+  return { kind: "miswired", severity: "critical", node, resource: null, text };
 }
 
 function isolationFinding(node: NodeName): Finding {

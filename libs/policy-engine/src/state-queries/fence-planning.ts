@@ -12,6 +12,7 @@ import {
   withoutBans,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
+import { isQuarantined, quarantineGap } from "./quarantined-plugs.ts";
 
 type State = Pick<Replica, "cib" | "featureLevel">;
 
@@ -24,15 +25,16 @@ export function devicesInEffect({ cib, featureLevel }: State): readonly FenceDev
   return featureLevel < DEVICE_DESCRIPTION_LEVEL ? withoutBans(devices) : devices;
 }
 
-/** Returns the argument for `fencePlan` and `fencingGap`. */
+/** Returns the argument for `fencePlan` and `fencingGap`, without the quarantined plugs. */
 export function planQuery(
-  state: State,
+  state: State & Pick<Replica, "drills">,
   target: NodeName,
   gateways?: readonly NodeName[],
 ): GapQuery {
   const { cib } = state;
   const disabled = disabledDevices(cib.root);
-  return { cib, target, devices: devicesFor(state, target), disabled, gateways };
+  const devices = devicesFor(state, target).filter((one) => !isQuarantined(state, one, target));
+  return { cib, target, devices, disabled, gateways, quarantine: quarantineGap(state, target) };
 }
 
 /**

@@ -5,6 +5,7 @@
 import { clusterValue } from "@quorate/cib";
 import type { Authority, BootId, NodeName, Time } from "@quorate/core";
 import {
+  type FenceDevice,
   type FenceLevel,
   type FenceReply,
   isFencingEnabled,
@@ -24,8 +25,10 @@ import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import { disprovedDevices } from "../state-queries/disproved-devices.ts";
+import { holdsFencing } from "../state-queries/drill-hold.ts";
 import { devicesInEffect } from "../state-queries/fence-planning.ts";
 import { orderedAction } from "../state-queries/manual-fencing.ts";
+import { hasPowerPlug, isQuarantined } from "../state-queries/quarantined-plugs.ts";
 
 type Started = Extract<Command, { kind: "fenceStarted" }>;
 export type FenceEnded = Extract<Command, { kind: "fenceEnded" }>;
@@ -57,9 +60,21 @@ export function peerFencePlan(
   const { cib, nodes } = replica;
   if (!isFencingEnabled(cib.root)) return [];
   const disproved = new Set([...disprovedDevices(replica, target), ...distrusted]);
-  const devices = devicesInEffect(replica).filter(({ id }) => !disproved.has(id));
+  const devices = devicesInEffect(replica).filter(
+    (device) => !disproved.has(device.id) && !isSuspectPlug(replica, device, target),
+  );
   const bootId = nodes.get(target)?.bootId ?? null;
   return withoutUnwatchedSbd(takeoverPlan(cib, target, devices), replica, { target, bootId });
+}
+
+/**
+ * A drilled node that has outlived its peer cannot commit the verdict. The peer's plug may be its
+ * own, so it treats that plug as quarantined, also after the hold.
+ */
+function isSuspectPlug(replica: Replica, device: FenceDevice, peer: NodeName): boolean {
+  const drill = replica.drills.current;
+  const mayBeSwapped = holdsFencing(drill, peer) && drill?.target !== peer;
+  return (mayBeSwapped && hasPowerPlug(device)) || isQuarantined(replica, device, peer);
 }
 
 /** True if only SBD could fence the node, whose current boot has not announced its devices. */

@@ -210,6 +210,11 @@ export class Takeover {
     const { config, liveness, out } = this.#context;
     const devices = this.#devices;
     const { plan, role, hasIntent } = this.#tacticsFor(peer);
+    const heldMs = liveness.drillTimer.leftMs(this.#logEnd.state.drills.current, peer, nowMs);
+    if (heldMs > 0) {
+      this.#suspect = { ...liveness.of(peer)!, leftMs: heldMs };
+      return delay.postpone(liveness.nowMs);
+    }
     if (hasIntent && this.#failure === null) liveness.setEvidence(peer, "it was being fenced");
     const record = liveness.of(peer)!;
     devices.follow(record, plan, this.#logEnd.state);

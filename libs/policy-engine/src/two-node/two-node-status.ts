@@ -1,6 +1,9 @@
 /** Describes the state of two-node mode on this node, for `quorate status`. */
 import type { NodeName } from "@quorate/core";
+import type { Replica } from "@quorate/replica";
 import { secondsText } from "../liveness/format-seconds.ts";
+import { holdsFencing } from "../state-queries/drill-hold.ts";
+import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
 import type { TakeoverProgress } from "./takeover.ts";
 
 /**
@@ -46,6 +49,8 @@ export interface TwoNodeFacts extends TakeoverProgress {
   readonly areBothMarked: boolean;
   readonly isEligible: boolean;
   readonly canFence: boolean;
+  /** How a drill affects the fencing of the peer, or null if none does. */
+  readonly drillNote: string | null;
   readonly hasRival: boolean;
   readonly listenLeftMs: number;
 }
@@ -56,6 +61,18 @@ export function describeTwoNodes(facts: TwoNodeFacts): TwoNodeStatus {
   const waitMs = counts ? (facts.suspect?.leftMs ?? null) : null;
   const leftMs = phase === "listening" ? facts.listenLeftMs : waitMs;
   return { peer: facts.peer, phase, leftMs, message: messageOf(phase, facts, leftMs ?? 0) };
+}
+
+export function drillNote(
+  state: Replica,
+  { node, peer }: Pick<TwoNodeFacts, "node" | "peer">,
+): string | null {
+  const drill = state.drills.current;
+  if (!holdsFencing(drill, peer)) return quarantineGap(state, peer)?.cause ?? null;
+  return drill?.target === peer
+    ? `a drill is switching ${peer} off and on`
+    : `it went down during the drill of ${node}, so the plugs may be swapped. ${node} switches ` +
+        `the drilled plug on again, and waits for ${peer}`;
 }
 
 function phaseOf(facts: TwoNodeFacts): TwoNodePhase {
@@ -74,7 +91,7 @@ function phaseOf(facts: TwoNodeFacts): TwoNodePhase {
 }
 
 function messageOf(phase: TwoNodePhase, facts: TwoNodeFacts, leftMs: number): string {
-  const { node, peer, failure, suspect } = facts;
+  const { node, peer, failure, suspect, drillNote: note } = facts;
   const confirm = `Power ${peer} off, then run: quorate fence confirm ${peer}`;
   switch (phase) {
     case "ready":
@@ -95,12 +112,15 @@ function messageOf(phase: TwoNodePhase, facts: TwoNodeFacts, leftMs: number): st
     case "suspecting":
       return suspect === null
         ? `${node} has lost contact with ${peer}`
-        : `${peer} does not respond, and will be fenced in ${secondsText(leftMs)}`;
+        : `${peer} does not respond, and will be fenced in ${secondsText(leftMs)}` +
+            (note === null ? "" : ` (${note})`);
     case "fencing":
       return `${node} is fencing ${peer} in order to continue alone`;
     case "fence-failed":
       return `fencing of ${peer} failed, and is being retried: ${failure}. ${confirm}`;
     case "cannot-fence":
+      if (note !== null)
+        return `${peer} does not respond, and cannot be fenced: ${note}. If it stays down: ${confirm}`;
       return (
         `${peer} does not respond, and cannot be fenced: no device can cut its power, fencing ` +
         `is disabled, or no resource is managed, as in maintenance mode. ${confirm}`

@@ -17,7 +17,7 @@ import { LogEnd } from "./log-end.ts";
 import { PeerVote } from "./peer-vote.ts";
 import { SoleVoterStart } from "./sole-voter-start.ts";
 import { Takeover } from "./takeover.ts";
-import { type TwoNodeStatus, describeTwoNodes } from "./two-node-status.ts";
+import { type TwoNodeStatus, describeTwoNodes, drillNote } from "./two-node-status.ts";
 
 export class TwoNodeMode {
   readonly takeover: Takeover;
@@ -94,6 +94,7 @@ export class TwoNodeMode {
       areBothMarked: isMarked(config.node) && isMarked(peer),
       isEligible: !isWorking && this.takeover.isEligible(),
       canFence: !isWorking && this.takeover.canFence(peer),
+      drillNote: isWorking ? null : drillNote(this.#logEnd.state, { node: config.node, peer }),
       hasRival: this.#rivals.isRecent(peer, tickedAtMs),
       listenLeftMs: this.#isSoleVoter ? this.#start.leftMs(peer, tickedAtMs) : 0,
     });

@@ -2,6 +2,7 @@
 import type { LogIndex, NodeName } from "@quorate/core";
 import { clearCaughtUpMark } from "../state/caught-up-mark.ts";
 import type { Command, MemberChange } from "../state/command.ts";
+import { withoutResultsOf } from "../state/drill-state.ts";
 import { draft } from "../state/event-draft.ts";
 import { type Applied, type Replica, newNodeRecord } from "../state/replica.ts";
 import { changeNodeState, setNodeStatus, withoutNode } from "../state/status-section.ts";
@@ -45,6 +46,8 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
     const isVoteChange = change === "promote" || change === "demote";
     if (!isVoteChange || name === node) clearCaughtUpMark(replica, name);
   }
+  if (change === "remove" || change === "replace")
+    replica.drills = withoutResultsOf(replica.drills, node);
   if (change === "remove") {
     replica.nodes.delete(node);
     replica.unreached.delete(node);

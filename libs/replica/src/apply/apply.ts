@@ -4,6 +4,7 @@
  */
 import type { ClusterEvent, LogIndex } from "@quorate/core";
 import { INITIAL_CIB_REQUEST, applyCibCommand } from "./apply-cib.ts";
+import { applyDrill } from "./apply-drill.ts";
 import { applyFenceConfirmed, applyFenceEnded, applyFenceStarted } from "./apply-fencing.ts";
 import { applyCleanup, applyResults, setTransientAttribute } from "./apply-results.ts";
 import { applyMembers } from "./apply-members.ts";
@@ -67,6 +68,8 @@ function dispatch(replica: Replica, index: LogIndex, command: Command): Applied 
       return applyFenceEnded(replica, index, command);
     case "fenceConfirmed":
       return applyFenceConfirmed(replica, command);
+    case "drill":
+      return applyDrill(replica, command);
     case "transitionStarted":
       return applyTransitionStarted(replica, command);
     case "transitionEnded":

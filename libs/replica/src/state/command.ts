@@ -16,6 +16,7 @@ import type {
 import type { CibOperation } from "@quorate/cib";
 import type { FenceAction } from "@quorate/fencing-gateway";
 import type { OperationResult } from "@quorate/executor";
+import type { DrillChange } from "./drill-state.ts";
 import type { MemberList } from "./member-list.ts";
 
 export interface ViewMember {
@@ -132,6 +133,14 @@ export type Command =
       readonly isIsolated?: true;
       /** Present if the fencing was timed. From feature level 6 on. */
       readonly offTime?: OffTime;
+    }
+  /** Advances or records a drill: see drill-state.ts. */
+  | {
+      readonly kind: "drill";
+      readonly atMs: WallMs;
+      readonly requestId: string;
+      readonly by: string;
+      readonly change: DrillChange;
     }
   /** An administrator confirms that the node is off. Rejected if the node is a member. */
   | {

@@ -17,6 +17,7 @@ import {
 import type { FenceAction } from "@quorate/fencing-gateway";
 import type { CibRevision } from "./cib-history.ts";
 import type { CommandOutcome, FenceOrder, ResourceReason, ViewMember, OffTime } from "./command.ts";
+import { type DrillState, NO_DRILLS } from "./drill-state.ts";
 import type { EventDraft } from "./event-draft.ts";
 import type { Roster } from "./member-list.ts";
 import type { ResourceIndex } from "./resource-index.ts";
@@ -190,6 +191,7 @@ export interface Replica {
   readonly fences: FenceRecord[];
   /** The boots that have a fence intent, oldest first: see fence-intents.ts. */
   readonly fencedBootIds: Set<string>;
+  drills: DrillState;
   readonly outbox: ClusterEvent[];
   readonly cursors: Map<string, { readonly index: LogIndex; readonly ordinal: number }>;
   readonly decisions: Map<ResourceId, readonly DecisionRecord[]>;
@@ -231,6 +233,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     nodes: new Map(),
     fences: [],
     fencedBootIds: new Set(),
+    drills: NO_DRILLS,
     outbox: [],
     cursors: new Map(),
     decisions: new Map(),

@@ -5,6 +5,7 @@
  */
 import { makeCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
+import { NO_DRILLS, isEmpty } from "./drill-state.ts";
 import type { Replica } from "./replica.ts";
 import { type Tree, elementOf, treeOf } from "./tree-patch.ts";
 
@@ -27,6 +28,8 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly format: typeof FORMAT;
   readonly cib: Tree;
   readonly fencedBootIds: readonly string[];
+  /** Absent until the first drill. */
+  readonly drills?: Replica["drills"];
   readonly unreached: readonly string[];
   /** The following fields are absent in snapshots from versions before feature level 4. */
   readonly founding?: string;
@@ -57,6 +60,7 @@ export function stateOf(replica: Replica): ReplicaState {
     nodes: [...replica.nodes],
     fences,
     fencedBootIds: [...replica.fencedBootIds],
+    ...(isEmpty(replica.drills) ? {} : { drills: replica.drills }),
     outbox,
     cursors: [...replica.cursors],
     decisions: [...replica.decisions],
@@ -94,6 +98,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
     lastChange,
     index: null,
   });
+  replica.drills = state.drills ?? NO_DRILLS;
   replica.fences.splice(0, Infinity, ...state.fences);
   replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));
   replica.cibHistory.splice(0, Infinity, ...(state.cibHistory ?? []));

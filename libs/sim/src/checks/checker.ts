@@ -328,6 +328,7 @@ export class Checker {
       nodes: [...nodes],
       fences,
       fencedBootIds: [...fencedBootIds],
+      drills: replica.drills,
       cursors: [...cursors],
       displaced: [...displaced],
       requests: [...requests],

@@ -178,6 +178,12 @@ export class Health {
     if (isDisturbed || power.isFaulty || nodes.get(node)!.powered) return false;
     // SBD cannot fence a node that has never watched its mailboxes
     if (this.#world.sbd?.survival.isProtected(node) === false) return false;
+    // A drill holds fencing, and may end with a quarantine. drill.test.ts has those deadlines
+    const drills = others.flatMap((name) => nodes.get(name)!.engine?.replica.drills ?? []);
+    if (drills.some(({ current }) => current !== null && current.phase !== "checking"))
+      return false;
+    if (drills.some(({ quarantine }) => quarantine.some((plug) => plug.node === node)))
+      return false;
     const limitMs = FENCE_START_MS + this.#world.options.priorityFencingDelayMs;
     if (queue.nowMs - atMs <= limitMs) return true;
     throw new Violation(`invariant 9: ${node} was lost, and not fenced for ${limitMs} ms`);

@@ -173,6 +173,8 @@ export class Tolerance {
   #isAwaited({ name, bootId, powered, clock }: Machine, death: Death): boolean {
     const { names, network } = this.#world;
     if (bootId !== death.bootId || (powered && !clock.isPaused)) return false;
+    // The target of a drill is expected to be off
+    if (this.silences.newest?.drills.current?.target === name) return false;
     if (!names.includes(name) || !network.isCalm || !network.isWhole) return false;
     if (this.silences.newest?.nodes.get(name)?.condition !== "member") return false;
     return names.every(

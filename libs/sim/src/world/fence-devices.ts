@@ -7,7 +7,7 @@ import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { DevicePlan, Layout } from "./fence-device-wiring.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { Logins } from "./fence-device-logins.ts";
-import { Outlets, type PowerSwitch } from "./outlets.ts";
+import { type CableSwap, Outlets, type PowerSwitch } from "./outlets.ts";
 import { StorageAccess } from "./storage-access.ts";
 
 /**
@@ -228,6 +228,11 @@ export class FenceDevices {
   /** The machines whose outlets can be switched and read, but do not power them. */
   get miswired(): Set<NodeName> {
     return this.#outlets.miswired;
+  }
+
+  /** Unlike the fault `crossed`, a swap excuses no violation of an invariant. Null undoes it. */
+  swapCables(swap: CableSwap | null): void {
+    this.#outlets.swap = swap;
   }
 
   healAll(): void {

@@ -12,6 +12,11 @@ export interface PowerSwitch {
   unfence(node: NodeName): void;
 }
 
+export interface CableSwap {
+  readonly nodes: readonly [NodeName, NodeName];
+  readonly devices: readonly string[];
+}
+
 interface Change {
   readonly atMs: number;
   readonly isOn: boolean;
@@ -26,6 +31,8 @@ const CHANGES_MAX = 16;
 export class Outlets {
   /** The machines that are plugged into outlets other than the configured ones. */
   readonly miswired: Set<NodeName> = new Set();
+  /** Two machines whose cables are exchanged on these devices, or null. */
+  swap: CableSwap | null = null;
   readonly #plan: DevicePlan;
   readonly #now: () => number;
   readonly #machines: PowerSwitch;
@@ -52,8 +59,9 @@ export class Outlets {
    * Switches an outlet. A machine loses power when all of its outlets in any one circuit are off,
    * and boots when every circuit has power again.
    */
-  set(device: string, node: NodeName, isOn: boolean): void {
-    this.#note(device, node, isOn);
+  set(device: string, plug: NodeName, isOn: boolean): void {
+    this.#note(device, plug, isOn);
+    const node = this.#otherEnd(device, plug);
     const life = this.#machines.life(node);
     const isFed = this.miswired.has(node) || this.#isFed(node);
     if (life !== null && !isFed) this.#machines.off(node);
@@ -80,9 +88,18 @@ export class Outlets {
 
   #isFed(node: NodeName): boolean {
     const { circuits, devices } = this.#plan;
-    const feeders = devices.filter(({ feeds }) => feeds.includes(node)).map(({ id }) => id);
-    return circuits.every((circuit) =>
-      circuit.some((id) => feeders.includes(id) && this.isOn(id, node)),
-    );
+    const feeders = devices.filter(({ id, feeds }) => {
+      const plug = this.#otherEnd(id, node);
+      return feeds.includes(plug) && this.isOn(id, plug);
+    });
+    return circuits.every((circuit) => feeders.some(({ id }) => circuit.includes(id)));
+  }
+
+  /** Returns the machine on a node's plug, which is also the node on whose plug a machine is. */
+  #otherEnd(device: string, node: NodeName): NodeName {
+    if (this.swap?.devices.includes(device) !== true) return node;
+    const [one, other] = this.swap.nodes;
+    if (node === one) return other;
+    return node === other ? one : node;
   }
 }

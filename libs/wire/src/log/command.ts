@@ -14,6 +14,7 @@ import {
   fenceStartedFromProto,
   fenceStartedToProto,
 } from "./command-fencing.ts";
+import { drillFromProto, drillToProto } from "./command-drill.ts";
 import { documentFromProto, documentToProto } from "./command-replicated-document.ts";
 import { lettersFromProto, lettersToProto } from "./command-dead-letters.ts";
 import { membersFromProto, membersToProto } from "./command-members.ts";
@@ -61,6 +62,7 @@ import { pooledCopy } from "./entry-pool.ts";
 const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
   ["featureLevel", 2],
   ["members", 2],
+  ["drill", 6],
   ["document", 4],
   ["letters", 4],
 ]);
@@ -132,6 +134,8 @@ function kindToProto(command: Command): NonNullable<CommandProto["kind"]> {
       return { $case: "fenceEnded", value: fenceEndedToProto(command) };
     case "fenceConfirmed":
       return { $case: "fenceConfirmed", value: fenceConfirmedToProto(command) };
+    case "drill":
+      return { $case: "drill", value: drillToProto(command) };
     case "transitionStarted":
       return { $case: "transitionStarted", value: transitionStartedToProto(command) };
     case "transitionEnded":
@@ -173,6 +177,8 @@ function commandFromProto(proto: CommandProto | null | undefined): Command {
       return fenceEndedFromProto(known.value, atMs);
     case "fenceConfirmed":
       return fenceConfirmedFromProto(known.value, atMs);
+    case "drill":
+      return drillFromProto(known.value, atMs);
     case "transitionStarted":
       return transitionStartedFromProto(known.value, atMs);
     case "transitionEnded":

@@ -16,6 +16,7 @@ import {
 import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { disprovedDevices } from "../../state-queries/disproved-devices.ts";
+import { holdsFencing } from "../../state-queries/drill-hold.ts";
 import { planQuery } from "../../state-queries/fence-planning.ts";
 import { orderedAction } from "../../state-queries/manual-fencing.ts";
 import { cancelRequest } from "./cancel-request.ts";
@@ -138,6 +139,7 @@ export class DcFencing {
         effects.push(...fencing.operation.supersede(time));
     }
     for (const waiting of this.#waiting) {
+      if (holdsFencing(context.replica.drills.current, waiting.target)) continue;
       if (!this.#backoff.isOver(waiting.target, time.nowMs)) continue;
       if (this.isFencing(waiting.target) || this.#awaitsReading(context.replica, waiting, time))
         continue;

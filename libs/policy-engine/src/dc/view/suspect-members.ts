@@ -8,6 +8,7 @@ import type { MembershipReport } from "@quorate/membership";
 import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness, Suspect } from "../../liveness/liveness.ts";
+import { holdsFencing } from "../../state-queries/drill-hold.ts";
 import { PowerChecks, type RecentChecks } from "../fencing/query-suspect-power-state.ts";
 import { UnresponsiveNodes } from "../transition/unresponsive-nodes.ts";
 import { SuspectEvents } from "./suspect-events.ts";
@@ -78,7 +79,14 @@ export class SuspectMembers {
     if (command !== null) this.#options.emit({ kind: "propose", command });
   }
 
+  /** The target of a drill is left out: it is expected to be silent, and its outlet to be off. */
   get #silent(): readonly Suspect[] {
-    return this.#options.liveness.suspects.filter(({ symptom }) => symptom === "silent");
+    const { liveness, replica } = this.#options;
+    const drill = replica.drills.current;
+    const isDrilled = (node: NodeName): boolean =>
+      drill?.target === node && holdsFencing(drill, node);
+    return liveness.suspects.filter(
+      ({ node, symptom }) => symptom === "silent" && !isDrilled(node),
+    );
   }
 }

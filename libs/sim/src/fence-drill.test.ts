@@ -1,0 +1,226 @@
+/** A fence drill survives the swapped cable that it looks for (docs/adr/0041-drills.md). */
+import { drillResults } from "@quorate/policy-engine";
+import { describe, expect, test } from "vitest";
+import { DRILL_MS_MAX, DrillStage, RETURN_MS } from "./directed/drill-stage.ts";
+import { groupsOn } from "./faults/two-node-script.ts";
+import type { SimNode } from "./sim-node.ts";
+
+type Role = "dc" | "follower" | "other";
+
+function cast(stage: DrillStage): Readonly<Record<Role, SimNode>> {
+  const [follower, other = follower] = stage.followers;
+  return { dc: stage.dc, follower: follower!, other: other! };
+}
+
+function bootsOf({ nodes }: DrillStage): ReadonlyMap<SimNode, string> {
+  return new Map(nodes.map((node) => [node, node.bootId]));
+}
+
+function rebooted(before: ReadonlyMap<SimNode, string>): readonly string[] {
+  return [...before].flatMap(([node, bootId]) => (node.bootId === bootId ? [] : node.name));
+}
+
+function alertsOf({ replica }: DrillStage): readonly string[] {
+  return replica.outbox.flatMap(({ severity, type }) => (severity === "info" ? [] : type));
+}
+
+describe("with the right cables", () => {
+  test.each([
+    { nodes: 2, role: "follower", layout: "one" },
+    { nodes: 2, role: "dc", layout: "each" },
+    { nodes: 3, role: "follower", layout: "each" },
+    { nodes: 3, role: "dc", layout: "pair" },
+  ] as const)("$nodes nodes, layout $layout: only the $role reboots", ({ role, ...shape }) => {
+    const stage = new DrillStage({ ...shape, backgroundTasks: true, idleMode: true });
+    const target = cast(stage)[role];
+    const boots = bootsOf(stage);
+    stage.request(target);
+    const alerts = alertsOf(stage);
+    expect(stage.awaitVerdict().outcome).toBe("passed");
+    stage.awaitRecovery();
+    stage.run(8_000);
+    expect(rebooted(boots)).toEqual([target.name]);
+    expect(stage.replica.fences, "no fence intent").toEqual([]);
+    expect(stage.replica.roster, "no vote was taken away").toBeNull();
+    expect(alertsOf(stage)).toEqual(alerts);
+    expect(drillResults(stage.replica).fencings).toMatchObject([{ node: target.name }]);
+  });
+
+  test.each([2, 3])("%i nodes: a target that never boots is fenced after the bound", (nodes) => {
+    const stage = new DrillStage({ nodes });
+    const { follower, dc } = cast(stage);
+    follower.unplugged = true;
+    stage.request(follower);
+    stage.forbid("fenced early", RETURN_MS, () => stage.switchedOff.length > 1);
+    expect(stage.awaitVerdict().detail).toContain("did not rejoin");
+    stage.awaitFencing("succeeded", dc);
+    stage.awaitRecovery([dc]);
+    expect(stage.quarantined).toEqual([]);
+  });
+});
+
+describe("with swapped cables", () => {
+  test.each([
+    { nodes: 2, role: "follower", victim: "dc", layout: "one" },
+    { nodes: 2, role: "dc", victim: "follower", layout: "one" },
+    { nodes: 2, role: "follower", victim: "dc", layout: "each" },
+    { nodes: 3, role: "follower", victim: "dc", layout: "one" },
+    { nodes: 3, role: "follower", victim: "other", layout: "each" },
+    { nodes: 3, role: "dc", victim: "follower", layout: "pair" },
+  ] as const)("$nodes nodes, $layout: the $role's plug cuts the $victim", (given) => {
+    const stage = new DrillStage({ nodes: given.nodes, layout: given.layout });
+    const [target, victim] = [cast(stage)[given.role], cast(stage)[given.victim]];
+    stage.swap(target, victim);
+    const boots = bootsOf(stage);
+    stage.request(target);
+    const { outcome, detail } = stage.awaitVerdict();
+    expect(outcome).toBe("wrong-machine");
+    expect(detail).toContain(`switched off ${victim.name} instead of ${target.name}`);
+    stage.awaitRecovery();
+    expect(rebooted(boots)).toEqual([victim.name]);
+    expect(new Set(stage.switchedOff)).toEqual(new Set([target.name]));
+    expect(stage.quarantined).toEqual([target.name, victim.name].toSorted());
+  });
+
+  test.each([2, 3])("%i nodes: a victim that stays off is not fenced by its plug", (nodes) => {
+    const stage = new DrillStage({ nodes });
+    const { follower: target, dc: victim } = cast(stage);
+    stage.swap(target, victim);
+    victim.unplugged = true;
+    stage.request(target);
+    stage.forbid("the target was switched off", DRILL_MS_MAX, () => !target.powered);
+    expect(stage.switchedOff).toEqual([target.name]);
+    const order = { kind: "fenceConfirmed", target: victim.name, by: "test" } as const;
+    stage.send(target, (about) => ({ ...order, ...about }));
+    expect(stage.awaitVerdict().outcome).toBe("wrong-machine");
+  });
+
+  test.each([2, 3])("%i nodes: the quarantine holds a later failover until cleared", (nodes) => {
+    const stage = new DrillStage({ nodes });
+    const { follower: target, dc: victim } = cast(stage);
+    stage.swap(target, victim);
+    stage.request(target);
+    stage.awaitVerdict();
+    stage.awaitRecovery();
+    stage.run(5_000);
+    stage.cutOff(victim);
+    stage.forbid("a quarantined plug was used", 30_000, () => stage.switchedOff.length > 1);
+    stage.world.network.heal();
+    stage.awaitRecovery();
+    stage.world.power.swapCables(null);
+    const change = { kind: "clear", nodes: [target.name, victim.name] } as const;
+    stage.send(target, (about) => ({ kind: "drill", by: "test", change, ...about }));
+    stage.run(15_000);
+    victim.powerOff();
+    stage.awaitFencing("succeeded", target);
+  });
+
+  test("one of two power supplies is swapped: nothing goes down, and the plugs are named", () => {
+    const stage = new DrillStage({ nodes: 3, layout: "pair" });
+    const { follower, other } = cast(stage);
+    stage.swap(follower, other, ["right"]);
+    stage.request(follower);
+    expect(stage.awaitVerdict().outcome).toBe("no-effect");
+    expect(stage.quarantined).toEqual([follower.name]);
+    expect(["left", "right"].some((id) => stage.world.power.isOff(id, follower.name))).toBe(false);
+  });
+});
+
+const MOMENTS = {
+  checking: (stage: DrillStage) => stage.drill !== null,
+  committed: (stage: DrillStage) => stage.drill?.phase === "switching",
+  sent: (stage: DrillStage) => stage.switchedOff.length > 0,
+  off: (stage: DrillStage) => stage.nodes.some(({ powered }) => !powered),
+  restored: ({ world }: DrillStage) => world.power.commands.some(({ action }) => action === "on"),
+};
+const moments = Object.keys(MOMENTS) as (keyof typeof MOMENTS)[];
+
+describe.each([2, 3])("the DC of %i nodes", (nodes) => {
+  const cases = moments.flatMap((moment) => [false, true].map((swaps) => ({ moment, swaps })));
+
+  test.each(cases)("restarts its services when $moment (swap: $swaps)", ({ moment, swaps }) => {
+    const stage = new DrillStage({ nodes, groups: 2 });
+    const { dc, follower: target, other } = cast(stage);
+    const victim = nodes === 2 ? dc : other;
+    if (swaps) stage.swap(target, victim);
+    stage.request(target);
+    stage.await(`never ${moment}`, 20_000, () => MOMENTS[moment](stage));
+    const restarted = dc.powered ? dc : target;
+    restarted.crash();
+    stage.run(1_500);
+    restarted.start();
+    const { outcome } = stage.awaitVerdict();
+    stage.awaitRecovery();
+    expect(["failed", swaps ? "wrong-machine" : "passed"]).toContain(outcome);
+    expect(stage.switchedOff).not.toContain(victim.name);
+    if (swaps && ["off", "restored"].includes(moment)) expect(outcome).toBe("wrong-machine");
+  });
+
+  test.each(cases)("loses power when $moment (swap: $swaps)", ({ moment, swaps }) => {
+    const stage = new DrillStage({ nodes, groups: 2 });
+    const { dc, follower: target, other } = cast(stage);
+    // Before the `off`, the real failure would be fenced as in a cluster that was never drilled
+    if (swaps) stage.swap(target, nodes === 2 && moment !== "checking" ? dc : other);
+    stage.request(target);
+    stage.await(`never ${moment}`, 20_000, () => MOMENTS[moment](stage));
+    dc.powerOff();
+    stage.run(20_000);
+    if (!stage.world.power.isOff("pdu", target.name)) dc.powerOn();
+    const { outcome } = stage.awaitVerdict();
+    stage.awaitRecovery();
+    if (swaps && nodes > 2) expect(outcome).not.toBe("passed");
+    expect(stage.world.power.isOff("pdu", target.name)).toBe(false);
+  });
+});
+
+describe("a real failure", () => {
+  test("before the off: the node is fenced after a short hold, and nothing is quarantined", () => {
+    const stage = new DrillStage({ nodes: 3 });
+    const { dc, follower, other } = cast(stage);
+    stage.request(follower);
+    stage.await("no setup", 5_000, () => MOMENTS.committed(stage));
+    dc.powerOff();
+    stage.forbid("recovered during the hold", 9_000, () => groupsOn(other) === 3);
+    expect(stage.awaitVerdict().outcome).toBe("failed");
+    stage.awaitFencing("succeeded", other);
+    expect(stage.switchedOff).toEqual([dc.name]);
+    expect(stage.quarantined).toEqual([]);
+  });
+
+  test("while the target boots: the node is fenced at once, and the drill passes", () => {
+    const stage = new DrillStage({ nodes: 5 });
+    const { follower, other } = cast(stage);
+    stage.request(follower);
+    stage.await("not rebooting", 20_000, () => stage.drill?.phase === "rebooting");
+    other.powerOff();
+    stage.await("not fenced", 2_500, () => stage.switchedOff.includes(other.name));
+    expect(stage.awaitVerdict().outcome).toBe("passed");
+    stage.awaitRecovery();
+  });
+
+  test("of the device's login: nothing is switched", () => {
+    const stage = new DrillStage({ nodes: 3 });
+    stage.world.power.fail("pdu", "login");
+    stage.request(cast(stage).follower);
+    expect(stage.awaitVerdict()).toMatchObject({ outcome: "failed" });
+    expect(stage.world.power.commands).toEqual([]);
+  });
+
+  test.each(["late", "drops", "idle", "garbage", "hangs", "unreachable"] as const)(
+    "of the device (%s) with swapped cables: no pass, and every node is up again",
+    (fault) => {
+      const stage = new DrillStage({ nodes: 3 });
+      const { follower, other } = cast(stage);
+      stage.swap(follower, other);
+      stage.request(follower);
+      stage.await("no setup", 5_000, () => MOMENTS.committed(stage));
+      stage.world.power.fail("pdu", fault);
+      stage.run(8_000);
+      stage.world.power.healAll();
+      expect(stage.awaitVerdict().outcome).not.toBe("passed");
+      stage.run(10_000);
+      stage.awaitRecovery();
+      expect(stage.switchedOff).not.toContain(other.name);
+    },
+  );
+});
