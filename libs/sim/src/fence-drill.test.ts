@@ -165,7 +165,7 @@ describe.each([2, 3])("the DC of %i nodes", (nodes) => {
     stage.await(`never ${moment}`, 20_000, () => MOMENTS[moment](stage));
     dc.powerOff();
     stage.run(20_000);
-    if (!stage.world.power.isOff("pdu", target.name)) dc.powerOn();
+    dc.powerOn();
     const { outcome } = stage.awaitVerdict();
     stage.awaitRecovery();
     if (swaps && nodes > 2) expect(outcome).not.toBe("passed");

@@ -20,7 +20,9 @@ function replay({ nodes, emptyCib, entries }) {
   const replica = createReplica(nodes, parseCib(emptyCib).value.cib);
   for (const [index, hex] of entries)
     applyCommand(replica, index, decodeCommand(Buffer.from(hex, "hex")));
-  return plainState(replica);
+  const { drills, ...state } = plainState(replica);
+  expect(drills).toEqual({ current: null, fencings: [], starts: [], quarantine: [] });
+  return state;
 }
 
 test.each(logsOf("0.4.0"))("a log of 0.4.0 replays to exactly its state: $profile", (log) => {
