@@ -93,6 +93,7 @@ policyEngine:
   electionTicks: 20             # a follower starts an election after 20 to 40 ticks without a leader. More than 2 * heartbeatTicks
   heartbeatTicks: 2
   idleMode: true                # send fewer heartbeats while the cluster has no work; false on one node turns it off for all
+  nodeCheckMinutes: 15          # how often this node checks whether it could take over resources
   claimTimeoutMs: 5000          # a node whose executor does not answer the DC's claim for this long is declared lost
   initialDeadTimeMs: 60000      # how long a cold start waits for unseen nodes before declaring them lost (initdead)
   # Initial configuration of a new cluster: a Pacemaker CIB, or a Heartbeat 2.0 CIB, which is

@@ -9,8 +9,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { parseCib } from "@quorate/cib";
+import { type Cib, parseCib } from "@quorate/cib";
+import { preflightNeeds } from "@quorate/preflight";
 import { withoutNegativeProbes } from "@quorate/scheduler";
+import type { NodeCheckAnswer } from "../../../services/policy-engine/src/analysis/analysis-jobs.ts";
 import { createAnalyst } from "../../../services/policy-engine/src/analysis/analyst.ts";
 import { startSingleNodeCluster } from "@quorate/fixtures/single-node-cluster";
 import { bundlePrograms, installation } from "@quorate/fixtures/installation";
@@ -44,20 +46,30 @@ function run(command: string, args: readonly string[]): string {
   return stdout;
 }
 
-/** Runs both jobs of a readiness check in the policy-engine's own thread. No node is queried. */
+/** The answer of a node whose agents have accepted every resource. */
+function checkOf(cib: Cib, name: string): NodeCheckAnswer {
+  const passed = { outcome: "passed", detail: "", remedy: null, isFatal: false };
+  const starts = preflightNeeds(cib, []).agents.map(({ resource }) => {
+    return { resource, ...passed, atMs: LARGE_CIB_NOW_MS };
+  });
+  const machine = { node: name, version: "", featureLevel: 0, hostname: name, upMs: 0 };
+  const facts = JSON.stringify({ ...machine, space: { path: "" }, starts });
+  return { name, address: null, isWitness: false, facts, aheadMs: 0 };
+}
+
+/** Evaluates the nodes' answers in the policy-engine's own thread. No node is queried. */
 async function benchReadiness(): Promise<void> {
   const parsed = parseCib(XML);
   if (!parsed.ok) throw new Error("the benchmark's CIB is invalid");
   const input = {
     settings: { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 },
     votes: { voters: NAMES, present: NAMES, mayTakeOver: false, twoNodeGaps: [] },
-    missing: new Map(),
+    checks: NAMES.map((name) => checkOf(parsed.value.cib, name)),
   };
   const evaluate = async (analyst: ReturnType<typeof createAnalyst>): Promise<void> => {
     const cib = withoutNegativeProbes(parsed.value.cib);
-    await analyst.run("needs", cib, null);
     const { verdict, nodes } = await analyst.run("readiness", cib, input);
-    if (verdict !== "yes" || nodes.some(({ moves }) => moves.length === 0))
+    if (verdict !== "yes" || nodes.some(({ moves }) => moves[0]?.evidence.level !== "checked"))
       throw new Error(`unexpected readiness: ${JSON.stringify(nodes[0])}`);
   };
   const thread = new URL(

@@ -49,7 +49,7 @@ export const REASONS: ReadonlyMap<string, string> = new Map([
     remote-connect-timeout remote-node remote-port`,
   ),
   ...reasons("meta", "it is the former name of a `promoted-` option", "master-max master-node-max"),
-  ...reasons("meta", OWN, "expect-failover quorate-prefer-tag watch"),
+  ...reasons("meta", OWN, "expect-failover node-checks quorate-prefer-tag watch"),
   ...reasons("operation", INFORMATIONAL, "description"),
   ...reasons("operation", OWN, "retry-on-timeout"),
 ]);

@@ -104,7 +104,13 @@ export type {
   WallMs,
 } from "./ids.ts";
 export { NODE_NAME, NODE_NAME_TEXT, isSameNode } from "./node-name.ts";
-export { NO_FAILOVER, PROBLEM_SEVERITIES, compareProblems, problemKey } from "./problem.ts";
+export {
+  FAILOVER_FAULT,
+  NO_FAILOVER,
+  PROBLEM_SEVERITIES,
+  compareProblems,
+  problemKey,
+} from "./problem.ts";
 export type { Finding, Problem, ProblemSeverity } from "./problem.ts";
 export { Prng } from "./prng.ts";
 export { err, ok } from "./result.ts";

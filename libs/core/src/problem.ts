@@ -12,6 +12,9 @@ export type ProblemSeverity = (typeof PROBLEM_SEVERITIES)[number];
 /** The kind of the warning that a resource would stay down after the loss of a node. */
 export const NO_FAILOVER = "no-failover";
 
+/** The kind of the warning that a fault of a machine or a fence device would break a failover. */
+export const FAILOVER_FAULT = "failover-fault";
+
 /** A fault that a check currently observes. */
 export interface Finding {
   /** Machine-readable, for example `disk` or `resource-stopped`. */

@@ -43,6 +43,7 @@ export { deviceGap, fencingGap, fencingGapText, withoutBans } from "./devices/fe
 export { configuredPlug, plugIdentity } from "./devices/shared-outlets.ts";
 export type { FencingGap, GapQuery } from "./devices/fencing-gap.ts";
 export { parseDurationMs } from "./devices/duration.ts";
+export { sharedOutletsOf } from "./devices/shared-outlets.ts";
 export { fencePlan, gatewaysFor, narrowLevels, switchingLevels } from "./devices/fence-plan.ts";
 export type { FenceLevel } from "./devices/fence-plan.ts";
 export {

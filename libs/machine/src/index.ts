@@ -7,5 +7,7 @@ export { createInspector, failureOf } from "./read-only-command-runner.ts";
 export type { Run } from "./read-only-command-runner.ts";
 export { createPrivateParameterReader } from "./private-parameters.ts";
 export type { ReadPrivateParameters } from "./private-parameters.ts";
-export { findMissingParts } from "./find-missing-parts.ts";
+export { CHECK_MS_MAX, checkNode } from "./check-node.ts";
+export type { NodeCheckOptions } from "./check-node.ts";
+export type { StartNeed } from "./check-start.ts";
 export { agentPlacesOf } from "./agents.ts";

@@ -42,10 +42,6 @@ export async function deviceFacts(
   return found.filter((one) => one !== null);
 }
 
-export async function deviceExists(name: string): Promise<boolean> {
-  return (await realpath(pathOf(name)).catch(() => null)) !== null;
-}
-
 /** Resolves `UUID=...` and similar tags to udev's symlinks, as mount(8) does. */
 function pathOf(name: string): string {
   const [, tag = "", value = ""] = /^([A-Z]+)="?([^"]*)"?$/.exec(name) ?? [];

@@ -2,7 +2,7 @@
  * Runs read-only commands to inspect this machine, a few at a time and each with a timeout. No
  * further work starts after the overall deadline.
  */
-import type { ProblemFacts } from "@quorate/preflight";
+import { type ProblemFacts, TIMED_OUT } from "@quorate/preflight";
 import type { RunOptions, RunResult, RunningProcess } from "@quorate/runtime";
 
 /**
@@ -66,7 +66,7 @@ export function createInspector(run: Run, allMs: number): Inspector {
 
 /** Explains why a command produced no usable result. */
 export function failureOf({ code, signal, timedOut, spawnError, stderr }: RunResult): string {
-  if (timedOut) return "it timed out";
+  if (timedOut) return TIMED_OUT;
   if (spawnError !== null) return "it could not be started";
   const [line = ""] = stderr.trim().split("\n").slice(-1);
   return line.slice(0, 200) || `it exited with ${signal ?? `code ${code}`}`;

@@ -173,8 +173,25 @@ export { TwoNodeMode } from "./two-node/two-node.ts";
 export { budgetOf } from "./explain/configured-budget.ts";
 export { evaluateReadiness } from "./explain/readiness.ts";
 export type { ReadinessInput, Votes } from "./explain/readiness.ts";
-export { namesText } from "./explain/readiness-report.ts";
-export type { NodeReadiness, Obstacle, Readiness, Verdict } from "./explain/readiness-report.ts";
+export { NODE_CHECK_ATTRIBUTE } from "./background/readiness-watch.ts";
+export { activeResources } from "./state-queries/active-resources.ts";
+export {
+  EVIDENCE_LEVELS,
+  FENCE_STATES,
+  distinctObstacles,
+  namesText,
+  obstaclesToSpare,
+  weakest,
+} from "./explain/readiness-report.ts";
+export type {
+  Evidence,
+  FenceEvidence,
+  NodeReadiness,
+  NotChecked,
+  Obstacle,
+  Readiness,
+  Verdict,
+} from "./explain/readiness-report.ts";
 export { IdleMode } from "./consensus/idle-mode.ts";
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";

@@ -2,24 +2,31 @@
  * Checks that each clustered IP address is unused, and that every eligible node has an interface
  * for it.
  */
-import type { InterfaceFacts } from "./node-facts.ts";
+import type { InterfaceFacts, NodeFacts } from "./node-facts.ts";
 import type { AddressNeed } from "./resource-needs.ts";
 import { isInNetwork, isSameAddress } from "./network.ts";
 import { mayRunOn } from "./allowed-nodes.ts";
 import { type PreflightInput, listed, reportedFacts, workers } from "./preflight-input.ts";
-import type { PreflightRow } from "./report-row.ts";
+import type { CheckRow, PreflightRow } from "./report-row.ts";
 
 export function checkAddresses(input: PreflightInput): readonly PreflightRow[] {
-  return input.needs.addresses.flatMap((need) => [
-    ...networkRows(input, need),
-    ...takenRows(input, need),
-  ]);
+  return input.needs.addresses.flatMap((need) => takenRows(input, need));
 }
 
-function networkRows(input: PreflightInput, need: AddressNeed): readonly PreflightRow[] {
+export function checkInterfaces(input: PreflightInput): readonly CheckRow[] {
+  return input.needs.addresses.flatMap((need) =>
+    need.isMade === true ? [] : networkRows(input, need),
+  );
+}
+
+function networkRows(input: PreflightInput, need: AddressNeed): readonly CheckRow[] {
   const { name, nic, resource } = need;
+  // The agent knows better: it may find the interface through a route
+  const isAccepted = ({ starts = [] }: NodeFacts): boolean =>
+    starts.some((one) => one.resource === resource && one.outcome === "passed");
   return workers(input)
     .filter(({ node, facts }) => mayRunOn(need, node) && !hasInterfaceFor(facts.interfaces, need))
+    .filter(({ facts }) => !isAccepted(facts))
     .map(({ node }) => {
       const why =
         nic === null ? `no interface is in the network of ${name}` : `there is no interface ${nic}`;
@@ -27,7 +34,8 @@ function networkRows(input: PreflightInput, need: AddressNeed): readonly Preflig
         nic === null
           ? "give an interface an address in that network, or keep the resource off that node"
           : `set "nic" to an interface that all nodes have, or leave it out`;
-      return row(node, "error", `${why}, which ${resource} needs`, remedy);
+      const text = `${why}, which ${resource} needs`;
+      return { ...row(node, "error", text, remedy), prevents: [resource] };
     });
 }
 

@@ -3,12 +3,12 @@
  * it.
  */
 import type { DefinitionFacts, DeviceFacts, NodeFacts } from "./node-facts.ts";
-import type { DeviceNeed, ResourceNeed } from "./resource-needs.ts";
+import type { DefinitionNeed, DeviceNeed } from "./resource-needs.ts";
 import { mayRunOn } from "./allowed-nodes.ts";
 import { type PreflightInput, type ReportedFacts, workers } from "./preflight-input.ts";
-import type { PreflightRow } from "./report-row.ts";
+import type { CheckRow } from "./report-row.ts";
 
-export function checkDevices(input: PreflightInput): readonly PreflightRow[] {
+export function checkDevices(input: PreflightInput): readonly CheckRow[] {
   const { devices, volumeGroups, drbd } = input.needs;
   return [
     ...devices.flatMap((need) => deviceRows(input, need)),
@@ -17,6 +17,7 @@ export function checkDevices(input: PreflightInput): readonly PreflightRow[] {
         what: "the volume group",
         of: (facts) => facts.volumeGroups,
         remedy: "attach its disks to that node, or use another volume group: see vgs",
+        isData: true,
       }),
     ),
     ...drbd.flatMap((need) =>
@@ -24,6 +25,7 @@ export function checkDevices(input: PreflightInput): readonly PreflightRow[] {
         what: "the DRBD resource",
         of: (facts) => facts.drbd,
         remedy: "copy its file in /etc/drbd.d from a node that has it: see drbdadm dump",
+        isData: false,
       }),
     ),
   ];
@@ -33,7 +35,7 @@ interface Found extends ReportedFacts {
   readonly device: DeviceFacts;
 }
 
-function deviceRows(input: PreflightInput, need: DeviceNeed): readonly PreflightRow[] {
+function deviceRows(input: PreflightInput, need: DeviceNeed): readonly CheckRow[] {
   const { name, resource, isMade } = need;
   const found = workers(input)
     .filter(({ node }) => mayRunOn(need, node))
@@ -43,11 +45,12 @@ function deviceRows(input: PreflightInput, need: DeviceNeed): readonly Preflight
     });
   const there = found.filter(({ device }) => device.path !== null);
   const absent = isMade ? [] : found.filter(({ device }) => device.path === null);
-  const reference = referenceOf(there, input.newcomer);
+  const reference = activeOne(input, resource, there) ?? referenceOf(there, input.newcomer);
+  const prevents = [resource];
   const better = stableName(reference?.device ?? null);
   const missing = absent.map(({ node }) => {
     const text = `${resource} needs ${name}, which does not exist`;
-    return row(node, "error", text, attachText(better, name));
+    return { ...row(node, "error", text, attachText(better, name)), prevents };
   });
   const different = there.flatMap(({ node, device }) => {
     const difference = reference === null ? null : differenceOf(device, reference.device);
@@ -57,9 +60,9 @@ function deviceRows(input: PreflightInput, need: DeviceNeed): readonly Preflight
       better === null
         ? "use a name from /dev/disk/by-id that is the same on all nodes"
         : `configure the resource with ${better}, and attach that disk to the node`;
-    return [row(node, "error", text, remedy)];
+    return [{ ...row(node, "error", text, remedy), prevents, ...WRONG_DATA }];
   });
-  const warnings: PreflightRow[] = [];
+  const warnings: CheckRow[] = [];
   const isClear = different.length > 0 || there.every(({ device }) => isKnown(device));
   if (there.length > 1 && !isMade && !isClear) {
     const text = `cannot verify that ${name} (${resource}) is the same disk on all nodes`;
@@ -71,6 +74,19 @@ function deviceRows(input: PreflightInput, need: DeviceNeed): readonly Preflight
     warnings.push(row(null, "warning", text, remedy));
   }
   return [...missing, ...different, ...warnings];
+}
+
+/** The resource may start on the wrong disk, so the cluster would try no other node. */
+const WRONG_DATA = { isFatal: true } as const;
+
+/** Returns the entry of the node that runs the resource, which has the data that counts. */
+function activeOne<T extends { readonly node: string }>(
+  { activeOn }: PreflightInput,
+  resource: string,
+  found: readonly T[],
+): T | undefined {
+  const [only, ...others] = activeOn?.get(resource) ?? [];
+  return others.length > 0 ? undefined : found.find(({ node }) => node === only);
 }
 
 function isKnown({ disk, content }: DeviceFacts): boolean {
@@ -148,33 +164,40 @@ interface Definition {
   readonly what: string;
   readonly of: (facts: NodeFacts) => readonly DefinitionFacts[];
   readonly remedy: string;
+  /** True if a different id means different data. */
+  readonly isData: boolean;
 }
 
 function definitionRows(
   input: PreflightInput,
-  need: ResourceNeed,
-  { what, of, remedy }: Definition,
-): readonly PreflightRow[] {
+  need: DefinitionNeed,
+  { what, of, remedy, isData }: Definition,
+): readonly CheckRow[] {
   const found = workers(input)
     .filter(({ node }) => mayRunOn(need, node))
     .flatMap(({ node, facts }) =>
       of(facts).flatMap(({ name, id }) => (name === need.name ? [{ node, id }] : [])),
     );
   const members = found.filter(({ node, id }) => node !== input.newcomer && id !== null);
-  const [reference = null] = members;
+  const reference = activeOne(input, need.resource, members) ?? members[0];
+  const prevents = [need.resource];
   return found.flatMap(({ node, id }) => {
     const subject = `${what} ${need.name} (${need.resource})`;
-    if (id === null) return [row(node, "error", `${subject} does not exist`, remedy)];
-    if (reference === null || id === reference.id) return [];
-    return [row(node, "error", `${subject} is not the same as on ${reference.node}`, remedy)];
+    if (id === null) {
+      const absent = { ...row(node, "error", `${subject} does not exist`, remedy), prevents };
+      return need.isMade === true ? [] : [absent];
+    }
+    if (reference === undefined || id === reference.id) return [];
+    const other = row(node, "error", `${subject} is not the same as on ${reference.node}`, remedy);
+    return [isData ? { ...other, prevents, ...WRONG_DATA } : other];
   });
 }
 
 function row(
   node: string | null,
-  level: PreflightRow["level"],
+  level: CheckRow["level"],
   text: string,
   remedy: string,
-): PreflightRow {
+): CheckRow {
   return { check: "devices", node, level, text, remedy };
 }

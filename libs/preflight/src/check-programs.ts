@@ -1,12 +1,13 @@
 /**
  * Checks that agents, and the programs they call, are installed on every node that may run them.
  */
-import type { FenceAgentFacts } from "./node-facts.ts";
+import { type FenceAgentFacts, TIMED_OUT } from "./node-facts.ts";
+import type { FenceDeviceNeed, PreflightNeeds } from "./resource-needs.ts";
 import { mayRunOn } from "./allowed-nodes.ts";
 import { type PreflightInput, reportedFacts, workers } from "./preflight-input.ts";
-import type { PreflightRow } from "./report-row.ts";
+import type { CheckRow } from "./report-row.ts";
 
-export function checkPrograms(input: PreflightInput): readonly PreflightRow[] {
+export function checkPrograms(input: PreflightInput): readonly CheckRow[] {
   return [
     ...agentRows(input),
     ...wrongToolRows(input),
@@ -17,30 +18,29 @@ export function checkPrograms(input: PreflightInput): readonly PreflightRow[] {
   ];
 }
 
-function agentRows(input: PreflightInput): readonly PreflightRow[] {
+function agentRows(input: PreflightInput): readonly CheckRow[] {
   return workers(input).flatMap(({ node, facts }) =>
     facts.agents.flatMap(({ agent, isThere, missing }) => {
-      const users = input.needs.agents.filter(({ name }) => name === agent);
-      const user = users.find((one) => mayRunOn(one, node));
+      if (isThere && missing.length === 0) return [];
+      const users = input.needs.agents.filter((one) => one.name === agent && mayRunOn(one, node));
+      const [user] = users;
       if (user === undefined) return [];
+      const prevents = users.map(({ resource }) => resource);
       if (!isThere) {
         const text = `${user.resource} needs ${agent}, which is not installed`;
-        return [row(node, "error", text, packageOf(user.standard, user.provider, user.type))];
+        const remedy = packageOf(user.standard, user.provider, user.type);
+        return [{ ...row(node, "error", text, remedy), prevents }];
       }
       return missing.map(({ name, package: debian }) => {
+        const text = `${agent} needs the program ${name}, which is not installed`;
         const remedy = debian === null ? `install ${name}` : `apt install ${debian}`;
-        return row(
-          node,
-          "error",
-          `${agent} needs the program ${name}, which is not installed`,
-          remedy,
-        );
+        return { ...row(node, "error", text, remedy), prevents };
       });
     }),
   );
 }
 
-function wrongToolRows(input: PreflightInput): readonly PreflightRow[] {
+function wrongToolRows(input: PreflightInput): readonly CheckRow[] {
   return workers(input).flatMap(({ node, facts }) =>
     (facts.wrongTools ?? []).flatMap(({ agent, path, isThere }) => {
       const user = input.needs.agents.find((one) => one.name === agent && mayRunOn(one, node));
@@ -56,7 +56,7 @@ function wrongToolRows(input: PreflightInput): readonly PreflightRow[] {
  * Reports systemd units that start a resource's daemon at boot. Checks every node except witnesses,
  * because a resource is probed even on nodes where it is not allowed to run.
  */
-function enabledUnitRows(input: PreflightInput): readonly PreflightRow[] {
+function enabledUnitRows(input: PreflightInput): readonly CheckRow[] {
   return workers(input).flatMap(({ node, facts }) =>
     (facts.enabledUnits ?? []).flatMap(({ agent, unit }) => {
       const user = input.needs.agents.find(({ name }) => name === agent);
@@ -67,7 +67,7 @@ function enabledUnitRows(input: PreflightInput): readonly PreflightRow[] {
   );
 }
 
-function unitHazardRows(input: PreflightInput): readonly PreflightRow[] {
+function unitHazardRows(input: PreflightInput): readonly CheckRow[] {
   return workers(input).flatMap(({ node, facts }) =>
     (facts.unitHazards ?? []).flatMap(({ agent, text, remedy }) => {
       const user = input.needs.agents.find(({ name }) => name === agent);
@@ -86,30 +86,39 @@ function packageOf(standard: string, provider: string | null, type: string): str
  * Checks the fence agents on all nodes, because any node, even a witness (vote-only node), may have
  * to fence another.
  */
-function fenceAgentRows(input: PreflightInput): readonly PreflightRow[] {
+function fenceAgentRows(input: PreflightInput): readonly CheckRow[] {
   return reportedFacts(input).flatMap(({ node, facts }) =>
-    facts.fenceAgents.flatMap((one) => fenceAgentRow(node, one)),
+    facts.fenceAgents.flatMap((one) => fenceAgentRow(input.needs, node, one)),
   );
 }
 
 function fenceAgentRow(
+  { fenceDevices = [] }: PreflightNeeds,
   node: string,
   { agent, isThere, failure, missing }: FenceAgentFacts,
-): readonly PreflightRow[] {
+): readonly CheckRow[] {
   const isPlugin = agent.startsWith("external/");
   const install = isPlugin ? "apt install cluster-glue" : "apt install fence-agents";
+  const configured = fenceDevices.filter((one) => one.agent === agent);
+  const devices = configured.filter(({ notOn }) => !notOn.includes(node));
+  const disables = devices.map(({ id }) => id);
   if (!isThere) {
     const text = `${agent} is not installed: the node cannot fence others with it`;
-    return [row(node, "error", text, install)];
+    return [{ ...row(node, "error", text, install), disables }];
   }
   if (failure !== null) {
-    return [
-      row(node, "error", `${agent} does not run: ${failure}`, `${install}, or repair the agent`),
-    ];
+    const text = `${agent} does not run: ${failure}`;
+    const found = row(node, "error", text, `${install}, or repair the agent`);
+    // A fencing allows the agent more time than this check does
+    return [failure === TIMED_OUT ? found : { ...found, disables }];
   }
-  return missing.map(({ parameter, path }) => {
+  return missing.flatMap(({ parameter, path }) => {
+    const usesDefault = ({ parameters }: FenceDeviceNeed): boolean =>
+      !parameters.includes(parameter);
+    if (configured.length > 0 && !configured.some(usesDefault)) return [];
     const text = `${agent} needs ${path}, which is not installed`;
-    return row(node, "error", text, `install it, or set ${parameter} of the fence device`);
+    const found = row(node, "error", text, `install it, or set ${parameter} of the fence device`);
+    return [{ ...found, disables: devices.filter(usesDefault).map(({ id }) => id) }];
   });
 }
 
@@ -117,7 +126,7 @@ function fenceAgentRow(
  * Checks the alert agents on all nodes, because the DC runs alert agents and any node can become
  * the DC.
  */
-function alertAgentRows(input: PreflightInput): readonly PreflightRow[] {
+function alertAgentRows(input: PreflightInput): readonly CheckRow[] {
   return reportedFacts(input).flatMap(({ node, facts }) =>
     facts.alertAgents
       .filter(({ isExecutable }) => !isExecutable)
@@ -134,11 +143,6 @@ function alertAgentRows(input: PreflightInput): readonly PreflightRow[] {
   );
 }
 
-function row(
-  node: string,
-  level: PreflightRow["level"],
-  text: string,
-  remedy: string,
-): PreflightRow {
+function row(node: string, level: CheckRow["level"], text: string, remedy: string): CheckRow {
   return { check: "programs", node, level, text, remedy };
 }

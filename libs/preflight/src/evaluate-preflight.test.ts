@@ -2,6 +2,7 @@ import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import type { DeviceFacts, NodeFacts } from "./node-facts.ts";
 import { evaluatePreflight } from "./evaluate-preflight.ts";
+import { failoverFindings } from "./failover-findings.ts";
 import { preflightNeeds } from "./resource-needs.ts";
 import type { PreflightInput } from "./preflight-input.ts";
 
@@ -478,4 +479,40 @@ test("an agent that would not reach Quorate's tools is an error", () => {
     "error programs a: web_fs needs /usr/sbin/attrd_updater, which is not installed",
     "error programs b: web_fs needs /usr/sbin/attrd_updater, which is Pacemaker's and does not reach Quorate",
   ]);
+});
+
+test("preflight and the readiness get the same faults, each named once", () => {
+  const failed = { outcome: "failed", remedy: "repair it", atMs: 1_500 } as const;
+  const changes: Record<string, Partial<NodeFacts>> = {
+    a: {
+      devices: [{ ...data, path: null }],
+      starts: [{ ...failed, resource: "web_fs", detail: "no disk", isFatal: false }],
+    },
+    b: {
+      atMs: 1_500,
+      starts: [{ ...failed, resource: "web_ip", detail: "bad mask", isFatal: true }],
+    },
+  };
+  const rows = [
+    `error devices a: web_fs needs ${DISK}, which does not exist`,
+    "error starts b: web_ip cannot start: bad mask",
+  ];
+  expect(evaluate(changes)).toEqual(rows);
+  const nodes = ["a", "b", "c"].map((node) => {
+    const facts = node === "c" ? null : { ...factsOf(node), ...changes[node] };
+    return { node, facts, silence: "", clock: { aheadMs: 1_000, uncertaintyMs: 0 } };
+  });
+  expect(failoverFindings({ needs: needsOf(), nodes }, 900)).toMatchObject({
+    lacks: [
+      { node: "a", resources: ["web_fs"], isFatal: false },
+      { node: "b", cause: "web_ip cannot start: bad mask", isFatal: true, atMs: 500 },
+    ],
+    unchecked: ["c"],
+  });
+});
+
+test("the disk of the active node is the right one, even if it is in the minority", () => {
+  const other = { devices: [{ ...data, content: { type: "ext4", id: "1111", label: "" } }] };
+  const rows = evaluate({ a: other, b: other }, { activeOn: new Map([["web_fs", ["c"]]]) });
+  expect(rows).toEqual(["a", "b"].map((node) => expect.stringMatching(`${node}: .* as on c:`)));
 });

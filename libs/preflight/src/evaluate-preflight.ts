@@ -4,7 +4,6 @@
  */
 import { checkAddresses } from "./check-addresses.ts";
 import { clocksText, checkClocks } from "./check-clocks.ts";
-import { checkDevices } from "./check-devices.ts";
 import { checkLinks, linksText } from "./check-links.ts";
 import {
   checkResponses,
@@ -17,7 +16,8 @@ import {
 import { checkNames } from "./check-host-names.ts";
 import { checkPacemaker } from "./check-pacemaker.ts";
 import { checkPauses } from "./check-pause-tolerance.ts";
-import { checkPrograms } from "./check-programs.ts";
+import { startsText } from "./check-starts.ts";
+import { failoverRows } from "./failover-findings.ts";
 import { checkTwoNodes } from "./check-two-nodes.ts";
 import { checkSbd } from "./check-sbd.ts";
 import { type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
@@ -35,9 +35,8 @@ export function evaluatePreflight(input: PreflightInput): readonly PreflightRow[
     ...checkNames(input),
     ...checkClocks(input),
     ...checkLinks(input),
-    ...checkDevices(input),
+    ...failoverRows(input),
     ...checkAddresses(input),
-    ...checkPrograms(input),
     ...checkPacemaker(input),
     ...checkFencing(input),
     ...checkSbd(input),
@@ -60,7 +59,9 @@ export function evaluatePreflight(input: PreflightInput): readonly PreflightRow[
 /** Removes duplicate findings, so that each problem is reported once. */
 function distinct(rows: readonly PreflightRow[]): readonly PreflightRow[] {
   const byText = new Map(rows.map((row) => [[row.check, row.node, row.text].join("\n"), row]));
-  return [...byText.values()];
+  return [...byText.values()].map(({ check, node, level, text, remedy }) => {
+    return { check, node, level, text, remedy };
+  });
 }
 
 /** Returns the summary of a passed check, or null if the check did not apply. */
@@ -92,6 +93,8 @@ function goodText(check: PreflightCheck, input: PreflightInput): string | null {
         one: "agent is installed, with the programs that it calls",
         many: "agents are installed, with the programs that they call",
       });
+    case "starts":
+      return startsText(input);
     case "fencing":
       return input.fencing === undefined
         ? null

@@ -1,4 +1,4 @@
-export { readFacts } from "./node-facts.ts";
+export { TIMED_OUT, readFacts } from "./node-facts.ts";
 export type {
   AddressFacts,
   AgentFacts,
@@ -8,6 +8,7 @@ export type {
   DeviceFacts,
   EnabledUnitFacts,
   FenceAgentFacts,
+  FenceSecretFacts,
   InterfaceFacts,
   NameFacts,
   NodeFacts,
@@ -16,6 +17,7 @@ export type {
   ProblemFacts,
   ProgramFacts,
   SpaceFacts,
+  StartFacts,
   WrongToolFacts,
 } from "./node-facts.ts";
 export { evaluatePreflight } from "./evaluate-preflight.ts";
@@ -42,6 +44,7 @@ export type {
   NodeReport,
   PreflightInput,
 } from "./preflight-input.ts";
+export { compareRows } from "./report-row.ts";
 export type { PreflightCheck, PreflightLevel, PreflightRow } from "./report-row.ts";
 export { preventsFailover, twoNodeGapText, twoNodeGaps } from "./two-node-gaps.ts";
 export type { TwoNodeGap } from "./two-node-gaps.ts";
@@ -57,5 +60,7 @@ export {
 export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemaker-differences.ts";
 export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
 export type { Obstacle } from "./takeover/handover-obstacles.ts";
-export { targetGaps, targetNeeds } from "./target-gaps.ts";
-export type { MissingParts, TargetGap, TargetNeeds } from "./target-gaps.ts";
+export { failoverFindings } from "./failover-findings.ts";
+export type { FailoverFindings } from "./failover-findings.ts";
+export { absentPrerequisite, pathsIn, prerequisitesIn } from "./prerequisites.ts";
+export type { Prerequisite } from "./prerequisites.ts";

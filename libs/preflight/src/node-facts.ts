@@ -44,6 +44,12 @@ export interface NodeFacts {
   readonly wrongTools?: readonly WrongToolFacts[];
   readonly fenceAgents: readonly FenceAgentFacts[];
   readonly alertAgents: readonly AlertAgentFacts[];
+  /** When the facts were gathered, by the node's clock. Only members since 0.5.0 report this. */
+  readonly atMs?: number | null;
+  /** One entry for each primitive that may run on the node, but does not. Reported like `atMs`. */
+  readonly starts?: readonly StartFacts[];
+  /** The fence secrets that the node cannot read. Reported like `atMs`. */
+  readonly fenceSecrets?: readonly FenceSecretFacts[];
   /** The checks whose data could not be collected, with the reasons. */
   readonly problems: readonly ProblemFacts[];
 }
@@ -161,6 +167,9 @@ export interface ProgramFacts {
   readonly package: string | null;
 }
 
+/** The failure of a program that did not finish in time. */
+export const TIMED_OUT = "it timed out";
+
 export interface FenceAgentFacts {
   readonly agent: string;
   readonly isThere: boolean;
@@ -171,6 +180,25 @@ export interface FenceAgentFacts {
    * `ipmitool_path`.
    */
   readonly missing: readonly { readonly parameter: string; readonly path: string }[];
+}
+
+/** Whether the node could start a primitive, according to its agent or to systemd. */
+export interface StartFacts {
+  readonly resource: string;
+  readonly outcome: (typeof OUTCOMES)[number];
+  /** The cause of the failure, or the reason why there is no result. Holds no secrets. */
+  readonly detail: string;
+  readonly remedy: string | null;
+  /** True if the agent reports a configuration error, which stops the resource on every node. */
+  readonly isFatal: boolean;
+  readonly atMs: number;
+}
+
+const OUTCOMES = ["passed", "failed", "unchecked"] as const;
+
+export interface FenceSecretFacts {
+  readonly device: string;
+  readonly detail: string;
 }
 
 export interface AlertAgentFacts {
@@ -193,7 +221,7 @@ export function readFacts(text: string): NodeFacts | null {
 type Read<T> = (value: unknown) => T;
 
 /** Upper limits on the length of lists and strings in a node's facts. */
-const LIST_MAX = 4_096;
+const LIST_MAX = 65_536;
 const TEXT_MAX = 65_536;
 
 const string: Read<string> = (value) => {
@@ -295,5 +323,17 @@ const nodeFacts = object<NodeFacts>({
     }),
   ),
   alertAgents: list(object<AlertAgentFacts>({ path: string, isThere: flag, isExecutable: flag })),
+  atMs: orNull(number),
+  starts: list(
+    object<StartFacts>({
+      resource: string,
+      outcome: (value) => OUTCOMES.find((known) => known === value) ?? "unchecked",
+      detail: string,
+      remedy: orNull(string),
+      isFatal: flag,
+      atMs: number,
+    }),
+  ),
+  fenceSecrets: list(object<FenceSecretFacts>({ device: string, detail: string })),
   problems: list(object<ProblemFacts>({ check: string, text: string })),
 });

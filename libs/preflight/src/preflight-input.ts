@@ -41,6 +41,8 @@ export interface PreflightInput {
   readonly nodes: readonly NodeReport[];
   /** The name of a joining node. If set, only that node's problems are reported. */
   readonly newcomer?: string;
+  /** The nodes on which each primitive runs. Their devices are the reference for the others. */
+  readonly activeOn?: ReadonlyMap<string, readonly string[]>;
   readonly links?: readonly LinkNeed[];
   /** Absent if the fence devices were not queried. */
   readonly fencing?: readonly FenceCheckResult[];

@@ -9,6 +9,7 @@ export const PREFLIGHT_CHECKS = [
   "devices",
   "addresses",
   "programs",
+  "starts",
   "fencing",
   "failover",
   "versions",
@@ -35,6 +36,16 @@ export interface PreflightRow {
    * recommendation.
    */
   readonly remedy: string | null;
+}
+
+/** A finding, with its effect on a failover. */
+export interface CheckRow extends PreflightRow {
+  /** The primitives that the node cannot start. */
+  readonly prevents?: readonly string[];
+  /** Set if their start would not fail in a way that makes the cluster try another node. */
+  readonly isFatal?: true;
+  /** The fence devices that the node cannot use. */
+  readonly disables?: readonly string[];
 }
 
 const LEVELS: readonly PreflightLevel[] = ["error", "warning", "ok"];

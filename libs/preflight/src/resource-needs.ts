@@ -21,10 +21,12 @@ export interface PreflightNeeds {
   readonly agents: readonly AgentNeed[];
   /** The fence agents that are not built in, such as `fence_ipmilan`. */
   readonly fenceAgents: readonly string[];
+  /** The devices of those agents. Absent in requests from older versions. */
+  readonly fenceDevices?: readonly FenceDeviceNeed[];
   /** Paths of alert agents. Absent in requests from older versions. */
   readonly alertAgents?: readonly string[];
   readonly devices: readonly DeviceNeed[];
-  readonly volumeGroups: readonly ResourceNeed[];
+  readonly volumeGroups: readonly DefinitionNeed[];
   readonly drbd: readonly ResourceNeed[];
   readonly addresses: readonly AddressNeed[];
 }
@@ -54,6 +56,22 @@ export interface AgentNeed extends ResourceNeed {
   readonly parameters: Readonly<Record<string, string>>;
   /** True if the resource may run on several nodes at once. */
   readonly isCloned: boolean;
+  /** Set if rules select the parameters, which may then differ from `parameters` on any node. */
+  readonly hasRules?: true;
+}
+
+export interface FenceDeviceNeed {
+  readonly id: string;
+  readonly agent: string;
+  /** The names of the parameters that it sets. */
+  readonly parameters: readonly string[];
+  /** The nodes that never use it. */
+  readonly notOn: readonly string[];
+}
+
+export interface DefinitionNeed extends ResourceNeed {
+  /** True if its disks may appear only when another resource starts. */
+  readonly isMade?: boolean;
 }
 
 export interface DeviceNeed extends ResourceNeed {
@@ -64,6 +82,8 @@ export interface DeviceNeed extends ResourceNeed {
 export interface AddressNeed extends ResourceNeed {
   /** The configured interface, or null to use the interface in the address's network. */
   readonly nic: string | null;
+  /** True if another resource may create the interface. */
+  readonly isMade?: boolean;
 }
 
 /** Extracts the requirements from a CIB. Each list is in CIB order, with one entry per resource. */
@@ -72,16 +92,22 @@ export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightN
   const volumeGroups = named(agents, /^LVM(?:-activate)?$/, ["vgname", "volgrpname"]);
   const drbd = named(agents, /^drbd$/, ["drbd_resource"]);
   const makers = agents.filter(({ type }) => MAKERS.test(type));
-  const fencing = allFenceDevices(cib.root).map(({ agent }) => agent);
+  const fencing = allFenceDevices(cib.root).filter(
+    ({ agent }) => builtInDeviceParameters(agent) === null,
+  );
+  const makesInterfaces = agents.some(({ type }) => type.startsWith("iface-"));
   return {
     nodes,
     agents,
-    fenceAgents: [...new Set(fencing)].filter((agent) => builtInDeviceParameters(agent) === null),
+    fenceAgents: [...new Set(fencing.map(({ agent }) => agent))],
+    fenceDevices: fencing.map(({ id, agent, parameters, context }) => {
+      return { id, agent, parameters: Object.keys(parameters), notOn: context?.bannedFrom ?? [] };
+    }),
     alertAgents: alertAgentsOf(cib),
     devices: named(agents, /^(?:Filesystem|iSCSILogicalUnit)$/, ["device", "path"])
       .filter(({ name }) => DEVICE.test(name))
       .map((need) => ({ ...need, isMade: isMade(need.name, volumeGroups, makers) })),
-    volumeGroups,
+    volumeGroups: volumeGroups.map((need) => ({ ...need, isMade: makers.length > 0 })),
     drbd,
     // Skip cloned addresses, which are meant to be on all nodes at once.
     addresses: named(
@@ -90,7 +116,8 @@ export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightN
       ["ip"],
     ).map((need) => {
       const { parameters } = agents.find(({ resource }) => resource === need.resource)!;
-      return { ...need, nic: parameters["nic"]?.replace(/:.*$/, "") || null };
+      const nic = parameters["nic"]?.replace(/:.*$/, "") || null;
+      return { ...need, nic, isMade: makesInterfaces };
     }),
   };
 }
@@ -150,6 +177,9 @@ function agentOf(cib: Cib, { element, ids, isCloned }: Primitive): readonly Agen
   if (standard === "stonith" || type === "") return [];
   const owners = definition === element ? [element] : [definition, element];
   const parameters = Object.entries(plainParameters(cib.root, owners));
+  const hasRules = owners
+    .flatMap((owner) => children(owner, "instance_attributes"))
+    .some((set) => child(set, "rule") !== null);
   return [
     {
       resource: attribute(element, "id") ?? "",
@@ -159,6 +189,7 @@ function agentOf(cib: Cib, { element, ids, isCloned }: Primitive): readonly Agen
       type,
       parameters: Object.fromEntries(parameters.filter(([name]) => !isSecretName(name))),
       isCloned,
+      ...(hasRules ? { hasRules } : {}),
       ...allowedNodesOf(cib, ids),
     },
   ];
@@ -173,9 +204,9 @@ function named(
   types: RegExp,
   names: readonly string[],
 ): readonly ResourceNeed[] {
-  return agents.flatMap(({ standard, type, parameters, resource, onlyOn, notOn }) => {
+  return agents.flatMap(({ standard, type, parameters, resource, onlyOn, notOn, hasRules }) => {
     const name = names.flatMap((one) => parameters[one] ?? [])[0]?.trim() ?? "";
-    const isOne = standard === "ocf" && types.test(type) && name !== "";
+    const isOne = standard === "ocf" && types.test(type) && name !== "" && hasRules !== true;
     return isOne ? [{ resource, name, onlyOn, notOn }] : [];
   });
 }

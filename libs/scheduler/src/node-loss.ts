@@ -41,6 +41,7 @@ export interface Outage {
 export interface LossOutcome {
   readonly moves: readonly Move[];
   readonly outages: readonly Outage[];
+  readonly placements: Placements;
   readonly graph: Graph;
   /** The CIB right after the fencing. */
   readonly cib: Cib;
@@ -109,7 +110,8 @@ export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome
   const decision = first === null || isDeferred ? schedule(cib, nowMs, "none") : first;
   const moves: Move[] = [];
   const outages: Outage[] = [];
-  for (const [resource, is] of placementsOf(decision, loss.node)) {
+  const placements = placementsOf(decision, loss.node);
+  for (const [resource, is] of placements) {
     const was = loss.before.get(resource);
     if (was === undefined) continue;
     const primitives = [...was.primitives.keys()].filter((id) => !is.primitives.has(id));
@@ -121,7 +123,7 @@ export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome
       promoted.length > 0 ? promoted : [...nodesOf(is)].filter((node) => !oldNodes.has(node));
     if (to.length > 0) moves.push({ resource, to, isPromotion: promoted.length > 0 });
   }
-  return { moves, outages, graph: decision.graph, cib };
+  return { moves, outages, placements, graph: decision.graph, cib };
 }
 
 export interface OutageCause {

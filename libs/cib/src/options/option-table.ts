@@ -157,6 +157,7 @@ export const META = {
     kind: ["stop_start", "stop_only", "block", "stop_unexpected"],
     defaultValue: "stop_start",
   },
+  "node-checks": { kind: "boolean", defaultValue: true },
   notify: { kind: "boolean", defaultValue: false },
   ordered: { kind: "boolean", defaultValue: null },
   priority: { kind: "score", defaultValue: 0 },

@@ -4,10 +4,12 @@
  */
 import { type XmlElement, isTrue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import type { ConfiguredDevice } from "./configured-devices.ts";
+import { clusterNodes, nameOfNode } from "./cluster-nodes.ts";
+import { type ConfiguredDevice, configuredDevices } from "./configured-devices.ts";
 import { isSwitch } from "./device-description.ts";
 import { readDeviceOptions } from "./device-options.ts";
 import { mayFence, nameAt, plugFor } from "./devices-for-node.ts";
+import type { FencingGap } from "./fencing-gap.ts";
 import { switchesOneMachine } from "./sole-target.ts";
 import type { FenceDevice } from "../types.ts";
 
@@ -16,6 +18,21 @@ export interface DeviceProblem {
   readonly element: XmlElement;
   readonly device: FenceDevice;
   readonly text: string;
+  /** Every node on the outlet, with the device that switches it there. */
+  readonly users: readonly { readonly node: NodeName; readonly device: string }[];
+}
+
+/** Returns the outlets that the enabled devices switch for more than one node. */
+export function sharedOutletsOf(
+  root: XmlElement,
+): readonly (FencingGap & Pick<DeviceProblem, "users">)[] {
+  const enabled = configuredDevices(root).filter(({ isEnabled }) => isEnabled);
+  return sharedOutlets(enabled, clusterNodes(root).map(nameOfNode)).map(
+    ({ device, text, users }) => {
+      const end = text.lastIndexOf(". ");
+      return { cause: `${device.id} ${text.slice(0, end)}`, remedy: text.slice(end + 2), users };
+    },
+  );
 }
 
 /** Records that a node is configured on an outlet of a device. */
@@ -96,7 +113,8 @@ function problemOf(feeds: readonly Feed[]): DeviceProblem | null {
   const other = feeds.find(({ node }) => node !== first.node);
   if (other === undefined) return null;
   const { element, device } = other.configured;
-  const about = (text: string): DeviceProblem => ({ element, device, text });
+  const users = feeds.map(({ node, configured }) => ({ node, device: configured.device.id }));
+  const about = (text: string): DeviceProblem => ({ element, device, text, users });
   const before = first.configured.device;
   if (before.id !== device.id) {
     const what = other.outlet === null ? "the same machine" : `the same plug ${other.outlet}`;

@@ -3,6 +3,7 @@
  * the DC raises an event when any problem of the cluster begins or ends.
  */
 import {
+  FAILOVER_FAULT,
   type Finding,
   type MonotonicMs,
   NO_FAILOVER,
@@ -128,7 +129,8 @@ export class ProblemReporter {
       ...schedulerFindings.filter((one) => this.#grace.isOver(one, time.nowMs)),
       ...clusterFindings(replica),
       ...this.#findVoteless(),
-      ...(this.#findUnready() ?? dc.announced.filter(({ kind }) => kind === NO_FAILOVER)),
+      ...(this.#findUnready() ??
+        dc.announced.filter(({ kind }) => kind === NO_FAILOVER || kind === FAILOVER_FAULT)),
     ];
     this.#momentary.clear();
     const problems = dc.debounce.update(found, time, maskedProblems(replica, found, time.wallMs));

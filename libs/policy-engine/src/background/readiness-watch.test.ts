@@ -3,20 +3,33 @@ import { applyCommand, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import type { Obstacle, Readiness } from "../explain/readiness-report.ts";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
-import { ReadinessWatch } from "./readiness-watch.ts";
+import { NODE_CHECK_ATTRIBUTE, ReadinessWatch } from "./readiness-watch.ts";
 
 function bench(node = "n1") {
   const replica = createReplica(["n1", "n2"], emptyCib());
   const members = [{ node: "n1", bootId: "b" }];
   applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "n1", members, gone: [] });
   const clock = { nowMs: 0 };
-  const state = { evaluations: 0, kind: null as Obstacle["kind"] | null, fails: false };
+  const state = {
+    evaluations: 0,
+    kind: null as Obstacle["kind"] | null,
+    source: "configuration",
+    fails: false,
+  };
   const watch = new ReadinessWatch(fakeTaskContext({ node, replica, clock }), (onDone) => {
     state.evaluations += 1;
     const obstacles =
       state.kind === null
         ? []
-        : [{ kind: state.kind, resources: ["web"], cause: "a ban", remedy: "" }];
+        : [
+            {
+              kind: state.kind,
+              source: state.source,
+              resources: ["web"],
+              cause: "a ban",
+              remedy: "",
+            },
+          ];
     onDone(state.fails ? null : ({ nodes: [{ node: "n1", obstacles }] } as unknown as Readiness));
   });
   const change = (): void => void (replica.cib = { ...replica.cib });
@@ -27,7 +40,7 @@ function bench(node = "n1") {
       watch.tick();
     }
   };
-  return { watch, state, change, run };
+  return { watch, replica, state, change, run };
 }
 
 test("the DC evaluates once after a change, and never while nothing changes", () => {
@@ -73,4 +86,15 @@ test("a placement obstacle is a problem, which ends soon after the fix", () => {
   change();
   run(3);
   expect(watch.findings).toEqual([]);
+});
+
+test("a drift that a node reports is evaluated within seconds, and is a fault", () => {
+  const { watch, replica, state, run } = bench();
+  run(600);
+  Object.assign(state, { kind: "placement", source: "machine" });
+  const digest = { node: "n1", name: NODE_CHECK_ATTRIBUTE, value: "1f" };
+  applyCommand(replica, 2, { kind: "attribute", requestId: "r", atMs: 2, ...digest });
+  run(3);
+  expect(watch.findings?.map(({ kind }) => kind)).toEqual(["failover-fault", "no-failover"]);
+  expect(JSON.stringify(watch.findings).match(/a ban/g)).toHaveLength(1);
 });

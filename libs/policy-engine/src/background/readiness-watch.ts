@@ -3,13 +3,28 @@
  * turns a "no" into problems. While nothing changes, a tick only compares a few references.
  */
 import { type Cib, clusterValue, isClusterStopRequested } from "@quorate/cib";
-import { type Finding, type MonotonicMs, NO_FAILOVER } from "@quorate/core";
-import { type Readiness, namesText } from "../explain/readiness-report.ts";
+import { FAILOVER_FAULT, type Finding, type MonotonicMs, NO_FAILOVER } from "@quorate/core";
+import { type Replica, transientAttribute } from "@quorate/replica";
+import {
+  type Obstacle,
+  type Readiness,
+  distinctObstacles,
+  namesText,
+} from "../explain/readiness-report.ts";
+import { privateName } from "../state-queries/private-attributes.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
 
 /** Evaluates the readiness outside the policy loop. Passes null if that failed. */
 export type EvaluateReadiness = (onDone: (readiness: Readiness | null) => void) => void;
 
+/**
+ * A digest of the results of a node's own checks. The node writes it only when they change, so the
+ * DC learns of a drift without polling, and a healthy cluster stays idle.
+ */
+export const NODE_CHECK_ATTRIBUTE: string = privateName("quorate-node-check");
+
+/** Rules may depend on the time, and failed fencings expire. */
+const REPEAT_MS = 6 * 3_600_000;
 /** Long enough that an administrator's series of commands causes one evaluation. */
 const SETTLE_MS = 30_000;
 /** While there is a problem, its end should show soon after the fix. */
@@ -25,7 +40,10 @@ export class ReadinessWatch {
   readonly #evaluate: EvaluateReadiness;
   #readiness: Readiness | null = null;
   #findings: readonly Finding[] | null = null;
-  #seen: { readonly cib: Cib; readonly reachable: number } | null = null;
+  #seen: { readonly cib: Cib; readonly marks: readonly unknown[] } | null = null;
+  /** The results of the node checks, as of the last evaluation and of the last tick. */
+  #checks = { evaluated: "", present: "" };
+  #evaluatedMs: MonotonicMs = 0;
   /** The first and the last change since the last evaluation began. */
   #changes: { readonly firstMs: MonotonicMs; readonly lastMs: MonotonicMs } | null = null;
   #notBeforeMs: MonotonicMs = 0;
@@ -51,22 +69,35 @@ export class ReadinessWatch {
     }
     const { engine, timers } = this.#context;
     const nowMs = timers.nowMs();
-    const { cib, nodes } = engine.replica;
-    // The loss of a witness does not change the CIB
-    const reachable = engine.report?.peers.filter(({ mutual }) => mutual).length ?? 0;
-    if (this.#seen?.cib !== cib || this.#seen.reachable !== reachable) {
-      this.#seen = { cib, reachable };
+    const { cib, nodes, fences, drills } = engine.replica;
+    // The loss of a witness, a failed fencing and a drill do not change the CIB
+    const marks = [
+      engine.report?.peers.filter(({ mutual }) => mutual).length,
+      fences.at(-1),
+      drills,
+    ];
+    const isStale = this.#changes === null && nowMs - this.#evaluatedMs >= REPEAT_MS;
+    if (
+      this.#seen?.cib !== cib ||
+      this.#seen.marks.some((one, at) => one !== marks[at]) ||
+      isStale
+    ) {
+      this.#seen = { cib, marks };
+      this.#checks.present = nodeChecksOf(engine.replica);
       this.#changes = { firstMs: this.#changes?.firstMs ?? nowMs, lastMs: nowMs };
     }
     if (this.#changes === null || nowMs < this.#notBeforeMs) return;
     if ([...nodes.values()].some(({ condition }) => condition === "fencing")) return;
-    const settleMs = this.#findings?.length ? SETTLE_WITH_PROBLEM_MS : SETTLE_MS;
+    const hasDrifted = this.#readiness !== null && this.#checks.present !== this.#checks.evaluated;
+    const settleMs = this.#findings?.length || hasDrifted ? SETTLE_WITH_PROBLEM_MS : SETTLE_MS;
     const { firstMs, lastMs } = this.#changes;
     if (nowMs - lastMs >= settleMs || nowMs - firstMs >= DELAY_MS_MAX) this.#start(cib, nowMs);
   }
 
   #start(cib: Cib, startMs: MonotonicMs): void {
     this.#changes = null;
+    this.#evaluatedMs = startMs;
+    this.#checks.evaluated = this.#checks.present;
     this.#notBeforeMs = Number.POSITIVE_INFINITY;
     this.#evaluate((readiness) => {
       const endMs = this.#context.timers.nowMs();
@@ -79,16 +110,39 @@ export class ReadinessWatch {
   }
 }
 
-/** Missing votes and broken fence devices are reported elsewhere, and raise no second problem. */
-function findingsOf({ nodes }: Readiness): readonly Finding[] {
+function nodeChecksOf({ cib, view }: Replica): string {
+  return view.members.map(({ node }) => transientAttribute(cib, node, NODE_CHECK_ATTRIBUTE)).join();
+}
+
+/** The sources of obstacles that are faults, and that raise no problem of their own. */
+const FAULTS: ReadonlySet<Obstacle["source"]> = new Set(["machine", "wiring", "ledger", "drill"]);
+const ADVICE = "For the remedy, run `quorate readiness`";
+
+function findingsOf(readiness: Readiness): readonly Finding[] {
+  return [...faultFindings(readiness), ...placementFindings(readiness)];
+}
+
+/** One problem for the whole cluster, because one fault usually breaks several failovers. */
+function faultFindings(readiness: Readiness): readonly Finding[] {
+  const [first, ...more] = distinctObstacles(readiness).filter(({ source }) => FAULTS.has(source));
+  if (first === undefined) return [];
+  const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
+  const text = `A failover would fail: ${shortened(first.cause)}${others}. ${ADVICE}`;
+  return [{ kind: FAILOVER_FAULT, severity: "warning", node: null, resource: null, text }];
+}
+
+function placementFindings({ nodes }: Readiness): readonly Finding[] {
   return nodes.flatMap(({ node, obstacles }) => {
     const own = obstacles.filter(({ kind }) => kind === "placement");
     if (own.length === 0) return [];
     const resources = namesText([...new Set(own.flatMap((one) => one.resources))]);
-    const { cause } = own[0]!;
-    const reason =
-      cause.length > CAUSE_LENGTH_MAX ? `${cause.slice(0, CAUSE_LENGTH_MAX)}..` : cause;
-    const text = `If ${node} fails, ${resources} would stay down: ${reason}. For the remedy, run \`quorate readiness\``;
+    const cause = own.find(({ source }) => !FAULTS.has(source))?.cause;
+    const reason = cause === undefined ? "its start would fail" : shortened(cause);
+    const text = `If ${node} fails, ${resources} would stay down: ${reason}. ${ADVICE}`;
     return { kind: NO_FAILOVER, severity: "warning", node, resource: null, text };
   });
+}
+
+function shortened(cause: string): string {
+  return cause.length > CAUSE_LENGTH_MAX ? `${cause.slice(0, CAUSE_LENGTH_MAX)}..` : cause;
 }

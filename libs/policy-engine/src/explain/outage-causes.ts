@@ -1,14 +1,9 @@
 /** Finds out why resources would stay down after the loss of a node, and what would help. Pure. */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { type Exclusion, type Outage, explainOutage } from "@quorate/scheduler";
+import { type Outage, explainOutage } from "@quorate/scheduler";
+import { type Lack, mergedLacks } from "./machine-faults.ts";
 import type { Obstacle } from "./readiness-report.ts";
-
-/** Something that a node needs for some primitives but does not have, such as an agent. */
-export interface Lack extends Exclusion {
-  readonly cause: string;
-  readonly remedy: string;
-}
 
 /**
  * Limits the search for causes, in scheduler runs times resources. That is 20 runs for 1,000
@@ -47,13 +42,17 @@ export class OutageExplainer {
         ({ node, resources }) => node !== lost && resources.some((id) => primitives.includes(id)),
       );
       const mayExplain = at < EXPLAINED_PER_NODE_MAX && this.#runsLeft > 0;
-      const causes =
-        lacks.length > 0
-          ? lacks
-          : [mayExplain ? this.#search(cib, { resource, primitives }, lost) : unexplained(lost)];
-      for (const { cause, remedy } of causes) {
-        const resources = [...(found.get(cause)?.resources ?? []), resource];
-        found.set(cause, { kind: "placement", cause, remedy, ...found.get(cause), resources });
+      const evidence = { level: "simulated", atMs: this.#nowMs } as const;
+      const simulated = (): Omit<Obstacle, "kind" | "resources"> => {
+        const why = mayExplain
+          ? this.#search(cib, { resource, primitives }, lost)
+          : unexplained(lost);
+        return { source: "configuration", evidence, ...why };
+      };
+      for (const one of lacks.length > 0 ? mergedLacks(lacks) : [simulated()]) {
+        const known = found.get(one.cause);
+        const resources = [...(known?.resources ?? []), resource];
+        found.set(one.cause, { kind: "placement", ...(known ?? one), resources });
       }
     }
     return [...found.values()];

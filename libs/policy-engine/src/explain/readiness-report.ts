@@ -1,5 +1,5 @@
 /** The answer of `quorate readiness`: would a failover work right now? */
-import type { NodeName, ResourceId } from "@quorate/core";
+import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { Move } from "@quorate/scheduler";
 
 /** `unknown`: no obstacle was found, but a target node could not be checked. */
@@ -11,26 +11,120 @@ export interface Readiness {
   /** One entry for each node that is up, sorted by name. */
   readonly nodes: readonly NodeReadiness[];
   readonly warnings: readonly string[];
+  /** The time of the evaluation, on the same clock as the times of its evidence. */
+  readonly atMs: WallMs;
+  /** The predicted starts that no check covers. They are not failures. */
+  readonly notChecked: readonly NotChecked[];
 }
 
 /** The predicted outcome of a power loss on one node. */
 export interface NodeReadiness {
   readonly node: NodeName;
   readonly verdict: Verdict;
-  readonly moves: readonly Move[];
+  readonly moves: readonly PredictedMove[];
   /** The time until the last move has ended, if every step takes its whole timeout. */
   readonly maxMs: number | null;
   /** The top-level resources that would not run, or not be promoted. */
   readonly staysDown: readonly ResourceId[];
   readonly obstacles: readonly Obstacle[];
+  /** That of the first obstacle, otherwise the weakest of the fencing and the moves. */
+  readonly evidence: Evidence;
+  /** The nodes that would take over, but could not be checked. */
+  readonly uncheckedTargets: readonly NodeName[];
+  /** Null if fencing is disabled, or the node is a witness. */
+  readonly fencing: FenceEvidence | null;
+}
+
+export interface PredictedMove extends Move {
+  readonly evidence: Evidence;
+  /** True if the resource does not run on the lost node, and moves only for lack of stickiness. */
+  readonly isNeedless: boolean;
+}
+
+export const EVIDENCE_LEVELS = ["simulated", "checked", "drilled"] as const;
+
+export interface Evidence {
+  /**
+   * `simulated`: follows from the configuration and the status. `checked`: a machine or a device
+   * was asked. `drilled`: it was really tried.
+   */
+  readonly level: (typeof EVIDENCE_LEVELS)[number];
+  readonly atMs: WallMs;
+}
+
+export const FENCE_STATES = ["unchecked", "reachable", "proven", "failed"] as const;
+
+export interface FenceEvidence {
+  /** `reachable`: the device answered a status query. `proven`: a drill switched the node off. */
+  readonly state: (typeof FENCE_STATES)[number];
+  readonly atMs: WallMs | null;
+}
+
+export interface NotChecked {
+  /** Primitives, or the clone in case of a promotion. */
+  readonly resources: readonly ResourceId[];
+  readonly nodes: readonly NodeName[];
+  readonly reason: string;
 }
 
 export interface Obstacle {
-  /** `placement`: no remaining node may run the resources, or can. */
-  readonly kind: "quorum" | "fencing" | "placement";
+  /**
+   * `placement`: no remaining node may run the resources, or can. `down`: they are down already,
+   * so every node has this obstacle.
+   */
+  readonly kind: "quorum" | "fencing" | "placement" | "down";
+  /** Who found it. `device` is a status query, and `ledger` a real attempt to fence. */
+  readonly source:
+    | "configuration"
+    | "votes"
+    | "status"
+    | "machine"
+    | "wiring"
+    | "device"
+    | "ledger"
+    | "drill";
   readonly resources: readonly ResourceId[];
   readonly cause: string;
   readonly remedy: string;
+  readonly evidence: Evidence;
+}
+
+export type Blocker = Omit<Obstacle, "resources">;
+
+/** Returns the oldest evidence of the lowest level. Without any, there is only the simulation. */
+export function weakest(parts: readonly Evidence[], nowMs: WallMs): Evidence {
+  const rank = ({ level }: Evidence): number => EVIDENCE_LEVELS.indexOf(level);
+  const [first] = parts.toSorted((a, b) => rank(a) - rank(b) || a.atMs - b.atMs);
+  return first ?? { level: "simulated", atMs: nowMs };
+}
+
+/** Returns each obstacle once, although it may stand in the way of several failovers. */
+export function distinctObstacles({ nodes }: Pick<Readiness, "nodes">): readonly Obstacle[] {
+  const all = nodes.flatMap(({ obstacles }) => obstacles);
+  return [...new Map(all.map((obstacle) => [obstacle.cause, obstacle])).values()];
+}
+
+/**
+ * Returns the reasons why the cluster cannot spare a node that stops in order. Such a node needs no
+ * fencing, and one of two nodes hands over its vote.
+ */
+export function obstaclesToSpare(readiness: Readiness, node: NodeName): readonly Obstacle[] {
+  const own = readiness.nodes.find((one) => one.node === node);
+  if (own === undefined) return [];
+  const found = own.obstacles.filter(
+    ({ kind, source }) => kind !== "fencing" && (kind !== "quorum" || source === "votes"),
+  );
+  if (found.length > 0 || own.uncheckedTargets.length === 0) return found;
+  return [
+    {
+      kind: "placement",
+      source: "machine",
+      resources: own.moves.map(({ resource }) => resource),
+      cause: `${namesText(own.uncheckedTargets)} would take over, but could not be checked`,
+      remedy: "Find out why it does not answer: quorate preflight",
+      evidence: own.evidence,
+    },
+  ];
 }
 
 /** Lists up to `max` names, and counts the rest. */

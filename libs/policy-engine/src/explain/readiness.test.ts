@@ -1,8 +1,11 @@
 import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
 import { DEVICE_CHECK_ATTRIBUTE, formatDeviceCheck } from "@quorate/fencing-gateway";
+import type { FenceRecord } from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { expect, test } from "vitest";
+import type { DrillResults } from "../state-queries/drill-results.ts";
 import { budgetOf } from "./configured-budget.ts";
+import { obstaclesToSpare } from "./readiness-report.ts";
 import { type ReadinessInput, evaluateReadiness } from "./readiness.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -21,6 +24,7 @@ interface Setup {
   readonly constraints?: string;
   readonly options?: Record<string, string>;
   readonly hosts?: string;
+  readonly map?: string;
   readonly capacity?: Record<string, string>;
   readonly attributes?: Record<string, Record<string, string>>;
 }
@@ -31,6 +35,7 @@ function running({
   constraints = "",
   options = {},
   hosts = "n1 n2 n3",
+  map,
   capacity = {},
   attributes = {},
 }: Setup): Cib {
@@ -45,7 +50,7 @@ function running({
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration>
     <crm_config>${pairs("cluster_property_set", "o", options)}</crm_config><nodes>${nodes.join("")}</nodes>
-    <resources>${resources}<primitive id="pdu" class="stonith" type="fence_any">${pairs("instance_attributes", "d", { pcmk_host_list: hosts })}</primitive></resources>
+    <resources>${resources}<primitive id="pdu" class="stonith" type="fence_any">${pairs("instance_attributes", "d", map === undefined ? { pcmk_host_list: hosts } : { pcmk_host_map: map })}</primitive></resources>
     <constraints><rsc_location id="home" rsc="web" node="n1" score="100"/>${constraints}</constraints>
     </configuration><status>${states.join("")}</status></cib>`);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
@@ -55,7 +60,7 @@ function running({
 
 const SETTINGS = { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 };
 const VOTES = { voters: NODES, present: NODES, mayTakeOver: false, twoNodeGaps: [] };
-const lossOfN1 = (setup: Setup, input: Partial<ReadinessInput> = {}) =>
+const readinessOf = (setup: Setup, input: Partial<ReadinessInput> = {}) =>
   evaluateReadiness({
     cib: running(setup),
     nowMs: NOW_MS,
@@ -64,20 +69,51 @@ const lossOfN1 = (setup: Setup, input: Partial<ReadinessInput> = {}) =>
     lacks: [],
     unchecked: [],
     ...input,
-  }).nodes[0]!;
+  });
+const lossOfN1 = (setup: Setup, input: Partial<ReadinessInput> = {}) =>
+  readinessOf(setup, input).nodes[0]!;
 
 const lack = (node: string) => ({
   node,
   resources: ["web"],
-  cause: `${node} lacks the agent`,
-  remedy: `Install it on ${node}`,
+  cause: "the agent is missing",
+  remedy: "install it",
+  isFatal: false,
+  atMs: NOW_MS - 5,
 });
+const noSecret = (node: string) => ({ ...lack(node), resources: ["pdu"], cause: "no secret" });
+const attempt = (target: string, outcome: FenceRecord["outcome"], ageMs = 1_000): FenceRecord => ({
+  fenceId: "f",
+  target,
+  bootId: null,
+  action: "reboot",
+  gateway: "n2",
+  devices: ["pdu"],
+  reason: "",
+  startedAtMs: NOW_MS - ageMs,
+  outcome,
+  device: "pdu",
+  detail: "access denied",
+  endedAtMs: NOW_MS - ageMs,
+});
+const twice = (target: string, ageMs?: number) =>
+  [1, 2].map(() => attempt(target, "failed", ageMs));
+const drilled = (results: Partial<DrillResults>) => ({
+  drills: { fencings: [], starts: [], failedStarts: [], miswired: [], ...results },
+});
+const REACHABLE = {
+  [DEVICE_CHECK_ATTRIBUTE]: formatDeviceCheck({
+    provenAtMs: NOW_MS - 60_000,
+    failedSinceMs: null,
+    detail: "",
+  }),
+};
 const FAILED = { "fail-count-web#monitor_10000": "3" };
 const SCORE = { "master-db": "10" };
 const PROMOTABLE = `<clone id="web">${pairs("meta_attributes", "m", { promotable: "true" })}${primitive("db")}</clone>`;
 
 test("a healthy cluster moves the resource within its failover budget", () => {
-  expect(lossOfN1({})).toEqual({
+  expect(lossOfN1({})).toMatchObject({
     node: "n1",
     verdict: "yes",
     moves: [{ resource: "web", to: [expect.stringMatching(/n[23]/)], isPromotion: false }],
@@ -123,8 +159,51 @@ test.each<{
     name: "a missing agent",
     setup: {},
     input: { lacks: NODES.map(lack) },
-    cause: /^n2 lacks the agent$/,
-    remedy: /on n2/,
+    cause: /^on n2, n3: the agent is missing$/,
+    remedy: /^On n2, n3: install it$/,
+  },
+  {
+    name: "two nodes on one outlet",
+    setup: { map: "n1:1;n2:1;n3:3" },
+    cause: /^pdu switches plug 1 for n1 and for n2/,
+    remedy: /^Correct the plugs/,
+  },
+  {
+    name: "a fence secret that no other node has",
+    setup: {},
+    input: { fenceFaults: ["n2", "n3"].map(noSecret) },
+    cause: /^on n2, n3: no secret$/,
+    remedy: /On n2, n3/,
+  },
+  {
+    name: "failed fencings of another node by a device that answers queries",
+    setup: { attributes: { n1: REACHABLE } },
+    input: { fences: twice("n3") },
+    cause: /^pdu failed 2 real attempts, the last to fence n3: access denied$/,
+    remedy: /quorate drill/,
+  },
+  {
+    name: "a plug in quarantine",
+    setup: {},
+    input: drilled({
+      miswired: [{ node: "n1", device: "pdu", detail: "swapped", remedy: "Rewire" }],
+    }),
+    cause: /^swapped$/,
+    remedy: /^Rewire$/,
+  },
+  {
+    name: "starts that failed in a drill",
+    setup: {},
+    input: drilled({
+      failedStarts: ["n2", "n3"].map((node) => ({
+        resource: "web",
+        node,
+        atMs: 1,
+        detail: "port",
+      })),
+    }),
+    cause: /^on n2, n3: web did not start in the last drill: port$/,
+    remedy: /quorate drill/,
   },
   {
     name: "no fence device",
@@ -220,7 +299,7 @@ test("another instance of a promotable clone is promoted", () => {
     resources: PROMOTABLE,
     attributes: { n1: SCORE, n3: { "master-db": "5" } },
   });
-  expect(moves).toEqual([{ resource: "web", to: ["n3"], isPromotion: true }]);
+  expect(moves).toMatchObject([{ resource: "web", to: ["n3"], isPromotion: true }]);
 });
 
 test("a target that could not be checked makes the verdict unknown", () => {
@@ -252,4 +331,128 @@ test("a credential in a rule is masked in the cause", () => {
   });
   expect(obstacles[0]?.cause).toContain("pg://app:********@db");
   expect(JSON.stringify(obstacles)).not.toContain("s3cret");
+});
+
+const PREFER_N2 = '<rsc_location id="next" rsc="web" node="n2" score="50"/>';
+
+test("a fatal fault keeps the resource down if, and only if, its node would be chosen", () => {
+  const withFatal = (node: string) =>
+    readinessOf({ constraints: PREFER_N2 }, { lacks: [{ ...lack(node), isFatal: true }] });
+  expect(withFatal("n2").nodes[0]).toMatchObject({ verdict: "no", staysDown: ["web"] });
+  expect(withFatal("n3")).toMatchObject({
+    verdict: "yes",
+    warnings: ["on n3: the agent is missing. On n3: install it"],
+  });
+});
+
+test("node-checks=false ignores the faults that nodes report", () => {
+  const resources = primitive("web", pairs("meta_attributes", "m", { "node-checks": "false" }));
+  expect(lossOfN1({ resources }, { lacks: NODES.map(lack) }).verdict).toBe("yes");
+});
+
+test("one node that can use the fence device is enough", () => {
+  expect(lossOfN1({}, { fenceFaults: ["n1", "n2"].map(noSecret) }).verdict).toBe("yes");
+});
+
+test.each<[string, Partial<ReadinessInput>, string]>([
+  ["a single failure", { fences: [attempt("n1", "failed")] }, "yes"],
+  ["old failures", { fences: twice("n1", 31 * 86_400_000) }, "yes"],
+  ["a later success", { fences: [...twice("n1"), attempt("n1", "succeeded", 9)] }, "yes"],
+  ["an earlier success", { fences: [attempt("n1", "succeeded", 9_000), ...twice("n1")] }, "no"],
+  [
+    "a success on another outlet",
+    { fences: [...twice("n1"), attempt("n3", "succeeded", 9)] },
+    "no",
+  ],
+  ["another outlet only", { fences: [...twice("n2"), attempt("n3", "succeeded", 9)] }, "yes"],
+  [
+    "a later drill",
+    {
+      fences: twice("n1"),
+      ...drilled({ fencings: [{ node: "n1", devices: ["pdu"], atMs: NOW_MS }] }),
+    },
+    "yes",
+  ],
+])("the ledger: %s", (_, input, verdict) => expect(lossOfN1({}, input).verdict).toBe(verdict));
+
+test("the evidence of a failover is that of its weakest part", () => {
+  const setup = { constraints: PREFER_N2, attributes: { n1: REACHABLE } };
+  const start = { node: "n2", resource: "web" };
+  const startChecks = [{ ...start, skipped: null, atMs: NOW_MS - 5 }];
+  const starts = [{ ...start, atMs: 7 }];
+  const fencings = [{ node: "n1", devices: ["pdu"], atMs: 9 }];
+  const of = (input: Partial<ReadinessInput>): unknown => {
+    const { evidence, fencing } = lossOfN1(setup, input);
+    return [evidence.level, evidence.atMs, fencing?.state];
+  };
+  expect(of({})).toEqual(["simulated", NOW_MS, "reachable"]);
+  expect(of({ startChecks })).toEqual(["checked", NOW_MS - 60_000, "reachable"]);
+  expect(of({ startChecks, ...drilled({ fencings }) })).toEqual(["checked", NOW_MS - 5, "proven"]);
+  expect(of(drilled({ starts, fencings }))).toEqual(["drilled", 7, "proven"]);
+});
+
+test("a check that needs the shared disk is listed, and is no failure", () => {
+  const startChecks = [{ node: "n2", resource: "web", skipped: "it needs the disk", atMs: 1 }];
+  expect(readinessOf({ constraints: PREFER_N2 }, { startChecks })).toMatchObject({
+    verdict: "yes",
+    notChecked: [{ resources: ["web"], nodes: ["n2"], reason: "it needs the disk" }],
+  });
+});
+
+const BROKEN = { "fail-count-web#start_0": "INFINITY" };
+
+test.each<[string, Setup, RegExp]>([
+  [
+    "failed starts",
+    { attributes: { n1: BROKEN, n2: BROKEN, n3: BROKEN } },
+    /n1, n2, n3: it failed/,
+  ],
+  ["bans", { constraints: NODES.map(ban).join("") }, /cli-ban-web-on-n1/],
+])("a resource that is down already, after %s, fails every row", (_, setup, cause) => {
+  const { nodes } = readinessOf(setup);
+  expect(nodes.map(({ verdict }) => verdict)).toEqual(["no", "no", "no"]);
+  expect(nodes[2]!.obstacles).toMatchObject([
+    {
+      kind: "down",
+      cause: expect.stringMatching(cause),
+      remedy: "For a fix, run: quorate why web",
+    },
+  ]);
+});
+
+test("a disabled resource and its dependent are not down", () => {
+  const disabled = primitive("db", pairs("meta_attributes", "m", { "target-role": "Stopped" }));
+  const constraints = '<rsc_colocation id="c" rsc="web" with-rsc="db" score="INFINITY"/>';
+  expect(readinessOf({ resources: primitive("web") + disabled, constraints }).verdict).toBe("yes");
+});
+
+test("a healthy resource that would move for lack of stickiness is reported", () => {
+  const withStickiness = (value: string) => {
+    const meta = pairs("meta_attributes", "m", { "resource-stickiness": value });
+    return readinessOf({ resources: primitive("web") + primitive("db", meta) });
+  };
+  const { nodes, warnings, verdict } = withStickiness("0");
+  expect(verdict).toBe("yes");
+  expect(nodes[0]!.moves).toMatchObject([
+    { isNeedless: false },
+    { resource: "db", isNeedless: true },
+  ]);
+  expect(warnings).toEqual([expect.stringMatching(/loss of n1 would needlessly move db/)]);
+  expect(withStickiness("1").warnings).toEqual([]);
+});
+
+test("a planned stop needs a working target and the votes, but no fencing", () => {
+  const kinds = (setup: Setup, input: Partial<ReadinessInput>): readonly string[] =>
+    obstaclesToSpare(readinessOf(setup, input), "n1").map(({ kind }) => kind);
+  const pair = (kind: string): Partial<ReadinessInput> => {
+    const twoNodeGaps = [{ kind, text: "", remedy: "" }];
+    return {
+      votes: { voters: ["n1", "n2"], present: ["n1", "n2"], mayTakeOver: true, twoNodeGaps },
+    };
+  };
+  expect(kinds({ hosts: "n2 n3" }, {})).toEqual([]);
+  expect(kinds({ hosts: "n2 n3" }, { unchecked: ["n2", "n3"] })).toEqual(["placement"]);
+  expect(kinds({}, pair("bmc-only"))).toEqual([]);
+  expect(kinds({}, pair("mode-off"))).toEqual(["quorum"]);
+  expect(kinds({}, { ...pair("bmc-only"), lacks: NODES.map(lack) })).toEqual(["placement"]);
 });

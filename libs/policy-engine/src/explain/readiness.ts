@@ -1,36 +1,46 @@
 /**
- * Evaluates the loss of each node against the current state: first the votes, then the fencing,
- * then the scheduler's placement on the remaining nodes. Pure.
+ * Evaluates the loss of each node against the current state: the votes, the fencing, and the
+ * scheduler's placement on the remaining nodes, given what those nodes found in their checks. Pure.
  */
-import { type Cib, effectiveMeta, parseBoolean } from "@quorate/cib";
+import { type Cib, effectiveMeta, parseBoolean, parseScore } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import {
-  WATCHDOG_DEVICE,
-  disabledDevices,
-  fenceDevices,
-  fencingGap,
-} from "@quorate/fencing-gateway";
 import { asLost, changeNodeState } from "@quorate/replica";
-import { type Placements, nodesOf, placementsOf, schedule, simulateLoss } from "@quorate/scheduler";
-import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
+import {
+  type Loss,
+  type LossOutcome,
+  type Placements,
+  nodesOf,
+  placementsOf,
+  schedule,
+  simulateLoss,
+} from "@quorate/scheduler";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
+import { downObstacles } from "./down-resources.ts";
 import {
   type FailoverBudget,
   type NoticeSettings,
   failoverBudget,
   longestPathMs,
 } from "./failover-budget.ts";
-import { type Lack, OutageExplainer } from "./outage-causes.ts";
+import { type FenceKnowledge, fenceReadiness } from "./fence-readiness.ts";
+import { type Lack, drilledLacks, mergedLacks } from "./machine-faults.ts";
+import { MoveEvidence, type StartCheck } from "./move-evidence.ts";
+import { OutageExplainer } from "./outage-causes.ts";
 import {
+  type Blocker,
+  type Evidence,
+  type FenceEvidence,
   type NodeReadiness,
   type Obstacle,
   type Readiness,
   type Verdict,
+  distinctObstacles,
   namesText,
+  weakest,
 } from "./readiness-report.ts";
 
-export interface ReadinessInput {
+export interface ReadinessInput extends FenceKnowledge {
   /** With its private attributes, which hold the results of the fence device checks. */
   readonly cib: Cib;
   readonly nowMs: number;
@@ -39,6 +49,9 @@ export interface ReadinessInput {
   readonly lacks: readonly Lack[];
   /** Nodes that did not say what they lack. */
   readonly unchecked: readonly NodeName[];
+  readonly startChecks?: readonly StartCheck[];
+  /** Facts that a node could not determine. */
+  readonly doubts?: readonly { readonly node: NodeName; readonly text: string }[];
   /** Default: every node that is up. */
   readonly only?: readonly NodeName[];
 }
@@ -50,12 +63,24 @@ export interface Votes {
   /** True if both nodes vote in two-node mode, so either may continue after fencing the other. */
   readonly mayTakeOver: boolean;
   /** The reasons why one of two nodes could not continue alone. */
-  readonly twoNodeGaps: readonly { readonly text: string; readonly remedy: string }[];
+  readonly twoNodeGaps: readonly {
+    readonly kind?: string;
+    readonly text: string;
+    readonly remedy: string;
+  }[];
 }
 
-type Blocker = Omit<Obstacle, "resources">;
+interface Recovery extends Pick<NodeReadiness, "moves" | "obstacles"> {
+  /** The moves that wait for the fencing. */
+  readonly waiting: readonly ResourceId[];
+  readonly startsMs: number;
+}
 
+const NO_RECOVERY: Recovery = { moves: [], obstacles: [], waiting: [], startsMs: 0 };
 const UNFENCED = "fencing is disabled, so a resource may run twice after a failover";
+const WARNINGS_MAX = 20;
+/** Each resource that meets a fatal fault frees its node, which may send another one there. */
+const FATAL_ROUNDS_MAX = 3;
 
 export function evaluateReadiness(input: ReadinessInput): Readiness {
   const { nowMs, settings, votes, unchecked } = input;
@@ -66,83 +91,141 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const mode = votes.mayTakeOver ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
   const graph = { ...decision.graph, actions: [] };
   const budget = failoverBudget({ cib: input.cib, nodes: online, graph, settings, ...mode });
-  const lacks = lacksOfIdleResources(input.lacks, before);
+  const isOn = (name: string, resource: ResourceId): boolean =>
+    parseBoolean(effectiveMeta(cib, resource, name) ?? "") !== false;
+  const isExpected = (resource: ResourceId): boolean => isOn("expect-failover", resource);
+  const lacks = [
+    ...lacksThatApply(input.lacks, before, (id) => isOn("node-checks", id)),
+    ...lacksThatApply(drilledLacks(input.drills, before), before, () => true),
+  ];
   const explainer = new OutageExplainer({ nowMs, lacks, size: decision.state.resources.length });
-  const isExpected = (resource: ResourceId): boolean =>
-    parseBoolean(effectiveMeta(cib, resource, "expect-failover") ?? "") !== false;
+  const moveEvidence = new MoveEvidence(input);
+  const down = downObstacles({ cib, nowMs, decision, placements: before, isExpected });
+  const running = [...before].flatMap(([id, { primitives }]) => (primitives.size > 0 ? id : []));
+  /** The reasons why a node without resources could not be fenced. */
+  const unfenceable: Blocker[] = [];
+
+  /** Simulates the loss as if the votes and the fencing were no obstacle. */
+  function recovery(node: NodeName, canBeFenced: boolean): Recovery {
+    const lost = changeNodeState(cib, node, (state) => asLost(state, "it is assumed to be lost"));
+    const outcome = simulateAttempts(lost, nowMs, { node, before, canBeFenced, lacks, online });
+    const outages = outcome.outages.filter(({ resource }) => isExpected(resource));
+    const wasThere = (resource: ResourceId): boolean => nodesOf(before.get(resource)!).has(node);
+    const isLoose = (resource: ResourceId): boolean =>
+      parseScore(effectiveMeta(cib, resource, "resource-stickiness") ?? "0") === 0;
+    return {
+      moves: outcome.moves.map((move) => ({
+        ...move,
+        evidence: moveEvidence.of(move, outcome.placements),
+        isNeedless: !move.isPromotion && !wasThere(move.resource) && isLoose(move.resource),
+      })),
+      obstacles: explainer.explain({ lost: node, cib: outcome.cib, outages }),
+      waiting: outcome.moves.map(({ resource }) => resource).filter(wasThere),
+      startsMs: longestPathMs(outcome.graph),
+    };
+  }
 
   function evaluate(node: NodeName): NodeReadiness {
-    const running = [...before].filter(([, placement]) => placement.primitives.size > 0);
-    const quorum = quorumBlockers(node, votes);
-    if (quorum.length > 0)
-      return blocked(
-        node,
-        running.map(([id]) => id),
-        quorum,
-      );
-    const nothing = {
+    const fencing = fenceReadiness(node, { ...input, budget, online });
+    const quorum = quorumBlockers(node, votes, nowMs);
+    const canRecover = online.includes(node) && quorum.every(({ source }) => source !== "votes");
+    const recovered = canRecover ? recovery(node, fencing.blockers.length === 0) : NO_RECOVERY;
+    const { moves, obstacles: unplaced, waiting, startsMs } = recovered;
+    // The gaps of two nodes include those of their fencing
+    const fenceBlockers = quorum.length > 0 ? [] : fencing.blockers;
+    // A device that switches the wrong machine also harms the resources of other nodes
+    const affectedBy = ({ source }: Blocker): readonly ResourceId[] =>
+      source === "wiring" && waiting.length === 0 ? running : waiting;
+    const blocking: readonly Obstacle[] = [
+      ...quorum.map((one) => ({ ...one, resources: running })),
+      ...fenceBlockers
+        .map((one) => ({ ...one, resources: affectedBy(one) }))
+        .filter(({ resources }) => resources.length > 0),
+    ];
+    if (waiting.length === 0) unfenceable.push(...fenceBlockers);
+    const obstacles = [...blocking, ...unplaced, ...down];
+    const uncheckedTargets = unchecked.filter((one) => moves.some(({ to }) => to.includes(one)));
+    const isUnchecked = uncheckedTargets.length > 0;
+    const made = blocking.length > 0 ? [] : moves;
+    const parts = [...fenceLevel(fencing.evidence, nowMs), ...made.map((one) => one.evidence)];
+    return {
       node,
-      verdict: "yes",
-      moves: [],
-      maxMs: null,
-      staysDown: [],
-      obstacles: [],
-    } as const;
-    if (!online.includes(node)) return nothing;
-    const fencing = fencingBlocker(node, input.cib, budget, online);
-    const lost = changeNodeState(cib, node, (state) => asLost(state, "it is assumed to be lost"));
-    const outcome = simulateLoss(lost, nowMs, {
-      node,
-      before,
-      exclusions: lacks,
-      canBeFenced: fencing === null,
-    });
-    const { moves } = outcome;
-    const outages = outcome.outages.filter(({ resource }) => isExpected(resource));
-    const staysDown = outages.map(({ resource }) => resource);
-    const obstacles = explainer.explain({ lost: node, cib: outcome.cib, outages });
-    const waiting = moves
-      .map(({ resource }) => resource)
-      .filter((resource) => nodesOf(before.get(resource)!).has(node));
-    if (fencing !== null && waiting.length > 0) {
-      const stuck = blocked(node, waiting, [fencing]);
-      const all = [...new Set([...waiting, ...staysDown])];
-      return { ...stuck, staysDown: all, obstacles: [...stuck.obstacles, ...obstacles] };
-    }
-    const isUnchecked = moves.some(({ to }) => to.some((target) => unchecked.includes(target)));
-    const verdict = worstOf([staysDown.length > 0 ? "no" : "yes", isUnchecked ? "unknown" : "yes"]);
-    const maxMs =
-      moves.length === 0 ? null : untilFencedMs(node, budget) + longestPathMs(outcome.graph);
-    return { node, verdict, moves, maxMs, staysDown, obstacles };
+      verdict: worstOf([obstacles.length > 0 ? "no" : "yes", isUnchecked ? "unknown" : "yes"]),
+      moves: made,
+      maxMs: made.length === 0 ? null : untilFencedMs(node, budget) + startsMs,
+      staysDown: [...new Set(obstacles.flatMap(({ resources }) => resources))],
+      obstacles,
+      evidence: obstacles[0]?.evidence ?? weakest(parts, nowMs),
+      uncheckedTargets,
+      fencing: fencing.evidence,
+    };
   }
 
   const nodes = (input.only ?? [...new Set([...online, ...votes.present])].toSorted()).map(
     evaluate,
   );
+  const shown = distinctObstacles({ nodes }).map(({ cause }) => cause);
+  const isShown = ({ cause }: Pick<Blocker, "cause">): boolean =>
+    shown.some((one) => one.endsWith(cause));
+  const spare = [...lacks, ...(input.fenceFaults ?? [])].filter((one) => !isShown(one));
+  const others = unfenceable.filter((one) => one.source !== "machine" && !isShown(one));
   const warnings = [
     ...(budget.fencing === null ? [UNFENCED] : []),
     ...(unchecked.length === 0
       ? []
       : [`the agents and devices of ${namesText(unchecked)} could not be checked`]),
+    ...needlessWarnings(nodes),
+    ...[...mergedLacks(spare), ...others].map(({ cause, remedy }) => `${cause}. ${remedy}`),
+    ...doubtWarnings(input),
   ];
-  return { verdict: worstOf(nodes.map(({ verdict }) => verdict)), nodes, warnings };
+  return {
+    verdict: worstOf(nodes.map(({ verdict }) => verdict)),
+    nodes,
+    warnings: [...new Set(warnings)].slice(0, WARNINGS_MAX),
+    atMs: nowMs,
+    notChecked: moveEvidence.notChecked,
+  };
 }
 
-function blocked(
-  node: NodeName,
-  resources: readonly ResourceId[],
-  blockers: readonly Blocker[],
-): NodeReadiness {
-  const obstacles = blockers.map((blocker) => ({ ...blocker, resources }));
-  return { node, verdict: "no", moves: [], maxMs: null, staysDown: resources, obstacles };
+/**
+ * After a failed start the cluster tries another node, so most lacks act as bans. A fatal one does
+ * not: the scheduler may choose that node, and the resource then runs nowhere.
+ */
+function simulateAttempts(
+  lost: Cib,
+  nowMs: number,
+  question: Omit<Loss, "exclusions"> & {
+    readonly lacks: readonly Lack[];
+    readonly online: readonly NodeName[];
+  },
+): LossOutcome {
+  const { lacks, online, ...loss } = question;
+  const bans = lacks.filter(({ isFatal }) => !isFatal);
+  const fatal = lacks.filter(({ isFatal }) => isFatal);
+  const doomed: ResourceId[] = [];
+  for (let round = 1; ; round += 1) {
+    const exclusions = [...bans, ...online.map((node) => ({ node, resources: doomed }))];
+    const outcome = simulateLoss(lost, nowMs, { ...loss, exclusions });
+    if (fatal.length === 0 || round === FATAL_ROUNDS_MAX) return outcome;
+    const nodes = nodesOfPrimitives(outcome.placements);
+    const hit = fatal.flatMap(({ node, resources }) =>
+      resources.filter((id) => nodes.get(id)?.includes(node) === true),
+    );
+    if (hit.length === 0) return outcome;
+    doomed.push(...new Set(hit));
+  }
 }
 
-function quorumBlockers(node: NodeName, votes: Votes): readonly Blocker[] {
+function quorumBlockers(node: NodeName, votes: Votes, atMs: number): readonly Blocker[] {
   const { voters, present, mayTakeOver, twoNodeGaps } = votes;
   const left = present.filter((voter) => voter !== node).length;
   if (2 * left > voters.length) return [];
-  if (twoNodeGaps.length > 0 && left === 1)
-    return twoNodeGaps.map(({ text: cause, remedy }) => ({ kind: "quorum", cause, remedy }));
+  const head = { kind: "quorum", evidence: { level: "simulated", atMs } } as const;
+  if (twoNodeGaps.length > 0 && left === 1) {
+    return twoNodeGaps.map(({ kind, text: cause, remedy }) => {
+      return { ...head, source: kind === "mode-off" ? "votes" : "configuration", cause, remedy };
+    });
+  }
   if (mayTakeOver) return [];
   const absent = voters.filter((voter) => !present.includes(voter));
   const cause = `only ${left} of ${voters.length} votes would be left, which is no quorum`;
@@ -150,33 +233,35 @@ function quorumBlockers(node: NodeName, votes: Votes): readonly Blocker[] {
     absent.length > 0
       ? `Bring back ${namesText(absent)}`
       : "Bring back or add another node: see `quorate status`";
-  return [{ kind: "quorum", cause, remedy }];
+  return [{ ...head, source: "votes", cause, remedy }];
 }
 
-function fencingBlocker(
-  node: NodeName,
-  cib: Cib,
-  { fencing }: FailoverBudget,
-  online: readonly NodeName[],
-): Blocker | null {
-  const steps = fencing?.find((one) => one.node === node)?.steps;
-  if (steps === undefined) return null;
-  const [devices, disabled] = [fenceDevices(cib.root), disabledDevices(cib.root)];
-  const gap = fencingGap({ cib, target: node, devices, disabled, gateways: online });
-  if (gap !== null && devices.length + disabled.length > 0) return { kind: "fencing", ...gap };
-  if (steps.length === 0) {
-    const remedy = `Add a fence device for ${node}: quorate fence create`;
-    return { kind: "fencing", cause: `no fence device can fence ${node}`, remedy };
-  }
-  const check = lastDeviceCheck({ cib }, node);
-  const hasWatchdog = steps.some(({ devices }) => devices.includes(WATCHDOG_DEVICE.id));
-  if (check === null || check.failedSinceMs === null || hasWatchdog) return null;
-  const cause = `the fence device of ${node} failed its last check: ${check.detail}`;
-  return {
-    kind: "fencing",
-    cause,
-    remedy: "Repair the device, then test it: quorate fence rehearse",
-  };
+function fenceLevel(fencing: FenceEvidence | null, nowMs: number): readonly Evidence[] {
+  if (fencing === null) return [];
+  const atMs = fencing.atMs ?? nowMs;
+  if (fencing.state === "proven") return [{ level: "drilled", atMs }];
+  return [
+    fencing.state === "reachable" ? { level: "checked", atMs } : { level: "simulated", atMs },
+  ];
+}
+
+function needlessWarnings(nodes: readonly NodeReadiness[]): readonly string[] {
+  const affected = nodes.filter(({ moves }) => moves.some(({ isNeedless }) => isNeedless));
+  if (affected.length === 0) return [];
+  const moves = affected.flatMap((node) => node.moves).filter(({ isNeedless }) => isNeedless);
+  const resources = namesText([...new Set(moves.map(({ resource }) => resource))]);
+  return [
+    `the loss of ${namesText(affected.map(({ node }) => node))} would needlessly move ` +
+      `${resources} between healthy nodes. To prevent that, run: ` +
+      "quorate configure rsc_defaults resource-stickiness=1",
+  ];
+}
+
+function doubtWarnings({ doubts = [] }: ReadinessInput): readonly string[] {
+  return doubts.map(({ text }) => {
+    const nodes = doubts.filter((one) => one.text === text).map(({ node }) => node);
+    return `on ${namesText(nodes)}: ${text}`;
+  });
 }
 
 function untilFencedMs(node: NodeName, budget: FailoverBudget): number {
@@ -187,12 +272,21 @@ function untilFencedMs(node: NodeName, budget: FailoverBudget): number {
 }
 
 /** A lack only prevents a start, so it does not apply where the resource runs already. */
-function lacksOfIdleResources(lacks: readonly Lack[], placements: Placements): readonly Lack[] {
-  const nodes = new Map([...placements.values()].flatMap(({ primitives }) => [...primitives]));
-  return lacks.map((lack) => ({
-    ...lack,
-    resources: lack.resources.filter((id) => nodes.get(id)?.includes(lack.node) === false),
-  }));
+function lacksThatApply(
+  lacks: readonly Lack[],
+  placements: Placements,
+  isChecked: (resource: ResourceId) => boolean,
+): readonly Lack[] {
+  const nodes = nodesOfPrimitives(placements);
+  return lacks.flatMap((lack) => {
+    const idle = lack.resources.filter((id) => nodes.get(id)?.includes(lack.node) === false);
+    const resources = idle.filter(isChecked);
+    return resources.length === 0 ? [] : { ...lack, resources };
+  });
+}
+
+function nodesOfPrimitives(placements: Placements): ReadonlyMap<ResourceId, readonly NodeName[]> {
+  return new Map([...placements.values()].flatMap(({ primitives }) => [...primitives]));
 }
 
 function worstOf(verdicts: readonly Verdict[]): Verdict {

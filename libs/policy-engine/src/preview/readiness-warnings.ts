@@ -13,14 +13,22 @@ const UNCHANGED = {
 
 /** `after` is the CIB once the cluster has acted on the change. */
 export function readinessWarnings(before: Cib, after: Cib, nowMs: number): readonly string[] {
-  const { nodes } = evaluateReadiness({ ...UNCHANGED, cib: after, nowMs });
-  const failing = nodes.filter(({ verdict }) => verdict === "no");
+  const failing = failovers(after, nowMs).filter(({ obstacles }) => obstacles.length > 0);
   if (failing.length === 0) return [];
-  const earlier = evaluateReadiness({ ...UNCHANGED, cib: before, nowMs }).nodes;
+  const earlier = failovers(before, nowMs);
   // A single node had no failover to lose
   if (earlier.length < 2) return [];
-  const known = new Set(earlier.flatMap(({ staysDown }) => staysDown));
+  const known = new Set(
+    earlier.flatMap(({ obstacles }) => obstacles.flatMap(({ resources }) => resources)),
+  );
   return failing.flatMap((node) => warningOf(node, known) ?? []);
+}
+
+/** Leaves out the resources that are down already, which the preview itself shows. */
+function failovers(cib: Cib, nowMs: number): readonly NodeReadiness[] {
+  return evaluateReadiness({ ...UNCHANGED, cib, nowMs }).nodes.map((node) => {
+    return { ...node, obstacles: node.obstacles.filter(({ kind }) => kind !== "down") };
+  });
 }
 
 function warningOf({ node, obstacles }: NodeReadiness, known: ReadonlySet<string>): string | null {

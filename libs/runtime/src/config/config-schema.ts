@@ -100,6 +100,8 @@ export interface QuorateConfig {
     readonly heartbeatTicks: number;
     readonly claimTimeoutMs: number;
     readonly idleMode: boolean;
+    /** Interval at which this node checks whether it could take over resources. */
+    readonly nodeCheckMinutes: number;
     readonly initialDeadTimeMs: number;
     readonly initialCib: string | null;
   };
@@ -216,6 +218,7 @@ export const configSchema: z.ZodType<QuorateConfig> = z.strictObject({
       electionTicks: integer(3, 1_000).default(20),
       heartbeatTicks: integer(1, 100).default(2),
       idleMode: flag().default(true),
+      nodeCheckMinutes: integer(1, 10_080).default(15),
       claimTimeoutMs: integer(500, 600_000).default(5_000),
       initialDeadTimeMs: integer(0, 3_600_000).default(60_000),
       initialCib: pathOrNull().default(null),

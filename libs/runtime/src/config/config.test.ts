@@ -67,6 +67,7 @@ test("a minimal file gets every default", () => {
       heartbeatTicks: 2,
       claimTimeoutMs: 5_000,
       idleMode: true,
+      nodeCheckMinutes: 15,
       initialDeadTimeMs: 60_000,
       initialCib: null,
     },

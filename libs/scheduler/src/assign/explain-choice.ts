@@ -9,7 +9,7 @@ import { isAvailable } from "../model/node.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { ScoreTerm } from "../types.ts";
-import { exclusionText, groupedReasons } from "./reason-text.ts";
+import { eachOnce, exclusionText, groupedReasons } from "./reason-text.ts";
 
 interface Choice {
   /** The nodes in the resource's score table, best first, as ranked before this assignment. */
@@ -140,12 +140,11 @@ function explainNone(resource: Resource, sorted: readonly Node[]): string {
   if (resource.orphan) return "it is no longer configured";
   if (readMeta("target-role", resource.meta.get("target-role")) === "Stopped")
     return "it is disabled (target-role)";
-  const reasons = sorted
-    .map((node) => excludedBecause(resource, node))
-    .filter((reason) => reason !== null);
-  return reasons.length === 0
-    ? "no node is allowed"
-    : `no node can run it: ${[...new Set(reasons)].join("; ")}`;
+  const reasons = sorted.flatMap((node) => {
+    const text = excludedBecause(resource, node);
+    return text === null ? [] : { node: node.name, text };
+  });
+  return reasons.length === 0 ? "no node is allowed" : `no node can run it: ${eachOnce(reasons)}`;
 }
 
 /** Returns the reason why the resource cannot run on the node, or null if it can. */

@@ -24,6 +24,24 @@ export function groupedReasons(reasons: readonly NodeReason[]): string {
   return `${parts.join("; ")}${nodesOf.size > REASONS_MAX ? "; ..." : ""}`;
 }
 
+/**
+ * Joins results of `excludedBecause`. A cause that several nodes share is named once, also if its
+ * text names the node, as in `start of web failed on n1`.
+ */
+export function eachOnce(excluded: readonly { node: string; text: string }[]): string {
+  const byReason = new Map<string, { node: string; text: string }[]>();
+  for (const one of excluded) {
+    const reason = exclusionText(one.node, one.text).replace(` failed on ${one.node}`, " failed");
+    const same = byReason.get(reason) ?? [];
+    same.push(one);
+    byReason.set(reason, same);
+  }
+  const parts = [...byReason].map(([reason, same]) =>
+    same.length === 1 ? same[0]!.text : `${someOf(same.map(({ node }) => node))}: ${reason}`,
+  );
+  return parts.join("; ");
+}
+
 function someOf(nodes: readonly string[]): string {
   const more = nodes.length - NODES_MAX;
   return more <= 0 ? nodes.join(", ") : `${nodes.slice(0, NODES_MAX).join(", ")} and ${more} more`;

@@ -242,23 +242,29 @@ function metaOf(action: PlannedAction, notifyMeta: NotifyMeta): Record<string, s
   if (action.targetRc !== null) meta.set("op_target_rc", String(action.targetRc));
   if (action.node !== null)
     meta.set("on_node", action.node.name).set("on_node_uuid", action.node.id);
-  const clone = action.resource === null ? null : cloneOf(action.resource);
-  if (clone?.clone != null) {
-    if (action.resource?.instance != null) meta.set("clone", String(action.resource.instance));
-    meta
-      .set("clone_max", String(clone.clone.max))
-      .set("clone_node_max", String(clone.clone.nodeMax));
-    meta
-      .set("globally_unique", String(clone.clone.unique))
-      .set("notify", String(clone.clone.notify));
-    // Database agents refuse to run without these variables. The master_* forms are the names used
-    // before Pacemaker 2.1.
-    for (const word of clone.clone.promotable ? ["promoted", "master"] : []) {
-      meta.set(`${word}_max`, String(clone.clone.promotedMax));
-      meta.set(`${word}_node_max`, String(clone.clone.promotedNodeMax));
-    }
-  }
+  if (action.resource !== null)
+    for (const [name, value] of cloneMeta(action.resource)) meta.set(name, value);
   return sorted(meta);
+}
+
+/** Returns the meta attributes that tell an agent about the clone that its resource is part of. */
+export function cloneMeta(resource: Resource): readonly (readonly [string, string])[] {
+  const clone = cloneOf(resource)?.clone ?? null;
+  if (clone === null) return [];
+  const meta: [string, string][] = [
+    ["clone_max", String(clone.max)],
+    ["clone_node_max", String(clone.nodeMax)],
+    ["globally_unique", String(clone.unique)],
+    ["notify", String(clone.notify)],
+  ];
+  if (resource.instance !== null) meta.push(["clone", String(resource.instance)]);
+  // Database agents refuse to run without these variables. The master_* forms are the names used
+  // before Pacemaker 2.1.
+  for (const word of clone.promotable ? ["promoted", "master"] : []) {
+    meta.push([`${word}_max`, String(clone.promotedMax)]);
+    meta.push([`${word}_node_max`, String(clone.promotedNodeMax)]);
+  }
+  return meta;
 }
 
 function sorted(values: ReadonlyMap<string, string>): Record<string, string> {

@@ -6,16 +6,11 @@ import {
   type NoticeSettings,
   type Readiness,
   type ReadinessInput,
+  activeResources,
   budgetOf,
   evaluateReadiness,
 } from "@quorate/policy-engine";
-import {
-  type MissingParts,
-  type TargetNeeds,
-  preflightNeeds,
-  targetGaps,
-  targetNeeds,
-} from "@quorate/preflight";
+import { type NodeNeed, failoverFindings, preflightNeeds, readFacts } from "@quorate/preflight";
 import {
   type Decision,
   type Injection,
@@ -32,9 +27,18 @@ import {
 import { changedCib } from "../actions/changed-cib.ts";
 import { type Prediction, type PredictionJob, predictAction } from "../actions/predict-action.ts";
 
-export interface ReadinessJob extends Pick<ReadinessInput, "settings" | "votes"> {
-  /** Null for a node that did not answer. */
-  readonly missing: ReadonlyMap<string, MissingParts | null>;
+export interface ReadinessJob extends Pick<
+  ReadinessInput,
+  "settings" | "votes" | "fences" | "drills"
+> {
+  readonly checks: readonly NodeCheckAnswer[];
+}
+
+export interface NodeCheckAnswer extends NodeNeed {
+  /** The JSON of the node's facts, or null if it did not answer. */
+  readonly facts: string | null;
+  /** The offset of the node's clock. */
+  readonly aheadMs: number;
 }
 
 export interface SimulateJob extends Pick<Injection, "nodeFail" | "nodeDown" | "nodeUp"> {
@@ -44,7 +48,6 @@ export interface SimulateJob extends Pick<Injection, "nodeFail" | "nodeDown" | "
 
 export interface Jobs {
   predict(cib: Cib, nowMs: number, input: PredictionJob): Prediction;
-  needs(cib: Cib, nowMs: number, input: null): TargetNeeds;
   readiness(cib: Cib, nowMs: number, input: ReadinessJob): Readiness;
   budget(
     cib: Cib,
@@ -67,14 +70,17 @@ export interface Jobs {
 
 export const JOBS: Jobs = {
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
-  needs: (cib) => targetNeeds(preflightNeeds(cib, [])),
-  readiness(cib, nowMs, { missing, ...input }) {
-    const needs = preflightNeeds(cib, []);
-    const lacks = [...missing].flatMap(([node, parts]) =>
-      parts === null ? [] : targetGaps(needs, node, parts),
+  readiness(cib, nowMs, { checks, ...input }) {
+    const nodes = checks.map(({ name: node, facts, aheadMs }) => {
+      const clock = { aheadMs, uncertaintyMs: 0 };
+      return { node, facts: facts === null ? null : readFacts(facts), silence: "", clock };
+    });
+    const activeOn = activeResources(
+      cib,
+      checks.map(({ name }) => name),
     );
-    const unchecked = [...missing.keys()].filter((node) => missing.get(node) === null);
-    return evaluateReadiness({ cib, nowMs, lacks, unchecked, ...input });
+    const found = failoverFindings({ needs: preflightNeeds(cib, checks), nodes, activeOn }, nowMs);
+    return evaluateReadiness({ cib, nowMs, ...found, ...input });
   },
   budget: (cib, nowMs, settings) => budgetOf(cib, settings, nowMs),
   simulate(shown, nowMs, { changes, withJson = false, ...events }) {

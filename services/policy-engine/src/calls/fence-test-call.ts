@@ -55,10 +55,18 @@ export function fenceTestCall(
       const message = `fence device ${device} is disabled. Run \`quorate resource enable ${device}\``;
       throw new QuorateError("QUORATE_USAGE", message);
     }
-    const proofs = await checkAllDevices(parts, device);
-    await record(parts, proofs);
-    return { proofs };
+    return { proofs: await checkAndRecord(parts, device) };
   };
+}
+
+/** Like `checkAllDevices`, but the status and the readiness then show the same results. */
+export async function checkAndRecord(
+  parts: RecordingParts,
+  device: string | null,
+): Promise<DeviceCheckResult[]> {
+  const proofs = await checkAllDevices(parts, device);
+  await record(parts, proofs);
+  return proofs;
 }
 
 /**

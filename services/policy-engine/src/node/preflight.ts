@@ -3,15 +3,17 @@
  * the requesting node evaluates them all (@quorate/preflight). Changes nothing.
  */
 import { clusterOption } from "@quorate/cib";
-import type { Engine, DeviceCheckResult } from "@quorate/policy-engine";
+import { type DeviceCheckResult, type Engine, activeResources } from "@quorate/policy-engine";
 import { type BusSubjects, type NodeName, isSameNode, reasonOf } from "@quorate/core";
-import { GATHER_MS, gatherFacts } from "@quorate/machine";
+import { CHECK_MS_MAX, GATHER_MS, gatherFacts } from "@quorate/machine";
 import {
   type ClockReading,
   type NodeFacts,
+  type NodeNeed,
   type NodeReport,
   type PeerFacts,
   type PreflightNeeds,
+  type PreflightRow,
   evaluatePreflight,
   preflightNeeds,
   readFacts,
@@ -32,7 +34,9 @@ import {
   encodePreflightQuestion,
 } from "@quorate/wire";
 import type { FallbackRoutes } from "../bus/fallback-routes.ts";
+import type { NodeCheckAnswer } from "../analysis/analysis-jobs.ts";
 import type { LiveConfig } from "./live-config.ts";
+import type { NodeChecks } from "./node-checks.ts";
 
 export interface Preflight {
   /** Lists the facts that a joining machine must gather with `gatherFacts`. Holds no secrets. */
@@ -41,7 +45,11 @@ export interface Preflight {
    * Runs the checks. If `newcomer` (a joining machine) is given, reports only on that machine, and
    * queries no fence device.
    */
-  check(newcomer?: Newcomer): Promise<PreflightReport>;
+  check(
+    newcomer?: Newcomer,
+  ): Promise<Omit<PreflightReport, "rows"> & { readonly rows: readonly PreflightRow[] }>;
+  /** Fetches the result of any node's check of itself. Never rejects. */
+  nodeCheck(node: NodeName, options: { readonly isFresh: boolean }): Promise<NodeCheckAnswer>;
   /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
@@ -61,11 +69,13 @@ export interface PreflightParts {
   readonly engine: Pick<Engine, "electorate" | "replica" | "report">;
   readonly fallbackRoutes: Pick<FallbackRoutes, "busTo">;
   readonly subjects: Pick<BusSubjects, "preflight">;
+  readonly nodeChecks: Pick<NodeChecks, "facts">;
   readonly askFenceDevices: () => Promise<readonly DeviceCheckResult[]>;
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly log: Logger;
 }
 
+const ALL = { nodeCheck: false, cached: false };
 const CLOCK_TIMEOUT_MS = 2_000;
 /**
  * The number of times a node's clock is sampled. The sample with the shortest round trip is used.
@@ -75,20 +85,40 @@ const CLOCK_QUESTIONS = 3;
  * The timeout for fetching a node's facts. It exceeds `GATHER_MS`, because checks still running at
  * that deadline may take a few more seconds.
  */
-const FACTS_TIMEOUT_MS = GATHER_MS + 15_000;
+const FACTS_TIMEOUT_MS = Math.max(GATHER_MS + 15_000, CHECK_MS_MAX + 5_000);
+/** Releases up to 0.4.0 keep no result, so the asking node reuses their answer for this long. */
+const OLD_ANSWER_MS = 900_000;
 
 export function createPreflight(parts: PreflightParts): Preflight {
   const { config, live, engine, clock, log } = parts;
   const version = programVersion();
   let inProgress: Promise<NodeFacts> | null = null;
 
+  const oldAnswers = new Map<NodeName, { readonly atMs: number; readonly facts: string }>();
+
   function needs(): PreflightNeeds {
-    const known = live.present.nodes;
-    const nodes = members().map((name) => {
-      const place = known.find((one) => one.name === name);
-      return { name, address: place?.address ?? null, isWitness: place?.witness === true };
-    });
-    return preflightNeeds(engine.replica.cib, nodes);
+    return preflightNeeds(engine.replica.cib, members().map(nodeNeed));
+  }
+
+  function nodeNeed(name: NodeName): NodeNeed {
+    const place = live.present.nodes.find((one) => one.name === name);
+    return { name, address: place?.address ?? null, isWitness: place?.witness === true };
+  }
+
+  async function fetchNodeCheck(
+    node: NodeName,
+    isFresh: boolean,
+  ): Promise<Omit<NodeCheckAnswer, keyof NodeNeed>> {
+    if (node === config.node)
+      return { facts: JSON.stringify(await parts.nodeChecks.facts({ isFresh })), aheadMs: 0 };
+    const old = oldAnswers.get(node);
+    if (!isFresh && old !== undefined && clock.nowMs() - old.atMs < OLD_ANSWER_MS)
+      return { facts: old.facts, aheadMs: 0 };
+    const question = { facts: true, nodeCheck: true, cached: !isFresh };
+    const { facts = null, wallMs, isNodeCheck } = await ask(node, question, FACTS_TIMEOUT_MS);
+    if (isNodeCheck || facts === null) oldAnswers.delete(node);
+    else oldAnswers.set(node, { atMs: clock.nowMs(), facts });
+    return { facts, aheadMs: wallMs - clock.wallMs() };
   }
 
   function members(): readonly NodeName[] {
@@ -109,7 +139,11 @@ export function createPreflight(parts: PreflightParts): Preflight {
     try {
       const { node, paths } = config;
       const { run } = starter;
-      return await gatherFacts({ node, version, needs: needs(), paths, run, peers: peers() });
+      const [facts, { atMs = null, starts = [], fenceSecrets = [] }] = await Promise.all([
+        gatherFacts({ node, version, needs: needs(), paths, run, peers: peers() }),
+        parts.nodeChecks.facts({ isFresh: true }),
+      ]);
+      return { ...facts, atMs, starts, fenceSecrets };
     } finally {
       starter.close();
     }
@@ -125,12 +159,18 @@ export function createPreflight(parts: PreflightParts): Preflight {
 
   async function reportOf(node: NodeName): Promise<NodeReport> {
     if (node === config.node) {
+      const facts = await withinLimit(ownFacts()).catch(() => null);
       const here = { aheadMs: 0, uncertaintyMs: 0 };
-      return { node, facts: await ownFacts(), silence: "", clock: here };
+      return {
+        node,
+        facts,
+        silence: facts === null ? "its checks did not finish" : "",
+        clock: here,
+      };
     }
     try {
       const time = await clockOf(node);
-      const { facts } = await ask(node, { facts: true }, FACTS_TIMEOUT_MS);
+      const { facts } = await ask(node, { ...ALL, facts: true }, FACTS_TIMEOUT_MS);
       const read = readFacts(facts ?? "");
       const silence = read === null ? "its answer cannot be read: it runs another version" : "";
       return { node, facts: read, silence, clock: time };
@@ -144,7 +184,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
     const readings: ClockReading[] = [];
     while (readings.length < CLOCK_QUESTIONS) {
       const [askedMs, askedWallMs] = [clock.nowMs(), clock.wallMs()];
-      const { wallMs } = await ask(node, { facts: false }, CLOCK_TIMEOUT_MS);
+      const { wallMs } = await ask(node, { ...ALL, facts: false }, CLOCK_TIMEOUT_MS);
       const half = (clock.nowMs() - askedMs) / 2;
       readings.push({ aheadMs: wallMs - askedWallMs - half, uncertaintyMs: half });
     }
@@ -171,6 +211,13 @@ export function createPreflight(parts: PreflightParts): Preflight {
 
   return {
     needs,
+    async nodeCheck(node, { isFresh }) {
+      const answer = await withinLimit(fetchNodeCheck(node, isFresh)).catch((error: unknown) => {
+        log.info({ node, why: reasonOf(error) }, "a node did not report its check");
+        return { facts: null, aheadMs: 0 };
+      });
+      return { ...nodeNeed(node), ...answer };
+    },
     async check(newcomer) {
       // The newcomer may replace a member of the same name, so skip that member
       const isOther = (node: NodeName): boolean =>
@@ -188,6 +235,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
       const rows = evaluatePreflight({
         needs: needed,
         nodes: [...reports, ...added],
+        activeOn: activeResources(cib, nodes),
         hasPauseTolerance: clusterOption(cib, "pause-tolerance") !== null,
         links: live.present.membership.links.map(({ name, port, multicast = null }) => {
           return { name, port, multicast };
@@ -199,9 +247,19 @@ export function createPreflight(parts: PreflightParts): Preflight {
       return { cluster: config.cluster, nodes, rows };
     },
     async answer(payload) {
-      const { facts: isAsked } = decodePreflightQuestion(payload);
-      const facts = isAsked ? JSON.stringify(await ownFacts()) : undefined;
-      return encodePreflightAnswer({ wallMs: clock.wallMs(), facts });
+      const { facts: isAsked, nodeCheck: isNodeCheck, cached } = decodePreflightQuestion(payload);
+      const gathered = (): Promise<NodeFacts> =>
+        isNodeCheck ? parts.nodeChecks.facts({ isFresh: !cached }) : ownFacts();
+      const facts = isAsked ? JSON.stringify(await gathered()) : undefined;
+      return encodePreflightAnswer({ wallMs: clock.wallMs(), facts, isNodeCheck });
     },
   };
+}
+
+/** This node's own check has no timeout of the bus, and may hang on a dead mount. */
+function withinLimit<T>(work: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error("it timed out")), FACTS_TIMEOUT_MS).unref();
+    void work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
 }

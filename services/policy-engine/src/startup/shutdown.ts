@@ -8,6 +8,7 @@ const STOP_STEPS = [
   "local listener",
   "control listeners",
   "background tasks",
+  "node checks",
   "timers",
   "policy loop",
 ] as const;

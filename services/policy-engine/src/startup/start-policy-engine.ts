@@ -5,7 +5,7 @@ import type { EngineInput, Engine } from "@quorate/policy-engine";
 import { busSubjects } from "@quorate/core";
 import { type Bus, createReadiness, every } from "@quorate/runtime";
 import { createAnalyst } from "../analysis/analyst.ts";
-import { createReadinessCheck, ownMissingParts } from "../analysis/check-readiness.ts";
+import { createReadinessCheck } from "../analysis/check-readiness.ts";
 import { openDecisionStore } from "../store/decision-store.ts";
 import { createFallbackRoutes } from "../bus/fallback-routes.ts";
 import { createKeyExchange } from "../bus/key-exchange.ts";
@@ -13,10 +13,12 @@ import { createNodeQueries } from "../bus/node-queries.ts";
 import { listedNodes } from "../node/live-config.ts";
 import { askGateway } from "../bus/peer-requests.ts";
 import { type Preflight, createPreflight } from "../node/preflight.ts";
-import { type FenceTestParts, checkAllDevices } from "../calls/fence-test-call.ts";
+import { type FenceTestParts, checkAndRecord } from "../calls/fence-test-call.ts";
 import { resign } from "../leader/resign.ts";
 import { createRequests } from "../calls/submit-to-log.ts";
 import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
+import { missingPartsOf } from "../node/missing-parts.ts";
+import { startNodeChecks } from "./start-node-checks.ts";
 import { CLUSTER, updateReadiness } from "../status/readiness-status.ts";
 import type { StartOptions } from "./start-options.ts";
 import { connectBus } from "./connect-bus.ts";
@@ -98,12 +100,16 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     onReport: (report) => fallbackRoutes.onReport(report),
     onStatus,
   });
+  const nodeChecks = startNodeChecks(options, engine, () => started.tasks.attributes);
   const queries = createNodeQueries({
     node: config.node,
     answerLocally: async ({ $case, value }) =>
       $case === "operations"
         ? { $case, value: await localServices.listOperations(value) }
-        : { $case, value: await ownMissingParts(value, options) },
+        : {
+            $case,
+            value: missingPartsOf(await nodeChecks.facts({ isFresh: value.thorough }), value.needs),
+          },
     fallbackRoutes,
     subjects,
     log,
@@ -124,11 +130,13 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     subjects,
     clock,
     log,
-    askFenceDevices: () => checkAllDevices({ engine, askGateway: ask, newId: randomUUID }, null),
+    askFenceDevices: () =>
+      checkAndRecord({ engine, askGateway: ask, newId: randomUUID, requests, clock, log }, null),
+    nodeChecks,
   });
   const analyst = createAnalyst(clock);
   shutdown.on("analysis", () => analyst.close());
-  const checkReadiness = createReadinessCheck({ config, live, engine, queries, analyst });
+  const checkReadiness = createReadinessCheck({ config, live, engine, preflight, analyst });
   const shared = { ...connection, loop, askGateway: ask, queries, analyst, checkReadiness };
   const started = startTasks(options, shared);
   await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys });

@@ -1,7 +1,9 @@
 /** Formats the table of `quorate readiness`, with one row for each node. Pure. */
-import { namesText } from "@quorate/policy-engine";
+import { distinctObstacles, namesText, weakest } from "@quorate/policy-engine";
 import { spanText, visibleLine, wrap } from "@quorate/terminal";
-import type { NodeReadiness, Obstacle, Readiness } from "@quorate/wire";
+import type { Evidence, FenceEvidence, NodeReadiness, Obstacle, Readiness } from "@quorate/wire";
+
+type Fold = (text: string, first: string) => string[];
 
 const HEADINGS = ["IF LOST", "FAILOVER", "AT MOST"] as const;
 const VERDICTS = { yes: "works", no: "FAILS", unknown: "unknown" } as const;
@@ -26,32 +28,95 @@ export function renderReadiness(readiness: Readiness, columns: number): readonly
       rest: " ".repeat(first.length),
       columns: Math.max(columns, first.length + NARROWEST),
     });
+  const { atMs, notChecked } = readiness;
+  const down = distinctObstacles(readiness).filter(({ kind }) => kind === "down");
+  /** The first row that shows each cause. */
+  const firstRows = new Map<string, string>();
+  const causesOf = (node: NodeReadiness): string[] => {
+    const own = node.obstacles.filter(({ kind }) => kind !== "down");
+    const earlier = [...new Set(own.flatMap(({ cause }) => firstRows.get(cause) ?? []))];
+    const fresh = own.filter(({ cause }) => !firstRows.has(cause));
+    for (const { cause } of fresh) firstRows.set(cause, node.node);
+    return [
+      ...fresh.flatMap((obstacle) => obstacleLines(obstacle, node.staysDown, atMs, fold)),
+      ...(earlier.length === 0 ? [] : fold(`as for ${namesText(earlier)}`, "  Cause: ")),
+    ];
+  };
   const rows = nodes.flatMap((node, at) => [
     ...fold(effectText(node), lead(cells[at]!)),
-    ...node.obstacles.flatMap((obstacle) => obstacleLines(obstacle, node, fold)),
+    ...causesOf(node),
+    ...(node.verdict === "no" ? [] : fold(basisText(node, atMs), "  Basis: ")),
   ]);
+  const notes = [
+    ...notChecked.flatMap(({ resources, nodes: on, reason }) =>
+      fold(`${namesText(resources, NAMES_MAX)} on ${namesText(on)}: ${reason}`, "Not checked: "),
+    ),
+    ...warnings.flatMap((warning) => withCommand(warning, "Warning: ", fold)),
+  ];
   return [
-    ...fold(headline(readiness), ""),
+    ...fold(headline(readiness, down), ""),
+    ...down.flatMap((obstacle) => obstacleLines(obstacle, obstacle.resources, atMs, fold)),
+    ...(readiness.verdict === "yes" ? fold(proofText(readiness), "") : []),
     "",
     `${lead(HEADINGS)}WHAT WOULD HAPPEN`,
     ...rows,
-    ...(warnings.length === 0 ? [] : [""]),
-    ...warnings.flatMap((warning) => fold(warning, "Warning: ")),
+    ...(notes.length === 0 ? [] : ["", ...notes]),
   ];
 }
 
-function headline({ verdict, nodes }: Readiness): string {
+function headline({ verdict, nodes }: Readiness, down: readonly Obstacle[]): string {
   if (verdict === "yes") return "READY: the cluster would survive the loss of any one node";
+  if (down.length > 0)
+    return `NOT READY: down already: ${namesText(down.flatMap(({ resources }) => resources))}`;
   const names = namesText(nodes.filter((one) => one.verdict === verdict).map(({ node }) => node));
   return verdict === "no"
     ? `NOT READY: a failover would fail for ${names}`
     : `UNKNOWN: the failover for ${names} could not be checked`;
 }
 
+function proofText({ nodes, atMs }: Readiness): string {
+  const evidence = weakest(
+    nodes.map((node) => node.evidence),
+    atMs,
+  );
+  const advice = evidence.level === "drilled" ? "" : " Only `quorate drill` proves a failover.";
+  return `Weakest evidence: ${evidenceText(evidence, atMs)}.${advice}`;
+}
+
+function basisText({ moves, fencing }: NodeReadiness, nowMs: number): string {
+  const ofMoves = weakest(
+    moves.map(({ evidence }) => evidence),
+    nowMs,
+  );
+  const parts = [
+    ...(fencing === null ? [] : [fencingText(fencing, nowMs)]),
+    ...(moves.length === 0 ? [] : [`start ${evidenceText(ofMoves, nowMs)}`]),
+  ];
+  return parts.join("; ") || "simulated";
+}
+
+function fencingText({ state, atMs }: FenceEvidence, nowMs: number): string {
+  if (state === "unchecked" || atMs === null) return "fence device not checked";
+  return `fence device ${state} ${ageText(nowMs - atMs)}`;
+}
+
+function evidenceText({ level, atMs }: Evidence, nowMs: number): string {
+  return level === "simulated" ? level : `${level} ${ageText(nowMs - atMs)}`;
+}
+
+function ageText(ageMs: number): string {
+  const minutes = Math.floor(ageMs / 60_000);
+  if (minutes < 1) return "just now";
+  if (minutes < 120) return `${minutes} min ago`;
+  return minutes < 2_880
+    ? `${Math.floor(minutes / 60)} h ago`
+    : `${Math.floor(minutes / 1_440)} days ago`;
+}
+
 function effectText({ moves, staysDown, verdict }: NodeReadiness): string {
   const byTarget = new Map<string, string[]>();
-  for (const { resource, to, isPromotion } of moves) {
-    const target = `${isPromotion ? "promoted on" : "->"} ${to.join(" ")}`;
+  for (const { resource, to, isPromotion, isNeedless } of moves) {
+    const target = `${isPromotion ? "promoted on" : "->"} ${to.join(" ")}${isNeedless ? " (needlessly)" : ""}`;
     byTarget.set(target, [...(byTarget.get(target) ?? []), resource]);
   }
   const parts = [
@@ -62,16 +127,26 @@ function effectText({ moves, staysDown, verdict }: NodeReadiness): string {
 }
 
 function obstacleLines(
-  { resources, cause, remedy }: Obstacle,
-  { staysDown }: NodeReadiness,
-  fold: (text: string, first: string) => string[],
+  { resources, cause, remedy, source, evidence }: Obstacle,
+  staysDown: readonly string[],
+  nowMs: number,
+  fold: Fold,
 ): string[] {
   const subject = resources.length === staysDown.length ? "" : `${namesText(resources)}: `;
-  const steps = remedy.split("\n").flatMap((step) => {
-    // A command gets a line of its own and is never folded, so that it can be copied
-    const [, text = step, command] = /^(.*?): (quorate .*)$/.exec(step) ?? [];
-    if (command === undefined) return fold(text, "  Fix:   ");
-    return [...fold(`${text}:`, "  Fix:   "), `         ${visibleLine(command)}`];
-  });
-  return [...fold(`${subject}${cause}`, "  Cause: "), ...steps];
+  const basis =
+    source === "ledger"
+      ? `a real attempt ${ageText(nowMs - evidence.atMs)}`
+      : evidenceText(evidence, nowMs);
+  return [
+    ...fold(`${subject}${cause}`, "  Cause: "),
+    ...remedy.split("\n").flatMap((step) => withCommand(step, "  Fix:   ", fold)),
+    ...fold(basis, "  Basis: "),
+  ];
+}
+
+/** A final command gets a line of its own and is never folded, so that it can be copied. */
+function withCommand(step: string, lead: string, fold: Fold): string[] {
+  const [, text = step, command] = /^(.*?): ((?:quorate|systemctl) .*)$/.exec(step) ?? [];
+  if (command === undefined) return fold(text, lead);
+  return [...fold(`${text}:`, lead), `${" ".repeat(lead.length)}${visibleLine(command)}`];
 }

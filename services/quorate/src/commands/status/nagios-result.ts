@@ -3,7 +3,11 @@
  */
 import { NO_FAILOVER } from "@quorate/core";
 import { countResources } from "@quorate/status-view";
-import { type SimpleStatus, simpleStatus } from "../../compat/pacemaker/mon/simple-status.ts";
+import {
+  type SimpleStatus,
+  nagiosText,
+  simpleStatus,
+} from "../../compat/pacemaker/mon/simple-status.ts";
 import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quorate/wire";
 
 export function checkStatus(status: ClusterStatus): SimpleStatus {
@@ -20,7 +24,10 @@ export function checkStatus(status: ClusterStatus): SimpleStatus {
       problems: haveQuorum ? problems : [{ ...noQuorum, sinceMs: status.atMs }, ...problems],
     },
   });
-  return { ...verdict, line: `${verdict.line} | ${measuredValues(status).join(" ")}` };
+  // This may be intended, so it changes no exit code
+  const pinned = problems.flatMap((one) => (one.kind === NO_FAILOVER && one.node) || []);
+  const note = pinned.length === 0 ? "" : `, no failover for ${nagiosText(pinned.join(" "))}`;
+  return { ...verdict, line: `${verdict.line}${note} | ${measuredValues(status).join(" ")}` };
 }
 
 /**

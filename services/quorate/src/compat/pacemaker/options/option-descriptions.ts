@@ -60,6 +60,7 @@ export const META_DESCRIPTIONS: Descriptions = {
   container: "The resource inside which this resource runs",
   "container-attribute-target": "In a bundle: `host` uses the node attributes of the host",
   critical: "Move the resources that this one is colocated with when it has to move after failures",
+  "node-checks": "Whether nodes check in advance that they could start it",
   "expect-failover": "Whether `quorate readiness` requires that it can run on another node",
   "failure-timeout": "How long after the last failure the fail count is cleared; 0 never",
   "globally-unique": "Of a clone: the instances are not interchangeable",

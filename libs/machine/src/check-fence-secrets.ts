@@ -1,0 +1,61 @@
+/** Checks that this machine can read the secrets of fence devices. Contacts no device. */
+import { access, constants } from "node:fs/promises";
+import type { FenceSecretFacts } from "@quorate/preflight";
+import { type AgentPlaces, fenceEnvironment } from "./agents.ts";
+import type { Inspector } from "./read-only-command-runner.ts";
+
+export interface DeviceWithSecrets {
+  readonly id: string;
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+const SCRIPTS = ["password_script", "passwd_script", "snmp_priv_passwd_script"];
+const KEY_FILE = "identity_file";
+
+export async function fenceSecretFacts(
+  inspector: Inspector,
+  devices: readonly DeviceWithSecrets[],
+  places: AgentPlaces,
+): Promise<readonly FenceSecretFacts[]> {
+  const answers = new Map<string, Promise<string | null>>();
+  const faultOf = (name: string, value: string): Promise<string | null> => {
+    const key = `${name}=${value}`;
+    if (!answers.has(key))
+      answers.set(key, name === KEY_FILE ? keyFault(value) : scriptFault(inspector, value, places));
+    return answers.get(key)!;
+  };
+  const found = await inspector.each(devices, async ({ id, parameters }) => {
+    for (const name of [KEY_FILE, ...SCRIPTS]) {
+      const value = parameters[name] ?? "";
+      const fault = value.startsWith("/") ? await faultOf(name, value) : null;
+      if (fault !== null) return { device: id, detail: `its ${name} ${fault}` };
+    }
+    return null;
+  });
+  return found.filter((one) => one !== null);
+}
+
+function keyFault(path: string): Promise<string | null> {
+  return access(path, constants.R_OK).then(
+    () => null,
+    () => `${path} does not exist`,
+  );
+}
+
+/** The result names neither the arguments nor the output, which may hold the secret. */
+async function scriptFault(
+  inspector: Inspector,
+  script: string,
+  places: AgentPlaces,
+): Promise<string | null> {
+  const [program = "", ...args] = script.trim().split(/\s+/);
+  // Only the fence agent knows how it splits quoted arguments
+  if (/["'\\]/.test(script)) return null;
+  const absent = await keyFault(program);
+  if (absent !== null) return absent;
+  const env = fenceEnvironment(places);
+  const { code, stdout, timedOut } = await inspector.call(program, args, { env });
+  if (timedOut) return null;
+  if (code !== 0) return `${program} ${code === null ? "cannot be run" : `exits with ${code}`}`;
+  return stdout.trim() === "" ? `${program} prints nothing` : null;
+}

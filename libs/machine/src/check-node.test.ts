@@ -1,0 +1,142 @@
+/** These tests run on the real machine, with fake agents and a fake systemctl. */
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { NodeFacts, Prerequisite, StartFacts } from "@quorate/preflight";
+import { type QuorateConfig, runProcess } from "@quorate/runtime";
+import { afterAll, expect, test } from "vitest";
+import { type NodeCheckOptions, checkNode } from "./check-node.ts";
+import type { StartNeed } from "./check-start.ts";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-check-"));
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
+
+const paths: QuorateConfig["paths"] = {
+  data: dir,
+  run: join(dir, "run"),
+  bootId: "/proc/sys/kernel/random/boot_id",
+  keyFile: join(dir, "key"),
+  ocfRoot: dir,
+  ocfAgents: [dir],
+  fenceAgents: [],
+  agentEnvironment: join(dir, "environment"),
+};
+const DISK: Prerequisite = { resource: "disk", kind: "directory", name: "/srv/shared" };
+const ADDRESS: Prerequisite = { resource: "ip", kind: "address", name: "10.0.0.5" };
+const METADATA = `<resource-agent name="x"><parameters>
+  <parameter name="code" private="1"><content type="string"/></parameter>
+  <parameter name="data"><content type="string" default="/srv/default/data"/></parameter>
+  </parameters><actions><action name="validate-all" timeout="5s"/></actions></resource-agent>`;
+
+function script(name: string, lines: string): string {
+  mkdirSync(join(dir, "own"), { recursive: true });
+  writeFileSync(join(dir, name), `#!/bin/sh\n${lines}\n`, { mode: 0o755 });
+  return join(dir, name);
+}
+
+function check(options: Partial<NodeCheckOptions>): Promise<NodeFacts> {
+  const lists = { nodes: [], agents: [], fenceAgents: [], devices: [], addresses: [] };
+  return checkNode({
+    node: "here",
+    version: "1.0.0",
+    needs: { ...lists, volumeGroups: [], drbd: [] },
+    starts: [],
+    fenceDevices: [],
+    paths,
+    wallMs: 1,
+    run: ({ command, ...rest }) =>
+      runProcess({ ...rest, command: command === "systemctl" ? join(dir, command) : command }),
+    ...options,
+  });
+}
+
+async function checkStart(need: Partial<StartNeed>, before: Prerequisite[]): Promise<StartFacts> {
+  const agent = { name: "ocf:own:A", standard: "ocf", provider: "own", type: "A" };
+  const start = { resource: "db", ...agent, parameters: {}, meta: {}, ...need };
+  return (await check({ starts: [{ ...start, prerequisites: () => before }] })).starts![0]!;
+}
+
+function validate(lines: string, before: Prerequisite[], need: Partial<StartNeed> = {}) {
+  script("own/A", `[ $1 = meta-data ] && { echo '${METADATA}'; exit; }\n${lines}`);
+  return checkStart(need, before);
+}
+
+const fails = (text: string, code = 5): string =>
+  `echo "ocf-exit-reason:${text}" >&2; exit ${code}`;
+
+test.each<[string, string, Prerequisite[], string]>([
+  ["an accepted resource", "exit 0", [DISK], "passed "],
+  ["a silent failure", "exit 1", [ADDRESS], "failed validate-all exits with 1"],
+  ["a local file", fails("no /etc/db.conf"), [DISK, ADDRESS], "failed no /etc/db.conf"],
+  ["a similar directory", fails("no /srv/shared2/x"), [DISK], "failed no /srv/shared2/x"],
+  [
+    "a file on the disk",
+    fails("no /srv/shared/db.conf."),
+    [DISK],
+    "unchecked the check needs disk",
+  ],
+  ["a silent failure behind a disk", "exit 1", [DISK], "unchecked the check needs disk"],
+  ["a default on the disk", fails("bad /etc/x"), [{ ...DISK, name: "/srv/default" }], "unchecked"],
+  ["the address", fails("/etc/x: bind() to 10.0.0.5:80 failed"), [ADDRESS], "unchecked"],
+  ["another address", fails("/etc/x: bind() to 10.0.0.50:80 failed"), [ADDRESS], "failed"],
+  ["a missing program", fails("Setup problem: couldn't find command: fuser"), [DISK], "failed"],
+  ["an unimplemented action", "exit 3", [], "unchecked"],
+])("validation: %s", async (_, lines, before, want) => {
+  const { outcome, detail } = await validate(lines, before);
+  expect(`${outcome} ${detail}`.slice(0, want.length)).toBe(want);
+});
+
+test("a dangling link to the shared disk is not a failure", async () => {
+  symlinkSync("/srv/shared/etc", join(dir, "etc"));
+  expect((await validate(fails(`no ${dir}/etc/db.conf`), [DISK])).outcome).toBe("unchecked");
+});
+
+test("only a configuration error is fatal", async () => {
+  expect(await validate(fails("x", 6), [])).toMatchObject({ outcome: "failed", isFatal: true });
+  expect(await validate(fails("x", 5), [])).toMatchObject({ outcome: "failed", isFatal: false });
+});
+
+test("the agent gets secrets and meta attributes, and its answer shows no secret", async () => {
+  const need = { parameters: { password: "hunter2", code: "4711-x" }, meta: { clone_max: "2" } };
+  const lines = fails("$OCF_RESKEY_password $OCF_RESKEY_code $OCF_RESKEY_CRM_meta_clone_max");
+  expect((await validate(lines, [], need)).detail).toBe("******** ******** 2");
+});
+
+test("an action that the agent does not advertise is not run", async () => {
+  const metaData = METADATA.replace("validate-all", "start");
+  script("own/A", `[ $1 = meta-data ] && { echo '${metaData}'; exit; }\nexit 6`);
+  expect((await checkStart({}, [])).detail).toBe("ocf:own:A has no validate-all");
+});
+
+test.each([
+  ["LoadState=loaded\nUser=root\nExecStart={ path=/bin/sh ; argv[]=/bin/sh }", "passed "],
+  ["LoadState=masked", "failed app.service is masked"],
+  ["LoadState=not-found", "failed app.service is not installed"],
+  ["LoadState=loaded\nUser=no-such-user", "failed the user no-such-user of app.service"],
+  ["LoadState=loaded\nUser=no-such-user\nDynamicUser=yes", "passed "],
+  ["LoadState=loaded\nRequires=masked.service", "failed masked.service is masked, and app"],
+  ["LoadState=loaded\nExecStart={ path=/no/app ; argv[]=app }", "failed /no/app, the program"],
+  ["LoadState=loaded\nExecStartPre={ path=/no/app ; ignore_errors=yes }", "passed "],
+  ["LoadState=loaded\nEnvironmentFiles=/no/env (ignore_errors=no)", "failed /no/env, the env"],
+  ["LoadState=loaded\nEnvironmentFiles=/srv/shared/env (ignore_errors=no)", "unchecked the check"],
+  ["", "unchecked systemd did not answer"],
+])("unit: %j", async (properties, want) => {
+  const masked = '[ $4 = masked.service ] && exec echo "LoadState=masked"';
+  script("systemctl", `${masked}\necho '${properties}'`);
+  const { outcome, detail } = await checkStart({ standard: "systemd", type: "app" }, [DISK]);
+  expect(`${outcome} ${detail}`.slice(0, want.length)).toBe(want);
+});
+
+test("reports the fence secrets that cannot be read, without their values", async () => {
+  const fenceDevices = [
+    { id: "good", parameters: { password_script: script("good", "echo hunter2") } },
+    { id: "failing", parameters: { passwd_script: `${script("bad", "echo $1; exit 3")} hunter2` } },
+    { id: "empty", parameters: { password_script: script("empty", "true") } },
+    { id: "keyless", parameters: { identity_file: "/no/key" } },
+  ];
+  expect((await check({ fenceDevices })).fenceSecrets).toEqual([
+    { device: "failing", detail: `its passwd_script ${dir}/bad exits with 3` },
+    { device: "empty", detail: `its password_script ${dir}/empty prints nothing` },
+    { device: "keyless", detail: "its identity_file /no/key does not exist" },
+  ]);
+});

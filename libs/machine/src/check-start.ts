@@ -1,0 +1,187 @@
+/**
+ * Checks whether this machine could start a resource, without starting it: an OCF agent answers
+ * `validate-all`, and systemd describes the unit.
+ */
+import { readlink } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { SECRET_MASK, maskValue, parameterSecrets } from "@quorate/core";
+import {
+  OCF_EXIT,
+  agentErrorText,
+  missingProgram,
+  parseMetaData,
+  printable,
+  unitOf,
+} from "@quorate/ocf";
+import {
+  type AgentNeed,
+  type Prerequisite,
+  type StartFacts,
+  absentPrerequisite,
+  pathsIn,
+} from "@quorate/preflight";
+import type { RunResult } from "@quorate/runtime";
+import {
+  AGENT_FILE,
+  type AgentPlaces,
+  findOcfAgent,
+  isExecutable,
+  ocfEnvironment,
+} from "./agents.ts";
+import { unitFault } from "./check-unit-start.ts";
+import type { Inspector } from "./read-only-command-runner.ts";
+
+/** A primitive, with the parameters that a start on this node would get, including secrets. */
+export interface StartNeed extends Pick<
+  AgentNeed,
+  "resource" | "name" | "standard" | "provider" | "type" | "parameters"
+> {
+  readonly meta: Readonly<Record<string, string>>;
+  readonly prerequisites: () => readonly Prerequisite[];
+}
+
+type Outcome = Omit<StartFacts, "resource" | "atMs">;
+type MetaData = Extract<ReturnType<typeof parseMetaData>, { ok: true }>["value"];
+
+interface Context {
+  readonly inspector: Inspector;
+  readonly places: AgentPlaces;
+  /** The answers to `meta-data`, by the agent's path. */
+  readonly metaData: Map<string, Promise<RunResult>>;
+}
+
+export const VALIDATE_MS_MAX = 10_000;
+const METADATA_LENGTH_MAX = 1_048_576;
+const DETAIL_LENGTH_MAX = 300;
+/** Shorter secrets occur in too many ordinary words to be masked. */
+const SECRET_LENGTH_MIN = 3;
+const PATHS_MAX = 64;
+const LINKS_MAX = 16;
+const PASSED: Outcome = { outcome: "passed", detail: "", remedy: null, isFatal: false };
+
+export async function startFacts(
+  inspector: Inspector,
+  needs: readonly StartNeed[],
+  { places, atMs }: { readonly places: AgentPlaces; readonly atMs: number },
+): Promise<readonly StartFacts[]> {
+  const context = { inspector, places, metaData: new Map() };
+  const found = await inspector.each(needs, async (need) => {
+    return { resource: need.resource, atMs, ...(await checkStart(context, need)) };
+  });
+  return found.filter((one) => one !== null);
+}
+
+async function checkStart(context: Context, need: StartNeed): Promise<Outcome> {
+  const { standard, type, name } = need;
+  if (standard === "ocf") return validate(context, need);
+  const mayBeScript = standard === "lsb" || standard === "service";
+  if (mayBeScript && AGENT_FILE.test(type) && (await isExecutable(`/etc/init.d/${type}`)))
+    return unchecked("an init script has no validation");
+  if (standard === "lsb") return failed(`${name} is not installed`, `install /etc/init.d/${type}`);
+  if (standard !== "systemd" && standard !== "service")
+    return unchecked(`${standard} agents have no validation`);
+  const fault = await unitFault(context.inspector, unitOf(type));
+  if (fault === "unknown") return unchecked("systemd did not answer");
+  if (fault === null) return PASSED;
+  const absent = fault.path === null ? null : await absentFor(need, [], fault.path);
+  return absent === null ? failed(fault.text, fault.remedy) : dependent(absent);
+}
+
+async function validate(context: Context, need: StartNeed): Promise<Outcome> {
+  const { inspector, places, metaData: known } = context;
+  const { resource, name, provider, type, parameters, meta } = need;
+  const command = await findOcfAgent(need, places.resourceAgents);
+  if (command === null) return failed(`${name} is not installed`, "install the agent");
+  const ask = (task: string, timeoutMs: number, outputLimit?: number): Promise<RunResult> => {
+    const agent = { provider: provider ?? "heartbeat", type };
+    const call = { resource, agent, task, intervalMs: 0, timeoutMs, parameters, meta };
+    const limit = outputLimit === undefined ? {} : { outputLimit };
+    return inspector.call(command, [task], {
+      env: ocfEnvironment(call, places),
+      timeoutMs,
+      ...limit,
+    });
+  };
+  if (!known.has(command)) known.set(command, ask("meta-data", 5_000, METADATA_LENGTH_MAX));
+  const metaData = parseMetaData((await known.get(command)!).stdout);
+  if (!metaData.ok) return unchecked(`${name} did not print its metadata`);
+  // Do not run an action that the agent does not advertise: it could do anything
+  if (!metaData.value.actions.some((action) => action.name === "validate-all"))
+    return unchecked(`${name} has no validate-all`);
+  return judge(need, metaData.value, await ask("validate-all", VALIDATE_MS_MAX));
+}
+
+async function judge(need: StartNeed, metaData: MetaData, result: RunResult): Promise<Outcome> {
+  const { code, timedOut } = result;
+  if (code === OCF_EXIT.ok) return PASSED;
+  if (timedOut) return unchecked(`validate-all took more than ${VALIDATE_MS_MAX / 1_000} s`);
+  if (code === null || code === OCF_EXIT.unimplemented || code === OCF_EXIT.notRunning)
+    return unchecked(`validate-all of ${need.name} gave no answer`);
+  const stderr = withoutSecrets(result.stderr, need, metaData);
+  const isFatal = code === OCF_EXIT.notConfigured;
+  const reason = agentErrorText(stderr, DETAIL_LENGTH_MAX);
+  const program = code === OCF_EXIT.notInstalled ? missingProgram(reason) : null;
+  // A program with a path may be on the shared disk
+  if (program !== null && !program.name.includes("/")) {
+    const remedy = program.package === null ? "install it" : `apt install ${program.package}`;
+    return failed(`${need.name} needs the program ${program.name}, which is not installed`, remedy);
+  }
+  const values = [
+    ...Object.values(need.parameters),
+    ...metaData.parameters.flatMap((one) =>
+      one.name in need.parameters ? [] : (one.default ?? []),
+    ),
+  ];
+  const absent = await absentFor(need, values, `${result.stdout}\n${result.stderr}`);
+  if (absent !== null) return dependent(absent);
+  const detail = reason === "" ? `validate-all exits with ${code}` : reason;
+  const remedy = `correct this, for example with the files of the node that runs ${need.resource}`;
+  return { ...failed(detail, remedy), isFatal };
+}
+
+async function absentFor(
+  need: StartNeed,
+  values: readonly string[],
+  output: string,
+): Promise<Prerequisite | null> {
+  const prerequisites = need.prerequisites();
+  if (prerequisites.length === 0) return null;
+  const paths = pathsIn([output, ...values].join("\n")).slice(0, PATHS_MAX);
+  const destinations: string[] = [];
+  for (const path of paths) destinations.push(await destinationOf(path));
+  return absentPrerequisite(prerequisites, { values, output, destinations });
+}
+
+/** Follows symbolic links like realpath(3), but also those that lead nowhere. */
+async function destinationOf(path: string, linksLeft = LINKS_MAX): Promise<string> {
+  const names = path.split("/").filter((name) => name !== "");
+  let directory = "/";
+  for (const [at, name] of names.entries()) {
+    const link = linksLeft === 0 ? null : await readlink(join(directory, name)).catch(() => null);
+    if (link !== null)
+      return destinationOf(resolve(directory, link, ...names.slice(at + 1)), linksLeft - 1);
+    directory = join(directory, name);
+  }
+  return directory;
+}
+
+function withoutSecrets(text: string, { parameters }: StartNeed, metaData: MetaData): string {
+  const isPrivate = (name: string): boolean =>
+    metaData.parameters.some((one) => one.name === name && one.private);
+  const masked = parameterSecrets(parameters, (name) => ({ isPrivate: isPrivate(name) }))
+    .filter(({ length }) => length >= SECRET_LENGTH_MIN)
+    .reduce((rest, secret) => rest.replaceAll(secret, SECRET_MASK), text);
+  return printable(maskValue("output", masked).text);
+}
+
+function failed(detail: string, remedy: string): Outcome {
+  return { outcome: "failed", detail, remedy, isFatal: false };
+}
+
+function unchecked(detail: string): Outcome {
+  return { outcome: "unchecked", detail, remedy: null, isFatal: false };
+}
+
+function dependent({ resource, name }: Prerequisite): Outcome {
+  return unchecked(`the check needs ${resource}${name === "" ? "" : ` (${name})`} to be started`);
+}

@@ -1,0 +1,194 @@
+/** Says whether a node could be fenced now, and how that is known. Pure. */
+import type { Cib } from "@quorate/cib";
+import type { NodeName, WallMs } from "@quorate/core";
+import {
+  type FenceDevice,
+  type FenceLevel,
+  WATCHDOG_DEVICE,
+  disabledDevices,
+  fenceDevices,
+  fencePlan,
+  fencingGap,
+  gatewaysFor,
+  sharedOutletsOf,
+  switchingLevels,
+} from "@quorate/fencing-gateway";
+import type { FenceRecord } from "@quorate/replica";
+import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
+import type { DrillResults } from "../state-queries/drill-results.ts";
+import type { FailoverBudget } from "./failover-budget.ts";
+import { type Lack, mergedLacks } from "./machine-faults.ts";
+import type { Blocker, FenceEvidence } from "./readiness-report.ts";
+
+/** What is known about the fence devices beyond the CIB. */
+export interface FenceKnowledge {
+  /** The fencing ledger, oldest first. */
+  readonly fences?: readonly FenceRecord[];
+  /** The fence devices that a node cannot use. */
+  readonly fenceFaults?: readonly Lack[];
+  readonly drills?: DrillResults;
+}
+
+export interface FenceReadiness {
+  readonly blockers: readonly Blocker[];
+  /** Null if fencing is disabled. */
+  readonly evidence: FenceEvidence | null;
+}
+
+interface Question extends FenceKnowledge {
+  /** With its private attributes, which hold the results of the fence device checks. */
+  readonly cib: Cib;
+  readonly nowMs: WallMs;
+  readonly budget: FailoverBudget;
+  readonly online: readonly NodeName[];
+}
+
+/** A single attempt also fails if it is cancelled, or if the DC changes meanwhile. */
+const FAILURES_MIN = 2;
+const FAILURE_AGE_MS_MAX = 30 * 86_400_000;
+const DETAIL_LENGTH_MAX = 200;
+
+export function fenceReadiness(node: NodeName, question: Question): FenceReadiness {
+  const { cib, budget, online, drills } = question;
+  const steps = budget.fencing?.find((one) => one.node === node)?.steps;
+  if (steps === undefined) return { blockers: [], evidence: null };
+  const miswired = drills?.miswired.filter((one) => one.node === node) ?? [];
+  const devices = fenceDevices(cib.root).filter(({ id }) =>
+    miswired.every((one) => one.device !== id),
+  );
+  const levels = switchingLevels(fencePlan({ cib, target: node, devices, gateways: online }));
+  const hasWatchdog = steps.some((step) => step.devices.includes(WATCHDOG_DEVICE.id));
+  const quarantine = levels.length > 0 || hasWatchdog ? undefined : miswired[0];
+  const gap =
+    quarantine === undefined
+      ? planBlocker(node, steps.length, question)
+      : quarantineBlocker(quarantine, question);
+  // A watchdog stands in for a device that fails, but not for one that reports a false success
+  const blockers = [
+    ...(gap === null ? wiringBlockers(node, levels, question) : [gap]),
+    ...(gap !== null || hasWatchdog ? [] : deviceBlockers(node, levels, question)),
+  ];
+  if (blockers.length > 0)
+    return { blockers, evidence: { state: "failed", atMs: blockers[0]!.evidence.atMs } };
+  const drilled = drills?.fencings.findLast((one) => one.node === node);
+  if (drilled !== undefined) return { blockers, evidence: { state: "proven", atMs: drilled.atMs } };
+  const check = lastDeviceCheck({ cib }, node);
+  const atMs = check?.failedSinceMs === null ? check.provenAtMs : null;
+  return { blockers, evidence: { state: atMs === null ? "unchecked" : "reachable", atMs } };
+}
+
+function quarantineBlocker(
+  { detail: cause, remedy }: DrillResults["miswired"][number],
+  { nowMs: atMs }: Question,
+): Blocker {
+  return { kind: "fencing", source: "device", cause, remedy, evidence: { level: "drilled", atMs } };
+}
+
+function planBlocker(node: NodeName, steps: number, question: Question): Blocker | null {
+  const { cib, nowMs: atMs, online: gateways } = question;
+  const [devices, disabled] = [fenceDevices(cib.root), disabledDevices(cib.root)];
+  const evidence = { level: "simulated", atMs } as const;
+  const head = { kind: "fencing", source: "configuration", evidence } as const;
+  const gap = fencingGap({ cib, target: node, devices, disabled, gateways });
+  if (gap !== null && devices.length + disabled.length > 0) return { ...head, ...gap };
+  if (steps > 0) return null;
+  const remedy = `Add a fence device for ${node}: quorate fence create`;
+  return { ...head, cause: `no fence device can fence ${node}`, remedy };
+}
+
+/** The configuration does not say which of two nodes on one outlet is the right one. */
+function wiringBlockers(
+  node: NodeName,
+  levels: readonly FenceLevel[],
+  { cib, nowMs: atMs }: Question,
+): readonly Blocker[] {
+  const used = levels.flat(2).map(({ id }) => id);
+  return sharedOutletsOf(cib.root)
+    .filter(({ users }) => users.some((one) => one.node === node && used.includes(one.device)))
+    .map(({ cause, remedy }) => {
+      const evidence = { level: "simulated", atMs } as const;
+      return { kind: "fencing", source: "wiring", cause, remedy, evidence };
+    });
+}
+
+/** A fault of the machines comes first, because it also explains failed queries and attempts. */
+function deviceBlockers(
+  node: NodeName,
+  levels: readonly FenceLevel[],
+  question: Question,
+): readonly Blocker[] {
+  const ofGateways = gatewayBlockers(node, levels, question);
+  if (ofGateways.length > 0) return ofGateways;
+  const found = statusBlocker(node, question) ?? ledgerBlocker(node, levels.flat(2), question);
+  return found === null ? [] : [found];
+}
+
+/** The DC tries every gateway in turn, so one that can use the device is enough. */
+function gatewayBlockers(
+  node: NodeName,
+  levels: readonly FenceLevel[],
+  { online, fenceFaults = [] }: Question,
+): readonly Blocker[] {
+  const others = online.filter((one) => one !== node);
+  const faultsOf = ({ id }: FenceDevice): readonly Lack[] =>
+    fenceFaults.filter((fault) => fault.node !== node && fault.resources.includes(id));
+  const isUsable = (device: FenceDevice): boolean =>
+    gatewaysFor([device], others).some((one) => faultsOf(device).every((it) => it.node !== one));
+  if (levels.some((level) => level.every((part) => part.some(isUsable)))) return [];
+  return mergedLacks(levels.flat(2).flatMap(faultsOf)).map((fault) => {
+    return { kind: "fencing", ...fault };
+  });
+}
+
+function statusBlocker(node: NodeName, { cib }: Question): Blocker | null {
+  const check = lastDeviceCheck({ cib }, node);
+  if (check === null || check.failedSinceMs === null) return null;
+  return {
+    kind: "fencing",
+    source: "device",
+    cause: `the fence device of ${node} failed its last check: ${check.detail}`,
+    remedy: "Repair the device, then test it: quorate fence rehearse",
+    evidence: { level: "checked", atMs: check.failedSinceMs },
+  };
+}
+
+/**
+ * A device may answer status queries and still refuse to switch, so only a fencing or a drill
+ * clears failed attempts. Failures with another node count until the device has switched any node.
+ */
+function ledgerBlocker(
+  node: NodeName,
+  devices: readonly FenceDevice[],
+  { fences = [], drills, nowMs }: Question,
+): Blocker | null {
+  const ids = devices.map(({ id }) => id);
+  if (ids.length === 0) return null;
+  const switchings = fences.filter(({ action }) => action !== "on");
+  const successes = [
+    ...(drills?.fencings ?? []),
+    ...switchings
+      .filter(({ outcome }) => outcome === "succeeded")
+      .map(({ target, device, startedAtMs: atMs }) => {
+        return { node: target, devices: device?.split(",") ?? [], atMs };
+      }),
+  ].filter((success) => success.devices.some((id) => ids.includes(id)));
+  const isCleared = ({ target, startedAtMs }: FenceRecord): boolean =>
+    successes.some((one) => one.atMs >= startedAtMs && (target !== node || one.node === node));
+  const failures = switchings.filter(
+    (record) =>
+      (record.outcome === "failed" || record.outcome === "unknown") &&
+      nowMs - record.startedAtMs < FAILURE_AGE_MS_MAX &&
+      ids.every((id) => record.devices.includes(id)) &&
+      !isCleared(record),
+  );
+  const last = failures.at(-1);
+  if (last === undefined || failures.length < FAILURES_MIN) return null;
+  const attempts = `${failures.length} real attempts, the last to fence ${last.target}`;
+  return {
+    kind: "fencing",
+    source: "ledger",
+    cause: `${ids.join(", ")} failed ${attempts}: ${last.detail.slice(0, DETAIL_LENGTH_MAX)}`,
+    remedy: "Repair the device, then prove that it switches: quorate drill",
+    evidence: { level: "drilled", atMs: last.endedAtMs ?? last.startedAtMs },
+  };
+}

@@ -1,0 +1,40 @@
+/** Computes what an agent would be given if its resource started on a node. Pure. */
+import { type Cib, makeElement, parseBoolean, withSection } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import { nodeContext } from "./model/cluster.ts";
+import { leavesOf } from "./model/resource.ts";
+import { readCluster } from "./read/history/read-cluster.ts";
+import { resourceParameters } from "./read/operations.ts";
+import { cloneMeta } from "./report/graph.ts";
+
+export interface StartCall {
+  /** After the rules for this node, and including secrets. */
+  readonly parameters: Readonly<Record<string, string>>;
+  readonly meta: Readonly<Record<string, string>>;
+}
+
+/**
+ * Returns the call of each primitive that the node may check in advance, by configured id. That
+ * excludes unmanaged primitives, and those with `node-checks=false`. The status is not read.
+ */
+export function startCalls(
+  cib: Cib,
+  nowMs: number,
+  node: NodeName,
+): ReadonlyMap<ResourceId, StartCall> {
+  const root = withSection(cib.root, makeElement("status"));
+  const { cluster } = readCluster({ ...cib, root }, nowMs);
+  const own = cluster.nodes.find(({ name }) => name === node);
+  const calls = new Map<ResourceId, StartCall>();
+  if (own === undefined || own.maintenance) return calls;
+  const context = nodeContext(cluster, own);
+  for (const leaf of cluster.resources.flatMap(leavesOf)) {
+    const isExempt = parseBoolean(leaf.meta.get("node-checks") ?? "") === false;
+    if (isExempt || !leaf.managed || calls.has(leaf.configId)) continue;
+    calls.set(leaf.configId, {
+      parameters: Object.fromEntries(resourceParameters(cluster, leaf, context)),
+      meta: Object.fromEntries(cloneMeta(leaf)),
+    });
+  }
+  return calls;
+}

@@ -1,0 +1,187 @@
+/**
+ * Runs this node's check of itself, on request and at a slow rate, and keeps the result. Every
+ * report that says whether a failover would work reads it from here (docs/adr/0039-one-set-of-checks.md).
+ */
+import { createHash } from "node:crypto";
+import { type Cib, type XmlElement, child } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import { fenceDevices, gatewaysFor, isFencingEnabled } from "@quorate/fencing-gateway";
+import type { NodeCheckOptions, StartNeed } from "@quorate/machine";
+import { activeResources } from "@quorate/policy-engine";
+import {
+  type NodeFacts,
+  type PreflightNeeds,
+  type StartFacts,
+  mayRunOn,
+  preflightNeeds,
+  prerequisitesIn,
+} from "@quorate/preflight";
+import type { Clock } from "@quorate/runtime";
+import { startCalls } from "@quorate/scheduler";
+import { sharedRun } from "../analysis/shared-run.ts";
+
+export interface NodeChecks {
+  /** Unless `isFresh`, checks only what the configuration or a move has added since last time. */
+  facts(options: { readonly isFresh: boolean }): Promise<NodeFacts>;
+  /** Repeats the check if it is due. Call every `NODE_CHECK_TICK_MS`. */
+  tick(): Promise<void>;
+}
+
+export type NodeCheckWork = Pick<NodeCheckOptions, "needs" | "starts" | "fenceDevices" | "wallMs">;
+
+export interface NodeCheckParts {
+  readonly node: NodeName;
+  readonly intervalMs: number;
+  readonly cib: () => Cib;
+  readonly isWitness: () => boolean;
+  readonly clock: Pick<Clock, "nowMs" | "wallMs">;
+  readonly check: (work: NodeCheckWork) => Promise<NodeFacts>;
+  /** Receives a digest of the results after every check, or null if they hold nothing. */
+  readonly onResult: (digest: string | null) => void;
+}
+
+/** What the configuration asks of this node. The keys change whenever the questions do. */
+interface Plan extends Omit<NodeCheckWork, "starts" | "wallMs"> {
+  readonly configuration: XmlElement | null;
+  readonly key: string;
+  readonly starts: readonly (StartNeed & { readonly key: string })[];
+}
+
+/** Also the shortest time between two repetitions. */
+export const NODE_CHECK_TICK_MS = 60_000;
+/** In a larger cluster, successive checks take turns with the resources. */
+const STARTS_MAX = 100;
+
+export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
+  const { node, intervalMs, clock } = parts;
+  let plan: Plan | null = null;
+  let machine: { readonly key: string; readonly facts: NodeFacts; readonly atMs: number } | null =
+    null;
+  let results = new Map<ResourceId, { readonly key: string; readonly facts: StartFacts }>();
+  let last = { digest: null as string | null, sinceMs: 0, hasFault: false, isComplete: true };
+  let running: Promise<unknown> = Promise.resolve();
+
+  /** Returns the starts to check. A resource that runs here has shown that it can. */
+  function update(isFresh: boolean): Plan {
+    const cib = parts.cib();
+    if (isFresh || plan?.configuration !== child(cib.root, "configuration"))
+      plan = planOf(cib, parts);
+    const active = activeResources(cib, [node]);
+    const starts = plan.starts.filter(({ resource }) => !active.has(resource));
+    results = new Map(
+      starts.flatMap(({ resource, key }) => {
+        const known = results.get(resource);
+        return known?.key === key ? [[resource, known]] : [];
+      }),
+    );
+    return { ...plan, starts };
+  }
+
+  async function check(isFresh: boolean): Promise<NodeFacts> {
+    const { key, needs, fenceDevices: devices, starts: all } = update(isFresh);
+    const open = all.filter(({ resource }) => isFresh || !results.has(resource));
+    const starts = open.toSorted((a, b) => urgencyOf(a) - urgencyOf(b)).slice(0, STARTS_MAX);
+    const isKnown = !isFresh && machine?.key === key;
+    if (!isKnown || starts.length > 0) {
+      const questions = isKnown ? NO_QUESTIONS : { needs, fenceDevices: devices };
+      const facts = await parts.check({ ...questions, starts, wallMs: clock.wallMs() });
+      if (!isKnown) machine = { key, facts, atMs: clock.nowMs() };
+      const keys = new Map(starts.map((one) => [one.resource, one.key]));
+      for (const one of facts.starts ?? [])
+        results.set(one.resource, { key: keys.get(one.resource)!, facts: one });
+    }
+    const known = all.flatMap(({ resource }) => results.get(resource)?.facts ?? []);
+    const facts = { ...machine!.facts, starts: known };
+    const digest = digestOf(facts);
+    const sinceMs = digest === last.digest ? last.sinceMs : clock.nowMs();
+    last = { digest, sinceMs, hasFault: hasFault(facts), isComplete: known.length === all.length };
+    parts.onResult(digest);
+    return facts;
+  }
+
+  /** The starts that were never checked come first, then the failed ones, then the oldest. */
+  function urgencyOf({ resource }: StartNeed): number {
+    const facts = results.get(resource)?.facts;
+    if (facts === undefined) return -2;
+    return facts.outcome === "failed" ? -1 : facts.atMs;
+  }
+
+  function inTurn(isFresh: boolean): Promise<NodeFacts> {
+    const result = running.then(() => check(isFresh));
+    running = result.catch(() => null);
+    return result;
+  }
+
+  const [fresh, cached] = [sharedRun(() => inTurn(true)), sharedRun(() => inTurn(false))];
+  return {
+    facts: ({ isFresh }) => (isFresh ? fresh() : cached()),
+    async tick() {
+      // A fault is usually repaired soon after it is found, so the pauses begin short and double
+      const faultMs = last.hasFault ? (machine?.atMs ?? 0) - last.sinceMs : intervalMs;
+      const ageMs = clock.nowMs() - (machine?.atMs ?? Number.NEGATIVE_INFINITY);
+      if (ageMs >= Math.min(faultMs, intervalMs)) await fresh();
+      else if (!last.isComplete) await cached();
+    },
+  };
+}
+
+const NO_NEEDS: PreflightNeeds = {
+  nodes: [],
+  agents: [],
+  fenceAgents: [],
+  devices: [],
+  volumeGroups: [],
+  drbd: [],
+  addresses: [],
+};
+const NO_QUESTIONS = { needs: NO_NEEDS, fenceDevices: [] };
+
+function planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Plan {
+  const all = preflightNeeds(cib, []);
+  const needs = isWitness() ? { ...NO_NEEDS, fenceAgents: all.fenceAgents } : all;
+  const devices = (isFencingEnabled(cib.root) ? fenceDevices(cib.root) : []).filter(
+    (device) => gatewaysFor([device], [node]).length > 0,
+  );
+  const calls = needs.agents.length === 0 ? null : startCalls(cib, clock.wallMs(), node);
+  let prerequisitesOf: ReturnType<typeof prerequisitesIn> | undefined;
+  const starts = needs.agents.flatMap((need) => {
+    const call = calls?.get(need.resource);
+    if (call === undefined || !mayRunOn(need, node)) return [];
+    const prerequisites = (): ReturnType<StartNeed["prerequisites"]> =>
+      (prerequisitesOf ??= prerequisitesIn(cib, needs.agents))(need.resource);
+    return { ...need, ...call, prerequisites, key: JSON.stringify([need.name, call]) };
+  });
+  return {
+    configuration: child(cib.root, "configuration"),
+    key: hashOf([needs, devices.map(({ parameters }) => parameters)]),
+    needs,
+    fenceDevices: devices,
+    starts,
+  };
+}
+
+function faultsOf(facts: NodeFacts): readonly unknown[] {
+  const { agents, fenceAgents, fenceSecrets = [], starts = [], problems } = facts;
+  return [
+    ...agents,
+    ...fenceAgents.filter((one) => !one.isThere || one.failure !== null || one.missing.length > 0),
+    ...fenceSecrets,
+    // An agent's message may differ every time, so only the resource counts
+    ...starts.flatMap(({ resource, outcome }) => (outcome === "failed" ? resource : [])),
+    ...problems,
+  ];
+}
+
+function hasFault(facts: NodeFacts): boolean {
+  return faultsOf(facts).length > 0;
+}
+
+/** Includes the disks, because only a comparison between nodes shows that one is wrong. */
+function digestOf(facts: NodeFacts): string | null {
+  const results = [...faultsOf(facts), ...facts.devices, ...facts.volumeGroups, ...facts.drbd];
+  return results.length === 0 ? null : hashOf(results);
+}
+
+function hashOf(value: unknown): string {
+  return createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 16);
+}

@@ -1,0 +1,56 @@
+/** Connects the node check to this machine's programs, to its timer and to the log. */
+import { getPriority } from "node:os";
+import { reasonOf } from "@quorate/core";
+import { type Run, checkNode } from "@quorate/machine";
+import { type BackgroundTasks, type Engine, NODE_CHECK_ATTRIBUTE } from "@quorate/policy-engine";
+import { createProcessStarter, every, programVersion, witnessesOf } from "@quorate/runtime";
+import { NODE_CHECK_TICK_MS, type NodeChecks, createNodeChecks } from "../node/node-checks.ts";
+import type { StartOptions } from "./start-options.ts";
+
+export function startNodeChecks(
+  { config, live, clock, log, shutdown }: StartOptions,
+  engine: Pick<Engine, "replica">,
+  attributes: () => BackgroundTasks["attributes"],
+): NodeChecks {
+  const { node, paths } = config;
+  const version = programVersion();
+  const isMember = (): boolean => engine.replica.nodes.get(node)?.condition === "member";
+  const checks = createNodeChecks({
+    node,
+    clock,
+    intervalMs: config.policyEngine.nodeCheckMinutes * 60_000,
+    cib: () => engine.replica.cib,
+    isWitness: () => witnessesOf(live.present).includes(node),
+    async check(work) {
+      const starter = createProcessStarter(log);
+      try {
+        const run = atNormalPriority(starter.run);
+        return await checkNode({ ...work, node, version, paths, run });
+      } finally {
+        starter.close();
+      }
+    },
+    onResult(value) {
+      if (isMember()) attributes().set({ node, name: NODE_CHECK_ATTRIBUTE, value, dampenMs: 0 });
+    },
+  });
+  let isBusy = false;
+  const cancel = every(NODE_CHECK_TICK_MS, () => {
+    if (isBusy || !isMember()) return;
+    isBusy = true;
+    void checks
+      .tick()
+      .catch((error: unknown) => log.warn({ why: reasonOf(error) }, "the node check failed"))
+      .finally(() => (isBusy = false));
+  });
+  shutdown.on("node checks", cancel);
+  return checks;
+}
+
+/** Agents must not inherit the priority of the cluster's services (docs/adr/0017-urgency.md). */
+function atNormalPriority(run: Run): Run {
+  const nice = -getPriority();
+  if (nice <= 0) return run;
+  return ({ command, args, ...options }) =>
+    run({ ...options, command: "/usr/bin/nice", args: ["-n", String(nice), command, ...args] });
+}
