@@ -17,6 +17,7 @@ const LAYERS = [
   "problems",
   "explain",
   "preview",
+  "rolling",
   "consensus",
   "requests",
   "local",

@@ -364,6 +364,10 @@ test("each call is allowed for the expected roles", () => {
     OperateService UpdateResource: observer operator administrator node
     ActionService PreviewAction: observer operator administrator node
     ActionService ApplyAction: observer operator administrator node
+    RollingService PlanRun: observer operator administrator node
+    RollingService StartRun: operator administrator node
+    RollingService GetRun: observer operator administrator node
+    RollingService ControlRun: operator administrator node
     SessionService CreateTicket: observer operator administrator node
     SessionService OpenSession: stranger nobody observer operator administrator node
     SessionService CloseSessions: observer operator administrator node

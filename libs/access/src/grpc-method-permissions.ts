@@ -22,7 +22,7 @@ export type CallRight =
   | "setAttribute"
   /**
    * Needs the operator role, which is recognized by write access to `maintenance-mode`. Used for
-   * calls that affect notifications.
+   * calls that affect notifications, and for rolling reboots.
    */
   | "operate"
   /** Needs write access to everything. */
@@ -93,6 +93,13 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
   },
   // The action itself is checked like the call that would perform it directly
   "policy.v1.ActionService": { PreviewAction: "readAll", ApplyAction: "readAll" },
+  // Only administrators may start or resume a drill, which the handler checks
+  "policy.v1.RollingService": {
+    PlanRun: "readAll",
+    StartRun: "operate",
+    GetRun: "observe",
+    ControlRun: "operate",
+  },
   "policy.v1.SessionService": {
     CreateTicket: "observe",
     OpenSession: "anyone",

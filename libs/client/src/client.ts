@@ -9,6 +9,7 @@ import type { ClusterEvent, EventSeverity, Issue, NodeName, ResourceId } from "@
 import { type RpcClientConstructor, createRpcClient, unaryCall } from "@quorate/runtime/rpc";
 import {
   ActionServiceClient,
+  RollingServiceClient,
   CibServiceClient,
   DocumentServiceClient,
   EventServiceClient,
@@ -49,6 +50,7 @@ import {
   memberChangeToProto,
 } from "@quorate/wire";
 import { type ActionCalls, actionCalls } from "./action-calls.ts";
+import { type RollingCalls, rollingCalls } from "./rolling-calls.ts";
 import { type CallLimits, DEFAULT_LIMITS_MS } from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
 import { type HistoryCalls, historyCalls } from "./history-calls.ts";
@@ -147,6 +149,7 @@ export interface ChangeCheck {
 export interface QuorateClient
   extends
     ActionCalls,
+    RollingCalls,
     SessionCalls,
     DocumentCalls,
     HistoryCalls,
@@ -315,6 +318,7 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...inspectCalls(inspect, limits),
     ...userCalls(open(UserServiceClient), limits),
     ...actionCalls(open(ActionServiceClient), limits),
+    ...rollingCalls(open(RollingServiceClient), limits),
     ...sessionCalls(open(SessionServiceClient), limits),
     ...loginCalls(login, limits),
     ...notifyCalls(notify, limits),
@@ -347,6 +351,7 @@ type PolicyCalls = Omit<
   | "rotateKeys"
   | keyof RecoveryCalls
   | keyof ActionCalls
+  | keyof RollingCalls
   | keyof SessionCalls
   | keyof DocumentCalls
   | keyof HistoryCalls

@@ -709,6 +709,87 @@ export const EVENT_CATALOGUE = {
     facts: { by: "the user, or `the cluster`" },
     example: { message: "root is starting the cluster", data: { by: "root" } },
   },
+  "cluster.rolling-started": {
+    severity: "info",
+    meaning: "A rolling reboot or a drill has started.",
+    facts: {
+      run: "the id of the run",
+      kind: "`reboot` or `drill`",
+      by: "who started it",
+      nodes: "its nodes, separated by spaces",
+      hook: "the name of its hook, if any",
+    },
+    example: {
+      message: "root@node1 started a rolling reboot of node1 node2 node3",
+      data: {
+        run: "812",
+        kind: "reboot",
+        by: "root@node1",
+        nodes: "node1 node2 node3",
+        hook: "apt",
+      },
+    },
+  },
+  "cluster.rolling-progress": {
+    severity: "info",
+    meaning: "A node's turn in a rolling run has entered a new phase, or has ended.",
+    facts: {
+      run: "the id of the run",
+      kind: "`reboot` or `drill`",
+      phase:
+        "`prepare`, `check`, `drain`, `step`, `return`, `restore`, `verify` or `settle`; at the end `done` or `skipped`",
+    },
+    example: {
+      node: "node2",
+      message: "The rolling reboot on node2: moving its resources away",
+      data: { run: "812", kind: "reboot", phase: "drain" },
+    },
+  },
+  "cluster.rolling-paused": {
+    severity: "info",
+    meaning: "A rolling run was paused. It finishes a node that is already drained.",
+    facts: { run: "the id of the run", kind: "`reboot` or `drill`", by: "who paused it" },
+    example: {
+      message: "root@node1 paused the rolling reboot",
+      data: { run: "812", kind: "reboot", by: "root@node1" },
+    },
+  },
+  "cluster.rolling-resumed": {
+    severity: "info",
+    meaning: "A paused or halted rolling run continues.",
+    facts: { run: "the id of the run", kind: "`reboot` or `drill`", by: "who resumed it" },
+    example: {
+      message: "root@node1 resumed the rolling reboot",
+      data: { run: "812", kind: "reboot", by: "root@node1" },
+    },
+  },
+  "cluster.rolling-halted": {
+    severity: "error",
+    meaning:
+      "A rolling run met a failure, and takes no other node down. Its node may still be drained.",
+    facts: { run: "the id of the run", kind: "`reboot` or `drill`", reason: "the failure" },
+    example: {
+      node: "node2",
+      message:
+        "The rolling reboot has halted: the hook apt on node2 exited with 100. Run `quorate rolling resume` or `quorate rolling abort`",
+      data: { run: "812", kind: "reboot", reason: "the hook apt on node2 exited with 100" },
+    },
+  },
+  "cluster.rolling-aborted": {
+    severity: "info",
+    meaning: "A rolling run was aborted, and drains no node any longer.",
+    facts: { run: "the id of the run", kind: "`reboot` or `drill`", reason: "who aborted it" },
+    example: {
+      message: "The rolling reboot was aborted by root@node1",
+      data: { run: "812", kind: "reboot", reason: "aborted by root@node1" },
+    },
+  },
+  "cluster.rolling-completed": {
+    severity: "info",
+    meaning: "A rolling run has finished its last node.",
+    facts: { run: "the id of the run", kind: "`reboot` or `drill`" },
+    example: { message: "The rolling reboot is complete", data: { run: "812", kind: "reboot" } },
+  },
   "cluster.recovered": {
     severity: "critical",
     meaning: "An operator rebuilt the cluster from one node's data after most nodes were lost.",

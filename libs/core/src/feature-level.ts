@@ -20,6 +20,7 @@
  *    outside the table of agents are described by their metadata. Recipients can be cluster-wide.
  *    A failed start leaves the history with its fail count. The history has restart digests and
  *    shutdown locks. The ledger records how long a device took to switch a running machine off.
+ *    The state has the rolling run.
  */
 
 /**
@@ -87,3 +88,5 @@ export const FAILURE_COUNTING_LEVEL = 6;
 export const CRASH_REPORTS_LEVEL = 6;
 /** From this feature level on, every node honours `quorate cluster stop` (ADR 0042). */
 export const CLUSTER_STOP_LEVEL = 6;
+/** From this feature level on, every node carries out rolling runs (ADR 0040). */
+export const ROLLING_LEVEL = 6;

@@ -47,6 +47,7 @@ const ADVICE: Readonly<Partial<Record<EventType, Advice>>> = {
     `Run \`quorate why ${resource}\` to see its state. ` +
     `After fixing the cause, run \`quorate resource cleanup ${resource}\`.`,
   "policy.undecided": () => "Find the DC with `quorate status -1`, and read its policy-engine log.",
+  "cluster.rolling-halted": () => "Run `quorate rolling status` to see how far the run has come.",
   "cluster.recovered": () =>
     "Run `quorate status -1`. Power off each node that is still UNCLEAN, " +
     "and only then run `quorate fence confirm NODE` for it.",

@@ -1,6 +1,7 @@
 export { INITIAL_CIB_REQUEST } from "./apply/apply-cib.ts";
 export { documentsRefusal } from "./apply/apply-documents.ts";
 export { FIRST_LEVEL_REQUEST, KnownLevels } from "./apply/apply-feature-level.ts";
+export { rollingRefusal } from "./apply/apply-rolling.ts";
 export { asLost, markDisplaced } from "./apply/apply-view.ts";
 export { applyCommand } from "./apply/apply.ts";
 export { hasGapAfter } from "./events/outbox-trim.ts";
@@ -55,6 +56,37 @@ export {
   isStartedOn,
 } from "./state/resource-activity.ts";
 export { configuredId, resourceIndex } from "./state/resource-index.ts";
+export { withRunMarks } from "./state/rolling-marks.ts";
+export type { RunPosition } from "./state/rolling-marks.ts";
+export {
+  NODE_OUTCOMES,
+  RUN_CONTROLS,
+  RUN_KINDS,
+  RUN_PHASES,
+  RUN_STATES,
+  TASK_ACTIONS,
+  TASK_OUTCOMES,
+  isOpenRun,
+  runCommand,
+  runTitle,
+} from "./state/rolling-run.ts";
+export type {
+  NodeTask,
+  RollingRun,
+  RunBasis,
+  RunChange,
+  RunControl,
+  RunKindName,
+  RunMove,
+  RunNode,
+  RunOptions,
+  RunPhase,
+  RunProgress,
+  RunState,
+  RunTurn,
+  TaskAction,
+  TaskReport,
+} from "./state/rolling-run.ts";
 export { comparableState, restoreReplica, stateOf } from "./state/snapshot-state.ts";
 export type { ReplicaState } from "./state/snapshot-state.ts";
 export {

@@ -23,6 +23,7 @@ import type { EventQueue } from "./world/event-queue.ts";
 import type { NaiveGateway } from "./world/gateway-mutations.ts";
 import type { Network } from "./world/network.ts";
 import type { FenceDevices } from "./world/fence-devices.ts";
+import type { RollingMachines } from "./world/rolling-machines.ts";
 import type { SbdDisks } from "./world/sbd-disks.ts";
 import type { Timing } from "./world/timing.ts";
 import type { WatchdogModel } from "./world/watchdog-model.ts";
@@ -35,6 +36,7 @@ export interface Environment {
   /** The adapter through which fencing-gateways reach their devices. */
   readonly gateways: NaiveGateway;
   readonly recipients: Recipients;
+  readonly rolling: RollingMachines;
 
   // Configuration shared by all nodes
   /** The nodes that bootstrapped the cluster. */

@@ -469,6 +469,32 @@ const reason = record({
   candidates: names,
 });
 const at = { atMs: nat };
+const RUN_BASIS = { revision: 7, view: 5 };
+const RUN_TURN = {
+  node: "n1",
+  bootId: "b",
+  phase: "step",
+  step: "hook",
+  isDrained: true,
+  activity: "a",
+  task: { id: 7, action: "hook", nodes: ["n1"] },
+  moves: [{ resource: "web", node: "n2" }],
+  expected: ["web"],
+  knownFailures: ["f"],
+};
+const RUN_PROGRESS = { kind: "progress", basis: RUN_BASIS, state: "halted", reason: "r" };
+const RUN_CHANGES = [
+  {
+    kind: "start",
+    runKind: "reboot",
+    options: { hook: "apt", ifNeeded: true, settleMs: 0, timeoutMs: 1, hookTimeoutMs: 2 },
+    nodes: ["n1", "n2"],
+  },
+  { kind: "control", run: 3, control: "abort" },
+  { ...RUN_PROGRESS, turn: RUN_TURN, finished: null, facts: { a: "b" } },
+  { ...RUN_PROGRESS, turn: null, finished: { node: "n1", outcome: "done", detail: "" }, facts: {} },
+  { kind: "report", task: 7, basis: RUN_BASIS, report: { node: "n1", outcome: "no", detail: "d" } },
+];
 const asked = { atMs: nat, requestId: name };
 const command: Arbitrary<Command> = fc.oneof(
   record({
@@ -623,6 +649,12 @@ const command: Arbitrary<Command> = fc.oneof(
     by: line,
   }),
   record({ kind: fc.constant("document"), ...asked, name, expected: nat, text: line, by: line }),
+  record({
+    kind: fc.constant("rolling"),
+    ...asked,
+    by: line,
+    change: fc.constantFrom(...RUN_CHANGES),
+  }),
   record({ kind: fc.constant("letters"), ...asked, ids: few(fromOne), forget: flag, by: line }),
   record({ kind: fc.constant("cursor"), recipient: name, index: nat, ordinal: nat32 }),
 );

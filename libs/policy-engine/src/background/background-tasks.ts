@@ -11,6 +11,8 @@ import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.
 import { ProblemReporter } from "./problem-reporter.ts";
 import { type EvaluateReadiness, ReadinessWatch } from "./readiness-watch.ts";
 import { RecipientCoverage } from "./recipient-coverage.ts";
+import { type PerformTask, NodeTasks } from "./node-tasks.ts";
+import { RollingDriver, type RollingPorts } from "./rolling-driver.ts";
 import type { TaskContext } from "./task-context.ts";
 import { VoteWatch } from "./vote-watch.ts";
 
@@ -24,10 +26,11 @@ export interface BackgroundPorts {
   readonly crashReports?: CrashReportPorts;
   /** If absent, the readiness is never evaluated. */
   readonly evaluateReadiness?: EvaluateReadiness;
+  readonly rolling: RollingPorts & { readonly perform: PerformTask };
 }
 
 const TICK_MS = 1_000;
-const NETWORK_TICK_MS = 250;
+const QUICK_TICK_MS = 250;
 
 export class BackgroundTasks {
   readonly alarms: AlarmWatch;
@@ -50,12 +53,14 @@ export class BackgroundTasks {
         ? []
         : [new CrashReportSender(context, this.attributes, ports.crashReports)];
     const watches = [this.alarms, this.recipients, executor, ...crashReports];
+    const rolling = new RollingDriver(context, ports.rolling);
+    const nodeTasks = new NodeTasks(context, ports.rolling.perform);
     this.problems = new ProblemReporter(
       context,
       this.attributes,
       () => [...ports.findOwnProblems(), ...watches.flatMap(({ findings }) => findings)],
       () => this.readiness.findings,
-      () => votes.findings,
+      () => [...votes.findings, ...rolling.findings],
     );
     const tasks = [
       ...watches,
@@ -71,7 +76,9 @@ export class BackgroundTasks {
       timers.every(TICK_MS, () => {
         for (const task of tasks) task.tick();
       }),
-      timers.every(NETWORK_TICK_MS, () => network.tick()),
+      timers.every(QUICK_TICK_MS, () => {
+        for (const task of [network, rolling, nodeTasks]) task.tick();
+      }),
     ];
   }
 

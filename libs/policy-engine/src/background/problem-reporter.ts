@@ -53,7 +53,7 @@ export class ProblemReporter {
   readonly #findOwn: () => readonly Finding[];
   /** Returns null until this DC has evaluated the readiness. */
   readonly #findUnready: () => readonly Finding[] | null;
-  readonly #findVoteless: () => readonly Finding[];
+  readonly #findOthers: () => readonly Finding[];
   readonly #ownDebounce: ProblemDebounce;
   #own: readonly Problem[] = [];
   /**
@@ -76,13 +76,13 @@ export class ProblemReporter {
     attributes: AttributeWriter,
     findOwn: () => readonly Finding[],
     findUnready: () => readonly Finding[] | null = () => [],
-    findVoteless: () => readonly Finding[] = () => [],
+    findOthers: () => readonly Finding[] = () => [],
   ) {
     this.#context = context;
     this.#attributes = attributes;
     this.#findOwn = findOwn;
     this.#findUnready = findUnready;
-    this.#findVoteless = findVoteless;
+    this.#findOthers = findOthers;
     this.#wasDcAtMs = context.timers.nowMs();
     this.#ownDebounce = new ProblemDebounce(OWN_TIMES, [], this.#wasDcAtMs);
   }
@@ -128,7 +128,7 @@ export class ProblemReporter {
       ...this.#momentary.values(),
       ...schedulerFindings.filter((one) => this.#grace.isOver(one, time.nowMs)),
       ...clusterFindings(replica),
-      ...this.#findVoteless(),
+      ...this.#findOthers(),
       ...(this.#findUnready() ??
         dc.announced.filter(({ kind }) => kind === NO_FAILOVER || kind === FAILOVER_FAULT)),
     ];

@@ -5,13 +5,12 @@ import type { Log, NodeName, Time, Timers } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 import type { CommandOutcome, Replica } from "@quorate/replica";
-import type { RequestCommand } from "../io/request-command.ts";
+import type { CommandDraft } from "../io/request-command.ts";
 
 /** The error with which a submitted command failed, or null if the command was applied. */
 export type SubmitError = CommandOutcome["error"];
 
-type WithoutId<C> = C extends { readonly requestId: string } ? Omit<C, "requestId"> : never;
-export type CommandDraft = WithoutId<RequestCommand>;
+export type { CommandDraft };
 
 export interface TaskContext {
   readonly node: NodeName;

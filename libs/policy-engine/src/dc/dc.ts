@@ -317,6 +317,9 @@ export class Dc {
         if (command.name === CLUSTER_STOP_DOCUMENT && outcome.error === null)
           this.#want(`${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`);
         break;
+      case "rolling":
+        if (this.#replica.cib !== cibBefore) this.#want("the rolling run advanced");
+        break;
       case "drill":
       case "transitionStarted":
       case "transitionEnded":

@@ -3,6 +3,10 @@ import type { Command } from "@quorate/replica";
 
 export type RequestCommand = Extract<Command, { kind: (typeof KINDS)[number] }>;
 
+type WithoutId<C> = C extends { readonly requestId: string } ? Omit<C, "requestId"> : never;
+/** A request before it gets its id. */
+export type CommandDraft = WithoutId<RequestCommand>;
+
 const KINDS = [
   "cib",
   "fenceConfirmed",
@@ -13,6 +17,7 @@ const KINDS = [
   "members",
   "featureLevel",
   "document",
+  "rolling",
   "letters",
   "cursor",
 ] as const;

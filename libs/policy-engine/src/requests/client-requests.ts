@@ -7,6 +7,7 @@ import {
   type LogIndex,
   type MonotonicMs,
   type NodeName,
+  ROLLING_LEVEL,
   SNAPSHOTS_LEVEL,
   type Time,
   isQuorateError,
@@ -27,6 +28,7 @@ import {
   type KnownLevels,
   type Replica,
   documentsRefusal,
+  rollingRefusal,
 } from "@quorate/replica";
 import type { StepOutput } from "../io/step-output.ts";
 import type { Liveness } from "../liveness/liveness.ts";
@@ -242,6 +244,10 @@ export class ClientRequests {
       const refused = documentsRefusal(replica);
       return refused === null ? command : refusalOf(command, refused);
     }
+    if (command.kind === "rolling") {
+      const refused = rollingRefusal(replica);
+      return refused === null ? command : refusalOf(command, refused);
+    }
     if (command.kind !== "fenceConfirmed") return command;
     const danger = this.#dangerOf(command, askedOn, time);
     if (danger !== null) return refusedConfirmation(command, danger);
@@ -325,6 +331,7 @@ export class ClientRequests {
     if (command.kind === "members") return levels.objection(SNAPSHOTS_LEVEL, [leader]);
     if (command.kind === "document" || command.kind === "letters")
       return levels.objection(DOCUMENTS_LEVEL, [leader]);
+    if (command.kind === "rolling") return levels.objection(ROLLING_LEVEL, [leader]);
     return command.kind === "featureLevel" ? levels.objection(command.level, [leader]) : null;
   }
 }

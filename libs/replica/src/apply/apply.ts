@@ -8,6 +8,7 @@ import { applyDrill } from "./apply-drill.ts";
 import { applyFenceConfirmed, applyFenceEnded, applyFenceStarted } from "./apply-fencing.ts";
 import { applyCleanup, applyResults, setTransientAttribute } from "./apply-results.ts";
 import { applyMembers } from "./apply-members.ts";
+import { applyRolling } from "./apply-rolling.ts";
 import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition.ts";
 import { applyJoined, applyView } from "./apply-view.ts";
 import { recordRevision } from "../state/cib-history.ts";
@@ -92,6 +93,8 @@ function dispatch(replica: Replica, index: LogIndex, command: Command): Applied 
       return applyFeatureLevel(replica, command);
     case "document":
       return applyDocument(replica, index, command);
+    case "rolling":
+      return applyRolling(replica, index, command);
     case "letters":
       return applyLetters(replica, command);
     case "cursor":

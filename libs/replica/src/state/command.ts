@@ -18,6 +18,7 @@ import type { FenceAction } from "@quorate/fencing-gateway";
 import type { OperationResult } from "@quorate/executor";
 import type { DrillChange } from "./drill-state.ts";
 import type { MemberList } from "./member-list.ts";
+import type { RunChange } from "./rolling-run.ts";
 
 export interface ViewMember {
   readonly node: NodeName;
@@ -237,6 +238,14 @@ export type Command =
       readonly by: string;
       /** A description of what changes, for the event. */
       readonly changes?: string;
+    }
+  /** Starts or changes the rolling run: see rolling-run.ts. */
+  | {
+      readonly kind: "rolling";
+      readonly atMs: WallMs;
+      readonly requestId: string;
+      readonly by: string;
+      readonly change: RunChange;
     }
   /** Redelivers or discards events whose delivery was abandoned: see dead-letters.ts. */
   | {

@@ -21,6 +21,7 @@ import { type DrillState, NO_DRILLS } from "./drill-state.ts";
 import type { EventDraft } from "./event-draft.ts";
 import type { Roster } from "./member-list.ts";
 import type { ResourceIndex } from "./resource-index.ts";
+import type { RollingRun } from "./rolling-run.ts";
 
 export interface View {
   /** The log index of the view's entry, or 0 before the first view. */
@@ -209,6 +210,8 @@ export interface Replica {
   readonly incidents: Map<string, Incident>;
   /** The events whose delivery was abandoned: see dead-letters.ts. */
   readonly deadLetters: DeadLetter[];
+  /** The current rolling run, or else the last one. */
+  run: RollingRun | null;
   transition: number;
   lastChange: { readonly atMs: WallMs; readonly by: string };
   /** Outcomes of requests by id, so that a proposal that arrives twice is applied once. */
@@ -243,6 +246,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     documents: new Map(),
     incidents: new Map(),
     deadLetters: [],
+    run: null,
     transition: 0,
     lastChange: { atMs: 0, by: "" },
     requests: new Map(),

@@ -38,6 +38,8 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly deadLetters?: Replica["deadLetters"];
   /** Absent before feature level 5. */
   readonly cibHistory?: Replica["cibHistory"];
+  /** Absent before the first rolling run. */
+  readonly run?: NonNullable<Replica["run"]>;
 };
 
 const FORMAT = 1;
@@ -48,7 +50,7 @@ const FORMAT = 1;
  */
 export function stateOf(replica: Replica): ReplicaState {
   const { applied, featureLevel, roster, view, fences, outbox, transition, lastChange } = replica;
-  const { founding, deadLetters, cibHistory } = replica;
+  const { founding, deadLetters, cibHistory, run } = replica;
   return {
     format: FORMAT,
     applied,
@@ -71,6 +73,7 @@ export function stateOf(replica: Replica): ReplicaState {
     incidents: [...replica.incidents],
     ...(deadLetters.length === 0 ? {} : { deadLetters }),
     ...(cibHistory.length === 0 ? {} : { cibHistory }),
+    ...(run === null ? {} : { run }),
     transition,
     lastChange,
     requests: [...replica.requests],
@@ -85,7 +88,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
     throw new QuorateError("QUORATE_WIRE_INVALID", message);
   }
   const { applied, featureLevel, roster, view, transition, lastChange } = state;
-  const { founding = null } = state;
+  const { founding = null, run = null } = state;
   const cib = makeCib(elementOf(state.cib));
   Object.assign(replica, {
     applied,
@@ -94,6 +97,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
     roster,
     cib,
     view,
+    run,
     transition,
     lastChange,
     index: null,

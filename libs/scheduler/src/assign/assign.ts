@@ -20,6 +20,7 @@ import { explainChoice } from "./explain-choice.ts";
 import { sortByPlacement } from "./placement-order.ts";
 import { connectionsFirst, mayBeChosen, applyConnectionAssignment } from "./remote-assignment.ts";
 import { finalizeAssignment, leaveUnassigned } from "./finalize-assignment.ts";
+import { rollingChoice } from "./rolling-placement.ts";
 import { banFullNodes } from "./utilization.ts";
 
 export function assignAll(cluster: Cluster): void {
@@ -149,9 +150,11 @@ function choose(
   const roomiest = cluster.options.placement === "default" ? null : banFullNodes(cluster, resource);
   const sorted = sortNodes(cluster, resource.scores, currentNode(resource));
   resource.ranking = sorted;
-  const best = pick(resource, sorted, preferred ?? roomiest);
+  const rolling = rollingChoice(resource, sorted);
+  const best = pick(resource, sorted, preferred ?? roomiest ?? rolling?.node ?? null);
   const usable = best !== null && mayBeChosen(resource, best, isAvailable(best));
   const chosen = usable ? best : null;
+  if (chosen === rolling?.node) return rolling;
   const isRoomiest = preferred === null && roomiest !== null && chosen === roomiest;
   const reason = explainChoice(cluster, resource, { sorted, chosen, roomiest: isRoomiest });
   return { node: chosen, reason };

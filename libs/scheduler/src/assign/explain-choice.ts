@@ -169,6 +169,7 @@ function unfitBecause(node: Node): string | null {
   if (node.pending) return "is still joining";
   if (!node.online) return "is offline";
   if (node.shutdown) return "is shutting down";
+  if (node.rolling?.isDrained === true) return "is drained by a rolling run";
   if (node.standby) return node.standbyOnFail ? "is in standby after a failure" : "is in standby";
   return node.maintenance ? "is in maintenance" : null;
 }

@@ -16,10 +16,12 @@ import { bannedWhole } from "../read/history/match-history-to-resource.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
 import { applyShutdownLocks } from "../read/shutdown-locks.ts";
 import { addContainerCriteria } from "./remote-assignment.ts";
+import { applyRollingMoves } from "./rolling-placement.ts";
 
 export function applyCriteria(cluster: Cluster): void {
   applyShutdownLocks(cluster);
   applyLocations(cluster);
+  applyRollingMoves(cluster);
   for (const resource of cluster.resources)
     for (const leaf of leavesOf(resource)) addStickiness(cluster, leaf);
   for (const node of cluster.nodes) {

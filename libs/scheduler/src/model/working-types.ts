@@ -40,6 +40,8 @@ export interface Node {
   standbyOnFail: boolean;
   maintenance: boolean;
   shutdown: boolean;
+  /** Null unless the node takes part in a rolling run. */
+  rolling: RollingMarks | null;
   /** True if the node has no `node_state` entry, so the cluster has never seen it. */
   unseen: boolean;
   /** The connection resource of a remote or guest node; null if none is configured. */
@@ -66,6 +68,16 @@ export interface Node {
   assignedCount: number;
   /** Remaining capacity, initially the node's full capacity. Written during assignment. */
   readonly free: Capacity;
+}
+
+/** A node's part in a rolling run. */
+export interface RollingMarks {
+  readonly isDrained: boolean;
+  readonly isDone: boolean;
+  /** The primitives that were active on the node when the run began. */
+  readonly home: ReadonlySet<string>;
+  /** The top-level resources that the run moves to the node. */
+  readonly moves: ReadonlySet<string>;
 }
 
 /** One contribution to a resource's score on a node. `node` is a `Node.index`. */

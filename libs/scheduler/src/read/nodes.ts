@@ -12,6 +12,7 @@ import { INFINITY } from "../model/score.ts";
 import { readSets } from "./attribute-sets.ts";
 import type { IdIndex } from "./attribute-sets.ts";
 import type { Options } from "./options.ts";
+import { readRollingMarks } from "./rolling-marks.ts";
 import { isTrue } from "./rules.ts";
 import type { RuleContext } from "./rules.ts";
 import { readUtilization } from "./utilization.ts";
@@ -97,6 +98,7 @@ export function createNode(
     standbyOnFail: false,
     maintenance: false,
     shutdown: false,
+    rolling: null,
     unseen: true,
     connection: null,
     requiresReset: false,
@@ -182,7 +184,8 @@ export function askedToLeave(node: Node): boolean {
 function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void {
   node.unseen = false;
   node.unclean = false;
-  node.standby = isTrue(node.attributes.get("standby"));
+  node.rolling = readRollingMarks(entry);
+  node.standby = isTrue(node.attributes.get("standby")) || node.rolling?.isDrained === true;
   node.maintenance = isTrue(node.attributes.get("maintenance"));
   node.shutdown = askedToLeave(node);
   if (cluster.options.fencingEnabled) readStateWithFencing(cluster, node, entry);

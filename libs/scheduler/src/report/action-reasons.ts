@@ -178,6 +178,7 @@ function nodeFacts(cluster: Cluster, node: Node): string[] {
     ];
   }
   if (node.shutdown) return [`${node.name} is shutting down`];
+  if (node.rolling?.isDrained === true) return [`${node.name} is drained by a rolling run`];
   if (node.standby && !node.pending) return [`${node.name} is in standby`];
   return node.online ? [] : [`${node.name} is offline`];
 }

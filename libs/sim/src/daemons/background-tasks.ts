@@ -9,6 +9,7 @@ import {
   type PolicyLoop,
   ProxyHeartbeats,
   alarmPorts,
+  surveyCluster,
   unanswered,
 } from "@quorate/policy-engine";
 import type { Machine } from "../machine.ts";
@@ -55,6 +56,13 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
           }),
       },
       networkFile: networkFile(parts),
+      rolling: {
+        survey: (cib, onDone) => timers.after(5, () => onDone(surveyCluster(cib, timers.wallMs()))),
+        // Simulated nodes lack no agent or device, and every resource may run on every node
+        findObjections: (_node, onDone) => timers.after(5, () => onDone([])),
+        perform: (order, onDone) =>
+          world.rolling.perform(node, order, (result) => process.do(() => onDone(result))),
+      },
     },
   );
 }

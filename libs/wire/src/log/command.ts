@@ -18,6 +18,7 @@ import { drillFromProto, drillToProto } from "./command-drill.ts";
 import { documentFromProto, documentToProto } from "./command-replicated-document.ts";
 import { lettersFromProto, lettersToProto } from "./command-dead-letters.ts";
 import { membersFromProto, membersToProto } from "./command-members.ts";
+import { rollingFromProto, rollingToProto } from "./command-rolling.ts";
 import {
   joinedFromProto,
   joinedToProto,
@@ -65,6 +66,7 @@ const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
   ["drill", 6],
   ["document", 4],
   ["letters", 4],
+  ["rolling", 6],
 ]);
 
 /** A command with the feature level needed to apply it. */
@@ -152,6 +154,8 @@ function kindToProto(command: Command): NonNullable<CommandProto["kind"]> {
       return { $case: "featureLevel", value: featureLevelToProto(command) };
     case "document":
       return { $case: "document", value: documentToProto(command) };
+    case "rolling":
+      return { $case: "rolling", value: rollingToProto(command) };
     case "letters":
       return { $case: "letters", value: lettersToProto(command) };
     case "cursor":
@@ -195,6 +199,8 @@ function commandFromProto(proto: CommandProto | null | undefined): Command {
       return featureLevelFromProto(known.value, atMs);
     case "document":
       return documentFromProto(known.value, atMs);
+    case "rolling":
+      return rollingFromProto(known.value, atMs);
     case "letters":
       return lettersFromProto(known.value, atMs);
     case "cursor":

@@ -26,11 +26,11 @@ function replay({ nodes, emptyCib, entries }) {
 }
 
 test.each(logsOf("0.4.0"))("a log of 0.4.0 replays to exactly its state: $profile", (log) => {
-  expect(replay(log)).toEqual(log.state);
+  expect(replay(log)).toEqual({ ...log.state, run: null });
 });
 
 test.each(logsOf("0.3.0"))("a log of 0.3.0 replays to exactly its state: $profile", (log) => {
-  expect(replay(log)).toEqual({ ...log.state, cibHistory: [] });
+  expect(replay(log)).toEqual({ ...log.state, cibHistory: [], run: null });
 });
 
 // Releases up to 0.3.0 added fields to the state without a new feature level, so extra fields

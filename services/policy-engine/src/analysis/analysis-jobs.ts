@@ -2,7 +2,12 @@
 import type { Cib, CibOperation } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import {
+  type ClusterSurvey,
   type FailoverBudget,
+  type PlanQuestion,
+  type RunPlan,
+  planRun,
+  surveyCluster,
   type NoticeSettings,
   type Readiness,
   type ReadinessInput,
@@ -47,6 +52,8 @@ export interface SimulateJob extends Pick<Injection, "nodeFail" | "nodeDown" | "
 }
 
 export interface Jobs {
+  survey(cib: Cib, nowMs: number, input: null): ClusterSurvey;
+  planRun(cib: Cib, nowMs: number, input: PlanQuestion): RunPlan;
   predict(cib: Cib, nowMs: number, input: PredictionJob): Prediction;
   readiness(cib: Cib, nowMs: number, input: ReadinessJob): Readiness;
   budget(
@@ -69,6 +76,8 @@ export interface Jobs {
 }
 
 export const JOBS: Jobs = {
+  survey: surveyCluster,
+  planRun,
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
   readiness(cib, nowMs, { checks, ...input }) {
     const nodes = checks.map(({ name: node, facts, aheadMs }) => {

@@ -41,6 +41,7 @@ import type { Analyst } from "../analysis/analyst.ts";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createUserService } from "../calls/user-service.ts";
 import { createActionService } from "../actions/action-service.ts";
+import { createRollingService } from "../rolling/rolling-service.ts";
 import { createLoginStore } from "../sessions/login-store.ts";
 import { createSessionService } from "../sessions/session-service.ts";
 import type { StartOptions } from "./start-options.ts";
@@ -87,6 +88,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       createOperateService(changing),
       createActionService({ ...changing, analyst }),
       createHistoryService(changing),
+      createRollingService({ ...changing, queries, analyst, checkReadiness }),
       createInspectService({ ...changing, queries, status, analyst, checkReadiness }),
       { definition: EventServiceService, implementation: events },
     ];

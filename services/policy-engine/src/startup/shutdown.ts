@@ -9,6 +9,8 @@ const STOP_STEPS = [
   "control listeners",
   "background tasks",
   "node checks",
+  "rolling ports", // before the wait ends, so that its end is not reported as a failure
+  "wait for hooks",
   "timers",
   "policy loop",
 ] as const;

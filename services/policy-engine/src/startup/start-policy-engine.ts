@@ -16,6 +16,7 @@ import { type Preflight, createPreflight } from "../node/preflight.ts";
 import { type FenceTestParts, checkAndRecord } from "../calls/fence-test-call.ts";
 import { resign } from "../leader/resign.ts";
 import { createRequests } from "../calls/submit-to-log.ts";
+import { tasksOfThisMachine } from "../rolling/rolling-ports.ts";
 import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
 import { missingPartsOf } from "../node/missing-parts.ts";
 import { startNodeChecks } from "./start-node-checks.ts";
@@ -101,15 +102,16 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     onStatus,
   });
   const nodeChecks = startNodeChecks(options, engine, () => started.tasks.attributes);
+  const machineTasks = tasksOfThisMachine(options);
   const queries = createNodeQueries({
     node: config.node,
-    answerLocally: async ({ $case, value }) =>
-      $case === "operations"
-        ? { $case, value: await localServices.listOperations(value) }
-        : {
-            $case,
-            value: missingPartsOf(await nodeChecks.facts({ isFresh: value.thorough }), value.needs),
-          },
+    answerLocally: async ({ $case, value }) => {
+      if ($case === "operations")
+        return { $case, value: await localServices.listOperations(value) };
+      if ($case === "rebootCheck") return { $case, value: await machineTasks.whyUnfit(value) };
+      const facts = await nodeChecks.facts({ isFresh: value.thorough });
+      return { $case, value: missingPartsOf(facts, value.needs) };
+    },
     fallbackRoutes,
     subjects,
     log,
@@ -138,7 +140,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   shutdown.on("analysis", () => analyst.close());
   const checkReadiness = createReadinessCheck({ config, live, engine, preflight, analyst });
   const shared = { ...connection, loop, askGateway: ask, queries, analyst, checkReadiness };
-  const started = startTasks(options, shared);
+  const started = startTasks(options, { ...shared, machineTasks });
   await serveApi(options, { ...shared, ...started, requests, decisions, preflight, keys });
   const metricsListener = await metrics?.open(
     started.status,

@@ -26,15 +26,14 @@ import { watchPacemaker } from "../node/pacemaker-watch.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { createStatusReader } from "../status/status-reader.ts";
 import { timeZoneNotes } from "../status/time-zone-notes.ts";
+import { type RollingParts, rollingPorts } from "../rolling/rolling-ports.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import { readNetwork, writeNetwork } from "@quorate/runtime";
 import type { NetworkFilePorts } from "@quorate/policy-engine";
 
-export interface TaskParts extends Pick<
-  BusConnection,
-  "busConfig" | "busState" | "isJetStreamOff"
-> {
+export interface TaskParts
+  extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "isJetStreamOff"> {
   readonly loop: PolicyLoop;
   readonly checkReadiness: CheckReadiness;
   readonly askGateway: FenceTestParts["askGateway"];
@@ -89,6 +88,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
         askGateway: (gateway, request, onReply) => void ask(gateway, request).then(onReply),
       },
       networkFile: networkFile(options),
+      rolling: rollingPorts(options, parts),
       crashReports: crashReportPorts(live, runProcess),
       evaluateReadiness: (onDone) =>
         void parts.checkReadiness({ thorough: false }).then(onDone, (error: unknown) => {

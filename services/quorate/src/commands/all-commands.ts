@@ -39,6 +39,7 @@ import { addRecoverCommand } from "./backup/recover.ts";
 import { addCloneCommand, addGroupCommands } from "./resources/resource-create.ts";
 import { addReportCommand } from "./report/report.ts";
 import { addResourceCommands } from "./resources/resource.ts";
+import { addRollingCommands } from "./rolling/rolling.ts";
 import { addSbdCommands } from "./sbd/sbd.ts";
 import { addStatusCommand } from "./status/status.ts";
 import { addTakeoverCommands } from "./takeover/takeover.ts";
@@ -73,6 +74,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addTokenCommands(program, cli);
   addInstallCommand(program, cli);
   addUpgradeCommands(program, cli);
+  addRollingCommands(program, cli);
   addKeysCommand(program, cli);
   addUserCommands(program, cli);
   addContextCommands(program, cli);

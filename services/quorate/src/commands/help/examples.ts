@@ -186,6 +186,11 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "pvfs2 check": { lines: ["pvfs2-fs.conf --cib cib.xml"] },
   "pvfs2 generate": { lines: ["--example", "cluster.yaml --output-dir out"] },
 
+  "rolling reboot": { lines: ["--hook apt --dry-run", "--hook apt --if-needed"] },
+  "rolling status": { lines: ["", "--follow"] },
+  "rolling pause": { lines: [""] },
+  "rolling resume": { lines: [""] },
+  "rolling abort": { lines: [""] },
   install: { lines: ["", "--back"] },
   "upgrade restart": { lines: ["--dry-run", ""] },
   "upgrade finish": { lines: [""] },

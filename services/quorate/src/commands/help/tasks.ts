@@ -66,6 +66,7 @@ export const TASKS: readonly Task[] = [
     title: "Maintain a cluster",
     commands: {
       cluster: "stop all nodes for a power cut or a move, and start them again",
+      rolling: "patch and reboot the nodes, one at a time",
       install: "install this version on this machine",
       upgrade: "show, perform or finish a rolling upgrade",
       network: "show and change node addresses and heartbeat links",

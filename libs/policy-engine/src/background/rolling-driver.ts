@@ -1,0 +1,115 @@
+/**
+ * On the DC, gathers the input of advance-run.ts and submits its decisions. While no run is open, a
+ * tick reads one field.
+ */
+import type { Cib } from "@quorate/cib";
+import type { Finding, MonotonicMs, NodeName } from "@quorate/core";
+import { type RollingRun, isOpenRun, runCommand, runTitle } from "@quorate/replica";
+import { advanceRun, isAtRest } from "../rolling/advance-run.ts";
+import type { ClusterSurvey } from "../rolling/cluster-survey.ts";
+import { SPARE_STEP } from "../rolling/common-phases.ts";
+import { unreachableNodes } from "../rolling/run-nodes.ts";
+import { type TaskContext, isDc } from "./task-context.ts";
+
+/** Each port calls `onDone` once, with null if it failed. */
+export interface RollingPorts {
+  /** Runs `surveyCluster` outside the policy loop. */
+  readonly survey: (cib: Cib, onDone: (survey: ClusterSurvey | null) => void) => void;
+  /** Finds the reasons why the cluster cannot do without the node. */
+  readonly findObjections: (
+    node: NodeName,
+    onDone: (objections: readonly string[] | null) => void,
+  ) => void;
+}
+
+const OBJECTIONS_VALID_MS = 10_000;
+const UNKNOWN = ["the readiness could not be evaluated"];
+
+/** What this DC has learnt during one step. Nothing is carried into the next. */
+interface Step {
+  readonly key: string;
+  readonly sinceMs: MonotonicMs;
+  cluster: ClusterSurvey | null;
+  surveyed: Cib | null;
+  objections: readonly string[] | null;
+  objectionsDueMs: MonotonicMs;
+}
+
+export class RollingDriver {
+  readonly #context: TaskContext;
+  readonly #ports: RollingPorts;
+  #step: Step | null = null;
+  #isSubmitting = false;
+  #isSurveying = false;
+
+  constructor(context: TaskContext, ports: RollingPorts) {
+    this.#context = context;
+    this.#ports = ports;
+  }
+
+  /** A halted run stays a problem until somebody resumes or aborts it. */
+  get findings(): readonly Finding[] {
+    const { run } = this.#context.engine.replica;
+    if (run?.state !== "halted") return [];
+    const command = runCommand(run);
+    const drain = run.turn?.isDrained === true ? ` ${run.turn.node} stays drained.` : "";
+    const text = `The ${runTitle(run)} has halted: ${run.reason}.${drain} Run \`${command} resume\` or \`${command} abort\``;
+    return [{ kind: "rolling-halted", severity: "warning", node: null, resource: null, text }];
+  }
+
+  tick(): void {
+    const { node: dc, engine, timers } = this.#context;
+    const { replica } = engine;
+    const { run } = replica;
+    if (run === null || !isOpenRun(run) || !isDc(this.#context)) return void (this.#step = null);
+    if (this.#isSubmitting) return;
+    const step = this.#stepOf(run);
+    const command = advanceRun({
+      replica,
+      run,
+      dc,
+      unreachable: unreachableNodes(replica, engine.report),
+      elapsedMs: timers.nowMs() - step.sinceMs,
+      wallMs: timers.wallMs(),
+      cluster: step.cluster,
+      objections: step.objections,
+    });
+    if (command === null) return this.#refresh(run, step);
+    this.#isSubmitting = true;
+    this.#context.submit(command, (error) => {
+      this.#isSubmitting = false;
+      // After an error, the next tick decides again
+      if (error === null && replica.run?.revision !== run.revision) this.tick();
+    });
+  }
+
+  #stepOf({ id, resumes, turn }: RollingRun): Step {
+    const key = JSON.stringify([id, resumes, turn?.node, turn?.phase, turn?.step, turn?.moves]);
+    if (this.#step?.key === key) return this.#step;
+    const sinceMs = this.#context.timers.nowMs();
+    const unknown = { cluster: null, surveyed: null, objections: null };
+    this.#step = { key, sinceMs, ...unknown, objectionsDueMs: sinceMs };
+    return this.#step;
+  }
+
+  #refresh(run: RollingRun, step: Step): void {
+    const { engine, timers } = this.#context;
+    if (isAtRest(run)) return;
+    const { turn } = run;
+    if (turn?.step === SPARE_STEP && timers.nowMs() >= step.objectionsDueMs) {
+      step.objectionsDueMs = Infinity;
+      this.#ports.findObjections(turn.node, (objections) => {
+        step.objections = objections ?? UNKNOWN;
+        step.objectionsDueMs = timers.nowMs() + OBJECTIONS_VALID_MS;
+      });
+    }
+    const { cib } = engine.replica;
+    if (this.#isSurveying || step.surveyed === cib) return;
+    this.#isSurveying = true;
+    this.#ports.survey(cib, (survey) => {
+      this.#isSurveying = false;
+      step.cluster = survey;
+      step.surveyed = survey === null ? null : cib;
+    });
+  }
+}

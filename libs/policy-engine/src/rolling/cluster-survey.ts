@@ -1,0 +1,97 @@
+/** The scheduler's view of the cluster, reduced to what a rolling run needs to know. Pure. */
+import { type Cib, effectiveMeta, parseBoolean } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import { type Decision, nodesOf, placementsOf, schedule } from "@quorate/scheduler";
+import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
+
+/** A top-level resource, other than a fence device. */
+export interface Service {
+  readonly resource: ResourceId;
+  /** Sorted by name. */
+  readonly nodes: readonly NodeName[];
+  readonly promotedOn: readonly NodeName[];
+  readonly isClone: boolean;
+  /** False if it has `expect-failover=false`, and so may stop while its node is down. */
+  readonly mustRun: boolean;
+  /** The id of a primitive for each of its instances, and a name for each promoted instance. */
+  readonly instances: readonly string[];
+}
+
+export interface ClusterSurvey {
+  /** An action that the cluster has yet to finish, or null if it is calm. */
+  readonly busy: string | null;
+  /** The state once the cluster is calm. */
+  readonly services: readonly Service[];
+  /** The primitives that are active now, including fence devices. */
+  readonly active: readonly { readonly resource: ResourceId; readonly node: NodeName }[];
+  readonly failures: readonly Failure[];
+}
+
+export interface Failure {
+  /** Differs for every occurrence. */
+  readonly key: string;
+  readonly text: string;
+}
+
+export function surveyCluster(cib: Cib, nowMs: number): ClusterSurvey {
+  return surveyOf(cib, schedule(withoutPrivateAttributes(cib), nowMs, "none"));
+}
+
+export function surveyOf(cib: Cib, decision: Decision): ClusterSurvey {
+  const { state, graph } = decision;
+  const action = graph.actions.find(({ kind }) => kind !== "pseudo");
+  const kinds = new Map(state.tree.map(({ id, kind }) => [id, kind]));
+  const services = [...placementsOf(decision)].map(([resource, placement]) => ({
+    resource,
+    nodes: [...nodesOf(placement)].toSorted(),
+    promotedOn: placement.promotedOn.toSorted(),
+    isClone: kinds.get(resource) === "clone" || kinds.get(resource) === "bundle",
+    mustRun: parseBoolean(effectiveMeta(cib, resource, "expect-failover") ?? "") !== false,
+    instances: [
+      ...[...placement.primitives].flatMap(([id, nodes]) => nodes.map(() => id)),
+      ...placement.promotedOn.map(() => `promoted ${resource}`),
+    ],
+  }));
+  return {
+    busy: action === undefined ? null : `${action.task} of ${action.resource ?? action.node}`,
+    services,
+    active: state.resources.flatMap(({ configId: resource, runningOn }) =>
+      runningOn.map((node) => ({ resource, node })),
+    ),
+    failures: state.failedOperations.map(({ node, resource, task, rc, exitReason, atMs }) => ({
+      key: `${node} ${resource} ${task} ${atMs ?? 0}`,
+      text: `${task} of ${resource} failed on ${node} (${exitReason || `rc ${rc}`})`,
+    })),
+  };
+}
+
+/** Returns the nodes on which the service serves: for a promotable clone, the promoted ones. */
+export function servingNodes({ nodes, promotedOn, isClone }: Service): readonly NodeName[] {
+  return isClone ? promotedOn : nodes;
+}
+
+/**
+ * Returns the expected instances that do not run. While a node is drained, one instance of a clone
+ * is enough.
+ */
+export function missingInstances(
+  expected: readonly string[],
+  { services }: ClusterSurvey,
+  isDrained: boolean,
+): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const id of services.flatMap(({ instances }) => instances))
+    counts.set(id, (counts.get(id) ?? 0) + 1);
+  if (isDrained) return [...new Set(expected)].filter((id) => !counts.has(id));
+  for (const id of expected) counts.set(id, (counts.get(id) ?? 0) - 1);
+  return [...counts].flatMap(([id, left]) => (left < 0 ? id : []));
+}
+
+/** Returns the instances that a turn must keep running. */
+export function expectedInstances({ services }: ClusterSurvey): readonly string[] {
+  return services.flatMap(({ mustRun, instances }) => (mustRun ? instances : []));
+}
+
+export function activeOnNode({ active }: ClusterSurvey, node: NodeName): readonly ResourceId[] {
+  return active.flatMap((one) => (one.node === node ? one.resource : []));
+}

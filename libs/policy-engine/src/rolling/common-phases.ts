@@ -1,0 +1,100 @@
+/** The phases of a turn that are the same for every kind of run. */
+import { namesText } from "../explain/readiness-report.ts";
+import { activeOnNode, missingInstances } from "./cluster-survey.ts";
+import type { TurnContext, Verdict } from "./run-kind.ts";
+import { firstShortfall, shortfallOf, workingNodes } from "./run-nodes.ts";
+
+/** The step in which the DC evaluates whether the cluster can spare the node. */
+export const SPARE_STEP = "spare";
+
+/** A calm cluster may still act on an agent's next monitor, for example to promote an instance. */
+const AFTER_CALM_MS = 60_000;
+const DONE: Verdict = { kind: "done" };
+
+export function check(context: TurnContext): Verdict {
+  const { turn, objections } = context;
+  if (turn.step === "") return askForHealth(context);
+  const obstacle = healthVerdict(context) ?? membersVerdict(context) ?? calmVerdict(context);
+  if (obstacle !== null) return obstacle;
+  if (turn.step !== SPARE_STEP) {
+    const text = "checking that the cluster can spare it";
+    return { kind: "next", step: SPARE_STEP, text, ...(turn.task && { task: turn.task }) };
+  }
+  if (objections === null) return wait("");
+  if (objections.length === 0) return DONE;
+  return wait(`the cluster to be able to spare ${turn.node}: ${objections[0]}`);
+}
+
+export function drain(context: TurnContext): Verdict {
+  const { turn, cluster } = context;
+  const obstacle = membersVerdict(context) ?? calmVerdict(context);
+  if (obstacle !== null || cluster === null) return obstacle ?? wait("");
+  const remaining = activeOnNode(cluster, turn.node);
+  const missing = missingInstances(turn.expected, cluster, true);
+  if (remaining.length + missing.length === 0) return DONE;
+  if (turn.step === "") return { kind: "next", step: "calm", text: "" };
+  const text =
+    remaining.length > 0
+      ? `${namesText(remaining)} to leave ${turn.node}`
+      : `${namesText(missing)} to run on another node`;
+  return { kind: "wait", text, timeoutMs: Math.min(AFTER_CALM_MS, context.run.options.timeoutMs) };
+}
+
+export function awaitReturn(context: TurnContext): Verdict {
+  const { replica, unreachable, turn } = context;
+  const shortfall = shortfallOf(replica, unreachable, turn.node);
+  return shortfall === null ? (calmVerdict(context) ?? DONE) : wait(`${turn.node} ${shortfall}`);
+}
+
+export function restore(context: TurnContext): Verdict {
+  return serviceVerdict(context) ?? DONE;
+}
+
+export function settle(context: TurnContext): Verdict {
+  const { run, turn, elapsedMs } = context;
+  if (turn.step === "") {
+    const isOver = elapsedMs >= run.options.settleMs;
+    return isOver ? askForHealth(context) : { kind: "wait", text: "", timeoutMs: Infinity };
+  }
+  return healthVerdict(context) ?? membersVerdict(context) ?? serviceVerdict(context) ?? DONE;
+}
+
+function askForHealth({ replica }: TurnContext): Verdict {
+  const task = { action: "health", nodes: workingNodes(replica) } as const;
+  return { kind: "next", step: "health", text: "checking the health of all nodes", task };
+}
+
+function healthVerdict({ run, turn }: TurnContext): Verdict | null {
+  const failed = run.reports.find(({ outcome }) => outcome === "failed");
+  if (failed !== undefined) return { kind: "halt", reason: failed.detail };
+  const held = run.reports.find(({ outcome }) => outcome !== "ok");
+  if (held !== undefined) return wait(held.detail);
+  return run.reports.length < (turn.task?.nodes.length ?? 0) ? wait(silentText(run, turn)) : null;
+}
+
+function silentText({ reports }: TurnContext["run"], { task }: TurnContext["turn"]): string {
+  const silent = task?.nodes.filter((name) => !reports.some(({ node }) => node === name)) ?? [];
+  return `the health checks of ${namesText(silent)}`;
+}
+
+function membersVerdict({ replica, unreachable }: TurnContext): Verdict | null {
+  const shortfall = firstShortfall(replica, unreachable);
+  return shortfall === null ? null : wait(shortfall);
+}
+
+function calmVerdict({ cluster }: TurnContext): Verdict | null {
+  if (cluster === null) return wait("");
+  return cluster.busy === null ? null : wait(`the ${cluster.busy}`);
+}
+
+function serviceVerdict(context: TurnContext): Verdict | null {
+  const { turn, cluster } = context;
+  if (cluster === null || cluster.busy !== null) return calmVerdict(context);
+  const missing = missingInstances(turn.expected, cluster, false);
+  return missing.length === 0 ? null : wait(`${namesText(missing)} to run as before`);
+}
+
+/** An empty text keeps the activity that is shown. */
+function wait(text: string): Verdict {
+  return { kind: "wait", text };
+}

@@ -1,0 +1,6 @@
+/** The kinds of rolling run that this version carries out. */
+import type { RunKindName } from "@quorate/replica";
+import { REBOOT } from "./reboot-kind.ts";
+import type { RunKind } from "./run-kind.ts";
+
+export const RUN_KIND_TABLE: Readonly<Partial<Record<RunKindName, RunKind>>> = { reboot: REBOOT };

@@ -1,0 +1,64 @@
+/** Which nodes take part in a rolling run, whether they are up, and in which order they go. */
+import { isClusterStopRequested } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import type { MembershipReport } from "@quorate/membership";
+import type { Replica } from "@quorate/replica";
+import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import { type ClusterSurvey, servingNodes } from "./cluster-survey.ts";
+
+/** Returns all nodes except witnesses, which are recorded as having left without ever joining. */
+export function workingNodes({ nodes }: Pick<Replica, "nodes">): readonly NodeName[] {
+  const working = [...nodes].filter(([, one]) => one.condition !== "left" || one.bootId !== null);
+  return working.map(([node]) => node).toSorted();
+}
+
+/** Returns the nodes that are out of the view, or on their way out. */
+export function downNodes(replica: Replica): readonly NodeName[] {
+  return workingNodes(replica).filter(
+    (node) => replica.nodes.get(node)?.condition !== "member" || isAskedToLeave(replica.cib, node),
+  );
+}
+
+export function unreachableNodes(replica: Replica, report: MembershipReport | null): NodeName[] {
+  const mutual = report?.peers.filter((peer) => peer.mutual && peer.state === "alive") ?? [];
+  return [...replica.nodes.keys()].filter(
+    (node) => node !== report?.node && !mutual.some((peer) => peer.node === node),
+  );
+}
+
+/** Returns what a node or witness has yet to do to be a full member, to follow its name. */
+export function shortfallOf(
+  replica: Replica,
+  unreachable: readonly NodeName[],
+  node: NodeName,
+): string | null {
+  if (downNodes(replica).includes(node)) return "to come back";
+  if (unreachable.includes(node)) return "to respond";
+  const record = replica.nodes.get(node);
+  if (record?.condition === "member" && record.session === null) return "to join";
+  return replica.roster?.members[node]?.votes === false ? "to regain its vote" : null;
+}
+
+/** Returns the first `shortfallOf` any node or witness, with its name. */
+export function firstShortfall(replica: Replica, unreachable: readonly NodeName[]): string | null {
+  if (isClusterStopRequested(replica.cib)) return "the cluster to be started";
+  for (const node of replica.nodes.keys()) {
+    const shortfall = shortfallOf(replica, unreachable, node);
+    if (shortfall !== null) return `${node} ${shortfall}`;
+  }
+  return null;
+}
+
+/**
+ * Chooses the next node. The DC is last, so that leadership changes once. Nodes with few services
+ * are first, so that more services can go straight to a node that is finished.
+ */
+export function nextNode(
+  pending: readonly NodeName[],
+  dc: NodeName,
+  { services }: ClusterSurvey,
+): NodeName | undefined {
+  const load = (node: NodeName): number =>
+    node === dc ? Infinity : services.filter((one) => servingNodes(one).includes(node)).length;
+  return pending.toSorted((a, b) => load(a) - load(b))[0];
+}

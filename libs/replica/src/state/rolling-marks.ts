@@ -1,0 +1,53 @@
+/**
+ * Shows a rolling run to the scheduler, as XML attributes of `node_state`. Unlike node attributes,
+ * these survive a reboot, and no client can write them. So the run's drain and an administrator's
+ * standby never affect each other. libs/scheduler/src/read/rolling-marks.ts reads them.
+ */
+import { type Cib, type XmlElement, attribute, withAttribute } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import { isActive } from "./resource-activity.ts";
+import { type RollingRun, isOpenRun } from "./rolling-run.ts";
+import { changeNodeState, historyOf, nodeState } from "./status-section.ts";
+
+export type RunPosition = Pick<RollingRun, "state" | "nodes"> & {
+  readonly turn: Pick<NonNullable<RollingRun["turn"]>, "node" | "isDrained" | "moves"> | null;
+};
+
+/** Returns the CIB with the marks of `run`, or without any if the run has ended. */
+export function withRunMarks(cib: Cib, run: RunPosition): Cib {
+  return run.nodes.reduce((document, { node }) => {
+    const state = nodeState(document, node);
+    if (state === null) return document;
+    const changed = Object.entries(marksOf(run, node, state)).filter(
+      ([name, value]) => attribute(state, name) !== value,
+    );
+    if (changed.length === 0) return document;
+    return changeNodeState(document, node, (before) =>
+      changed.reduce((element, [name, value]) => withAttribute(element, name, value), before),
+    );
+  }, cib);
+}
+
+function marksOf(
+  run: RunPosition,
+  node: NodeName,
+  state: XmlElement,
+): Readonly<Record<string, string | null>> {
+  if (!isOpenRun(run)) return { rolling: null, "rolling-home": null, "rolling-moves": null };
+  const moves = (run.turn?.moves ?? []).filter((move) => move.node === node);
+  return {
+    rolling: stageOf(run, node),
+    "rolling-home": attribute(state, "rolling-home") ?? activeIds(state),
+    "rolling-moves": moves.length === 0 ? null : moves.map(({ resource }) => resource).join(" "),
+  };
+}
+
+function stageOf({ turn, nodes }: RunPosition, node: NodeName): string {
+  if (turn?.node === node && turn.isDrained) return "drained";
+  return nodes.some((one) => one.node === node && one.outcome === "pending") ? "pending" : "done";
+}
+
+function activeIds(state: XmlElement): string {
+  const active = historyOf(state).filter(isActive);
+  return active.map((history) => attribute(history, "id")).join(" ");
+}

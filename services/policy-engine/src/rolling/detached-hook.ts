@@ -1,0 +1,95 @@
+/**
+ * Runs the hook of a rolling run apart from this process. A hook that upgrades Quorate restarts the
+ * policy-engine, and a package manager must not lose its parent or its output because of that. The
+ * next policy-engine finds the hook's result in the run directory.
+ */
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { QuorateError } from "@quorate/core";
+import { runProcess } from "@quorate/runtime";
+
+export interface HookPaths {
+  /** A directory that a reboot empties. */
+  readonly run: string;
+  /** The file that receives the output. */
+  readonly log: string;
+}
+
+export interface HookStart {
+  readonly id: number;
+  readonly program: string;
+  readonly env: Record<string, string>;
+  readonly timeoutMs: number;
+}
+
+const POLL_MS = 250;
+const START_TIMEOUT_MS = 10_000;
+/** The time between SIGTERM and SIGKILL. */
+const KILL_AFTER_SECONDS = 30;
+
+/**
+ * Arguments: run directory, log file, id, seconds, program. The hook gets niceness 0, not ours. The
+ * status is "timeout" only if the time has passed, because a hook may exit with 124 itself.
+ */
+const SUPERVISOR = `
+began=$(cut -d. -f1 /proc/uptime)
+nice -n $((0 - $(nice))) timeout -k ${KILL_AFTER_SECONDS} "$4" "$5" >"$2" 2>&1 &
+group=$!; wait $group; code=$?
+if [ $code = 124 ] || [ $code = 137 ]; then
+  [ $(($(cut -d. -f1 /proc/uptime) - began)) -lt "$4" ] || { code=timeout; kill -KILL -$group; }
+fi
+echo "$3 $code" >"$1/hook.ended"`;
+const LAUNCHER = `
+script=$1; shift
+(umask 077; : >"$2") || exit 1
+setsid sh -c "$script" quorate-hook "$@" </dev/null >/dev/null 2>&1 &
+echo "$3 $!" >"$1/hook.began"`;
+
+/** Starts the hook, unless it was already started under this id. */
+export async function startHook(paths: HookPaths, start: HookStart): Promise<void> {
+  const { id, program, env, timeoutMs } = start;
+  if ((await readRecord(paths, "began"))?.id === id) return;
+  if (await isHookRunning(paths))
+    throw new QuorateError("QUORATE_EXISTS", "an earlier hook is still running");
+  const seconds = String(Math.ceil(timeoutMs / 1000));
+  const given = [SUPERVISOR, paths.run, paths.log, String(id), seconds, program];
+  const args = ["-c", LAUNCHER, "quorate-hook", ...given];
+  const options = { command: "/bin/sh", args, env, cwd: "/", timeoutMs: START_TIMEOUT_MS };
+  const { code, stderr } = await runProcess(options).result;
+  if (code !== 0)
+    throw new QuorateError("QUORATE_SPAWN_FAILED", `cannot start the hook: ${stderr.trim()}`);
+}
+
+/** Resolves with the exit code, or with `lost` if the hook has gone without a result. */
+export async function awaitHook(
+  paths: HookPaths,
+  id: number,
+  signal: AbortSignal,
+): Promise<number | "timeout" | "lost"> {
+  while (await isHookRunning(paths)) await sleep(POLL_MS, undefined, { signal });
+  const ended = await readRecord(paths, "ended");
+  if (ended?.id !== id) return "lost";
+  return ended.value === "timeout" ? "timeout" : Number(ended.value);
+}
+
+export async function isHookRunning(paths: HookPaths): Promise<boolean> {
+  const began = await readRecord(paths, "began");
+  if (began === null || (await readRecord(paths, "ended"))?.id === began.id) return false;
+  // The command line is empty for a moment during each exec
+  for (let tries = 0; tries < 3; tries += 1) {
+    const line = await readFile(`/proc/${began.value}/cmdline`, "utf8").catch(() => null);
+    if (line !== "") return line?.includes("\0quorate-hook\0") === true;
+    await sleep(POLL_MS);
+  }
+  return false;
+}
+
+async function readRecord(
+  { run }: HookPaths,
+  name: "began" | "ended",
+): Promise<{ readonly id: number; readonly value: string } | null> {
+  const text = await readFile(join(run, `hook.${name}`), "utf8").catch(() => "");
+  const [, id, value] = /^(\d+) (\w+)\n$/.exec(text) ?? [];
+  return value === undefined ? null : { id: Number(id), value };
+}

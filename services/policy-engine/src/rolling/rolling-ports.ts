@@ -1,0 +1,77 @@
+/** Connects the background tasks of rolling runs to this machine and to the analysis thread. */
+import { dirname, join } from "node:path";
+import { type NodeName, reasonOf } from "@quorate/core";
+import {
+  type BackgroundPorts,
+  type Readiness,
+  namesText,
+  obstaclesToSpare,
+} from "@quorate/policy-engine";
+import { findShippedFiles, secretsOfNode, systemdPower } from "@quorate/runtime";
+import type { Analyst } from "../analysis/analyst.ts";
+import type { CheckReadiness } from "../analysis/check-readiness.ts";
+import type { StartOptions } from "../startup/start-options.ts";
+import { type MachineTasks, createMachineTasks } from "./machine-tasks.ts";
+
+const HOOK_DIRECTORY = "/etc/quorate/hooks";
+const REBOOT_FLAG = "/run/reboot-required";
+
+export function tasksOfThisMachine({ config, shutdown }: StartOptions): MachineTasks {
+  const shipped = findShippedFiles([]);
+  const ending = new AbortController();
+  shutdown.on("wait for hooks", () => ending.abort());
+  return createMachineTasks({
+    node: config.node,
+    places: {
+      directories: [HOOK_DIRECTORY, ...(shipped === null ? [] : [join(dirname(shipped), "hooks")])],
+      owner: process.getuid?.() ?? 0,
+    },
+    paths: { run: config.paths.run, log: join(config.paths.data, "hook.log") },
+    rebootFlag: REBOOT_FLAG,
+    machine: systemdPower(config),
+    secrets: () => secretsOfNode(config),
+    signal: ending.signal,
+  });
+}
+
+export interface RollingParts {
+  readonly analyst: Analyst;
+  readonly checkReadiness: CheckReadiness;
+  readonly machineTasks: MachineTasks;
+}
+
+export function rollingPorts(
+  { log, shutdown }: StartOptions,
+  { analyst, checkReadiness, machineTasks }: RollingParts,
+): BackgroundPorts["rolling"] {
+  let isStopped = false;
+  shutdown.on("rolling ports", () => void (isStopped = true));
+  function deliver<T>(work: Promise<T>, onDone: (result: T | null) => void): void {
+    const failed = (error: unknown): null => {
+      if (!isStopped) log.warn({ why: reasonOf(error) }, "a check of the rolling run failed");
+      return null;
+    };
+    void work.catch(failed).then((result) => isStopped || onDone(result));
+  }
+  return {
+    survey: (cib, onDone) => deliver(analyst.run("survey", cib, null), onDone),
+    findObjections(node, onDone) {
+      const readiness = checkReadiness({ thorough: true });
+      deliver(
+        readiness.then((one) => objectionsTo(one, node)),
+        onDone,
+      );
+    },
+    perform(order, onDone) {
+      if (order.action !== "health") log.info({ ...order }, "task of the rolling run");
+      void machineTasks.perform(order).then((result) => isStopped || onDone(result));
+    },
+  };
+}
+
+export function objectionsTo(readiness: Readiness, node: NodeName): readonly string[] {
+  return obstaclesToSpare(readiness, node).map(({ resources, cause, remedy }) => {
+    const effect = resources.length === 0 ? "" : `${namesText(resources)} would be down: `;
+    return `${effect}${cause}. ${remedy}`;
+  });
+}

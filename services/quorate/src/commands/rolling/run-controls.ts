@@ -1,0 +1,90 @@
+/** The subcommands and options that every kind of rolling run has. */
+import {
+  type Cli,
+  EXIT,
+  type OutputAs,
+  addChangeAction,
+  parseDuration,
+  withOutputAs,
+} from "@quorate/cli";
+import type { RollingRun, RunControl, RunRequest } from "@quorate/client";
+import { type Command, InvalidArgumentError } from "commander";
+import { adviceOf, renderRun, stateText } from "../../output/render-run.ts";
+import { followRun } from "./follow-run.ts";
+
+export interface RunFlags {
+  readonly settle?: number;
+  readonly timeout?: number;
+  readonly dryRun?: true;
+  readonly detach?: true;
+}
+
+const DETACH = "return at once, instead of showing the progress";
+const CONTROLS: Readonly<Record<RunControl, string>> = {
+  pause: "finish the node that is drained, and begin no other",
+  resume: "continue a paused or halted run",
+  abort: "end the run, and put a drained node back into service",
+};
+
+/** Adds the options of `RunFlags` to the command that starts a run. */
+export function withRunFlags(command: Command): Command {
+  return command
+    .option("--settle <duration>", "how long to wait after each node (default: 30s)", parseTime)
+    .option("--timeout <duration>", "halt if any wait takes longer (default: 20min)", parseTime)
+    .option("--dry-run", "show the order, the moves and any obstacles, but change nothing")
+    .option("--detach", DETACH);
+}
+
+export function timesOf({ settle, timeout }: RunFlags): Pick<RunRequest, "settleMs" | "timeoutMs"> {
+  return {
+    ...(settle === undefined ? {} : { settleMs: settle }),
+    ...(timeout === undefined ? {} : { timeoutMs: timeout }),
+  };
+}
+
+export function parseTime(text: string): number {
+  const ms = parseDuration(text, { bareUnitMs: 1_000 });
+  if (ms === null || ms < 0 || !Number.isSafeInteger(Math.round(ms)))
+    throw new InvalidArgumentError("A duration looks like 90s or 5min.");
+  return Math.round(ms);
+}
+
+/** Adds `status`, `pause`, `resume` and `abort`. They act on the cluster's one run, of any kind. */
+export function addRunControls(parent: Command, cli: Cli): void {
+  const status = parent
+    .command("status")
+    .description("show the current run, or the last one; exit with 1 if it has halted")
+    .option("--follow", "then show its progress, and exit with 0 only if it completes");
+  withOutputAs(status).action(cli.action((flags: StatusFlags) => showStatus(cli, flags)));
+  for (const control of ["pause", "resume", "abort"] as const) {
+    const command = parent.command(control).description(CONTROLS[control]);
+    if (control === "resume") command.option("--detach", DETACH);
+    addChangeAction(cli, command, async (on, { detach }: RunFlags) => {
+      const run = await (await on.client()).controlRun({ control, by: on.environment.user });
+      for (const line of [stateText(run), ...adviceOf(run)]) on.printLine(line);
+      on.note({ run });
+      return control === "resume" && detach !== true ? followRun(on, run) : EXIT.ok;
+    });
+  }
+}
+
+interface StatusFlags {
+  readonly outputAs: OutputAs;
+  readonly follow?: true;
+}
+
+async function showStatus(cli: Cli, { outputAs, follow }: StatusFlags): Promise<number> {
+  const client = await cli.client();
+  const run = await client.getRun();
+  const exitOf = (one: RollingRun | null): number =>
+    one?.state === "halted" ? EXIT.error : EXIT.ok;
+  if (outputAs === "json") {
+    const quiet = { ...cli, printLine: () => {} };
+    const exit = run !== null && follow ? await followRun(quiet, run) : exitOf(run);
+    cli.printJson({ run: follow ? await client.getRun() : run });
+    return exit;
+  }
+  const lines = run === null ? ["There has been no rolling run"] : renderRun(run, Date.now());
+  for (const line of lines) cli.printLine(line);
+  return run !== null && follow && run.state !== "halted" ? followRun(cli, run) : exitOf(run);
+}
