@@ -4,7 +4,9 @@ import type { QuorateClient } from "@quorate/client";
 import type { Command } from "commander";
 import { describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
-import { COMMANDS } from "../../../../../libs/dialects/src/pcs/command-table.ts";
+import { readArguments, readPcsLine } from "@quorate/dialects";
+import { translate } from "../../compat/crm/translate.ts";
+import { checkUsage } from "../../compat/pacemaker/check-usage.ts";
 import { parseFlags } from "../../compat/pacemaker/parse-flags.ts";
 import { toolNamed } from "../../compat/pacemaker/tools.ts";
 import { readTypedLine } from "../completion/typed-line.ts";
@@ -141,8 +143,37 @@ describe("release 0.4.0", () => {
     expect(refused).toEqual([]);
   });
 
-  test("the commands of pcs", () => {
-    const refused = released("pcs-commands").filter((one) => typeof COMMANDS.get(one) !== "object");
+  test("the commands of pcs, with their options", () => {
+    const refused = released("pcs-commands")
+      .flatMap((line) => {
+        const [words = "", options = ""] = line.split(" |");
+        return options.split(" ").map((option) => `${words} ${option}`.trimEnd());
+      })
+      .filter((line) => !readPcsLine(line.split(" ")).ok);
     expect(refused).toEqual([]);
   });
+
+  test.each(released("crm-commands"))("crm %s", async (line) => {
+    const meant = translate(line.split(" "));
+    expect(meant?.kind).toBe("calls");
+    for (const call of meant?.kind === "calls" ? meant.calls : [])
+      if (!("words" in call)) await expectAccepted(call);
+  });
 });
+
+/** Checks a command line into which a crmsh command was translated. */
+async function expectAccepted(call: readonly string[]): Promise<void> {
+  const [command, name = "", ...words] = call;
+  if (command === "crm") {
+    const tool = toolNamed(name)!;
+    const { given } = parseFlags(tool.flags, words);
+    expect(given.all.filter((one) => tool.flags[one.name]!.support.kind === "refused")).toEqual([]);
+    checkUsage(tool, given);
+    return;
+  }
+  await parse(`quorate ${call.join(" ")}`);
+  if (command !== "configure") return;
+  // `configure` reads its words itself, after it has connected
+  const [isInput, isForm] = [name === "" || name === "load", /^(?:show|verify)$/.test(name)];
+  if (!isInput && !isForm) expect(readArguments(call.slice(1)).issues).toEqual([]);
+}
