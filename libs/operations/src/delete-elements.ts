@@ -1,13 +1,21 @@
 /** Deletes resources, constraints and other top-level elements, with the references to them. */
 import type { Draft, DraftElement } from "./draft.ts";
 import type { DeleteIntent } from "./intent.ts";
-import { RESOURCE_ATTRIBUTES, removeWithReferences } from "./references.ts";
+import { RESOURCE_ATTRIBUTES, keepingSharedParts, removeWithReferences } from "./references.ts";
 import { refuse, suggestion } from "./refusal.ts";
 import { RESOURCES, allResources } from "./resources.ts";
 
 /** @throws Refusal */
 export function deleteElements(draft: Draft, { ids, style }: DeleteIntent): void {
   const elements = ids.map((id) => deletable(draft, id));
+  keepingSharedParts(draft, () => removeAll(draft, elements, style));
+}
+
+function removeAll(
+  draft: Draft,
+  elements: readonly DraftElement[],
+  style: DeleteIntent["style"],
+): void {
   if (style === "pcs") {
     for (const element of elements) removeWithReferences(draft, element);
     return;

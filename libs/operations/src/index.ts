@@ -26,6 +26,7 @@ export {
   RESOURCE_ATTRIBUTES,
   constraintsOn,
   isLeftEmpty,
+  keepingSharedParts,
   referencesTo,
   removeWithReferences,
 } from "./references.ts";

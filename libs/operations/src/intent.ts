@@ -8,6 +8,7 @@ import type { Pairs } from "./draft.ts";
 export type Intent =
   | SetIntent
   | PropertyIntent
+  | RenameIntent
   | MoveIntent
   | ClearIntent
   | CreateIntent
@@ -43,6 +44,13 @@ export interface PropertyIntent {
   readonly settings: Settings;
 }
 
+/** Refused while the resource runs. */
+export interface RenameIntent {
+  readonly kind: "rename";
+  readonly id: string;
+  readonly to: string;
+}
+
 export interface MoveIntent {
   readonly kind: "move" | "ban";
   readonly resource: string;
@@ -54,7 +62,7 @@ export interface MoveIntent {
   readonly role?: MoveSpec["role"];
   /** Refuses a move to the node on which the resource already runs. */
   readonly mustMove?: boolean;
-  /** Also bans the resource from the nodes that it leaves. */
+  /** Also bans the resource from the node that it leaves, if it runs on only one. */
   readonly bansCurrent?: boolean;
   /** Keeps expired moves, and the preference for a node that is now banned. */
   readonly keepsOlder?: boolean;

@@ -32,7 +32,7 @@ export function moveResource(planning: Planning, intent: MoveIntent): void {
     refuse("exists", `${id} is already on ${node}`);
   const move: MoveSpec = { resource: id, node, kind, role, endMs };
   put(planning, move);
-  if (kind === "prefer" && intent.bansCurrent === true)
+  if (kind === "prefer" && intent.bansCurrent === true && current.length === 1)
     for (const left of current.filter((one) => one !== node))
       put(planning, { ...move, kind: "ban", node: left });
   removeMoves(planning, (old) => {

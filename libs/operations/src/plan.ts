@@ -15,6 +15,7 @@ import { narrowChanges } from "./narrow-changes.ts";
 import type { Facts, Outcome, Planning } from "./planning.ts";
 import { promotedMonitorWarnings, withPromotedMonitors } from "./promoted-monitor.ts";
 import { type Refusal, orRefusal } from "./refusal.ts";
+import { renameElement } from "./rename-element.ts";
 import { setAttributes } from "./set-attributes.ts";
 import { setProperties } from "./set-properties.ts";
 
@@ -26,7 +27,7 @@ export interface Plan extends Outcome {
 }
 
 /** These intents restructure the resources, and are stored as one versioned document. */
-const STRUCTURAL: ReadonlySet<Intent["kind"]> = new Set(["create", "clone", "delete"]);
+const STRUCTURAL: ReadonlySet<Intent["kind"]> = new Set(["create", "clone", "delete", "rename"]);
 
 export function plan(
   before: XmlElement,
@@ -67,6 +68,8 @@ function perform(planning: Planning, intent: Intent): void {
       return setAttributes(planning, intent);
     case "property":
       return setProperties(planning, intent);
+    case "rename":
+      return renameElement(planning, intent);
     case "move":
     case "ban":
       return moveResource(planning, intent);

@@ -1,5 +1,6 @@
 /** Removes elements from a draft together with everything that refers to them. */
 import type { Draft, DraftElement } from "./draft.ts";
+import { refuse } from "./refusal.ts";
 import { CLONES, RESOURCES } from "./resources.ts";
 
 /** The attributes by which a constraint names a resource. */
@@ -45,6 +46,23 @@ export function removeWithReferences(
       if (permission.get("reference") === id) permission.remove();
   }
   if (isLeftEmpty(parent, element)) removeWithReferences(draft, parent, options);
+}
+
+/**
+ * Runs a removal, and refuses it if it takes away a set, pair or rule that a remaining element
+ * uses through `id-ref`. That element would lose its settings.
+ * @throws Refusal
+ */
+export function keepingSharedParts(draft: Draft, remove: () => void): void {
+  const isResolved = (one: DraftElement): boolean => draft.find(one.get("id-ref")!) !== undefined;
+  const references = (): DraftElement[] =>
+    draft.configuration.all().filter((one) => one.get("id-ref") !== undefined);
+  const resolved = new Set(references().filter(isResolved));
+  remove();
+  const broken = references().find((one) => resolved.has(one) && !isResolved(one));
+  if (broken === undefined) return;
+  const [user, part] = [broken.parent?.id, broken.get("id-ref")];
+  refuse("invalid", `${user} uses ${part} through id-ref: give ${user} its own copy first`);
 }
 
 export function isLeftEmpty(parent: DraftElement, removed: DraftElement): boolean {

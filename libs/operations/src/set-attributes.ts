@@ -139,6 +139,10 @@ function warnIfOverridden(planning: Planning, resource: DraftElement, setting: S
   if (isOff === undefined) return;
   for (const member of resource.all("primitive")) {
     const value = attributeValue(planning.draft, member, setting);
+    const isManaging = setting.name === "is-managed" && !isOff(setting.value);
+    const maintenance = { ...setting, name: "maintenance" };
+    if (isManaging && isTrue(attributeValue(planning.draft, member, maintenance)))
+      planning.warnings.push(`${member.id} still has maintenance=true, so it stays unmanaged`);
     if (isOff(value) === isOff(setting.value)) continue;
     planning.warnings.push(
       `${member.id} still has ${setting.name}=${value}, so this change does not apply to it`,

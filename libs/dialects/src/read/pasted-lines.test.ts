@@ -106,7 +106,7 @@ crm(live)configure# quit`;
   });
 
   test.each([
-    ["rename a b", "rename is not supported as a statement: save the output of configure show"],
+    ["rename a b", "rename is not supported as a statement: run it as a separate command"],
     ["save a.txt", "save is not supported as a statement: run configure show > FILE"],
   ])("%s", (text, want) => expect(read(text).reported[0]).toContain(want));
 });

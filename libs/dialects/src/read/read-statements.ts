@@ -116,8 +116,7 @@ const SESSION_WORDS = /^(?:configure|commit|verify|show|up|end|cd|exit|quit|bye|
 /** Unsupported crmsh commands, each with advice on what to do instead. */
 const UNSUPPORTED_ADVICE: Readonly<Record<string, string>> = {
   edit: "save the output of configure show, edit it, and apply it with configure load push FILE",
-  rename:
-    "save the output of configure show, edit the name, and apply it with configure load push FILE",
+  rename: "run it as a separate command: configure rename OLD NEW",
   erase: "use delete ID, or configure load push FILE to keep only the file's contents",
   save: "run configure show > FILE",
   load: "run it as a separate command: configure load update FILE",

@@ -57,6 +57,7 @@ Forms:
   get_property NAME     print the value of a cluster property
   delete ID ...         delete objects and their constraints; --force stops
                         running resources first
+  rename OLD NEW        rename a stopped resource, a constraint or a tag
   verify                validate the configuration
   (nothing)             read statements from standard input or a prompt
 
@@ -126,6 +127,19 @@ async function configure(
       const stopsFirst = ids.length < rest.length && target.file === null && !dryRun;
       if (stopsFirst) await stopBeforeDeleting(cli, target, ids);
       return change(readArguments([form, ...ids]), "create", "the statement");
+    }
+    case "rename": {
+      const [id, to, ...more] = rest;
+      if (id === undefined || to === undefined || more.length > 0)
+        throw new CommandFailure(EXIT.usage, "rename takes the old and the new id");
+      return changeCib(cli, target, {
+        read: { statements: [], issues: [] },
+        intents: [{ kind: "rename", id, to }],
+        mode: "create",
+        name: "the statement",
+        dryRun,
+        outputAs,
+      });
     }
     case "verify":
       if (rest.length > 0) {

@@ -1,5 +1,7 @@
 /** Translates `crm resource ...`. */
-import { metaIntent } from "@quorate/operations";
+import type { XmlElement } from "@quorate/cib";
+import { CommandFailure, EXIT } from "@quorate/cli";
+import { Draft, cloneAround, isPromotable, metaIntent } from "@quorate/operations";
 import {
   type Call,
   type Meaning,
@@ -10,21 +12,6 @@ import {
   tool,
 } from "./subcommand.ts";
 
-function ofEach(make: (resource: string) => readonly string[][]): Subcommand {
-  return {
-    usage: "RESOURCE ...",
-    make: (args) => (args.length === 0 ? null : calls(...args.flatMap(make))),
-  };
-}
-
-function meta(resource: string, name: string, value: string): string[] {
-  return tool("crm_resource", "-r", resource, "-m", "-p", name, "-v", value);
-}
-
-function role(value: string): Subcommand {
-  return ofEach((resource) => [meta(resource, "target-role", value)]);
-}
-
 const SWITCHES = {
   start: ["target-role", "Started"],
   stop: ["target-role", "Stopped"],
@@ -33,17 +20,37 @@ const SWITCHES = {
 } as const;
 
 function switchCall(verb: keyof typeof SWITCHES, ids: readonly string[]): Call {
-  // An instance such as `db:1` stands for its primitive
-  const resources = ids.map((id) => id.replace(/:\d+$/, ""));
-  const intent = metaIntent(resources, SWITCHES[verb], "crmsh");
+  const intent = metaIntent(ids.map(withoutInstance), SWITCHES[verb], "crmsh");
   return { words: ["resource", verb, ...ids], intent };
 }
 
-function ofAll(make: (ids: readonly string[]) => readonly Call[]): Subcommand {
+function ofAll(
+  make: (ids: readonly string[]) => readonly Call[],
+  usage = "RESOURCE|TAG ...",
+): Subcommand {
   return {
-    usage: "RESOURCE|TAG ...",
+    usage,
     make: (args) => (args.length === 0 ? null : calls(...make(args))),
   };
+}
+
+function roleCall(verb: "promote" | "demote", id: string): Call {
+  const role = verb === "promote" ? "Promoted" : "Unpromoted";
+  const resource = withoutInstance(id);
+  // To any other resource both roles mean `Started`, so `demote` would start a stopped resource
+  const check = (root: XmlElement): void => {
+    const draft = new Draft(root);
+    const found = draft.find(resource);
+    if (found === undefined || isPromotable(draft, cloneAround(found) ?? found)) return;
+    throw new CommandFailure(EXIT.usage, `${id} is not part of a promotable clone`);
+  };
+  const intent = metaIntent([resource], ["target-role", role], "crm_resource");
+  return { words: ["resource", verb, id], intent, check };
+}
+
+/** An instance such as `db:1` stands for its primitive. */
+function withoutInstance(id: string): string {
+  return id.replace(/:\d+$/, "");
 }
 
 function maintenanceCall(resource: string, isOn: boolean): Call {
@@ -151,8 +158,8 @@ export const RESOURCE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   list: LIST,
   start: ofAll((ids) => [switchCall("start", ids)]),
   stop: ofAll((ids) => [switchCall("stop", ids)]),
-  promote: role("Promoted"),
-  demote: role("Unpromoted"),
+  promote: ofAll((ids) => ids.map((id) => roleCall("promote", id)), "RESOURCE ..."),
+  demote: ofAll((ids) => ids.map((id) => roleCall("demote", id)), "RESOURCE ..."),
   restart: ofAll((ids) => [
     switchCall("stop", ids),
     tool("crm_resource", "--wait"),

@@ -60,6 +60,7 @@ async function runDirectly(
       for (const line of call.query((await fetchCib(client)).root)) own.printLine(line);
       return EXIT.ok;
     }
+    if (call.check !== undefined) call.check((await fetchCib(client)).root);
     const { pairs } = await performIntents({ ...own, client: async () => client }, [call.intent]);
     for (const { resource, name, value } of pairs)
       own.printLine(`${resource}: ${value === null ? `${name} removed` : `${name}=${value}`}`);

@@ -22,10 +22,12 @@ export interface GlobalFlags {
 }
 
 /** A step that no `quorate` command line expresses. `words` are its crmsh form, for messages. */
-export type DirectCall = { readonly words: readonly string[] } & (
-  | { readonly intent: Intent }
-  | { readonly query: (root: XmlElement) => readonly string[] }
-);
+export type DirectCall = { readonly words: readonly string[] } &
+  /** `check` throws a CommandFailure if the intent does not apply to this CIB. */
+  (
+    | { readonly intent: Intent; readonly check?: (root: XmlElement) => void }
+    | { readonly query: (root: XmlElement) => readonly string[] }
+  );
 
 /** The arguments of a `quorate` command, or a direct call. */
 export type Call = readonly string[] | DirectCall;

@@ -11,10 +11,10 @@ import {
   planIntents,
   storePlan,
 } from "@quorate/cli";
-import { CLONES, type MoveIntent } from "@quorate/operations";
+import { CLONES, Draft, type MoveIntent, isPromotable } from "@quorate/operations";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import type { ToolContext } from "../tool.ts";
-import { knownNode, resourceId, resourcePath } from "./resolve-resource-and-node.ts";
+import { configuredId, knownNode, resourceId, resourcePath } from "./resolve-resource-and-node.ts";
 
 export function move(given: ResourceGiven, context: ToolContext): Promise<number> {
   return place("move", given, context);
@@ -34,12 +34,16 @@ async function place(
   context.actsAs("resource move");
   const cib = await fetchCib(await cli.client());
   const [isForced, endMs] = [given.has("force"), endOf(given, context)];
+  const [subject, to] = [subjectOf(cib.root, asked), nodeOf(given, cib.root)];
+  const draft = new Draft(cib.root);
+  // As in Pacemaker, a move to a node ignores --promoted if it would then have no effect
+  const hasRole = kind === "ban" || to === null || isPromotable(draft, draft.find(subject)!);
   const intent: MoveIntent = {
     kind,
-    resource: subjectOf(cib.root, asked),
-    node: nodeOf(given, cib.root),
+    resource: subject,
+    node: to,
     endMs,
-    role: given.has("promoted") ? "Promoted" : "Started",
+    role: given.has("promoted") && hasRole ? "Promoted" : "Started",
     mustMove: !isForced,
     bansCurrent: isForced,
     keepsOlder: true,
@@ -64,16 +68,21 @@ export async function clear(given: ResourceGiven, context: ToolContext): Promise
   const asked = onlyExpired ? given.value("resource") : resourceId(given);
   context.actsAs("resource move");
   const cib = await fetchCib(await cli.client());
-  const planned = planIntents(cli, cib, [
-    {
+  // Pacemaker names the member of a clone in its constraints, and these outlast a takeover
+  const resources =
+    asked === null ? [null] : [subjectOf(cib.root, asked), configuredId(cib.root, asked)];
+  const planned = planIntents(
+    cli,
+    cib,
+    resources.map((resource) => ({
       kind: "clear",
-      resource: asked === null ? null : subjectOf(cib.root, asked),
+      resource,
       node: nodeOf(given, cib.root),
       clearsPreference: given.has("force"),
       onlyPromoted: given.has("promoted"),
       onlyExpired,
-    },
-  ]);
+    })),
+  );
   await storePlan(cli, planned);
   for (const id of given.has("quiet") ? [] : planned.cleared)
     cli.printLine(`Removing constraint: ${id}`);

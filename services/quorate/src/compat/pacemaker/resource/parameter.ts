@@ -2,15 +2,15 @@
  * Implements `crm_resource -g`, `-p` and `-d` for a resource's parameters, meta attributes and
  * utilization.
  */
-import { HEARTBEAT_META_NAMES, type XmlElement, attribute, makeElement } from "@quorate/cib";
+import { HEARTBEAT_META_NAMES, makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, planIntents, storePlan } from "@quorate/cli";
-import { Draft, type Plan, type SetKind, attributeValue, resourceOf } from "@quorate/operations";
+import { Draft, type Plan, type SetKind, attributeValue } from "@quorate/operations";
 import { issueLine } from "@quorate/terminal";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult, pacemakerTexts } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
-import { resourceId, resourcePath } from "./resolve-resource-and-node.ts";
+import { configuredId, resourceId } from "./resolve-resource-and-node.ts";
 import { changeWarnings } from "../../../targets/check/change-warnings.ts";
 
 interface Named {
@@ -36,7 +36,7 @@ export async function getParameter(given: ResourceGiven, context: ToolContext): 
   const asked = given.value("get") ?? "";
   const cib = await fetchCib(await context.cli.client());
   const draft = new Draft(cib.root);
-  const owner = resourceOf(draft, configuredId(cib.root, id));
+  const owner = draft.find(configuredId(cib.root, id))!;
   const { kind, name } = namedBy(given, asked);
   const value = attributeValue(draft, owner, { set: kind, name });
   if (value === null) {
@@ -119,10 +119,6 @@ async function planChange(
   const reach = given.has("force") ? "own" : "crm_resource";
   const intent = { kind: "set", resources: [resource], set: named.kind, settings, reach } as const;
   return { resource, planned: planIntents(cli, cib, [intent]) };
-}
-
-function configuredId(root: XmlElement, id: string): string {
-  return attribute(resourcePath(root, id).at(-1)!, "id") ?? id;
 }
 
 async function report(

@@ -4,7 +4,7 @@
  */
 import { attribute, makeElement, serializeXml } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
-import { Draft, constraintsOn } from "@quorate/operations";
+import { Draft, constraintsOn, keepingSharedParts, orRefusal } from "@quorate/operations";
 import { renderResources } from "@quorate/status-view";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
@@ -36,11 +36,14 @@ export async function removeResource(given: ResourceGiven, context: ToolContext)
   if (owner.name !== type) {
     throw new CommandFailure(EXIT.notFound, `${id} is a ${owner.name}, not a ${type}`);
   }
-  const bound = constraintsOn(new Draft(cib.root), id);
+  const draft = new Draft(cib.root);
+  const bound = constraintsOn(draft, id);
   if (bound.length > 0) {
     const message = `${id} is named in the constraints ${bound.join(", ")}: remove them first`;
     throw new CommandFailure(EXIT.configuration, message);
   }
+  const shared = orRefusal(() => keepingSharedParts(draft, () => draft.find(id)?.remove()));
+  if (!shared.ok) throw new CommandFailure(EXIT.configuration, shared.error.message);
   const xml = serializeXml(makeElement(type, { id: attribute(owner, "id") ?? id }));
   await client.cibApply({ kind: "delete", section: "resources", xml }, cli.environment.user);
   return EXIT.ok;

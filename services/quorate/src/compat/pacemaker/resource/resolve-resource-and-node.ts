@@ -1,5 +1,5 @@
 /** Resolves the resource and node arguments of crm_resource. */
-import { type XmlElement, child, pathTo } from "@quorate/cib";
+import { type XmlElement, attribute, child, pathTo } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { nodePlace } from "../tools/attribute-store.ts";
 import type { ResourceGiven } from "./parsed-flags.ts";
@@ -22,6 +22,10 @@ export function resourcePath(root: XmlElement, id: string): readonly XmlElement[
       : (pathTo(resources, id) ?? pathTo(resources, id.replace(/:\d+$/, "")));
   if (path === null) throw noResource(id);
   return path;
+}
+
+export function configuredId(root: XmlElement, id: string): string {
+  return attribute(resourcePath(root, id).at(-1)!, "id") ?? id;
 }
 
 export function noResource(id: string): CommandFailure {
