@@ -215,4 +215,9 @@ export {
   withoutTimeZone,
   zoneOffsetMs,
 } from "./options/time-zone.ts";
-export { CLUSTER_STOP_DOCUMENT, isClusterStopRequested, withClusterStop } from "./cluster-stop.ts";
+export {
+  CLUSTER_STOP_DOCUMENT,
+  clusterStopBoots,
+  isClusterStopRequested,
+  withClusterStop,
+} from "./cluster-stop.ts";

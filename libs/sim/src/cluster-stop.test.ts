@@ -198,3 +198,17 @@ test.each(SHAPES)("machines that shut down during the stop do not disturb it: %o
   run(20_000);
   expect([isStopped(), running(), fenced()]).toEqual([true, [], []]);
 });
+
+test.each(MOMENTS)(
+  "it starts after all power failed $afterMs ms into the stop: $shape",
+  (given) => {
+    const { nodes, run, running, stop } = cluster({ ...given.shape, seed: given.afterMs });
+    stop();
+    run(given.afterMs);
+    for (const node of nodes) node.powerOff();
+    run(1_000);
+    for (const node of nodes) node.powerOn();
+    run(20_000);
+    expect(running()).toHaveLength(RESOURCES);
+  },
+);

@@ -16,7 +16,7 @@ const OPERATION = {
 
 export const STATUS_SCHEMA: Schema = readSchema({
   status: { children: "node_state tickets cluster_stop?", open: true },
-  cluster_stop: {},
+  cluster_stop: { attributes: "boots:text" },
   node_state: {
     attributes: `id:text! uname:text crmd:text in_ccm:text join:text expected:text remote_node:text node_fenced:text shutdown:text
       node_in_maintenance:text`,

@@ -46,7 +46,8 @@ function applyClusterStop(replica: Replica, command: ChangeDocument): readonly E
   const { text, by, atMs } = command;
   const isRequested = text !== "";
   if (isRequested === isClusterStopRequested(replica.cib)) return [];
-  replica.cib = withClusterStop(replica.cib, isRequested);
+  const bootIds = [...replica.nodes.values()].flatMap(({ bootId }) => bootId ?? []);
+  replica.cib = withClusterStop(replica.cib, isRequested ? bootIds : null);
   const about = { data: { by } };
   return isRequested
     ? [draft("cluster.stopping", "info", atMs, `${by} is stopping the cluster`, about)]

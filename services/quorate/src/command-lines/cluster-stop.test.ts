@@ -45,7 +45,9 @@ let isRaced: boolean;
 let requests: string[];
 let out: string;
 let errors: string;
+let lastRun: object | null;
 beforeEach(() => {
+  lastRun = { kind: "reboot", state: "completed" };
   [answers, document, isRaced, requests, out, errors] = [[], "", false, [], "", ""];
 });
 
@@ -57,6 +59,7 @@ const client = {
     document = text;
     if (isRaced) throw new QuorateError("QUORATE_CIB_STALE", "changed concurrently");
   },
+  getRun: async () => lastRun,
   setAttribute: async () => void requests.push("attribute"),
   cibQuery: async () => ({ xml: CIB, dc: "node1", haveQuorum: true }),
   close() {},
@@ -104,6 +107,12 @@ test.each([
   answers = [now];
   expect(await run("cluster stop --wait 0.1")).not.toBe(0);
   expect([requests, errors]).toEqual([[], expect.stringContaining(says)]);
+});
+
+test("cluster stop refuses while a node may be patched or drilled", async () => {
+  [answers, lastRun] = [[status()], { kind: "drill", state: "running" }];
+  expect([await run("cluster stop"), requests]).toEqual([1, []]);
+  expect(errors).toContain("quorate drill abort");
 });
 
 test("a failed stop halts cluster stop with its reason, and cluster start needs --force", async () => {

@@ -5,7 +5,12 @@
  * too, and then commits a view without members. No node is expected any more, so none is fenced.
  * Invariant: the view is emptied only while all executors are closed and no resource is active.
  */
-import { CLUSTER_STOP_DOCUMENT, type Cib, isClusterStopRequested } from "@quorate/cib";
+import {
+  CLUSTER_STOP_DOCUMENT,
+  type Cib,
+  clusterStopBoots,
+  isClusterStopRequested,
+} from "@quorate/cib";
 import type { MonotonicMs, Time } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent } from "@quorate/replica";
@@ -14,6 +19,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import { isAskedToLeave } from "../../state-queries/leave-request.ts";
 import { isClusterStopped } from "../../state-queries/stopped-cluster.ts";
+import { knownBoots } from "../../state-queries/watchdog-reset-promise.ts";
 import type { Executors } from "../transition/executors.ts";
 import type { ViewProposal } from "./view-policy.ts";
 
@@ -69,20 +75,19 @@ export class ClusterStop {
   advance(report: MembershipReport, activity: DcActivity, time: Time): ViewProposal | null {
     const { replica, executors, rules } = this.#options;
     const { members } = replica.view;
-    if (isClusterStopped(replica)) {
-      this.#startAfterPowerOn(report, time);
-      return { members: [], gone: [], awaited: [], candidates: [] };
-    }
-    this.#rebootedSinceMs = null;
+    const isRequested = isClusterStopRequested(replica.cib);
+    const hasRebooted = isRequested && this.#haveAllRebooted(report);
+    if (hasRebooted) this.#startAfterPowerOn(report, time);
+    else this.#rebootedSinceMs = null;
+    if (isClusterStopped(replica)) return { members: [], gone: [], awaited: [], candidates: [] };
     if (members.length === 0 && replica.view.id > 0)
       this.#gathersUntilMs = time.nowMs + rules.initialDeadTimeMs;
-    const isRequested = isClusterStopRequested(replica.cib);
-    if (this.#gates === "closing" && (!isRequested || activity === "acting")) {
+    const mayLeave = isRequested && !hasRebooted;
+    if (this.#gates === "closing" && (!mayLeave || activity === "acting")) {
       executors.reopen();
       this.#gates = "reopening";
     }
-    if (!isRequested || activity !== "idle" || this.needsView || !this.#isInactive(time))
-      return null;
+    if (!mayLeave || activity !== "idle" || this.needsView || !this.#isInactive(time)) return null;
     this.#gates = "closing";
     for (const { node } of members) executors.close(node, time);
     if (!members.every(({ node }) => executors.closed.has(node))) return null;
@@ -126,17 +131,21 @@ export class ClusterStop {
   }
 
   /**
-   * Starts the cluster once no reachable node is still in the boot in which it was stopped. As in a
-   * cold start, a silent node is waited for.
+   * True if no reachable node is still in the boot with which it left. Before the nodes have left,
+   * the boots at the request count: the power may fail in the middle of the stop.
    */
-  #startAfterPowerOn(report: MembershipReport, { nowMs, wallMs }: Time): void {
+  #haveAllRebooted(report: MembershipReport): boolean {
+    const { replica } = this.#options;
+    const boots = isClusterStopped(replica) ? knownBoots(replica) : clusterStopBoots(replica.cib);
+    const running = [report, ...report.peers.filter(isReachable)];
+    return !running.some(({ bootId }) => bootId !== null && boots.includes(bootId));
+  }
+
+  /** As in a cold start, a silent node is waited for. */
+  #startAfterPowerOn({ peers }: MembershipReport, { nowMs, wallMs }: Time): void {
     const { name, replica, rules, emit } = this.#options;
-    const reachable = report.peers.filter(({ state }) => state === "alive" || state === "leaving");
-    const isStoppedBoot = ({ node, bootId }: Pick<PeerReport, "node" | "bootId">): boolean =>
-      replica.nodes.get(node)?.bootId === bootId;
-    if ([report, ...reachable].some(isStoppedBoot)) return void (this.#rebootedSinceMs = null);
     this.#rebootedSinceMs ??= nowMs;
-    const areAllUp = reachable.length === report.peers.length;
+    const areAllUp = peers.every(isReachable);
     if (!areAllUp && nowMs - this.#rebootedSinceMs < rules.initialDeadTimeMs) return;
     if (nowMs - this.#startProposedAtMs < START_RETRY_MS) return;
     this.#startProposedAtMs = nowMs;
@@ -153,4 +162,8 @@ export class ClusterStop {
       },
     });
   }
+}
+
+function isReachable({ state }: PeerReport): boolean {
+  return state === "alive" || state === "leaving";
 }

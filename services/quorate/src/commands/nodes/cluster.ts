@@ -12,6 +12,7 @@ import {
   pollUntil,
 } from "@quorate/cli";
 import { CLUSTER_STOP_LEVEL, QuorateError, isQuorateError } from "@quorate/core";
+import { isOpenRun, runCommand, runTitle } from "@quorate/replica";
 import { type ClusterStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { awaitDisarmed } from "./await-watchdog-disarmed.ts";
@@ -62,7 +63,7 @@ async function stop(cli: Cli, { wait }: Options): Promise<number> {
     throw new CommandFailure(EXIT.error, message);
   }
   if (!(await isRequested(cli))) {
-    failIfAny("nothing was stopped", stopObstacles(before));
+    failIfAny("nothing was stopped", [...(await runObstacles(cli)), ...stopObstacles(before)]);
     await request(cli, "stop");
   }
   if (wait === 0) {
@@ -74,6 +75,13 @@ async function stop(cli: Cli, { wait }: Options): Promise<number> {
   for (const { name } of stopped.nodes) await awaitDisarmed(cli, stopped, { name, seconds: wait });
   cli.printText(STOPPED);
   return EXIT.ok;
+}
+
+/** A rolling run may be installing packages on a node, or cutting its power. */
+async function runObstacles(cli: Cli): Promise<readonly string[]> {
+  const run = await (await cli.client()).getRun();
+  if (run === null || !isOpenRun(run)) return [];
+  return [`the ${runTitle(run)} is ${run.state}. Let it finish, or run: ${runCommand(run)} abort`];
 }
 
 async function awaitStopped(cli: Cli, seconds: number): Promise<ClusterStatus> {
