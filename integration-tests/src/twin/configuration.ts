@@ -1,6 +1,7 @@
 /** Turns the statements of a scenario into the XML that both cluster managers get. */
 import { type XmlElement, child, serializeXml } from "@quorate/cib";
-import { changeConfiguration, readStatements } from "@quorate/dialects";
+import { readStatements } from "@quorate/dialects";
+import { changeConfiguration } from "@quorate/operations";
 import { device } from "./scenarios/phrases.ts";
 
 /**

@@ -92,7 +92,11 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     UpdateResource: "readAll",
   },
   // The action itself is checked like the call that would perform it directly
-  "policy.v1.ActionService": { PreviewAction: "readAll", ApplyAction: "readAll" },
+  "policy.v1.ActionService": {
+    PreviewAction: "readAll",
+    ApplyAction: "readAll",
+    Perform: "changeCib",
+  },
   // Only administrators may start or resume a drill, which the handler checks
   "policy.v1.RollingService": {
     PlanRun: "readAll",

@@ -2,7 +2,10 @@ export { askAgents } from "./agent-metadata.ts";
 export { type AgentQuestion, runAgent } from "./run-agent.ts";
 export { alertAgentWarnings } from "./alert-agents.ts";
 export { askFenceAgents } from "./fence-agents.ts";
-export { findMistakes } from "./find-mistakes.ts";
+export { checkCib, checkRunningCib } from "./check/check-cib.ts";
+export { type Checked, checkText } from "./check/check-text.ts";
+export { introducedIssues, reviewChange } from "./check/review-change.ts";
+export { schedulerWarnings } from "./check/scheduler-warnings.ts";
 export {
   AGENT_CLASSES,
   definitionOf,

@@ -137,3 +137,14 @@ function withConfiguration(root: XmlElement, configuration: XmlElement): XmlElem
 export function epochText({ adminEpoch, epoch }: CibVersion): string {
   return `${adminEpoch}.${epoch}`;
 }
+
+/** Returns the `configuration` section, or an empty one. */
+export function configurationOf(root: XmlElement): XmlElement {
+  return child(root, "configuration") ?? makeElement("configuration");
+}
+
+/** Returns the document's `execution-date` in milliseconds, or null if it has none. */
+export function documentTimeMs({ root }: Cib): number | null {
+  const seconds = Number(attribute(root, "execution-date") ?? Number.NaN);
+  return Number.isFinite(seconds) && seconds > 0 ? seconds * 1000 : null;
+}

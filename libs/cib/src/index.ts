@@ -9,6 +9,8 @@ export type { AgentFacts, FactsOf, KnownParameter } from "./check/agent-warnings
 export {
   FEATURE_SET,
   compareVersions,
+  configurationOf,
+  documentTimeMs,
   emptyCib,
   epochText,
   formatVersion,
@@ -129,13 +131,7 @@ export {
 export { nodeAttributeMasker } from "./secrets/node-attributes.ts";
 export { expandReferences, hasReferences, referenceResolver } from "./references.ts";
 export type { ResolveReference } from "./references.ts";
-export {
-  freeId,
-  nodeAttributePairs,
-  nodeAttributeXml,
-  nodeOperation,
-  pairIn,
-} from "./nvpair-edit.ts";
+export { freeId, nodeAttributePairs, nodeAttributeXml, pairIn } from "./nvpair-edit.ts";
 export type { PairSetting } from "./nvpair-edit.ts";
 export { plainParameters } from "./options/read-parameters-ignoring-rules.ts";
 export { serializeXml } from "./xml/serialize-xml.ts";

@@ -2,7 +2,7 @@
  * Builds the XML for a `modify` operation that sets one attribute of a node or resource. An
  * existing nvpair is updated in place, whatever its id.
  */
-import type { CibOperation, XmlElement } from "./types.ts";
+import type { XmlElement } from "./types.ts";
 import { attribute, child, children, findById, makeElement } from "./xml/element.ts";
 import { serializeXml } from "./xml/serialize-xml.ts";
 
@@ -30,12 +30,6 @@ export function nodeAttributeXml(root: XmlElement, setting: NodeSetting): string
   if (node === null || id === null) return null;
   const pair = { ...setting, kind: "instance_attributes", newSetId: `nodes-${id}` } as const;
   return serializeXml(makeElement("node", { id, uname: setting.node }, [pairIn(root, node, pair)]));
-}
-
-/** Sets a permanent node attribute. Returns null if the node does not exist. */
-export function nodeOperation(root: XmlElement, setting: NodeSetting): CibOperation | null {
-  const xml = nodeAttributeXml(root, setting);
-  return xml === null ? null : { kind: "modify", section: "nodes", xml, allowCreate: true };
 }
 
 /**

@@ -103,12 +103,13 @@ function trackingVersion(
   client: QuorateClient,
   onVersion: (version: string) => void,
 ): QuorateClient {
-  return {
-    ...client,
-    async cibApply(operation, by) {
-      const made = await client.cibApply(operation, by);
-      onVersion(formatVersion(made.version));
-      return made;
-    },
+  const cibApply: QuorateClient["cibApply"] = async (operation, by) => {
+    const made = await client.cibApply(operation, by);
+    onVersion(formatVersion(made.version));
+    return made;
   };
+  // A copy would lack the calls that the client of a CIB file only refuses
+  return new Proxy(client, {
+    get: (_, name) => (name === "cibApply" ? cibApply : Reflect.get(client, name)),
+  });
 }

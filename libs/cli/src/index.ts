@@ -4,15 +4,9 @@ export {
   withJsonFailure,
   withChangeFormat,
 } from "./change-output.ts";
-export { changesBetween } from "./cib/describe-changes.ts";
-export { inMachineTimeZone, timeZoneDefault } from "./cib/machine-time-zone.ts";
-export { checkText } from "./cib/validate-cib.ts";
-export type { Checked } from "./cib/validate-cib.ts";
-export { documentTimeMs, readCibFile, printEvaluationTime } from "./cib/cib-file.ts";
+export { readCibFile, printEvaluationTime } from "./cib/cib-file.ts";
 export { endOfLifetime, endOfSpan } from "./cib/move-lifetime.ts";
 export { fetchCib } from "./cib/live-cib.ts";
-export { setNodeAttribute } from "./cib/node-attribute.ts";
-export { performIntents, planIntents, storePlan } from "./cib/perform-intents.ts";
 export { activityOf, awaitActivity, failedResources } from "./cib/resource-activity.ts";
 export { fetchDecision, fetchTransition } from "./cib/fetch-scheduler-decision.ts";
 export type { FetchedDecision } from "./cib/fetch-scheduler-decision.ts";

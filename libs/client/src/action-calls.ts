@@ -1,4 +1,4 @@
-/** Actions with a preview. action_service.proto describes each field. */
+/** Changes of the cluster, with or without a preview. action_service.proto describes each field. */
 import type { NodeName, ResourceId } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
@@ -21,6 +21,26 @@ export interface ActionCalls {
     readonly fingerprint: string;
     readonly by: string;
   }): Promise<{ version: CibVersion }>;
+  /** Plans, validates and stores a change of the configuration, as the `quorate` command does. */
+  perform(request: PerformRequest): Promise<PerformResult>;
+}
+
+/** One of the intents in docs/reference/intents.md. Its pairs may be objects or maps. */
+export type IntentData = { readonly kind: string } | Readonly<Record<string, unknown>>;
+
+export interface PerformRequest {
+  readonly intents: readonly IntentData[];
+  readonly refuses?: "mistakes" | "rejected" | "nothing" | "unchecked";
+  readonly dryRun?: boolean;
+  readonly by: string;
+}
+
+export interface PerformResult {
+  /** Null if nothing was stored. */
+  readonly version: CibVersion | null;
+  readonly summary: readonly string[];
+  readonly warnings: readonly string[];
+  readonly json: string;
 }
 
 export interface Action {
@@ -38,7 +58,8 @@ export interface Action {
     | "ban"
     | "create"
     | "update"
-    | "revert";
+    | "revert"
+    | "intents";
   readonly node?: NodeName;
   readonly resource?: ResourceId;
   readonly lifetimeMs?: number;
@@ -48,6 +69,7 @@ export interface Action {
   readonly group?: ResourceId;
   readonly version?: CibVersion;
   readonly force?: boolean;
+  readonly intents?: readonly IntentData[];
 }
 
 export interface ActionPreview {
@@ -70,14 +92,28 @@ export function actionCalls(client: ActionServiceClient, limits: CallLimits): Ac
       const { version } = await unaryCall(client, "applyAction", request, limitMs);
       return { version: cibVersionFromProto(version) };
     },
+    async perform({ intents, dryRun = false, ...rest }) {
+      const request = { ...rest, intents: intentsText(intents), dryRun };
+      const ownLimitMs = rest.refuses === "unchecked" && !dryRun ? limits.change : limitMs;
+      const { version, ...result } = await unaryCall(client, "perform", request, ownLimitMs);
+      return { ...result, version: version ? cibVersionFromProto(version) : null };
+    },
   };
 }
 
-function actionToProto({ parameters = {}, meta = {}, version, ...rest }: Action): ActionProto {
+function actionToProto(action: Action): ActionProto {
+  const { parameters = {}, meta = {}, version, intents, ...rest } = action;
   return {
     ...rest,
+    intents: intents === undefined ? null : intentsText(intents),
     parameters: new Map(Object.entries(parameters)),
     meta: new Map(Object.entries(meta)),
     version: version === undefined ? null : cibVersionToProto(version),
   };
+}
+
+function intentsText(intents: readonly IntentData[]): string {
+  return JSON.stringify(intents, (_name, value: unknown) =>
+    value instanceof Map ? Object.fromEntries(value) : value,
+  );
 }

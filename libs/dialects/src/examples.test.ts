@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { emptyCib, loadCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { changeConfiguration } from "./change/change-configuration.ts";
+import { changeConfiguration } from "@quorate/operations";
 import { readStatements } from "./read/read-statements.ts";
 
 const FOLDER = join(import.meta.dirname, "../../../deploy/examples");

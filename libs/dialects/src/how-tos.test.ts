@@ -1,7 +1,7 @@
 /** Tests complete configurations written in the style of published how-tos. */
 import { emptyCib, equalElements, loadCib, parseXml, serializeXml } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
-import { changeConfiguration } from "./change/change-configuration.ts";
+import { changeConfiguration } from "@quorate/operations";
 import { printConfiguration } from "./print/print-configuration.ts";
 import { readStatements } from "./read/read-statements.ts";
 

@@ -1,9 +1,8 @@
-export { changeConfiguration } from "./change/change-configuration.ts";
-export type { ChangeMode } from "./change/configuration-draft.ts";
 export { printConfiguration } from "./print/print-configuration.ts";
 export type { PrintedConfiguration } from "./print/print-configuration.ts";
-export { readArguments, readStatements, readWords } from "./read/read-statements.ts";
-export type { ReadStatements, Statement } from "./read/read-statements.ts";
+export { readArguments, readRuleArguments, readStatements } from "./read/read-statements.ts";
+export type { ReadStatements } from "./read/read-statements.ts";
+export { readScore } from "./read/score.ts";
 export { selectedIds } from "./print/select-elements.ts";
 export { nearestWord } from "./read/keywords.ts";
 export { planPcsStep, readPcsLine } from "./pcs/interpret.ts";

@@ -12,7 +12,7 @@ import {
   withSection,
 } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
-import { changeConfiguration } from "./change/change-configuration.ts";
+import { changeConfiguration } from "@quorate/operations";
 import { printConfiguration } from "./print/print-configuration.ts";
 import { readStatements } from "./read/read-statements.ts";
 

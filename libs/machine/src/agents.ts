@@ -91,3 +91,4 @@ export function isExecutable(path: string): Promise<boolean> {
     () => false,
   );
 }
+export { inMachineTimeZone, machineTimeZone, timeZoneDefault } from "./machine-time-zone.ts";

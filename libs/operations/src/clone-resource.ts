@@ -1,7 +1,7 @@
 /** Puts a primitive or a group into a new clone. */
-import { type Draft, type DraftElement, draftOf, elementOf } from "./draft.ts";
+import type { Draft, DraftElement } from "./draft.ts";
 import type { CloneIntent, CloneSpec } from "./intent.ts";
-import { redirectConstraint } from "./redirect-constraints.ts";
+import { redirectConstraints } from "./redirect-constraints.ts";
 import { RESOURCE_ATTRIBUTES, removeWithReferences } from "./references.ts";
 import { refuse } from "./refusal.ts";
 import { RESOURCES, cloneAround, resourceOf } from "./resources.ts";
@@ -22,15 +22,10 @@ export function cloneResource(draft: Draft, { resource: id, clone, style }: Clon
     removeWithReferences(draft, parent);
   // A constraint on a resource inside a clone would have no effect
   const members = new Set(resource.all(...RESOURCES).map((one) => one.id));
-  for (const constraint of draft.items("constraints")) {
-    if (style !== "pcs") {
-      const redirected = redirectConstraint(elementOf(constraint), members, wrapper.id);
-      constraint.replaceBy(redirected.map(draftOf));
-    } else if (constraint.name !== "rsc_ticket") {
-      for (const name of RESOURCE_ATTRIBUTES.filter((one) => constraint.get(one) === id))
-        constraint.write(name, wrapper.id);
-    }
-  }
+  if (style !== "pcs") return redirectConstraints(draft, members, wrapper.id);
+  for (const constraint of draft.items("constraints").filter(({ name }) => name !== "rsc_ticket"))
+    for (const name of RESOURCE_ATTRIBUTES.filter((one) => constraint.get(one) === id))
+      constraint.write(name, wrapper.id);
 }
 
 export function wrapInClone(draft: Draft, resource: DraftElement, spec: CloneSpec): DraftElement {

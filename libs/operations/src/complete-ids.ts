@@ -22,9 +22,8 @@ const SUFFIXES: Readonly<Record<string, (element: XmlElement) => string>> = {
   "fencing-level": (level) => `${targetOf(level)}-${attribute(level, "index") ?? ""}`,
 };
 
-/** Returns the tree with an id on every element that needs one. */
-export function completeIds(root: XmlElement): XmlElement {
-  const taken = new Set<string>();
+/** Returns the tree with an id on every element that needs one, avoiding the ids in `taken`. */
+export function completeIds(root: XmlElement, taken: Set<string> = new Set()): XmlElement {
   for (const element of descendants(root)) {
     const id = attribute(element, "id");
     if (id !== null) taken.add(id);

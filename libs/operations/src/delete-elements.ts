@@ -1,4 +1,5 @@
 /** Deletes resources, constraints and other top-level elements, with the references to them. */
+import { constraintOf } from "./constraints.ts";
 import type { Draft, DraftElement } from "./draft.ts";
 import type { DeleteIntent } from "./intent.ts";
 import { RESOURCE_ATTRIBUTES, keepingSharedParts, removeWithReferences } from "./references.ts";
@@ -6,8 +7,8 @@ import { refuse, suggestion } from "./refusal.ts";
 import { RESOURCES, allResources } from "./resources.ts";
 
 /** @throws Refusal */
-export function deleteElements(draft: Draft, { ids, style }: DeleteIntent): void {
-  const elements = ids.map((id) => deletable(draft, id));
+export function deleteElements(draft: Draft, { ids, only, style }: DeleteIntent): void {
+  const elements = ids.map((id) => (only === undefined ? deletable : constraintOf)(draft, id));
   keepingSharedParts(draft, () => removeAll(draft, elements, style));
 }
 

@@ -35,6 +35,20 @@ export class DraftElement {
     this.isWritten = true;
   }
 
+  /** Sets the value of an `nvpair`. Null removes the pair. */
+  assign(value: string | null): void {
+    if (value === null) this.remove();
+    else this.write("value", value);
+  }
+
+  /** Sets attributes. Null removes one. */
+  update(values: ReadonlyMap<string, string | null>): void {
+    for (const [name, value] of values) {
+      if (value === null) this.attributes.delete(name);
+      else this.attributes.set(name, value);
+    }
+  }
+
   /** Returns the children that have one of the names. */
   named(...names: readonly string[]): DraftElement[] {
     return this.children.filter(({ name }) => names.includes(name));
@@ -69,6 +83,11 @@ export class DraftElement {
     return element;
   }
 
+  replaceChildren(sources: readonly XmlElement[]): void {
+    this.children.length = 0;
+    for (const source of sources) this.adopt(draftOf(source));
+  }
+
   replaceBy(elements: readonly DraftElement[]): void {
     for (const element of elements) this.parent?.adopt(element, this);
     this.remove();
@@ -86,16 +105,17 @@ const NOT_DEFINING = new Set(["node", "obj_ref", "resource_ref", "role", "acl_ta
 
 export class Draft {
   readonly configuration: DraftElement;
-  readonly #root: XmlElement;
+  /** The CIB without any edits. */
+  readonly original: XmlElement;
 
   constructor(root: XmlElement) {
-    this.#root = root;
+    this.original = root;
     this.configuration = draftOf(child(root, "configuration") ?? makeElement("configuration"));
   }
 
   /** Returns the CIB with the edits made so far. */
   toRoot(): XmlElement {
-    return withSection(this.#root, elementOf(this.configuration));
+    return withSection(this.original, elementOf(this.configuration));
   }
 
   /** Returns a section, and creates it if it is missing. */

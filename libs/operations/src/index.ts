@@ -2,22 +2,48 @@ export { changedDefinitions, withAdvisedOperations } from "./advised-operations.
 export { agentAttributes, providerOf } from "./agent-name.ts";
 export { attributeValue, isPromotable } from "./attribute-value.ts";
 export { completeIds, freeId, targetOf, withOldIds } from "./complete-ids.ts";
-export { OPERATION_ATTRIBUTES, OPERATION_NAMES } from "./create-resource.ts";
-export { deleteElements } from "./delete-elements.ts";
+export { OPERATION_ATTRIBUTES, OPERATION_NAMES } from "./resource-operations.ts";
+export { changeConfiguration } from "./define/change-configuration.ts";
+export { areEquivalent, referencedIds } from "./define/element-equivalence.ts";
+export { flattenResources, membersOf } from "./define/flatten-resources.ts";
+export { MEMBER } from "./define/statement.ts";
+export type { ChangeMode, Statement } from "./define/statement.ts";
+export { changesBetween } from "./describe-changes.ts";
 export { Draft, DraftElement, draftOf, pairsIn } from "./draft.ts";
 export type { Pairs } from "./draft.ts";
 export { groupNamed, place } from "./group-members.ts";
-export { metaIntent, removingEmpty, updateIntents } from "./intent.ts";
+export {
+  constraintIntent,
+  metaIntent,
+  nodeIntent,
+  removingEmpty,
+  updateIntents,
+} from "./intent.ts";
 export type {
+  AddConstraintIntent,
   CloneSpec,
   CreateIntent,
   Intent,
   MoveIntent,
+  NodeIntent,
+  OperationSpec,
   Position,
   Reach,
   SetKind,
 } from "./intent.ts";
-export { applyIntent, plan } from "./plan.ts";
+export { BEYOND_THIS_NODE, readIntents } from "./intent-json.ts";
+export { nodeOf, refuseNode } from "./node-attributes.ts";
+export { ChangeRefused, FORCE_ADVICE, warningOf } from "./change-refused.ts";
+export { ATTEMPTS_MAX, detailsOf, enablesTwoNode, performChange } from "./perform.ts";
+export type {
+  ChangeDetails,
+  ChangeHost,
+  ChangeRequest,
+  Finding,
+  Performed,
+  Prepared,
+} from "./perform.ts";
+export { applyIntents, edit, plan, replacementBy } from "./plan.ts";
 export type { Plan } from "./plan.ts";
 export type { Facts, Instance, Outcome, WrittenPair } from "./planning.ts";
 export { promotedMonitorWarnings } from "./promoted-monitor.ts";
@@ -30,7 +56,7 @@ export {
   referencesTo,
   removeWithReferences,
 } from "./references.ts";
-export { Refusal, orRefusal, refuse, suggestion } from "./refusal.ts";
+export { Refusal, StatementsRefused, orRefusal, refuse, suggestion } from "./refusal.ts";
 export {
   CLONES,
   RESOURCES,

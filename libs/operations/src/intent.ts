@@ -4,6 +4,7 @@
  */
 import type { MoveSpec } from "@quorate/cib";
 import type { Pairs } from "./draft.ts";
+import type { ChangeMode, Statement } from "./define/statement.ts";
 
 export type Intent =
   | SetIntent
@@ -13,7 +14,15 @@ export type Intent =
   | ClearIntent
   | CreateIntent
   | CloneIntent
-  | DeleteIntent;
+  | DeleteIntent
+  | GroupIntent
+  | UngroupIntent
+  | AddOperationIntent
+  | UpdateOperationIntent
+  | RemoveOperationIntent
+  | AddConstraintIntent
+  | NodeIntent
+  | DefineIntent;
 
 /** Values by name. Null removes the setting. */
 export type Settings = ReadonlyMap<string, string | null>;
@@ -87,11 +96,13 @@ export interface CreateIntent {
   readonly agent: string;
   readonly parameters: Pairs;
   readonly meta: Pairs;
-  readonly operations: readonly { readonly name: string; readonly options: Pairs }[];
+  readonly operations: readonly OperationSpec[];
   readonly clone?: CloneSpec | undefined;
   /** The group to join, which is created if needed. */
   readonly group?: string | undefined;
   readonly position?: Position | null;
+  /** The operations are written as by pcs: see `AddOperationIntent`. */
+  readonly style?: "pcs";
 }
 
 export interface Position {
@@ -118,8 +129,104 @@ export interface DeleteIntent {
   readonly kind: "delete";
   /** Ids of resources, constraints or other top-level elements. */
   readonly ids: readonly string[];
+  /** Refuses an id of anything else. */
+  readonly only?: "constraints";
   /** As in pcs, members are deleted with their group or clone, and devices leave their levels. */
   readonly style?: "pcs";
+}
+
+/** Puts primitives into a group, which is created if needed. */
+export interface GroupIntent {
+  readonly kind: "group";
+  readonly group: string;
+  readonly members: readonly string[];
+  /** By default the members go last. */
+  readonly position?: Position | null;
+  /** As in pcs, members may come from other groups, and a new group takes over no constraints. */
+  readonly style?: "pcs";
+}
+
+/** Takes primitives out of their group. */
+export interface UngroupIntent {
+  readonly kind: "ungroup";
+  readonly group: string;
+  readonly members: readonly string[];
+  /** As in pcs, the members go to the end of the resources, and an empty group is deleted. */
+  readonly style?: "pcs";
+}
+
+export interface OperationSpec {
+  /** The action, such as `monitor`. */
+  readonly name: string;
+  /** For example `interval` and `timeout`. An unknown option is passed to the agent. */
+  readonly options: Pairs;
+}
+
+export interface AddOperationIntent extends OperationSpec {
+  readonly kind: "add-operation";
+  readonly resource: string;
+  /** The id of an operation of this resource, whose place the new one takes. */
+  readonly replaces?: string | undefined;
+  /** As in pcs, `id` is an option, a monitor runs every 60 s by default, and ids are longer. */
+  readonly style?: "pcs";
+}
+
+export interface UpdateOperationIntent {
+  readonly kind: "update-operation";
+  readonly id: string;
+  readonly settings: Settings;
+}
+
+export interface RemoveOperationIntent {
+  readonly kind: "remove-operation";
+  readonly id: string;
+}
+
+export interface AddConstraintIntent {
+  readonly kind: "add-constraint";
+  readonly type: "location" | "order" | "colocation" | "ticket";
+  /** The attributes as the CIB names them, such as `rsc` and `score`. `id` is optional. */
+  readonly attributes: Pairs;
+  /** The `rule` elements of a location constraint, as XML. They need no ids. */
+  readonly rules?: readonly string[];
+  /**
+   * As in pcs, a generated id that is taken gets a number, and a location constraint replaces those
+   * with the same id, or with the same resource and node.
+   */
+  readonly style?: "pcs";
+}
+
+/** Sets permanent attributes or capacities of nodes. */
+export interface NodeIntent {
+  readonly kind: "node";
+  readonly nodes: readonly string[];
+  readonly set: Exclude<SetKind, "meta_attributes">;
+  readonly settings: Settings;
+  /** By default, a transient attribute of the same name is removed, as it would override this. */
+  readonly keepsTransient?: boolean;
+}
+
+/** Defines whole elements, as crmsh's statements do. The API does not carry this intent. */
+export interface DefineIntent {
+  readonly kind: "define";
+  readonly statements: readonly Statement[];
+  readonly mode: ChangeMode;
+}
+
+/** Leaves out the attributes that are undefined. */
+export function constraintIntent(
+  type: AddConstraintIntent["type"],
+  attributes: Readonly<Record<string, string | undefined>>,
+): AddConstraintIntent {
+  const given = Object.entries(attributes).filter(
+    (entry): entry is [string, string] => entry[1] !== undefined,
+  );
+  return { kind: "add-constraint", type, attributes: new Map(given) };
+}
+
+export function nodeIntent(node: string, name: string, value: string | null): NodeIntent {
+  const settings = new Map([[name, value]]);
+  return { kind: "node", nodes: [node], set: "instance_attributes", settings };
 }
 
 export function metaIntent(

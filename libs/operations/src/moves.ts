@@ -12,8 +12,9 @@ import { isPromotable } from "./attribute-value.ts";
 import { type DraftElement, draftOf, elementOf } from "./draft.ts";
 import type { ClearIntent, MoveIntent } from "./intent.ts";
 import type { Facts, Planning } from "./planning.ts";
-import { refuse, suggestion } from "./refusal.ts";
+import { refuse } from "./refusal.ts";
 import { cloneAround, nodesOf, resourceOf } from "./resources.ts";
+import { refuseNode } from "./node-attributes.ts";
 
 export function moveResource(planning: Planning, intent: MoveIntent): void {
   const { draft, facts } = planning;
@@ -68,9 +69,7 @@ function currentNodes(facts: Facts, resource: DraftElement, role: string): reado
 
 function knownNode(facts: Facts, name: string): string {
   const names = facts.state().nodes.map((node) => node.name);
-  if (names.includes(name)) return name;
-  const hint = suggestion(name, names) || "; see `quorate node list`";
-  return refuse("notFound", `there is no node ${name}${hint}`);
+  return names.includes(name) ? name : refuseNode(name, names);
 }
 
 function put({ draft, moves }: Planning, move: MoveSpec): void {

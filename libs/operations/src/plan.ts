@@ -2,8 +2,13 @@
  * Turns intents into a change of the CIB. Every front end plans here (docs/adr/0038). Pure. The
  * caller validates the result, and the cluster checks the caller's rights when it is stored.
  */
-import { type CibOperation, type XmlElement, replaceOperation, withoutChild } from "@quorate/cib";
-import type { Result } from "@quorate/core";
+import {
+  type Advice,
+  type CibOperation,
+  type XmlElement,
+  replaceOperation,
+  withoutChild,
+} from "@quorate/cib";
 import { withAdvisedOperations } from "./advised-operations.ts";
 import { cloneResource } from "./clone-resource.ts";
 import { createResource } from "./create-resource.ts";
@@ -14,10 +19,14 @@ import { clearMoves, moveResource } from "./moves.ts";
 import { narrowChanges } from "./narrow-changes.ts";
 import type { Facts, Outcome, Planning } from "./planning.ts";
 import { promotedMonitorWarnings, withPromotedMonitors } from "./promoted-monitor.ts";
-import { type Refusal, orRefusal } from "./refusal.ts";
 import { renameElement } from "./rename-element.ts";
 import { setAttributes } from "./set-attributes.ts";
 import { setProperties } from "./set-properties.ts";
+import { addConstraint } from "./constraints.ts";
+import { groupResources, ungroupResources } from "./group-members.ts";
+import { setNodeAttributes } from "./node-attributes.ts";
+import { addOperation, operationOf, updateOperation } from "./resource-operations.ts";
+import { defineElements } from "./define/change-configuration.ts";
 
 export interface Plan extends Outcome {
   /** The CIB after the change, with its old version. Unchanged elements are the same objects. */
@@ -26,39 +35,56 @@ export interface Plan extends Outcome {
   readonly changes: readonly CibOperation[];
 }
 
-/** These intents restructure the resources, and are stored as one versioned document. */
-const STRUCTURAL: ReadonlySet<Intent["kind"]> = new Set(["create", "clone", "delete", "rename"]);
+/** These intents change only settings and moves. Others are stored as one versioned document. */
+const NARROW: ReadonlySet<Intent["kind"]> = new Set([
+  "set",
+  "property",
+  "node",
+  "move",
+  "ban",
+  "clear",
+]);
 
-export function plan(
-  before: XmlElement,
-  intents: readonly Intent[],
-  facts: Facts,
-): Result<Plan, Refusal> {
-  return orRefusal(() => {
-    const draft = new Draft(before);
-    const outcome: Outcome = { warnings: [], pairs: [], moves: [], cleared: [] };
-    for (const intent of intents) perform({ ...outcome, draft, facts }, intent);
-    const { advice } = facts;
-    const edited = draft.toRoot();
-    const root =
-      advice === undefined
-        ? edited
-        : withPromotedMonitors(before, withAdvisedOperations(before, edited, advice));
-    outcome.warnings.push(...promotedMonitorWarnings(before, root));
-    const changes = intents.some(({ kind }) => STRUCTURAL.has(kind))
-      ? [replaceOperation(withoutChild(root, "status", null))]
-      : narrowChanges(before, root);
-    return { ...outcome, root, changes };
-  });
+/** The result of the intents themselves, without the operations that agents advise. */
+export interface Edit extends Outcome {
+  readonly intents: readonly Intent[];
+  readonly before: XmlElement;
+  readonly root: XmlElement;
+}
+
+/** @throws Refusal, StatementsRefused */
+export function edit(before: XmlElement, intents: readonly Intent[], facts: Facts): Edit {
+  const draft = new Draft(before);
+  return { ...applyIntents(draft, intents, facts), intents, before, root: draft.toRoot() };
 }
 
 /**
- * Applies one intent to a draft, for a caller that combines it with edits of its own.
+ * With `advice`, the plan adds missing timeouts and monitors. Without it, the plan stores only what
+ * was asked for, and warns about a missing monitor.
+ */
+export function plan({ intents, before, root: edited, ...outcome }: Edit, advice?: Advice): Plan {
+  let root = advice === undefined ? edited : withAdvisedOperations(before, edited, advice);
+  // A definition is complete, so applying it again would remove an added monitor
+  if (advice !== undefined && intents.every(({ kind }) => kind !== "define"))
+    root = withPromotedMonitors(before, root);
+  const warnings = [...outcome.warnings, ...promotedMonitorWarnings(before, root)];
+  const isNarrow = intents.every(({ kind }) => NARROW.has(kind));
+  const changes = isNarrow ? narrowChanges(before, root) : [replacementBy(root)];
+  return { ...outcome, warnings, root, changes };
+}
+
+/** The operation is refused as stale if the configuration has changed since `root` was read. */
+export function replacementBy(root: XmlElement): CibOperation {
+  return replaceOperation(withoutChild(root, "status", null));
+}
+
+/**
+ * Applies intents to a draft, for a caller that combines them with edits of its own.
  * @throws Refusal
  */
-export function applyIntent(draft: Draft, intent: Intent, facts: Facts): Outcome {
-  const outcome: Outcome = { warnings: [], pairs: [], moves: [], cleared: [] };
-  perform({ ...outcome, draft, facts }, intent);
+export function applyIntents(draft: Draft, intents: readonly Intent[], facts: Facts): Outcome {
+  const outcome: Outcome = { warnings: [], pairs: [], moves: [], cleared: [], transient: [] };
+  for (const intent of intents) perform({ ...outcome, draft, facts }, intent);
   return outcome;
 }
 
@@ -81,5 +107,21 @@ function perform(planning: Planning, intent: Intent): void {
       return cloneResource(planning.draft, intent);
     case "delete":
       return deleteElements(planning.draft, intent);
+    case "group":
+      return groupResources(planning.draft, intent);
+    case "ungroup":
+      return ungroupResources(planning.draft, intent);
+    case "add-operation":
+      return addOperation(planning, intent);
+    case "update-operation":
+      return updateOperation(planning.draft, intent);
+    case "remove-operation":
+      return operationOf(planning.draft, intent.id).remove();
+    case "add-constraint":
+      return addConstraint(planning.draft, intent);
+    case "define":
+      return defineElements(planning.draft, intent);
+    case "node":
+      return setNodeAttributes(planning, intent);
   }
 }

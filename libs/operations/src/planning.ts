@@ -1,5 +1,5 @@
 /** The inputs and the working state that the planners of all intents share. */
-import type { Advice, MoveSpec } from "@quorate/cib";
+import type { MoveSpec } from "@quorate/cib";
 import type { Draft } from "./draft.ts";
 import type { SetKind } from "./intent.ts";
 
@@ -18,11 +18,6 @@ export interface Facts {
     readonly resources: readonly Instance[];
     readonly nodes: readonly { readonly name: string }[];
   };
-  /**
-   * The operations that agents advise. If present, the plan adds missing timeouts and monitors. If
-   * absent, it stores only what was asked for, and warns about a missing monitor.
-   */
-  readonly advice?: Advice;
 }
 
 export interface WrittenPair {
@@ -44,6 +39,8 @@ export interface Outcome {
   readonly moves: MoveSpec[];
   /** The ids of the move constraints that were removed. */
   readonly cleared: string[];
+  /** The transient attributes to remove once the change is stored. */
+  readonly transient: { readonly node: string; readonly name: string }[];
 }
 
 export interface Planning extends Outcome {

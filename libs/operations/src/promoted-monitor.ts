@@ -33,7 +33,8 @@ export function promotedMonitorWarnings(before: XmlElement, after: XmlElement): 
   return newlyUnmonitored(before, new Draft(after)).map(
     ({ id }) =>
       `${id} has no monitor for the Promoted role, so a failure of its promoted instance goes ` +
-      `unnoticed. Add one with its own interval: quorate configure monitor ${id}:Promoted 9s`,
+      `unnoticed. Add one with its own interval: ` +
+      `quorate resource op add ${id} monitor interval=9s role=Promoted`,
   );
 }
 

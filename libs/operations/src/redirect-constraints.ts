@@ -3,7 +3,17 @@
  * clone, as crmsh does. A constraint on a resource inside a clone would have no effect.
  */
 import { type XmlElement, attribute, withAttribute, withChildren } from "@quorate/cib";
+import { type Draft, draftOf, elementOf } from "./draft.ts";
 import { RESOURCE_ATTRIBUTES } from "./references.ts";
+
+export function redirectConstraints(
+  draft: Draft,
+  members: ReadonlySet<string>,
+  holder: string,
+): void {
+  for (const constraint of draft.items("constraints"))
+    constraint.replaceBy(redirectConstraint(elementOf(constraint), members, holder).map(draftOf));
+}
 
 /**
  * Rewrites a constraint so that it names `holder`, the id of a group or clone, instead of any

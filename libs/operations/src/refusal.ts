@@ -1,6 +1,13 @@
 /** The reason why a change is refused. The entry points return it as data. */
-import { similarName } from "@quorate/cib";
-import { type QuorateErrorCode, type Result, err, ok } from "@quorate/core";
+import { type CibError, similarName } from "@quorate/cib";
+import {
+  type Issue,
+  QuorateError,
+  type QuorateErrorCode,
+  type Result,
+  err,
+  ok,
+} from "@quorate/core";
 
 export type RefusalKind = "usage" | "invalid" | "notFound" | "exists" | "unsafe";
 
@@ -12,15 +19,23 @@ const CODES: Readonly<Record<RefusalKind, QuorateErrorCode>> = {
   unsafe: "QUORATE_UNSAFE",
 };
 
-export class Refusal extends Error {
-  readonly errorCode: QuorateErrorCode;
+export class Refusal extends QuorateError {
   /** The exit code of pcs for this failure. */
   readonly exit: number;
 
   constructor(kind: RefusalKind, message: string, exit = 1) {
-    super(message);
-    this.errorCode = CODES[kind];
+    super(CODES[kind], message);
     this.exit = exit;
+  }
+}
+
+/** Statements cannot be applied. Each issue has its position in the user's text. */
+export class StatementsRefused extends QuorateError {
+  readonly issues: readonly Issue[];
+
+  constructor({ code, issues }: CibError) {
+    super(code, issues.map(({ message }) => message).join("\n"));
+    this.issues = issues;
   }
 }
 

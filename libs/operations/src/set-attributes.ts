@@ -17,6 +17,7 @@ import {
   resourceOf,
   withTagsExpanded,
 } from "./resources.ts";
+import { refuse } from "./refusal.ts";
 
 interface Setting extends SettingName {
   readonly value: string | null;
@@ -29,11 +30,17 @@ const SWITCHES: ReadonlyMap<string, (value: string | null) => boolean> = new Map
   ["maintenance", (value: string | null) => isTrue(value)],
 ]);
 
+/** A short request that names a tag could otherwise keep a node busy for long. */
+const PAIRS_MAX = 1_000;
+
 export function setAttributes(planning: Planning, intent: SetIntent): void {
   const { draft } = planning;
   const { set, settings } = intent;
   const reach = set === "meta_attributes" ? (intent.reach ?? "quorate") : "own";
-  for (const id of withTagsExpanded(draft, intent.resources)) {
+  const ids = withTagsExpanded(draft, intent.resources);
+  if (ids.length > 1 && settings.size > 1 && ids.length * settings.size > PAIRS_MAX)
+    refuse("usage", `at most ${PAIRS_MAX} values can be set at once; name fewer resources`);
+  for (const id of ids) {
     const resource = resourceOf(draft, id, [...RESOURCES, "template"]);
     for (const [name, value] of settings) {
       const setting = { set, name, value };
@@ -112,8 +119,7 @@ function write({ draft, pairs }: Planning, owner: DraftElement, setting: Setting
   };
   for (const pair of plainPairs(owner, set, [name])) {
     note(pair, pair.get("value") ?? "");
-    if (value === null) pair.remove();
-    else pair.write("value", value);
+    pair.assign(value);
   }
   if (value === null) return;
   const isOwn = plainPairs(owner, set, [name]).length > 0;

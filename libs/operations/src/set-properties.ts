@@ -15,10 +15,7 @@ export function setProperties({ draft }: Planning, { settings }: PropertyIntent)
     const other = names.find((one) => settings.has(one) && settings.get(one) !== value);
     if (other !== undefined)
       refuse("usage", `${name} and ${other} are the same property, but their values differ`);
-    for (const pair of plainPairs(section, SET, names)) {
-      if (value === null) pair.remove();
-      else pair.write("value", value);
-    }
+    for (const pair of plainPairs(section, SET, names)) pair.assign(value);
     if (value !== null && plainPairs(section, SET, [name]).length === 0)
       draft.addPair(defaultSet(draft), name, value);
   }

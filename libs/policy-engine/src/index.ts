@@ -198,7 +198,9 @@ export type { MissingRecipient } from "./background/recipient-coverage.ts";
 export { withTimeZoneInForce } from "./state-queries/rule-times.ts";
 export { type PendingOperation, pendingOperations } from "./state-queries/pending-operations.ts";
 export { readinessWarnings } from "./preview/readiness-warnings.ts";
-export { simulatedReplica } from "./preview/simulated-replica.ts";
+export { effectOf, predictEffect } from "./preview/change-effect.ts";
+export type { ChangeEffect, PlannedChange } from "./preview/change-effect.ts";
+export { type SimulatedReplica, simulatedReplica } from "./preview/simulated-replica.ts";
 export { describeSteps, fencingText, stepTexts, stepsOf } from "./preview/transition-steps.ts";
 export type { FencingStep, Step } from "./preview/transition-steps.ts";
 export type {

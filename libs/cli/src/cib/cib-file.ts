@@ -1,5 +1,5 @@
 /** Reads a CIB from a file, upgrading an old schema if needed. */
-import { type Cib, attribute, parseCib } from "@quorate/cib";
+import { type Cib, documentTimeMs, parseCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import type { Cli } from "../cli.ts";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
@@ -38,12 +38,6 @@ export async function readCibFile(cli: Cli, file: string): Promise<CibFile> {
     );
   const { cib } = loaded.value;
   return { cib, atMs: documentTimeMs(cib) };
-}
-
-/** Returns the document's `execution-date` in milliseconds, or null if it has none. */
-export function documentTimeMs({ root }: Cib): number | null {
-  const seconds = Number(attribute(root, "execution-date") ?? Number.NaN);
-  return Number.isFinite(seconds) && seconds > 0 ? seconds * 1000 : null;
 }
 
 /**

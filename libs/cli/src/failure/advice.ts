@@ -26,6 +26,7 @@ const READING: ReadonlySet<string> = new Set([
   "property list",
   "resource list",
   "resource log",
+  "resource op list",
   "fence history",
   "fence list",
   "fence plan",

@@ -5,7 +5,7 @@ import {
   type Facts,
   type Intent,
   type Outcome,
-  applyIntent,
+  applyIntents,
   refuse,
 } from "@quorate/operations";
 import type { SplitLine } from "./options.ts";
@@ -86,7 +86,7 @@ export class Call {
 
   /** Applies an intent to the draft. */
   apply(intent: Intent): Outcome {
-    const outcome = applyIntent(this.draft, intent, this.facts);
+    const outcome = applyIntents(this.draft, [intent], this.facts);
     this.warnings.push(...outcome.warnings);
     return outcome;
   }

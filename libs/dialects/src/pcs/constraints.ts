@@ -1,6 +1,15 @@
-/** The checks that all commands share which create a constraint. */
-import { type DraftElement, ancestorsOf, resourceOf } from "@quorate/operations";
+/** The steps that all commands share which create a constraint. */
+import { type DraftElement, ancestorsOf, constraintIntent, resourceOf } from "@quorate/operations";
 import type { Call } from "./call.ts";
+
+/** Returns the new element, to which the caller may add a rule or resource sets. */
+export function addConstraint(
+  call: Call,
+  ...[type, attributes]: Parameters<typeof constraintIntent>
+): DraftElement {
+  call.apply({ ...constraintIntent(type, attributes), style: "pcs" });
+  return call.draft.items("constraints").at(-1)!;
+}
 
 /** Checks that a constraint may name this resource. */
 export function constrained(call: Call, id: string): DraftElement {

@@ -1,9 +1,9 @@
-/** Reads the operations of a resource from the command line, and writes them to a draft. */
+/** Reads the operations of a resource from the command line, and adds pcs's defaults. */
 import { parseIntervalMs } from "@quorate/cib";
 import {
   type DraftElement,
+  type OperationSpec,
   type Pairs,
-  operationsOf,
   pairsIn,
   refuse,
   suggestion,
@@ -121,26 +121,8 @@ export function checkLevelOf(op: DraftElement): string | undefined {
   return pairsIn(op.named("instance_attributes")).get(CHECK_LEVEL);
 }
 
-/** Adds an operation at the end, or in the place of `replaced`. */
-export function addOperation(
-  call: Call,
-  primitive: DraftElement,
-  { operation, replaced }: { readonly operation: Operation; readonly replaced?: DraftElement },
-): DraftElement {
-  const { draft } = call;
-  const { id: givenId, [CHECK_LEVEL]: level, ...options } = Object.fromEntries(operation);
-  const [name, interval] = [operation.get("name"), intervalOf(operation)];
-  const list = primitive.named("operations")[0] ?? primitive.add("operations", {});
-  if (list.get("id-ref") !== undefined)
-    refuse("invalid", `${primitive.id} shares the operations ${list.get("id-ref")}; change those`);
-  const next = replaced && list.children[list.children.indexOf(replaced) + 1];
-  replaced?.remove();
-  const isSame = (op: DraftElement): boolean =>
-    op.get("name") === name && parseIntervalMs(op.get("interval")!) === parseIntervalMs(interval);
-  if (operationsOf(primitive).some(isSame))
-    refuse("exists", `${primitive.id} already has a ${name} operation with interval ${interval}`);
-  const id = draft.idFor(`${primitive.id}-${name}-interval-${interval}`, givenId);
-  const op = list.adopt(list.add("op", { id, ...options, interval }), next);
-  if (level !== undefined) draft.addSet(op, "instance_attributes", new Map([[CHECK_LEVEL, level]]));
-  return op;
+export function specOf(operation: Operation): OperationSpec {
+  const options = new Map(operation);
+  options.delete("name");
+  return { name: operation.get("name") ?? "", options };
 }

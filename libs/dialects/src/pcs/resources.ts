@@ -4,8 +4,8 @@ import {
   RESOURCES,
   nodesOf,
   refuse,
+  refuseNode,
   resourceOf,
-  suggestion,
   withTagsExpanded,
 } from "@quorate/operations";
 import type { Call } from "./call.ts";
@@ -60,6 +60,5 @@ export function nodeNames(call: Call): readonly string[] {
 
 export function knownNode(call: Call, name: string): string {
   const names = nodeNames(call);
-  if (names.includes(name)) return name;
-  return refuse("notFound", `there is no node ${name}${suggestion(name, names)}`);
+  return names.includes(name) ? name : refuseNode(name, names);
 }

@@ -3,7 +3,7 @@
  * can lose details, so the caller must check that the statement describes the whole element.
  */
 import { type XmlElement, attribute, children } from "@quorate/cib";
-import { targetOf } from "@quorate/operations";
+import { membersOf, targetOf } from "@quorate/operations";
 import {
   idWords,
   pairSetWords,
@@ -11,7 +11,6 @@ import {
   resourceSetWords,
   ruleWords,
 } from "./statement-clauses.ts";
-import { membersOf } from "../change/flatten-resources.ts";
 import { scoreWord } from "../read/score.ts";
 import { pairWord, quoted } from "./statement-layout.ts";
 

@@ -11,11 +11,9 @@ import {
   serializeXml,
   withChildren,
 } from "@quorate/cib";
-import { targetOf } from "@quorate/operations";
+import { areEquivalent, flattenResources, referencedIds, targetOf } from "@quorate/operations";
 import { describeElement } from "./element-to-statement.ts";
-import { flattenResources } from "../change/flatten-resources.ts";
 import { readStatements } from "../read/read-statements.ts";
-import { areEquivalent, referencedIds } from "./element-equivalence.ts";
 import { layOut } from "./statement-layout.ts";
 
 interface Printed {

@@ -21,9 +21,3 @@ export function elementAt(
   );
   return { name, attributes: Object.fromEntries(given), children, place };
 }
-
-/**
- * The name of the placeholder element with which a group or clone refers, by id, to a separately
- * defined member.
- */
-export const MEMBER = "resource-member";

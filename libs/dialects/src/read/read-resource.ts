@@ -1,7 +1,8 @@
 /** Parses `primitive`, `rsc_template`, `group`, `clone` and `ms` statements. */
 import type { XmlElement } from "@quorate/cib";
+import { MEMBER } from "@quorate/operations";
 import { readAgent } from "./agent-name.ts";
-import { MEMBER, elementAt } from "./element-with-source-position.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { readOperation } from "./read-operation.ts";
 import { readPairSet } from "./read-pairs.ts";
 import { StatementError, type WordReader } from "./word-reader.ts";

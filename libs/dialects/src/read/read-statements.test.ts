@@ -1,6 +1,6 @@
 import { emptyCib, serializeXml } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
-import { changeConfiguration } from "../change/change-configuration.ts";
+import { changeConfiguration } from "@quorate/operations";
 import { readArguments, readStatements } from "./read-statements.ts";
 
 /** Applies the text and returns the last configuration element as XML, without generated ids. */

@@ -1,10 +1,11 @@
 /**
  * Parses crmsh statements into CIB elements. In these elements, ids are not generated yet, and
- * groups and clones refer to their members by id instead of containing them. `changeConfiguration`
+ * groups and clones refer to their members by id instead of containing them. A `define` intent
  * then applies the statements to a CIB.
  */
 import { type XmlElement, parseXml } from "@quorate/cib";
-import type { Issue, Place } from "@quorate/core";
+import { type Issue, type Place, type Result, err, ok } from "@quorate/core";
+import type { Statement } from "@quorate/operations";
 import { elementAt } from "./element-with-source-position.ts";
 import { readAlert } from "./read-alert.ts";
 import { readColocation, readLocation, readOrder, readTicket } from "./read-constraint.ts";
@@ -16,24 +17,7 @@ import { type StatementText, splitText, wordsOfArguments } from "./tokenize.ts";
 import { pcsIssue } from "./detect-pcs.ts";
 import { StatementError, WordReader, unknownStatement } from "./word-reader.ts";
 import type { Word } from "./keywords.ts";
-
-export type Statement =
-  | { readonly kind: "define"; readonly element: XmlElement; readonly word: Word }
-  | { readonly kind: "delete"; readonly ids: readonly Word[] }
-  /** Adds an operation to a primitive. */
-  | { readonly kind: "monitor"; readonly resource: Word; readonly operation: XmlElement }
-  | { readonly kind: "regroup"; readonly change: GroupChange }
-  /** Changes one existing value. The path is `ID.NAME` or `ID.OPERATION[.INTERVAL].NAME`. */
-  | { readonly kind: "set"; readonly path: Word; readonly value: string };
-
-/** Adds a resource to a group, or removes a resource from a group. */
-export interface GroupChange {
-  readonly group: Word;
-  readonly member: Word;
-  readonly isAdded: boolean;
-  /** Where in the group to insert the new member. Null means at the end. */
-  readonly beside: { readonly side: "after" | "before"; readonly member: Word } | null;
-}
+import { readRules } from "./read-rule.ts";
 
 export interface ReadStatements {
   readonly statements: readonly Statement[];
@@ -71,12 +55,17 @@ export function readArguments(args: readonly string[]): ReadStatements {
   return readAll([{ words, xml: isXml ? others.join(" ") : null }], []);
 }
 
-/** Parses statements that are already tokenized. The tokens may contain any character. */
-export function readWords(lines: readonly (readonly string[])[]): ReadStatements {
-  return readAll(
-    lines.map((words) => ({ words: wordsOfArguments(words), xml: null })),
-    [],
-  );
+/** Parses the arguments `rule ... [rule ...]` of a command. Returns the rules, or the error. */
+export function readRuleArguments(args: readonly string[]): Result<readonly XmlElement[], Issue> {
+  const words = new WordReader(wordsOfArguments(args));
+  try {
+    const rules = readRules(words);
+    words.end("rule or the end of the statement", ["rule"]);
+    return ok(rules);
+  } catch (error) {
+    if (!(error instanceof StatementError)) throw error;
+    return err(error.issue());
+  }
 }
 
 /**
@@ -188,7 +177,7 @@ function readStatement(words: WordReader): Statement | null {
     case "monitor":
       return readMonitorStatement(words);
     case "modgroup":
-      return { kind: "regroup", change: readGroupChange(words) };
+      return readGroupChange(words);
     case "set": {
       const [path, value] = [words.take("ID.NAME"), words.take("a value")];
       words.end("the end of the statement");
@@ -229,18 +218,19 @@ function readMonitorStatement(words: WordReader): Statement {
   return { kind: "monitor", resource: { ...resource, text: id }, operation };
 }
 
-function readGroupChange(words: WordReader): GroupChange {
+function readGroupChange(words: WordReader): Statement {
   const group = words.take("the id of a group");
   const isAdded = words.takeWord("add");
   if (!isAdded && !words.takeWord("remove")) words.fail("add or remove", ["add", "remove"]);
-  const member = words.take("the id of a resource");
-  let beside: GroupChange["beside"] = null;
-  for (const side of ["after", "before"] as const) {
-    if (beside !== null || !isAdded || !words.takeWord(side)) continue;
-    beside = { side, member: words.take("the id of a resource in the group") };
-  }
+  const { text: member, place } = words.take("the id of a resource");
+  const side = (["after", "before"] as const).find((one) => isAdded && words.takeWord(one));
+  const position = side && { side, id: words.take("the id of a resource in the group").text };
   words.end("the end of the statement");
-  return { group, member, isAdded, beside };
+  const names = { group: group.text, members: [member] };
+  const intent = isAdded
+    ? ({ kind: "group", ...names, position: position ?? null } as const)
+    : ({ kind: "ungroup", ...names } as const);
+  return { kind: "regroup", intent, place };
 }
 
 function readXml(word: Word, xml: string, issues: Issue[]): Statement[] {

@@ -9,6 +9,7 @@ export function isOffered(
 ): boolean {
   switch (kind) {
     case "confirm-fence":
+    case "intents":
       return isAdministrator;
     case "standby":
     case "online":

@@ -17,6 +17,7 @@ export const LABELS: Readonly<Record<Action["kind"], string>> = {
   create: "Create",
   update: "Change",
   revert: "Revert",
+  intents: "Change",
 };
 
 export function titleOf({ kind, node, resource, version }: Action): string {

@@ -4,42 +4,47 @@
  * after a concurrent change.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Caller, admitChange, isRestricted, readableCib } from "@quorate/access";
+import { type Caller, admitChange, isRestricted } from "@quorate/access";
 import {
   type Cib,
   type CibOperation,
   type ConfigChange,
+  type XmlElement,
   child,
   epochText,
-  makeCib,
-  replaceOperation,
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
-import { admitCibOperation, asReadNow, withoutPrivateAttributes } from "@quorate/policy-engine";
+import { admitCibOperation, asReadNow } from "@quorate/policy-engine";
 import { type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type ActionProto,
   type ActionServiceServer,
   ActionServiceService,
   type ApplyActionRequestProto,
+  type PerformRequestProto,
   type PreviewActionRequestProto,
+  cibVersionFromProto,
   cibVersionToProto,
   configChangeToProto,
 } from "@quorate/wire";
-import type { Analyst } from "../analysis/analyst.ts";
+import { performChange, replacementBy } from "@quorate/operations";
 import { createSerialQueue } from "../analysis/serial-queue.ts";
-import { createCibChanger } from "../calls/cib-changer.ts";
-import type { DefinitionParts } from "../calls/resource-definition-calls.ts";
 import { compareConfigurations } from "../history/compare-versions.ts";
 import type { AgentSecrets } from "../node/agent-secrets.ts";
 import { fingerprintOf, requireFresh } from "./fingerprint.ts";
-import { planAction } from "./plan-action.ts";
 import type { Prediction } from "./predict-action.ts";
-import { type StatusChange, authorizeStatusChange, statusCommand } from "./status-changes.ts";
-import { checkDefinitions } from "./resource-definitions.ts";
+import {
+  type StatusChange,
+  authorizeStatusChange,
+  statusCommand,
+  transientRemovals,
+} from "./status-changes.ts";
+import { planRevert } from "../history/plan-revert.ts";
+import { requestOf, required } from "./action-intents.ts";
+import { type NodeHost, nodeHost } from "./node-host.ts";
+import { type PerformParts, perform } from "./perform-call.ts";
 
-export interface ActionParts extends DefinitionParts {
-  readonly analyst: Pick<Analyst, "run">;
+export interface ActionParts extends PerformParts {
   readonly agentSecrets: AgentSecrets;
 }
 
@@ -48,19 +53,23 @@ interface Preview extends Prediction {
   readonly basis: unknown;
   readonly changes: readonly ConfigChange[];
   readonly operation: CibOperation | null;
-  readonly status: StatusChange | null;
+  readonly statuses: readonly StatusChange[];
 }
 
-const LOCAL: Caller = { kind: "local" };
+interface Plan {
+  /** The new CIB. It has the version of the CIB that it replaces. */
+  readonly document: XmlElement;
+  readonly statuses?: readonly StatusChange[];
+  readonly warnings?: readonly string[];
+}
+
 const PROBE_WARNING =
   "This assumes that the new probe finds the resource where it is recorded as active. " +
   "If it has stopped, the cluster starts it, and restarts the resources that depend on it";
 
 export function createActionService(parts: ActionParts): RpcService {
-  const { config, engine, requests, analyst, agentSecrets, clock, log } = parts;
-  const { callerOf = () => LOCAL } = parts;
+  const { engine, requests, analyst, agentSecrets, clock, log } = parts;
   const { replica } = engine;
-  const changeCib = createCibChanger(parts);
   // Planning and access checks run beside the policy loop, so they must not pile up
   const inTurn = createSerialQueue("previews");
 
@@ -80,31 +89,44 @@ export function createActionService(parts: ActionParts): RpcService {
     return allowed.value;
   }
 
+  /** Secrets are masked in `cib` unless the caller may change them. */
+  async function planAction(action: ActionProto, cib: Cib, host: NodeHost): Promise<Plan> {
+    const { kind, node = null } = action;
+    const document = cib.root;
+    if (kind === "cleanup")
+      return { document, statuses: [{ kind, resource: required(action, "resource"), node }] };
+    if (kind === "confirm-fence")
+      return { document, statuses: [{ kind: "fenceConfirmed", target: required(action, "node") }] };
+    if (kind === "revert") {
+      const masks = isRestricted(replica.cib, host.caller) ? agentSecrets : null;
+      return planRevert(replica, cibVersionFromProto(required(action, "version")), masks);
+    }
+    const request = { ...requestOf(action, clock.wallMs()), dryRun: true };
+    const planned = await performChange(request, { ...host, read: async () => cib });
+    const warnings = planned.issues.map(({ message }) => message);
+    return { document: planned.root, statuses: transientRemovals(planned.transient), warnings };
+  }
+
   async function preview(
     action: ActionProto | null | undefined,
-    { caller, checksReadiness }: { readonly caller: Caller; readonly checksReadiness: boolean },
+    { host, checksReadiness }: { readonly host: NodeHost; readonly checksReadiness: boolean },
   ): Promise<Preview> {
     if (!action) throw new QuorateError("QUORATE_USAGE", "the request has no action");
-    await requests.ask((requestId) => ({ kind: "read", requestId }));
-    const real = withoutPrivateAttributes(replica.cib);
-    const masks = isRestricted(real, caller) ? agentSecrets : null;
-    const cib = masks ? makeCib(readableCib(real, caller, await masks(real.root)).root!) : real;
-    const context = { config, replica, cib, agentSecrets: masks, nowMs: clock.wallMs() };
-    const { document, status = null, warnings = [] } = await planAction(action, context);
+    const { caller } = host;
+    const real = await host.latest();
+    const cib = isRestricted(real, caller) ? await host.readable(real) : real;
+    const { document, statuses = [], warnings = [] } = await planAction(action, cib, host);
     const [from, to] = [child(cib.root, "configuration")!, child(document, "configuration")!];
     const { changes } = await compareConfigurations({ from, to }, agentSecrets);
-    const operation = changes.length === 0 ? null : replaceOperation(document);
+    const operation = changes.length === 0 ? null : replacementBy(document);
     const admitted = operation && (await admit(real, operation, caller));
-    if (status !== null) authorizeStatusChange(status, caller, real);
-    const isDefinition = admitted !== null && ["create", "update"].includes(action.kind);
-    const refuses = action.force ? "nothing" : "mistakes";
-    const check = { before: real.root, document, refuses, config, agentSecrets } as const;
-    const findings = isDefinition ? await checkDefinitions(check) : [];
+    for (const status of statuses) authorizeStatusChange(status, caller, real);
     // If the caller replaces a secret that they may not read, a prediction from the real CIB would
     // reveal whether they have guessed it
-    const isGuess = masks !== null && changes.some(({ isMasked }) => isMasked);
-    const job = { operation: isGuess ? operation : admitted, status, checksReadiness };
+    const isGuess = cib !== real && changes.some(({ isMasked }) => isMasked);
+    const job = { operation: isGuess ? operation : admitted, statuses, checksReadiness };
     const predicted = await analyst.run("predict", isGuess ? cib : real, job);
+    const [status] = statuses;
     // A confirmation applies to one loss of the node, not to a later one
     const target = status?.kind === "fenceConfirmed" ? replica.nodes.get(status.target) : null;
     const caveats = status?.kind === "cleanup" ? [PROBE_WARNING] : [];
@@ -118,30 +140,35 @@ export function createActionService(parts: ActionParts): RpcService {
       ],
       changes,
       operation,
-      status,
+      statuses,
       steps: predicted.steps,
-      warnings: [...warnings, ...findings, ...caveats, ...predicted.warnings],
+      warnings: [...warnings, ...caveats, ...predicted.warnings],
     };
   }
 
   const implementation: ActionServiceServer = {
     previewAction: rpcHandler(async ({ action }: PreviewActionRequestProto, call: object) => {
-      const options = { caller: callerOf(call), checksReadiness: true };
+      const options = { host: nodeHost(parts, call, "preview"), checksReadiness: true };
       const { basis, changes, steps, warnings } = await inTurn(() => preview(action, options));
       const fingerprint = fingerprintOf(basis, clock.wallMs());
       return { fingerprint, changes: changes.map(configChangeToProto), steps, warnings };
     }, log),
     applyAction: rpcHandler(async (request: ApplyActionRequestProto, call: object) => {
-      const [caller, { action, by }] = [callerOf(call), request];
-      const options = { caller, checksReadiness: false };
-      const { basis, operation, status } = await inTurn(() => preview(action, options));
+      const { action, by } = request;
+      const host = nodeHost(parts, call, by);
+      const options = { host, checksReadiness: false };
+      const { basis, operation, statuses } = await inTurn(() => preview(action, options));
       requireFresh(request.fingerprint, basis, clock.wallMs());
-      if (operation !== null) await changeCib(operation, { by, caller });
+      if (operation !== null) await host.store([operation], []);
       const atMs = clock.wallMs();
-      if (status !== null)
+      for (const status of statuses)
         await requests.submit((requestId) => statusCommand(status, { atMs, requestId, by }));
       return { version: cibVersionToProto(replica.cib.version) };
     }, log),
+    perform: rpcHandler(
+      (request: PerformRequestProto, call: object) => perform(parts, request, call),
+      log,
+    ),
   };
   return { definition: ActionServiceService, implementation };
 }

@@ -5,7 +5,7 @@ import { type StatusChange, statusCommand } from "./status-changes.ts";
 
 export interface PredictionJob {
   readonly operation: CibOperation | null;
-  readonly status: StatusChange | null;
+  readonly statuses: readonly StatusChange[];
   /** The readiness check runs the scheduler once for each node. */
   readonly checksReadiness: boolean;
 }
@@ -16,11 +16,11 @@ export interface Prediction {
 }
 
 export function predictAction(cib: Cib, nowMs: number, job: PredictionJob): Prediction {
-  const { operation, status, checksReadiness } = job;
+  const { operation, statuses, checksReadiness } = job;
   const { replica, decisions, apply, settle } = simulatedReplica(cib, nowMs);
   const by = "preview";
   if (operation !== null) apply((header) => ({ kind: "cib", ...header, by, operation }));
-  if (status !== null) apply((header) => statusCommand(status, { ...header, by }));
+  for (const status of statuses) apply((header) => statusCommand(status, { ...header, by }));
   settle();
   return {
     steps: decisions.flatMap(describeSteps),

@@ -3,6 +3,7 @@ import { type Caller, refusalOf } from "@quorate/access";
 import type { Cib } from "@quorate/cib";
 import { type NodeName, QuorateError, type ResourceId, type WallMs } from "@quorate/core";
 import type { Command } from "@quorate/replica";
+import type { PlannedChange } from "@quorate/policy-engine";
 
 export type StatusChange =
   | {
@@ -16,6 +17,10 @@ export type StatusChange =
 
 /** Each change needs the same right as the PolicyService method that makes it directly. */
 const METHODS = { attribute: "SetAttribute", cleanup: "Cleanup", fenceConfirmed: "ConfirmFence" };
+
+export function transientRemovals(transient: PlannedChange["transient"]): StatusChange[] {
+  return transient.map((one) => ({ kind: "attribute", ...one, value: null }));
+}
 
 /** @throws QuorateError QUORATE_FORBIDDEN */
 export function authorizeStatusChange(change: StatusChange, caller: Caller, cib: Cib): void {

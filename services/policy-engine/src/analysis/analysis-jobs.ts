@@ -1,19 +1,22 @@
 /** The questions that need the scheduler. They run in analysis-thread.ts. */
-import type { Cib, CibOperation } from "@quorate/cib";
+import { type Cib, type CibOperation, parseXml, withSection, withoutPlaces } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import {
   type ClusterSurvey,
+  type ChangeEffect,
   type FailoverBudget,
   type PlanQuestion,
   type RunPlan,
   planRun,
   surveyCluster,
   type NoticeSettings,
+  type PlannedChange,
   type Readiness,
   type ReadinessInput,
   activeResources,
   budgetOf,
   evaluateReadiness,
+  predictEffect,
 } from "@quorate/policy-engine";
 import { type NodeNeed, failoverFindings, preflightNeeds, readFacts } from "@quorate/preflight";
 import {
@@ -29,6 +32,8 @@ import {
   simulateCib,
   withAssumedDigests,
 } from "@quorate/scheduler";
+import type { AgentEnvironment } from "@quorate/agent-discovery";
+import type { Finding } from "@quorate/operations";
 import { changedCib } from "../actions/changed-cib.ts";
 import { type Prediction, type PredictionJob, predictAction } from "../actions/predict-action.ts";
 
@@ -51,9 +56,17 @@ export interface SimulateJob extends Pick<Injection, "nodeFail" | "nodeDown" | "
   readonly withJson?: boolean;
 }
 
+export interface ReviewJob {
+  /** The new `configuration` element. */
+  readonly xml: string;
+  readonly agents: AgentEnvironment;
+}
+
 export interface Jobs {
   survey(cib: Cib, nowMs: number, input: null): ClusterSurvey;
   planRun(cib: Cib, nowMs: number, input: PlanQuestion): RunPlan;
+  review(cib: Cib, nowMs: number, input: ReviewJob): Promise<readonly Finding[]>;
+  effect(cib: Cib, nowMs: number, input: PlannedChange): ChangeEffect | null;
   predict(cib: Cib, nowMs: number, input: PredictionJob): Prediction;
   readiness(cib: Cib, nowMs: number, input: ReadinessJob): Readiness;
   budget(
@@ -78,6 +91,15 @@ export interface Jobs {
 export const JOBS: Jobs = {
   survey: surveyCluster,
   planRun,
+  async review({ root: before }, nowMs, { xml, agents }) {
+    const { reviewChange } = await import("@quorate/agent-discovery");
+    const parsed = parseXml(xml);
+    if (!parsed.ok) return parsed.error;
+    const after = withSection(before, withoutPlaces(parsed.value));
+    const environment = { ...agents, wallMs: () => nowMs };
+    return reviewChange(environment, { before, after, isLive: true, validates: true });
+  },
+  effect: (cib, nowMs, change) => predictEffect(withAssumedDigests(cib, nowMs), nowMs, change),
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
   readiness(cib, nowMs, { checks, ...input }) {
     const nodes = checks.map(({ name: node, facts, aheadMs }) => {

@@ -1,9 +1,9 @@
 /**
  * The thread that answers what-if questions. It is separate from the scheduler's thread and has a
- * low priority, so that a question never delays a real decision.
+ * lower priority, so that a question never delays a real decision.
  */
 import { setPriority } from "node:os";
-import { parentPort } from "node:worker_threads";
+import { parentPort, workerData } from "node:worker_threads";
 import { type XmlElement, makeCib, withChildren, withSection } from "@quorate/cib";
 import { type QuorateErrorCode, isQuorateError } from "@quorate/core";
 import { type Tree, elementOf } from "@quorate/replica";
@@ -25,18 +25,18 @@ export type AnalysisReply =
   | { readonly output: unknown }
   | { readonly code: QuorateErrorCode; readonly message: string };
 
-const NICENESS = 10;
 let root: XmlElement | null = null;
 
 try {
   // On Linux this affects only the calling thread
-  if (process.platform === "linux") setPriority(NICENESS);
+  if (process.platform === "linux") setPriority(workerData as number);
 } catch {
   // The process already has a lower priority
 }
 
 parentPort?.on("message", (request: AnalysisRequest) => {
-  if (request.kind === "job") return parentPort?.postMessage(answer(request));
+  if (request.kind === "job")
+    return void answer(request).then((reply) => parentPort?.postMessage(reply));
   const element = elementOf(JSON.parse(request.json) as Tree);
   const status =
     request.kind === "cib" ? undefined : root?.children.find(({ name }) => name === "status");
@@ -46,9 +46,13 @@ parentPort?.on("message", (request: AnalysisRequest) => {
       : withSection(root!, withChildren(status, [...status.children, element]));
 });
 
-function answer({ job, nowMs, input }: Extract<AnalysisRequest, { kind: "job" }>): AnalysisReply {
+async function answer({
+  job,
+  nowMs,
+  input,
+}: Extract<AnalysisRequest, { kind: "job" }>): Promise<AnalysisReply> {
   try {
-    return { output: JOBS[job](makeCib(root!), nowMs, input as never) };
+    return { output: await JOBS[job](makeCib(root!), nowMs, input as never) };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     return { code: error.code, message: error.message };

@@ -14,7 +14,7 @@ export interface Analyst {
     job: Job,
     cib: Cib,
     input: Parameters<Jobs[Job]>[2],
-  ): Promise<ReturnType<Jobs[Job]>>;
+  ): Promise<Awaited<ReturnType<Jobs[Job]>>>;
   close(): Promise<void>;
 }
 
@@ -27,7 +27,14 @@ const THREAD_URL = new URL(
   import.meta.url,
 );
 
-export function createAnalyst(clock: Pick<Clock, "wallMs">, url: URL = THREAD_URL): Analyst {
+/** Questions can wait while the machine is busy. */
+const NICENESS = 10;
+
+export function createAnalyst(
+  clock: Pick<Clock, "wallMs">,
+  url: URL = THREAD_URL,
+  niceness: number = NICENESS,
+): Analyst {
   let thread: WorkerHandle<AnalysisRequest> | null = null;
   let sent: XmlElement | null = null;
   let onReply: (reply: AnalysisReply | Error) => void = () => {};
@@ -69,7 +76,7 @@ export function createAnalyst(clock: Pick<Clock, "wallMs">, url: URL = THREAD_UR
     const worker = (thread ??= startWorker<AnalysisRequest, AnalysisReply>({
       url,
       name: "analysis",
-      data: null,
+      data: niceness,
       youngMb: YOUNG_MB,
       onMessage: (reply) => onReply(reply),
       onExit: ({ code, error }) =>
@@ -86,8 +93,12 @@ export function createAnalyst(clock: Pick<Clock, "wallMs">, url: URL = THREAD_UR
   }
 
   return {
-    async run<Job extends keyof Jobs>(job: Job, cib: Cib, input: unknown) {
-      return (await inTurn(() => perform(job, cib, input))) as ReturnType<Jobs[Job]>;
+    async run<Job extends keyof Jobs>(
+      job: Job,
+      cib: Cib,
+      input: unknown,
+    ): Promise<Awaited<ReturnType<Jobs[Job]>>> {
+      return (await inTurn(() => perform(job, cib, input))) as Awaited<ReturnType<Jobs[Job]>>;
     },
     close() {
       isClosed = true;
@@ -98,4 +109,9 @@ export function createAnalyst(clock: Pick<Clock, "wallMs">, url: URL = THREAD_UR
 
 function shutdownError(): QuorateError {
   return new QuorateError("QUORATE_DISCONNECTED", "the policy-engine is shutting down");
+}
+
+/** Validates changes. It has the priority of a command, and no question can delay it. */
+export function createReviewer(clock: Pick<Clock, "wallMs">): Analyst {
+  return createAnalyst(clock, THREAD_URL, 0);
 }

@@ -4,11 +4,16 @@ import { type Caller, admitChange, isRestricted, refusalOf } from "@quorate/acce
 import { QuorateError } from "@quorate/core";
 import { admitCibOperation, asReadNow } from "@quorate/policy-engine";
 import type { Replica } from "@quorate/replica";
-import { type CheckRequestProto, cibOperationFromProto } from "@quorate/wire";
+import type { CheckRequestProto } from "@quorate/wire";
+import type { CibOperation } from "@quorate/cib";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 
 const OPERATIONS_MAX = 16;
 const CALLS_MAX = 1_000;
+
+interface Changes extends Pick<CheckRequestProto, "calls"> {
+  readonly operations: readonly CibOperation[];
+}
 
 export interface CheckContext {
   readonly replica: Pick<Replica, "cib" | "featureLevel">;
@@ -18,7 +23,7 @@ export interface CheckContext {
 
 /** @throws QuorateError the error of the first change that would be refused */
 export async function checkChanges(
-  { operations, calls }: CheckRequestProto,
+  { operations, calls }: Changes,
   { replica, caller, agentSecrets }: CheckContext,
 ): Promise<void> {
   if (operations.length > OPERATIONS_MAX || calls.length > CALLS_MAX) {
@@ -31,7 +36,7 @@ export async function checkChanges(
   for (const asked of operations) {
     // The checks run beside the policy loop, and must not hold it up
     await nextTurn();
-    const operation = asReadNow(cibOperationFromProto(asked), cib);
+    const operation = asReadNow(asked, cib);
     const allowed = admitChange({ cib, operation, caller, privateParameters });
     if (!allowed.ok) throw new QuorateError(allowed.error.code, allowed.error.message);
     if (allowed.value === null) continue;

@@ -108,7 +108,7 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
 }
 
 /** Returns the operation to submit, or null if it would change nothing. */
-export async function admitChangeOf(
+async function admitChangeOf(
   { engine: { replica }, requests, agentSecrets = UNKNOWN_AGENTS }: CibChangerParts,
   asked: CibOperation,
   caller: Caller,

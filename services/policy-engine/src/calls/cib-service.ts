@@ -83,7 +83,8 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
       return { version: cibVersionToProto(replica.cib.version) };
     }, log),
     check: rpcHandler(async (request: CheckRequestProto, call: object) => {
-      await checkChanges(request, { replica, caller: callerOf(call), agentSecrets });
+      const changes = { ...request, operations: request.operations.map(cibOperationFromProto) };
+      await checkChanges(changes, { replica, caller: callerOf(call), agentSecrets });
       return {};
     }, log),
     verify: rpcHandler(({ xml }: VerifyRequestProto) => {

@@ -1,91 +1,73 @@
-/** OperateService: routine resource and node operations, with the same CIB changes as the CLI. */
-import type { Caller } from "@quorate/access";
-import type { Cib } from "@quorate/cib";
+/** OperateService: a call for each routine change. Each becomes the intents that the command sends. */
+import { QuorateError } from "@quorate/core";
+import { type Performed, Refusal, performChange } from "@quorate/operations";
 import { rpcHandler } from "@quorate/runtime";
 import {
   type ClearMovesRequestProto,
+  type CreateResourceRequestProto,
+  type CreateResourceResponseProto,
   type EnableResourceRequestProto,
   type MoveResourceRequestProto,
   type OperateServiceServer,
   OperateServiceService,
   type SetMaintenanceRequestProto,
   type StandbyNodeRequestProto,
+  type UpdateResourceRequestProto,
   cibVersionToProto,
 } from "@quorate/wire";
-import {
-  type Changes,
-  clearChanges,
-  enableChanges,
-  maintenanceChanges,
-  moveChanges,
-  standbyChanges,
-} from "../actions/routine-changes.ts";
-import { authorizeStatusChange, statusCommand } from "../actions/status-changes.ts";
-import { createCibChanger } from "./cib-changer.ts";
-import { type DefinitionParts, definitionCalls } from "./resource-definition-calls.ts";
+import { type ActionFields, requestOf } from "../actions/action-intents.ts";
+import { type HostParts, nodeHost } from "../actions/node-host.ts";
 
-const LOCAL: Caller = { kind: "local" };
+/** All fields that a response of this service may have. */
+type Response = CreateResourceResponseProto & { readonly endMs: number | null };
 
-type Version = ReturnType<typeof cibVersionToProto>;
-
-export function createOperateService(parts: DefinitionParts): {
+export function createOperateService(parts: HostParts): {
   readonly definition: typeof OperateServiceService;
   readonly implementation: OperateServiceServer;
 } {
-  const { engine, requests, callerOf = () => LOCAL, clock, log } = parts;
-  const { replica } = engine;
-  const changeCib = createCibChanger(parts);
+  const { engine, clock, log } = parts;
 
-  /**
-   * Returns the CIB after this replica has applied all acknowledged writes, because each change is
-   * computed from the current CIB.
-   */
-  async function latest(): Promise<Cib> {
-    await requests.ask((requestId) => ({ kind: "read", requestId }));
-    return replica.cib;
+  async function perform(action: ActionFields, by: string, call: object): Promise<Performed> {
+    const { intents, refuses } = requestOf(action, clock.wallMs());
+    const host = nodeHost(parts, call, by);
+    if (refuses !== "unchecked")
+      return performChange({ intents, refuses: "rejected", dryRun: false }, host);
+    // A routine change needs no right to read, so the planner must not suggest similar names
+    try {
+      const unfiltered = { ...host, read: () => host.latest() };
+      return await performChange({ intents, refuses, dryRun: false }, unfiltered);
+    } catch (error) {
+      if (!(error instanceof Refusal) || error.code !== "QUORATE_NOT_FOUND") throw error;
+      throw new QuorateError(error.code, error.message.replace(/;[^;]*$/, ""));
+    }
   }
 
-  async function submit(
-    { operations, status }: Changes,
-    by: string,
-    call: object,
-  ): Promise<{ version: Version }> {
-    const caller = callerOf(call);
-    if (status !== undefined) authorizeStatusChange(status, caller, replica.cib);
-    for (const operation of operations) await changeCib(operation, { by, caller });
-    const atMs = clock.wallMs();
-    if (status !== undefined)
-      await requests.submit((requestId) => statusCommand(status, { atMs, requestId, by }));
-    return { version: cibVersionToProto(replica.cib.version) };
-  }
+  const handler = <Request extends Omit<ActionFields, "kind"> & { readonly by: string }>(
+    kindOf: (request: Request) => string,
+  ): ReturnType<typeof rpcHandler<Request, Response>> =>
+    rpcHandler(async (request: Request, call: object) => {
+      const done = await perform({ ...request, kind: kindOf(request) }, request.by, call);
+      return {
+        version: cibVersionToProto(engine.replica.cib.version),
+        warnings: done.issues.map(({ message }) => message),
+        endMs: done.moves[0]?.endMs ?? null,
+      };
+    }, log);
 
   const implementation: OperateServiceServer = {
-    moveResource: rpcHandler(async (request: MoveResourceRequestProto, call: object) => {
-      await latest();
-      const changes = moveChanges(replica, request, clock.wallMs());
-      return { ...(await submit(changes, request.by, call)), endMs: changes.endMs };
-    }, log),
-    clearMoves: rpcHandler(
-      async ({ resource, by }: ClearMovesRequestProto, call: object) =>
-        submit(clearChanges(await latest(), resource), by, call),
-      log,
+    moveResource: handler<MoveResourceRequestProto>(() => "move"),
+    clearMoves: handler<ClearMovesRequestProto>(() => "clear"),
+    enableResource: handler<EnableResourceRequestProto>(({ enabled }) =>
+      enabled ? "enable" : "disable",
     ),
-    enableResource: rpcHandler(
-      async ({ resource, enabled, by }: EnableResourceRequestProto, call: object) =>
-        submit(enableChanges(await latest(), resource, enabled), by, call),
-      log,
+    standbyNode: handler<StandbyNodeRequestProto>(({ standby }) =>
+      standby ? "standby" : "online",
     ),
-    standbyNode: rpcHandler(
-      async ({ node, standby, by }: StandbyNodeRequestProto, call: object) =>
-        submit(standbyChanges(await latest(), node, standby), by, call),
-      log,
+    setMaintenance: handler<SetMaintenanceRequestProto>(({ maintenance }) =>
+      maintenance ? "maintenance-on" : "maintenance-off",
     ),
-    setMaintenance: rpcHandler(
-      async ({ maintenance, by, ...subject }: SetMaintenanceRequestProto, call: object) =>
-        submit(maintenanceChanges(await latest(), subject, maintenance), by, call),
-      log,
-    ),
-    ...definitionCalls(parts),
+    createResource: handler<CreateResourceRequestProto>(() => "create"),
+    updateResource: handler<UpdateResourceRequestProto>(() => "update"),
   };
   return { definition: OperateServiceService, implementation };
 }

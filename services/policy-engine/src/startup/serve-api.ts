@@ -37,7 +37,7 @@ import { createWatchdogService } from "../calls/watchdog-service.ts";
 import { createHistoryService } from "../history/history-service.ts";
 import { createInspectService } from "../inspect/inspect-service.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
-import type { Analyst } from "../analysis/analyst.ts";
+import { type Analyst, createReviewer } from "../analysis/analyst.ts";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createUserService } from "../calls/user-service.ts";
 import { createActionService } from "../actions/action-service.ts";
@@ -71,6 +71,8 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const { engine, subscriptions } = loop;
   const parts = { config, engine, requests, subscriptions, decisions, clock, log };
   const agentSecrets = createAgentSecrets(config, runProcess);
+  const reviewer = createReviewer(clock);
+  shutdown.on("validation", () => reviewer.close());
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
     const changing = { config, engine, requests, disk, clock, agentSecrets, log, ...who };
@@ -85,8 +87,8 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     return [
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
-      createOperateService(changing),
-      createActionService({ ...changing, analyst }),
+      createOperateService({ ...changing, reviewer }),
+      createActionService({ ...changing, analyst, reviewer }),
       createHistoryService(changing),
       createRollingService({ ...changing, queries, analyst, checkReadiness }),
       createInspectService({ ...changing, queries, status, analyst, checkReadiness }),

@@ -26,6 +26,7 @@ const CLOSE_STEPS = [
   "local services",
   "fallback routes",
   "analysis",
+  "validation",
   "scheduler",
   "decision store",
   "bus connection",

@@ -437,8 +437,8 @@ describe("resource move", () => {
     isStuck = true;
     let polls = 0;
     onPoll = () => {
-      polls += 1;
-      isStuck = polls < 3;
+      polls += Number(calls.length > 0);
+      isStuck = polls < 2;
     };
     expect(
       await runCli(

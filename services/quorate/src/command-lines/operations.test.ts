@@ -208,7 +208,7 @@ describe("making a clone promotable", () => {
     cluster.load(statements);
     const said = await done(line);
     expect(said).toContain("db has no monitor for the Promoted role");
-    await done(/quorate (configure monitor .*)/.exec(said)[1]);
+    await done(/quorate (resource op add .*)/.exec(said)[1]);
     expect(await done("configure show db")).toMatch(/op monitor .*role=Promoted/);
   });
 });

@@ -66,14 +66,15 @@ async function done(...lines: readonly string[]): Promise<void> {
 
 /** Returns what the cluster has done since the last call. */
 function actions(): string[] {
-  const all = cluster.finish().decisions.flatMap((decision) => decision.actions);
+  cluster.simulated.settle();
+  const all = cluster.simulated.decisions.flatMap((decision) => decision.actions);
   const fresh = all.slice(seen);
   seen = all.length;
   return fresh.map(({ task, resource }) => `${task} ${resource}`);
 }
 
 function xmlOf(id: string): string | null {
-  const found = findById(cluster.finish().cib.root.children[0], id);
+  const found = findById(cluster.simulated.replica.cib.root.children[0], id);
   return found === null ? null : serializeXml(found);
 }
 

@@ -8,6 +8,7 @@ import type { CliEnvironment } from "@quorate/cli";
 import { explainResource } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { runCli } from "../run-cli.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1);
@@ -94,7 +95,7 @@ async function carryOut(command: string, start: Cib): Promise<Cib> {
     ([, quoted, plain]) => quoted ?? plain ?? "",
   );
   expect(program).toBe("quorate");
-  expect([await runCli(args, environment as CliEnvironment, "1.2.3"), errors]).toStrictEqual([
+  expect([await runCli(args, fakeCliEnvironment(environment), "1.2.3"), errors]).toStrictEqual([
     0,
     "",
   ]);

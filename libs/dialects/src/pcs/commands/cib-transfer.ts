@@ -1,7 +1,7 @@
 /** `pcs cluster cib` and `cib-push`. */
 import { type CibSection, type XmlElement, child, parseCib, parseXml } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { type DraftElement, draftOf, refuse } from "@quorate/operations";
+import { refuse } from "@quorate/operations";
 import { type Call, type Commands, type Plan, finalCheck } from "../call.ts";
 import { isPair, oneOf, readKnownPairs, refuseEmpty } from "../words.ts";
 
@@ -61,12 +61,12 @@ function push(call: Call): Plan {
     const to = readSection(call, file, "configuration");
     const patched = world.patch(sectionOf(call.root, "configuration")!, { from, to });
     if (!patched.ok) refuse("invalid", `the difference no longer fits: ${patched.error.message}`);
-    replaceContent(draft.configuration, patched.value);
+    draft.configuration.replaceChildren(patched.value.children);
     return call.edit();
   }
   if (scope !== undefined) {
     const target = scope === "configuration" ? draft.configuration : draft.section(scope);
-    replaceContent(target, readSection(call, file, scope));
+    target.replaceChildren(readSection(call, file, scope).children);
     return call.edit();
   }
   const args = ["cib", "replace", file];
@@ -95,9 +95,4 @@ function readSection({ world }: Call, file: string, scope: CibSection): XmlEleme
 function sectionOf(root: XmlElement, scope: CibSection): XmlElement | null {
   const configuration = child(root, "configuration");
   return scope === "configuration" ? configuration : configuration && child(configuration, scope);
-}
-
-function replaceContent(target: DraftElement, source: XmlElement): void {
-  target.children.length = 0;
-  for (const one of source.children) target.adopt(draftOf(one));
 }

@@ -5,7 +5,6 @@ import {
   type Position,
   agentAttributes,
   refuse,
-  resourceOf,
 } from "@quorate/operations";
 import {
   checkCloneOptions,
@@ -15,7 +14,7 @@ import {
   metadataOf,
 } from "../agents.ts";
 import type { Call, Commands, Plan } from "../call.ts";
-import { addOperation, readOperations, withDefaultOperations } from "../operations.ts";
+import { readOperations, specOf, withDefaultOperations } from "../operations.ts";
 import { positionOf } from "../position.ts";
 import { expectRunning } from "../resources.ts";
 import { readPairs, refuseEmpty, splitClauses } from "../words.ts";
@@ -68,12 +67,11 @@ function create(call: Call): Plan {
   if (call.has("--disabled")) (parts.clone ? cloneMeta : meta).set("target-role", "Stopped");
   const { group, position } = parts;
   const clone = parts.clone === null ? undefined : { ...parts.clone, meta: cloneMeta };
-  const definition = { id, agent: name, parameters: given, meta, operations: [] };
-  call.apply({ kind: "create", ...definition, clone, group, position });
-  // pcs has its own default operations, and its own ids for them
+  // pcs has its own default operations
   const isMinimal = call.has("--no-default-ops") || name.startsWith("stonith:");
-  for (const operation of withDefaultOperations(call, entered, { agent, isMinimal }))
-    addOperation(call, resourceOf(draft, id), { operation });
+  const operations = withDefaultOperations(call, entered, { agent, isMinimal }).map(specOf);
+  const definition = { id, agent: name, parameters: given, meta, operations };
+  call.apply({ kind: "create", ...definition, clone, group, position, style: "pcs" });
   const isDisabled = [meta, cloneMeta].some((one) =>
     /^stopped$/i.test(one.get("target-role") ?? ""),
   );

@@ -1,7 +1,7 @@
 /** The pcs commands that create order, colocation and ticket constraints without resource sets. */
 import { refuse } from "@quorate/operations";
 import type { Call, Commands, Plan } from "../call.ts";
-import { checkDuplicate, constrained } from "../constraints.ts";
+import { addConstraint, checkDuplicate, constrained } from "../constraints.ts";
 import {
   ACTIONS,
   SCORE,
@@ -37,7 +37,6 @@ export const DEPENDENCY_COMMANDS: Commands = {
 
 /** Both actions default to `start`. In the CIB, a missing `then-action` would repeat the first. */
 function order(call: Call): Plan {
-  const { draft } = call;
   const clauses = splitClauses(call.words, ["then"]);
   const [firstAction, first, ...stray] = withAction(clauses.head);
   const [thenAction, second, ...words] = withAction(clauses.once("then") ?? []);
@@ -46,13 +45,11 @@ function order(call: Call): Plan {
   const spelledOut = words.map((word) => (word === "nonsymmetrical" ? "symmetrical=false" : word));
   const options = readKnownPairs(spelledOut, ["id", "kind", "score", "symmetrical", "require-all"]);
   refuseEmpty(options);
-  const { id, symmetrical, ...others } = Object.fromEntries(options);
+  const { symmetrical, ...others } = Object.fromEntries(options);
   const [one, other] = [constrained(call, first), constrained(call, second)];
   if (one.parent?.name === "group" && one.parent === other.parent)
     refuse("invalid", `the group ${one.parent.id} already orders ${first} and ${second}`);
-  const strength = options.get("kind") ?? options.get("score") ?? "mandatory";
-  const constraint = draft.section("constraints").add("rsc_order", {
-    id: draft.idFor(`order-${first}-${second}-${strength}`, id),
+  const constraint = addConstraint(call, "order", {
     first,
     "first-action": firstAction,
     // oxlint-disable-next-line unicorn/no-thenable -- the name of the attribute in the CIB
@@ -75,7 +72,6 @@ function withAction(words: readonly string[]): readonly string[] {
 const COLOCATION_OPTIONS = "id score node-attribute influence rsc-role with-rsc-role".split(" ");
 
 function colocation(call: Call): Plan {
-  const { draft } = call;
   const end = call.words.findIndex(isPair);
   const plain = call.words.slice(0, end < 0 ? undefined : end);
   const words = call.words.slice(plain.length);
@@ -98,9 +94,8 @@ function colocation(call: Call): Plan {
   };
   const score = checkedScore(options.get("score") ?? "INFINITY");
   if (score.startsWith("+") && !options.has("id")) refuse("usage", `write ${score} without the +`);
-  const constraint = draft.section("constraints").add("rsc_colocation", {
+  const constraint = addConstraint(call, "colocation", {
     ...Object.fromEntries(options),
-    id: draft.idFor(`colocation-${dependent.id}-${primary.id}-${score}`, options.get("id")),
     rsc: dependent.id,
     "with-rsc": primary.id,
     score,
@@ -123,7 +118,6 @@ function sidesOf(call: Call, words: readonly string[]): readonly (readonly strin
 }
 
 function ticket(call: Call): Plan {
-  const { draft } = call;
   const end = call.words.findIndex(isPair);
   const plain = call.words.slice(0, end < 0 ? undefined : end);
   const options = readKnownPairs(call.words.slice(plain.length), ["id", "loss-policy"]);
@@ -132,8 +126,8 @@ function ticket(call: Call): Plan {
   const role = third === undefined ? undefined : call.role(second);
   const { id } = constrained(call, third ?? second);
   const policy = options.get("loss-policy");
-  const constraint = draft.section("constraints").add("rsc_ticket", {
-    id: draft.idFor(["ticket", name, id, role ?? []].flat().join("-"), options.get("id")),
+  const constraint = addConstraint(call, "ticket", {
+    id: options.get("id"),
     ticket: checkedTicket(name),
     rsc: id,
     "rsc-role": role,

@@ -1,7 +1,7 @@
 /** The pcs commands that create location constraints. */
 import { refuse } from "@quorate/operations";
 import type { Call, Commands, Plan } from "../call.ts";
-import { checkDuplicate, constrained } from "../constraints.ts";
+import { addConstraint, checkDuplicate, constrained } from "../constraints.ts";
 import { addRule, expressionKey, readRule } from "../rule.ts";
 import { checkedScore, isPair, readKnownPairs, refuseEmpty } from "../words.ts";
 import { showConstraints } from "./show.ts";
@@ -33,22 +33,18 @@ export const LOCATION_COMMANDS: Commands = {
       const options = readKnownPairs(words, ["score", DISCOVERY]);
       const score = checkedScore(options.get("score") ?? "INFINITY");
       const attributes = { id, node, score, [DISCOVERY]: options.get(DISCOVERY) };
-      put(call, targetOf(call, resource), attributes);
+      addConstraint(call, "location", { ...targetOf(call, resource), ...attributes });
       return call.edit();
     },
   },
 };
 
-interface Target {
-  readonly attribute: "rsc" | "rsc-pattern";
-  readonly value: string;
-}
+type Target = { readonly rsc: string } | { readonly "rsc-pattern": string };
 
 function targetOf(call: Call, word: string): Target {
   const [, kind = "", value = word] = /^([^%]*)%(.*)$/s.exec(word) ?? [];
-  if (kind === "regexp" && value !== "") return { attribute: "rsc-pattern", value };
-  if (kind === "" || kind === "resource")
-    return { attribute: "rsc", value: constrained(call, value).id };
+  if (kind === "regexp" && value !== "") return { "rsc-pattern": value };
+  if (kind === "" || kind === "resource") return { rsc: constrained(call, value).id };
   return refuse("usage", `expected RESOURCE or regexp%PATTERN, found "${word}"`);
 }
 
@@ -62,28 +58,12 @@ function prefer(
     if (node === "") call.usage();
     const negated = checkedScore(given).startsWith("-") ? given.slice(1) : `-${given}`;
     const score = checkedScore(isAvoided ? negated : given);
-    const id = `location-${target.value}-${node}-${score}`.replaceAll(/[^\w.-]/g, "");
-    put(call, target, { id, node, score });
+    addConstraint(call, "location", { ...target, node, score });
   }
   return call.edit();
 }
 
-/** Replaces the constraints that have the same id, or the same resource and node. */
-function put(
-  { draft }: Call,
-  { attribute, value }: Target,
-  attributes: { readonly id: string; readonly node: string; readonly score: string },
-): void {
-  const constraints = draft.section("constraints");
-  for (const old of constraints.named("rsc_location")) {
-    const isSame = old.get(attribute) === value && old.get("node") === attributes.node;
-    if (isSame || old.id === attributes.id) old.remove();
-  }
-  const { id, ...others } = attributes;
-  constraints.add("rsc_location", { id: draft.newId(id), [attribute]: value, ...others });
-}
-
-function withRule(call: Call, { attribute, value }: Target, words: readonly string[]): Plan {
+function withRule(call: Call, target: Target, words: readonly string[]): Plan {
   const { draft } = call;
   const count = words.findIndex((word) => !RULE_OPTION.test(word));
   if (count < 0) refuse("usage", "the rule needs an expression, such as `defined pingd`");
@@ -96,14 +76,15 @@ function withRule(call: Call, { attribute, value }: Target, words: readonly stri
   else if (score === undefined) rule.attributes.set("score-attribute", source);
   else refuse("usage", "score and score-attribute exclude each other");
   if (role !== undefined) rule.attributes.set("role", call.role(role, ["Promoted", "Unpromoted"]));
-  const constraint = draft.section("constraints").add("rsc_location", {
-    id: draft.idFor(`location-${value}`, options.get("constraint-id")),
-    [attribute]: value,
+  const constraint = addConstraint(call, "location", {
+    id: options.get("constraint-id"),
+    ...target,
     [DISCOVERY]: options.get(DISCOVERY),
   });
   addRule(draft, constraint, rule, options.get("id"));
   checkDuplicate(call, constraint, (one) => [
-    one.get(attribute),
+    one.get("rsc"),
+    one.get("rsc-pattern"),
     one.named("rule").map(expressionKey),
   ]);
   return call.edit();

@@ -1,11 +1,12 @@
 /** `pcs node ...`. */
 import {
-  type DraftElement,
+  type NodeIntent,
   type Pairs,
   Refusal,
+  nodeOf,
   pairsIn,
   refuse,
-  suggestion,
+  removingEmpty,
 } from "@quorate/operations";
 import {
   type Call,
@@ -63,9 +64,8 @@ function mode(name: string, value: string): Command {
       const { words } = call;
       if (words.length > 0 && call.has("--all")) call.usage();
       if (words.length === 0 && !call.has("--all")) return onLocalNode(call, name, value);
-      const named = words.map((word) => nodeOf(call, word));
-      for (const node of call.has("--all") ? call.draft.items("nodes") : named)
-        setAttributes(call, node, new Map([[name, value]]));
+      const all = call.draft.items("nodes").map((node) => node.get("uname") ?? node.id);
+      setPairs(call, call.has("--all") ? all : words, ATTRIBUTES, new Map([[name, value]]));
       return call.edit();
     },
   };
@@ -80,28 +80,20 @@ function onLocalNode(call: Call, name: string, value: string): Plan {
   return { kind: "run", args, next: finalCheck(() => {}) };
 }
 
-function nodeOf({ draft }: Call, name: string): DraftElement {
-  const nodes = draft.items("nodes");
-  const names = nodes.map((node) => node.get("uname") ?? "");
-  const found = nodes[names.indexOf(name)];
-  return found ?? refuse("notFound", `there is no node ${name}${suggestion(name, names)}`);
+function setPairs(
+  call: Call,
+  nodes: readonly string[],
+  set: NodeIntent["set"],
+  pairs: Pairs,
+): void {
+  call.apply({ kind: "node", nodes, set, settings: removingEmpty(pairs), keepsTransient: true });
 }
 
-/** An attribute that the node has is changed in the set that holds it. */
-function setAttributes({ draft }: Call, node: DraftElement, pairs: Pairs): void {
-  for (const [name, value] of pairs) {
-    const pair = new Map([[name, value]]);
-    const holders = node.named(ATTRIBUTES).filter((set) => pairsIn([set]).has(name));
-    for (const set of holders) draft.updateSet(set, pair);
-    if (holders.length === 0) draft.setPairs(node, ATTRIBUTES, pair, `nodes-${node.id}`);
-  }
-}
-
-function showOrSet(call: Call, kind: string): Plan {
+function showOrSet(call: Call, kind: NodeIntent["set"]): Plan {
   const [name, ...words] = call.words;
-  const node = name === undefined ? null : nodeOf(call, name);
+  const node = name === undefined ? null : nodeOf(call.draft, name);
   const only = call.option("--name");
-  if (node === null || words.length === 0) {
+  if (name === undefined || node === null || words.length === 0) {
     const lines = (node === null ? call.draft.items("nodes") : [node]).flatMap((one) => {
       const pairs = [...pairsIn(one.named(kind))].filter(([key]) => (only ?? key) === key);
       return pairLines(one.get("uname") ?? "", new Map(pairs));
@@ -110,14 +102,14 @@ function showOrSet(call: Call, kind: string): Plan {
   }
   if (only !== undefined) call.usage();
   if (kind !== ATTRIBUTES) {
-    call.draft.setPairs(node, kind, readUtilization(words), `nodes-${node.id}-utilization`);
+    setPairs(call, [name], kind, readUtilization(words));
     return call.edit();
   }
   const [pairs, old] = [readPairs(words), pairsIn(node.named(kind))];
   const missing = [...pairs].find(([key, value]) => value === "" && !old.has(key));
   if (missing !== undefined && !call.has("--force"))
     throw new Refusal("notFound", `${name} has no attribute ${missing[0]}`, 2);
-  setAttributes(call, node, pairs);
+  setPairs(call, [name], kind, pairs);
   return call.edit();
 }
 

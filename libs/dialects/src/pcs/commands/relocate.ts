@@ -3,8 +3,9 @@ import {
   Draft,
   RESOURCES,
   allResources,
-  applyIntent,
+  applyIntents,
   cloneAround,
+  constraintIntent,
   metaIntent,
   refuse,
   resourceOf,
@@ -43,7 +44,7 @@ function relocate(call: Call): Plan {
   if (places.length === 0) return print("All resources are on their preferred nodes");
   for (const place of places) {
     const id = call.draft.idFor(PREFIX + place.rsc);
-    call.draft.section("constraints").add("rsc_location", { id, ...place, score: "INFINITY" });
+    call.apply(constraintIntent("location", { id, ...place }));
   }
   const release = (later: Call): Plan => {
     if (!later.world.isSettled) later.warnings.push("the resources have not finished moving");
@@ -64,7 +65,7 @@ function actionsIfNotSticky(call: Call): readonly PcsAction[] {
   const named = call.words.flatMap((id) => subjectOf(call, id).all(...RESOURCES));
   const ids = (named.length === 0 ? allResources(call.draft) : named).map(({ id }) => id);
   const draft = new Draft(call.root);
-  applyIntent(draft, metaIntent(ids, ["resource-stickiness", "0"], "own"), call.facts);
+  applyIntents(draft, [metaIntent(ids, ["resource-stickiness", "0"], "own")], call.facts);
   const { actions } = call.world.simulate(draft.toRoot());
   return actions.filter((action) => ids.includes(configuredId(action)));
 }

@@ -1,6 +1,6 @@
 /** `pcs constraint order set`, `colocation set` and `ticket set`. */
 import type { Call, Command, Commands, Plan } from "../call.ts";
-import { checkDuplicate, constrained } from "../constraints.ts";
+import { addConstraint, checkDuplicate, constrained } from "../constraints.ts";
 import {
   ACTIONS,
   checkedScore,
@@ -35,7 +35,6 @@ function create(call: Call, kind: Kind): Plan {
   const { draft } = call;
   const outer = splitClauses(call.words, ["setoptions"]);
   const options = readKnownPairs(outer.once("setoptions") ?? [], OPTIONS[kind]);
-  if (kind === "colocation" && !options.has("score")) options.set("score", "INFINITY");
   const sets = splitClauses(["set", ...outer.head], ["set"])
     .each("set")
     .map((words) => ({
@@ -45,7 +44,7 @@ function create(call: Call, kind: Kind): Plan {
   if (sets.some(({ ids }) => ids.length === 0)) call.usage();
   const named = sets.flatMap(({ ids }) => ids).slice(0, 3);
   const initials = named.map((id) => `${id[0]}${id.at(-1)}`).join("");
-  const constraint = draft.section("constraints").add(`rsc_${kind}`, {
+  const constraint = addConstraint(call, kind, {
     id: draft.idFor(`${kind}_set_${initials}`, options.get("id")),
     ...checked(call, options),
   });

@@ -20,7 +20,7 @@ import {
 import { type Call, type Commands, type Plan, print } from "../call.ts";
 import {
   type Operation,
-  addOperation,
+  specOf,
   checkLevelOf,
   readOperation,
   readOperations,
@@ -79,7 +79,7 @@ function update(call: Call): Plan {
     const replaced = operationsOf(resource).find((op) =>
       ["name", "role"].every((name) => op.get(name) === operation.get(name)),
     );
-    addOperation(call, resource, replaced === undefined ? { operation } : { operation, replaced });
+    addOperation(call, id, operation, replaced?.id);
   }
   return { ...call.edit(), validatesAgents: call.has("--agent-validation") };
 }
@@ -109,12 +109,17 @@ function withRole(call: Call, operation: Operation): Operation {
   ]);
 }
 
+function addOperation(call: Call, resource: string, operation: Operation, replaces?: string): void {
+  call.apply({ kind: "add-operation", resource, ...specOf(operation), replaces, style: "pcs" });
+}
+
 function addOp(call: Call): Plan {
   const [id = "", action = "", ...words] = call.words;
   const resource = subjectOf(call, id, ["primitive"]);
   const others = operationsOf(resource);
   const operation = withRole(call, readOperation(action, words));
-  const added = addOperation(call, resource, { operation });
+  addOperation(call, id, operation);
+  const added = operationsOf(resource).at(-1)!;
   const keyOf = (op: DraftElement): string =>
     op.get("name") === "monitor"
       ? `monitor ${op.get("role") ?? "Started"} ${checkLevelOf(op)}`
@@ -127,9 +132,7 @@ function addOp(call: Call): Plan {
 function removeOp(call: Call): Plan {
   const [id = "", action, ...words] = call.words;
   if (action === undefined) {
-    const op = call.draft.find(id);
-    if (op?.name !== "op") refuse("notFound", `there is no operation ${id}`);
-    op.remove();
+    call.apply({ kind: "remove-operation", id });
     return call.edit();
   }
   const given = readOperation(action, words);
@@ -141,7 +144,7 @@ function removeOp(call: Call): Plan {
   const found = operationsOf(subjectOf(call, id, ["primitive"])).filter(matches);
   if (found.length === 0)
     refuse("notFound", `${id} has no such ${action} operation; give all of its options, or none`);
-  for (const op of found) op.remove();
+  for (const op of found) call.apply({ kind: "remove-operation", id: op.id });
   return call.edit();
 }
 

@@ -3,6 +3,7 @@ import {
   type Cib,
   type CibVersion,
   type XmlElement,
+  configurationOf,
   equalElements,
   formatVersion,
   keepMaskedValues,
@@ -16,19 +17,19 @@ import {
   EXIT,
   type OutputAs,
   addChangeAction,
-  changesBetween,
-  checkText,
   fetchCib,
   readInputFile,
   replaceOutputFile,
   reportChange,
-  withJsonFailure,
   withChangeFormat,
+  withJsonFailure,
 } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
 import { QuorateError, SHARED_SINKS_LEVEL, isMaskedSink } from "@quorate/core";
 import type { Command } from "commander";
-import { ATTEMPTS_MAX, configurationOf, replaceCib } from "../configuration/change-cib.ts";
+import { ATTEMPTS_MAX, changesBetween } from "@quorate/operations";
+import { checkText } from "@quorate/agent-discovery";
+import { replaceCib } from "../../targets/local-host.ts";
 import { backupText, contentText, originOf } from "./backup-file.ts";
 import { planRecipients, recipientsInstruction } from "./backup-recipients.ts";
 import { fetchSharedSinks, nameOf } from "../notify/shared-recipients.ts";
@@ -201,7 +202,7 @@ async function configure(
 ): Promise<CibVersion> {
   let { root } = running;
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
-    const version = await replaceCib(cli, { client, file: null }, withSection(root, wanted));
+    const version = await replaceCib(cli, client, withSection(root, wanted));
     if (version !== null) return version;
     ({ root } = await fetchCib(client, { latest: true }));
     if (!equalElements(configurationOf(root), configurationOf(running.root))) break;

@@ -19,8 +19,9 @@ import {
   readClusterOption,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { CommandFailure, EXIT, fetchCib, timeZoneDefault } from "@quorate/cli";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type Platform, platformText, recommendedPauseTolerance } from "@quorate/preflight";
+import { timeZoneDefault } from "@quorate/machine/agents";
 
 export interface ToleranceChoice {
   /**

@@ -2,8 +2,8 @@
 import { readFile, stat } from "node:fs/promises";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
-import { type CliEnvironment, checkText } from "@quorate/cli";
-import { agentsMissingHere, programsMissingHere } from "@quorate/agent-discovery";
+import type { CliEnvironment } from "@quorate/cli";
+import { agentsMissingHere, checkText, programsMissingHere } from "@quorate/agent-discovery";
 import { listWarning } from "@quorate/policy-engine";
 import { mayRunOn, preflightNeeds } from "@quorate/preflight";
 import type { ConfigPath, ConfigProblem, ConfigReading, QuorateConfig } from "@quorate/runtime";

@@ -2,10 +2,10 @@
 import { formatVersion } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
-import { checkCib, checkRunningCib } from "../../targets/check/check-cib.ts";
 import { sendChange } from "../../targets/check/send-change.ts";
 import type { CibOperation, CibSection } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { checkCib, checkRunningCib } from "@quorate/agent-discovery";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { addCibHistoryCommands } from "./cib-history.ts";
 import { agentHint } from "./suggest-faster-agents.ts";
@@ -94,8 +94,8 @@ export async function verifyCib(
       : await readInputFile(file, cli.environment);
   const name = file === undefined ? "live CIB" : file === "-" ? "standard input" : file;
   const { cib, issues } = await (file === undefined
-    ? checkRunningCib(cli, text)
-    : checkCib(cli, text, live));
+    ? checkRunningCib(cli.environment, text)
+    : checkCib(cli.environment, text, live));
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   const valid = issues.every(({ severity }) => severity === "warning");
   if (!quiet) cli.print(`${name}: ${valid ? "valid" : "NOT valid"} (${countText(issues)})`);

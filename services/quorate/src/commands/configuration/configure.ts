@@ -7,26 +7,21 @@ import {
   activityOf,
   awaitActivity,
   fetchCib,
-  planIntents,
   readInputFile,
   reportChange,
-  storePlan,
   withChangeFormat,
   withJsonFailure,
 } from "@quorate/cli";
-import { metaIntent } from "@quorate/operations";
-import {
-  type ChangeMode,
-  type ReadStatements,
-  readArguments,
-  readStatements,
-} from "@quorate/dialects";
+import { type ChangeMode, metaIntent } from "@quorate/operations";
+import { type ReadStatements, readArguments, readStatements } from "@quorate/dialects";
 import type { Command } from "commander";
 import { type Target, targetOf } from "../../targets/cib-target.ts";
-import { changeCib } from "./change-cib.ts";
+import { applyStatements, changeCib } from "./change-cib.ts";
 import { runSession } from "./session.ts";
 import { verifyCib } from "./cib.ts";
 import { getProperty, show } from "./configure-queries.ts";
+import { planIntents } from "../../targets/local-host.ts";
+import { performRoutine } from "../../targets/perform-intents.ts";
 
 /**
  * Matches the commands with which crmsh scripts usually end. `quorate configure` accepts these
@@ -96,7 +91,7 @@ async function configure(
   }
   const target = await targetOf(cli, file);
   const change = (read: ReadStatements, mode: ChangeMode, name: string): Promise<number> =>
-    changeCib(cli, target, { read, mode, name, dryRun, outputAs });
+    applyStatements(cli, target, { read, mode, name, dryRun, outputAs });
   const [form = "", ...rest] = words;
   switch (form) {
     case "": {
@@ -106,7 +101,7 @@ async function configure(
         return runSession(cli, typed, {
           show: (ids) => show(cli, target, ids),
           change: (read, how) =>
-            changeCib(cli, target, {
+            applyStatements(cli, target, {
               read,
               mode: "create",
               name: "input",
@@ -133,9 +128,7 @@ async function configure(
       if (id === undefined || to === undefined || more.length > 0)
         throw new CommandFailure(EXIT.usage, "rename takes the old and the new id");
       return changeCib(cli, target, {
-        read: { statements: [], issues: [] },
         intents: [{ kind: "rename", id, to }],
-        mode: "create",
         name: "the statement",
         dryRun,
         outputAs,
@@ -195,7 +188,7 @@ async function stopBeforeDeleting(cli: Cli, target: Target, ids: readonly string
   // A mistake in the ids must not leave resources stopped
   planIntents(cli, cib, [{ kind: "delete", ids }]);
   const stop = metaIntent(running, ["target-role", "Stopped"], "crmsh");
-  await storePlan(cli, planIntents(cli, cib, [stop]));
+  await performRoutine(cli, [stop]);
   const hasStopped = await awaitActivity(cli, running, {
     seconds: STOP_SECONDS,
     isReached: ({ active }) => active.length === 0,

@@ -4,7 +4,8 @@
  */
 import { type Cli, EXIT, type TypedLines, explainError } from "@quorate/cli";
 import { issueLine } from "@quorate/terminal";
-import { type ReadStatements, type Statement, readStatements } from "@quorate/dialects";
+import { type ReadStatements, readStatements } from "@quorate/dialects";
+import type { Statement } from "@quorate/operations";
 
 export interface SessionActions {
   /** Prints the elements with the given ids, or the whole configuration if `ids` is empty. */

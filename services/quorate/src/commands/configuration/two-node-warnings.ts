@@ -1,15 +1,11 @@
 /** Warns if a change sets `two-node`, but the cluster still cannot fail over. */
-import { type XmlElement, clusterValue, makeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { TWO_NODE_LEVEL, isQuorateError } from "@quorate/core";
 
-/** `before` and `after` are the root elements of the live CIB. Call after the change. */
+/** Call after a change has set `two-node`. */
 export async function twoNodeWarnings(
   client: Pick<QuorateClient, "status">,
-  { before, after }: { readonly before: XmlElement; readonly after: XmlElement },
 ): Promise<readonly string[]> {
-  const isSet = (root: XmlElement): boolean => clusterValue(makeCib(root), "two-node");
-  if (isSet(before) || !isSet(after)) return [];
   const status = await client.status().catch((error: unknown) => {
     if (isQuorateError(error)) return null;
     throw error;

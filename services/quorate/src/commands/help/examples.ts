@@ -61,6 +61,16 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "resource delete": { lines: ["web"], pacemaker: "pcs resource delete" },
   "resource group add": { lines: ["site vip web"], pacemaker: "pcs resource group add" },
   "resource group remove": { lines: ["site web"], pacemaker: "pcs resource group remove" },
+  "resource op list": { lines: ["web"], pacemaker: "pcs resource config" },
+  "resource op add": {
+    lines: ["db monitor interval=9s role=Promoted"],
+    pacemaker: "pcs resource op add",
+  },
+  "resource op update": {
+    lines: ["web-monitor-10s timeout=1min"],
+    pacemaker: "pcs resource update",
+  },
+  "resource op delete": { lines: ["web-monitor-10s"], pacemaker: "pcs resource op delete" },
   "resource clone": { lines: ["proxy", "proxy clone-max=2"], pacemaker: "pcs resource clone" },
   "resource promotable": { lines: ["db notify=true"], pacemaker: "pcs resource promotable" },
 

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { clusterOption, parseCib } from "@quorate/cib";
-import { CommandFailure, checkText, createCli } from "@quorate/cli";
+import { CommandFailure, createCli } from "@quorate/cli";
 import {
   type QuorateConfig,
   createPacketSeal,
@@ -26,6 +26,7 @@ import { Command } from "commander";
 import { afterEach, beforeAll, beforeEach, expect, test, onTestFinished, vi } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { findNatsServer } from "@quorate/fixtures/nats-server";
+import { checkText } from "@quorate/agent-discovery";
 import { cibFile } from "./initial-cib.ts";
 import { addImportCommand } from "./import.ts";
 import type { Machine } from "./local-machine.ts";

@@ -12,11 +12,12 @@ import {
   withSection,
   isTimeZoneWarning,
 } from "@quorate/cib";
-import { type Cli, CommandFailure, EXIT, checkText, readInputFile } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
 import { INITIAL_CIB_BYTES_MAX } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import type { CibNode, SetupFile } from "@quorate/setup";
+import { checkText } from "@quorate/agent-discovery";
 
 /**
  * Reads and validates the old cluster's CIB. Prints any problems to standard error.

@@ -1,7 +1,7 @@
 /** Gives the imported CIB the time zone in which the old cluster read its rules. */
 import { type Cib, TIME_ZONE, clusterOption } from "@quorate/cib";
-import { inMachineTimeZone } from "@quorate/cli";
 import type { ImportNote, OldCluster } from "@quorate/setup";
+import { inMachineTimeZone } from "@quorate/machine/agents";
 import { importTolerance } from "./deadtime-to-pause-tolerance.ts";
 import { isAlreadyWritten } from "./initial-cib.ts";
 

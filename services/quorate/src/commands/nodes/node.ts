@@ -1,19 +1,14 @@
 /** `quorate node`: lists nodes and manages their standby, maintenance and membership. */
-import {
-  type Cli,
-  EXIT,
-  type OutputAs,
-  addChangeAction,
-  setNodeAttribute,
-  withOutputAs,
-} from "@quorate/cli";
+import { type Cli, EXIT, type OutputAs, addChangeAction, withOutputAs } from "@quorate/cli";
 import { textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { nodeIntent } from "@quorate/operations";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { addExpectPauseCommand } from "./expect-pause.ts";
 import { removeFromNetwork } from "./remove-from-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";
+import { performRoutine } from "../../targets/perform-intents.ts";
 
 export function addNodeCommands(program: Command, cli: Cli): void {
   const node = program.command("node").description("list and manage nodes");
@@ -53,7 +48,7 @@ async function standby(
 ): Promise<number> {
   if (forReboot === "yes")
     await (await cli.client()).setAttribute({ node: name, name: "standby", value: "on" });
-  else await setNodeAttribute(cli, { node: name, name: "standby", value: "on" });
+  else await performRoutine(cli, [nodeIntent(name, "standby", "on")]);
   cli.print(
     `${name} is going into standby${forReboot === "yes" ? " until it reboots" : ""}: ` +
       `its resources will move to other nodes. To undo: quorate node online ${name}`,
@@ -62,7 +57,7 @@ async function standby(
 }
 
 async function online(cli: Cli, name: string): Promise<number> {
-  await setNodeAttribute(cli, { node: name, name: "standby", value: "off" });
+  await performRoutine(cli, [nodeIntent(name, "standby", "off")]);
   cli.print(`${name} may run resources again`);
   return EXIT.ok;
 }
@@ -72,7 +67,7 @@ async function maintenance(
   name: string,
   { off = false }: { readonly off?: boolean },
 ): Promise<number> {
-  await setNodeAttribute(cli, { node: name, name: "maintenance", value: off ? "false" : "true" });
+  await performRoutine(cli, [nodeIntent(name, "maintenance", off ? "false" : "true")]);
   cli.print(
     off
       ? `${name} is managed again`

@@ -1,13 +1,6 @@
 /** `quorate pvfs2 generate`: creates the CIB and the PVFS2 configuration from a short YAML file. */
 import { join } from "node:path";
-import {
-  type Cli,
-  CommandFailure,
-  EXIT,
-  addChangeAction,
-  checkText,
-  readInputFile,
-} from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, addChangeAction, readInputFile } from "@quorate/cli";
 import { issueLine, visibleLine } from "@quorate/terminal";
 import { platformText, recommendedPauseTolerance } from "@quorate/preflight";
 import {
@@ -20,8 +13,8 @@ import {
   nodesOf,
   readDescription,
 } from "@quorate/pvfs2";
-import { schedulerWarnings } from "../../targets/check/scheduler-warnings.ts";
 import type { Command } from "commander";
+import { checkText, schedulerWarnings } from "@quorate/agent-discovery";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { bootstrapMachine } from "../bootstrap/bootstrap-machine.ts";
 import { writeNewFiles } from "./write-new-files.ts";

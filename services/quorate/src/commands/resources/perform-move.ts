@@ -3,44 +3,40 @@
  */
 import {
   type Cib,
-  type CibOperation,
   type MoveSpec,
   type XmlElement,
-  applyOperation,
   endOfMove,
   findById,
-  moveConstraint,
+  makeCib,
   moveId,
   nodeOfMove,
-  putConstraint,
-  removeConstraints,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, fetchCib, pollUntil } from "@quorate/cli";
 import { localMomentText } from "@quorate/terminal";
 import { placeOfMove } from "@quorate/status-view";
-import { QuorateError, isQuorateError } from "@quorate/core";
+import { isQuorateError } from "@quorate/core";
 import {
   type MoveOutlook,
   explainResource,
   explanationLines,
   moveOutlook,
 } from "@quorate/scheduler";
+import type { Intent, MoveIntent } from "@quorate/operations";
+import { planIntents } from "../../targets/local-host.ts";
+import { performRoutine } from "../../targets/perform-intents.ts";
 
-export interface Move {
+interface Move {
   readonly cli: Cli;
   readonly client: QuorateClient;
   readonly request: MoveSpec;
 }
 
 /** Implements `--keep`: sets the move constraint and returns without waiting for the move. */
-export async function moveAndKeep(
-  move: Move,
-  operations: readonly CibOperation[],
-): Promise<number> {
-  const { cli, request } = move;
+export async function moveAndKeep(cli: Cli, intent: MoveIntent): Promise<number> {
+  const request = (await performRoutine(cli, [intent])).moves[0]!;
+  const move = { cli, client: await cli.client(), request };
   const { resource, node, kind, endMs } = request;
-  await send(move, operations);
   const now = kind === "ban" ? `avoids ${node}` : `prefers ${node}`;
   const until = endMs === null ? "" : ` until ${endText(move)}`;
   const how = `To undo: quorate resource clear ${resource}`;
@@ -54,21 +50,19 @@ export async function moveAndKeep(
  * resource cannot move, or if the resource has moved and would stay on the new node without the
  * constraint.
  */
-export async function moveAndWait(
-  move: Move,
-  { cib, operations }: { readonly cib: Cib; readonly operations: readonly CibOperation[] },
-  seconds: number,
-): Promise<number> {
-  const { cli, client, request } = move;
+export async function moveAndWait(cli: Cli, intent: MoveIntent, seconds: number): Promise<number> {
   const { environment } = cli;
-  const withConstraint = operations.reduce(changed, cib);
+  const client = await cli.client();
+  const planned = planIntents(cli, await fetchCib(client), [intent]);
+  const [request, withConstraint] = [planned.moves[0]!, makeCib(planned.root)];
+  const move = { cli, client, request };
   const { kind } = moveOutlook(withConstraint, environment.wallMs(), request);
   if (kind === "refused") {
     const why = whyNot(withConstraint, move);
     if (request.kind === "ban") throw new CommandFailure(EXIT.error, `${why}\nNothing was changed`);
     // Set the constraint although the resource cannot move yet. Scripts often request the move
     // first, and then take the node out of standby
-    await send(move, operations);
+    await send(move);
     cli.printText(`Cannot move yet: ${why}\n${remainingConstraintText(move)}`);
     if (seconds === 0) return EXIT.ok;
     const [reason = ""] = why.split("\n");
@@ -78,9 +72,8 @@ export async function moveAndWait(
   const forget = environment.onInterrupt(() => stop.abort());
   let isSet = false;
   try {
-    await send(move, operations.slice(0, 1));
+    await send(move);
     isSet = true;
-    await send(move, operations.slice(1));
     const isAwaited = seconds > 0 && kind !== "disabled";
     if (!isAwaited) return leave(move, kind);
     const pollOptions = { seconds, signal: stop.signal };
@@ -104,15 +97,8 @@ export async function moveAndWait(
   }
 }
 
-async function send({ cli, client }: Move, operations: readonly CibOperation[]): Promise<void> {
-  for (const operation of operations) await client.cibApply(operation, cli.environment.user);
-}
-
-function changed(cib: Cib, operation: CibOperation): Cib {
-  const result = applyOperation(cib, operation);
-  if (result.ok) return result.value;
-  const { code, issues } = result.error;
-  throw new QuorateError(code, issues.map(({ message }) => message).join("; "));
+async function send({ cli, request: { kind, ...request } }: Move): Promise<void> {
+  await performRoutine(cli, [{ kind: kind === "ban" ? kind : "move", ...request }]);
 }
 
 /**
@@ -166,14 +152,15 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
     cli.printText(text);
     return EXIT.ok;
   }
-  const removal = removeConstraints([moveId(request)]);
+  const removal = { kind: "clear", resource, node: request.node } as const;
   if (outlook.kind !== "there") {
-    await remove(move, removal);
+    await remove(cli, removal);
     throw new CommandFailure(EXIT.error, `${whyNot(cib, move)}\nThe move constraint was removed`);
   }
-  const later = moveOutlook(changed(cib, removal), cli.environment.wallMs(), request);
+  const cleared = makeCib(planIntents(cli, cib, [removal]).root);
+  const later = moveOutlook(cleared, cli.environment.wallMs(), request);
   if (later.kind === "there") {
-    await remove(move, removal);
+    await remove(cli, removal);
     cli.printText(`${runs} on ${places}, and stays there`);
     return EXIT.ok;
   }
@@ -182,7 +169,7 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
     // Make the constraint permanent. Otherwise the resource would be stopped when the constraint
     // expires
     const lasting = { ...move, request: { ...request, endMs: null } };
-    await send(lasting, [putConstraint(cib.root, moveConstraint(lasting.request))]);
+    await send(lasting);
     const why = "No node may run it without the move constraint";
     cli.printText(
       `${runs} on ${places}. ${why}, so the constraint is ` +
@@ -199,9 +186,11 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
  * Removes the move constraint. Ignores a "not found" error, because another user may have cleared
  * the constraint since the last poll.
  */
-async function remove(move: Move, removal: CibOperation): Promise<void> {
-  await send(move, [removal]).catch((error: unknown) => {
-    if (!isQuorateError(error) || error.code !== "QUORATE_NOT_FOUND") throw error;
+async function remove(cli: Cli, removal: Intent): Promise<void> {
+  await performRoutine(cli, [removal]).catch((error: unknown) => {
+    const code =
+      error instanceof CommandFailure ? error.errorCode : isQuorateError(error) && error.code;
+    if (code !== "QUORATE_NOT_FOUND") throw error;
   });
 }
 

@@ -6,10 +6,9 @@ import type { AgentClass } from "@quorate/agent-discovery";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { type CreateIntent, updateIntents } from "@quorate/operations";
 import type { Command } from "commander";
-import { type TypedWords, addTypedChange } from "./typed-change.ts";
-import { readClone, readDefinition, readPairs } from "./typed-words/resource-intents.ts";
+import { addTypedChange } from "./typed-change.ts";
+import { readClone, readDefinition, readPairs } from "./resource-words.ts";
 import { agentNamed } from "../agents/agent.ts";
-import { addDeleteCommand } from "./constraint.ts";
 
 const CREATE = "ID AGENT [NAME=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...]";
 const CREATE_WRAPPED = CREATE.replace(" [op ", "\n         [op ");
@@ -22,6 +21,7 @@ interface CreateOptions {
   readonly before?: string;
   readonly after?: string;
   readonly disabled?: boolean;
+  readonly force?: boolean;
 }
 
 export function addCreateCommand(resource: Command, cli: Cli): void {
@@ -37,11 +37,10 @@ export function addCreateCommand(resource: Command, cli: Cli): void {
   addTypedChange(
     cli,
     create,
-    async (isForced, id: string, agent: string, given: readonly string[], how: CreateOptions) => {
+    async (id: string, agent: string, given: readonly string[], how: CreateOptions) => {
       const definition = readDefinition(given, `resource create ${CREATE}`);
-      const name = await wholeName(cli, agent, { isForced, classes: ["ocf"] });
-      const intent = placed({ kind: "create", id, agent: name, ...definition }, how);
-      return { name: "resource create", intents: [intent] };
+      const name = await wholeName(cli, agent, { isForced: how.force === true, classes: ["ocf"] });
+      return [placed({ kind: "create", id, agent: name, ...definition }, how)];
     },
   );
 }
@@ -64,11 +63,14 @@ export function addFenceCreateCommand(fence: Command, cli: Cli): void {
   addTypedChange(
     cli,
     create,
-    async (isForced, id: string, agent: string, given: readonly string[]) => {
-      const name = await wholeName(cli, agent, { isForced, classes: ["stonith"] });
+    async (id: string, agent: string, given: readonly string[], how: CreateOptions) => {
+      const name = await wholeName(cli, agent, {
+        isForced: how.force === true,
+        classes: ["stonith"],
+      });
       const definition = readDefinition(given, `fence create ${CREATE}`);
       const device = { id, agent: `stonith:${name.replace(/^stonith:/, "")}`, ...definition };
-      return { name: "fence create", intents: [{ kind: "create", ...device }] };
+      return [{ kind: "create", ...device }];
     },
   );
 }
@@ -98,15 +100,17 @@ export function addUpdateCommands(resource: Command, cli: Cli): void {
     .command("update <resource> <words...>")
     .description("change a resource's parameters; NAME= removes one")
     .usage(`${UPDATE}\n         [options]`);
-  addTypedChange(cli, update, async (_, id: string, given: readonly string[]) => {
+  addTypedChange(cli, update, (id: string, given: readonly string[]) => {
     const at = given.indexOf("meta");
     const [own, meta] = at < 0 ? [given, []] : [given.slice(0, at), given.slice(at + 1)];
     const usage = `resource update ${UPDATE}`;
     const settings = { parameters: readPairs(own, usage), meta: readPairs(meta, usage) };
-    return { name: "resource update", intents: updateIntents(id, settings) };
+    return updateIntents(id, settings);
   });
-  const text = "delete resources, groups or clones, and their constraints";
-  addDeleteCommand(resource, cli, "resource", text);
+  const remove = resource
+    .command("delete <resource...>")
+    .description("delete resources, groups or clones, and their constraints");
+  addTypedChange(cli, remove, (ids: readonly string[]) => [{ kind: "delete", ids }]);
 }
 
 /** Adds the `clone` or `promotable` subcommand. `clone` is also a top-level command. */
@@ -117,9 +121,9 @@ export function addCloneCommand(parent: Command, cli: Cli, word: "clone" | "prom
     .command(`${word} <resource> [words...]`)
     .description(`run a resource or a group ${what}`)
     .usage(`${usage} [options]`);
-  addTypedChange(cli, command, async (_, resource: string, given: readonly string[]) => {
+  addTypedChange(cli, command, (resource: string, given: readonly string[]) => {
     const clone = readClone(word, given, `resource ${word} ${usage}`);
-    return { name: `resource ${word}`, intents: [{ kind: "clone", resource, clone }] };
+    return [{ kind: "clone", resource, clone }];
   });
 }
 
@@ -135,10 +139,9 @@ export function addGroupCommands(parent: Command, cli: Cli): void {
     addTypedChange(
       cli,
       group.command(`${verb} <group> <resource...>`).description(texts[verb]),
-      async (_, name: string, members: readonly string[]): Promise<TypedWords> => ({
-        words: ["resource", "group", verb, name, ...members],
-        usage: `group ${verb} GROUP RESOURCE ...`,
-      }),
+      (name: string, members: readonly string[]) => [
+        { kind: verb === "add" ? "group" : "ungroup", group: name, members },
+      ],
     );
   }
 }

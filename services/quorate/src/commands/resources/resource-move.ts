@@ -1,17 +1,9 @@
 /** `quorate resource move`, `ban` and `clear`, which write and remove move constraints. */
-import {
-  type Cli,
-  CommandFailure,
-  EXIT,
-  endOfSpan,
-  fetchCib,
-  parseSeconds,
-  performIntents,
-  planIntents,
-} from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, endOfSpan, parseSeconds } from "@quorate/cli";
 import { type Command, Option } from "commander";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { moveAndKeep, moveAndWait } from "./perform-move.ts";
+import { performRoutine } from "../../targets/perform-intents.ts";
 
 const WAIT_SECONDS = 600;
 const LIFETIME = "1h";
@@ -55,7 +47,7 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
 }
 
 async function clearMoves(cli: Cli, id: string): Promise<number> {
-  const { cleared } = await performIntents(cli, [{ kind: "clear", resource: id }]);
+  const { cleared } = await performRoutine(cli, [{ kind: "clear", resource: id }]);
   const removed = `Removed ${cleared.join(", ")}`;
   cli.print(cleared.length === 0 ? `${id} has no move constraints` : removed);
   return EXIT.ok;
@@ -67,12 +59,10 @@ async function banResource(
   node: string | undefined,
   { lifetime, promoted = false }: { readonly lifetime?: string; readonly promoted?: boolean },
 ): Promise<number> {
-  const client = await cli.client();
   const endMs = lifetime === undefined ? null : endOf(cli, lifetime);
   const role = promoted ? "Promoted" : "Started";
   const intent = { kind: "ban", resource, node: node ?? null, endMs, role } as const;
-  const { moves, changes } = planIntents(cli, await fetchCib(client), [intent]);
-  return moveAndKeep({ cli, client, request: moves[0]! }, changes);
+  return moveAndKeep(cli, intent);
 }
 
 async function moveResource(
@@ -81,17 +71,12 @@ async function moveResource(
   node: string | undefined,
   { keep = false, lifetime, wait }: MoveOptions,
 ): Promise<number> {
-  const client = await cli.client();
-  const cib = await fetchCib(client);
   const endMs = keep && lifetime === undefined ? null : endOf(cli, lifetime ?? LIFETIME);
   // If both `--keep` and a node are given, the constraint always uses the Started role, as existing
   // scripts expect
   const role = keep && node !== undefined ? ({ role: "Started" } as const) : {};
   const intent = { kind: "move", resource: id, node: node ?? null, endMs, ...role } as const;
-  const { moves, changes } = planIntents(cli, cib, [intent]);
-  const move = { cli, client, request: moves[0]! };
-  if (keep) return moveAndKeep(move, changes);
-  return moveAndWait(move, { cib, operations: changes }, wait === false ? 0 : wait);
+  return keep ? moveAndKeep(cli, intent) : moveAndWait(cli, intent, wait === false ? 0 : wait);
 }
 
 function endOf({ environment }: Cli, lifetime: string): number {

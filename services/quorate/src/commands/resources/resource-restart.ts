@@ -8,15 +8,14 @@ import {
   awaitActivity,
   fetchCib,
   parseSeconds,
-  performIntents,
-  planIntents,
-  storePlan,
 } from "@quorate/cli";
 import { isQuorateError } from "@quorate/core";
 import { Draft, metaIntent, undoIntents, withTagsExpanded } from "@quorate/operations";
 import { schedule } from "@quorate/scheduler";
 import type { Command } from "commander";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
+import { planIntents } from "../../targets/local-host.ts";
+import { performRoutine } from "../../targets/perform-intents.ts";
 
 const WAIT_SECONDS = 600;
 
@@ -35,9 +34,10 @@ function parseLimit(text: string): number {
 async function restart(cli: Cli, id: string, { wait }: { readonly wait: number }): Promise<number> {
   const cib = await fetchCib(await cli.client(), { latest: true });
   const ids = withTagsExpanded(new Draft(cib.root), [id]);
-  const stop = planIntents(cli, cib, [metaIntent(ids, ["target-role", "Stopped"])]);
+  const stop = [metaIntent(ids, ["target-role", "Stopped"])];
+  const disabled = makeCib(planIntents(cli, cib, stop).root);
   const { active, running } = activityOf(cli, cib, ids);
-  refuseUnlessStopping(cli, makeCib(stop.root), { id, active });
+  refuseUnlessStopping(cli, disabled, { id, active });
   const interrupt = new AbortController();
   const forget = cli.environment.onInterrupt(() => interrupt.abort());
   const limits = { seconds: wait, signal: interrupt.signal };
@@ -48,10 +48,10 @@ async function restart(cli: Cli, id: string, { wait }: { readonly wait: number }
   try {
     let hasStopped: boolean;
     try {
-      await storePlan(cli, stop);
+      const { pairs } = await performRoutine(cli, stop);
       const isReached = (now: { active: readonly string[] }): boolean => now.active.length === 0;
       hasStopped = await awaitActivity(cli, ids, { ...limits, isReached });
-      await performIntents(cli, undoIntents(stop.pairs));
+      await performRoutine(cli, undoIntents(pairs));
     } catch (error) {
       const advice = `${id} may still be disabled. To start it: quorate resource enable ${id}`;
       const isRefused = isQuorateError(error) && error.code === "QUORATE_FORBIDDEN";

@@ -1,19 +1,7 @@
 /** `quorate resource`: lists, enables, disables, cleans up and moves resources. */
-import type { XmlElement } from "@quorate/cib";
-import {
-  type Cli,
-  EXIT,
-  type OutputAs,
-  failedResources,
-  fetchCib,
-  planIntents,
-  storePlan,
-  withOutputAs,
-} from "@quorate/cli";
+import { type Cli, EXIT, type OutputAs, failedResources, withOutputAs } from "@quorate/cli";
 import { metaIntent } from "@quorate/operations";
 import { renderResources } from "@quorate/status-view";
-import { visibleLine } from "@quorate/terminal";
-import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { ResourceStatus } from "@quorate/wire";
 import type { Command } from "commander";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
@@ -26,12 +14,15 @@ import {
 import { addLogCommand } from "./resource-log.ts";
 import { addMoveCommands } from "./resource-move.ts";
 import { addRestartCommand } from "./resource-restart.ts";
+import { addOperationCommands } from "./resource-operations.ts";
+import { performRoutine } from "../../targets/perform-intents.ts";
 
 export function addResourceCommands(program: Command, cli: Cli): void {
   const resource = program.command("resource").description("manage resources, groups and clones");
   addCreateCommand(resource, cli);
   addUpdateCommands(resource, cli);
   addGroupCommands(resource, cli);
+  addOperationCommands(resource, cli);
   addCloneCommand(resource, cli, "clone");
   addCloneCommand(resource, cli, "promotable");
   const enable = resource
@@ -85,22 +76,7 @@ async function cleanUp(
 }
 
 async function setMeta(cli: Cli, resource: string, name: string, value: string): Promise<number> {
-  const cib = await fetchCib(await cli.client());
-  const intent = metaIntent([resource], [name, value]);
-  const planned = planIntents(cli, cib, [intent], { advice: () => null });
-  await storePlan(cli, planned);
+  await performRoutine(cli, [metaIntent([resource], [name, value])]);
   cli.print(`${resource}: ${name}=${value}`);
-  if (name === "target-role") warnAboutFencing(cli, cib.root, planned.root);
   return EXIT.ok;
-}
-
-/**
- * Warns if the change leaves a node without a fence device, which can happen when a device or its
- * group is disabled.
- */
-function warnAboutFencing(cli: Cli, before: XmlElement, after: XmlElement): void {
-  const known = new Set(fencingWarnings(before).map(({ message }) => message));
-  for (const { message } of fencingWarnings(after)) {
-    if (!known.has(message)) cli.environment.writeError(`warning: ${visibleLine(message)}\n`);
-  }
 }

@@ -1,7 +1,6 @@
 /** Finds what would prevent a takeover, or differ after it. Changes nothing. */
 import { randomBytes } from "node:crypto";
 import { type Cib, isTrue, serializeCib, withoutPlaces } from "@quorate/cib";
-import { checkText, inMachineTimeZone } from "@quorate/cli";
 import type { PreflightFinding } from "@quorate/client";
 import { DEFAULT_PORTS, FEATURE_LEVEL } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
@@ -18,6 +17,8 @@ import {
   twoNodeGaps,
 } from "@quorate/preflight";
 import type { JournalNode } from "@quorate/setup";
+import { inMachineTimeZone } from "@quorate/machine/agents";
+import { checkText } from "@quorate/agent-discovery";
 import { disruptions, withoutPastFailures } from "./planned-actions.ts";
 import { testFenceDevices } from "./check-fence-devices.ts";
 import { type LiveCib, quorateOf } from "./cluster-managers.ts";

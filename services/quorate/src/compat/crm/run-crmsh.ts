@@ -1,16 +1,10 @@
 /** Runs translated crmsh command lines. */
-import {
-  type CliEnvironment,
-  EXIT,
-  createCli,
-  explainError,
-  fetchCib,
-  performIntents,
-} from "@quorate/cli";
+import { type CliEnvironment, EXIT, createCli, explainError, fetchCib } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
 import { type Translation, WAIT_CALL } from "./translate.ts";
 import { targetOf } from "../../targets/cib-target.ts";
 import { type DirectCall, wordsOf } from "./subcommand.ts";
+import { performRoutine } from "../../targets/perform-intents.ts";
 
 /**
  * Runs the translated commands, and returns the exit code of the last command that ran. The
@@ -55,13 +49,14 @@ async function runDirectly(
   const writeError = (text: string): void => outside.writeError(visibleText(text));
   const own = createCli({ ...outside, writeError }, () => connect);
   try {
-    const { client } = await targetOf(own, undefined);
+    const target = await targetOf(own, undefined);
+    const { client } = target;
     if ("query" in call) {
       for (const line of call.query((await fetchCib(client)).root)) own.printLine(line);
       return EXIT.ok;
     }
     if (call.check !== undefined) call.check((await fetchCib(client)).root);
-    const { pairs } = await performIntents({ ...own, client: async () => client }, [call.intent]);
+    const { pairs } = await performRoutine(own, [call.intent], target);
     for (const { resource, name, value } of pairs)
       own.printLine(`${resource}: ${value === null ? `${name} removed` : `${name}=${value}`}`);
     return EXIT.ok;

@@ -1,25 +1,29 @@
 /** Plans one step of a pcs command against the current CIB, and stores its edit. */
-import { type XmlElement, equalElements, formatVersion, withSection } from "@quorate/cib";
-import { type Cli, CommandFailure, EXIT, changesBetween, fetchCib } from "@quorate/cli";
-import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/dialects";
-import type { Refusal } from "@quorate/operations";
-import { visibleLine } from "@quorate/terminal";
 import {
-  ATTEMPTS_MAX,
+  type XmlElement,
+  changedResources,
   configurationOf,
-  replaceCib,
-} from "../../commands/configuration/change-cib.ts";
+  equalElements,
+  formatVersion,
+  withSection,
+} from "@quorate/cib";
+import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/dialects";
+import { ATTEMPTS_MAX, type Refusal, changesBetween, enablesTwoNode } from "@quorate/operations";
+import { visibleLine } from "@quorate/terminal";
+import { introducedIssues, refusals } from "@quorate/agent-discovery";
+import type { Issue } from "@quorate/core";
+import { refuseIfForbidden, replaceCib } from "../../targets/local-host.ts";
 import type { Target } from "../../targets/cib-target.ts";
 import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.ts";
-import { checkEdit } from "./check-edit.ts";
 import { type MachineFacts, MissingFact } from "./machine-facts.ts";
 import { pcsWorld } from "./world.ts";
 
 /** The most agents and files that one step may ask for. */
 const FACTS_MAX = 100;
 
-export function failureOf({ exit, message, errorCode }: Refusal): CommandFailure {
-  return new CommandFailure(exit, message, errorCode);
+export function failureOf({ exit, message, code }: Refusal): CommandFailure {
+  return new CommandFailure(exit, message, code);
 }
 
 export interface StepInput {
@@ -57,18 +61,24 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     // The checks are slow. Repeating them would lose the race against a busy cluster every time
     if (checked === null || !equalElements(checked, configurationOf(root))) {
       const severity = input.line.options.has("--force") ? "warning" : "error";
-      const validation = plan.validatesAgents === true ? severity : null;
-      const issues = await checkEdit(cli, { before, after: root, isLive, validation });
+      const issues = [
+        ...(await introducedIssues(cli.environment, { before, after: root, isLive })),
+      ];
+      const validated = plan.validatesAgents === true ? changedResources(before, root) : [];
+      const { wrong, doubtful } = await refusals(cli.environment, root, validated);
+      issues.push(...[...wrong, ...doubtful].map((issue): Issue => ({ ...issue, severity })));
+      const isInvalid = issues.some((issue) => issue.severity === "error");
+      if (isInvalid) await refuseIfForbidden(target.client, root);
       for (const issue of issues) say(`${issue.severity}: ${issue.message}`);
-      if (issues.some((issue) => issue.severity === "error"))
+      if (isInvalid)
         throw new CommandFailure(EXIT.error, "the change was not made", "QUORATE_CIB_INVALID");
       checked = configurationOf(root);
     }
-    const version = await replaceCib(cli, target, withSection(before, checked));
+    const version = await replaceCib(cli, target.client, withSection(before, checked));
     if (version === null) continue;
     for (const text of changesBetween(before, root)) cli.printLine(`  * ${text}`);
     cli.print(`CIB version is now ${formatVersion(version)}`);
-    const more = isLive ? await twoNodeWarnings(target.client, { before, after: root }) : [];
+    const more = isLive && enablesTwoNode(before, root) ? await twoNodeWarnings(target.client) : [];
     for (const text of more) say(`warning: ${text}`);
     return plan;
   }

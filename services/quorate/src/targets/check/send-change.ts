@@ -9,10 +9,11 @@ import {
   upgradeFragment,
   withCanonicalCase,
 } from "@quorate/cib";
-import { type Cli, checkText } from "@quorate/cli";
+import type { Cli } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
 import { type Issue, QuorateError } from "@quorate/core";
 import type { CibOperation } from "@quorate/wire";
+import { checkText } from "@quorate/agent-discovery";
 import { changeWarnings } from "./change-warnings.ts";
 
 export interface ChangeSource {

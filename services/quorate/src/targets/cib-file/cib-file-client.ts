@@ -26,10 +26,11 @@ import type { CibSection } from "@quorate/wire";
 import { isOpenInParent } from "./is-open-in-parent.ts";
 import { keepComments } from "./keep-comments.ts";
 import { transientAttributeXml } from "./transient-attribute.ts";
+import { plannedByCommand } from "../planned-by-command.ts";
 
 export function cibFileClient(file: string, environment: CliEnvironment): QuorateClient {
   const read = (): Promise<string> => readCib(file, environment);
-  const client: QuorateClient = {
+  const own: Partial<QuorateClient> = {
     async cibQuery(section = "all") {
       const root = parseRoot(file, await read());
       const found = sectionOf(root, section);
@@ -53,6 +54,7 @@ export function cibFileClient(file: string, environment: CliEnvironment): Quorat
       await write(file, contentOf(changed.value, text, staysNew), environment);
       return { version: changed.value.version };
     },
+    perform: plannedByCommand,
     async cibCheck() {}, // a file has no roles
     async cibVerify(xml) {
       const loaded = parseCib(xml);
@@ -63,63 +65,6 @@ export function cibFileClient(file: string, environment: CliEnvironment): Quorat
       if (xml === null) throw new QuorateError("QUORATE_NOT_FOUND", `no node ${setting.node}`);
       await client.cibApply({ kind: "replace", section: "status", xml, force: false }, "");
     },
-    status: needsCluster,
-    why: needsCluster,
-    resourceLog: needsCluster,
-    listEvents: needsCluster,
-    cibHistory: needsCluster,
-    cibVersion: needsCluster,
-    cibDiff: needsCluster,
-    cibRevert: needsCluster,
-    fenceNode: needsCluster,
-    confirmFence: needsCluster,
-    changeNode: needsCluster,
-    finishUpgrade: needsCluster,
-    planRecovery: needsCluster,
-    recover: needsCluster,
-    rotateKeys: needsCluster,
-    preflight: needsCluster,
-    rehearseFencing: needsCluster,
-    fenceHistory: needsCluster,
-    cleanup: needsCluster,
-    raiseAlarm: needsCluster,
-    listDecisions: needsCluster,
-    getDecision: needsCluster,
-    getDocument: needsCluster,
-    putDocument: needsCluster,
-    invite: needsCluster,
-    listRecipients: needsCluster,
-    testRecipient: needsCluster,
-    listDeadLetters: needsCluster,
-    takeDeadLetters: needsCluster,
-    silenceRecipients: needsCluster,
-    endSilences: needsCluster,
-    moveResource: needsCluster,
-    clearMoves: needsCluster,
-    enableResource: needsCluster,
-    standbyNode: needsCluster,
-    readiness: needsCluster,
-    budget: needsCluster,
-    simulate: needsCluster,
-    explain: needsCluster,
-    listAgents: needsCluster,
-    describeAgent: needsCluster,
-    whoAmI: needsCluster,
-    listUsers: needsCluster,
-    putUser: needsCluster,
-    removeUser: needsCluster,
-    setMaintenance: needsCluster,
-    createResource: needsCluster,
-    updateResource: needsCluster,
-    planRun: needsCluster,
-    startRun: needsCluster,
-    getRun: needsCluster,
-    controlRun: needsCluster,
-    previewAction: needsCluster,
-    applyAction: needsCluster,
-    createTicket: needsCluster,
-    openSession: needsCluster,
-    closeSessions: needsCluster,
     watchStatus: () => {
       throw clusterNeeded();
     },
@@ -128,6 +73,10 @@ export function cibFileClient(file: string, environment: CliEnvironment): Quorat
     },
     close() {},
   };
+  // `await` looks for a function `then`, and must not find one
+  const client = new Proxy(own, {
+    get: (_, name) => (name === "then" || name in own ? Reflect.get(own, name) : needsCluster),
+  }) as QuorateClient;
   return client;
 }
 

@@ -10,8 +10,10 @@ import {
   withChangeFormat,
 } from "@quorate/cli";
 import { visibleLine } from "@quorate/terminal";
-import { describeEffect } from "./change-effect.ts";
-import { checkChanges, inMemoryCluster } from "./in-memory-cluster.ts";
+import { effectOf } from "@quorate/policy-engine";
+import { effectJson, effectLines } from "../../output/render-effect.ts";
+import { checkChanges } from "../local-host.ts";
+import { inMemoryCluster } from "./in-memory-cluster.ts";
 
 interface DryRunOptions {
   readonly dryRun?: boolean;
@@ -68,19 +70,15 @@ async function tryChange(
   const exit = await change({ ...cli, ...silent, client: async () => tried.client });
   if (exit !== EXIT.ok) return exit;
   await checkChanges(real, tried.changes);
-  const { effect, lines: changes, warnings } = describeEffect(before, tried, nowMs);
+  const effect = effectOf(before, tried.simulated, nowMs);
   if (outputAs === "json") {
-    cli.printJson({
-      changes,
-      ...effect,
-      ...preview.facts,
-      ...(warnings.length === 0 ? {} : { warnings }),
-    });
+    cli.printJson({ ...effectJson(effect, nowMs), ...preview.facts });
     return EXIT.ok;
   }
+  const changes = effectLines(effect, nowMs);
   const lead = preview.before.length === 0 ? "nothing would change: " : "";
   const effects = changes.length === 0 ? [`${lead}all resources stay where they are`] : changes;
   for (const line of [...preview.before, ...effects, ...preview.after]) cli.printLine(line);
-  for (const text of warnings) cli.environment.writeError(`warning: ${visibleLine(text)}\n`);
+  for (const text of effect.warnings) cli.environment.writeError(`warning: ${visibleLine(text)}\n`);
   return EXIT.ok;
 }

@@ -18,27 +18,32 @@ import {
 } from "@quorate/cib";
 import type { ChangeCheck, QuorateClient } from "@quorate/client";
 import { isSameEpoch } from "@quorate/replica";
-import { fenceRequest, simulatedReplica, whyNotFenced } from "@quorate/policy-engine";
-import { QuorateError, isUnknownCall } from "@quorate/core";
-import type { Decision } from "@quorate/scheduler";
+import {
+  type SimulatedReplica,
+  fenceRequest,
+  simulatedReplica,
+  whyNotFenced,
+} from "@quorate/policy-engine";
+import { QuorateError } from "@quorate/core";
 import { CommandFailure, EXIT } from "@quorate/cli";
+import { plannedByCommand } from "../planned-by-command.ts";
 
 export interface InMemoryCluster {
   readonly client: QuorateClient;
   /** The changes that were made through `client`, for `checkChanges`. */
   readonly changes: ChangeCheck;
-  /**
-   * Simulates the last pending transition, then returns all scheduler decisions and the final CIB.
-   */
-  finish(this: void): { readonly decisions: readonly Decision[]; readonly cib: Cib };
+  readonly simulated: SimulatedReplica;
 }
 
 export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number): InMemoryCluster {
-  const { replica, decisions, apply, settle } = simulatedReplica(start, nowMs);
+  const simulated = simulatedReplica(start, nowMs);
+  const { replica, apply, settle } = simulated;
   const operations: CibOperation[] = [];
   const calls: ChangeCheck["calls"][number][] = [];
   const client: QuorateClient = {
     ...readingCalls(real),
+    close() {},
+    perform: plannedByCommand,
     async cibQuery() {
       settle();
       const { cib } = replica;
@@ -80,21 +85,7 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
       return { outcome: "succeeded", detail: "", action };
     },
   };
-  return {
-    client,
-    changes: { operations, calls },
-    finish() {
-      settle();
-      return { decisions, cib: replica.cib };
-    },
-  };
-}
-
-/** Fails if the real cluster would refuse the changes. A node before 0.5.0 cannot tell. */
-export async function checkChanges(real: QuorateClient, changes: ChangeCheck): Promise<void> {
-  await real.cibCheck(changes).catch((error: unknown) => {
-    if (!isUnknownCall(error)) throw error;
-  });
+  return { client, changes: { operations, calls }, simulated };
 }
 
 /**
@@ -113,75 +104,42 @@ function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation
   if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));
 }
 
-type Changing = "cibApply" | "cibQuery" | "cibRevert" | "cleanup" | "fenceNode" | "setAttribute";
+/** The calls that change nothing. A new call is not forwarded until it is listed here. */
+const READING: readonly (keyof QuorateClient)[] = [
+  "status",
+  "why",
+  "cibCheck",
+  "cibVerify",
+  "cibHistory",
+  "cibVersion",
+  "cibDiff",
+  "resourceLog",
+  "listEvents",
+  "readiness",
+  "budget",
+  "simulate",
+  "explain",
+  "listAgents",
+  "describeAgent",
+  "whoAmI",
+  "listUsers",
+  "watchStatus",
+  "fenceHistory",
+  "listDecisions",
+  "getDecision",
+  "followEvents",
+  "planRecovery",
+  "getDocument",
+  "preflight",
+  "getRun",
+  "listRecipients",
+  "listDeadLetters",
+];
 
-/**
- * Returns client methods that forward read-only calls to the real cluster and reject all other
- * calls. Every method is listed explicitly, so that a new mutating method cannot be forwarded by
- * accident.
- */
-function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
+/** Returns a client that forwards read-only calls to the real cluster, and rejects all others. */
+function readingCalls(real: QuorateClient): QuorateClient {
   const refuse = (): Promise<never> =>
     Promise.reject(new CommandFailure(EXIT.usage, "this command does not support --dry-run"));
-  return {
-    status: () => real.status(),
-    why: (request) => real.why(request),
-    cibCheck: (request) => real.cibCheck(request),
-    cibVerify: (xml) => real.cibVerify(xml),
-    cibHistory: (request) => real.cibHistory(request),
-    cibVersion: (version) => real.cibVersion(version),
-    cibDiff: (request) => real.cibDiff(request),
-    resourceLog: (request) => real.resourceLog(request),
-    listEvents: (request) => real.listEvents(request),
-    readiness: (request) => real.readiness(request),
-    budget: (request) => real.budget(request),
-    simulate: (request) => real.simulate(request),
-    explain: (request) => real.explain(request),
-    listAgents: (standard) => real.listAgents(standard),
-    describeAgent: (agent) => real.describeAgent(agent),
-    whoAmI: () => real.whoAmI(),
-    listUsers: () => real.listUsers(),
-    watchStatus: (options) => real.watchStatus(options),
-    fenceHistory: (request) => real.fenceHistory(request),
-    listDecisions: (request) => real.listDecisions(request),
-    getDecision: (id) => real.getDecision(id),
-    followEvents: (options) => real.followEvents(options),
-    planRecovery: () => real.planRecovery(),
-    getDocument: (name) => real.getDocument(name),
-    preflight: () => real.preflight(),
-    listRecipients: () => real.listRecipients(),
-    listDeadLetters: () => real.listDeadLetters(),
-    confirmFence: refuse,
-    changeNode: refuse,
-    finishUpgrade: refuse,
-    recover: refuse,
-    rotateKeys: refuse,
-    rehearseFencing: refuse,
-    raiseAlarm: refuse,
-    putDocument: refuse,
-    invite: refuse,
-    testRecipient: refuse,
-    takeDeadLetters: refuse,
-    silenceRecipients: refuse,
-    endSilences: refuse,
-    moveResource: refuse,
-    clearMoves: refuse,
-    enableResource: refuse,
-    standbyNode: refuse,
-    putUser: refuse,
-    removeUser: refuse,
-    setMaintenance: refuse,
-    createResource: refuse,
-    updateResource: refuse,
-    planRun: refuse,
-    startRun: refuse,
-    getRun: () => real.getRun(),
-    controlRun: refuse,
-    previewAction: refuse,
-    applyAction: refuse,
-    createTicket: refuse,
-    openSession: refuse,
-    closeSessions: refuse,
-    close() {},
-  };
+  const refused = Object.keys(real).map((name) => [name, refuse]);
+  return Object.fromEntries([...refused, ...READING.map((name) => [name, real[name]])]);
 }

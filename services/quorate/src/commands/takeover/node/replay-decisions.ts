@@ -1,10 +1,11 @@
 /** Compares Quorate's decisions with Pacemaker's, on the scheduler inputs saved on this node. */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { documentTimeMs, inMachineTimeZone } from "@quorate/cli";
 import { reasonOf } from "@quorate/core";
 import { readPacemakerCib } from "@quorate/preflight";
 import { schedule } from "@quorate/scheduler";
+import { documentTimeMs } from "@quorate/cib";
+import { inMachineTimeZone } from "@quorate/machine/agents";
 import { actionsOfDecision, extraActions } from "../planned-actions.ts";
 import { pacemakerPlan, pacemakerTool } from "./pacemaker-tools.ts";
 

@@ -3,18 +3,12 @@
  * constraints.
  */
 import { type XmlElement, attribute, dateText, moveId } from "@quorate/cib";
-import {
-  CommandFailure,
-  EXIT,
-  endOfLifetime,
-  fetchCib,
-  planIntents,
-  storePlan,
-} from "@quorate/cli";
+import { CommandFailure, EXIT, endOfLifetime, fetchCib } from "@quorate/cli";
 import { CLONES, Draft, type MoveIntent, isPromotable } from "@quorate/operations";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import type { ToolContext } from "../tool.ts";
 import { configuredId, knownNode, resourceId, resourcePath } from "./resolve-resource-and-node.ts";
+import { planIntents, storePlan } from "../../../targets/local-host.ts";
 
 export function move(given: ResourceGiven, context: ToolContext): Promise<number> {
   return place("move", given, context);

@@ -3,7 +3,7 @@
  * utilization.
  */
 import { HEARTBEAT_META_NAMES, makeElement } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib, planIntents, storePlan } from "@quorate/cli";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { Draft, type Plan, type SetKind, attributeValue } from "@quorate/operations";
 import { issueLine } from "@quorate/terminal";
 import type { ResourceGiven } from "./parsed-flags.ts";
@@ -12,6 +12,7 @@ import { pacemakerResult, pacemakerTexts } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
 import { configuredId, resourceId } from "./resolve-resource-and-node.ts";
 import { changeWarnings } from "../../../targets/check/change-warnings.ts";
+import { planIntents, storePlan } from "../../../targets/local-host.ts";
 
 interface Named {
   readonly kind: SetKind;

@@ -1,6 +1,6 @@
 /** `crm_attribute`: cluster options, defaults, and permanent attributes of nodes. */
 import { type XmlElement, makeCib, makeElement } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib, planIntents, storePlan } from "@quorate/cli";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { propertyNames } from "@quorate/operations";
 import {
   type PairLocation,
@@ -28,6 +28,7 @@ import {
   refused,
   works,
 } from "../tool.ts";
+import { planIntents, storePlan } from "../../../targets/local-host.ts";
 
 const ADVANCED = "ids are generated automatically; use cibadmin to change an element by id";
 

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import {
   type XmlElement,
   attribute,
-  child,
+  configurationOf,
   emptyCib,
   equalElements,
   makeElement,
@@ -193,10 +193,6 @@ async function readShadow({ cli }: ToolContext, { name, file }: Shadow): Promise
   const parsed = parseXml(text);
   if (parsed.ok && attribute(parsed.value, "epoch") !== null) return parsed.value;
   throw new CommandFailure(EXIT.badData, `${file} holds no CIB`);
-}
-
-function configurationOf(root: XmlElement): XmlElement {
-  return child(root, "configuration") ?? makeElement("configuration");
 }
 
 function demandForce(given: Given): void {

@@ -1,6 +1,7 @@
 /** `crm_standby`: shows or changes whether a node is in standby. */
 import { isTrue, parseBoolean } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib, setNodeAttribute } from "@quorate/cli";
+import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import { nodeIntent } from "@quorate/operations";
 import { nodePlace, pairsIn, removalOf, transientPairs } from "./attribute-store.ts";
 import { generalFlags } from "../common-flags.ts";
 import { noNode, pairLine } from "./crm-attribute.ts";
@@ -13,6 +14,7 @@ import {
   refused,
   works,
 } from "../tool.ts";
+import { planIntents, storePlan } from "../../../targets/local-host.ts";
 
 const FLAGS = {
   query: works("-G, --query", "print the standby state (default)", "--get-value"),
@@ -93,7 +95,10 @@ async function update(
   }
   const setting = { node, name: NAME, value: isTrue(value) ? "on" : "off" };
   if (lifetime === "reboot") await (await cli.client()).setAttribute(setting);
-  else await setNodeAttribute(cli, setting);
+  else {
+    const intent = nodeIntent(setting.node, setting.name, setting.value);
+    await storePlan(cli, planIntents(cli, await fetchCib(await cli.client()), [intent]));
+  }
   return EXIT.ok;
 }
 

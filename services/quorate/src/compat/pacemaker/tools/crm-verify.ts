@@ -2,7 +2,7 @@
 import { EXIT, readInputFile, replaceOutputFile } from "@quorate/cli";
 import { issueLine } from "@quorate/terminal";
 import type { Issue } from "@quorate/core";
-import { checkCib, checkRunningCib } from "../../../targets/check/check-cib.ts";
+import { checkCib, checkRunningCib } from "@quorate/agent-discovery";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult } from "../pacemaker-result.ts";
@@ -47,7 +47,9 @@ export const CRM_VERIFY: CrmTool = {
     const { cli } = context;
     context.actsAs("cib verify");
     const { text, name, isLive } = await sourceOf(given, context);
-    const { issues } = await (isLive ? checkRunningCib(cli, text) : checkCib(cli, text, false));
+    const { issues } = await (isLive
+      ? checkRunningCib(cli.environment, text)
+      : checkCib(cli.environment, text, false));
     const errors = issues.filter(({ severity }) => severity === "error");
     const reported = given.has("verbose") ? issues : errors;
     for (const issue of reported) cli.environment.writeError(`${issueLine(name, issue)}\n`);

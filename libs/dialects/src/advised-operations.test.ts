@@ -1,10 +1,8 @@
 import { type AdvisedOperation, type XmlElement, parseCib } from "@quorate/cib";
-import { withAdvisedOperations } from "@quorate/operations";
+import { type ChangeMode, changeConfiguration, withAdvisedOperations } from "@quorate/operations";
 import { expect, test } from "vitest";
-import { changeConfiguration } from "./change-configuration.ts";
-import type { ChangeMode } from "./configuration-draft.ts";
-import { printConfiguration } from "../print/print-configuration.ts";
-import { readStatements } from "../read/read-statements.ts";
+import { printConfiguration } from "./print/print-configuration.ts";
+import { readStatements } from "./read/read-statements.ts";
 
 const action = (name: string, timeoutS: number, more = {}): AdvisedOperation => ({
   name,

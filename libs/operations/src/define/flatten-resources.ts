@@ -5,8 +5,8 @@
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { MEMBER, elementAt } from "../read/element-with-source-position.ts";
-import { nearestWord } from "../read/keywords.ts";
+import { suggestion } from "../refusal.ts";
+import { MEMBER } from "./statement.ts";
 
 const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 const MEMBERS: ReadonlySet<string> = new Set(["primitive", "group"]);
@@ -17,10 +17,8 @@ export function flattenResources(resources: readonly XmlElement[]): XmlElement[]
     if (!CONTAINERS.has(resource.name)) return [resource];
     const inside = resource.children.filter(({ name }) => MEMBERS.has(name));
     const children = resource.children.map((inner) => {
-      const attributes = { id: attribute(inner, "id") };
-      return MEMBERS.has(inner.name)
-        ? elementAt(MEMBER, { attributes, place: inner.place })
-        : inner;
+      const attributes = { id: attribute(inner, "id") ?? "" };
+      return MEMBERS.has(inner.name) ? { ...inner, name: MEMBER, attributes, children: [] } : inner;
     });
     return [{ ...resource, children }, ...flattenResources(inside)];
   });
@@ -48,8 +46,7 @@ export function nestResources(resources: readonly XmlElement[], issues: Issue[])
       const id = attribute(member, "id") ?? "";
       const other = holders.get(id);
       if (!byId.has(id)) {
-        const nearest = nearestWord(id, byId.keys());
-        const hint = nearest === null ? ": define it too" : `; did you mean ${nearest}?`;
+        const hint = suggestion(id, byId.keys()) || ": define it too";
         addError(member, `${holderId}: there is no resource ${id}${hint}`);
       } else if (other !== undefined) {
         addError(member, `${id} cannot be in both ${other} and ${holderId}`);

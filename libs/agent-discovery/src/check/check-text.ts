@@ -14,12 +14,14 @@ import {
 import type { Issue } from "@quorate/core";
 import { type AgentReadings, fencingErrors, fencingWarnings } from "@quorate/fencing-gateway";
 import { watchdogErrors } from "@quorate/watchdog";
-import { machineTimeZone } from "./machine-time-zone.ts";
+import { machineTimeZone } from "@quorate/machine/agents";
 
 export interface Checked {
   /** The parsed CIB, or null if the document is invalid. */
   readonly cib: Cib | null;
   readonly issues: readonly Issue[];
+  /** Those of the issues that are likely mistakes in writing, such as a misspelt name. */
+  readonly written: readonly Issue[];
 }
 
 /**
@@ -33,7 +35,7 @@ export function checkText(
   readings?: AgentReadings,
 ): Checked {
   const parsed = typeof source === "string" ? parseCib(source) : loadCib(source);
-  if (!parsed.ok) return { cib: null, issues: parsed.error.issues };
+  if (!parsed.ok) return { cib: null, issues: parsed.error.issues, written: [] };
   const { cib, issues } = parsed.value;
   const errors = live
     ? [...liveErrors(cib.root), ...watchdogErrors(cib.root), ...fencingErrors(cib.root)]
@@ -43,5 +45,5 @@ export function checkText(
     : [];
   const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, readings)];
   const ofValues = [...pauseToleranceErrors(cib.root), ...timeZoneErrors(cib.root)];
-  return { cib, issues: [...issues, ...ofValues, ...warnings, ...ofLive] };
+  return { cib, issues: [...issues, ...ofValues, ...warnings, ...ofLive], written: issues };
 }

@@ -7,33 +7,40 @@ import {
   agentWarnings,
   attribute,
   definitionsOf,
+  documentTimeMs,
   resourcesOf,
   timeoutWarnings,
 } from "@quorate/cib";
-import { type Checked, type Cli, checkText, documentTimeMs } from "@quorate/cli";
-import {
-  alertAgentWarnings,
-  askAgents,
-  askFenceAgents,
-  programWarnings,
-} from "@quorate/agent-discovery";
 import {
   allFenceDevices,
   declaredActionsOf,
   mergeReadings,
   publishedReadings,
 } from "@quorate/fencing-gateway";
+import { askAgents } from "../agent-metadata.ts";
+import { alertAgentWarnings } from "../alert-agents.ts";
+import { askFenceAgents } from "../fence-agents.ts";
+import type { AgentEnvironment } from "../remote-agents.ts";
+import { programWarnings } from "../required-programs.ts";
+import { type Checked, checkText } from "./check-text.ts";
 import { schedulerWarnings } from "./scheduler-warnings.ts";
+
+export interface CheckEnvironment extends AgentEnvironment {
+  wallMs(): number;
+}
 
 /**
  * Like `checkCib`, but also reports programs that agents need and that are not installed. Use this
  * only for the live CIB, because a CIB file may be meant for other machines.
  */
-export async function checkRunningCib(cli: Cli, text: string): Promise<Checked> {
-  const { cib, issues } = await checkCib(cli, text, true);
-  if (cib === null) return { cib, issues };
-  const programs = await programWarnings(cli.environment, cib.root, resourcesOf(cib.root));
-  return { cib, issues: [...issues, ...programs] };
+export async function checkRunningCib(
+  environment: CheckEnvironment,
+  text: string,
+): Promise<Checked> {
+  const { cib, issues, written } = await checkCib(environment, text, true);
+  if (cib === null) return { cib, issues, written };
+  const programs = await programWarnings(environment, cib.root, resourcesOf(cib.root));
+  return { cib, issues: [...issues, ...programs], written };
 }
 
 /**
@@ -42,35 +49,36 @@ export async function checkRunningCib(cli: Cli, text: string): Promise<Checked> 
  * agents (default: all).
  */
 export async function checkCib(
-  cli: Cli,
+  environment: CheckEnvironment,
   source: string | XmlElement,
   live: boolean,
   ids?: ReadonlySet<string>,
 ): Promise<Checked> {
-  const { cib, issues } = await checkWithAgents(cli, source, live);
-  if (cib === null) return { cib, issues };
+  const { cib, issues, written } = await checkWithAgents(environment, source, live);
+  if (cib === null) return { cib, issues, written };
   const { root } = cib;
   const isAsked = (one: XmlElement): boolean => ids?.has(attribute(one, "id") ?? "") ?? true;
   const resources = resourcesOf(root).filter(isAsked);
   const definitions = definitionsOf(root, resources);
-  const { advice, factsOf } = await askAgents(cli.environment, definitions);
-  const ofAgents = [...agentWarnings(root, resources, factsOf), ...timeoutWarnings(root, advice)];
+  const { advice, factsOf } = await askAgents(environment, definitions);
+  const ofParameters = agentWarnings(root, resources, factsOf);
+  const ofAgents = [...ofParameters, ...timeoutWarnings(root, advice)];
   const ofAlerts = live ? await alertAgentWarnings(root) : [];
-  const nowMs = documentTimeMs(cib) ?? cli.environment.wallMs();
+  const nowMs = documentTimeMs(cib) ?? environment.wallMs();
   const found = [...issues, ...ofAgents, ...ofAlerts, ...schedulerWarnings(cib, nowMs)];
-  return { cib, issues: found };
+  return { cib, issues: found, written: [...written, ...ofParameters] };
 }
 
 /** Validates the CIB against the actions that the locally installed fence agents support. */
 async function checkWithAgents(
-  cli: Cli,
+  environment: CheckEnvironment,
   source: string | XmlElement,
   live: boolean,
 ): Promise<Checked> {
   const checked = checkText(source, live);
   const devices = checked.cib === null ? [] : allFenceDevices(checked.cib.root);
   const agents = devices.map(({ agent }) => agent);
-  const reported = await askFenceAgents(cli.environment, agents);
+  const reported = await askFenceAgents(environment, agents);
   const local = [...reported].flatMap(([agent, metaData]) => {
     const declared = declaredActionsOf(metaData.actions);
     return declared === null ? [] : [[agent, declared] as const];

@@ -1,4 +1,4 @@
-/** Applies crmsh statements to a CIB, all or nothing. Pure. The caller must validate the result. */
+/** Applies the statements of a `define` intent, all or nothing. They may come in any order. */
 import {
   type CibError,
   type XmlElement,
@@ -13,8 +13,18 @@ import {
   withCanonicalCase,
 } from "@quorate/cib";
 import { type Issue, type Result, err, ok } from "@quorate/core";
-import { type ChangeMode, ConfigurationDraft } from "./configuration-draft.ts";
-import type { Statement } from "../read/read-statements.ts";
+import type { Draft } from "../draft.ts";
+import type { DefineIntent } from "../intent.ts";
+import { StatementsRefused } from "../refusal.ts";
+import { ConfigurationDraft } from "./configuration-draft.ts";
+import type { ChangeMode, Statement } from "./statement.ts";
+
+/** @throws StatementsRefused */
+export function defineElements(draft: Draft, { statements, mode }: DefineIntent): void {
+  const changed = changeConfiguration(draft.toRoot(), statements, mode);
+  if (!changed.ok) throw new StatementsRefused(changed.error);
+  draft.configuration.replaceChildren(child(changed.value, "configuration")!.children);
+}
 
 /**
  * Returns the CIB with the statements applied. `root` is the whole CIB, but only its
@@ -40,7 +50,7 @@ export function changeConfiguration(
   ]) {
     if (statement.kind === "define") draft.define(statement.element, statement.word);
     else if (statement.kind === "delete") draft.delete(statement.ids);
-    else if (statement.kind === "regroup") draft.regroup(statement.change);
+    else if (statement.kind === "regroup") draft.regroup(statement.intent, statement.place);
     else if (statement.kind === "set") draft.setValue(statement.path, statement.value);
     else draft.addMonitor(statement.resource, statement.operation);
   }

@@ -1,7 +1,7 @@
 import { emptyCib, serializeXml } from "@quorate/cib";
-import { changeConfiguration, readStatements } from "@quorate/dialects";
+import { readStatements } from "./index.ts";
 import { expect, test } from "vitest";
-import { changesBetween } from "./describe-changes.ts";
+import { changeConfiguration, changesBetween } from "@quorate/operations";
 
 function after(root = emptyCib().root, text = ""): typeof root {
   const changed = changeConfiguration(root, readStatements(text).statements, "update");

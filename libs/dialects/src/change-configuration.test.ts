@@ -10,10 +10,9 @@ import {
   serializeXml,
 } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
-import { changeConfiguration } from "./change-configuration.ts";
-import type { ChangeMode } from "./configuration-draft.ts";
-import { printConfiguration } from "../print/print-configuration.ts";
-import { readStatements } from "../read/read-statements.ts";
+import { type ChangeMode, changeConfiguration } from "@quorate/operations";
+import { printConfiguration } from "./print/print-configuration.ts";
+import { readStatements } from "./read/read-statements.ts";
 
 const DUMMY = `class="ocf" provider="heartbeat" type="Dummy"`;
 

@@ -1,7 +1,6 @@
 /** Reads the words of `quorate resource create`, `clone` and `promotable` as intents. Pure. */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import type { CloneSpec, CreateIntent } from "@quorate/operations";
-import { pairOf } from "./subcommand.ts";
 
 const CLONE_WORDS: readonly string[] = ["clone", "promotable", "master"];
 /** These flags of pcs only control how it validates, prompts and waits. */
@@ -70,4 +69,10 @@ export function readPairs(words: readonly string[], usage: string): Map<string, 
     pairs.set(name, value);
   }
   return pairs;
+}
+
+/** Splits `NAME=VALUE`. Returns null if the argument is not a pair. */
+export function pairOf(word: string): readonly [name: string, value: string] | null {
+  const at = word.indexOf("=");
+  return at < 1 ? null : [word.slice(0, at), word.slice(at + 1)];
 }

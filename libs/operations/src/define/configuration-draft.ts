@@ -14,33 +14,19 @@ import {
   withSection,
 } from "@quorate/cib";
 import type { Issue, Place } from "@quorate/core";
-import {
-  Draft,
-  completeIds,
-  deleteElements,
-  freeId,
-  orRefusal,
-  propertyNames,
-  redirectConstraint,
-  targetOf,
-  updateOtherNames,
-  withOldIds,
-} from "@quorate/operations";
+import { completeIds, freeId, targetOf, withOldIds } from "../complete-ids.ts";
+import { deleteElements } from "../delete-elements.ts";
+import { Draft } from "../draft.ts";
+import { groupOf, groupResources, ungroupResources } from "../group-members.ts";
+import type { GroupIntent, UngroupIntent } from "../intent.ts";
+import { redirectConstraint } from "../redirect-constraints.ts";
+import { orRefusal, suggestion } from "../refusal.ts";
+import { propertyNames, updateOtherNames } from "../set-properties.ts";
+import { areEquivalent, referencedIds } from "./element-equivalence.ts";
 import { flattenResources, membersOf, nestResources } from "./flatten-resources.ts";
 import { isPlainSet, withPair, withPairs } from "./merge-nvpairs.ts";
-import { areEquivalent, referencedIds } from "../print/element-equivalence.ts";
-import type { GroupChange } from "../read/read-statements.ts";
-import { regroup } from "./modgroup.ts";
-import { type Word, nearestWord } from "../read/keywords.ts";
 import { setByPath } from "./set-by-path.ts";
-
-/**
- * How crmsh definitions are applied to the existing configuration:
- * - create: only new ids may be defined.
- * - update: a definition replaces the element with the same id, and all other elements are kept.
- * - replace: everything except the nodes is removed first.
- */
-export type ChangeMode = "create" | "update" | "replace";
+import type { ChangeMode, Token } from "./statement.ts";
 
 /**
  * The section that each element type belongs to. Options and fencing levels are handled separately.
@@ -104,7 +90,7 @@ export class ConfigurationDraft {
     }
   }
 
-  define(element: XmlElement, word: Word): void {
+  define(element: XmlElement, word: Token): void {
     const { name } = element;
     for (const id of referencedIds(element)) this.#referenced.add(id);
     if (name === "node") this.#setNode(element);
@@ -126,8 +112,8 @@ export class ConfigurationDraft {
    * Deletes the elements with the given ids and all references to them. A group or clone that loses
    * its last member is deleted too.
    */
-  delete(ids: readonly Word[]): void {
-    const isTopology = ({ text }: Word): boolean =>
+  delete(ids: readonly Token[]): void {
+    const isTopology = ({ text }: Token): boolean =>
       /^fencing[_-]topology$/i.test(text) && this.#sectionOf(text) === null;
     if (ids.some(isTopology)) this.#sections.set("fencing-topology", []);
     const others = ids.filter((word) => !isTopology(word));
@@ -136,15 +122,15 @@ export class ConfigurationDraft {
     );
   }
 
-  addMonitor({ text: id, place }: Word, operation: XmlElement): void {
+  addMonitor({ text: id, place }: Token, operation: XmlElement): void {
     const resources = this.#entries("resources");
     const resource = resources.find((one) => attribute(one, "id") === id);
     if (resource === undefined || !["primitive", "template"].includes(resource.name)) {
-      const nearest = nearestWord(
+      const others = resources.filter((one) => one !== resource);
+      const hint = suggestion(
         id,
-        resources.map((one) => attribute(one, "id") ?? ""),
+        others.map((one) => attribute(one, "id") ?? ""),
       );
-      const hint = nearest === null || nearest === id ? "" : `; did you mean ${nearest}?`;
       this.addError(`there is no primitive ${id}${hint}`, place, "QUORATE_NOT_FOUND");
       return;
     }
@@ -159,14 +145,16 @@ export class ConfigurationDraft {
     );
   }
 
-  setValue({ text, place }: Word, value: string): void {
+  setValue({ text, place }: Token, value: string): void {
     this.#edit(place, (draft) => setByPath(draft, text, value));
   }
 
-  regroup(change: GroupChange): void {
-    const { resources, problem } = regroup(this.#entries("resources"), change);
-    if (problem !== null) this.addError(problem.message, problem.word.place, "QUORATE_NOT_FOUND");
-    this.#sections.set("resources", resources);
+  regroup(intent: GroupIntent | UngroupIntent, place: Place | null): void {
+    this.#edit(place, (draft) => {
+      groupOf(draft, intent.group);
+      if (intent.kind === "group") groupResources(draft, intent);
+      else ungroupResources(draft, intent);
+    });
   }
 
   addError(message: string, place: Place | null, code?: CibError["code"]): void {
@@ -215,7 +203,7 @@ export class ConfigurationDraft {
     return isNode ? "nodes" : null;
   }
 
-  #put(section: string, element: XmlElement, word: Word): void {
+  #put(section: string, element: XmlElement, word: Token): void {
     const id = attribute(element, "id") ?? "";
     if (this.#defined.has(id)) {
       const line = this.#defined.get(id)?.line;
@@ -286,7 +274,7 @@ export class ConfigurationDraft {
     return index;
   }
 
-  /** Runs an edit of @quorate/operations on the configuration as it is defined so far. */
+  /** Runs the edit of another intent on the configuration as it is defined so far. */
   #edit(place: Place | null, edit: (draft: Draft) => void): void {
     const sections = [...this.#sections].map(([name, entries]) =>
       makeElement(name, {}, name === "resources" ? nestResources(entries, []) : entries),
@@ -294,8 +282,8 @@ export class ConfigurationDraft {
     const draft = new Draft(makeElement("cib", {}, [makeElement("configuration", {}, sections)]));
     const edited = orRefusal(() => edit(draft));
     if (!edited.ok) {
-      const { errorCode, message } = edited.error;
-      this.addError(message, place, errorCode === "QUORATE_NOT_FOUND" ? errorCode : undefined);
+      const { code, message } = edited.error;
+      this.addError(message, place, code === "QUORATE_NOT_FOUND" ? code : undefined);
       return;
     }
     for (const { name, children: entries } of child(draft.toRoot(), "configuration")!.children)

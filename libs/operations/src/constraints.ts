@@ -1,0 +1,71 @@
+/** Adds and changes constraints. `delete-elements.ts` removes them. */
+import { parseXml } from "@quorate/cib";
+import { completeIds } from "./complete-ids.ts";
+import { type Draft, type DraftElement, draftOf, elementOf } from "./draft.ts";
+import type { AddConstraintIntent } from "./intent.ts";
+import { refuse, suggestion } from "./refusal.ts";
+
+type Attributes = Readonly<Record<string, string | undefined>>;
+
+export function addConstraint(draft: Draft, intent: AddConstraintIntent): void {
+  const { type, rules = [], style } = intent;
+  const { id: givenId, ...given } = Object.fromEntries(intent.attributes);
+  const constraints = draft.section("constraints");
+  const attributes = { ...given, ...missingDefaults(intent, given) };
+  const wanted = generatedId(intent, attributes);
+  let id: string;
+  if (style !== "pcs") id = draft.newId(givenId ?? wanted.replaceAll(/[^\p{L}\p{N}_.-]/gu, ""));
+  else if (given["node"] === undefined) id = draft.idFor(wanted, givenId);
+  else {
+    const own = givenId ?? wanted.replaceAll(/[^\w.-]/g, "");
+    const isReplaced = (old: DraftElement): boolean =>
+      old.id === own || ["rsc", "rsc-pattern", "node"].every((key) => old.get(key) === given[key]);
+    for (const old of constraints.named("rsc_location").filter(isReplaced)) old.remove();
+    id = draft.newId(own);
+  }
+  const constraint = constraints.add(`rsc_${type}`, { id, ...attributes });
+  const { score } = attributes;
+  if (score !== undefined && style !== "pcs") constraint.write("score", spelledOut(score));
+  if (rules.length === 0) return;
+  for (const xml of rules) {
+    const rule = parseXml(xml);
+    if (!rule.ok || rule.value.name !== "rule") refuse("usage", "expected a <rule> element");
+    constraint.adopt(draftOf(rule.value));
+  }
+  const taken = new Set(draft.configuration.all().map((one) => one.id));
+  constraint.replaceBy([draftOf(completeIds(elementOf(constraint), taken))]);
+}
+
+export function constraintOf(draft: Draft, id: string): DraftElement {
+  const all = draft.items("constraints");
+  const ids = all.map((one) => one.id);
+  const hint = (): string => suggestion(id, ids) || "; see `quorate constraint list`";
+  return all[ids.indexOf(id)] ?? refuse("notFound", `there is no constraint ${id}${hint()}`);
+}
+
+function missingDefaults({ type, style }: AddConstraintIntent, given: Attributes): Attributes {
+  const hasScore = type === "colocation" || given["node"] !== undefined;
+  if (hasScore) return { score: given["score"] ?? "INFINITY" };
+  if (type !== "order" || style === "pcs") return {};
+  return {
+    kind: given["kind"] ?? (given["score"] === undefined ? "Mandatory" : undefined),
+    // In the CIB, a missing `then-action` would repeat the first action
+    "then-action": given["then-action"] ?? (given["first-action"] && "start"),
+  };
+}
+
+/** Follows the naming pattern of pcs. */
+function generatedId({ type, style }: AddConstraintIntent, attributes: Attributes): string {
+  const { rsc = attributes["rsc-pattern"], node, first, then, kind, score, ticket } = attributes;
+  const parts = {
+    location: [rsc, node, score],
+    order: [first, then, (style === "pcs" ? kind : kind?.toLowerCase()) ?? score ?? "mandatory"],
+    colocation: [rsc, attributes["with-rsc"], score],
+    ticket: [ticket, rsc, attributes["rsc-role"]],
+  }[type];
+  return [type, ...parts].filter((part) => part !== undefined).join("-");
+}
+
+function spelledOut(score: string): string {
+  return score.replace(/^(?:\+|(-))?inf(?:inity)?$/i, "$1INFINITY");
+}

@@ -1,0 +1,35 @@
+/** Sets and removes the permanent attributes and the capacities of nodes. */
+import { hasTransientAttribute } from "@quorate/cib";
+import { type Draft, type DraftElement, plainPairs, plainSets } from "./draft.ts";
+import type { NodeIntent } from "./intent.ts";
+import type { Planning } from "./planning.ts";
+import { refuse, suggestion } from "./refusal.ts";
+
+export function setNodeAttributes({ draft, transient }: Planning, intent: NodeIntent): void {
+  const { set: kind, settings, keepsTransient = false } = intent;
+  for (const node of intent.nodes) {
+    const owner = nodeOf(draft, node);
+    const setId = `nodes-${owner.id}${kind === "utilization" ? "-utilization" : ""}`;
+    for (const [name, value] of settings) {
+      const pairs = plainPairs(owner, kind, [name]);
+      for (const pair of pairs) pair.assign(value);
+      if (value !== null && pairs.length === 0) {
+        const set = plainSets(owner, kind)[0] ?? owner.add(kind, { id: draft.idFor(setId) });
+        draft.addPair(set, name, value);
+      }
+      const overrides = kind !== "utilization" && hasTransientAttribute(draft.original, node, name);
+      if (overrides && !keepsTransient) transient.push({ node, name });
+    }
+  }
+}
+
+export function nodeOf(draft: Draft, name: string): DraftElement {
+  const nodes = draft.items("nodes");
+  const names = nodes.map((node) => node.get("uname") ?? node.id);
+  return nodes[names.indexOf(name)] ?? refuseNode(name, names);
+}
+
+export function refuseNode(name: string, known: readonly string[]): never {
+  const hint = suggestion(name, known) || "; see `quorate node list`";
+  return refuse("notFound", `there is no node ${name}${hint}`);
+}

@@ -1,0 +1,171 @@
+/**
+ * The steps of every change: read the CIB, plan, validate, store, and start again if another client
+ * was faster. A node runs them for the API and for the command. The command runs them itself on a
+ * file or an older node. All effects are the host's.
+ */
+import {
+  type Advice,
+  type Cib,
+  type CibOperation,
+  type CibVersion,
+  SCHEMA_NAME,
+  type Upgraded,
+  type XmlElement,
+  attribute,
+  clusterValue,
+  configurationOf,
+  equalElements,
+  makeCib,
+  upgradeCib,
+  withAttribute,
+  withCanonicalCase,
+  withSection,
+  withoutPlaces,
+} from "@quorate/cib";
+import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
+import { fencingWarnings } from "@quorate/fencing-gateway";
+import { changedDefinitions } from "./advised-operations.ts";
+import { changesBetween } from "./describe-changes.ts";
+import type { Intent } from "./intent.ts";
+import { type Plan, edit, plan, replacementBy } from "./plan.ts";
+import type { Facts } from "./planning.ts";
+import { ChangeRefused, warningOf } from "./change-refused.ts";
+
+export interface ChangeRequest {
+  readonly intents: readonly Intent[];
+  /**
+   * The findings that refuse the change, besides errors: all likely mistakes, only values that an
+   * agent rejects, or nothing. `unchecked` is for routine changes, such as disabling a resource.
+   * They must work in an emergency, so they run no agent and do not conflict with other changes.
+   */
+  readonly refuses: "mistakes" | "rejected" | "nothing" | "unchecked";
+  readonly dryRun: boolean;
+}
+
+export interface Finding extends Issue {
+  /** Present if the warning is a likely mistake in the input, and not just a consequence. */
+  readonly mistake?: "written" | "rejected";
+}
+
+export interface Prepared extends Plan {
+  /** The CIB on which the plan is based. */
+  readonly before: Cib;
+  /** One line for each changed object. Empty if the configuration stays as it is. */
+  readonly summary: readonly string[];
+  /** The warnings of the plan and of its validation. */
+  readonly issues: readonly Issue[];
+}
+
+export interface Performed extends Prepared {
+  /** The version after the change, or null if nothing was stored. */
+  readonly version: CibVersion | null;
+}
+
+export interface ChangeHost {
+  /** Returns the CIB as the user may read it. `attempt` counts from 1. */
+  read(attempt: number): Promise<Cib>;
+  factsOf(cib: Cib): Facts;
+  /** Asks the agents of these primitives and templates which operations they advise. */
+  advise(definitions: readonly XmlElement[]): Promise<Advice>;
+  /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
+  review(before: XmlElement, plan: Plan): Promise<readonly Finding[]>;
+  /** @throws QuorateError QUORATE_CIB_STALE if another client has changed the CIB first */
+  store(changes: readonly CibOperation[], transient: Plan["transient"]): Promise<CibVersion | null>;
+}
+
+/** What the command prints about a change. A node sends it as JSON. */
+export interface ChangeDetails extends Pick<Plan, "pairs" | "moves" | "cleared"> {
+  readonly enablesTwoNode: boolean;
+}
+
+/** An attempt fails if another client modifies the CIB between the read and the write. */
+export const ATTEMPTS_MAX = 10;
+
+/** @throws Refusal, ChangeRefused, or the host's errors */
+export async function performChange(request: ChangeRequest, host: ChangeHost): Promise<Performed> {
+  let last: Prepared | null = null;
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    const before = await host.read(attempt);
+    try {
+      last =
+        request.refuses === "unchecked"
+          ? prepareUnchecked(before, request, host)
+          : (carriedOver(last, before) ?? (await prepareChecked(before, request, host)));
+      const version = request.dryRun ? null : await host.store(last.changes, last.transient);
+      return { ...last, version };
+    } catch (error) {
+      if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;
+    }
+  }
+  const message = "other clients keep modifying the CIB; nothing was changed. Try again";
+  throw new QuorateError("QUORATE_CIB_STALE", message);
+}
+
+export function detailsOf({ before, root, pairs, moves, cleared }: Prepared): ChangeDetails {
+  return { pairs, moves, cleared, enablesTwoNode: enablesTwoNode(before.root, root) };
+}
+
+export function enablesTwoNode(before: XmlElement, after: XmlElement): boolean {
+  return !clusterValue(makeCib(before), "two-node") && clusterValue(makeCib(after), "two-node");
+}
+
+function prepareUnchecked(before: Cib, { intents }: ChangeRequest, host: ChangeHost): Prepared {
+  const planned = plan(edit(before.root, intents, host.factsOf(before)), () => null);
+  // Disabling a fence device or its group may leave a node that cannot be fenced
+  const known = new Set(fencingWarnings(before.root).map(({ message }) => message));
+  const ofFencing = fencingWarnings(planned.root).filter(({ message }) => !known.has(message));
+  const issues = [...planned.warnings.map(warningOf), ...ofFencing];
+  return { ...planned, before, summary: changesBetween(before.root, planned.root), issues };
+}
+
+/** The result is stored as a whole, so that exactly what was validated takes effect. */
+async function prepareChecked(
+  before: Cib,
+  { intents, refuses }: ChangeRequest,
+  host: ChangeHost,
+): Promise<Prepared> {
+  const old = withoutPlaces(before.root);
+  const edited = edit(old, intents, host.factsOf(before));
+  const advised = plan(edited, await host.advise(changedDefinitions(old, edited.root)));
+  const { root, issues: notes } = upgraded(old, withCanonicalCase(advised.root));
+  const summary = changesBetween(old, root);
+  const planned = { ...advised, root, changes: summary.length === 0 ? [] : [replacementBy(root)] };
+  const found: Finding[] = [
+    ...notes,
+    ...planned.warnings.map(warningOf),
+    ...(await host.review(old, planned)),
+  ];
+  const issues = found.map(({ mistake, ...issue }): Issue => {
+    const isRefused = refuses === "mistakes" ? mistake !== undefined : refuses === mistake;
+    return isRefused ? { ...issue, severity: "error" } : issue;
+  });
+  if (issues.some(isError)) throw new ChangeRefused(issues, !found.some(isError));
+  return { ...planned, before, summary, issues };
+}
+
+/**
+ * Keeps the last attempt's plan if only the status has changed since. Validation is slow, so
+ * repeating it would lose the race against a busy cluster every time.
+ */
+function carriedOver(last: Prepared | null, before: Cib): Prepared | null {
+  if (last === null) return null;
+  if (!equalElements(configurationOf(last.before.root), configurationOf(before.root))) return null;
+  const root = withSection(before.root, configurationOf(last.root));
+  return { ...last, before, root, changes: [replacementBy(root)] };
+}
+
+/**
+ * Converts Pacemaker 1 options, which how-tos still use, to their current form by running the
+ * schema upgrade on the changed CIB. Does nothing if that would also alter the old configuration.
+ */
+function upgraded(before: XmlElement, after: XmlElement): Pick<Upgraded, "root" | "issues"> {
+  const asOld = (root: XmlElement): Upgraded =>
+    upgradeCib(withAttribute(root, "validate-with", "pacemaker-2.10"));
+  const isCurrent = attribute(before, "validate-with") === SCHEMA_NAME;
+  const isStable = isCurrent && equalElements(asOld(before).root, before);
+  return isStable ? asOld(after) : { root: after, issues: [] };
+}
+
+function isError({ severity }: Issue): boolean {
+  return severity === "error";
+}

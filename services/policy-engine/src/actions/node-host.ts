@@ -1,0 +1,123 @@
+/** Lets `performChange` read, validate and store on this node, with the rights of one caller. */
+import { type Caller, isRestricted, readableCib, seesSecrets } from "@quorate/access";
+import {
+  type Cib,
+  type XmlElement,
+  child,
+  epochText,
+  keepMaskedValues,
+  makeCib,
+  readVersion,
+  secretValues,
+  serializeXml,
+} from "@quorate/cib";
+import { QuorateError, SECRET_MASK } from "@quorate/core";
+import type { ChangeHost } from "@quorate/operations";
+import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
+import type { QuorateConfig } from "@quorate/runtime";
+import { readState } from "@quorate/scheduler";
+import type { Analyst } from "../analysis/analyst.ts";
+import { checkChanges } from "../calls/check-changes.ts";
+import { type CibChangerParts, createCibChanger } from "../calls/cib-changer.ts";
+import { agentEnvironment } from "../inspect/agent-calls.ts";
+import type { CallerOf } from "../listeners/access-guard.ts";
+import { UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
+import { authorizeStatusChange, statusCommand, transientRemovals } from "./status-changes.ts";
+
+export interface HostParts extends CibChangerParts {
+  readonly config: Pick<QuorateConfig, "node" | "paths">;
+  readonly reviewer: Pick<Analyst, "run">;
+  /** Identifies the caller. If absent, every caller may change everything. */
+  readonly callerOf?: CallerOf;
+}
+
+export interface NodeHost extends ChangeHost {
+  /** Returns this node's CIB, after it has applied all acknowledged writes. */
+  latest(): Promise<Cib>;
+  /** Returns the parts of a CIB that the caller may read. */
+  readable(cib: Cib): Promise<Cib>;
+  /** Fails as storing the change would. */
+  check(change: PlannedChange): Promise<void>;
+  readonly caller: Caller;
+}
+
+/** `call` is the gRPC call, and `by` the requester that it names. */
+export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
+  const { config, engine, requests, reviewer, clock, log } = parts;
+  const { agentSecrets = UNKNOWN_AGENTS } = parts;
+  const { replica } = engine;
+  const caller = parts.callerOf?.(call) ?? { kind: "local" };
+  const changeCib = createCibChanger(parts);
+
+  /** An administrator's rights need no check, which would be as costly as the change. */
+  async function authorize(change: PlannedChange): Promise<void> {
+    if (!isRestricted(replica.cib, caller)) return;
+    await host.check(change).catch((error: unknown) => {
+      if (error instanceof QuorateError && error.code === "QUORATE_FORBIDDEN")
+        log.warn({ by, code: error.code, reason: error.message }, "CIB change not accepted");
+      throw error;
+    });
+  }
+
+  async function withoutSecrets(root: XmlElement): Promise<(text: string) => string> {
+    const secrets = secretValues(root, { privateParameters: await agentSecrets(root) })
+      .filter((secret) => secret !== "")
+      .toSorted((a, b) => b.length - a.length);
+    return (text) => secrets.reduce((left, secret) => left.replaceAll(secret, SECRET_MASK), text);
+  }
+
+  const host: NodeHost = {
+    caller,
+    async latest() {
+      await requests.ask((requestId) => ({ kind: "read", requestId }));
+      return withoutPrivateAttributes(replica.cib);
+    },
+    async readable(cib) {
+      if (seesSecrets(cib, caller)) return cib;
+      const { root } = readableCib(cib, caller, await agentSecrets(cib.root));
+      if (root !== null) return makeCib(root);
+      throw new QuorateError("QUORATE_FORBIDDEN", "your role may not read any part of the CIB");
+    },
+    // A plan that is based on a secret would tell whether the caller has guessed it
+    read: async () => host.readable(await host.latest()),
+    factsOf(cib) {
+      const nowMs = clock.wallMs();
+      return { nowMs, state: () => readState(cib, nowMs) };
+    },
+    async advise(definitions) {
+      // This package is loaded only when needed, to save the memory of an idle node
+      const { askAgents } = await import("@quorate/agent-discovery");
+      return (await askAgents(agentEnvironment(config), definitions)).advice;
+    },
+    check({ changes, transient }) {
+      const calls = transient.map((one) => ({ method: "SetAttribute", ...one }));
+      return checkChanges({ operations: changes, calls }, { replica, caller, agentSecrets });
+    },
+    async review(before, plan) {
+      if (plan.changes.length === 0) return [];
+      // Agents run with the new parameters, so the caller must be allowed to set them
+      await authorize(plan);
+      const cib = withoutPrivateAttributes(replica.cib);
+      if (epochText(cib.version) !== epochText(readVersion(before)))
+        throw new QuorateError("QUORATE_CIB_STALE", "the configuration has changed");
+      const after = keepMaskedValues(plan.root, cib.root).element;
+      const xml = serializeXml(child(after, "configuration")!);
+      const findings = await reviewer.run("review", cib, { xml, agents: agentEnvironment(config) });
+      const mask = await withoutSecrets(after);
+      return findings.map((finding) => ({ ...finding, message: mask(finding.message) }));
+    },
+    async store(changes, transient) {
+      if (changes.length + transient.length === 0) return null;
+      // A change must not be refused after its first part is stored
+      if (changes.length + transient.length > 1) await authorize({ changes, transient });
+      for (const operation of changes) await changeCib(operation, { by, caller });
+      for (const status of transientRemovals(transient)) {
+        authorizeStatusChange(status, caller, replica.cib);
+        const atMs = clock.wallMs();
+        await requests.submit((requestId) => statusCommand(status, { atMs, requestId, by }));
+      }
+      return replica.cib.version;
+    },
+  };
+  return host;
+}

@@ -1,0 +1,142 @@
+/** Lets the command plan and validate a change itself, and store it with the basic CIB calls. */
+import { askAgents, reviewChange } from "@quorate/agent-discovery";
+import {
+  type Cib,
+  type CibVersion,
+  type XmlElement,
+  attribute,
+  child,
+  configurationOf,
+} from "@quorate/cib";
+import { type Cli, CommandFailure, exitOfCode, fetchCib } from "@quorate/cli";
+import type { ChangeCheck, QuorateClient } from "@quorate/client";
+import { type Issue, type QuorateError, isQuorateError, isUnknownCall } from "@quorate/core";
+import {
+  type ChangeHost,
+  type Facts,
+  type Intent,
+  type Plan,
+  edit,
+  orRefusal,
+  plan,
+  replacementBy,
+} from "@quorate/operations";
+import { readState } from "@quorate/scheduler";
+import { visibleLine } from "@quorate/terminal";
+import type { Target } from "./cib-target.ts";
+
+/** With `validates`, the agents of a running cluster validate the parameters that have changed. */
+export function localHost(
+  cli: Cli,
+  { client, file }: Target,
+  { validates }: { readonly validates: boolean },
+): ChangeHost {
+  const { environment } = cli;
+  const isLive = file === null;
+  return {
+    read: (attempt) => fetchCib(client, { latest: attempt > 1 && isLive }),
+    factsOf: (cib) => factsOf(cli, cib),
+    advise: async (definitions) => (await askAgents(environment, definitions)).advice,
+    async review(before, { root: after }) {
+      const change = { before, after, isLive, validates: validates && isLive };
+      const findings = await reviewChange(environment, change);
+      if (findings.some((one) => one.severity === "error" || one.mistake !== undefined))
+        await refuseIfForbidden(client, after);
+      return [...(isLive ? await unknownNodes(client, before, after) : []), ...findings];
+    },
+    store: (changes, transient) => store(cli, client, { changes, transient }),
+  };
+}
+
+/**
+ * Plans without validation, for a command that looks at the result before it changes anything.
+ * @throws CommandFailure if an intent is refused
+ */
+export function planIntents(cli: Cli, cib: Cib, intents: readonly Intent[]): Plan {
+  const planned = orRefusal(() => plan(edit(cib.root, intents, factsOf(cli, cib))));
+  if (planned.ok) return planned.value;
+  throw failureOf(planned.error);
+}
+
+export async function storePlan(cli: Cli, planned: Plan): Promise<void> {
+  await store(cli, await cli.client(), planned);
+  for (const text of planned.warnings)
+    cli.environment.writeError(`warning: ${visibleLine(text)}\n`);
+}
+
+/**
+ * Replaces the configuration, and returns the new version. Returns null if another client has
+ * changed the CIB since `root` was read.
+ */
+export async function replaceCib(
+  cli: Cli,
+  client: QuorateClient,
+  root: XmlElement,
+): Promise<CibVersion | null> {
+  try {
+    return (await client.cibApply(replacementBy(root), cli.environment.user)).version;
+  } catch (error) {
+    if (isQuorateError(error) && error.code === "QUORATE_CIB_STALE") return null;
+    throw error;
+  }
+}
+
+/** Fails if the cluster would refuse the changes. A node before 0.5.0 cannot tell. */
+export async function checkChanges(client: QuorateClient, changes: ChangeCheck): Promise<void> {
+  await client.cibCheck(changes).catch((error: unknown) => {
+    if (!isUnknownCall(error)) throw error;
+  });
+}
+
+/** As on a node, a missing right is reported before any mistake in the change. */
+export async function refuseIfForbidden(client: QuorateClient, root: XmlElement): Promise<void> {
+  await client
+    .cibCheck({ operations: [replacementBy(root)], calls: [] })
+    .catch((error: unknown) => {
+      if (isQuorateError(error) && error.code === "QUORATE_FORBIDDEN") throw error;
+    });
+}
+
+export function failureOf({ code, message }: QuorateError): CommandFailure {
+  return new CommandFailure(exitOfCode(code), message, code);
+}
+
+function factsOf({ environment }: Cli, cib: Cib): Facts {
+  const nowMs = environment.wallMs();
+  return { nowMs, state: () => readState(cib, nowMs) };
+}
+
+async function store(
+  { environment }: Cli,
+  client: QuorateClient,
+  { changes, transient }: Pick<Plan, "changes" | "transient">,
+): Promise<CibVersion | null> {
+  let version: CibVersion | null = null;
+  for (const change of changes) ({ version } = await client.cibApply(change, environment.user));
+  for (const setting of transient) await client.setAttribute({ ...setting, value: null });
+  return version;
+}
+
+/**
+ * Rejects `node` statements for nodes that are not in the cluster. Such statements are often copied
+ * from a how-to. Nodes are added with `quorate join`, not through the CIB.
+ */
+async function unknownNodes(
+  client: QuorateClient,
+  before: XmlElement,
+  after: XmlElement,
+): Promise<Issue[]> {
+  const nodesOf = (root: XmlElement): readonly XmlElement[] =>
+    child(configurationOf(root), "nodes")?.children ?? [];
+  const nameOf = (node: XmlElement): string => attribute(node, "uname") ?? "";
+  const known = new Set(nodesOf(before).map(nameOf));
+  const added = nodesOf(after).filter((node) => !known.has(nameOf(node)));
+  if (added.length === 0) return [];
+  const members = (await client.status()).nodes.map(({ name }) => name);
+  return added
+    .filter((node) => !members.includes(nameOf(node)))
+    .map((node) => {
+      const message = `unknown node ${nameOf(node)}: the cluster has ${members.join(", ")}`;
+      return { severity: "error", path: "", place: node.place, message };
+    });
+}

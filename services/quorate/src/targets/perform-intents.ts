@@ -1,0 +1,105 @@
+/**
+ * Sends intents to the node, which plans, validates and stores them. This file alone decides when
+ * the command does that work itself instead.
+ */
+import { type CibVersion, formatVersion } from "@quorate/cib";
+import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
+import { type Issue, type QuorateErrorCode, isQuorateError, isUnknownCall } from "@quorate/core";
+import {
+  BEYOND_THIS_NODE,
+  type ChangeDetails,
+  ChangeRefused,
+  type ChangeRequest,
+  type Intent,
+  Refusal,
+  detailsOf,
+  performChange,
+  warningOf,
+} from "@quorate/operations";
+import { type ChangeEffect, predictEffect } from "@quorate/policy-engine";
+import { visibleLine } from "@quorate/terminal";
+import type { Target } from "./cib-target.ts";
+import { checkChanges, failureOf, localHost } from "./local-host.ts";
+
+export interface ChangeReport extends ChangeDetails {
+  /** Null if nothing was stored. */
+  readonly version: CibVersion | null;
+  /** One line for each changed object. */
+  readonly summary: readonly string[];
+  readonly issues: readonly Issue[];
+  /** Null unless this is a dry run that changes something in a cluster with online nodes. */
+  readonly effect: ChangeEffect | null;
+}
+
+/** A node's messages with these codes are the planner's, and need no further advice. */
+const REFUSALS: ReadonlySet<QuorateErrorCode> = new Set([
+  "QUORATE_USAGE",
+  "QUORATE_NOT_FOUND",
+  "QUORATE_EXISTS",
+  "QUORATE_CIB_INVALID",
+]);
+
+/** Makes a routine change, such as a move, and prints its warnings. Default target: the cluster. */
+export async function performRoutine(
+  cli: Cli,
+  intents: readonly Intent[],
+  given?: Target,
+): Promise<ChangeReport> {
+  const target = given ?? { client: await cli.client(), file: null };
+  const report = await perform(cli, target, { intents, refuses: "unchecked", dryRun: false });
+  for (const { message } of report.issues)
+    cli.environment.writeError(`warning: ${visibleLine(message)}\n`);
+  return report;
+}
+
+/** @throws CommandFailure, ChangeRefused, StatementsRefused, or the cluster's errors */
+export async function perform(
+  cli: Cli,
+  target: Target,
+  request: ChangeRequest,
+): Promise<ChangeReport> {
+  // The messages about statements cite lines of a text that only the command has
+  const hasText = request.intents.some(({ kind }) => kind === "define");
+  try {
+    const onNode = hasText ? null : await askNode(cli, target, request);
+    return onNode ?? (await performHere(cli, target, { ...request, validates: !hasText }));
+  } catch (error) {
+    if (error instanceof Refusal) throw failureOf(error);
+    if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;
+    throw new CommandFailure(EXIT.error, error.message);
+  }
+}
+
+/** Returns null if there is no node, or it is too old or too busy to plan the change. */
+async function askNode(
+  cli: Cli,
+  { client }: Target,
+  request: ChangeRequest,
+): Promise<ChangeReport | null> {
+  try {
+    const answer = await client.perform({ ...request, by: cli.environment.user });
+    const { version, summary, warnings, json } = answer;
+    if (version !== null) cli.note({ cib: formatVersion(version) });
+    const details = JSON.parse(json) as ChangeDetails & Pick<ChangeReport, "effect">;
+    return { ...details, version, summary, issues: warnings.map(warningOf) };
+  } catch (error) {
+    if (!isQuorateError(error)) throw error;
+    const { code, message } = error;
+    const isBeyond = code === "QUORATE_OVERLOADED" || message.startsWith(BEYOND_THIS_NODE);
+    if (isUnknownCall(error) || isBeyond) return null;
+    throw ChangeRefused.fromText(message) ?? (REFUSALS.has(code) ? failureOf(error) : error);
+  }
+}
+
+async function performHere(
+  cli: Cli,
+  target: Target,
+  { validates, ...request }: ChangeRequest & { readonly validates: boolean },
+): Promise<ChangeReport> {
+  const done = await performChange(request, localHost(cli, target, { validates }));
+  const { before, version, summary, issues, changes } = done;
+  const isTried = request.dryRun && changes.length > 0;
+  if (isTried) await checkChanges(target.client, { operations: changes, calls: [] });
+  const effect = isTried ? predictEffect(before, cli.environment.wallMs(), done) : null;
+  return { ...detailsOf(done), version, summary, issues, effect };
+}

@@ -1,0 +1,7 @@
+import { QuorateError } from "@quorate/core";
+import { BEYOND_THIS_NODE } from "@quorate/operations";
+
+/** The `perform` of a client that has no node behind it. The command then plans by itself. */
+export function plannedByCommand(): Promise<never> {
+  return Promise.reject(new QuorateError("QUORATE_USAGE", `${BEYOND_THIS_NODE} anything`));
+}
