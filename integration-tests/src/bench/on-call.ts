@@ -63,7 +63,7 @@ async function benchReadiness(): Promise<void> {
   if (!parsed.ok) throw new Error("the benchmark's CIB is invalid");
   const input = {
     settings: { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 },
-    votes: { voters: NAMES, present: NAMES, mayTakeOver: false, twoNodeGaps: [] },
+    votes: { voters: NAMES, present: NAMES, mayContinueAlone: false, twoNodeGaps: [] },
     checks: NAMES.map((name) => checkOf(parsed.value.cib, name)),
   };
   const evaluate = async (analyst: ReturnType<typeof createAnalyst>): Promise<void> => {

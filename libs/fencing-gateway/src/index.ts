@@ -62,8 +62,8 @@ export {
   hasRaceDelays,
   observationMs,
   raceDelayRangeMs,
-  takeoverPlan,
-} from "./devices/takeover-plan.ts";
+  peerFencingPlan,
+} from "./devices/peer-fencing-plan.ts";
 export { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl } from "./devices/scsi-device.ts";
 export { isSbd, sbdNoticeOf, sbdPaths, withSbdTarget } from "./devices/sbd-device.ts";
 export type { SbdNotice } from "./devices/sbd-device.ts";

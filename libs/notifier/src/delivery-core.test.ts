@@ -571,7 +571,7 @@ test("starts no delivery after yielding, but commits results that still arrive",
 // pending. If recipients are only temporarily unavailable, all events must arrive, in order apart
 // from duplicates.
 test.each(Array.from({ length: 300 }, (_, seed) => seed))(
-  "random failures, crashes and takeovers, seed %i",
+  "random failures, crashes and handovers, seed %i",
   (seed) => {
     const prng = new Prng(seed);
     /** True if the recipients are reachable but reject certain events. */

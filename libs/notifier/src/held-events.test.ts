@@ -68,7 +68,7 @@ class Night {
     this.#nowMs = endMs;
   }
 
-  /** Simulates a takeover by another notifier. */
+  /** Simulates a handover to another notifier. */
   moves(): void {
     this.#core = this.#begin();
   }
@@ -155,7 +155,7 @@ test("sends a resolving event at once to a recipient that tracks open alerts", (
   expect(night.delivered).toEqual(["30 node.lost", "100 node.joined"]);
 });
 
-test("keeps held events across takeovers", () => {
+test("keeps held events across handovers", () => {
   const night = new Night(NIGHT);
   night.happens(90, "node.lost");
   night.moves();

@@ -271,7 +271,7 @@ export class Engine {
 
   /** The unresponsive members for which this node is still waiting. */
   get suspects(): readonly Suspect[] {
-    return this.#twoNode.takeover.suspects ?? this.liveness.suspects;
+    return this.#twoNode.peerFailover.suspects ?? this.liveness.suspects;
   }
 
   /** The state of two-node mode, or null if the mode is not active. */
@@ -410,7 +410,7 @@ export class Engine {
         return this.#dc.onExecutorReport(input.report, time);
       case "fenceReply":
         this.fenceDrills.onFenceReply(input.reply);
-        this.#twoNode.takeover.onFenceReply(input.reply, time);
+        this.#twoNode.peerFailover.onFenceReply(input.reply, time);
         return this.#dc.onFenceReply(input.reply, time);
       case "localResult":
         this.#noQuorum.onResult(input.result, time);
@@ -418,13 +418,13 @@ export class Engine {
         return this.#noteOwn(input.result);
       case "scheduled":
         this.#restarts?.onScheduled(input.token, input.decision.graph, time);
-        this.#twoNode.takeover.onScheduled(input.token, input.decision, time);
+        this.#twoNode.peerFailover.onScheduled(input.token, input.decision, time);
         if (input.token < 0) this.#noQuorum.onScheduled(input.token, input.decision, time);
         else this.#dc.onScheduled(input.token, input.decision, time);
         return;
       case "scheduleFailed":
         this.#restarts?.onScheduleFailed(input.token, input.why);
-        this.#twoNode.takeover.onScheduled(input.token, null, time);
+        this.#twoNode.peerFailover.onScheduled(input.token, null, time);
         if (input.token < 0) this.#noQuorum.onScheduleFailed(input.token, input.why, time);
         else this.#dc.onScheduleFailed(input.token, input.why, time);
         return;
@@ -603,7 +603,7 @@ export class Engine {
     this.#observations.onReport(report, nowMs);
     this.#stores.onReport(report, nowMs);
     this.liveness.onReport(report);
-    this.#twoNode.takeover.onReport(report, nowMs);
+    this.#twoNode.peerFailover.onReport(report, nowMs);
     this.#noQuorum.onQuorum(report.connectedQuorum);
     if (report.connectedQuorum) this.#restarts = null;
     this.#outages.onQuorum(report.connectedQuorum, time);
@@ -628,7 +628,7 @@ export class Engine {
         return this.#answerNonMember(packet);
     }
     if (senderStore === "known") this.#stores.note(sender, senderStore, nowMs);
-    if (this.#twoNode.takeover.ignoresPeer) return;
+    if (this.#twoNode.peerFailover.ignoresPeer) return;
     switch (packet.kind) {
       case "hello":
         return this.#onHello(packet.hello, nowMs);

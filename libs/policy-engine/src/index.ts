@@ -167,7 +167,7 @@ export { FencingOrder } from "./two-node/fencing-order.ts";
 export { RaceDelay } from "./two-node/race-delay.ts";
 export { SoleVoterStart } from "./two-node/sole-voter-start.ts";
 export { Restartable } from "./local/restartable.ts";
-export { Takeover } from "./two-node/takeover.ts";
+export { PeerFailover } from "./two-node/peer-failover.ts";
 export type { TwoNodePhase, TwoNodeStatus } from "./two-node/two-node-status.ts";
 export { TwoNodeMode } from "./two-node/two-node.ts";
 export { budgetOf } from "./explain/configured-budget.ts";

@@ -11,7 +11,7 @@ import {
   fencePlan,
   isFencingEnabled,
   switchingLevels,
-  takeoverPlan,
+  peerFencingPlan,
 } from "@quorate/fencing-gateway";
 
 /** With `bmc-only`, failover fails only if a node loses its power. The other kinds rule it out. */
@@ -101,7 +101,7 @@ function fencingGaps(cib: Cib, names: readonly NodeName[]): readonly TwoNodeGap[
 
 function deviceGapOf(cib: Cib, target: NodeName): DeviceGapKind | null {
   const devices = fenceDevices(cib.root);
-  const plan = takeoverPlan(cib, target, devices);
+  const plan = peerFencingPlan(cib, target, devices);
   if (plan.length > 0) return switchingLevels(plan).every(needsBmc) ? "bmc-only" : null;
   if (switchingLevels(fencePlan({ cib, target, devices })).length > 0) return "storage-only";
   return isSelfFencing(cib.root, target) ? "watchdog-only" : "no-device";

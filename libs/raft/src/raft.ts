@@ -46,7 +46,7 @@ import { requestReadIndex } from "./read-index.ts";
 import { receive } from "./receive.ts";
 import { compactionLimit, offerSnapshot, markDiverged } from "./send-snapshot.ts";
 import { type RaftState, currentLeader, becomeFollower } from "./state.ts";
-import { takeOver } from "./takeover.ts";
+import { becomeSoleVoter } from "./sole-voter.ts";
 import type {
   Entry,
   HardState,
@@ -170,8 +170,8 @@ function handleInput(state: RaftState, input: Input): void {
       return;
     case "stepDown":
       return becomeFollower(state, state.term, null);
-    case "takeOver":
-      return takeOver(state, input);
+    case "becomeSoleVoter":
+      return becomeSoleVoter(state, input);
     case "commitReceived":
       return commitReceived(state, input.index);
     case "commitLikePeer":

@@ -12,7 +12,7 @@ import { receiveRead } from "./read-index.ts";
 import { receiveSnapshot } from "./receive-snapshot.ts";
 import { receiveSnapshotReply } from "./send-snapshot.ts";
 import { type RaftState, becomeFollower } from "./state.ts";
-import { rivalOf } from "./takeover.ts";
+import { rivalOf } from "./sole-voter.ts";
 import type { Message } from "./types.ts";
 
 /**

@@ -80,7 +80,7 @@ export interface IncomingSnapshot {
 export interface RaftState {
   readonly config: RaftConfig;
   members: Members;
-  /** True if the group has two members, and either may become the sole voter (takeover.ts). */
+  /** True if the group has two members, and either may become the sole voter (sole-voter.ts). */
   isPair: boolean;
   readonly prng: Prng;
   readonly log: RaftLog;

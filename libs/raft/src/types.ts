@@ -152,7 +152,7 @@ export type Input =
    * that node a snapshot.
    */
   | { readonly kind: "differs"; readonly node: NodeName }
-  /** Turns the rules for a group of two members on or off; see takeover.ts. */
+  /** Turns the rules for a group of two members on or off; see sole-voter.ts. */
   | { readonly kind: "pair"; readonly isPair: boolean }
   /** Ends this node's leadership or campaign, without a new term. */
   | { readonly kind: "stepDown" }
@@ -160,7 +160,11 @@ export type Input =
    * The other one of two voters is off: append `data` and continue as the sole voter. Ignored
    * unless the log still ends at `after`.
    */
-  | { readonly kind: "takeOver"; readonly after: LogPosition; readonly data: readonly Uint8Array[] }
+  | {
+      readonly kind: "becomeSoleVoter";
+      readonly after: LogPosition;
+      readonly data: readonly Uint8Array[];
+    }
   /**
    * Commits entry `index` if it came from the other one of two voters; see inferred-commit.ts. No
    * earlier unapplied entry may change the members.
@@ -223,7 +227,7 @@ export interface Ready {
    * caller must report the rejection to the clients that made them.
    */
   readonly rejected: readonly Uint8Array[];
-  /** Set if this sole voter ignored a leader that it did not elect; see takeover.ts. */
+  /** Set if this sole voter ignored a leader that it did not elect; see sole-voter.ts. */
   readonly rival?: NodeName;
 }
 

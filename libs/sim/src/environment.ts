@@ -16,7 +16,7 @@ import type { Checker } from "./checks/checker.ts";
 import type { ReachableNodes } from "./checks/reachable-nodes.ts";
 import type { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import type { Tolerance } from "./checks/pause-tolerance.ts";
-import type { Takeovers } from "./checks/takeovers.ts";
+import type { PeerFailovers } from "./checks/peer-failovers.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import type { Bus, BusClient } from "./world/bus.ts";
 import type { EventQueue } from "./world/event-queue.ts";
@@ -68,7 +68,7 @@ export interface Environment {
   readonly heard: ReachableNodes;
   readonly tolerance: Tolerance;
   /** Null unless the cluster starts with two nodes. */
-  readonly takeovers: Takeovers | null;
+  readonly peerFailovers: PeerFailovers | null;
   /** Called when a node becomes leader, before its first messages are sent. */
   readonly onLeader: (node: NodeName) => void;
   note(text: string): void;

@@ -21,7 +21,7 @@ function cluster({ seed = 1, slowness = () => 0, layout = "one", pauseToleranceM
     n2.powerOn();
     new TwoNodeScript(world).awaitReady();
   };
-  const awaitTakeover = () => stage.await("n1 is not alone", 60_000, isIn(n1, "sole-voter"));
+  const awaitPeerFailover = () => stage.await("n1 is not alone", 60_000, isIn(n1, "sole-voter"));
   return {
     stage,
     n1,
@@ -32,7 +32,7 @@ function cluster({ seed = 1, slowness = () => 0, layout = "one", pauseToleranceM
         world.expectFencing("n2");
         stage.setAttribute(n2, "terminate", "true");
         stage.await("n2 is not switched off", 30_000, () => !n2.powered);
-        awaitTakeover();
+        awaitPeerFailover();
         rejoin();
       }
     },
@@ -40,14 +40,14 @@ function cluster({ seed = 1, slowness = () => 0, layout = "one", pauseToleranceM
       const { bootId } = n1;
       before();
       stage.cutOff(n1);
-      awaitTakeover();
+      awaitPeerFailover();
       stage.forbid("n1 is switched off too", 3_000, () => !n1.powered || n1.bootId !== bootId);
       rejoin();
     },
     cutPowerOfStandby() {
       world.power.unplug("n2");
       n2.powerOff();
-      awaitTakeover();
+      awaitPeerFailover();
       rejoin();
     },
     /** Returns the seconds beyond `pause-tolerance` until n2 begins to fence the crashed n1. */

@@ -70,7 +70,7 @@ export interface ScenarioOptions {
   readonly backgroundTasks?: boolean;
   /**
    * Starts with two nodes in two-node mode. A quarter of the runs whose profile is chosen at random
-   * then use the profile `failover`, and an eighth `takeover`. Default: no.
+   * then use the profile `failover`, and an eighth `races`. Default: no.
    */
   readonly twoNodes?: boolean;
   /**
@@ -141,7 +141,7 @@ function play({
   fencing = {},
   pauseToleranceMs = null,
   backgroundTasks: tasksWanted,
-  twoNodes = wanted === "failover" || wanted === "takeover",
+  twoNodes = wanted === "failover" || wanted === "races",
   sbd: sbdWanted,
   watchdogTimeoutMs,
   idleMode = false,
@@ -153,10 +153,9 @@ function play({
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
   const pairPrng = new Prng(seed ^ 0x2_0de5);
   const drawsSbd = wanted === null && twoNodes && new Prng(seed ^ 0x2_5bd).below(5) === 0;
-  const other =
-    twoNodes && !drawsSbd && new Prng(seed ^ 0x2_7a4e).below(5) === 0 ? "takeover" : drawn;
+  const other = twoNodes && !drawsSbd && new Prng(seed ^ 0x2_7a4e).below(5) === 0 ? "races" : drawn;
   const profile = wanted ?? (twoNodes && pairPrng.below(4) === 0 ? "failover" : other);
-  const isDirected = profile === "failover" || profile === "takeover";
+  const isDirected = profile === "failover" || profile === "races";
   const recoveryPrng = new Prng(seed ^ 0x4ec0);
   const recoveryFencing = wanted === "recovery" ? drawFencing(recoveryPrng) : null;
   const sbd = sbdWanted ?? (wanted === "sbd" || drawsSbd || recoveryFencing === "sbd");
@@ -193,7 +192,7 @@ function play({
     nodes,
     groups: 1 + shape.below(3),
     mutation,
-    ...(profile === "takeover" && seed % 2 === 0 ? { edit: withLongFenceTimeout } : {}),
+    ...(profile === "races" && seed % 2 === 0 ? { edit: withLongFenceTimeout } : {}),
     ...(unfencing ? { edit: withUnfencing } : {}),
     watchdogModel: chooseWatchdog(seed, wanted, watchdogTimeoutMs ?? productionTimeoutMs),
     watchdogs: fencesByWatchdog || (isDirected && pairPrng.below(4) === 0),
@@ -246,7 +245,7 @@ function play({
     let unhealed: UnhealedFault | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);
     else if (profile === "failover") injectTwoNodeFailures(world, pairPrng);
-    else if (profile === "takeover") injectTwoNodeRace(world, pairPrng);
+    else if (profile === "races") injectTwoNodeRace(world, pairPrng);
     else {
       editOneList(world, seed);
       breakOneConfig(world, seed);

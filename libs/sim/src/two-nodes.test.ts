@@ -167,7 +167,7 @@ test("a device that reported the running peer as off is announced, and no DC use
   expect([n2.powered, world.power.commands.length]).toEqual([true, commands]);
 });
 
-test("a DC that resumes a fencing avoids the device that a takeover has disproved", () => {
+test("a DC that resumes a fencing avoids the device that a peer failover has disproved", () => {
   const { world, n1, n2, run, split, ask, groupsOn } = cluster();
   world.power.miswired.add("n2");
   world.power.fail("pdu", "login");

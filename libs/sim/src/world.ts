@@ -28,7 +28,7 @@ import { Health } from "./checks/health.ts";
 import { ReachableNodes } from "./checks/reachable-nodes.ts";
 import { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import { Tolerance } from "./checks/pause-tolerance.ts";
-import { Takeovers } from "./checks/takeovers.ts";
+import { PeerFailovers } from "./checks/peer-failovers.ts";
 import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
 import type { Environment } from "./environment.ts";
@@ -136,7 +136,7 @@ export class World implements Environment {
   readonly checker: Checker;
   readonly heard: ReachableNodes;
   readonly tolerance: Tolerance;
-  readonly takeovers: Takeovers | null;
+  readonly peerFailovers: PeerFailovers | null;
   readonly sbd: SbdDisks | null;
   readonly recipients: Recipients;
   readonly cibText: string;
@@ -268,7 +268,8 @@ export class World implements Environment {
     this.gateways = new NaiveGateway({ devices: this.power, mutated });
     this.survivors = checks ? new FencingSurvivors(this) : unchecked();
     this.tolerance = checks ? new Tolerance(this) : unchecked();
-    this.takeovers = twoNodes && checks ? new Takeovers(this, this.tolerance.silences) : null;
+    this.peerFailovers =
+      twoNodes && checks ? new PeerFailovers(this, this.tolerance.silences) : null;
     const { storage } = this.power;
     const hasKeys = fenceDevice && storage?.needsUnfencing === true;
     this.checker.needsUnfencing = hasKeys || this.cibText.includes(`value="unfencing"`);
@@ -486,7 +487,7 @@ export class World implements Environment {
   ): void {
     const { engine, engineSession, clock } = this.nodes.get(from)!;
     if (engine !== null) this.survivors.asked(request, engine.replica);
-    this.takeovers?.asked(from, request);
+    this.peerFailovers?.asked(from, request);
     this.checker.asked(from, request);
     this.tolerance.queries.asked(engineSession ?? from, request, this.queue.nowMs);
     let answered = false;

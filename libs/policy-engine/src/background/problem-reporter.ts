@@ -121,7 +121,7 @@ export class ProblemReporter {
     const { engine, log } = this.#context;
     const { replica } = engine;
     const time = timeOf(this.#context);
-    const dc = (this.#dc ??= this.#takeOver(time.nowMs));
+    const dc = (this.#dc ??= this.#beginAsDc(time.nowMs));
     const found = [
       ...ownProblems(replica),
       ...this.#own,
@@ -144,7 +144,7 @@ export class ProblemReporter {
     });
   }
 
-  #takeOver(nowMs: MonotonicMs): DcState {
+  #beginAsDc(nowMs: MonotonicMs): DcState {
     const announced = announcedProblems(this.#context.engine.replica);
     return { debounce: new ProblemDebounce(CLUSTER_TIMES, announced, nowMs), announced };
   }

@@ -32,7 +32,7 @@ export interface LeaseQuorumOptions {
   /** Absent if the cluster cannot be in two-node mode. */
   readonly twoNode?: {
     readonly otherVoter: NodeName | null;
-    readonly takeover: { readonly ignoresPeer: boolean };
+    readonly peerFailover: { readonly ignoresPeer: boolean };
   };
 }
 
@@ -82,7 +82,8 @@ export class LeaseQuorum {
    */
   receive(packet: LeasePacket, send: SendLeasePacket): void {
     const { config, store } = this.#options;
-    if (!store.agreesWith(packet) || this.#options.twoNode?.takeover.ignoresPeer === true) return;
+    if (!store.agreesWith(packet) || this.#options.twoNode?.peerFailover.ignoresPeer === true)
+      return;
     if (packet.kind === "leaseRequest") {
       if (!this.mayGrant(packet)) return;
       const head = store.head(packet.clusterId, packet.from);

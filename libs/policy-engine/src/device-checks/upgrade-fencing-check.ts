@@ -13,7 +13,7 @@ import {
   isFencingEnabled,
   isTwoNodeCib,
   switchingLevels,
-  takeoverPlan,
+  peerFencingPlan,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
 import { devicesInEffect } from "../state-queries/fence-planning.ts";
@@ -30,14 +30,14 @@ export function fencingLostByUpgrade(
   const lossOf = (target: NodeName): string | null => {
     const canFence = (devices: readonly FenceDevice[]): boolean =>
       switchingLevels(fencePlan({ cib, target, devices })).length > 0;
-    const canTakeOver = (devices: readonly FenceDevice[]): boolean =>
-      isTwoNodeCib(cib.root) && takeoverPlan(cib, target, devices).length > 0;
-    const needsDevice = canTakeOver(before) || !isSelfFencing(cib.root, target);
+    const canFencePeer = (devices: readonly FenceDevice[]): boolean =>
+      isTwoNodeCib(cib.root) && peerFencingPlan(cib, target, devices).length > 0;
+    const needsDevice = canFencePeer(before) || !isSelfFencing(cib.root, target);
     if (needsDevice && canFence(before) && !canFence(after)) {
       const { cause, remedy } = deviceGap({ cib, target, devices: after, disabled: [] });
       return `${cause}. ${remedy}`;
     }
-    if (!canTakeOver(before) || canTakeOver(after)) return null;
+    if (!canFencePeer(before) || canFencePeer(after)) return null;
     return (
       `no fence device would be known to cut the power of ${target}, which two-node mode needs. ` +
       "If its agent does, set the device parameter quorate_effect=ends-boot"

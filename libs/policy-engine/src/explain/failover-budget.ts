@@ -20,7 +20,7 @@ import {
   observationMs,
   requestTimes,
   switchingLevels,
-  takeoverPlan,
+  peerFencingPlan,
 } from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { deviceQueryTimeoutMs } from "../state-queries/device-query-timeout.ts";
@@ -99,12 +99,12 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
   const toleratedMs = pauseToleranceMs === 0 ? 0 : pauseToleranceMs + 3 * beatIntervalMs;
   const noticeMs = Math.max(deadTimeMs + beatIntervalMs + electionMs, toleratedMs);
   const raceDelayMs = longestRaceDelayMs(source);
-  const isTakeover = raceDelayMs !== null;
-  const fencing = fencingBudgets(cib, nodes, { isTakeover });
+  const isPeerFailover = raceDelayMs !== null;
+  const fencing = fencingBudgets(cib, nodes, { isPeerFailover });
   const ways = fencing.nodes?.filter(({ steps }) => steps.length > 0) ?? [];
   const fenceMs = Math.max(0, ...ways.map(({ maxMs }) => maxMs));
-  const isStuck = (fencing.nodes !== null || isTakeover) && ways.length === 0;
-  const deviceWaitMs = isTakeover && fencing.nodes !== null ? longestDeviceWaitMs(source) : 0;
+  const isStuck = (fencing.nodes !== null || isPeerFailover) && ways.length === 0;
+  const deviceWaitMs = isPeerFailover && fencing.nodes !== null ? longestDeviceWaitMs(source) : 0;
   const untilFencedMs = noticeMs + (raceDelayMs ?? 0) + deviceWaitMs + fenceMs;
   const chains = new Chains(graph);
   const groups = topResources(cib).map((element): GroupBudget => {
@@ -118,8 +118,8 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
   const waits = {
     noticeMs,
     pauseToleranceMs,
-    ...(isTakeover ? { raceDelayMs, deviceWaitMs } : {}),
-    ...(isTakeover && raceDelays !== undefined && !setsRaceDelay(source) ? { raceDelays } : {}),
+    ...(isPeerFailover ? { raceDelayMs, deviceWaitMs } : {}),
+    ...(isPeerFailover && raceDelays !== undefined && !setsRaceDelay(source) ? { raceDelays } : {}),
   };
   return { ...waits, fencing: fencing.nodes, groups, warnings: fencing.warnings };
 }
@@ -150,7 +150,7 @@ function setsRaceDelay({ cib, nodes: [one, other] }: BudgetSource): boolean {
 function longestDeviceWaitMs({ cib, nodes }: BudgetSource): number {
   const deviceTimeoutMs = deviceQueryTimeoutMs(cib);
   const roundMs = (target: NodeName): number =>
-    switchingLevels(takeoverPlan(cib, target))
+    switchingLevels(peerFencingPlan(cib, target))
       .flat()
       .map((devices) => requestTimes(devices, { action: "status", target, deviceTimeoutMs }))
       .reduce((sum, { timeoutMs }) => sum + timeoutMs, 0);

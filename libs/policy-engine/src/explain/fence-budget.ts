@@ -21,7 +21,7 @@ import {
   isFencingEnabled,
   isSbd,
   requestTimes,
-  takeoverPlan,
+  peerFencingPlan,
   timeProblems,
 } from "@quorate/fencing-gateway";
 
@@ -61,11 +61,13 @@ export interface FencingBudgets {
   readonly warnings: readonly BudgetWarning[];
 }
 
-/** With `isTakeover`, only the devices count with which one of two nodes can fence the other. */
+/**
+ * With `isPeerFailover`, only the devices count with which one of two nodes can fence the other.
+ */
 export function fencingBudgets(
   cib: Cib,
   nodes: readonly NodeName[],
-  { isTakeover = false }: { readonly isTakeover?: boolean } = {},
+  { isPeerFailover = false }: { readonly isPeerFailover?: boolean } = {},
 ): FencingBudgets {
   if (!isFencingEnabled(cib.root)) return { nodes: null, warnings: [] };
   const devices = fenceDevices(cib.root);
@@ -80,8 +82,8 @@ export function fencingBudgets(
     return { devices: part.map(({ id }) => id), level, maxMs };
   };
   const budgets = nodes.map((node): FenceBudget => {
-    const plan = isTakeover
-      ? takeoverPlan(cib, node, devices)
+    const plan = isPeerFailover
+      ? peerFencingPlan(cib, node, devices)
       : fencePlan({ cib, target: node, devices });
     const steps = plan.flatMap((level, at) => {
       const action = level.length > 1 ? "off" : fencingAction(cib);
@@ -97,7 +99,7 @@ export function fencingBudgets(
     }
     const bootId = notice?.bootId ?? null;
     const wait = watchdogWait(cib.root, { node, bootId });
-    if (isTakeover || !wait.ok) return { node, steps, maxMs: devicesMs };
+    if (isPeerFailover || !wait.ok) return { node, steps, maxMs: devicesMs };
     // The watchdog countdown runs while the devices are tried
     const level = (steps.at(-1)?.level ?? 0) + 1;
     const watchdog = { devices: [WATCHDOG_DEVICE.id], level, maxMs: wait.waitMs };

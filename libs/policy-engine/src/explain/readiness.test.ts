@@ -59,7 +59,7 @@ function running({
 }
 
 const SETTINGS = { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 };
-const VOTES = { voters: NODES, present: NODES, mayTakeOver: false, twoNodeGaps: [] };
+const VOTES = { voters: NODES, present: NODES, mayContinueAlone: false, twoNodeGaps: [] };
 const readinessOf = (setup: Setup, input: Partial<ReadinessInput> = {}) =>
   evaluateReadiness({
     cib: running(setup),
@@ -313,7 +313,12 @@ test("a resource with expect-failover=false may stay down", () => {
 });
 
 test("one of two nodes continues alone unless its fencing has a gap", () => {
-  const votes = { voters: ["n1", "n2"], present: ["n1", "n2"], mayTakeOver: true, twoNodeGaps: [] };
+  const votes = {
+    voters: ["n1", "n2"],
+    present: ["n1", "n2"],
+    mayContinueAlone: true,
+    twoNodeGaps: [],
+  };
   expect(lossOfN1({}, { votes }).verdict).toBe("yes");
   const twoNodeGaps = [{ text: "only a BMC fences n1", remedy: "Add a PDU" }];
   expect(lossOfN1({}, { votes: { ...votes, twoNodeGaps } }).obstacles).toMatchObject([
@@ -447,7 +452,7 @@ test("a planned stop needs a working target and the votes, but no fencing", () =
   const pair = (kind: string): Partial<ReadinessInput> => {
     const twoNodeGaps = [{ kind, text: "", remedy: "" }];
     return {
-      votes: { voters: ["n1", "n2"], present: ["n1", "n2"], mayTakeOver: true, twoNodeGaps },
+      votes: { voters: ["n1", "n2"], present: ["n1", "n2"], mayContinueAlone: true, twoNodeGaps },
     };
   };
   expect(kinds({ hosts: "n2 n3" }, {})).toEqual([]);

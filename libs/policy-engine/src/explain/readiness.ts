@@ -61,7 +61,7 @@ export interface Votes {
   /** The voters that are reachable. */
   readonly present: readonly NodeName[];
   /** True if both nodes vote in two-node mode, so either may continue after fencing the other. */
-  readonly mayTakeOver: boolean;
+  readonly mayContinueAlone: boolean;
   /** The reasons why one of two nodes could not continue alone. */
   readonly twoNodeGaps: readonly {
     readonly kind?: string;
@@ -88,7 +88,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const decision = schedule(cib, nowMs, "none");
   const before = placementsOf(decision);
   const online = decision.state.nodes.filter((node) => node.online).map(({ name }) => name);
-  const mode = votes.mayTakeOver ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
+  const mode = votes.mayContinueAlone ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
   const graph = { ...decision.graph, actions: [] };
   const budget = failoverBudget({ cib: input.cib, nodes: online, graph, settings, ...mode });
   const isOn = (name: string, resource: ResourceId): boolean =>
@@ -217,7 +217,7 @@ function simulateAttempts(
 }
 
 function quorumBlockers(node: NodeName, votes: Votes, atMs: number): readonly Blocker[] {
-  const { voters, present, mayTakeOver, twoNodeGaps } = votes;
+  const { voters, present, mayContinueAlone, twoNodeGaps } = votes;
   const left = present.filter((voter) => voter !== node).length;
   if (2 * left > voters.length) return [];
   const head = { kind: "quorum", evidence: { level: "simulated", atMs } } as const;
@@ -226,7 +226,7 @@ function quorumBlockers(node: NodeName, votes: Votes, atMs: number): readonly Bl
       return { ...head, source: kind === "mode-off" ? "votes" : "configuration", cause, remedy };
     });
   }
-  if (mayTakeOver) return [];
+  if (mayContinueAlone) return [];
   const absent = voters.filter((voter) => !present.includes(voter));
   const cause = `only ${left} of ${voters.length} votes would be left, which is no quorum`;
   const remedy =

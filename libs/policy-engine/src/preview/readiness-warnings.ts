@@ -6,7 +6,7 @@ import { evaluateReadiness } from "../explain/readiness.ts";
 /** Votes, timers and installed agents do not depend on the change, so any values will do. */
 const UNCHANGED = {
   settings: { deadTimeMs: 0, beatIntervalMs: 0, electionMs: 0 },
-  votes: { voters: [], present: [], mayTakeOver: true, twoNodeGaps: [] },
+  votes: { voters: [], present: [], mayContinueAlone: true, twoNodeGaps: [] },
   lacks: [],
   unchecked: [],
 } as const;

@@ -5,7 +5,7 @@
  */
 import { digestElement, makeElement } from "@quorate/cib";
 import { type NodeName, isSecretName } from "@quorate/core";
-import { type FenceDevice, switchingLevels, takeoverPlan } from "@quorate/fencing-gateway";
+import { type FenceDevice, switchingLevels, peerFencingPlan } from "@quorate/fencing-gateway";
 import type { FenceRecord, Replica } from "@quorate/replica";
 
 /** The slowest of this many recent measurements counts. */
@@ -36,7 +36,7 @@ export function measuredOff(
   { cib, fences }: Pick<Replica, "cib" | "fences">,
   { gateway, target }: FenceDirection,
 ): MeasuredOff {
-  const levels = switchingLevels(takeoverPlan(cib, target));
+  const levels = switchingLevels(peerFencingPlan(cib, target));
   const preferred = (levels[0] ?? []).map((alternatives) => alternatives[0]!);
   const digest = devicesDigest(preferred);
   const relevant = fences

@@ -1,6 +1,7 @@
 /**
  * The state after the last entry of this node's log, committed or not. The peer may have committed
- * and acted on entries that this node holds but has not applied, and a takeover commits them all.
+ * and acted on entries that this node holds but has not applied, and a peer failover commits them
+ * all.
  */
 import type { LogPosition } from "@quorate/raft";
 import {

@@ -1,6 +1,6 @@
 /**
  * One fencing of the peer without quorum, through this node's own gateway. It runs the DC's state
- * machine (fence-operation.ts), but keeps the log entries until the takeover can commit them.
+ * machine (fence-operation.ts), but keeps the log entries until the peer failover can commit them.
  */
 import { clusterValue } from "@quorate/cib";
 import type { Authority, BootId, NodeName, Time } from "@quorate/core";
@@ -10,7 +10,7 @@ import {
   type FenceReply,
   isFencingEnabled,
   isSbd,
-  takeoverPlan,
+  peerFencingPlan,
 } from "@quorate/fencing-gateway";
 import type { Command, Replica } from "@quorate/replica";
 import {
@@ -64,7 +64,7 @@ export function peerFencePlan(
     (device) => !disproved.has(device.id) && !isSuspectPlug(replica, device, target),
   );
   const bootId = nodes.get(target)?.bootId ?? null;
-  return withoutUnwatchedSbd(takeoverPlan(cib, target, devices), replica, { target, bootId });
+  return withoutUnwatchedSbd(peerFencingPlan(cib, target, devices), replica, { target, bootId });
 }
 
 /**
@@ -81,7 +81,7 @@ function isSuspectPlug(replica: Replica, device: FenceDevice, peer: NodeName): b
 export function awaitsSbdNotice(replica: Replica, target: NodeName): boolean {
   const { cib } = replica;
   if (!isFencingEnabled(cib.root) || peerFencePlan(replica, target, []).length > 0) return false;
-  return takeoverPlan(cib, target, devicesInEffect(replica)).flat(2).some(isSbd);
+  return peerFencingPlan(cib, target, devicesInEffect(replica)).flat(2).some(isSbd);
 }
 
 export class PeerFencing {

@@ -4,7 +4,7 @@ import type { Replica } from "@quorate/replica";
 import { secondsText } from "../liveness/format-seconds.ts";
 import { holdsFencing } from "../state-queries/drill-hold.ts";
 import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
-import type { TakeoverProgress } from "./takeover.ts";
+import type { PeerFailoverProgress } from "./peer-failover.ts";
 
 /**
  * - `ready`: both nodes vote, and either may continue alone.
@@ -39,7 +39,7 @@ export interface TwoNodeStatus {
   readonly leftMs: number | null;
 }
 
-export interface TwoNodeFacts extends TakeoverProgress {
+export interface TwoNodeFacts extends PeerFailoverProgress {
   readonly node: NodeName;
   readonly peer: NodeName;
   readonly voters: readonly NodeName[];

@@ -1,5 +1,5 @@
 /**
- * Two-node mode as the engine sees it: routes inputs to takeover.ts (continuing alone),
+ * Two-node mode as the engine sees it: routes inputs to peer-failover.ts (continuing alone),
  * peer-vote.ts (the DC's duties) and sole-voter-start.ts. Every method is inert in other clusters.
  * Source: docs/adr/0029-two-nodes.md.
  */
@@ -16,11 +16,11 @@ import { DistrustedDevices } from "./distrusted-devices.ts";
 import { LogEnd } from "./log-end.ts";
 import { PeerVote } from "./peer-vote.ts";
 import { SoleVoterStart } from "./sole-voter-start.ts";
-import { Takeover } from "./takeover.ts";
+import { PeerFailover } from "./peer-failover.ts";
 import { type TwoNodeStatus, describeTwoNodes, drillNote } from "./two-node-status.ts";
 
 export class TwoNodeMode {
-  readonly takeover: Takeover;
+  readonly peerFailover: PeerFailover;
   readonly #context: TwoNodeContext;
   readonly #distrusted: DistrustedDevices;
   readonly #logEnd: LogEnd;
@@ -34,7 +34,7 @@ export class TwoNodeMode {
   constructor(context: TwoNodeContext) {
     this.#context = context;
     this.#distrusted = new DistrustedDevices(context);
-    this.takeover = new Takeover(context, this.#distrusted);
+    this.peerFailover = new PeerFailover(context, this.#distrusted);
     this.#logEnd = new LogEnd(context);
     this.#vote = new PeerVote(context);
     this.#start = new SoleVoterStart(context);
@@ -73,7 +73,7 @@ export class TwoNodeMode {
   }
 
   get #holdsEveryEntry(): boolean {
-    return this.otherVoter !== null && this.takeover.isEligible();
+    return this.otherVoter !== null && this.peerFailover.isEligible();
   }
 
   status(): TwoNodeStatus | null {
@@ -85,15 +85,15 @@ export class TwoNodeMode {
       isCaughtUpMember(replica, { node, bootId: replica.nodes.get(node)?.bootId ?? "" });
     const isWorking = raft.leader !== null && report?.connectedQuorum === true;
     return describeTwoNodes({
-      ...this.takeover.progress,
+      ...this.peerFailover.progress,
       node: config.node,
       peer,
       voters: this.#voters,
       isWorking,
       hasStaleStore: raft.hasStaleStore,
       areBothMarked: isMarked(config.node) && isMarked(peer),
-      isEligible: !isWorking && this.takeover.isEligible(),
-      canFence: !isWorking && this.takeover.canFence(peer),
+      isEligible: !isWorking && this.peerFailover.isEligible(),
+      canFence: !isWorking && this.peerFailover.canFence(peer),
       drillNote: isWorking ? null : drillNote(this.#logEnd.state, { node: config.node, peer }),
       hasRival: this.#rivals.isRecent(peer, tickedAtMs),
       listenLeftMs: this.#isSoleVoter ? this.#start.leftMs(peer, tickedAtMs) : 0,
@@ -113,7 +113,7 @@ export class TwoNodeMode {
 
   /** Call in every step, after all inputs and before Raft runs. */
   advance(time: Time): void {
-    this.takeover.advance(this.otherVoter, time);
+    this.peerFailover.advance(this.otherVoter, time);
   }
 
   tick(nowMs: MonotonicMs): void {
@@ -167,7 +167,7 @@ export class TwoNodeMode {
   confirm(command: Extract<Command, { kind: "fenceConfirmed" }>, time: Time): string | null {
     if (command.target !== this.#peer || this.#isSoleVoter || command.refused !== undefined)
       return null;
-    if (this.otherVoter !== null && this.takeover.confirm(command, time)) return null;
+    if (this.otherVoter !== null && this.peerFailover.confirm(command, time)) return null;
     return (
       `${this.#context.config.node} may not continue alone, because ${command.target} may have ` +
       `newer data. Start ${command.target}. If it is gone for good, run: quorate recover`

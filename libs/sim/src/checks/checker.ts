@@ -55,7 +55,7 @@ type LiedAbout = (bootId: BootId | null, devices?: readonly string[]) => boolean
 const NOBODY: Authority = { term: 0, view: 0 };
 
 /** A fencing that one of two nodes has begun without quorum. */
-interface Takeover {
+interface PeerFailover {
   readonly id: string;
   readonly atMs: number;
   readonly peer: Machine;
@@ -83,7 +83,7 @@ export class Checker {
   readonly #staleVotes = new Set<string>();
   /** Null unless a node can be the sole voter. */
   readonly #unwritten: UnwrittenCommits | null;
-  /** The node that has applied its own takeover in the current step. */
+  /** The node that has applied its own peer failover in the current step. */
   #takingOver: NodeName | null = null;
   /** The committed log entries by index, as seen by the first node that applied each entry. */
   readonly #log = new Map<number, string>();
@@ -101,7 +101,7 @@ export class Checker {
   onUnwritten: (index: number) => void = () => {};
   /** The proposed views by their JSON, with virtual times: the nodes' own clocks may be wrong. */
   readonly #proposals = new Map<string, Decision>();
-  readonly #takeovers = new Map<NodeName, Takeover>();
+  readonly #peerFailovers = new Map<NodeName, PeerFailover>();
   /** The committed views by their index. */
   readonly #decisions = new Map<number, Decision>();
   readonly #states = new Map<number, Readonly<Record<string, string>>>();
@@ -157,8 +157,8 @@ export class Checker {
     this.#leaders.set(term, known ?? node);
     if (known !== undefined && known !== node)
       throw new Violation(`invariant 1: ${known} and ${node} both lead term ${term}`);
-    // A takeover is no election. `applying` has checked that it keeps every committed entry, and
-    // `#committed` that the peer is off
+    // A peer failover is no election. `applying` has checked that it keeps every committed entry,
+    // and `#committed` that the peer is off
     if (known === undefined && !hasTakenOver) this.#checkElection(node, term);
     return known === undefined;
   }
@@ -239,13 +239,13 @@ export class Checker {
     const id = /^takeover\.[^.]+\.\d+/.exec(fenceId)?.[0];
     if (id === undefined || (action !== "off" && action !== "reboot")) return;
     const peer = this.#nodes().find(({ name }) => name === target)!;
-    if (this.#takeovers.get(from)?.id === id) {
-      if (this.#runningTakeover(from) === null) this.#health.onNextLevel(from, peer.name);
+    if (this.#peerFailovers.get(from)?.id === id) {
+      if (this.#runningPeerFailover(from) === null) this.#health.onNextLevel(from, peer.name);
       return;
     }
     const bootIds = [targetBootId, this.#heardBoots.get(`${from}>${peer.name}`) ?? null];
-    this.#takeovers.set(from, { id, atMs: this.#now(), peer, bootIds });
-    if (!this.hasFenceIntent(peer.bootId)) this.#health.onTakeover(from, peer.name);
+    this.#peerFailovers.set(from, { id, atMs: this.#now(), peer, bootIds });
+    if (!this.hasFenceIntent(peer.bootId)) this.#health.onPeerFailover(from, peer.name);
   }
 
   /** True if a committed entry orders the fencing of this boot. */
@@ -262,20 +262,20 @@ export class Checker {
     const decision =
       engine?.raftStatus.role === "leader"
         ? { atMs: this.#now(), silent }
-        : { atMs: this.#runningTakeover(name)?.atMs ?? this.#now(), silent: [] };
+        : { atMs: this.#runningPeerFailover(name)?.atMs ?? this.#now(), silent: [] };
     this.#proposals.set(JSON.stringify(command), decision);
   }
 
   /**
-   * Returns the node's takeover if that may continue, as it does when the link returns. It must end
-   * when the peer reboots, unless the peer's store is stale and may be another machine's.
+   * Returns the node's peer failover if that may continue, as it does when the link returns. It
+   * must end when the peer reboots, unless the peer's store is stale and may be another machine's.
    */
-  #runningTakeover(node: NodeName): Takeover | null {
-    const takeover = this.#takeovers.get(node);
-    if (takeover === undefined) return null;
-    const { bootId, engine } = takeover.peer;
+  #runningPeerFailover(node: NodeName): PeerFailover | null {
+    const peerFailover = this.#peerFailovers.get(node);
+    if (peerFailover === undefined) return null;
+    const { bootId, engine } = peerFailover.peer;
     const isStale = (engine?.staleStoreWhy ?? "") !== "";
-    return isStale || takeover.bootIds.includes(bootId) ? takeover : null;
+    return isStale || peerFailover.bootIds.includes(bootId) ? peerFailover : null;
   }
 
   /**
@@ -518,7 +518,8 @@ export class Checker {
       const machine = this.#nodes().find(({ name }) => name === event.node);
       if (machine === undefined) continue;
       if (event.type === "node.lost") this.#onLost(machine.name, event);
-      // A takeover commits the loss and the fence intent together, before either event is published
+      // A peer failover commits the loss and the fence intent together, before either event is
+      // published
       if (event.type === "fencing.started") this.#health.onFenceIntent(machine.name);
       if (event.type === "resource.failed") this.fatalFailures.committed(event, machine);
     }

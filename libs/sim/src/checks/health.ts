@@ -39,7 +39,7 @@ interface Observed {
   readonly extraWaitMs: number;
   readonly options: { readonly priorityFencingDelayMs: number };
   /** Null unless the cluster is in two-node mode. */
-  readonly takeovers: object | null;
+  readonly peerFailovers: object | null;
   readonly sbd: { readonly survival: SbdSurvival } | null;
 }
 
@@ -74,11 +74,14 @@ export class Health {
   }
 
   /** Invariant 8: one of two nodes does not fence a peer that works and that it reaches. */
-  onTakeover(node: NodeName, peer: NodeName): void {
+  onPeerFailover(node: NodeName, peer: NodeName): void {
     this.#checkFaulty(peer, this.#world.queue.nowMs, `${node} fences ${peer}`);
   }
 
-  /** Invariant 8: a takeover tries no further fencing level once it can know of the peer's reboot. */
+  /**
+   * Invariant 8: a peer failover tries no further fencing level once it can know of the peer's
+   * reboot.
+   */
   onNextLevel(node: NodeName, peer: NodeName): void {
     const faultyAtMs = Math.max(this.#faultyAtMs.get(node)!, this.#faultyAtMs.get(peer)!);
     const soundMs = Math.round(this.#world.queue.nowMs - faultyAtMs);
@@ -134,7 +137,7 @@ export class Health {
     );
     if (!reached.some(({ engine }) => engine?.raftStatus.role === "leader")) return false;
     const { voters } = checker.lists;
-    if (voters.length === 2 && sbd === null && this.#world.takeovers !== null) return true;
+    if (voters.length === 2 && sbd === null && this.#world.peerFailovers !== null) return true;
     const answering = reached.filter(
       (other) =>
         voters.includes(other.name) &&

@@ -84,7 +84,7 @@ export class ReachableNodes {
   proposed(dc: Machine, command: Command): void {
     const { queue, nodes, checker } = this.#world;
     if (command.kind !== "view" || queue.nowMs - this.#faultyAtMs < AFTERMATH_MS) return;
-    // One of two nodes records the loss only after the fencing, which takeovers.ts has checked
+    // One of two nodes records the loss only after the fencing, which peer-failovers.ts has checked
     if (dc.engine?.raftStatus.role !== "leader") return;
     for (const { node, reason, how } of command.gone) {
       const machine = nodes.get(node);

@@ -233,7 +233,7 @@ export class PolicyEngine {
         checkTicksCoalesced(node.name, inputs);
         world.heard.beforeStep(node.name, inputs);
         const effects = engine.step(inputs, time);
-        world.takeovers?.afterEngineStep(node);
+        world.peerFailovers?.afterEngineStep(node);
         if (world.checker.afterEngineStep(node.name, engine)) world.onLeader(node.name);
         return effects;
       },

@@ -93,7 +93,7 @@ function hangLeaderOfHealthyCluster(stage: Stage): SimNode {
 export function healLinkDuringHungFencing(): void {
   const wiring = { initialNodes: ["n1", "n2"], prng: new Prng(1) };
   const plan = devicePlan({ layout: "levels", action: "reboot", ...wiring });
-  // With this timeout, the reboot and the takeover fall between two samples of the checker
+  // With this timeout, the reboot and the peer failover fall between two samples of the checker
   const edit = (cib: string): string => withLongFenceTimeout(cib).replace('"20s"', '"20025ms"');
   const stage = new Stage({ ...TWO_NODES, plan, edit });
   const { power, network } = stage.world;

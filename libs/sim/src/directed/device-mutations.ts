@@ -47,7 +47,7 @@ export const DEVICE_MUTATIONS: readonly DirectedMutation[] = [
     want: REPAIRED,
   },
   {
-    name: "confirmation-cancels-no-takeover",
+    name: "confirmation-cancels-no-peer-failover",
     fault: "one of two nodes lets its gateway continue the attempt after `fence confirm`",
     patch: () => replace(PeerFencing, "cancel", () => () => {}),
     scenario: () => confirmDuringAttempt("retries", { nodes: 2, twoNodes: true }),

@@ -10,7 +10,7 @@ import { QUICK_TIMING } from "../world/timing.ts";
 import { Stage } from "./stage.ts";
 
 export const RETURN_MS = 40_000;
-/** Covers the hold, the target's boot and a takeover. */
+/** Covers the hold, the target's boot and a peer failover. */
 export const DRILL_MS_MAX = 150_000;
 /** Longer than every tolerance, so that a booting node would be fenced if nothing held that. */
 const BOOT_MS = { least: 6_000, more: 3_000 };

@@ -5,7 +5,7 @@ import {
   FencingOrder,
   RACE_DELAY_MS,
   RaceDelay,
-  Takeover,
+  PeerFailover,
   TwoNodeMode,
 } from "@quorate/policy-engine";
 import { type Undo, pin, replace, together } from "../faults/patch-methods.ts";
@@ -42,7 +42,7 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
     want: IS_FENCED,
   },
   {
-    name: "takeover-in-maintenance",
+    name: "peer-failover-in-maintenance",
     fault: "one of two nodes fences its peer in maintenance mode",
     patch: () =>
       together(
@@ -85,7 +85,7 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
     name: "stake-tie-not-broken",
     fault: "neither node yields if both have the same stake",
     patch: () =>
-      misread(Takeover, "advance", (engine) => {
+      misread(PeerFailover, "advance", (engine) => {
         const ofPeer = engine.report?.node === "n1" ? "g1-fs" : "g0-fs";
         return withAttributes(["id", ofPeer], { class: "stonith" })(engine);
       }),
@@ -106,9 +106,11 @@ export const SPLIT_MUTATIONS: readonly DirectedMutation[] = [
   },
 ];
 
-/** Falsifies the CIB from which a takeover computes its fence plan and its role in the race. */
+/**
+ * Falsifies the CIB from which a peer failover computes its fence plan and its role in the race.
+ */
 function misplan(...change: Parameters<typeof withAttributes>): Undo {
-  return misread(Takeover, "advance", withAttributes(...change));
+  return misread(PeerFailover, "advance", withAttributes(...change));
 }
 
 /** Empties the list of witnesses while an engine decides whether the mode is active. */
@@ -127,9 +129,9 @@ function hideWitnesses(): Undo {
 
 /** Counts the peer as off once it has been suspected for `WATCHDOG_WAIT_MS`. */
 function relyOnWatchdog(): Undo {
-  const aliveAtMs = new WeakMap<Takeover, number>();
-  return replace(Takeover, "onReport", (original) => {
-    return function (this: Takeover, report, nowMs) {
+  const aliveAtMs = new WeakMap<PeerFailover, number>();
+  return replace(PeerFailover, "onReport", (original) => {
+    return function (this: PeerFailover, report, nowMs) {
       original.call(this, report, nowMs);
       const { node: target, state } = report.peers[0]!;
       if (state !== "suspected") aliveAtMs.set(this, nowMs);

@@ -13,7 +13,7 @@ import { isIn, start } from "./two-node-scenarios.ts";
 
 export function splitWithModeOff(): void {
   const edit = (cib: string): string => withOption(cib, nvpair("two-node", "false"));
-  expectNoTakeover(start({ twoNodes: false, edit }).stage);
+  expectNoPeerFailover(start({ twoNodes: false, edit }).stage);
 }
 
 export function splitFromWitness(): void {
@@ -21,7 +21,7 @@ export function splitFromWitness(): void {
   const hideStatus = replace(TwoNodeMode, "status", () => () => null);
   during(hideStatus, () => {
     const { stage, n1 } = start({ witnesses: ["n2"] });
-    expectNoTakeover(stage);
+    expectNoPeerFailover(stage);
     stage.await(
       "n1 continues without its witness",
       FAILOVER_MS,
@@ -39,7 +39,7 @@ export function splitAtOlderLevel(): void {
       original.call(this, from, to, { ...packet, ...hello, featureLevel });
     };
   });
-  during(older, () => expectNoTakeover(start().stage));
+  during(older, () => expectNoPeerFailover(start().stage));
 }
 
 export function splitInMaintenance(): void {
@@ -48,7 +48,7 @@ export function splitInMaintenance(): void {
   const operation = { kind: "create", section: "crm_config", xml, parentId: OPTIONS_SET } as const;
   stage.send(n1, (about) => ({ kind: "cib", by: "root", operation, ...about }));
   stage.run(500);
-  expectNoTakeover(stage);
+  expectNoPeerFailover(stage);
 }
 
 export function splitWithOnlyWatchdogs(): void {
@@ -96,7 +96,7 @@ export function splitWithDeviceDelay(): void {
   expectSurvivor("n2", { edit });
 }
 
-function expectNoTakeover(stage: Stage): void {
+function expectNoPeerFailover(stage: Stage): void {
   stage.cutOff(stage.node("n1"));
   const isFenced = (): boolean => stage.nodes.some(({ powered }) => !powered);
   stage.forbid("a node is fenced without quorum", RACE_DELAY_MS + FAILOVER_MS, isFenced);

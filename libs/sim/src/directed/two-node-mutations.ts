@@ -6,14 +6,14 @@ import {
   Liveness,
   PeerStores,
   RaceDelay,
-  Takeover,
+  PeerFailover,
 } from "@quorate/policy-engine";
 import { type Undo, pin, replace, together } from "../faults/patch-methods.ts";
 import { SbdDisks } from "../world/sbd-disks.ts";
 import { type DirectedMutation, STILL_RUNS } from "./directed-mutation.ts";
 import * as scenarios from "./two-node-scenarios.ts";
 
-const NO_TAKEOVER = /n1 does not continue alone/;
+const NO_PEER_FAILOVER = /n1 does not continue alone/;
 
 export const TWO_NODE_MUTATIONS: readonly DirectedMutation[] = [
   {
@@ -33,18 +33,18 @@ export const TWO_NODE_MUTATIONS: readonly DirectedMutation[] = [
         };
       }),
     scenario: scenarios.killPolicyEngineOfPeer,
-    want: NO_TAKEOVER,
+    want: NO_PEER_FAILOVER,
   },
   {
     name: "confirmation-ignored",
     fault: "an administrator's confirmation does not replace the fence device",
-    patch: () => replace(Takeover, "confirm", () => () => false),
+    patch: () => replace(PeerFailover, "confirm", () => () => false),
     scenario: scenarios.confirmFencing,
-    want: NO_TAKEOVER,
+    want: NO_PEER_FAILOVER,
   },
   {
     name: "fenced-peer-not-heard",
-    fault: "a takeover ignores the heartbeats of a peer that a device reports as off",
+    fault: "a peer failover ignores the heartbeats of a peer that a device reports as off",
     patch: ignoreHeartbeatsWhileFencing,
     scenario: scenarios.fenceMiswiredPeer,
     want: STILL_RUNS,
@@ -76,7 +76,7 @@ export const TWO_NODE_MUTATIONS: readonly DirectedMutation[] = [
     patch: () =>
       replace(LeaseQuorum, "receive", (original) => {
         return function (this: LeaseQuorum, packet, send) {
-          const undo = pin(Takeover, "ignoresPeer", false);
+          const undo = pin(PeerFailover, "ignoresPeer", false);
           original.call(this, packet, send);
           undo();
         };
@@ -108,18 +108,20 @@ export const TWO_NODE_MUTATIONS: readonly DirectedMutation[] = [
   },
 ];
 
-/** While a takeover fences the peer, its last membership report shows the peer as suspected. */
+/**
+ * While a peer failover fences the peer, its last membership report shows the peer as suspected.
+ */
 function ignoreHeartbeatsWhileFencing(): Undo {
-  const reports = new WeakMap<Takeover, MembershipReport>();
+  const reports = new WeakMap<PeerFailover, MembershipReport>();
   return together(
-    replace(Takeover, "onReport", (original) => {
-      return function (this: Takeover, report, nowMs) {
+    replace(PeerFailover, "onReport", (original) => {
+      return function (this: PeerFailover, report, nowMs) {
         reports.set(this, report);
         original.call(this, report, nowMs);
       };
     }),
-    replace(Takeover, "advance", (original) => {
-      return function (this: Takeover, ...input) {
+    replace(PeerFailover, "advance", (original) => {
+      return function (this: PeerFailover, ...input) {
         const peer = this.ignoresPeer ? reports.get(this)?.peers[0] : undefined;
         if (peer === undefined) return original.apply(this, input);
         const { state } = peer;

@@ -308,7 +308,7 @@ export class Administrator {
     if (length > 2) return holders.length * 2 > length;
     // A sole voter's write in progress is committed if it still reaches the disk
     if ((engine?.replica.applied ?? 0) > lastIndex) return false;
-    // After a takeover, the logs of two nodes can differ at the same index
+    // After a peer failover, the logs of two nodes can differ at the same index
     const lastTerm = disk.log.entry(lastIndex)?.term;
     return holders.some((other) => other.disk.log.entry(lastIndex)?.term === lastTerm);
   }

@@ -106,7 +106,7 @@ function begin(
       world.heldUp = prng.below(2) * 3;
       return times(prng.below(3), () => injectRandomFault(context));
     case "failover":
-    case "takeover":
+    case "races":
     case "recovery":
       return;
     case "path":

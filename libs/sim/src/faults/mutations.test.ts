@@ -224,7 +224,7 @@ const FOUND = [
   { mutation: "peer-not-awaited", seed: 8, want: /^invariant 10: n\d fences n\d after/ },
   { mutation: "no-race-delay", seed: 6, want: /^invariant 12: n\d should survive/ },
   { mutation: "off-does-not-end-wait", seed: 1, want: /^invariant 12: .* does not run everything/ },
-  { mutation: "takeover-after-failure", seed: 81, want: /^invariant 3: .* was not fenced/ },
+  { mutation: "peer-failover-after-failure", seed: 81, want: /^invariant 3: .* was not fenced/ },
   { mutation: "survivor-stops-resources", seed: 3, want: /^invariant 12: n\d stopped g/ },
   { mutation: "survivor-has-no-lease", seed: 4, want: /^invariant 12: n\d should survive/ },
   { mutation: "leaver-keeps-vote", seed: 2, want: /^invariant 12: .* has not given up its vote/ },

@@ -50,10 +50,10 @@ export const PROFILES = [
  * The profiles that are never drawn for a cluster of three or more.
  *
  * - `failover`: one of two nodes fails, and the outcome is checked (two-node-failures.ts).
- * - `takeover`: the same for failures that coincide or need exact timing (two-node-races.ts).
+ * - `races`: the same for failures that coincide or need exact timing (two-node-races.ts).
  * - `sbd`: nodes must be fenced through SBD disks, whose paths fail (sbd-faults.ts).
  * - `recovery`: a node that is merely cut off is recovered (recovery.ts).
  */
-export const NAMED_PROFILES = ["failover", "takeover", "sbd", "recovery"] as const;
+export const NAMED_PROFILES = ["failover", "races", "sbd", "recovery"] as const;
 
 export type Profile = (typeof PROFILES)[number] | (typeof NAMED_PROFILES)[number];

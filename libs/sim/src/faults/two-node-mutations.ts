@@ -9,7 +9,7 @@ import {
   RaceDelay,
   RaftDriver,
   SoleVoterStart,
-  Takeover,
+  PeerFailover,
   TwoNodeMode,
 } from "@quorate/policy-engine";
 import { GatewayLoop } from "@quorate/fencing-gateway";
@@ -24,7 +24,7 @@ export type TwoNodeMutation =
   | "peer-not-awaited"
   | "no-race-delay"
   | "off-does-not-end-wait"
-  | "takeover-after-failure"
+  | "peer-failover-after-failure"
   | "survivor-stops-resources"
   | "survivor-has-no-lease"
   | "leaver-keeps-vote"
@@ -53,7 +53,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     fault: "a node that has just booted may fence its peer",
     profile: "failover",
     twoNodes: true,
-    patch: () => replace(Takeover, "isEligible", () => () => true),
+    patch: () => replace(PeerFailover, "isEligible", () => () => true),
   },
   "peer-not-awaited": {
     fault: "one of two nodes fences the other without waiting",
@@ -81,16 +81,16 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     twoNodes: true,
     patch: () => ignoreEvidence("powered off"),
   },
-  "takeover-after-failure": {
+  "peer-failover-after-failure": {
     fault: "a failed fencing lets one of two nodes continue alone",
     profile: "failover",
     twoNodes: true,
     patch: () =>
       replace(
-        Takeover,
+        PeerFailover,
         "onFenceReply",
         (original) =>
-          function (this: Takeover, reply, time) {
+          function (this: PeerFailover, reply, time) {
             original.call(this, { ...reply, outcome: "succeeded" }, time);
           },
       ),
@@ -148,7 +148,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
   },
   "unapplied-entries-ignored": {
     fault: "one of two nodes judges by its applied entries whether it may take over",
-    profile: "takeover",
+    profile: "races",
     twoNodes: true,
     patch: () =>
       replace(
@@ -169,13 +169,13 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
   },
   "mark-not-cleared": {
     fault: "a node that has lost and regained its vote still counts as caught up",
-    profile: "takeover",
+    profile: "races",
     twoNodes: true,
     patch: keepMarks,
   },
   "delay-runs-in-outage": {
     fault: "the node with less at stake fences although no device has answered",
-    profile: "takeover",
+    profile: "races",
     twoNodes: true,
     patch: () =>
       together(
@@ -185,13 +185,13 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
   },
   "no-time-to-retry": {
     fault: "after an outage of the devices, the peer gets no time to end its stuck attempt",
-    profile: "takeover",
+    profile: "races",
     twoNodes: true,
     patch: () => pin(DeviceWatch, "setback", { stuckMs: 0, needsRetry: false }),
   },
   "old-result-counts": {
-    fault: "the gateway answers a takeover with the result of an earlier fencing",
-    profile: "takeover",
+    fault: "the gateway answers a peer failover with the result of an earlier fencing",
+    profile: "races",
     twoNodes: true,
     patch: () =>
       replace(
@@ -206,7 +206,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
   },
   "distrust-not-stored": {
     fault: "a restarted policy-engine trusts a device that reported the running peer as off",
-    profile: "takeover",
+    profile: "races",
     twoNodes: true,
     patch: keepDistrustInMemory,
   },
@@ -261,10 +261,10 @@ function keepMarks(): Undo {
         },
     ),
     replace(
-      Takeover,
+      PeerFailover,
       "isEligible",
       (original) =>
-        function (this: Takeover) {
+        function (this: PeerFailover) {
           return original.call(this) || (stepping !== null && isMarkedMember(stepping));
         },
     ),

@@ -4,10 +4,10 @@ import { BOTH, type Log, NODES, type NodeId, only, peerOf } from "./log.ts";
 import { type State, committedLog } from "./state.ts";
 
 export type Milestone =
-  | "takeover"
-  | "takeover with an acknowledged write not known to be committed"
+  | "peer failover"
+  | "peer failover with an acknowledged write not known to be committed"
   | "rejoin"
-  | "second takeover, by the other node"
+  | "second peer failover, by the other node"
   | "both nodes fenced"
   | "handover without fencing"
   | "sole voter continues after a reboot"
@@ -15,8 +15,11 @@ export type Milestone =
 
 /** Each function says whether the state is the milestone, with `id` as the node that acts. */
 const TESTS: Readonly<Record<Milestone, (state: State, id: NodeId) => boolean>> = {
-  takeover: (state, id) => hasShrunk(state.nodes[id].store.log, id) && leadsAlone(state, id),
-  "takeover with an acknowledged write not known to be committed": ({ nodes, acknowledged }, id) =>
+  "peer failover": (state, id) => hasShrunk(state.nodes[id].store.log, id) && leadsAlone(state, id),
+  "peer failover with an acknowledged write not known to be committed": (
+    { nodes, acknowledged },
+    id,
+  ) =>
     nodes[id].engine.fencing === "succeeded" &&
     (acknowledged & ~committedLog(nodes[id].store).writes) !== 0,
   rejoin: ({ nodes }, id) => {
@@ -24,7 +27,7 @@ const TESTS: Readonly<Record<Milestone, (state: State, id: NodeId) => boolean>> 
     const applied = store.log.upTo(store.applied);
     return applied.voters === BOTH && applied.marks[id] === boot && hasShrunk(applied, peerOf(id));
   },
-  "second takeover, by the other node": (state, id) => {
+  "second peer failover, by the other node": (state, id) => {
     const { log } = state.nodes[id].store;
     return mayActAlone(state, id) && hasShrunk(log, id) && hasShrunk(log, peerOf(id));
   },

@@ -6,7 +6,7 @@ import type { ModelMutation } from "./mutations.ts";
 import { type SearchResult, searchModel } from "./search.ts";
 import { type Bounds, MODEL_FAULTS } from "./state.ts";
 
-const TWO_TAKEOVERS: Bounds = { entries: 6, writes: 1, fencings: 2, faults: 0, kinds: [] };
+const TWO_PEER_FAILOVERS: Bounds = { entries: 6, writes: 1, fencings: 2, faults: 0, kinds: [] };
 const ANY_FAULT: Bounds = { entries: 4, writes: 1, fencings: 1, faults: 1, kinds: MODEL_FAULTS };
 
 const results = new Map<string, SearchResult>();
@@ -27,26 +27,28 @@ function violationWithin(bounds: Bounds): string | null {
 describe("the model of two-node mode", () => {
   // The exact numbers show a change that makes the search skip states.
   test.each([
-    { name: "two takeovers", bounds: TWO_TAKEOVERS, states: 94_021 },
-    { name: "a takeover and any fault", bounds: ANY_FAULT, states: 119_598 },
+    { name: "two peer failovers", bounds: TWO_PEER_FAILOVERS, states: 94_021 },
+    { name: "a peer failover and any fault", bounds: ANY_FAULT, states: 119_598 },
   ])("a complete search of $name finds no violation", ({ bounds, states }) => {
     expect(violationWithin(bounds)).toBeNull();
     expect(searched(bounds)).toMatchObject({ isComplete: true, states });
   });
 
   test.each(MILESTONES)("one of these searches reaches: %s", (milestone) => {
-    expect([TWO_TAKEOVERS, ANY_FAULT].flatMap((one) => searched(one).reached)).toContain(milestone);
+    expect([TWO_PEER_FAILOVERS, ANY_FAULT].flatMap((one) => searched(one).reached)).toContain(
+      milestone,
+    );
   });
 
   test("a search that reaches its limit of states is incomplete", () => {
-    const result = searchModel({ bounds: TWO_TAKEOVERS, statesMax: 100 });
+    const result = searchModel({ bounds: TWO_PEER_FAILOVERS, statesMax: 100 });
     expect(result).toMatchObject({ isComplete: false, violation: null });
   });
 
   test("a search ends only when a further step finds no new state", () => {
     const counts: number[] = [];
     const { states } = searchModel({
-      bounds: { ...TWO_TAKEOVERS, entries: 2 },
+      bounds: { ...TWO_PEER_FAILOVERS, entries: 2 },
       onProgress: (progress) => counts.push(progress.states),
     });
     expect(counts.slice(-2)).toEqual([states, states]);

@@ -12,7 +12,7 @@ import { proposalSteps } from "./proposal-steps.ts";
 import { raftSteps } from "./raft-steps.ts";
 import { BOUNDS_MAX, StateSet } from "./state-set.ts";
 import { type Bounds, type Model, type State, initialState } from "./state.ts";
-import { takeoverSteps } from "./takeover-steps.ts";
+import { peerFailoverSteps } from "./peer-failover-steps.ts";
 
 export interface SearchOptions {
   readonly bounds: Bounds;
@@ -105,7 +105,7 @@ function allSteps(model: Model, state: State): void {
     if (!state.nodes[id].isOn) continue;
     raftSteps(model, state, id);
     proposalSteps(model, state, id);
-    takeoverSteps(model, state, id);
+    peerFailoverSteps(model, state, id);
   }
 }
 

@@ -182,7 +182,7 @@ test("a confirmation on the next morning belongs to the loss", () => {
   expect(summarize("i", found).outcome.label).toBe("Failed over");
 });
 
-test("the takeover of one of two nodes has a silence", () => {
+test("the peer failover of one of two nodes has a silence", () => {
   const events = eventsOf([["*9000 node.lost a", { reason: "no heartbeat reached b for 3.2 s" }]]);
   expect(timelineOf(events).startMs).toBe(5800);
 });

@@ -56,7 +56,7 @@ function votesOf({ config: { node }, live, engine }: ReadinessParts): Votes {
   return {
     voters,
     present: voters.filter((voter) => voter === node || reachable.includes(voter)),
-    mayTakeOver: pair?.phase === "ready",
+    mayContinueAlone: pair?.phase === "ready",
     twoNodeGaps: pair?.gaps ?? [],
   };
 }

@@ -20,12 +20,12 @@ import {
  */
 export type BusStage = "former" | "leaving" | "own";
 
-export interface BusTakeover {
+export interface BusAdoption {
   stage(): Promise<BusStage>;
   end(): Promise<void>;
 }
 
-export interface BusTakeoverOptions {
+export interface BusAdoptionOptions {
   readonly paths: Pick<QuorateConfig["paths"], "data">;
   /**
    * The path of the administrator's nats-server.conf. If this file exists, the systemd unit uses it
@@ -45,7 +45,7 @@ export interface BusTakeoverOptions {
 const SETTLE_MS = 2_000;
 const ASK_MS = 2_000;
 
-export function createBusTakeover(options: BusTakeoverOptions): BusTakeover {
+export function createBusAdoption(options: BusAdoptionOptions): BusAdoption {
   const { paths, configFile, haveOthersLeft, clock, log } = options;
   let isOwn = false;
   let askedAtMs = clock.nowMs();

@@ -22,7 +22,7 @@ import {
   writeBusFiles,
 } from "@quorate/runtime";
 import type { BusServer } from "./reload-nats-server.ts";
-import { createBusTakeover } from "./adopt-nats-server.ts";
+import { createBusAdoption } from "./adopt-nats-server.ts";
 import { createExtraSettings } from "./extra-nats-settings.ts";
 import { ReloadCheck, type ReloadCheckOptions } from "./verify-nats-config-reloaded.ts";
 
@@ -87,7 +87,7 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
   const { config, configFile, ring, server, probe, clock, log } = options;
   const moreFile = join(dirname(configFile), MORE_FILE);
   const more = createExtraSettings({ file: moreFile, paths: config.paths, log });
-  const takeover = createBusTakeover({
+  const adoption = createBusAdoption({
     paths: config.paths,
     configFile: join(dirname(configFile), FORMER_FILE),
     haveOthersLeft: () =>
@@ -134,7 +134,7 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
   async function write(): Promise<void> {
     const keys = ring.ring;
     settledKeys = null;
-    const stage = await takeover.stage();
+    const stage = await adoption.stage();
     const state = {
       ring: keys,
       retired: retiredKey(keys),
@@ -164,7 +164,7 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
     if (pendingChange !== "restart" && change !== "none") pendingChange = change;
     if (stage === "leaving") pendingChange = "restart";
     if (pendingChange !== "none" && stage !== "former") await server.take(pendingChange);
-    if (stage === "leaving") await takeover.end();
+    if (stage === "leaving") await adoption.end();
     pendingChange = "none";
     againAtMs = clock.nowMs() + RENEW_MS;
   }

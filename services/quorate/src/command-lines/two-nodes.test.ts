@@ -115,7 +115,7 @@ test("if both nodes stop, each waits for the handover, but succeeds without it",
   expect(await run("node stop --wait 0.1")).toBe(0);
 });
 
-test("node stop lets a takeover finish before it requests the shutdown", async () => {
+test("node stop lets a peer failover finish before it requests the shutdown", async () => {
   const alone = { haveQuorum: false, peer: { online: false } };
   answers = [
     statusIn("suspecting", alone),
@@ -126,7 +126,7 @@ test("node stop lets a takeover finish before it requests the shutdown", async (
   expect(calls.slice(0, 4)).toEqual(["suspecting", "fencing", "sole-voter", "request"]);
 });
 
-test("node stop waits for a takeover as long as --wait allows", async () => {
+test("node stop waits for a peer failover as long as --wait allows", async () => {
   const waiting = statusIn("suspecting", { haveQuorum: false });
   answers = [waiting, waiting, waiting, statusIn("sole-voter", { peer: LEFT })];
   // Every status call takes 100 s

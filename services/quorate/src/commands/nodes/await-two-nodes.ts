@@ -15,7 +15,7 @@ const TAKING_OVER: ReadonlySet<string> = new Set(["listening", "suspecting", "fe
  * is `seconds`. Returns the latest status.
  * @throws CommandFailure if the node still has no quorum after that time.
  */
-export async function awaitTakeover(
+export async function awaitPeerFailover(
   cli: Cli,
   status: ClusterStatus,
   seconds: number,

@@ -12,7 +12,7 @@ import {
 } from "@quorate/cli";
 import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
-import { awaitTakeover, awaitVoteHandover } from "./await-two-nodes.ts";
+import { awaitPeerFailover, awaitVoteHandover } from "./await-two-nodes.ts";
 import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
 import { isReachable, isStopped, offText, quorumWarning } from "./cluster-state.ts";
 
@@ -55,7 +55,7 @@ export function addLeaveCommands(node: Command, cli: Cli): void {
 async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
   const client = await cli.client();
   const startedMs = performance.now();
-  const before = await awaitTakeover(cli, await client.status(), wait);
+  const before = await awaitPeerFailover(cli, await client.status(), wait);
   // Both waits share one limit, which the timeout of quorate-leave.service exceeds
   const leftSeconds = Math.max(wait - (performance.now() - startedMs) / 1000, Math.min(wait, 1));
   if (isAwaitingBootstrap(before, wanted)) {

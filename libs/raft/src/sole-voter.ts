@@ -10,13 +10,13 @@ import { type RaftState, becomeFollower } from "./state.ts";
 import type { Input, Message } from "./types.ts";
 
 /**
- * Handles the `takeOver` input: commits the whole log and the given entries, and becomes the leader
- * and sole voter. The entries get a new term, which the peer cannot have led without this node's
- * vote. All of this is in one `Ready`, so it reaches the disk atomically.
+ * Handles the `becomeSoleVoter` input: commits the whole log and the given entries, and becomes the
+ * leader and sole voter. The entries get a new term, which the peer cannot have led without this
+ * node's vote. All of this is in one `Ready`, so it reaches the disk atomically.
  */
-export function takeOver(
+export function becomeSoleVoter(
   state: RaftState,
-  { after, data }: Extract<Input, { kind: "takeOver" }>,
+  { after, data }: Extract<Input, { kind: "becomeSoleVoter" }>,
 ): void {
   const { log, config } = state;
   const isUnchanged = log.lastIndex === after.index && log.lastTerm === after.term;

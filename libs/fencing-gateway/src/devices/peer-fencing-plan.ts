@@ -14,7 +14,7 @@ import { parseDurationMs } from "./duration.ts";
 import { type FenceLevel, fencePlan, switchingLevels } from "./fence-plan.ts";
 
 /** Returns the levels to try, in order; empty if no level can end the boot of a running target. */
-export function takeoverPlan(
+export function peerFencingPlan(
   cib: Cib,
   target: NodeName,
   devices: readonly FenceDevice[] = fenceDevices(cib.root),
@@ -35,7 +35,7 @@ export function hasRaceDelays(cib: Cib, nodes: readonly [NodeName, NodeName]): b
 
 /** Returns the shortest and longest wait of the target's first switch; empty if it has none. */
 export function raceDelayRangeMs(cib: Cib, target: NodeName): readonly number[] {
-  const device = switchingLevels(takeoverPlan(cib, target))[0]?.[0]?.[0];
+  const device = switchingLevels(peerFencingPlan(cib, target))[0]?.[0]?.[0];
   if (device === undefined) return [];
   const ownMs = parseDurationMs(device.parameters["delay"] ?? "") ?? 0;
   return [0, 1].map((chance) => ownMs + fencingDelayMs(device, target, chance));
@@ -43,7 +43,7 @@ export function raceDelayRangeMs(cib: Cib, target: NodeName): readonly number[] 
 
 /** Returns how long a fencing of the target may wait for a crash or test conditions. */
 export function observationMs(cib: Cib, target: NodeName): number {
-  const devices = takeoverPlan(cib, target)
+  const devices = peerFencingPlan(cib, target)
     .flat(2)
     .filter((device) => !isSwitch(device));
   const deviceTimeoutMs = clusterValue(cib, "stonith-timeout");

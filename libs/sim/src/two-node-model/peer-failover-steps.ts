@@ -1,7 +1,7 @@
 /**
- * The model's steps of a takeover: the fence command, the status read, the result and the shrink.
- * The power cut itself is in machine-steps.ts. A node may suspect its peer at any time, so the
- * waits of rule 3 play no part.
+ * The model's steps of a peer failover: the fence command, the status read, the result and the
+ * shrink. The power cut itself is in machine-steps.ts. A node may suspect its peer at any time, so
+ * the waits of rule 3 play no part.
  */
 import { BOTH, type Log, type NodeId, includes, only, peerOf } from "./log.ts";
 import { withRestartedEngine } from "./machine-steps.ts";
@@ -16,14 +16,14 @@ import {
   withNode,
 } from "./state.ts";
 
-export function takeoverSteps(model: Model, state: State, id: NodeId): void {
+export function peerFailoverSteps(model: Model, state: State, id: NodeId): void {
   const { mutation } = model;
   const node = state.nodes[id];
   const advance = (fencing: Engine["fencing"], text: string): void =>
     model.step(withNode(state, id, { ...node, engine: { ...node.engine, fencing } }), id, text);
   switch (node.engine.fencing) {
     case "none":
-      if (state.fencings < model.bounds.fencings && mayTakeOver(node, id, mutation))
+      if (state.fencings < model.bounds.fencings && mayContinueAlone(node, id, mutation))
         command(model, state, id);
       return;
     case "commanded":
@@ -39,7 +39,11 @@ export function takeoverSteps(model: Model, state: State, id: NodeId): void {
 }
 
 /** Rules 1 and 2: the node has applied its mark, and still has it after its last entry. */
-function mayTakeOver({ store, boot }: Node, id: NodeId, mutation: ModelMutation | null): boolean {
+function mayContinueAlone(
+  { store, boot }: Node,
+  id: NodeId,
+  mutation: ModelMutation | null,
+): boolean {
   if (store.voters !== BOTH) return false;
   if (store.staleId !== 0 && mutation !== "stale-store-takes-over") return false;
   const isMarkedIn = ({ voters, marks }: Log): boolean =>

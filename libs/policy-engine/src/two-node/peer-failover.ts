@@ -22,7 +22,7 @@ import { FencingOrder } from "./fencing-order.ts";
 import { LogEnd } from "./log-end.ts";
 import { type FenceEnded, PeerFencing, peerFencePlan } from "./peer-fencing.ts";
 import { RaceDelay } from "./race-delay.ts";
-import { type Loss, takeoverEntries } from "./takeover-entries.ts";
+import { type Loss, peerFailoverEntries } from "./peer-failover-entries.ts";
 
 /** After a successful fencing, heartbeats of the fenced boot must stop within this time. */
 const LAST_HEARTBEAT_MS = 3_000;
@@ -57,7 +57,7 @@ interface Wait {
   overdue: Pick<Loss, "atMs" | "silentMs"> | null;
 }
 
-export interface TakeoverProgress {
+export interface PeerFailoverProgress {
   readonly isFencing: boolean;
   /** The wait for the peer, or null if this node is not going to fence it. */
   readonly suspect: Suspect | null;
@@ -65,7 +65,7 @@ export interface TakeoverProgress {
   readonly failure: string | null;
 }
 
-export class Takeover {
+export class PeerFailover {
   readonly #context: TwoNodeContext;
   readonly #logEnd: LogEnd;
   readonly #order: FencingOrder;
@@ -96,7 +96,7 @@ export class Takeover {
     return this.#phase.kind !== "idle";
   }
 
-  get progress(): TakeoverProgress {
+  get progress(): PeerFailoverProgress {
     const failure = this.#outage ?? this.#failure?.detail ?? null;
     return { isFencing: this.ignoresPeer, suspect: this.#suspect, failure };
   }
@@ -260,7 +260,7 @@ export class Takeover {
     const hasPower = suspect.symptom !== "silent" || isReportedOn;
     this.#devices.stop();
     out.log("warn", "fencing the peer in order to continue alone", { node: target, reason });
-    // An entry appended from now on could reach the peer's next boot without the takeover
+    // An entry appended from now on could reach the peer's next boot without the peer failover
     out.raft({ kind: "stepDown" });
     const known = { replica: this.#logEnd.state, heartbeats: this.#heartbeats, hasPower };
     const options = { node, target, fenceId, reason, plan, authority: this.#authority, out };
@@ -359,7 +359,7 @@ export class Takeover {
     this.#context.out.log("error", message, { node: peer, why: detail });
   }
 
-  /** Raft ignores the takeover if the log changes first. The next step then tries again. */
+  /** Raft ignores the peer failover if the log changes first. The next step then tries again. */
   #shrink({ loss, proof }: Extract<Phase, { kind: "fenced" }>, time: Time): void {
     const { codec, consensus, store, out } = this.#context;
     if (!this.isEligible()) {
@@ -367,10 +367,10 @@ export class Takeover {
       return;
     }
     const record = { ...loss, members: membersOf(store.identity)!, proof };
-    const entries = takeoverEntries(this.#logEnd.state, record, time.wallMs);
+    const entries = peerFailoverEntries(this.#logEnd.state, record, time.wallMs);
     const data = entries.map((command) => codec.encode(command));
     consensus.proposeAgain(false);
-    out.raft({ kind: "takeOver", after: this.#logEnd.position, data });
+    out.raft({ kind: "becomeSoleVoter", after: this.#logEnd.position, data });
   }
 
   #lossOf(peer: NodeName, { wallMs: atMs }: Time): Omit<Loss, "reason"> {

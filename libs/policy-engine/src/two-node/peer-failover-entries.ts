@@ -14,16 +14,16 @@ export interface Loss {
   readonly kernelLog?: string | undefined;
 }
 
-export interface TakeoverRecord extends Loss {
+export interface PeerFailoverRecord extends Loss {
   readonly members: MemberList;
   /** The entries that show that the peer is off: a fencing, or a confirmation by hand. */
   readonly proof: readonly Command[];
 }
 
 /** `replica` is the state at the end of the log. The entries are in the order that a DC uses. */
-export function takeoverEntries(
+export function peerFailoverEntries(
   { nodes, view, applied }: Replica,
-  { self, peer, reason, atMs, silentMs, kernelLog, members, proof }: TakeoverRecord,
+  { self, peer, reason, atMs, silentMs, kernelLog, members, proof }: PeerFailoverRecord,
   nowMs: WallMs,
 ): readonly Command[] {
   const isInView = view.members.some(({ node }) => node === peer);

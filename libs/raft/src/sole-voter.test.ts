@@ -4,7 +4,11 @@ import type { Input, Message } from "./types.ts";
 
 const LIMITS = { electionTicks: 10, heartbeatTicks: 2, appendBytesMax: 1_000, inFlightMax: 4 };
 const data = (text: string) => Uint8Array.from(text, (letter) => letter.charCodeAt(0));
-const TAKE_OVER: Input = { kind: "takeOver", after: { index: 2, term: 3 }, data: [data("shrink")] };
+const BECOME_SOLE_VOTER: Input = {
+  kind: "becomeSoleVoter",
+  after: { index: 2, term: 3 },
+  data: [data("shrink")],
+};
 
 /** Node a in term 3, with two entries of which it knows the first to be committed. */
 function member({ voters = ["a", "b"], isPair = true, isStale = false } = {}) {
@@ -23,8 +27,8 @@ const fromB = (message: object): Input => ({
 const append = (term: number) =>
   fromB({ kind: "append", term, prevIndex: 0, prevTerm: 0, entries: [], commit: 0, round: 1 });
 
-test("a takeover commits the whole log and elects the node, in one batch", () => {
-  const ready = member().step([TAKE_OVER]);
+test("a peer failover commits the whole log and elects the node, in one batch", () => {
+  const ready = member().step([BECOME_SOLE_VOTER]);
   expect(ready.append.map(({ index, term }) => `${index}/${term}`)).toEqual(["3/4", "4/5"]);
   expect(ready.hardState).toEqual({ term: 5, votedFor: "a", commit: 4 });
   expect(ready.committed.map(({ index }) => index)).toEqual([2, 3, 4]);
@@ -32,26 +36,26 @@ test("a takeover commits the whole log and elects the node, in one batch", () =>
 });
 
 test.each([
-  { name: "outside a pair", raft: member({ isPair: false }), input: TAKE_OVER },
-  { name: "with a stale store", raft: member({ isStale: true }), input: TAKE_OVER },
-  { name: "on a learner", raft: member({ voters: ["b"] }), input: TAKE_OVER },
+  { name: "outside a pair", raft: member({ isPair: false }), input: BECOME_SOLE_VOTER },
+  { name: "with a stale store", raft: member({ isStale: true }), input: BECOME_SOLE_VOTER },
+  { name: "on a learner", raft: member({ voters: ["b"] }), input: BECOME_SOLE_VOTER },
   {
     name: "if the log has grown",
     raft: member(),
-    input: { ...TAKE_OVER, after: { index: 1, term: 3 } },
+    input: { ...BECOME_SOLE_VOTER, after: { index: 1, term: 3 } },
   },
   {
     name: "if the last entry was replaced",
     raft: member(),
-    input: { ...TAKE_OVER, after: { index: 2, term: 2 } },
+    input: { ...BECOME_SOLE_VOTER, after: { index: 2, term: 2 } },
   },
-])("a takeover is ignored $name", ({ raft, input }) => {
+])("a peer failover is ignored $name", ({ raft, input }) => {
   expect(raft.step([input])).toMatchObject({ append: [], committed: [], hardState: null });
 });
 
 test("a sole voter reports a leader that it did not elect, and keeps leading", () => {
   const raft = member();
-  raft.step([TAKE_OVER]);
+  raft.step([BECOME_SOLE_VOTER]);
   expect(raft.step([append(3)]).rival).toBeUndefined();
   expect([5, 9].map((term) => raft.step([append(term)]).rival)).toEqual(["b", "b"]);
   expect(raft.status()).toMatchObject({ role: "leader", term: 5 });

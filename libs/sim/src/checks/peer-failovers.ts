@@ -15,7 +15,7 @@ const CONNECTED_MS = 1_500;
 /** Covers the sampling interval, and the heartbeat before the silence. */
 const MEASURING_ERROR_MS = 300;
 
-export class Takeovers {
+export class PeerFailovers {
   readonly #world: Observed;
   readonly #silences: Silences;
   /** The boots in which the node has had a leader. */
