@@ -2,7 +2,7 @@
 import { parseXml } from "@quorate/cib";
 import { completeIds } from "./complete-ids.ts";
 import { type Draft, type DraftElement, draftOf, elementOf } from "./draft.ts";
-import type { AddConstraintIntent } from "./intent.ts";
+import type { AddConstraintIntent, UpdateConstraintIntent } from "./intent.ts";
 import { refuse, suggestion } from "./refusal.ts";
 
 type Attributes = Readonly<Record<string, string | undefined>>;
@@ -34,6 +34,24 @@ export function addConstraint(draft: Draft, intent: AddConstraintIntent): void {
   }
   const taken = new Set(draft.configuration.all().map((one) => one.id));
   constraint.replaceBy([draftOf(completeIds(elementOf(constraint), taken))]);
+}
+
+export function updateConstraint(draft: Draft, { id, settings }: UpdateConstraintIntent): void {
+  const constraint = constraintOf(draft, id);
+  if (settings.has("id"))
+    refuse("usage", `to change the id, run: quorate configure rename ${id} NEW`);
+  const others = new Map(settings);
+  others.delete("score");
+  constraint.update(others);
+  const score = settings.get("score");
+  if (score === undefined) return;
+  const [owner = constraint, second] = constraint.named("rule");
+  if (second !== undefined || owner.get("id-ref") !== undefined)
+    refuse(
+      "usage",
+      `${id} has several rules or a shared one; use \`quorate configure load update\``,
+    );
+  owner.update(new Map([["score", score && spelledOut(score)]]));
 }
 
 export function constraintOf(draft: Draft, id: string): DraftElement {

@@ -77,6 +77,7 @@ const SHAPES: { readonly [Kind in SentKind]: Fields<Intent & { readonly kind: Ki
     rules: optional(ids),
     style,
   },
+  "update-constraint": { id: text, settings },
   node: {
     nodes: ids,
     set: oneOf("instance_attributes", "utilization"),

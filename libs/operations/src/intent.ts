@@ -21,6 +21,7 @@ export type Intent =
   | UpdateOperationIntent
   | RemoveOperationIntent
   | AddConstraintIntent
+  | UpdateConstraintIntent
   | NodeIntent
   | DefineIntent;
 
@@ -194,6 +195,13 @@ export interface AddConstraintIntent {
    * with the same id, or with the same resource and node.
    */
   readonly style?: "pcs";
+}
+
+/** Sets attributes of a constraint. If it has one rule, `score` is the score of that rule. */
+export interface UpdateConstraintIntent {
+  readonly kind: "update-constraint";
+  readonly id: string;
+  readonly settings: Settings;
 }
 
 /** Sets permanent attributes or capacities of nodes. */

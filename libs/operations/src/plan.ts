@@ -22,7 +22,7 @@ import { promotedMonitorWarnings, withPromotedMonitors } from "./promoted-monito
 import { renameElement } from "./rename-element.ts";
 import { setAttributes } from "./set-attributes.ts";
 import { setProperties } from "./set-properties.ts";
-import { addConstraint } from "./constraints.ts";
+import { addConstraint, updateConstraint } from "./constraints.ts";
 import { groupResources, ungroupResources } from "./group-members.ts";
 import { setNodeAttributes } from "./node-attributes.ts";
 import { addOperation, operationOf, updateOperation } from "./resource-operations.ts";
@@ -119,6 +119,8 @@ function perform(planning: Planning, intent: Intent): void {
       return operationOf(planning.draft, intent.id).remove();
     case "add-constraint":
       return addConstraint(planning.draft, intent);
+    case "update-constraint":
+      return updateConstraint(planning.draft, intent);
     case "define":
       return defineElements(planning.draft, intent);
     case "node":

@@ -115,6 +115,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
     lines: ["web with storage", "web with db -INFINITY"],
     pacemaker: "pcs constraint colocation add",
   },
+  "constraint update": { lines: ["location-web-node1-100 score=200"] },
   "constraint delete": { lines: ["location-web-node1-50"], pacemaker: "pcs constraint delete" },
   "property list": { lines: ["", "--all"], pacemaker: "pcs property config" },
   "property set": {

@@ -47,6 +47,14 @@ export function addConstraintCommands(program: Command, cli: Cli): void {
     );
   }
   addConstraintList(constraint, cli);
+  const update = constraint
+    .command("update <constraint> <words...>")
+    .description("change a constraint's score or other attributes; NAME= removes one")
+    .usage("ID NAME=VALUE ... [options]");
+  addTypedChange(cli, update, (id: string, words: readonly string[]) => {
+    const settings = removingEmpty(readPairs(words, "constraint update ID NAME=VALUE ..."));
+    return [{ kind: "update-constraint", id, settings }];
+  });
   const remove = constraint
     .command("delete <constraint...>")
     .description("remove constraints; `quorate constraint list` shows their ids");
