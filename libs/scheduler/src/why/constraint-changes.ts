@@ -1,5 +1,5 @@
 /** Lists changes to scores and constraints that might make a resource run on a node. Pure. */
-import { attribute, findResource, makeElement, parseScore } from "@quorate/cib";
+import { attribute, makeElement, parseScore } from "@quorate/cib";
 import { scoreText } from "../model/score.ts";
 import type { NodeState } from "../types.ts";
 import { type Change, type ChangeContext, MOVE_IDS } from "./suggested-change-types.ts";
@@ -22,40 +22,10 @@ export function scores(context: ChangeContext): Change[] {
       {
         text: `Raise the score of location constraint ${link.id} from ${score} to ${score + lack}`,
         edit: withScore(link.id, score + lack),
-        command: scoreCommand(context, link, score + lack),
+        command: `quorate constraint update ${link.id} score=${score + lack}`,
       },
     ];
   });
-}
-
-const PLAIN_ATTRIBUTES: ReadonlySet<string> = new Set(["id", "rsc", "node", "score"]);
-
-/**
- * Returns the command that replaces a location constraint with one that has another score. Returns
- * null if the replacement would differ in more than the score, or the command would be refused.
- */
-function scoreCommand(
-  { cib, relations, node }: ChangeContext,
-  { id, element }: ConstraintLink,
-  score: number,
-): string | null {
-  const resource = attribute(element, "rsc");
-  const top = relations.chain.at(-1) ?? "";
-  const isInClone = resource !== top && findResource(cib.root, top)?.name !== "group";
-  const isPlain =
-    element.children.length <= 1 &&
-    [element, ...element.children].every(({ attributes }) =>
-      Object.keys(attributes).every((name) => PLAIN_ATTRIBUTES.has(name)),
-    );
-  // The command also removes other constraints that name the same resource and node
-  const hasTwin = relations.constraints.some(
-    (other) =>
-      other.id !== id &&
-      attribute(other.element, "rsc") === resource &&
-      attribute(other.element, "node") === node,
-  );
-  if (resource === null || isInClone || !isPlain || hasTwin) return null;
-  return `quorate pcs constraint location add ${id} ${resource} ${node} score=${score}`;
 }
 
 /**
@@ -242,7 +212,7 @@ function promotions(
         text:
           `Pin the promoted instance of ${top} to ${name} until cleared, ` +
           "but only if the data there is up to date",
-        command: `quorate crm crm_resource --move --promoted -r ${top} -N ${name}`,
+        command: `quorate resource move ${top} ${name} --keep --promoted`,
         edit: withConstraint(constraint),
       };
     });

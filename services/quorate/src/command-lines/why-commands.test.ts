@@ -137,12 +137,12 @@ test.each<Given>([
     name: "a preference",
     constraints: `${PREFERS_N2}<rsc_location id="l" rsc="a" node="n1" score="5"/>`,
     node: "n1",
-    want: "quorate pcs constraint location add l a n1 score=10",
+    want: "quorate constraint update l score=10",
   },
   {
     name: "a preference by rule",
     node: "n1",
-    want: "quorate pcs constraint location add l a n1 score=10",
+    want: "quorate constraint update l score=10",
     constraints: `${PREFERS_N2}<rsc_location id="l" rsc="a"><rule id="r" score="5"><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>`,
   },
   {
@@ -171,7 +171,7 @@ test.each<Given>([
     node: "n2",
     running: "a",
     resources: `<clone id="k">${meta("k", "promotable=true")}${primitive("a")}</clone>`,
-    want: "quorate crm crm_resource --move --promoted -r k -N n2",
+    want: "quorate resource move k n2 --keep --promoted",
   },
 ])("$name", async (given) => {
   const question = { resource: given.resource ?? "a", node: given.node ?? null };

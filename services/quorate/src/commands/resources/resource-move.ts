@@ -10,6 +10,7 @@ const LIFETIME = "1h";
 
 interface MoveOptions {
   readonly keep?: boolean;
+  readonly promoted?: boolean;
   readonly lifetime?: string;
   /** Seconds to wait, or false for `--no-wait`. */
   readonly wait: number | false;
@@ -27,6 +28,7 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
       `how long the constraint lasts if stickiness is too low: 8h, PT8H (default: ${LIFETIME})`,
     )
     .option("--keep", "keep the constraint until `clear` or the end of --lifetime, and do not wait")
+    .option("--promoted", "with --keep: move only the promoted instance of a promotable clone")
     .addOption(
       new Option("--wait <seconds>", "how long to wait; 0 returns at once")
         .argParser(parseSeconds)
@@ -69,12 +71,12 @@ async function moveResource(
   cli: Cli,
   id: string,
   node: string | undefined,
-  { keep = false, lifetime, wait }: MoveOptions,
+  { keep = false, promoted = false, lifetime, wait }: MoveOptions,
 ): Promise<number> {
   const endMs = keep && lifetime === undefined ? null : endOf(cli, lifetime ?? LIFETIME);
-  // If both `--keep` and a node are given, the constraint always uses the Started role, as existing
-  // scripts expect
-  const role = keep && node !== undefined ? ({ role: "Started" } as const) : {};
+  // With `--keep` and a node, the constraint uses the Started role by default, as existing scripts
+  // expect. Otherwise the planner chooses the promoted instance, if there can be one
+  const role = keep && node !== undefined && !promoted ? ({ role: "Started" } as const) : {};
   const intent = { kind: "move", resource: id, node: node ?? null, endMs, ...role } as const;
   return keep ? moveAndKeep(cli, intent) : moveAndWait(cli, intent, wait === false ? 0 : wait);
 }
