@@ -3,15 +3,17 @@
  * every front end that can express it, for each role. `QUORATE_FRONT_END_SEEDS` sets the count.
  */
 import { type XmlElement, child, clusterValue, movesInForce, serializeXml } from "@quorate/cib";
-import { EXIT, exitOfCode } from "@quorate/cli";
-import type { Action, QuorateClient } from "@quorate/client";
+import { exitOfCode } from "@quorate/cli";
+import type { Action, IntentData, QuorateClient } from "@quorate/client";
 import { Prng, isQuorateError } from "@quorate/core";
 import {
   Draft,
+  type DraftElement,
   allResources,
   attributeValue,
   cloneAround,
   operationsOf,
+  pairsIn,
 } from "@quorate/operations";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
@@ -21,9 +23,7 @@ import {
   startSimulatedCluster,
 } from "@quorate/fixtures/simulated-cluster";
 
-const SEEDS = Number(process.env["QUORATE_FRONT_END_SEEDS"] ?? 33);
 const AGENT = "ocf:test:Service";
-const FORBIDDEN = exitOfCode("QUORATE_FORBIDDEN");
 const by = "test";
 
 let cluster: SimulatedCluster;
@@ -57,6 +57,7 @@ function randomConfiguration(prng: Prng): string {
     `clone stacks stack ${stopped()}`,
     pick(prng, ["", "order after Mandatory: lone pair", "colocation with inf: lone pair"]),
     pick(prng, ["", "location cli-ban-lone-on-oak lone role=Started -inf: oak"]),
+    "location home spare 5: elm",
     pick(prng, ["", "property stop-removed-resources=false"]),
   ].join("\n");
 }
@@ -64,10 +65,26 @@ function randomConfiguration(prng: Prng): string {
 /** One intent, as each front end expresses it. */
 interface Forms {
   readonly native: string;
+  /** A command that an administrator has run before. */
+  readonly after?: string;
   /** Lines in the syntax of pcs, crmsh or Pacemaker's tools. */
   readonly foreign: readonly string[];
   readonly action?: Action;
   readonly call?: (client: QuorateClient) => Promise<unknown>;
+}
+
+/** The forms of an intent that has no call of its own. */
+function sent(intent: IntentData): Pick<Forms, "action" | "call"> {
+  const intents = [intent];
+  return {
+    action: { kind: "intents", intents },
+    call: (client) => client.perform({ intents, by }),
+  };
+}
+
+/** In crmsh's statements, a constraint on an unknown resource is only a warning. */
+function ifKnown(resource: string, line: string): readonly string[] {
+  return resource === "missing" ? [] : [line];
 }
 
 const TOP = ["lone", "spare", "pair", "copies", "stacks", "missing"];
@@ -82,6 +99,8 @@ const INTENTS: readonly ((prng: Prng) => Forms)[] = [
       : (["disable", "stop", "Stopped"] as const);
     return {
       native: `resource ${kind} ${resource}`,
+      // pcs enables by removing a value, so it has nothing to do for an enabled resource
+      ...(enabled && resource !== "missing" ? { after: `resource disable ${resource}` } : {}),
       foreign: [
         `pcs resource ${kind} ${resource}`,
         `crm resource ${verb} ${resource}`,
@@ -199,6 +218,122 @@ const INTENTS: readonly ((prng: Prng) => Forms)[] = [
     return {
       native: `resource delete ${resource}`,
       foreign: [`pcs resource delete ${resource} --no-stop`, `crm configure delete ${resource}`],
+      ...sent({ kind: "delete", ids: [resource] }),
+    };
+  },
+  (prng) => {
+    const [rsc, node] = [pick(prng, TOP), pick(prng, NODES)];
+    const score = pick(prng, ["50", "-50", "INFINITY"]);
+    const words = `constraint location ${rsc} prefers ${node}=${score}`;
+    return {
+      native: words,
+      foreign: [
+        `pcs ${words}`,
+        ...ifKnown(rsc, `crm configure location l ${rsc} ${score}: ${node}`),
+      ],
+      ...sent({ kind: "add-constraint", type: "location", attributes: { rsc, node, score } }),
+    };
+  },
+  (prng) => {
+    const [first, then] = [pick(prng, ["spare", "missing"]), pick(prng, ["pair", "copies"])];
+    const kind = pick(prng, ["Mandatory", "Optional"]);
+    const words = `constraint order ${first} then ${then} kind=${kind}`;
+    return {
+      native: words,
+      foreign: [
+        `pcs ${words}`,
+        ...ifKnown(first, `crm configure order o ${kind}: ${first} ${then}`),
+      ],
+      // oxlint-disable-next-line unicorn/no-thenable -- the name of the attribute in the CIB
+      ...sent({ kind: "add-constraint", type: "order", attributes: { first, then, kind } }),
+    };
+  },
+  (prng) => {
+    const [other, score] = [pick(prng, ["lone", "pair", "copies"]), pick(prng, ["9", "-INFINITY"])];
+    const attributes = { rsc: "spare", "with-rsc": other, score };
+    return {
+      native: `constraint colocation spare with ${other} ${score}`,
+      foreign: [
+        `pcs constraint colocation add spare with ${other} score=${score}`,
+        `crm configure colocation c ${score}: spare ${other}`,
+      ],
+      ...sent({ kind: "add-constraint", type: "colocation", attributes }),
+    };
+  },
+  (prng) => {
+    const score = pick(prng, ["200", "-INFINITY"]);
+    return {
+      native: `constraint update home score=${score}`,
+      foreign: [`pcs constraint location add home spare elm score=${score}`],
+      ...sent({ kind: "update-constraint", id: "home", settings: { score } }),
+    };
+  },
+  (prng) => {
+    const id = pick(prng, ["home", "after", "missing"]);
+    return {
+      native: `constraint delete ${id}`,
+      foreign: [`pcs constraint delete ${id}`, `crm configure delete ${id}`],
+      ...sent({ kind: "delete", ids: [id], only: "constraints" }),
+    };
+  },
+  (prng) => {
+    const member = pick(prng, ["owner", "copy", "last", "missing"]);
+    const group = pick(prng, member === "last" ? ["pair"] : ["pair", "stack", "fresh"]);
+    const statement = group === "fresh" ? "group fresh" : `modgroup ${group} add`;
+    const words = `resource group add ${group} ${member}`;
+    return {
+      native: words,
+      foreign: [`pcs ${words}`, `crm configure ${statement} ${member}`],
+      ...sent({ kind: "group", group, members: [member] }),
+    };
+  },
+  (prng) => {
+    const [group, member] = [pick(prng, ["pair", "stack"]), pick(prng, ["first", "last", "upper"])];
+    const words = `resource group remove ${group} ${member}`;
+    return {
+      native: words,
+      foreign: [`pcs ${words}`, `crm configure modgroup ${group} remove ${member}`],
+      ...sent({ kind: "ungroup", group, members: [member] }),
+    };
+  },
+  (prng) => {
+    const [resource, interval] = [pick(prng, PRIMITIVES), pick(prng, ["10s", "30s"])];
+    const words = `resource op add ${resource} monitor interval=${interval}`;
+    // crmsh replaces a monitor that has the same interval
+    const ofCrmsh = interval === "10s" ? [] : [`crm configure monitor ${resource} ${interval}`];
+    return {
+      native: words,
+      foreign: [`pcs ${words} --force`, ...ofCrmsh],
+      ...sent({ kind: "add-operation", resource, name: "monitor", options: { interval } }),
+    };
+  },
+  (prng) => {
+    const resource = pick(prng, PRIMITIVES);
+    const id = `${resource}-monitor-10s`;
+    return {
+      native: `resource op update ${id} interval=5s`,
+      foreign: [
+        `pcs resource update ${resource} op monitor interval=5s`,
+        `crm configure set ${resource}.monitor.interval 5s`,
+      ],
+      ...sent({ kind: "update-operation", id, settings: { interval: "5s" } }),
+    };
+  },
+  (prng) => {
+    const id = `${pick(prng, PRIMITIVES)}-monitor-10s`;
+    return {
+      native: `resource op delete ${id}`,
+      foreign: [`pcs resource op delete ${id}`],
+      ...sent({ kind: "remove-operation", id }),
+    };
+  },
+  (prng) => {
+    const node = pick(prng, [...NODES, "nowhere"]);
+    return {
+      native: `node standby ${node}`,
+      foreign: [`pcs node standby ${node}`, `crm node standby ${node}`],
+      action: { kind: "standby", node },
+      call: (client) => client.standbyNode({ node, standby: true, by }),
     };
   },
 ];
@@ -221,9 +356,16 @@ function meaning(): unknown {
   return {
     settings: settings.toSorted(),
     moves: movesInForce(cib.root),
-    constraints: draft.items("constraints").map(({ attributes }) => [...attributes].join()),
+    constraints: draft.items("constraints").map(constraintText),
+    nodes: draft.items("nodes").map((node) => [...pairsIn(node.children)].join()),
     properties: [clusterValue(cib, "stop-orphan-resources"), clusterValue(cib, "maintenance-mode")],
   };
+}
+
+/** Leaves out the id, and the default action, which only pcs writes. */
+function constraintText({ attributes }: DraftElement): string {
+  const own = [...attributes].filter(([name, value]) => name !== "id" && value !== "start");
+  return own.toSorted(([a], [b]) => a.localeCompare(b)).join();
 }
 
 interface Result {
@@ -245,17 +387,22 @@ function refusalOf(call: Promise<unknown>): Promise<number | null> {
   );
 }
 
-// The seed itself selects the intent and the role, so that 33 seeds cover all combinations
+// The seed itself selects the intent and the role, so that the default covers all combinations
+const SEEDS = Number(process.env["QUORATE_FRONT_END_SEEDS"] ?? INTENTS.length * ROLES.length);
 test.each(Array.from({ length: SEEDS }, (_, seed) => seed))("seed %i", async (seed) => {
   const prng = new Prng(seed);
   const configuration = randomConfiguration(prng);
   cluster.load(configuration);
-  const { native, foreign, action, call } = INTENTS[seed % INTENTS.length](prng);
-  cluster.role = ROLES[Math.floor(seed / INTENTS.length) % ROLES.length];
+  const { native, after, foreign, action, call } = INTENTS[seed % INTENTS.length](prng);
+  const role = ROLES[Math.floor(seed / INTENTS.length) % ROLES.length];
   const { client } = cluster;
-  const about = (form: string): string => `${cluster.role}: ${native} / ${form}\n${configuration}`;
+  const about = (form: string): string => `${role}: ${native} / ${form}\n${configuration}`;
   const resultOf = async (send: () => Promise<number | null>): Promise<Result> => {
     cluster.load(configuration);
+    cluster.role = "administrator";
+    if (after !== undefined) expect(await command(after)).toBeNull();
+    cluster.steps();
+    cluster.role = role;
     const refusal = await send();
     const xml = serializeXml(child(cluster.cib().root, "configuration") as XmlElement);
     return { refusal, meaning: meaning(), steps: cluster.steps(), xml };
@@ -263,6 +410,10 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))("seed %i", async (se
   const untouched = await resultOf(async () => null);
   const expected = await resultOf(() => command(native));
   if (expected.refusal !== null) expect(expected.xml, about("")).toBe(untouched.xml);
+
+  cluster.isOld = true;
+  const planned = await resultOf(() => command(native)).finally(() => (cluster.isOld = false));
+  expect(planned, about("planned by the command")).toEqual(expected);
 
   let said = "";
   const tried = await resultOf(async () => {
@@ -280,11 +431,6 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))("seed %i", async (se
     const { refusal, xml, ...effect } = await resultOf(() => command(line));
     // The syntaxes have their own exit codes and their own order of checks
     const isRefused = refusal !== null;
-    // Enabling what is enabled is no change in pcs, and so needs no right
-    if (expected.refusal === FORBIDDEN && !isRefused && line.startsWith("pcs resource enable")) {
-      expect(xml, about(line)).toBe(untouched.xml);
-      continue;
-    }
     expect({ isRefused, ...effect }, about(`${line}: ${refusal}`)).toEqual({
       isRefused: expected.refusal !== null,
       meaning: expected.meaning,
@@ -292,11 +438,8 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))("seed %i", async (se
     });
     if (isRefused) expect(xml, about(line)).toBe(untouched.xml);
   }
-  // The command validates before it sends. A node checks the role before it runs an agent
-  const isDoublyWrong = expected.refusal === EXIT.badData && cluster.role !== "administrator";
-  const ofApi = isDoublyWrong ? { ...expected, refusal: FORBIDDEN } : expected;
   if (call !== undefined)
-    expect(await resultOf(() => refusalOf(call(client))), about("API")).toEqual(ofApi);
+    expect(await resultOf(() => refusalOf(call(client))), about("API")).toEqual(expected);
   if (action === undefined) return;
   const confirm = async (): Promise<void> => {
     const { fingerprint, steps } = await client.previewAction(action);
@@ -304,7 +447,7 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))("seed %i", async (se
     expect(texts, about("preview")).toEqual(expected.steps);
     await client.applyAction({ action, fingerprint, by });
   };
-  expect(await resultOf(() => refusalOf(confirm())), about("console")).toEqual(ofApi);
+  expect(await resultOf(() => refusalOf(confirm())), about("console")).toEqual(expected);
 });
 
 /** A dry run joins the steps of a clone's instances in one line. */

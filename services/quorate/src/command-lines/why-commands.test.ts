@@ -140,6 +140,12 @@ test.each<Given>([
     want: "quorate constraint update l score=10",
   },
   {
+    name: "a preference with another attribute and a twin",
+    constraints: `${PREFERS_N2}<rsc_location id="l" rsc="a" node="n1" score="5" resource-discovery="always"/><rsc_location id="t" rsc="a" node="n1" score="1"/>`,
+    node: "n1",
+    want: "quorate constraint update l score=9",
+  },
+  {
     name: "a preference by rule",
     node: "n1",
     want: "quorate constraint update l score=10",
@@ -183,17 +189,4 @@ test.each<Given>([
   expect(command).toBe(given.want);
   const after = explainResource(await carryOut(command, cib), NOW_MS, question);
   expect(after.ok && after.value.answer).toBe("coming");
-});
-
-test.each([
-  { name: "has another attribute", more: 'resource-discovery="never"', other: "" },
-  { name: "has a twin", more: "", other: '<rsc_location id="t" rsc="a" node="n1" score="1"/>' },
-])("no command replaces a constraint that $name", ({ name, more, other }) => {
-  const own = `<rsc_location id="l" rsc="a" node="n1" score="5" ${more}/>`;
-  const cib = load({ name, want: "", constraints: PREFERS_N2 + own + other });
-  const explained = explainResource(cib, NOW_MS, { resource: "a", node: "n1" });
-  expect(explained.ok && explained.value.change?.found[0]).toMatchObject({
-    text: expect.stringContaining("Raise the score of location constraint l"),
-    command: null,
-  });
 });

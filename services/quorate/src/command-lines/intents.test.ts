@@ -1,0 +1,210 @@
+/** Tests the call that carries intents, and the commands that have no other syntax to compare. */
+import { findById, movesInForce, serializeXml } from "@quorate/cib";
+import type { IntentData, QuorateClient } from "@quorate/client";
+import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { SECRET_MASK } from "@quorate/core";
+import { runCli } from "../run-cli.ts";
+
+const AGENT = "ocf:test:Service";
+const CONFIGURATION = `primitive db ${AGENT} params password=hunter2 op monitor interval=10s
+  primitive web ${AGENT} op monitor interval=10s
+  location near web rule 5: #uname eq elm`;
+const by = "test";
+
+let cluster: SimulatedCluster;
+beforeAll(async () => void (cluster = await startSimulatedCluster()));
+beforeEach(() => {
+  Object.assign(cluster, { role: "administrator", isOld: false, hasLocalAgents: true });
+  cluster.load(CONFIGURATION);
+});
+afterEach(() => void vi.restoreAllMocks());
+afterAll(() => cluster.stop());
+
+async function done(line: string): Promise<string> {
+  const { code, text } = await cluster.run(line);
+  expect(code, `${line}: ${text}`).toBe(0);
+  return text;
+}
+
+function xmlOf(id: string): string | null {
+  const found = findById(cluster.cib().root.children[0], id);
+  return found && serializeXml(found);
+}
+
+describe("the node plans", () => {
+  test.each([
+    "resource disable web",
+    "resource move web oak",
+    "resource restart web",
+    "node standby ash",
+    "property set batch-limit=3",
+    "constraint order db then web",
+    "resource group add site db web",
+    "crm resource stop web",
+  ])("%s sends no XML", async (line) => {
+    const apply = vi.spyOn(cluster.client, "cibApply");
+    const { epoch } = cluster.cib().version;
+    await done(line);
+    expect(cluster.cib().version.epoch).toBeGreaterThan(epoch);
+    expect(apply).not.toHaveBeenCalled();
+  });
+
+  test("its agent validates for a command on a machine that has none", async () => {
+    cluster.hasLocalAgents = false;
+    const { code, text } = await cluster.run("resource update web ip=10.0.0.1000");
+    expect(code).toBe(65);
+    expect(text).toMatch(/^error: web: .* 10.0.0.1000 is no address\nquorate: .* use --force/);
+    expect(await done("resource update web ip=10.0.0.1000 --force")).toMatch(/^warning: web: /);
+  });
+
+  test("the JSON output has the new version", async () => {
+    const { cib } = JSON.parse(await done("resource disable web --output-as json"));
+    expect(cib).toMatch(new RegExp(`^0\\.${cluster.cib().version.epoch}\\.`));
+  });
+
+  test("the command plans an intent that the node does not know", async () => {
+    const { perform } = cluster.client;
+    vi.spyOn(cluster.client, "perform").mockImplementation((request) =>
+      perform({ ...request, intents: [{ ...request.intents[0], ofLaterVersion: true }] }),
+    );
+    await done("resource delete web");
+    expect(xmlOf("web")).toBeNull();
+  });
+
+  test("concurrent changes are all stored", async () => {
+    const ids = ["a", "b", "c", "d"];
+    const create = (id: string) => [{ kind: "create", id, agent: AGENT }];
+    await Promise.all(ids.map((id) => cluster.client.perform({ intents: create(id), by })));
+    expect(ids.filter((id) => xmlOf(id) !== null)).toEqual(ids);
+  });
+});
+
+describe("a user who may not read a password", () => {
+  const setting = (password: string): IntentData[] => [
+    { kind: "set", resources: ["db"], set: "instance_attributes", settings: { password } },
+  ];
+
+  test.each(["unchecked", "nothing"] as const)("cannot test a guess: %s", async (refuses) => {
+    cluster.role = "operator";
+    for (const guess of ["hunter2", "wrong"]) {
+      const asked = cluster.client.perform({ intents: setting(guess), refuses, dryRun: true, by });
+      await expect(asked).rejects.toMatchObject({ code: "QUORATE_FORBIDDEN" });
+    }
+  });
+
+  test("does not get it as the previous value", async () => {
+    cluster.role = "observer";
+    const request = {
+      intents: setting(SECRET_MASK),
+      refuses: "unchecked",
+      dryRun: true,
+      by,
+    } as const;
+    const { json } = await cluster.client.perform(request);
+    expect(JSON.parse(json).pairs).toMatchObject([{ name: "password", previous: SECRET_MASK }]);
+  });
+});
+
+test.each([
+  "resource update web ip=10.0.0.1000",
+  "pcs resource update web ip=10.0.0.1000 --agent-validation",
+])("a missing right is reported before a wrong value: %s", async (line) => {
+  cluster.role = "operator";
+  const { text } = await cluster.run(line);
+  expect(text).toContain("QUORATE_FORBIDDEN");
+  expect(text).not.toContain("no address");
+});
+
+test.each(["pcs resource enable web", "resource clear web", "resource update web size="])(
+  "%s changes nothing, and so needs no right",
+  async (line) => {
+    cluster.role = "observer";
+    const { epoch } = cluster.cib().version;
+    await done(line);
+    expect(cluster.cib().version.epoch).toBe(epoch);
+  },
+);
+
+test.each([
+  [[{ kind: "explode" }], `"explode" as intents[0].kind; expected set, `],
+  [[{ kind: "define", statements: [], mode: "replace" }], `"define" as intents[0].kind`],
+  [[{ kind: "delete", ids: "web" }], "intents[0].ids: expected a list"],
+  [[{ kind: "delete", ids: ["web"], forse: true }], "the field intents[0].forse"],
+  [[{ kind: "property", settings: { a: 1 } }], "intents[0].settings.a: expected a string"],
+  [[{ kind: "ban", resource: "web", node: "ash", endMs: 1e18 }], "intents[0].endMs: expected ms"],
+  [[{ kind: "add-constraint", type: "location", rules: ["<"] }], "expected a <rule> element"],
+  [[{ kind: "delete", ids: Array.from({ length: 1_000 }, () => "web") }], "more than 1000 values"],
+  [[null], "intents[0]: expected an object"],
+])("a malformed intent is refused: %#", async (intents, message) => {
+  await expect(cluster.client.perform({ intents, by })).rejects.toMatchObject({
+    code: "QUORATE_USAGE",
+    message: expect.stringContaining(message),
+  });
+});
+
+describe("constraints", () => {
+  test("update changes the score of the only rule", async () => {
+    await done("constraint update near score=inf resource-discovery=never");
+    expect(xmlOf("near")).toMatch(/resource-discovery="never">\s*<rule [^>]*score="INFINITY"/);
+  });
+
+  test("a rule gets its ids", async () => {
+    await done("constraint location db rule score=-inf not_defined pingd or pingd lt 1");
+    expect(xmlOf("location-db-rule")).toMatch(/score="-INFINITY" boolean-op="or".*pingd.*pingd/s);
+  });
+
+  test.each(["nothing", "web"])("delete %s points to the list of constraints", async (id) => {
+    const { code, text } = await cluster.run(`constraint delete ${id}`);
+    expect(code).toBe(105);
+    expect(text).toContain(`there is no constraint ${id}; see \`quorate constraint list\``);
+    expect(xmlOf("web")).not.toBeNull();
+  });
+
+  test("a new group takes over those of its members", async () => {
+    await done("resource group add site db web");
+    expect(xmlOf("near")).toContain('rsc="site"');
+  });
+});
+
+test("resource op lists, changes and deletes operations by their ids", async () => {
+  await done("resource op add web start timeout=90s");
+  await done("resource op update web-monitor-10s interval=5s OCF_CHECK_LEVEL=10");
+  expect(await done("resource op list web")).toBe(
+    "web-monitor-10s: monitor interval=5s\nweb-start-0: start timeout=90s interval=0\n",
+  );
+  expect(xmlOf("web-monitor-10s")).toContain('name="OCF_CHECK_LEVEL" value="10"');
+  expect((await cluster.run("resource op add web monitor interval=5")).code).toBe(108);
+  await done("resource op delete web-start-0 web-monitor-10s");
+  expect(await done("resource op list web")).toBe("web has no operations of its own\n");
+});
+
+test("resource move --keep --promoted pins only the promoted instance", async () => {
+  await done("resource promotable db");
+  await done("resource move db-clone oak --keep --promoted");
+  expect(movesInForce(cluster.cib().root)).toMatchObject([{ node: "oak", isPromotedOnly: true }]);
+});
+
+test.each([
+  ["resource cleanup", ["db", "web"]],
+  ["resource cleanup --node elm", ["db elm"]],
+  ["resource cleanup --node oak", []],
+])("%s cleans up each failed resource once", async (line, want) => {
+  const cleaned: string[] = [];
+  const client = {
+    status: async () => ({
+      nodes: [{ name: "ash" }, { name: "elm" }, { name: "oak" }],
+      failCounts: [{ resource: "db:0", node: "ash" }],
+      failedOperations: [
+        { resource: "db:1", node: "elm" },
+        { resource: "web", node: "ash" },
+      ],
+    }),
+    cleanup: async ({ resource, node = "" }) => void cleaned.push(`${resource} ${node}`.trim()),
+    close() {},
+  } as unknown as QuorateClient;
+  const environment = fakeCliEnvironment({ connect: async () => client });
+  expect(await runCli(line.split(" "), environment, "1")).toBe(0);
+  expect(cleaned).toEqual(want);
+});
