@@ -27,7 +27,6 @@ export {
   moveId,
   nodeOfMove,
   putConstraint,
-  removeConstraints,
 } from "./changes/move-constraint.ts";
 export type { MoveSpec } from "./changes/move-constraint.ts";
 export { movesInForce } from "./changes/list-move-constraints.ts";

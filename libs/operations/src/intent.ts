@@ -3,8 +3,8 @@
  * Quorate's own behaviour. The others are the deliberate differences of pcs, crmsh and crm_resource.
  */
 import type { MoveSpec } from "@quorate/cib";
-import type { Pairs } from "./draft.ts";
 import type { ChangeMode, Statement } from "./define/statement.ts";
+import type { Pairs } from "./draft.ts";
 
 export type Intent =
   | SetIntent

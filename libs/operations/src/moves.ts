@@ -11,10 +11,10 @@ import {
 import { isPromotable } from "./attribute-value.ts";
 import { type DraftElement, draftOf, elementOf } from "./draft.ts";
 import type { ClearIntent, MoveIntent } from "./intent.ts";
+import { refuseNode } from "./node-attributes.ts";
 import type { Facts, Planning } from "./planning.ts";
 import { refuse } from "./refusal.ts";
 import { cloneAround, nodesOf, resourceOf } from "./resources.ts";
-import { refuseNode } from "./node-attributes.ts";
 
 export function moveResource(planning: Planning, intent: MoveIntent): void {
   const { draft, facts } = planning;

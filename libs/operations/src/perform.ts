@@ -25,11 +25,11 @@ import {
 import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 import { changedDefinitions } from "./advised-operations.ts";
+import { ChangeRefused, warningOf } from "./change-refused.ts";
 import { changesBetween } from "./describe-changes.ts";
 import type { Intent } from "./intent.ts";
 import { type Plan, edit, plan, replacementBy } from "./plan.ts";
 import type { Facts } from "./planning.ts";
-import { ChangeRefused, warningOf } from "./change-refused.ts";
 
 export interface ChangeRequest {
   readonly intents: readonly Intent[];

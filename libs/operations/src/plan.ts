@@ -11,22 +11,22 @@ import {
 } from "@quorate/cib";
 import { withAdvisedOperations } from "./advised-operations.ts";
 import { cloneResource } from "./clone-resource.ts";
+import { addConstraint, updateConstraint } from "./constraints.ts";
 import { createResource } from "./create-resource.ts";
+import { defineElements } from "./define/change-configuration.ts";
 import { deleteElements } from "./delete-elements.ts";
 import { Draft } from "./draft.ts";
+import { groupResources, ungroupResources } from "./group-members.ts";
 import type { Intent } from "./intent.ts";
 import { clearMoves, moveResource } from "./moves.ts";
 import { narrowChanges } from "./narrow-changes.ts";
+import { setNodeAttributes } from "./node-attributes.ts";
 import type { Facts, Outcome, Planning } from "./planning.ts";
 import { promotedMonitorWarnings, withPromotedMonitors } from "./promoted-monitor.ts";
 import { renameElement } from "./rename-element.ts";
+import { addOperation, operationOf, updateOperation } from "./resource-operations.ts";
 import { setAttributes } from "./set-attributes.ts";
 import { setProperties } from "./set-properties.ts";
-import { addConstraint, updateConstraint } from "./constraints.ts";
-import { groupResources, ungroupResources } from "./group-members.ts";
-import { setNodeAttributes } from "./node-attributes.ts";
-import { addOperation, operationOf, updateOperation } from "./resource-operations.ts";
-import { defineElements } from "./define/change-configuration.ts";
 
 export interface Plan extends Outcome {
   /** The CIB after the change, with its old version. Unchanged elements are the same objects. */

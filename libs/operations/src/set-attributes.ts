@@ -9,6 +9,7 @@ import {
 import { type Draft, type DraftElement, plainPairs, plainSets } from "./draft.ts";
 import type { Intent, Reach, SetIntent } from "./intent.ts";
 import type { Planning, WrittenPair } from "./planning.ts";
+import { refuse } from "./refusal.ts";
 import {
   CLONES,
   RESOURCES,
@@ -17,7 +18,6 @@ import {
   resourceOf,
   withTagsExpanded,
 } from "./resources.ts";
-import { refuse } from "./refusal.ts";
 
 interface Setting extends SettingName {
   readonly value: string | null;

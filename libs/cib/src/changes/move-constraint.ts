@@ -50,12 +50,6 @@ export function putConstraint(root: XmlElement, constraint: XmlElement): CibOper
     : { kind: "create", section: "constraints", xml, parentId: null };
 }
 
-export function removeConstraints(ids: readonly string[]): CibOperation {
-  const constraints = ids.map((id) => makeElement("rsc_location", { id }));
-  const xml = serializeXml(makeElement("constraints", {}, constraints));
-  return { kind: "delete", section: "constraints", xml };
-}
-
 /** Returns the node that a move constraint names. */
 export function nodeOfMove(constraint: XmlElement): string | null {
   const rule = child(constraint, "rule");

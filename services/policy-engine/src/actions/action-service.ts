@@ -3,8 +3,7 @@
  * The configuration is submitted as a whole with its version, so that the log itself rejects it
  * after a concurrent change.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Caller, admitChange, isRestricted } from "@quorate/access";
+import { isRestricted } from "@quorate/access";
 import {
   type Cib,
   type CibOperation,
@@ -14,7 +13,7 @@ import {
   epochText,
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
-import { admitCibOperation, asReadNow } from "@quorate/policy-engine";
+import { performChange, replacementBy } from "@quorate/operations";
 import { type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type ActionProto,
@@ -27,11 +26,14 @@ import {
   cibVersionToProto,
   configChangeToProto,
 } from "@quorate/wire";
-import { performChange, replacementBy } from "@quorate/operations";
 import { createSerialQueue } from "../analysis/serial-queue.ts";
 import { compareConfigurations } from "../history/compare-versions.ts";
+import { planRevert } from "../history/plan-revert.ts";
 import type { AgentSecrets } from "../node/agent-secrets.ts";
+import { requestOf, required } from "./action-intents.ts";
 import { fingerprintOf, requireFresh } from "./fingerprint.ts";
+import { type NodeHost, nodeHost } from "./node-host.ts";
+import { type PerformParts, perform } from "./perform-call.ts";
 import type { Prediction } from "./predict-action.ts";
 import {
   type StatusChange,
@@ -39,10 +41,6 @@ import {
   statusCommand,
   transientRemovals,
 } from "./status-changes.ts";
-import { planRevert } from "../history/plan-revert.ts";
-import { requestOf, required } from "./action-intents.ts";
-import { type NodeHost, nodeHost } from "./node-host.ts";
-import { type PerformParts, perform } from "./perform-call.ts";
 
 export interface ActionParts extends PerformParts {
   readonly agentSecrets: AgentSecrets;
@@ -72,22 +70,6 @@ export function createActionService(parts: ActionParts): RpcService {
   const { replica } = engine;
   // Planning and access checks run beside the policy loop, so they must not pile up
   const inTurn = createSerialQueue("previews");
-
-  /** Makes the checks of a real change, and returns the operation with its secrets unmasked. */
-  async function admit(
-    cib: Cib,
-    asked: CibOperation,
-    caller: Caller,
-  ): Promise<CibOperation | null> {
-    await nextTurn();
-    const privateParameters = await agentSecrets(cib.root);
-    const operation = asReadNow(asked, cib);
-    const allowed = admitChange({ cib, operation, caller, privateParameters });
-    if (!allowed.ok) throw new QuorateError(allowed.error.code, allowed.error.message);
-    const valid = allowed.value && admitCibOperation(replica, allowed.value);
-    if (valid?.ok === false) throw new QuorateError("QUORATE_CIB_INVALID", valid.error.join("\n"));
-    return allowed.value;
-  }
 
   /** Secrets are masked in `cib` unless the caller may change them. */
   async function planAction(action: ActionProto, cib: Cib, host: NodeHost): Promise<Plan> {
@@ -119,7 +101,10 @@ export function createActionService(parts: ActionParts): RpcService {
     const [from, to] = [child(cib.root, "configuration")!, child(document, "configuration")!];
     const { changes } = await compareConfigurations({ from, to }, agentSecrets);
     const operation = changes.length === 0 ? null : replacementBy(document);
-    const admitted = operation && (await admit(real, operation, caller));
+    const [admitted = null] = await host.check({
+      changes: operation ? [operation] : [],
+      transient: [],
+    });
     for (const status of statuses) authorizeStatusChange(status, caller, real);
     // If the caller replaces a secret that they may not read, a prediction from the real CIB would
     // reveal whether they have guessed it

@@ -2,6 +2,7 @@
 import { type Caller, isRestricted, readableCib, seesSecrets } from "@quorate/access";
 import {
   type Cib,
+  type CibOperation,
   type XmlElement,
   child,
   epochText,
@@ -36,8 +37,8 @@ export interface NodeHost extends ChangeHost {
   latest(): Promise<Cib>;
   /** Returns the parts of a CIB that the caller may read. */
   readable(cib: Cib): Promise<Cib>;
-  /** Fails as storing the change would. */
-  check(change: PlannedChange): Promise<void>;
+  /** Fails as storing the change would. Returns its operations with their secrets unmasked. */
+  check(change: PlannedChange): Promise<readonly CibOperation[]>;
   readonly caller: Caller;
 }
 

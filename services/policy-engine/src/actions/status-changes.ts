@@ -2,8 +2,8 @@
 import { type Caller, refusalOf } from "@quorate/access";
 import type { Cib } from "@quorate/cib";
 import { type NodeName, QuorateError, type ResourceId, type WallMs } from "@quorate/core";
-import type { Command } from "@quorate/replica";
 import type { PlannedChange } from "@quorate/policy-engine";
+import type { Command } from "@quorate/replica";
 
 export type StatusChange =
   | {

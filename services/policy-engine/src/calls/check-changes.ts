@@ -21,11 +21,14 @@ export interface CheckContext {
   readonly agentSecrets: AgentSecrets;
 }
 
-/** @throws QuorateError the error of the first change that would be refused */
+/**
+ * Returns the operations that would change something, with their secrets unmasked.
+ * @throws QuorateError the error of the first change that would be refused
+ */
 export async function checkChanges(
   { operations, calls }: Changes,
   { replica, caller, agentSecrets }: CheckContext,
-): Promise<void> {
+): Promise<readonly CibOperation[]> {
   if (operations.length > OPERATIONS_MAX || calls.length > CALLS_MAX) {
     const message = `at most ${OPERATIONS_MAX} operations and ${CALLS_MAX} calls can be checked`;
     throw new QuorateError("QUORATE_USAGE", message);
@@ -33,6 +36,7 @@ export async function checkChanges(
   let { cib } = replica;
   const askAgents = isRestricted(cib, caller) ? agentSecrets : UNKNOWN_AGENTS;
   const privateParameters = await askAgents(cib.root);
+  const admitted: CibOperation[] = [];
   for (const asked of operations) {
     // The checks run beside the policy loop, and must not hold it up
     await nextTurn();
@@ -43,6 +47,7 @@ export async function checkChanges(
     const valid = admitCibOperation({ cib, featureLevel: replica.featureLevel }, allowed.value);
     if (!valid.ok) throw new QuorateError("QUORATE_CIB_INVALID", valid.error.join("\n"));
     cib = valid.value.result ?? cib;
+    admitted.push(allowed.value);
   }
   for (const { method, resource, node, name, value } of calls) {
     await nextTurn();
@@ -51,4 +56,5 @@ export async function checkChanges(
     const refused = refusalOf({ path, subject }, caller, replica.cib);
     if (refused !== null) throw new QuorateError("QUORATE_FORBIDDEN", refused);
   }
+  return admitted;
 }

@@ -1,5 +1,5 @@
 /** `quorate crash-reports`: lets the nodes send their kernel crashes to each other. */
-import { clusterValue, setPropertyOperation } from "@quorate/cib";
+import { clusterValue } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
@@ -24,6 +24,7 @@ import {
   isWorking,
   renderCrashReports,
 } from "../../output/render-crash-reports.ts";
+import { performRoutine } from "../../targets/perform-intents.ts";
 
 const NAME = "crash-reports";
 /** A node reports a failed test after three tries. */
@@ -89,11 +90,8 @@ async function disable(cli: Cli): Promise<number> {
 }
 
 async function setEnabled(cli: Cli, isEnabled: boolean): Promise<void> {
-  const client = await cli.client();
-  const cib = await fetchCib(client);
-  if (clusterValue(cib, NAME) === isEnabled) return;
-  const change = setPropertyOperation(cib.root, { name: NAME, value: String(isEnabled) });
-  await client.cibApply(change, cli.environment.user);
+  if (clusterValue(await fetchCib(await cli.client()), NAME) === isEnabled) return;
+  await performRoutine(cli, [{ kind: "property", settings: new Map([[NAME, String(isEnabled)]]) }]);
 }
 
 async function readState(client: QuorateClient): Promise<CrashReportsState> {

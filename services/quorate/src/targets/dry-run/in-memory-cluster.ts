@@ -5,21 +5,17 @@
 import {
   type Cib,
   type CibOperation,
-  applyOperation,
-  compareVersions,
   epochText,
-  liveErrors,
   parseXml,
-  pauseToleranceErrors,
   replaceOperation,
   revertedDocument,
   serializeCib,
-  timeZoneErrors,
 } from "@quorate/cib";
 import type { ChangeCheck, QuorateClient } from "@quorate/client";
 import { isSameEpoch } from "@quorate/replica";
 import {
   type SimulatedReplica,
+  admitCibOperation,
   fenceRequest,
   simulatedReplica,
   whyNotFenced,
@@ -50,7 +46,9 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
       return { xml: serializeCib(cib), version: cib.version, dc: null, haveQuorum: true };
     },
     async cibApply(operation, by) {
-      refuseUnsupported(replica.cib, operation);
+      // A node before 0.5.0 cannot check a dry run, so its rules are applied here too
+      const valid = admitCibOperation({ cib: replica.cib, featureLevel: Infinity }, operation);
+      if (!valid.ok) throw new QuorateError("QUORATE_CIB_INVALID", valid.error.join("\n"));
       apply((about) => ({ kind: "cib", ...about, by, operation }));
       operations.push(operation);
       return { version: replica.cib.version };
@@ -86,22 +84,6 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
     },
   };
   return { client, changes: { operations, calls }, simulated };
-}
-
-/**
- * Rejects an operation that adds a feature that a live cluster does not support. Unsupported
- * features that the CIB already contains are tolerated.
- */
-function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation>[1]): void {
-  const changed = applyOperation(cib, operation);
-  if (!changed.ok || compareVersions(changed.value.version, cib.version) === 0) return;
-  const linesOf = ({ root }: Cib): string[] =>
-    [...liveErrors(root), ...pauseToleranceErrors(root), ...timeZoneErrors(root)].map(
-      ({ path, message }) => `${path}: ${message}`,
-    );
-  const existing = new Set(linesOf(cib));
-  const problems = linesOf(changed.value).filter((line) => !existing.has(line));
-  if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));
 }
 
 /** The calls that change nothing. A new call is not forwarded until it is listed here. */
