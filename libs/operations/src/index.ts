@@ -1,7 +1,7 @@
 export { changedDefinitions, withAdvisedOperations } from "./advised-operations.ts";
 export { agentAttributes, providerOf } from "./agent-name.ts";
 export { attributeValue, isPromotable } from "./attribute-value.ts";
-export { completeIds, freeId, targetOf, withOldIds } from "./complete-ids.ts";
+export { targetOf } from "./complete-ids.ts";
 export { OPERATION_ATTRIBUTES, OPERATION_NAMES } from "./resource-operations.ts";
 export { changeConfiguration } from "./define/change-configuration.ts";
 export { areEquivalent, referencedIds } from "./define/element-equivalence.ts";
@@ -9,9 +9,9 @@ export { flattenResources, membersOf } from "./define/flatten-resources.ts";
 export { MEMBER } from "./define/statement.ts";
 export type { ChangeMode, Statement } from "./define/statement.ts";
 export { changesBetween } from "./describe-changes.ts";
-export { Draft, DraftElement, draftOf, pairsIn } from "./draft.ts";
+export { Draft, DraftElement, pairsIn } from "./draft.ts";
 export type { Pairs } from "./draft.ts";
-export { groupNamed, place } from "./group-members.ts";
+export { place } from "./group-members.ts";
 export {
   constraintIntent,
   metaIntent,
@@ -28,30 +28,19 @@ export type {
   NodeIntent,
   OperationSpec,
   Position,
-  Reach,
   SetKind,
 } from "./intent.ts";
 export { BEYOND_THIS_NODE, readIntents } from "./intent-json.ts";
 export { nodeOf, refuseNode } from "./node-attributes.ts";
 export { ChangeRefused, FORCE_ADVICE, warningOf } from "./change-refused.ts";
 export { ATTEMPTS_MAX, detailsOf, enablesTwoNode, performChange } from "./perform.ts";
-export type {
-  ChangeDetails,
-  ChangeHost,
-  ChangeRequest,
-  Finding,
-  Performed,
-  Prepared,
-} from "./perform.ts";
+export type { ChangeDetails, ChangeHost, ChangeRequest, Finding, Performed } from "./perform.ts";
 export { applyIntents, edit, plan, replacementBy } from "./plan.ts";
 export type { Plan } from "./plan.ts";
-export type { Facts, Instance, Outcome, WrittenPair } from "./planning.ts";
+export type { Facts, Instance, Outcome } from "./planning.ts";
 export { promotedMonitorWarnings } from "./promoted-monitor.ts";
-export { redirectConstraint } from "./redirect-constraints.ts";
 export {
-  RESOURCE_ATTRIBUTES,
   constraintsOn,
-  isLeftEmpty,
   keepingSharedParts,
   referencesTo,
   removeWithReferences,
@@ -69,4 +58,4 @@ export {
   withTagsExpanded,
 } from "./resources.ts";
 export { undoIntents } from "./set-attributes.ts";
-export { propertyNames, updateOtherNames } from "./set-properties.ts";
+export { propertyNames } from "./set-properties.ts";
