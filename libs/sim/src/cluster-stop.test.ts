@@ -207,8 +207,22 @@ test.each(MOMENTS)(
     run(given.afterMs);
     for (const node of nodes) node.powerOff();
     run(1_000);
-    for (const node of nodes) node.powerOn();
+    for (const node of nodes) {
+      node.powerOn();
+      run(2_500);
+    }
     run(20_000);
     expect(running()).toHaveLength(RESOURCES);
   },
 );
+
+test("start waits for a node whose disk is slow, so that its resources start once", () => {
+  const { world, nodes, run, running, dc, stop, start, resourcesOf } = cluster();
+  const before = running();
+  stop();
+  run(5_000);
+  world.queue.after(1_500, nodes.findLast((node) => node !== dc())!.disk.stall());
+  start();
+  run(15_000);
+  expect([running(), resourcesOf("resource.started").length]).toEqual([before, RESOURCES]);
+});
