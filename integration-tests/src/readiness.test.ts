@@ -148,8 +148,8 @@ test.runIf(KIND === "namespaces")("a missing agent", { timeout: 8 * STEP_TIMEOUT
   };
   await onOthers(`mount -t tmpfs none ${agent.directory}`);
   await expectNoFailover(
-    /node1 lacks the agent ocf:test:Scripted/,
-    /Install ocf:test:Scripted on node1/,
+    /on node1, node2: db needs ocf:test:Scripted, which is not installed/,
+    /On node1, node2: copy the agent/,
     async () => {
       await onOthers(`umount ${agent.directory}`);
       await succeed("resource", "cleanup", "db");

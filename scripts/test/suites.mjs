@@ -168,6 +168,9 @@ const SYSTEM = [
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 180, [
     "debian-servers/*",
   ]),
+  machines("readiness", "faults of standbys, and power cuts that confirm them", 900, [
+    "systemd/readiness/*",
+  ]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),
   machines("bus-disk", "the event archive's disk fails, under systemd", 240, ["systemd/bus-disk"]),

@@ -127,9 +127,10 @@ async function fileFault(unit: string, get: Properties): Promise<UnitFault | nul
   for (const [what, paths, isUsable] of needed) {
     for (const path of paths) {
       if (CREATED.test(path) || (await isUsable(path))) continue;
-      const state = (await exists(path)) ? "is not executable" : "does not exist";
-      const text = `${path}, the ${what} of ${unit}, ${state}`;
-      return { text, remedy: "copy it from a node that has it", path };
+      const subject = `${path}, the ${what} of ${unit},`;
+      return (await exists(path))
+        ? { text: `${subject} is not executable`, remedy: `chmod +x ${path}`, path }
+        : { text: `${subject} does not exist`, remedy: "copy it from a node that has it", path };
     }
   }
   return null;

@@ -16,6 +16,7 @@ import {
 import type { FenceRecord } from "@quorate/replica";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import type { DrillResults } from "../state-queries/drill-results.ts";
+import { type FailedFencings, failedPeerFencings } from "../state-queries/failed-peer-fencings.ts";
 import type { FailoverBudget } from "./failover-budget.ts";
 import { type Lack, mergedLacks } from "./machine-faults.ts";
 import type { Blocker, FenceEvidence } from "./readiness-report.ts";
@@ -159,7 +160,7 @@ function statusBlocker(node: NodeName, { cib }: Question): Blocker | null {
 function ledgerBlocker(
   node: NodeName,
   devices: readonly FenceDevice[],
-  { fences = [], drills, nowMs }: Question,
+  { fences = [], drills, nowMs, cib, online }: Question,
 ): Blocker | null {
   const ids = devices.map(({ id }) => id);
   if (ids.length === 0) return null;
@@ -172,23 +173,24 @@ function ledgerBlocker(
         return { node: target, devices: device?.split(",") ?? [], atMs };
       }),
   ].filter((success) => success.devices.some((id) => ids.includes(id)));
-  const isCleared = ({ target, startedAtMs }: FenceRecord): boolean =>
+  const isCleared = ({ target, startedAtMs }: FailedFencings): boolean =>
     successes.some((one) => one.atMs >= startedAtMs && (target !== node || one.node === node));
-  const failures = switchings.filter(
-    (record) =>
-      (record.outcome === "failed" || record.outcome === "unknown") &&
-      nowMs - record.startedAtMs < FAILURE_AGE_MS_MAX &&
-      ids.every((id) => record.devices.includes(id)) &&
-      !isCleared(record),
-  );
+  const recorded = switchings
+    .filter(({ outcome }) => outcome === "failed" || outcome === "unknown")
+    .map((record) => ({ ...record, count: 1 }));
+  const failures = [...recorded, ...failedPeerFencings(cib, online)]
+    .filter((one) => nowMs - one.startedAtMs < FAILURE_AGE_MS_MAX)
+    .filter((one) => ids.every((id) => one.devices.includes(id)) && !isCleared(one))
+    .toSorted((a, b) => a.startedAtMs - b.startedAtMs);
+  const count = failures.reduce((sum, one) => sum + one.count, 0);
   const last = failures.at(-1);
-  if (last === undefined || failures.length < FAILURES_MIN) return null;
-  const attempts = `${failures.length} real attempts, the last to fence ${last.target}`;
+  if (last === undefined || count < FAILURES_MIN) return null;
+  const attempts = `${count} real attempts, the last to fence ${last.target}`;
   return {
     kind: "fencing",
     source: "ledger",
     cause: `${ids.join(", ")} failed ${attempts}: ${last.detail.slice(0, DETAIL_LENGTH_MAX)}`,
     remedy: "Repair the device, then prove that it switches: quorate drill",
-    evidence: { level: "drilled", atMs: last.endedAtMs ?? last.startedAtMs },
+    evidence: { level: "drilled", atMs: last.startedAtMs },
   };
 }

@@ -4,6 +4,10 @@ import type { FenceRecord } from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import type { DrillResults } from "../state-queries/drill-results.ts";
+import {
+  FAILED_FENCINGS_ATTRIBUTE,
+  failedFencingsText,
+} from "../state-queries/failed-peer-fencings.ts";
 import { budgetOf } from "./configured-budget.ts";
 import { obstaclesToSpare } from "./readiness-report.ts";
 import { type ReadinessInput, evaluateReadiness } from "./readiness.ts";
@@ -180,6 +184,21 @@ test.each<{
     setup: { attributes: { n1: REACHABLE } },
     input: { fences: twice("n3") },
     cause: /^pdu failed 2 real attempts, the last to fence n3: access denied$/,
+    remedy: /quorate drill/,
+  },
+  {
+    name: "attempts that one of two nodes made without quorum",
+    setup: {
+      attributes: {
+        n2: {
+          [FAILED_FENCINGS_ATTRIBUTE]: failedFencingsText({
+            ...attempt("n1", "failed"),
+            count: 12,
+          }),
+        },
+      },
+    },
+    cause: /^pdu failed 12 real attempts, the last to fence n1: access denied$/,
     remedy: /quorate drill/,
   },
   {

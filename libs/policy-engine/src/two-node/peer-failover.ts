@@ -23,6 +23,7 @@ import { LogEnd } from "./log-end.ts";
 import { type FenceEnded, PeerFencing, peerFencePlan } from "./peer-fencing.ts";
 import { RaceDelay } from "./race-delay.ts";
 import { type Loss, peerFailoverEntries } from "./peer-failover-entries.ts";
+import { UnreportedFailures } from "./unreported-failures.ts";
 
 /** After a successful fencing, heartbeats of the fenced boot must stop within this time. */
 const LAST_HEARTBEAT_MS = 3_000;
@@ -66,6 +67,7 @@ export interface PeerFailoverProgress {
 }
 
 export class PeerFailover {
+  readonly failures: UnreportedFailures;
   readonly #context: TwoNodeContext;
   readonly #logEnd: LogEnd;
   readonly #order: FencingOrder;
@@ -82,6 +84,7 @@ export class PeerFailover {
 
   constructor(context: TwoNodeContext, distrusted: DistrustedDevices) {
     this.#context = context;
+    this.failures = new UnreportedFailures(context);
     this.#logEnd = new LogEnd(context);
     this.#order = new FencingOrder(context);
     this.#devices = new DeviceWatch(`${context.config.session}/peer`);
@@ -275,7 +278,11 @@ export class PeerFailover {
     const { started, ended } = fencing;
     if (ended === null) return this.#endSbdWaitIfRebooted(phase, time);
     if (ended.outcome !== "succeeded") {
-      if (this.#statusOf(phase, time) === "sameBoot") return this.#fail(loss.peer, ended.detail);
+      if (this.#statusOf(phase, time) === "sameBoot") {
+        const last = { ...started, startedAtMs: started.atMs, detail: ended.detail };
+        this.failures.set({ ...last, count: (this.#failure?.count ?? 0) + 1 });
+        return this.#fail(loss.peer, ended.detail);
+      }
       this.#context.out.log("info", "the peer has rebooted: fencing ends", { node: loss.peer });
       return this.#backOff(ended.detail);
     }

@@ -184,9 +184,13 @@ export class TwoNodeMode {
     return this.#distrusted.ofNode(target);
   }
 
-  /** Returns the commands that report distrusted devices. Call only while a leader is known. */
+  /** Returns the commands that report distrusted and failed devices. Needs a leader. */
   unreported(time: Time): ReturnType<DistrustedDevices["unreported"]> {
-    return this.#peer === null ? [] : this.#distrusted.unreported(this.#peer, time);
+    if (this.#peer === null) return [];
+    return [
+      ...this.#distrusted.unreported(this.#peer, time),
+      ...this.peerFailover.failures.commands(time),
+    ];
   }
 
   mayPromote(learner: NodeName, time: Time): boolean {
