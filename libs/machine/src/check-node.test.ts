@@ -66,9 +66,9 @@ const fails = (text: string, code = 5): string =>
 
 test.each<[string, string, Prerequisite[], string]>([
   ["an accepted resource", "exit 0", [DISK], "passed "],
-  ["a silent failure", "exit 1", [ADDRESS], "failed validate-all exits with 1"],
-  ["a local file", fails("no /etc/db.conf"), [DISK, ADDRESS], "failed no /etc/db.conf"],
-  ["a similar directory", fails("no /srv/shared2/x"), [DISK], "failed no /srv/shared2/x"],
+  ["a silent failure", "exit 1", [ADDRESS], "rejected validate-all exits with 1"],
+  ["a local file", fails("no /etc/db.conf"), [DISK, ADDRESS], "rejected no /etc/db.conf"],
+  ["a similar directory", fails("no /srv/shared2/x"), [DISK], "rejected no /srv/shared2/x"],
   [
     "a file on the disk",
     fails("no /srv/shared/db.conf."),
@@ -78,7 +78,7 @@ test.each<[string, string, Prerequisite[], string]>([
   ["a silent failure behind a disk", "exit 1", [DISK], "unchecked the check needs disk"],
   ["a default on the disk", fails("bad /etc/x"), [{ ...DISK, name: "/srv/default" }], "unchecked"],
   ["the address", fails("/etc/x: bind() to 10.0.0.5:80 failed"), [ADDRESS], "unchecked"],
-  ["another address", fails("/etc/x: bind() to 10.0.0.50:80 failed"), [ADDRESS], "failed"],
+  ["another address", fails("/etc/x: bind() to 10.0.0.50:80 failed"), [ADDRESS], "rejected"],
   ["a missing program", fails("Setup problem: couldn't find command: fuser"), [DISK], "failed"],
   ["an unimplemented action", "exit 3", [], "unchecked"],
 ])("validation: %s", async (_, lines, before, want) => {
@@ -91,9 +91,16 @@ test("a dangling link to the shared disk is not a failure", async () => {
   expect((await validate(fails(`no ${dir}/etc/db.conf`), [DISK])).outcome).toBe("unchecked");
 });
 
+test("the complaint about a running resource is kept as it is", async () => {
+  expect(await validate(fails("bad URL"), [DISK], { isRunning: true })).toMatchObject({
+    outcome: "running",
+    detail: "bad URL",
+  });
+});
+
 test("only a configuration error is fatal", async () => {
-  expect(await validate(fails("x", 6), [])).toMatchObject({ outcome: "failed", isFatal: true });
-  expect(await validate(fails("x", 5), [])).toMatchObject({ outcome: "failed", isFatal: false });
+  expect(await validate(fails("x", 6), [])).toMatchObject({ outcome: "rejected", isFatal: true });
+  expect(await validate(fails("x", 5), [])).toMatchObject({ outcome: "rejected", isFatal: false });
 });
 
 test("the agent gets secrets and meta attributes, and its answer shows no secret", async () => {

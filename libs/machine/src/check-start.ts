@@ -37,6 +37,8 @@ export interface StartNeed extends Pick<
   "resource" | "name" | "standard" | "provider" | "type" | "parameters"
 > {
   readonly meta: Readonly<Record<string, string>>;
+  /** True if it runs here. Its validation then only shows which complaints do not matter. */
+  readonly isRunning?: boolean;
   readonly prerequisites: () => readonly Prerequisite[];
 }
 
@@ -113,13 +115,15 @@ async function validate(context: Context, need: StartNeed): Promise<Outcome> {
 
 async function judge(need: StartNeed, metaData: MetaData, result: RunResult): Promise<Outcome> {
   const { code, timedOut } = result;
-  if (code === OCF_EXIT.ok) return PASSED;
+  if (code === OCF_EXIT.ok) return need.isRunning === true ? running("") : PASSED;
   if (timedOut) return unchecked(`validate-all took more than ${VALIDATE_MS_MAX / 1_000} s`);
   if (code === null || code === OCF_EXIT.unimplemented || code === OCF_EXIT.notRunning)
     return unchecked(`validate-all of ${need.name} gave no answer`);
   const stderr = withoutSecrets(result.stderr, need, metaData);
   const isFatal = code === OCF_EXIT.notConfigured;
   const reason = agentErrorText(stderr, DETAIL_LENGTH_MAX);
+  const detail = reason === "" ? `validate-all exits with ${code}` : reason;
+  if (need.isRunning === true) return running(detail);
   const program = code === OCF_EXIT.notInstalled ? missingProgram(reason) : null;
   // A program with a path may be on the shared disk
   if (program !== null && !program.name.includes("/")) {
@@ -134,9 +138,8 @@ async function judge(need: StartNeed, metaData: MetaData, result: RunResult): Pr
   ];
   const absent = await absentFor(need, values, `${result.stdout}\n${result.stderr}`);
   if (absent !== null) return dependent(absent);
-  const detail = reason === "" ? `validate-all exits with ${code}` : reason;
   const remedy = `correct this, for example with the files of the node that runs ${need.resource}`;
-  return { ...failed(detail, remedy), isFatal };
+  return { outcome: "rejected", detail, remedy, isFatal };
 }
 
 async function absentFor(
@@ -176,6 +179,10 @@ function withoutSecrets(text: string, { parameters }: StartNeed, metaData: MetaD
 
 function failed(detail: string, remedy: string): Outcome {
   return { outcome: "failed", detail, remedy, isFatal: false };
+}
+
+function running(detail: string): Outcome {
+  return { outcome: "running", detail, remedy: null, isFatal: false };
 }
 
 function unchecked(detail: string): Outcome {

@@ -516,3 +516,22 @@ test("the disk of the active node is the right one, even if it is in the minorit
   const rows = evaluate({ a: other, b: other }, { activeOn: new Map([["web_fs", ["c"]]]) });
   expect(rows).toEqual(["a", "b"].map((node) => expect.stringMatching(`${node}: .* as on c:`)));
 });
+
+test.each([
+  ["the running copy passed", "", ["b"], "error"],
+  ["the running copy had another complaint", "no log file", ["b"], "error"],
+  ["the running copy had the same complaint", "17: Invalid URL of n1", [], "ok"],
+  ["no copy runs", null, [], "ok"],
+])("an agent rejects a standby, and %s", (_, complaint, lacking, level) => {
+  const start = { resource: "web_ip", remedy: null, isFatal: true, atMs: 1 };
+  const starts: Record<string, NonNullable<NodeFacts["starts"]>> = {
+    n1: complaint === null ? [] : [{ ...start, outcome: "running", detail: complaint }],
+    b: [{ ...start, outcome: "rejected", detail: "204: Invalid URL of b" }],
+  };
+  const nodes = Object.entries(starts).map(([node, own]) => {
+    return { node, facts: { ...factsOf("a"), starts: own }, silence: "", clock: null };
+  });
+  const input = { needs: needsOf(), nodes };
+  expect(failoverFindings(input, 1).lacks.map(({ node }) => node)).toEqual(lacking);
+  expect(evaluatePreflight(input).find(({ check }) => check === "starts")?.level).toBe(level);
+});

@@ -5,8 +5,7 @@
 import { checkInterfaces } from "./check-addresses.ts";
 import { checkDevices } from "./check-devices.ts";
 import { checkPrograms } from "./check-programs.ts";
-import { checkFenceSecrets, checkStarts } from "./check-starts.ts";
-import type { NodeFacts } from "./node-facts.ts";
+import { checkFenceSecrets, checkStarts, judgedStarts } from "./check-starts.ts";
 import { type PreflightInput, reportedFacts } from "./preflight-input.ts";
 import type { CheckRow } from "./report-row.ts";
 
@@ -52,27 +51,29 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
   const timeOf = (node: string, atMs: number | null | undefined): number =>
     Math.min(nowMs, Math.round((atMs ?? Number.POSITIVE_INFINITY) - aheadMs.get(node)!));
   const rows = failoverRows(input);
+  const starts = judgedStarts(input);
+  const fatal = starts.filter(({ outcome, isFatal }) => isFatal && outcome === "failed");
   const faults = (resourcesOf: (row: CheckRow) => readonly string[] | undefined): MachineFault[] =>
     rows.flatMap((row) => {
       const { node, text: cause, remedy } = row;
       const resources = resourcesOf(row) ?? [];
       if (node === null || resources.length === 0) return [];
       const facts = factsOf.get(node)!;
-      const isFatal = row.isFatal === true || hasFatalFailure(facts, resources);
+      const isFatal =
+        row.isFatal === true ||
+        fatal.some((one) => one.node === node && resources.includes(one.resource));
       const atMs = timeOf(node, facts.atMs);
       return [{ node, resources, cause, remedy: remedy ?? "", isFatal, atMs }];
     });
   return {
     lacks: faults(({ prevents }) => prevents),
     fenceFaults: faults(({ disables }) => disables),
-    startChecks: reported.flatMap(({ node, facts: { starts = [] } }) =>
-      starts
-        .filter(({ outcome }) => outcome !== "failed")
-        .map(({ resource, outcome, detail, atMs }) => {
-          const skipped = outcome === "passed" ? null : detail;
-          return { node, resource, skipped, atMs: timeOf(node, atMs) };
-        }),
-    ),
+    startChecks: starts
+      .filter(({ outcome }) => outcome !== "failed")
+      .map(({ node, resource, outcome, detail, atMs }) => {
+        const skipped = outcome === "passed" ? null : detail;
+        return { node, resource, skipped, atMs: timeOf(node, atMs) };
+      }),
     unchecked: input.nodes
       .filter(({ facts }) => facts?.problems.some(({ check }) => check === "answers") !== false)
       .map(({ node }) => node),
@@ -80,8 +81,4 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
       facts.problems.filter(({ check }) => check !== "answers").map(({ text }) => ({ node, text })),
     ),
   };
-}
-
-function hasFatalFailure({ starts = [] }: NodeFacts, resources: readonly string[]): boolean {
-  return starts.some(({ resource, isFatal }) => isFatal && resources.includes(resource));
 }

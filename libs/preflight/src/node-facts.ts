@@ -46,7 +46,7 @@ export interface NodeFacts {
   readonly alertAgents: readonly AlertAgentFacts[];
   /** When the facts were gathered, by the node's clock. Only members since 0.5.0 report this. */
   readonly atMs?: number | null;
-  /** One entry for each primitive that may run on the node, but does not. Reported like `atMs`. */
+  /** One entry for each primitive that may run on the node. Reported like `atMs`. */
   readonly starts?: readonly StartFacts[];
   /** The fence secrets that the node cannot read. Reported like `atMs`. */
   readonly fenceSecrets?: readonly FenceSecretFacts[];
@@ -185,6 +185,10 @@ export interface FenceAgentFacts {
 /** Whether the node could start a primitive, according to its agent or to systemd. */
 export interface StartFacts {
   readonly resource: string;
+  /**
+   * `rejected`: the agent's validation fails, which some do although they would start. `running`:
+   * the primitive runs here, and `detail` is what its agent complained about nevertheless.
+   */
   readonly outcome: (typeof OUTCOMES)[number];
   /** The cause of the failure, or the reason why there is no result. Holds no secrets. */
   readonly detail: string;
@@ -194,7 +198,7 @@ export interface StartFacts {
   readonly atMs: number;
 }
 
-const OUTCOMES = ["passed", "failed", "unchecked"] as const;
+const OUTCOMES = ["passed", "failed", "rejected", "running", "unchecked"] as const;
 
 export interface FenceSecretFacts {
   readonly device: string;

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { ADDRESS } from "../machines/node-config-files.ts";
 import { makeSharedDisk } from "../machines/shared-disk.ts";
 import { FAULTS } from "./faults.ts";
-import { READ_ONLY, type Site, WAIT, rowOf, startSite } from "./site.ts";
+import { READ_ONLY, type Site, VALID_STATUS_URL, WAIT, rowOf, startSite } from "./site.ts";
 
 describe.each([3, 2])("%i nodes", { timeout: 300_000 }, (machines) => {
   let site: Site;
@@ -36,6 +36,16 @@ describe.each([3, 2])("%i nodes", { timeout: 300_000 }, (machines) => {
     await site.on(standbys, fault.make);
     await work().finally(() => site.on(standbys, fault.repair));
   }
+
+  test("an agent that rejects what it does start raises no false alarm", async () => {
+    expect(await readiness()).toMatchObject({
+      verdict: "yes",
+      notChecked: [{ resources: ["server"], reason: expect.stringContaining("Invalid STATUSURL") }],
+    });
+    await withFault(FAULTS[0]!, () => expectObstacle(FAULTS[0]!.cause, FAULTS[0]!.remedy));
+    await must(VALID_STATUS_URL);
+    await must("wait healthy");
+  });
 
   test("a healthy cluster is checked, and its fence device is reachable but not proven", async () => {
     await must("fence rehearse");

@@ -6,7 +6,7 @@ import { Prng } from "@quorate/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { shuffled } from "../year/plan.ts";
 import { FAULTS } from "./faults.ts";
-import { type Site, WAIT, rowOf, startSite } from "./site.ts";
+import { type Site, VALID_STATUS_URL, WAIT, rowOf, startSite } from "./site.ts";
 
 const SEED = Number(process.env["QUORATE_TEST_SEED"] ?? 1);
 const TRIALS = Number(process.env["QUORATE_TEST_TRIALS"] ?? 6);
@@ -25,7 +25,10 @@ describe.each([3, 2])(`%i nodes, seed ${SEED}`, { timeout: 600_000 }, (machines)
   });
   let site: Site;
 
-  beforeAll(async () => void (site = await startSite(machines)), 600_000);
+  beforeAll(async () => {
+    site = await startSite(machines);
+    await site.on(["node1"], `quorate ${VALID_STATUS_URL} && quorate wait healthy`);
+  }, 600_000);
   afterAll(() => site?.cluster.close());
 
   /** True once the cluster has given up, and not only between two attempts. */

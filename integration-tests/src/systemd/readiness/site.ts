@@ -11,6 +11,8 @@ export const WAIT = { timeout: 180_000, interval: 500 };
 export const FENCE_AGENT = "/usr/sbin/fence_test_power";
 /** While this file exists, the fence agent answers queries but switches nothing off. */
 export const READ_ONLY = "/etc/power-read-only";
+/** With its default URL, the nginx agent ends its validation before it tests the syntax. */
+export const VALID_STATUS_URL = "resource update server status10url=http://localhost/";
 const MEMBERS = ["address", "disk", "server", "extra", "app"];
 
 const PREPARE = `set -e

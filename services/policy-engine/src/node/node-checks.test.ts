@@ -36,7 +36,9 @@ function bench(cib: Cib) {
       rounds.push({ minute: atMs / 60_000, starts });
       const result = { outcome: state.fails ? "failed" : "passed", detail: `at ${atMs}`, atMs };
       const lists = { agents: [], fenceAgents: [], devices: [], volumeGroups: [], drbd: [] };
-      const found = starts.map(({ resource }) => ({ resource, ...result }));
+      const found = starts.map(({ resource, isRunning }) =>
+        isRunning ? { resource, atMs, outcome: "running", detail: "" } : { resource, ...result },
+      );
       return Promise.resolve({ ...lists, problems: [], starts: found } as unknown as NodeFacts);
     },
   });
@@ -78,11 +80,13 @@ test("many resources take turns, a hundred at a time", async () => {
   expect(rounds.slice(3).map(({ starts }) => starts[0]!.resource)).toEqual(["r0", "r100"]);
 });
 
-test("a resource is left alone while it runs here, and is checked when it has left", async () => {
-  const { checks, state } = bench(cibOf(primitive("db"), { history: STARTED }));
-  expect((await checks.facts({ isFresh: true })).starts).toEqual([]);
+test("a running resource is validated only once, and anew when it has left", async () => {
+  const { checks, state, rounds } = bench(cibOf(primitive("db"), { history: STARTED }));
+  await checks.facts({ isFresh: true });
+  await checks.facts({ isFresh: true });
+  expect(rounds.map(({ starts }) => starts)).toMatchObject([[{ isRunning: true }], []]);
   state.cib = cibOf(primitive("db"));
-  expect((await checks.facts({ isFresh: false })).starts).toMatchObject([{ resource: "db" }]);
+  expect((await checks.facts({ isFresh: false })).starts).toMatchObject([{ outcome: "passed" }]);
 });
 
 test("a changed parameter is checked at once, and the other resources are not", async () => {

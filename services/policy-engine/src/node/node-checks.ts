@@ -61,13 +61,16 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   let last = { digest: null as string | null, sinceMs: 0, hasFault: false, isComplete: true };
   let running: Promise<unknown> = Promise.resolve();
 
-  /** Returns the starts to check. A resource that runs here has shown that it can. */
+  /** Drops the results that no longer apply, and returns the plan for the present placement. */
   function update(isFresh: boolean): Plan {
     const cib = parts.cib();
     if (isFresh || plan?.configuration !== child(cib.root, "configuration"))
       plan = planOf(cib, parts);
     const active = activeResources(cib, [node]);
-    const starts = plan.starts.filter(({ resource }) => !active.has(resource));
+    const starts = plan.starts.flatMap((start) => {
+      if (!active.has(start.resource)) return start;
+      return start.standard === "ocf" ? { ...start, isRunning: true, key: `+${start.key}` } : [];
+    });
     results = new Map(
       starts.flatMap(({ resource, key }) => {
         const known = results.get(resource);
@@ -79,7 +82,12 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
 
   async function check(isFresh: boolean): Promise<NodeFacts> {
     const { key, needs, fenceDevices: devices, starts: all } = update(isFresh);
-    const open = all.filter(({ resource }) => isFresh || !results.has(resource));
+    const open = all.filter(({ resource }) => {
+      const known = results.get(resource)?.facts;
+      // Once a running resource has passed, a later complaint about its standbys is a real one
+      const isFinal = known?.outcome === "running" && known.detail === "";
+      return known === undefined || (isFresh && !isFinal);
+    });
     const starts = open.toSorted((a, b) => urgencyOf(a) - urgencyOf(b)).slice(0, STARTS_MAX);
     const isKnown = !isFresh && machine?.key === key;
     if (!isKnown || starts.length > 0) {
@@ -103,7 +111,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   function urgencyOf({ resource }: StartNeed): number {
     const facts = results.get(resource)?.facts;
     if (facts === undefined) return -2;
-    return facts.outcome === "failed" ? -1 : facts.atMs;
+    return isFailure(facts) ? -1 : facts.atMs;
   }
 
   function inTurn(isFresh: boolean): Promise<NodeFacts> {
@@ -167,9 +175,13 @@ function faultsOf(facts: NodeFacts): readonly unknown[] {
     ...fenceAgents.filter((one) => !one.isThere || one.failure !== null || one.missing.length > 0),
     ...fenceSecrets,
     // An agent's message may differ every time, so only the resource counts
-    ...starts.flatMap(({ resource, outcome }) => (outcome === "failed" ? resource : [])),
+    ...starts.filter(isFailure).map(({ resource }) => resource),
     ...problems,
   ];
+}
+
+function isFailure({ outcome }: StartFacts): boolean {
+  return outcome === "failed" || outcome === "rejected";
 }
 
 function hasFault(facts: NodeFacts): boolean {
