@@ -214,6 +214,9 @@ const SYSTEM = [
   machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),
+  machines("drill", "swapped cables and broken standbys, on two and three machines", 900, [
+    "systemd/drill",
+  ]),
   machines("fence-races", "two nodes: 80 cut links, with four kinds of device", 1200, [
     "systemd/fence-races",
   ]),

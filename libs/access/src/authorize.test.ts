@@ -369,6 +369,8 @@ test("each call is allowed for the expected roles", () => {
     RollingService StartRun: operator administrator node
     RollingService GetRun: observer operator administrator node
     RollingService ControlRun: operator administrator node
+    DrillService GetDrills: observer operator administrator node
+    DrillService ClearQuarantine: administrator node
     SessionService CreateTicket: observer operator administrator node
     SessionService OpenSession: stranger nobody observer operator administrator node
     SessionService CloseSessions: observer operator administrator node

@@ -104,6 +104,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     GetRun: "observe",
     ControlRun: "operate",
   },
+  "policy.v1.DrillService": { GetDrills: "readAll", ClearQuarantine: "administer" },
   "policy.v1.SessionService": {
     CreateTicket: "observe",
     OpenSession: "anyone",

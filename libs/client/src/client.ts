@@ -12,6 +12,7 @@ import {
   RollingServiceClient,
   CibServiceClient,
   DocumentServiceClient,
+  DrillServiceClient,
   EventServiceClient,
   HistoryServiceClient,
   InspectServiceClient,
@@ -53,6 +54,7 @@ import { type ActionCalls, actionCalls } from "./action-calls.ts";
 import { type RollingCalls, rollingCalls } from "./rolling-calls.ts";
 import { type CallLimits, DEFAULT_LIMITS_MS } from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
+import { type DrillCalls, drillCalls } from "./drill-calls.ts";
 import { type HistoryCalls, historyCalls } from "./history-calls.ts";
 import { type InspectCalls, inspectCalls } from "./inspect-calls.ts";
 import { type EventPage, type ListEventsRequest, listEvents } from "./list-events.ts";
@@ -150,6 +152,7 @@ export interface QuorateClient
   extends
     ActionCalls,
     RollingCalls,
+    DrillCalls,
     SessionCalls,
     DocumentCalls,
     HistoryCalls,
@@ -319,6 +322,7 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...userCalls(open(UserServiceClient), limits),
     ...actionCalls(open(ActionServiceClient), limits),
     ...rollingCalls(open(RollingServiceClient), limits),
+    ...drillCalls(open(DrillServiceClient), limits),
     ...sessionCalls(open(SessionServiceClient), limits),
     ...loginCalls(login, limits),
     ...notifyCalls(notify, limits),
@@ -352,6 +356,7 @@ type PolicyCalls = Omit<
   | keyof RecoveryCalls
   | keyof ActionCalls
   | keyof RollingCalls
+  | keyof DrillCalls
   | keyof SessionCalls
   | keyof DocumentCalls
   | keyof HistoryCalls

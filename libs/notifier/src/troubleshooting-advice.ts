@@ -43,6 +43,8 @@ const ADVICE: Readonly<Partial<Record<EventType, Advice>>> = {
   "fencing.unproven": () => "Fix the fence device, then test it with `quorate fence rehearse`.",
   "fencing.unfencing-failed": () =>
     "Fix the fence device, then test it with `quorate fence rehearse`.",
+  "drill.miswired": () =>
+    "Run `quorate drill results` to see the plugs, and check that every machine is on again.",
   "resource.failed": ({ resource }) =>
     `Run \`quorate why ${resource}\` to see its state. ` +
     `After fixing the cause, run \`quorate resource cleanup ${resource}\`.`,

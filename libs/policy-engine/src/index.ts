@@ -221,3 +221,6 @@ export { DEFAULT_RUN_OPTIONS, HOOK_NAME, completeRunOptions } from "./rolling/ru
 export { planRun } from "./rolling/run-plan.ts";
 export type { PlanQuestion, PlannedMove, PlannedTurn, RunPlan } from "./rolling/run-plan.ts";
 export type { BackgroundPorts } from "./background/background-tasks.ts";
+export { drillReport } from "./rolling/drill-report.ts";
+export type { NodeDrills } from "./rolling/drill-report.ts";
+export { quarantineObstacles } from "./state-queries/quarantined-plugs.ts";

@@ -115,6 +115,24 @@ describe("with swapped cables", () => {
     stage.awaitFencing("succeeded", target);
   });
 
+  test("2 nodes: the survivor acts on a record that it does not know to be committed", () => {
+    const stage = new DrillStage({ nodes: 2 });
+    const { follower: target, dc: victim } = cast(stage);
+    const phaseOn = ({ engine }: SimNode) => engine!.replica.drills.current?.phase;
+    stage.swap(target, victim);
+    stage.request(target);
+    for (let step = 0; phaseOn(victim) !== "switching" && step < 100_000; step += 1)
+      stage.run(0.02);
+    stage.cutOff(victim);
+    stage.await("the victim is not off", 1_000, () => !victim.powered);
+    stage.world.network.heal();
+    stage.run(500);
+    expect(phaseOn(target)).toBe("checking");
+    expect(stage.awaitVerdict().outcome).toBe("wrong-machine");
+    stage.awaitRecovery();
+    expect(stage.switchedOff).toEqual([target.name]);
+  });
+
   test("one of two power supplies is swapped: nothing goes down, and the plugs are named", () => {
     const stage = new DrillStage({ nodes: 3, layout: "pair" });
     const { follower, other } = cast(stage);

@@ -25,6 +25,8 @@ export interface PowerSwitch {
   readonly commands: readonly PowerCommand[];
   /** Answers every request with an error during `work`. */
   failDuring(work: () => Promise<void>): Promise<void>;
+  /** Exchanges the power cables of two machines during `work`. */
+  swapDuring(nodes: readonly [string, string], work: () => Promise<void>): Promise<void>;
   /** Makes every request wait this long before it takes effect. */
   setRequestTime(ms: number | RequestTime): void;
   close(): void;
@@ -38,13 +40,14 @@ export async function startPowerSwitch(
 ): Promise<PowerSwitch> {
   const commands: PowerCommand[] = [];
   let isFailing = false;
+  const swapped = new Map<string, string>();
   let requestMs: RequestTime | null = null;
   const answer = async (path: string, from: string): Promise<string> => {
     const [, what = "", node = ""] = path.split("/");
     if (requestMs !== null) await sleep(requestMs(what, node));
     if (isFailing) throw new Error("internal error");
     if (what === "list") return [...machines.keys()].join("\n");
-    const machine = machines.get(node);
+    const machine = machines.get(swapped.get(node) ?? node);
     if (machine === undefined) throw new Error(`there is no machine "${node}"`);
     if (what === "on" || what === "off") {
       const changed = machine.isOn() !== (what === "on");
@@ -74,6 +77,14 @@ export async function startPowerSwitch(
         await work();
       } finally {
         isFailing = false;
+      }
+    },
+    async swapDuring([one, other], work) {
+      swapped.set(one, other).set(other, one);
+      try {
+        await work();
+      } finally {
+        swapped.clear();
       }
     },
     setRequestTime(ms) {

@@ -89,6 +89,7 @@ export class DeviceCheckSchedule {
     }
     if (nowMs < this.#notBeforeMs || !isFencingEnabled(replica.cib.root)) return null;
     if (replica.fences.some(({ outcome }) => outcome === "pending")) return null;
+    if (replica.drills.current !== null) return null;
     this.#check ??= this.#begin(replica, nowMs);
     return this.#check?.left[0] ?? null;
   }

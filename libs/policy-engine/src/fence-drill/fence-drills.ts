@@ -8,7 +8,6 @@ import {
   type FenceDevice,
   type FenceReply,
   allFenceDevices,
-  configuredPlug,
   mayFence,
   plugIdentity,
 } from "@quorate/fencing-gateway";
@@ -21,7 +20,7 @@ import {
   hasFenceIntent,
 } from "@quorate/replica";
 import type { RequestCommand } from "../io/request-command.ts";
-import { drillHoldMs, drilledDevices } from "../state-queries/drill-levels.ts";
+import { drillHoldMs, drilledDevices, plugsText } from "../state-queries/drill-levels.ts";
 import { hasPowerPlug } from "../state-queries/quarantined-plugs.ts";
 import type { TwoNodeContext } from "../two-node/context.ts";
 import { LogEnd } from "../two-node/log-end.ts";
@@ -44,6 +43,7 @@ const OBSTACLE_MS_MAX = 60_000;
 /** The `off` is sent only this soon after the checks on which it rests. */
 const CUT_WITHIN_MS = 3_000;
 const RESUBMIT_MS = 2_000;
+const DEVICES_CHANGED = "its fence devices have changed";
 
 /** This process's part in one drill. */
 interface Work {
@@ -132,7 +132,7 @@ export class FenceDrills {
     const { drill, work, state, report, time } = turn;
     if (work.setup !== null && time.nowMs - work.setup.atMs <= CUT_WITHIN_MS) return;
     const { id, target } = drill;
-    if (work.devices === null) return this.#giveUp(turn, "its fence devices have changed");
+    if (work.devices === null) return this.#giveUp(turn, DEVICES_CHANGED);
     const obstacle = this.#obstacle(turn);
     if (obstacle !== null) {
       if (time.nowMs - work.sinceMs > OBSTACLE_MS_MAX) this.#giveUp(turn, obstacle);
@@ -149,7 +149,7 @@ export class FenceDrills {
 
   #switchAndJudge(turn: Turn): void {
     const { drill, work, state, report, time, elapsedMs } = turn;
-    if (work.setup !== null && !this.#mayContinue(turn, work.setup)) return;
+    if (work.setup !== null && !this.#cutIfProposer(turn, work.setup)) return;
     if (drill.phase === "switching") this.#advanceCycle(turn);
     const { target } = drill;
     const old = drill.boots.find(({ node }) => node === target)!;
@@ -160,7 +160,7 @@ export class FenceDrills {
       isTargetBack: isTargetBack && !hasFenceIntent(state, old),
       outlets: work.cycle.facts(time.nowMs),
       elapsedMs,
-      plugs: plugsText(drill, work.devices),
+      plugs: work.devices === null ? drill.devices.join(" and ") : plugsText(target, work.devices),
     });
     if (verdict.kind === "rebooting") this.#submit({ kind: "rebooting", id: drill.id }, time);
     if (verdict.kind !== "end") return;
@@ -173,19 +173,20 @@ export class FenceDrills {
     );
   }
 
-  /** Decides whether this DC sends the `off`. Returns false if the outlets need no further care. */
-  #mayContinue(turn: Turn, { requestId, atMs }: NonNullable<Work["setup"]>): boolean {
-    const { consensus, replica } = this.#context;
+  /** Sends the `off` if this DC's own setup was committed. Returns false if it calls the drill off. */
+  #cutIfProposer(turn: Turn, { requestId, atMs }: NonNullable<Work["setup"]>): boolean {
     const { work, drill, time } = turn;
-    if (replica.requests.get(requestId) === null) {
-      const isLate = time.nowMs - atMs > CUT_WITHIN_MS;
+    if (this.#context.replica.requests.get(requestId) === null) {
       // An entry that is not applied yet may be a fence intent from before the hold
-      if (!isLate && consensus.isAheadOf(replica.applied)) return false;
-      const isChanged = drilledDevices(replica, drill) === null;
-      const change = isChanged ? "its fence devices have changed" : this.#obstacle(turn);
+      const { state } = this.#logEnd;
+      const isChanged = drilledDevices(state, drill) === null;
+      const change = isChanged ? DEVICES_CHANGED : this.#obstacle({ ...turn, state });
+      const isLate = time.nowMs - atMs > CUT_WITHIN_MS;
       const obstacle = change ?? (isLate ? "the cluster responds too slowly" : null);
       if (obstacle !== null) {
         this.#giveUp(turn, obstacle);
+        // The drill may end at any moment now, so the `off` must not follow if the obstacle goes
+        work.setup = { requestId, atMs: Number.NEGATIVE_INFINITY };
         return false;
       }
       work.cycle.cut();
@@ -249,14 +250,6 @@ interface Turn extends Situation {
 function downNodes(drill: FenceDrill, report: MembershipReport): readonly NodeName[] {
   const running = new Map(runningBoots(report).map(({ node, bootId }) => [node, bootId]));
   return drill.boots.flatMap(({ node, bootId }) => (running.get(node) === bootId ? [] : node));
-}
-
-function plugsText({ target, devices: ids }: FenceDrill, devices: Work["devices"]): string {
-  const names = devices?.map((device) => {
-    const plug = configuredPlug(device, target);
-    return plug === null ? device.id : `${device.id} (plug ${plug})`;
-  });
-  return (names ?? ids).join(" and ");
 }
 
 /** A swap has two ends, and the drill has tried only one, so all plugs of both nodes are suspect. */

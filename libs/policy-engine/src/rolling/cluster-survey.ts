@@ -24,7 +24,13 @@ export interface ClusterSurvey {
   readonly services: readonly Service[];
   /** The primitives that are active now, including fence devices. */
   readonly active: readonly { readonly resource: ResourceId; readonly node: NodeName }[];
-  readonly failures: readonly Failure[];
+  readonly failures: readonly (Failure & FailedOperation)[];
+}
+
+interface FailedOperation {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly task: string;
 }
 
 export interface Failure {
@@ -59,6 +65,9 @@ export function surveyOf(cib: Cib, decision: Decision): ClusterSurvey {
       runningOn.map((node) => ({ resource, node })),
     ),
     failures: state.failedOperations.map(({ node, resource, task, rc, exitReason, atMs }) => ({
+      resource,
+      node,
+      task,
       key: `${node} ${resource} ${task} ${atMs ?? 0}`,
       text: `${task} of ${resource} failed on ${node} (${exitReason || `rc ${rc}`})`,
     })),

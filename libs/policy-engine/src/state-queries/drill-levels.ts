@@ -4,6 +4,7 @@ import type { NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   canConfirm,
+  configuredPlug,
   describeDevice,
   fencePlan,
   isFencingEnabled,
@@ -59,6 +60,15 @@ export function drillHoldMs(
   const timeOf = (action: "off" | "on"): number =>
     requestTimes(devices, { action, target, deviceTimeoutMs }).timeoutMs;
   return Math.ceil(timeOf("off") + timeOf("on")) + HOLD_MARGIN_MS;
+}
+
+/** Names the devices with the target's plugs, for messages. */
+export function plugsText(target: NodeName, devices: readonly FenceDevice[]): string {
+  const names = devices.map((device) => {
+    const plug = configuredPlug(device, target);
+    return plug === null ? device.id : `${device.id} (plug ${plug})`;
+  });
+  return names.join(" and ");
 }
 
 function canBeDrilled(device: FenceDevice): boolean {

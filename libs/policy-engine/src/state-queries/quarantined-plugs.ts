@@ -47,6 +47,13 @@ export function quarantineGap(state: State, node: NodeName): FencingGap | null {
   };
 }
 
+/** Returns the reason not to drill, once for each node with a quarantined plug. */
+export function quarantineObstacles(replica: State & Pick<Replica, "nodes">): readonly string[] {
+  return [...replica.nodes.keys()]
+    .flatMap((node) => quarantineGap(replica, node) ?? [])
+    .map(({ cause, remedy }) => `${cause}. ${remedy}`);
+}
+
 function entryFor(
   { drills }: State,
   device: FenceDevice,

@@ -19,6 +19,7 @@ import { attributeEvents } from "../events/attribute-events.ts";
 import { withCleanupMarks } from "../state/cleaned-history.ts";
 import { forgetClearedFailure } from "../state/cleared-failures.ts";
 import type { Command } from "../state/command.ts";
+import { withoutFailedStarts } from "../state/drill-state.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import {
   hasFailCount,
@@ -269,6 +270,8 @@ export function applyCleanup(
   if (!known)
     return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
   forgetFailures(replica, matches, node);
+  const top = resourceIndex(replica).topOf.get(resource) ?? resource;
+  replica.drills = withoutFailedStarts(replica.drills, { resource: top, node });
   for (const name of nodes) {
     if (nodeState(replica.cib, name) === null) continue;
     if (replica.featureLevel >= CLEANED_HISTORY_LEVEL) markCleaned(replica, name, matches);

@@ -115,6 +115,16 @@ export function withoutResultsOf(drills: DrillState, node: NodeName): DrillState
   };
 }
 
+/** Drops the failed starts of a top-level resource. A null `node` means all nodes. */
+export function withoutFailedStarts(
+  drills: DrillState,
+  { resource, node }: { readonly resource: ResourceId; readonly node: NodeName | null },
+): DrillState {
+  const isCleaned = (start: DrilledStart): boolean =>
+    start.failure !== null && start.resource === resource && (node ?? start.node) === start.node;
+  return { ...drills, starts: drills.starts.filter((start) => !isCleaned(start)) };
+}
+
 export function isEmpty({ current, fencings, starts, quarantine }: DrillState): boolean {
   return current === null && fencings.length + starts.length + quarantine.length === 0;
 }

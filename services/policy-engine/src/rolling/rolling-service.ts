@@ -7,6 +7,7 @@ import {
   type RunPlan,
   completeRunOptions,
   firstShortfall,
+  quarantineObstacles,
   unreachableNodes,
   workingNodes,
 } from "@quorate/policy-engine";
@@ -139,6 +140,8 @@ async function planOf(parts: RollingServiceParts, asked: RunRequest): Promise<Ru
   const { replica } = parts.engine;
   const refusal = refusalOf(parts.engine);
   if (refusal !== null) return { turns: [], obstacles: [refusal] };
+  const miswired = asked.kind === "drill" ? quarantineObstacles(replica) : [];
+  if (miswired.length > 0) return { turns: [], obstacles: miswired };
   const nodes = workingNodes(replica);
   const [plan, readiness, unfit] = await Promise.all([
     parts.analyst.run("planRun", replica.cib, { nodes, dc: replica.view.dc ?? "" }),

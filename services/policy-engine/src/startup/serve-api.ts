@@ -41,6 +41,7 @@ import { type Analyst, createReviewer } from "../analysis/analyst.ts";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createUserService } from "../calls/user-service.ts";
 import { createActionService } from "../actions/action-service.ts";
+import { createDrillService } from "../rolling/drill-service.ts";
 import { createRollingService } from "../rolling/rolling-service.ts";
 import { createLoginStore } from "../sessions/login-store.ts";
 import { createSessionService } from "../sessions/session-service.ts";
@@ -90,6 +91,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       createOperateService({ ...changing, reviewer }),
       createActionService({ ...changing, analyst, reviewer }),
       createHistoryService(changing),
+      createDrillService({ ...changing, analyst }),
       createRollingService({ ...changing, queries, analyst, checkReadiness }),
       createInspectService({ ...changing, queries, status, analyst, checkReadiness }),
       { definition: EventServiceService, implementation: events },

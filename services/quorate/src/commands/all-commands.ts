@@ -39,6 +39,7 @@ import { addRecoverCommand } from "./backup/recover.ts";
 import { addCloneCommand, addGroupCommands } from "./resources/resource-create.ts";
 import { addReportCommand } from "./report/report.ts";
 import { addResourceCommands } from "./resources/resource.ts";
+import { addDrillCommands } from "./rolling/drill.ts";
 import { addRollingCommands } from "./rolling/rolling.ts";
 import { addSbdCommands } from "./sbd/sbd.ts";
 import { addStatusCommand } from "./status/status.ts";
@@ -75,6 +76,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addInstallCommand(program, cli);
   addUpgradeCommands(program, cli);
   addRollingCommands(program, cli);
+  addDrillCommands(program, cli);
   addKeysCommand(program, cli);
   addUserCommands(program, cli);
   addContextCommands(program, cli);

@@ -197,6 +197,13 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "pvfs2 check": { lines: ["pvfs2-fs.conf --cib cib.xml"] },
   "pvfs2 generate": { lines: ["--example", "cluster.yaml --output-dir out"] },
 
+  "drill start": { lines: ["--dry-run", "--yes --detach"] },
+  "drill status": { lines: ["", "--follow"] },
+  "drill pause": { lines: [""] },
+  "drill resume": { lines: [""] },
+  "drill abort": { lines: [""] },
+  "drill results": { lines: [""] },
+  "drill clear": { lines: ["node1 node2"] },
   "rolling reboot": { lines: ["--hook apt --dry-run", "--hook apt --if-needed"] },
   "rolling status": { lines: ["", "--follow"] },
   "rolling pause": { lines: [""] },

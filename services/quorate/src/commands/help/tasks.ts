@@ -66,6 +66,7 @@ export const TASKS: readonly Task[] = [
     title: "Maintain a cluster",
     commands: {
       cluster: "stop all nodes for a power cut or a move, and start them again",
+      drill: "prove the failover by really fencing each node",
       rolling: "patch and reboot the nodes, one at a time",
       install: "install this version on this machine",
       upgrade: "show, perform or finish a rolling upgrade",
