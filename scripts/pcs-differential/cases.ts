@@ -30,15 +30,23 @@ export function rootOf(file: string): XmlElement {
   return parsed.value;
 }
 
+export function wordsOf(text: string): string[] {
+  return (text.match(/(?:'[^']*'|[^ '])+/g) ?? []).map((word) => word.replaceAll("'", ""));
+}
+
 /** Splits a line into arguments, and puts `-f FILE` first unless the line has it elsewhere. */
 export function argumentsOf(text: string, file: string): string[] {
-  const words = (text.match(/(?:'[^']*'|[^ '])+/g) ?? []).map((word) => word.replaceAll("'", ""));
+  const words = wordsOf(text);
   const all = words.includes("FILE") ? words : ["-f", "FILE", ...words];
   return all.map((word) => (word === "FILE" ? file : word));
 }
 
 export function readLines(name: string): string[] {
-  const lines = readFileSync(testdata(name), "utf8").split("\n");
+  return linesOf(testdata(name));
+}
+
+function linesOf(file: string): string[] {
+  const lines = readFileSync(file, "utf8").split("\n");
   return lines.filter((line) => line !== "" && !line.startsWith("#"));
 }
 
@@ -59,24 +67,26 @@ export function olderForms(): ReadonlyMap<string, string> {
 }
 
 /** The format: `[BATCH CIB]`, then `EXIT LINE` for each case, with its change indented below. */
-export function readCases(): Case[] {
+export function readCases(file = testdata("recorded.txt")): Case[] {
   const cases: (Line & { exit: number; change: string[] })[] = [];
   let [batch, cib] = ["", ""];
-  for (const line of existsSync(testdata("recorded.txt")) ? readLines("recorded.txt") : []) {
+  for (const line of existsSync(file) ? linesOf(file) : []) {
     if (line.startsWith("[")) [batch = "", cib = ""] = line.slice(1, -1).split(" ");
     else if (line.startsWith("  ")) cases.at(-1)?.change.push(line.slice(2));
-    else cases.push({ batch, cib, exit: Number(line[0]), text: line.slice(2), change: [] });
+    else {
+      const text = line.slice(line.indexOf(" ") + 1);
+      cases.push({ batch, cib, exit: Number.parseInt(line), text, change: [] });
+    }
   }
   return cases;
 }
 
-export function writeCases(cases: readonly Case[], version: string): void {
+export function writeCases(file: string, title: string, cases: readonly Case[]): void {
   const heading = (one: Case | undefined): string => `[${one?.batch} ${one?.cib}]`;
   const lines = cases.flatMap((one, at) => [
     ...(heading(one) === heading(cases[at - 1]) ? [] : [heading(one)]),
     `${one.exit} ${one.text}`,
     ...one.change.map((item) => `  ${item}`),
   ]);
-  const title = `# Results of pcs ${version}, written by \`npm run record:pcs\`.`;
-  writeFileSync(testdata("recorded.txt"), [title, ...lines, ""].join("\n"));
+  writeFileSync(file, [`# ${title}`, ...lines, ""].join("\n"));
 }

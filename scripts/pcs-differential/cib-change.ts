@@ -13,6 +13,8 @@ const ANONYMOUS = new Set([
   ..."rsc_expression op_expression resource_set".split(" "),
 ]);
 const MINUTE_MS = 60_000;
+/** A later end was in the CIB before the command. */
+const LIFETIME_MS_MAX = 400 * 24 * 60 * MINUTE_MS;
 
 /** Many lines start from the same CIB. */
 const startItems = new WeakMap<XmlElement, readonly string[]>();
@@ -64,6 +66,7 @@ function itemsOf(root: XmlElement, moment: Moment): string[] {
 
 function textOf(element: XmlElement, moment: Moment, keepsId = false): string {
   const { name, attributes } = element;
+  if (attributes["id-ref"] !== undefined) return `${name} id-ref=${attributes["id-ref"]}`;
   if (name === "nvpair") return `${attributes["name"]}=${quoted(attributes["value"] ?? "")}`;
   const inner = element.children
     .toSorted((a, b) => compare(sortKey(a), sortKey(b)))
@@ -88,8 +91,9 @@ function sortKey({ name, attributes }: XmlElement): string {
 
 /** The end of a lifetime depends on the clock, so it is given in minutes from now. */
 function endText(value: string, { words, nowMs }: Moment): string {
-  if (!words.some((word) => word.startsWith("lifetime="))) return value;
   const endMs = Date.parse(value.replace(" ", "T").replace(" ", ""));
+  const hasLifetime = words.some((word) => /^lifetime=|^P[T\d]/.test(word));
+  if (!hasLifetime || endMs < nowMs || endMs > nowMs + LIFETIME_MS_MAX) return value;
   return `now+${Math.round((endMs - nowMs) / MINUTE_MS)}min`;
 }
 

@@ -1,8 +1,9 @@
 /** Draws pcs command lines for the CIB `testdata/site.xml`, and garbles about half of them. */
 import { Prng } from "@quorate/core";
+import { type Grammar, expand } from "./grammar.ts";
 
-/** `<name>` is replaced by one of the alternatives of that name. `~` is a space within a word. */
-const GRAMMAR: Readonly<Record<string, string>> = {
+/** `~` is a space within a word. */
+const GRAMMAR: Grammar = {
   line: `resource create <new> <agent> <part> <part> <place> <createflag>
     | resource create <new> <agent> <place> <part> <createflag>
     | resource create <new> <agent> <part> <futureplace> --future
@@ -126,10 +127,6 @@ const STRAY =
 export function randomLines(seed: number, count: number): string[] {
   const random = new Prng(seed);
   const pick = (all: readonly string[]): string => all[random.below(all.length)] ?? "";
-  const expand = (text: string): string =>
-    text.replaceAll(/<(\w+)>/g, (_, name: string) =>
-      expand(pick((GRAMMAR[name] ?? "").split("|")).trim()),
-    );
   const garbled = (words: readonly string[]): readonly string[] => {
     const at = 2 + random.below(words.length - 2);
     const word = words[at] ?? "";
@@ -146,7 +143,7 @@ export function randomLines(seed: number, count: number): string[] {
     return variants[random.below(2 * variants.length)] ?? words;
   };
   return Array.from({ length: count }, () =>
-    garbled(expand("<line>").trim().split(/\s+/))
+    garbled(expand("<line>", GRAMMAR, random).trim().split(/\s+/))
       .filter((word) => word !== "")
       .map((word) => (word.includes("~") ? `'${word.replaceAll("~", " ")}'` : word))
       .join(" "),

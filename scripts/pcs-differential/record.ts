@@ -49,7 +49,8 @@ try {
     ...(known.get(key) ?? record(line)),
     batch: line.batch,
   }));
-  writeCases(cases, version);
+  const title = `Results of pcs ${version}, written by \`npm run record:pcs\`.`;
+  writeCases(testdata("recorded.txt"), title, cases);
   process.stdout.write(`${cases.length} lines are recorded\n`);
 } finally {
   rmSync(directory, { recursive: true });

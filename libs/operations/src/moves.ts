@@ -25,7 +25,8 @@ export function moveResource(planning: Planning, intent: MoveIntent): void {
   const current = currentNodes(facts, resource, role);
   if (intent.node === null && current.length !== 1) {
     const where = current.length === 0 ? "nowhere" : `on ${current.join(", ")}`;
-    refuse("usage", `${id} runs ${where}, so name the node`);
+    const state = role === "Promoted" ? "is promoted" : "runs";
+    refuse("usage", `${id} ${state} ${where}, so name the node`);
   }
   const node = knownNode(facts, intent.node ?? current[0] ?? "");
   const kind = intent.kind === "move" && intent.node !== null ? "prefer" : "ban";
