@@ -1,6 +1,6 @@
 /** A mutable copy of a CIB's configuration, which a plan or one step of a pcs command edits. */
 import { type XmlElement, child, makeElement, withSection } from "@quorate/cib";
-import { refuse } from "./refusal.ts";
+import { BEYOND_THIS_NODE, refuse } from "./refusal.ts";
 
 export type Pairs = ReadonlyMap<string, string>;
 
@@ -107,10 +107,22 @@ export class Draft {
   readonly configuration: DraftElement;
   /** The CIB without any edits. */
   readonly original: XmlElement;
+  readonly #size: number;
+  #visitsLeft: number;
 
-  constructor(root: XmlElement) {
+  /** Searches are refused once they have visited `visitsMax` elements in all. */
+  constructor(root: XmlElement, visitsMax: number = Infinity) {
     this.original = root;
     this.configuration = draftOf(child(root, "configuration") ?? makeElement("configuration"));
+    this.#size = visitsMax === Infinity ? 0 : this.configuration.all().length;
+    this.#visitsLeft = visitsMax;
+  }
+
+  /** Counts a search of this many elements. Default: all. */
+  countSearch(visits: number = this.#size): void {
+    this.#visitsLeft -= visits;
+    if (this.#visitsLeft < 0)
+      refuse("usage", `${BEYOND_THIS_NODE} so large a change at once; send it in parts`);
   }
 
   /** Returns the CIB with the edits made so far. */
@@ -125,10 +137,13 @@ export class Draft {
 
   /** Returns the children of a section. */
   items(section: string): DraftElement[] {
-    return this.configuration.named(section).flatMap(({ children }) => children);
+    const items = this.configuration.named(section).flatMap(({ children }) => children);
+    this.countSearch(items.length);
+    return items;
   }
 
   find(id: string): DraftElement | undefined {
+    this.countSearch();
     return findIn(this.configuration, id);
   }
 

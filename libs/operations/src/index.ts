@@ -30,7 +30,7 @@ export type {
   Position,
   SetKind,
 } from "./intent.ts";
-export { BEYOND_THIS_NODE, readIntents } from "./intent-json.ts";
+export { readIntents } from "./intent-json.ts";
 export { nodeOf, refuseNode } from "./node-attributes.ts";
 export { ChangeRefused, FORCE_ADVICE, warningOf } from "./change-refused.ts";
 export { ATTEMPTS_MAX, detailsOf, enablesTwoNode, performChange } from "./perform.ts";
@@ -45,7 +45,14 @@ export {
   referencesTo,
   removeWithReferences,
 } from "./references.ts";
-export { Refusal, StatementsRefused, orRefusal, refuse, suggestion } from "./refusal.ts";
+export {
+  BEYOND_THIS_NODE,
+  Refusal,
+  StatementsRefused,
+  orRefusal,
+  refuse,
+  suggestion,
+} from "./refusal.ts";
 export {
   CLONES,
   RESOURCES,

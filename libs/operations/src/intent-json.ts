@@ -1,9 +1,6 @@
 /** Reads the JSON in which the API carries intents. Pairs and settings are objects there. */
 import type { Intent } from "./intent.ts";
-import { refuse } from "./refusal.ts";
-
-/** Begins the refusal of a request that a newer command can plan by itself. */
-export const BEYOND_THIS_NODE = "this node does not plan";
+import { BEYOND_THIS_NODE, refuse } from "./refusal.ts";
 
 /** A node plans beside its policy loop, which a large request would hold up. */
 const VALUES_MAX = 1_000;

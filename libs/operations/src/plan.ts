@@ -54,7 +54,7 @@ export interface Edit extends Outcome {
 
 /** @throws Refusal, StatementsRefused */
 export function edit(before: XmlElement, intents: readonly Intent[], facts: Facts): Edit {
-  const draft = new Draft(before);
+  const draft = new Draft(before, facts.visitsMax);
   return { ...applyIntents(draft, intents, facts), intents, before, root: draft.toRoot() };
 }
 

@@ -13,6 +13,8 @@ export interface Instance {
 /** The inputs of a plan other than the configuration. */
 export interface Facts {
   readonly nowMs: number;
+  /** Bounds the work of the plan, as the number of elements that its searches may visit. */
+  readonly visitsMax?: number;
   /** Reads the status section. Called only for moves, because it is costly. */
   state(): {
     readonly resources: readonly Instance[];

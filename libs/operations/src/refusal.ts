@@ -19,6 +19,9 @@ const CODES: Readonly<Record<RefusalKind, QuorateErrorCode>> = {
   unsafe: "QUORATE_UNSAFE",
 };
 
+/** Begins the refusal of a request that the command can still plan by itself. */
+export const BEYOND_THIS_NODE = "this node does not plan";
+
 export class Refusal extends QuorateError {
   /** The exit code of pcs for this failure. */
   readonly exit: number;

@@ -71,6 +71,7 @@ export function updateOperation(draft: Draft, { id, settings }: UpdateOperationI
 }
 
 export function operationOf(draft: Draft, id: string): DraftElement {
+  draft.countSearch();
   const all = draft.items("resources").flatMap((one) => one.all("op"));
   const ids = all.map((one) => one.id);
   const hint = (): string => suggestion(id, ids) || "; see `quorate resource op list`";

@@ -7,6 +7,7 @@ export const CLONES: readonly string[] = ["clone", "master"];
 export const RESOURCES: readonly string[] = ["primitive", "group", "bundle", ...CLONES];
 
 export function allResources(draft: Draft): DraftElement[] {
+  draft.countSearch();
   return draft.items("resources").flatMap((one) => one.all(...RESOURCES));
 }
 

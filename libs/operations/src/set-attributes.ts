@@ -9,7 +9,6 @@ import {
 import { type Draft, type DraftElement, plainPairs, plainSets } from "./draft.ts";
 import type { Intent, Reach, SetIntent } from "./intent.ts";
 import type { Planning, WrittenPair } from "./planning.ts";
-import { refuse } from "./refusal.ts";
 import {
   CLONES,
   RESOURCES,
@@ -30,17 +29,11 @@ const SWITCHES: ReadonlyMap<string, (value: string | null) => boolean> = new Map
   ["maintenance", (value: string | null) => isTrue(value)],
 ]);
 
-/** A short request that names a tag could otherwise keep a node busy for long. */
-const PAIRS_MAX = 1_000;
-
 export function setAttributes(planning: Planning, intent: SetIntent): void {
   const { draft } = planning;
   const { set, settings } = intent;
   const reach = set === "meta_attributes" ? (intent.reach ?? "quorate") : "own";
-  const ids = withTagsExpanded(draft, intent.resources);
-  if (ids.length > 1 && settings.size > 1 && ids.length * settings.size > PAIRS_MAX)
-    refuse("usage", `at most ${PAIRS_MAX} values can be set at once; name fewer resources`);
-  for (const id of ids) {
+  for (const id of withTagsExpanded(draft, intent.resources)) {
     const resource = resourceOf(draft, id, [...RESOURCES, "template"]);
     for (const [name, value] of settings) {
       const setting = { set, name, value };

@@ -16,7 +16,7 @@ import { QuorateError, SECRET_MASK } from "@quorate/core";
 import type { ChangeHost } from "@quorate/operations";
 import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
 import type { QuorateConfig } from "@quorate/runtime";
-import { readState } from "@quorate/scheduler";
+import { type ClusterState, readState } from "@quorate/scheduler";
 import type { Analyst } from "../analysis/analyst.ts";
 import { checkChanges } from "../calls/check-changes.ts";
 import { type CibChangerParts, createCibChanger } from "../calls/cib-changer.ts";
@@ -41,6 +41,9 @@ export interface NodeHost extends ChangeHost {
   check(change: PlannedChange): Promise<readonly CibOperation[]>;
   readonly caller: Caller;
 }
+
+/** Planning runs beside the policy loop. This is enough to set 100 of 1,000 resources at once. */
+const VISITS_MAX = 4_000_000;
 
 /** `call` is the gRPC call, and `by` the requester that it names. */
 export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
@@ -83,7 +86,8 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
     read: async () => host.readable(await host.latest()),
     factsOf(cib) {
       const nowMs = clock.wallMs();
-      return { nowMs, state: () => readState(cib, nowMs) };
+      let state: ClusterState | undefined;
+      return { nowMs, visitsMax: VISITS_MAX, state: () => (state ??= readState(cib, nowMs)) };
     },
     async advise(definitions) {
       // This package is loaded only when needed, to save the memory of an idle node

@@ -1,6 +1,6 @@
 /** OperateService: a call for each routine change. Each becomes the intents that the command sends. */
 import { QuorateError } from "@quorate/core";
-import { type Performed, Refusal, performChange } from "@quorate/operations";
+import { type ChangeHost, type Performed, Refusal, performChange } from "@quorate/operations";
 import { rpcHandler } from "@quorate/runtime";
 import {
   type ClearMovesRequestProto,
@@ -34,7 +34,12 @@ export function createOperateService(parts: HostParts): {
       return performChange({ intents, refuses: "rejected", dryRun: false }, host);
     // A routine change needs no right to read, so the planner must not suggest similar names
     try {
-      const unfiltered = { ...host, read: () => host.latest() };
+      const unfiltered: ChangeHost = {
+        ...host,
+        read: () => host.latest(),
+        // These calls have always accepted a tag of any size
+        factsOf: (cib) => ({ ...host.factsOf(cib), visitsMax: Infinity }),
+      };
       return await performChange({ intents, refuses, dryRun: false }, unfiltered);
     } catch (error) {
       if (!(error instanceof Refusal) || error.code !== "QUORATE_NOT_FOUND") throw error;

@@ -5,6 +5,7 @@ import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { SECRET_MASK } from "@quorate/core";
+import { metaIntent } from "@quorate/operations";
 import { runCli } from "../run-cli.ts";
 
 const AGENT = "ocf:test:Service";
@@ -142,6 +143,16 @@ test.each([
     code: "QUORATE_USAGE",
     message: expect.stringContaining(message),
   });
+});
+
+test("a short request that names a large tag many times is refused", async () => {
+  const ids = Array.from({ length: 100 }, (_, at) => `r${at}`);
+  cluster.load(
+    `${ids.map((id) => `primitive ${id} ${AGENT}`).join("\n")}\ntag all ${ids.join(" ")}`,
+  );
+  cluster.role = "observer";
+  const intents = ids.map((name) => metaIntent(["all"], [name, "1"]));
+  await expect(cluster.client.perform({ intents, by })).rejects.toThrow("so large a change");
 });
 
 describe("constraints", () => {
