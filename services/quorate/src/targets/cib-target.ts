@@ -2,8 +2,7 @@
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { cibFileClient } from "./cib-file/cib-file-client.ts";
-import { cibFileOf } from "./cib-file/shadow-file.ts";
-import { refuseSources } from "../compat/pacemaker/run-crm.ts";
+import { cibFileOf, refuseSources } from "./cib-file/shadow-file.ts";
 
 export interface Target {
   readonly client: QuorateClient;

@@ -20,7 +20,7 @@ import { HELP_GROUP, OUTPUT_FLAGS } from "./common-flags.ts";
 import { MISSING_TOOLS } from "./missing-tools.ts";
 import { wantsXml } from "./output.ts";
 import { FlagError, parseFlags } from "./parse-flags.ts";
-import { cibFileOf } from "../../targets/cib-file/shadow-file.ts";
+import { cibFileOf, refuseSources } from "../../targets/cib-file/shadow-file.ts";
 import type { CrmTool, GivenFlags, ToolContext } from "./tool.ts";
 import { helpText } from "./tool-help.ts";
 import { TOOLS, toolNamed } from "./tools.ts";
@@ -129,19 +129,6 @@ function fileOf({ env }: CliEnvironment): string | null {
     return cibFileOf(env);
   } catch {
     return env["CIB_shadow"] ?? null;
-  }
-}
-
-/**
- * Rejects the environment variables CIB_server and CIB_port, and an invalid CIB_shadow. These
- * variables select a different CIB, so ignoring them would make the tool modify the wrong CIB.
- */
-export function refuseSources(env: CliEnvironment["env"]): void {
-  cibFileOf(env);
-  for (const name of ["CIB_server", "CIB_port"]) {
-    if ((env[name] ?? "") === "") continue;
-    const instead = "Name the node with QUORATE_SOCKET=HOST:PORT instead";
-    throw new CommandFailure(EXIT.usage, `${name} is set, but not supported. ${instead}`);
   }
 }
 

@@ -27,3 +27,16 @@ export function cibFileOf(env: Variables): string | null {
   const shadow = env["CIB_shadow"] ?? "";
   return shadow === "" ? env["CIB_file"] || null : shadowFile(shadow, env);
 }
+
+/**
+ * Rejects the environment variables CIB_server and CIB_port, and an invalid CIB_shadow. These
+ * variables select a different CIB, so ignoring them would make the tool modify the wrong CIB.
+ */
+export function refuseSources(env: Variables): void {
+  cibFileOf(env);
+  for (const name of ["CIB_server", "CIB_port"]) {
+    if ((env[name] ?? "") === "") continue;
+    const instead = "Name the node with QUORATE_SOCKET=HOST:PORT instead";
+    throw new CommandFailure(EXIT.usage, `${name} is set, but not supported. ${instead}`);
+  }
+}
