@@ -190,6 +190,9 @@ const SYSTEM = [
   machines("cluster-stop", "stop, power off and start of three and two machines", 400, [
     "systemd/cluster-stop",
   ]),
+  machines("rolling", "rolling reboots of two, three and five machines, and their failures", 700, [
+    "systemd/rolling/*",
+  ]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   ANSIBLE,
   onDebian13(ANSIBLE),

@@ -23,13 +23,18 @@ export interface PollingClient {
 
 /** Starts polling `url`. A reply counts as successful only if its body contains the text `want`. */
 export function startPollingClient(url: string, want: string): PollingClient {
+  return startPolling(async () => (await ask(url)).includes(want));
+}
+
+/** Starts polling with `isAnswered`, which must resolve within about a second. */
+export function startPolling(isAnswered: () => Promise<boolean>): PollingClient {
   let gaps: Gap[] = [];
   let lastMs: number | null = null;
   let isOver = false;
   const visit = async (): Promise<void> => {
     while (!isOver) {
       const askedMs = Date.now();
-      if ((await ask(url)).includes(want)) {
+      if (await isAnswered()) {
         const nowMs = Date.now();
         if (lastMs !== null) gaps.push({ fromMs: lastMs, ms: nowMs - lastMs });
         lastMs = nowMs;
