@@ -17,6 +17,7 @@ import { injectFaults } from "./faults/inject-faults.ts";
 import { injectTwoNodeFailures } from "./faults/two-node-failures.ts";
 import { injectTwoNodeRace, withLongFenceTimeout } from "./faults/two-node-races.ts";
 import { injectRecovery } from "./faults/recovery.ts";
+import { RollingOperator } from "./faults/rolling-operator.ts";
 import { injectSbdFaults } from "./faults/sbd-faults.ts";
 import { UnhealedFault } from "./faults/unhealed-fault.ts";
 import type { Standing } from "./matrix/judge.ts";
@@ -90,7 +91,7 @@ export interface ScenarioOptions {
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
   /**
-   * Uses the timeouts of a real installation. This and the next three are drawn by default in the
+   * Uses the timeouts of a real installation. This and the next four are drawn by default in the
    * runs whose profile is chosen at random, and are off in the others.
    */
   readonly production?: boolean;
@@ -98,6 +99,8 @@ export interface ScenarioOptions {
   readonly randomOptions?: boolean;
   /** Adds kernel crashes, and forged, late and repeated reports of them. */
   readonly kernelCrashes?: boolean;
+  /** Adds rolling reboots to a run that has background tasks and no lasting fault. */
+  readonly rollingRuns?: boolean;
   /** Leaves one fault unhealed when the others end. Such a run has no administrator. */
   readonly lastingFault?: FaultId | "random" | null;
 }
@@ -105,7 +108,7 @@ export interface ScenarioOptions {
 const FAULTS_MS = 30_000;
 const ADMINISTRATED_ONE_OF = 4;
 /** The shares of the runs with random faults. */
-const PERCENT = { production: 30, randomOptions: 50, lastingFault: 30, kernelCrashes: 30 };
+const PERCENT = { production: 30, randomOptions: 50, lastingFault: 30, kernelCrashes: 30, rollingRuns: 40 };
 /** The values that `quorate init` sets on hardware, on virtual machines and in a cloud. */
 const PRODUCTION_TOLERANCES_MS = [3_000, 3_000, 3_000, 10_000, 10_000, 30_000];
 const PRODUCTION_WATCHDOG_TIMEOUT_MS = 5_000;
@@ -121,6 +124,7 @@ export const NO_EXTRAS: Extras = {
   randomOptions: false,
   lastingFault: null,
   kernelCrashes: false,
+  rollingRuns: false,
 };
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
@@ -169,7 +173,7 @@ function play({
   const isolation = isolates ? ISOLATIONS[seed % ISOLATIONS.length]! : null;
   const isCalm = profile === "daemons" && draw < 3;
   const hasRandomFaults = !isDirected && !isCalm && profile !== "recovery";
-  const { production, randomOptions, lastingFault, kernelCrashes } = {
+  const { production, randomOptions, lastingFault, kernelCrashes, rollingRuns } = {
     ...drawExtras(seed, { isAllowed: wanted === null && hasRandomFaults, profile }),
     ...(hasRandomFaults ? extras : {}),
   };
@@ -241,7 +245,7 @@ function play({
       return result(null);
     }
     const clients = new Clients(world, new Prng(seed ^ 0xc11e));
-    let administrator: Administrator | null = null;
+    let administrator: Administrator | RollingOperator | null = null;
     let unhealed: UnhealedFault | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);
     else if (profile === "failover") injectTwoNodeFailures(world, pairPrng);
@@ -249,7 +253,9 @@ function play({
     else {
       editOneList(world, seed);
       breakOneConfig(world, seed);
-      if (lastingFault === null) administrator = drawAdministrator(world, { seed, profile });
+      if (lastingFault === null && rollingRuns && backgroundTasks)
+        administrator = new RollingOperator(world, new Prng(seed ^ 0x4011));
+      else if (lastingFault === null) administrator = drawAdministrator(world, { seed, profile });
       else {
         const fault = lastingFault === "random" ? null : lastingFault;
         const prng = new Prng(seed ^ 0x1a57_1a9);
@@ -290,6 +296,7 @@ function drawExtras(
     randomOptions: has(PERCENT.randomOptions),
     lastingFault: has(PERCENT.lastingFault) && !needsAdministrator(profile) ? "random" : null,
     kernelCrashes: has(PERCENT.kernelCrashes),
+    rollingRuns: has(PERCENT.rollingRuns) && !needsAdministrator(profile),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Checks that the background tasks have finished before the cluster counts as converged. */
 import { findById } from "@quorate/cib";
 import { NETWORK_DOCUMENT, ownProblems } from "@quorate/policy-engine";
-import type { Replica } from "@quorate/replica";
+import { type Replica, isOpenRun } from "@quorate/replica";
 import { INVALID_PAIR } from "../faults/operator.ts";
 import type { World } from "../world.ts";
 
@@ -9,6 +9,7 @@ import type { World } from "../world.ts";
 export function unfinishedTasks(world: World, replica: Replica): string {
   if (!world.backgroundTasks) return "";
   if (findById(replica.cib.root, INVALID_PAIR) !== null) return "the CIB holds an invalid value";
+  if (isOpenRun(replica.run)) return "a rolling run has not ended";
   const network = replica.documents.get(NETWORK_DOCUMENT)?.text;
   const stale = world.names.find((name) => world.nodes.get(name)!.disk.networkFile !== network);
   if (stale !== undefined) return `the network file of ${stale} differs from the cluster's`;

@@ -32,7 +32,7 @@ const TRANSITIONS_MAX = 100;
 export interface Healed {
   readonly world: World;
   readonly history: CibHistory;
-  readonly administrator: Administrator | null;
+  readonly administrator: Pick<Administrator, "task" | "takeLateLeavers"> | null;
 }
 
 export interface Convergence {
