@@ -4,7 +4,7 @@
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
- * [--watches] [--verbose]`
+ * [--rolling] [--watches] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
@@ -59,6 +59,7 @@ const values = readToolOptions({
   watches: { type: "boolean", default: false },
   nodes: { type: "string" },
   "kernel-crashes": { type: "boolean", default: false },
+  rolling: { type: "boolean", default: false },
   production: { type: "boolean", default: false },
   "random-options": { type: "boolean", default: false },
   "lasting-fault": { type: "string" },
@@ -113,6 +114,7 @@ async function replay(): Promise<number> {
         ...(hasSbd ? { sbd: true } : {}),
         ...(mutation === null ? {} : NO_EXTRAS),
         ...(values["kernel-crashes"] ? { kernelCrashes: true } : {}),
+        ...(values.rolling ? { rollingRuns: true, backgroundTasks: true, lastingFault: null } : {}),
         ...(values.production ? { production: true } : {}),
         ...(values["random-options"] ? { randomOptions: true } : {}),
         ...(lastingFault === null ? {} : { lastingFault }),
@@ -165,6 +167,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     timeout === undefined ? "" : ` --watchdog-timeout ${timeout}`,
     nodes === null ? "" : ` --nodes ${nodes}`,
     values["kernel-crashes"] ? " --kernel-crashes" : "",
+    values.rolling ? " --rolling" : "",
     values.production ? " --production" : "",
     values["random-options"] ? " --random-options" : "",
     lastingFault === null ? "" : ` --lasting-fault ${lastingFault}`,

@@ -4,6 +4,7 @@ import { DEFAULT_RUN_OPTIONS } from "@quorate/policy-engine";
 import type { RollingRun, RunControl, RunOptions } from "@quorate/replica";
 import { describe, expect, test } from "vitest";
 import { Stage } from "./directed/stage.ts";
+import { runScenario } from "./scenario.ts";
 import type { WorldOptions } from "./world.ts";
 
 const RUN_MS_MAX = 120_000;
@@ -282,4 +283,25 @@ test("a standby that an administrator sets during the drain outlasts the run", (
   expect(trial.untilRest()).toMatchObject({ state: "completed", reason: "" });
   trial.run(5_000);
   expect([...trial.node("n1").active]).toEqual([]);
+});
+
+test("a run that is aborted right after it was resumed ends at once", () => {
+  const trial = new Trial();
+  for (const { name } of trial.nodes) trial.world.rolling.failingHooks.add(name);
+  trial.start();
+  trial.untilRest();
+  for (const { name } of trial.nodes) trial.world.rolling.unhealthy.add(name);
+  for (const control of ["resume", "abort"] as const) {
+    const change = { kind: "control", run: trial.state.id, control } as const;
+    trial.send(trial.dc, (about) => ({ kind: "rolling", by: "root", change, ...about }));
+  }
+  trial.run(2_000);
+  expect([trial.state.state, trial.drained]).toEqual(["aborted", []]);
+});
+
+test.each([1, 2, 6])("runs among random faults never have two nodes down (seed %i)", (seed) => {
+  const extras = { rollingRuns: true, backgroundTasks: true, lastingFault: null };
+  const { violation, notes } = runScenario({ seed, twoNodes: seed % 3 === 0, ...extras });
+  expect(violation).toBeNull();
+  expect(notes.join("\n")).toContain("the rolling run reboots");
 });

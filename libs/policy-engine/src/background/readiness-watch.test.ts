@@ -52,6 +52,17 @@ test("the DC evaluates once after a change, and never while nothing changes", ()
   expect(state.evaluations).toBe(2);
 });
 
+test("a node that a rolling run has drained raises no problem, unless the run halts", () => {
+  const { watch, replica, state, run } = bench();
+  state.kind = "placement";
+  replica.run = { state: "running", turn: { node: "n2", phase: "step", isDrained: true } };
+  run(3_600);
+  expect(watch.findings).toBeNull();
+  replica.run = { ...replica.run, state: "halted" };
+  run(60);
+  expect(watch.findings).toHaveLength(1);
+});
+
 test("another node never evaluates", () => {
   const { state, run } = bench("n2");
   run(600);

@@ -12,6 +12,7 @@ import {
   namesText,
 } from "../explain/readiness-report.ts";
 import { privateName } from "../state-queries/private-attributes.ts";
+import { isAtRest } from "../rolling/advance-run.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
 
 /** Evaluates the readiness outside the policy loop. Passes null if that failed. */
@@ -69,7 +70,7 @@ export class ReadinessWatch {
     }
     const { engine, timers } = this.#context;
     const nowMs = timers.nowMs();
-    const { cib, nodes, fences, drills } = engine.replica;
+    const { cib, nodes, fences, drills, run } = engine.replica;
     // The loss of a witness, a failed fencing and a drill do not change the CIB
     const marks = [
       engine.report?.peers.filter(({ mutual }) => mutual).length,
@@ -88,6 +89,8 @@ export class ReadinessWatch {
     }
     if (this.#changes === null || nowMs < this.#notBeforeMs) return;
     if ([...nodes.values()].some(({ condition }) => condition === "fencing")) return;
+    // A rolling run gives up redundancy on purpose, and checks the readiness before each node
+    if (run?.turn && !isAtRest(run)) return;
     const hasDrifted = this.#readiness !== null && this.#checks.present !== this.#checks.evaluated;
     const settleMs = this.#findings?.length || hasDrifted ? SETTLE_WITH_PROBLEM_MS : SETTLE_MS;
     const { firstMs, lastMs } = this.#changes;

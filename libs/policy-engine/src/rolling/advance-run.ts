@@ -54,7 +54,8 @@ export function advanceRun(input: RunInput): CommandDraft | null {
   if (isAtRest(run))
     return run.turn.step === HELD ? null : progress(input, { turn: held(run.turn) });
   if (!input.replica.nodes.has(run.turn.node)) return endTurn(context, "skipped", "removed");
-  if (run.turn.step === HELD) return resume(context);
+  if (run.turn.step === HELD)
+    return run.state === "aborting" ? progress(input, { state: "aborted" }) : resume(context);
   const findings = kind.record?.(context) ?? null;
   if (findings !== null) return findings;
   return carryOut(context, troubleOf(context, kind) ?? phaseOf(run.turn.phase, kind)(context));

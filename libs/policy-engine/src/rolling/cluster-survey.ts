@@ -1,7 +1,13 @@
 /** The scheduler's view of the cluster, reduced to what a rolling run needs to know. Pure. */
-import { type Cib, effectiveMeta, parseBoolean } from "@quorate/cib";
+import { type Cib, clusterValue, effectiveMeta, parseBoolean } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { type Decision, nodesOf, placementsOf, schedule } from "@quorate/scheduler";
+import {
+  type Decision,
+  type FailedOperation,
+  nodesOf,
+  placementsOf,
+  schedule,
+} from "@quorate/scheduler";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 
 /** A top-level resource, other than a fence device. */
@@ -24,20 +30,18 @@ export interface ClusterSurvey {
   readonly services: readonly Service[];
   /** The primitives that are active now, including fence devices. */
   readonly active: readonly { readonly resource: ResourceId; readonly node: NodeName }[];
-  readonly failures: readonly (Failure & FailedOperation)[];
-}
-
-interface FailedOperation {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
-  readonly task: string;
+  readonly failures: readonly OperationFailure[];
+  /** The nodes in maintenance; all of them in `maintenance-mode`. */
+  readonly inMaintenance: readonly NodeName[];
 }
 
 export interface Failure {
-  /** Differs for every occurrence. */
+  /** Differs for every occurrence, except of a probe, which each reboot repeats. */
   readonly key: string;
   readonly text: string;
 }
+
+type OperationFailure = Failure & Pick<FailedOperation, "resource" | "node" | "task">;
 
 export function surveyCluster(cib: Cib, nowMs: number): ClusterSurvey {
   return surveyOf(cib, schedule(withoutPrivateAttributes(cib), nowMs, "none"));
@@ -64,13 +68,22 @@ export function surveyOf(cib: Cib, decision: Decision): ClusterSurvey {
     active: state.resources.flatMap(({ configId: resource, runningOn }) =>
       runningOn.map((node) => ({ resource, node })),
     ),
-    failures: state.failedOperations.map(({ node, resource, task, rc, exitReason, atMs }) => ({
-      resource,
-      node,
-      task,
-      key: `${node} ${resource} ${task} ${atMs ?? 0}`,
-      text: `${task} of ${resource} failed on ${node} (${exitReason || `rc ${rc}`})`,
-    })),
+    failures: state.failedOperations.map(failureOf),
+    inMaintenance: state.nodes.flatMap(({ name, maintenance }) =>
+      maintenance || clusterValue(cib, "maintenance-mode") ? name : [],
+    ),
+  };
+}
+
+function failureOf(failed: FailedOperation): OperationFailure {
+  const { node, resource, task, intervalMs, rc, exitReason, atMs } = failed;
+  const isProbe = task === "monitor" && intervalMs === 0;
+  return {
+    resource,
+    node,
+    task,
+    key: `${node} ${resource} ${task} ${isProbe ? rc : (atMs ?? 0)}`,
+    text: `${task} of ${resource} failed on ${node} (${exitReason || `rc ${rc}`})`,
   };
 }
 

@@ -12,10 +12,12 @@ const AFTER_CALM_MS = 60_000;
 const DONE: Verdict = { kind: "done" };
 
 export function check(context: TurnContext): Verdict {
-  const { turn, objections } = context;
+  const { turn, cluster, objections } = context;
   if (turn.step === "") return askForHealth(context);
   const obstacle = healthVerdict(context) ?? membersVerdict(context) ?? calmVerdict(context);
   if (obstacle !== null) return obstacle;
+  if (cluster?.inMaintenance.includes(turn.node) === true)
+    return wait(`the maintenance of ${turn.node} to end`);
   if (turn.step !== SPARE_STEP) {
     const text = "checking that the cluster can spare it";
     return { kind: "next", step: SPARE_STEP, text, ...(turn.task && { task: turn.task }) };

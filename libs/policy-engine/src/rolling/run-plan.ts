@@ -66,6 +66,9 @@ export function planRun(start: Cib, nowMs: number, { nodes, dc }: PlanQuestion):
     return untilCalm(withRunMarks(cib, { state: "running", nodes: outcomes, turn }), nowMs);
   };
   let before = calmed(withoutNegativeProbes(withoutPrivateAttributes(start)), null);
+  const inMaintenance = nodes.filter((node) => before.survey.inMaintenance.includes(node));
+  if (inMaintenance.length > 0)
+    return { turns, obstacles: [`first end the maintenance of ${namesText(inMaintenance)}`] };
   while (pending.size > 0) {
     const node = nextNode([...pending], dc, before.survey)!;
     const during = calmed(before.cib, node);
@@ -93,7 +96,7 @@ function untilCalm(cib: Cib, nowMs: number, decisions = 1): Outcome {
 function obstaclesOf(node: NodeName, before: ClusterSurvey, during: ClusterSurvey): string[] {
   const remaining = activeOnNode(during, node);
   const missing = missingInstances(expectedInstances(before), during, true);
-  const stuck = `${namesText(remaining)} would not leave ${node}: it is in maintenance, unmanaged or blocked`;
+  const stuck = `${namesText(remaining)} would not leave ${node}: it is unmanaged or blocked`;
   const down = `${namesText(missing)} would run nowhere without ${node}: see \`quorate readiness\``;
   return [...(remaining.length > 0 ? [stuck] : []), ...(missing.length > 0 ? [down] : [])];
 }

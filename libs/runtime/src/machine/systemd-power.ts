@@ -26,16 +26,18 @@ export function systemdPower(config: Pick<QuorateConfig, "nats">): SystemdPower 
     const first = await readFile("/proc/1/comm", "utf8");
     return first.trim() === "systemd" ? null : "its machine does not run systemd";
   }
+  const isStopping = async (): Promise<boolean> =>
+    (await whyNoReboot()) === null &&
+    (await systemctl("is-system-running")).stdout.trim() === "stopping";
   return {
     whyNoReboot,
-    isStopping: async () =>
-      (await whyNoReboot()) === null &&
-      (await systemctl("is-system-running")).stdout.trim() === "stopping",
+    isStopping,
     async reboot() {
       const why = await whyNoReboot();
       if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `the reboot is refused: ${why}`);
       const { code, stderr } = await systemctl("reboot");
-      if (code === 0) return;
+      // The shutdown may end the connection to systemd before its answer
+      if (code === 0 || (await isStopping())) return;
       const message = `\`systemctl reboot\` failed: ${stderr.trim().split("\n")[0] || "no answer"}`;
       throw new QuorateError("QUORATE_SPAWN_FAILED", message);
     },

@@ -25,6 +25,7 @@ import { ownFindings } from "../node/local-problems.ts";
 import { watchPacemaker } from "../node/pacemaker-watch.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { createStatusReader } from "../status/status-reader.ts";
+import { rollingNotes } from "../status/rolling-notes.ts";
 import { timeZoneNotes } from "../status/time-zone-notes.ts";
 import { type RollingParts, rollingPorts } from "../rolling/rolling-ports.ts";
 import type { StartOptions } from "./start-options.ts";
@@ -112,6 +113,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     notes: () => [
       ...configNotes(live.present, engine.replica.documents.get("network")?.text ?? null),
       ...pauseNotes(engine.replica.cib),
+      ...rollingNotes(engine.replica),
       ...timeZoneNotes(engine.replica),
     ],
   });
