@@ -285,6 +285,38 @@ test("a standby that an administrator sets during the drain outlasts the run", (
   expect([...trial.node("n1").active]).toEqual([]);
 });
 
+test("a resource that is disabled during a turn is not waited for", () => {
+  const trial = new Trial();
+  trial.start();
+  trial.until(({ turn }) => turn?.step === "hook");
+  const xml = `<meta_attributes id="off"><nvpair id="off-r" name="target-role" value="Stopped"/></meta_attributes>`;
+  const operation = { kind: "create", section: "resources", xml, parentId: "g0" } as const;
+  trial.send(trial.dc, (about) => ({ kind: "cib", by: "root", operation, ...about }));
+  expect(trial.untilRest()).toMatchObject({ state: "completed", reason: "" });
+  expect(trial.nodes.flatMap(({ active }) => [...active]).join()).not.toContain("g0");
+});
+
+test.each([2, 3])("a slow boot of one of %i nodes raises no alert", (nodes) => {
+  const trial = new Trial({ nodes, twoNodes: nodes === 2 });
+  const slow = trial.followers.at(-1)!;
+  trial.world.rolling.unbootable.add(slow.name);
+  trial.start({ timeoutMs: 600_000 });
+  trial.until(() => !slow.powered);
+  trial.run(150_000);
+  slow.powerOn();
+  const { id, state } = trial.untilRest();
+  const alerts = trial.replica.outbox.filter((one) => one.index > id && one.severity !== "info");
+  expect([state, alerts.map(({ message }) => message)]).toEqual(["completed", []]);
+});
+
+test("a witness that fails during the hook prevents the reboot", () => {
+  const trial = new Trial({ witnesses: ["n3"] });
+  trial.start();
+  trial.until(() => trial.world.rolling.begun.length > 0);
+  trial.node("n3").powerOff();
+  expect([trial.untilRest().reason, trial.reboots]).toEqual(["waited 20 s for n3 to respond", []]);
+});
+
 test("a run that is aborted right after it was resumed ends at once", () => {
   const trial = new Trial();
   for (const { name } of trial.nodes) trial.world.rolling.failingHooks.add(name);

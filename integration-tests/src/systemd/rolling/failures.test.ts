@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { LIMIT_MS, shareCluster } from "../disturbances/shared-cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
-import { untilRun } from "./observe-run.ts";
+import { effectsSince, untilRun } from "./observe-run.ts";
 
 const REBOOT = "quorate rolling reboot --settle 1s";
 const HOOKS = "/etc/quorate/hooks";
@@ -84,6 +84,7 @@ describe.runIf(HAS_MACHINES)("three machines", { timeout: LIMIT_MS }, () => {
 
   test("a node that does not return halts the run, which resumes once it is back", async () => {
     const node = await dc();
+    const mark = shared().events.mark();
     await node.must(`${REBOOT} --detach --timeout 45s`);
     await expect.poll(boots, { timeout: 180_000, interval: 50 }).toBe(4);
     const lost = all().find((machine) => machine.boots() === 2)!;
@@ -105,5 +106,7 @@ describe.runIf(HAS_MACHINES)("three machines", { timeout: LIMIT_MS }, () => {
     ]);
     await node.must("quorate rolling abort");
     expect([boots(), shared().power.commands]).toEqual([5, []]);
+    const { alerts } = effectsSince(shared(), mark);
+    expect(alerts.filter((text) => !text.includes("has halted"))).toEqual([]);
   });
 });

@@ -44,8 +44,10 @@ export interface RunEffects {
 
 export function effectsSince({ events }: ObservedCluster, after: EventPosition): RunEffects {
   const all = events.find({ after });
-  const started = all.filter(({ type }) => type === "resource.started");
-  const byResource = Map.groupBy(started, ({ resource }) => resource ?? "");
+  const starts: Record<string, number> = {};
+  for (const { type, resource } of all)
+    if (type === "resource.started" && resource !== null)
+      starts[resource] = (starts[resource] ?? 0) + 1;
   const signs: Readonly<Record<string, string>> = {
     "node.left": "-",
     "node.lost": "!",
@@ -53,7 +55,7 @@ export function effectsSince({ events }: ObservedCluster, after: EventPosition):
   };
   return {
     alerts: all.flatMap(({ severity, message }) => (severity === "info" ? [] : message)),
-    starts: Object.fromEntries([...byResource].map(([id, list]) => [id, list.length])),
+    starts,
     comings: all
       .flatMap(({ type, node }) => (type in signs ? `${signs[type]}${node}` : []))
       .join(" "),

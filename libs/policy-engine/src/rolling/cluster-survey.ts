@@ -2,7 +2,9 @@
 import { type Cib, clusterValue, effectiveMeta, parseBoolean } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import {
+  type ClusterState,
   type Decision,
+  type ResourceTree,
   type FailedOperation,
   nodesOf,
   placementsOf,
@@ -31,6 +33,9 @@ export interface ClusterSurvey {
   /** The primitives that are active now, including fence devices. */
   readonly active: readonly { readonly resource: ResourceId; readonly node: NodeName }[];
   readonly failures: readonly OperationFailure[];
+  /** The names in `instances` of the resources that are configured, and not disabled. */
+  readonly enabled: readonly string[];
+  readonly inStandby: readonly NodeName[];
   /** The nodes in maintenance; all of them in `maintenance-mode`. */
   readonly inMaintenance: readonly NodeName[];
 }
@@ -69,10 +74,23 @@ export function surveyOf(cib: Cib, decision: Decision): ClusterSurvey {
       runningOn.map((node) => ({ resource, node })),
     ),
     failures: state.failedOperations.map(failureOf),
+    enabled: enabledNames(state),
+    inStandby: state.nodes.flatMap(({ name, standby }) => (standby ? name : [])),
     inMaintenance: state.nodes.flatMap(({ name, maintenance }) =>
       maintenance || clusterValue(cib, "maintenance-mode") ? name : [],
     ),
   };
+}
+
+function enabledNames({ resources, tree }: ClusterState): readonly string[] {
+  const enabled = resources.filter(({ disabled, orphan }) => !disabled && !orphan);
+  const ids = new Set(enabled.map(({ id }) => id));
+  const isEnabled = ({ id, children }: ResourceTree): boolean =>
+    ids.has(id) || children.some(isEnabled);
+  return [
+    ...new Set(enabled.map(({ configId }) => configId)),
+    ...tree.filter(isEnabled).map(({ id }) => `promoted ${id}`),
+  ];
 }
 
 function failureOf(failed: FailedOperation): OperationFailure {
@@ -93,18 +111,20 @@ export function servingNodes({ nodes, promotedOn, isClone }: Service): readonly 
 }
 
 /**
- * Returns the expected instances that do not run. While a node is drained, one instance of a clone
- * is enough.
+ * Returns the instances that ran before the turn of `node`, and do not run although they are
+ * enabled. While that node is drained or in standby, one instance of a clone is enough.
  */
 export function missingInstances(
-  expected: readonly string[],
-  { services }: ClusterSurvey,
-  isDrained: boolean,
+  before: readonly string[],
+  { services, enabled, inStandby }: ClusterSurvey,
+  node: NodeName,
 ): readonly string[] {
+  const wanted = new Set(enabled);
+  const expected = before.filter((id) => wanted.has(id));
   const counts = new Map<string, number>();
   for (const id of services.flatMap(({ instances }) => instances))
     counts.set(id, (counts.get(id) ?? 0) + 1);
-  if (isDrained) return [...new Set(expected)].filter((id) => !counts.has(id));
+  if (inStandby.includes(node)) return [...new Set(expected)].filter((id) => !counts.has(id));
   for (const id of expected) counts.set(id, (counts.get(id) ?? 0) - 1);
   return [...counts].flatMap(([id, left]) => (left < 0 ? id : []));
 }

@@ -32,7 +32,7 @@ export function drain(context: TurnContext): Verdict {
   const obstacle = membersVerdict(context) ?? calmVerdict(context);
   if (obstacle !== null || cluster === null) return obstacle ?? wait("");
   const remaining = activeOnNode(cluster, turn.node);
-  const missing = missingInstances(turn.expected, cluster, true);
+  const missing = missingInstances(turn.expected, cluster, turn.node);
   if (remaining.length + missing.length === 0) return DONE;
   if (turn.step === "") return { kind: "next", step: "calm", text: "" };
   const text =
@@ -92,7 +92,7 @@ function calmVerdict({ cluster }: TurnContext): Verdict | null {
 function serviceVerdict(context: TurnContext): Verdict | null {
   const { turn, cluster } = context;
   if (cluster === null || cluster.busy !== null) return calmVerdict(context);
-  const missing = missingInstances(turn.expected, cluster, false);
+  const missing = missingInstances(turn.expected, cluster, turn.node);
   return missing.length === 0 ? null : wait(`${namesText(missing)} to run as before`);
 }
 

@@ -62,7 +62,7 @@ export function unrecordedStarts(context: TurnContext): readonly DrilledStart[] 
   const { replica, run, turn, cluster } = context;
   if (cluster === null) return [];
   const { primitivesOf } = resourceIndex(replica);
-  const missing = new Set(missingInstances(turn.expected, cluster, false));
+  const missing = new Set(missingInstances(turn.expected, cluster, turn.node));
   const homes = new Map(homesOf(run).map(({ resource, node }) => [resource, node]));
   return cluster.services.flatMap(({ resource, nodes, isClone }) => {
     const primitives = primitivesOf.get(resource) ?? [];

@@ -1,6 +1,7 @@
 /** The steps of `quorate rolling reboot`. The node carries them out itself: see node-tasks.ts. */
 import type { TaskAction, TaskReport } from "@quorate/replica";
 import type { RunKind, TurnContext, Verdict } from "./run-kind.ts";
+import { firstShortfall } from "./run-nodes.ts";
 
 /** The node ends a hook that takes too long, and needs this much more time to report that. */
 const REPORT_GRACE_MS = 60_000;
@@ -30,16 +31,19 @@ function step(context: TurnContext): Verdict {
     return { kind: "halt", reason: `${node} went down before its reboot was due` };
   }
   if (isRebooting) return { kind: "wait", text: `${node} to shut down` };
+  const shortfall = firstShortfall(replica, context.unreachable);
   const isHookRunning = report?.outcome === "started";
   if (run.state === "aborting" && !isHookRunning) return { kind: "done" };
   if (turn.step === "" && hook !== "") return order(context, "hook", `running the hook ${hook}`);
-  if (turn.step === "hook" && (report === null || isHookRunning)) {
+  if (isHookRunning) {
     const timeoutMs = hookTimeoutMs + REPORT_GRACE_MS;
     return { kind: "wait", text: `the hook ${hook} on ${node}`, timeoutMs };
   }
+  // The node begins neither a hook nor a reboot while another node falls short
+  if (turn.step !== "" && report === null)
+    return { kind: "wait", text: shortfall ?? `an answer from ${node}` };
   if (turn.step === "hook" && ifNeeded)
     return order(context, "needed", "asking whether it needs a reboot");
-  if (turn.step !== "" && report === null) return { kind: "wait", text: `an answer from ${node}` };
   if (report?.outcome === "no") return { kind: "done", detail: "no reboot was needed" };
   return order(context, "reboot", "rebooting");
 }

@@ -95,7 +95,7 @@ function untilCalm(cib: Cib, nowMs: number, decisions = 1): Outcome {
 
 function obstaclesOf(node: NodeName, before: ClusterSurvey, during: ClusterSurvey): string[] {
   const remaining = activeOnNode(during, node);
-  const missing = missingInstances(expectedInstances(before), during, true);
+  const missing = missingInstances(expectedInstances(before), during, node);
   const stuck = `${namesText(remaining)} would not leave ${node}: it is unmanaged or blocked`;
   const down = `${namesText(missing)} would run nowhere without ${node}: see \`quorate readiness\``;
   return [...(remaining.length > 0 ? [stuck] : []), ...(missing.length > 0 ? [down] : [])];

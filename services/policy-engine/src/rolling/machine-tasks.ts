@@ -41,7 +41,7 @@ const OK: TaskResult = { outcome: "ok", detail: "" };
 
 export function createMachineTasks(parts: MachineTaskParts): MachineTasks {
   const { node, places, paths, machine } = parts;
-  const env = { PATH, HOME: "/root", LC_ALL: "C.UTF-8", QUORATE_HOOK_NODE: node };
+  const env = { PATH, HOME: "/root", LC_ALL: "C.UTF-8", CLUSTER_NODE: node };
 
   /** Returns the last line, after a colon, as one short line without secrets. */
   function quoted(output: string): string {

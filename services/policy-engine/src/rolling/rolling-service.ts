@@ -148,12 +148,11 @@ async function planOf(parts: RollingServiceParts, asked: RunRequest): Promise<Ru
     parts.checkReadiness({ thorough: false }),
     Promise.all(asked.kind === "reboot" ? nodes.map((node) => whyUnfit(parts, node, asked)) : []),
   ]);
-  const found = nodes.flatMap((node) =>
-    objectionsTo(readiness, node).map((text) => ({ node, text })),
-  );
-  const objections = [...Map.groupBy(found, ({ text }) => text)].map(
-    ([text, same]) => `without ${same.map(({ node }) => node).join(" or ")}, ${text}`,
-  );
+  const nodesByText = new Map<string, readonly NodeName[]>();
+  for (const node of nodes)
+    for (const text of objectionsTo(readiness, node))
+      nodesByText.set(text, [...(nodesByText.get(text) ?? []), node]);
+  const objections = [...nodesByText].map(([text, all]) => `without ${all.join(" or ")}, ${text}`);
   const placement = objections.length > 0 ? objections : plan.obstacles;
   return { turns: plan.turns, obstacles: [...unfit.filter((why) => why !== ""), ...placement] };
 }
