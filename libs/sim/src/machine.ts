@@ -59,6 +59,7 @@ export interface Machine {
   /** Returns the key of the agent run in progress on this resource, or null. */
   runningOn(resource: string): string | null;
   time(): Time;
+  powerOn(): void;
   powerOff(): void;
   reboot(): void;
 }

@@ -24,6 +24,8 @@ interface HookRun {
 }
 
 const OK: TaskResult = { outcome: "ok", detail: "" };
+/** Longer than a turn needs to reach its reboot, so that a run that does not wait is caught. */
+const BOOT_MS_MAX = 7_000;
 const POLL_MS = 100;
 /** Like systemd, the machine goes down after this time even if the node has not left. */
 const LEAVE_MS_MAX = 10_000;
@@ -110,8 +112,9 @@ export class RollingMachines {
     const poll = (): void => {
       if (node.bootId !== bootId || !node.powered) return;
       if (!hasLeft(node) && world.queue.nowMs < untilMs) return world.queue.after(POLL_MS, poll);
-      if (this.unbootable.has(name)) node.powerOff();
-      else node.reboot();
+      node.powerOff();
+      if (!this.unbootable.has(name))
+        world.queue.after(500 + world.prng.below(BOOT_MS_MAX), () => node.powerOn());
     };
     world.queue.after(POLL_MS, poll);
   }
