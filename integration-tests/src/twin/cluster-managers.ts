@@ -43,6 +43,8 @@ const QUORATE: ClusterManager = {
   versionCommand: "echo Quorate $(quorate --version)",
   async form([first, ...others]) {
     const output = await first!.must("quorate init --cluster shop");
+    // The recorded Pacemaker has no default stickiness
+    await first!.must("quorate crm crm_attribute -t rsc_defaults -n resource-stickiness -D");
     const [join = ""] = /quorate join \S+ --token \S+/.exec(output) ?? [];
     // One after the other, so that the nodes get the same ids in every run
     for (const machine of others) await machine.must(join);
