@@ -95,7 +95,7 @@ describe("a run without faults", () => {
     { name: "two nodes with SBD", nodes: 2, twoNodes: true, sbd: true },
     { name: "two nodes and a witness", witnesses: ["n3"] },
     { name: "idle nodes", idleMode: true },
-  ])("reboots $name, the DC last, with no alert and at most two moves", ({ name: _, ...shape }) => {
+  ])("reboots $name, the DC last, with no alert and at most two moves", (shape) => {
     const trial = new Trial(shape);
     const dc = trial.dc.name;
     trial.start();
@@ -307,6 +307,18 @@ test.each([2, 3])("a slow boot of one of %i nodes raises no alert", (nodes) => {
   const { id, state } = trial.untilRest();
   const alerts = trial.replica.outbox.filter((one) => one.index > id && one.severity !== "info");
   expect([state, alerts.map(({ message }) => message)]).toEqual(["completed", []]);
+});
+
+test("a node that rejoins without having rebooted does not count as back", () => {
+  const trial = new Trial();
+  trial.start();
+  const { turn } = trial.until(() => trial.reboots.length > 0);
+  const node = trial.node(turn!.node);
+  node.powerOff = () => {};
+  trial.until((run) => run.turn?.phase === "return");
+  trial.setAttribute(node, "shutdown", null);
+  expect(trial.untilRest().reason).toBe(`waited 20 s for ${node.name} to reboot`);
+  expect(trial.drained).toEqual([node.name]);
 });
 
 test("a witness that fails during the hook prevents the reboot", () => {

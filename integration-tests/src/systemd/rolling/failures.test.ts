@@ -39,6 +39,7 @@ describe.runIf(HAS_MACHINES)("three machines", { timeout: LIMIT_MS }, () => {
     }
     expect((await as("alice", "missing")).stderr).toContain("there is no hook missing");
     expect((await as("bob", "apt")).code).toBe(FORBIDDEN);
+    expect((await node.run("runuser -u alice -- quorate drill --yes")).code).toBe(FORBIDDEN);
     await onAll("test ! -e /tmp/ran");
     expect(await shared().client(node.name).getRun()).toBeNull();
   });

@@ -1,7 +1,7 @@
 /** The phases of a turn that are the same for every kind of run. */
 import { namesText } from "../explain/readiness-report.ts";
 import { activeOnNode, missingInstances } from "./cluster-survey.ts";
-import type { TurnContext, Verdict } from "./run-kind.ts";
+import { ENDING_BOOT, type TurnContext, type Verdict } from "./run-kind.ts";
 import { firstShortfall, shortfallOf, workingNodes } from "./run-nodes.ts";
 
 /** The step in which the DC evaluates whether the cluster can spare the node. */
@@ -43,8 +43,10 @@ export function drain(context: TurnContext): Verdict {
 }
 
 export function awaitReturn(context: TurnContext): Verdict {
-  const { replica, unreachable, turn } = context;
-  const shortfall = shortfallOf(replica, unreachable, turn.node);
+  const { replica, run, unreachable, turn } = context;
+  const isOldBoot = replica.nodes.get(turn.node)?.bootId === run.facts[ENDING_BOOT];
+  const shortfall =
+    shortfallOf(replica, unreachable, turn.node) ?? (isOldBoot ? "to reboot" : null);
   return shortfall === null ? (calmVerdict(context) ?? DONE) : wait(`${turn.node} ${shortfall}`);
 }
 

@@ -1,6 +1,6 @@
 /** The steps of `quorate rolling reboot`. The node carries them out itself: see node-tasks.ts. */
 import type { TaskAction, TaskReport } from "@quorate/replica";
-import type { RunKind, TurnContext, Verdict } from "./run-kind.ts";
+import { ENDING_BOOT, type RunKind, type TurnContext, type Verdict } from "./run-kind.ts";
 import { firstShortfall } from "./run-nodes.ts";
 
 /** The node ends a hook that takes too long, and needs this much more time to report that. */
@@ -27,7 +27,8 @@ function step(context: TurnContext): Verdict {
   const record = replica.nodes.get(node);
   const isRebooting = turn.step === "reboot" && report !== null;
   if (record?.condition !== "member" || record.bootId !== turn.bootId) {
-    if (isRebooting) return { kind: "done", detail: "rebooted" };
+    if (isRebooting)
+      return { kind: "done", detail: "rebooted", facts: { [ENDING_BOOT]: turn.bootId } };
     return { kind: "halt", reason: `${node} went down before its reboot was due` };
   }
   if (isRebooting) return { kind: "wait", text: `${node} to shut down` };

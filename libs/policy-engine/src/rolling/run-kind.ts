@@ -26,6 +26,9 @@ export interface TurnContext extends RunInput {
 
 type Facts = RollingRun["facts"];
 
+/** The fact that names a boot which the step is ending. The phase `return` waits for another. */
+export const ENDING_BOOT = "ending-boot";
+
 /** `facts` are added to those of the run. */
 export type Verdict =
   /** `text` follows "waiting for". The run halts after `timeoutMs`, by default its own timeout. */

@@ -41,7 +41,7 @@ test("idle nodes go first and the DC last, so that a sticky service moves once",
 test.each([0, 1, 100])(
   "with stickiness %i, none of 9 services moves more than twice",
   (stickiness) => {
-    const ids = [..."abcdefghi"];
+    const ids = "a b c d e f g h i".split(" ");
     const moves = movesOf(
       planOf({ resources: ids.map((id) => primitive(id)).join(""), stickiness }),
     );
