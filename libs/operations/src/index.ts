@@ -40,6 +40,7 @@ export type { Plan } from "./plan.ts";
 export type { Facts, Instance, Outcome } from "./planning.ts";
 export { promotedMonitorWarnings } from "./promoted-monitor.ts";
 export {
+  constraintsAround,
   constraintsOn,
   keepingSharedParts,
   referencesTo,

@@ -1,7 +1,7 @@
 /** Removes elements from a draft together with everything that refers to them. */
 import type { Draft, DraftElement } from "./draft.ts";
 import { refuse } from "./refusal.ts";
-import { CLONES, RESOURCES } from "./resources.ts";
+import { CLONES, RESOURCES, ancestorsOf, resourceOf } from "./resources.ts";
 
 /** The attributes by which a constraint names a resource. */
 export const RESOURCE_ATTRIBUTES: readonly string[] = ["rsc", "with-rsc", "first", "then"];
@@ -23,6 +23,18 @@ export function constraintsOn(draft: Draft, id: string): readonly string[] {
   const constraints = draft.items("constraints");
   const found = constraints.filter((one) => one.all().some((part) => references.includes(part)));
   return found.map((one) => one.id);
+}
+
+/** A constraint on a member, on a group or clone around it, or on its tag affects a resource too. */
+export function constraintsAround(draft: Draft, id: string): ReadonlySet<string> {
+  const resource = resourceOf(draft, id);
+  const ids = [...ancestorsOf(resource), ...resource.all(...RESOURCES)].map((one) => one.id);
+  const tags = draft
+    .items("tags")
+    .filter((tag) => tag.children.some((one) => ids.includes(one.id)));
+  return new Set(
+    [...ids, ...tags.map((tag) => tag.id)].flatMap((one) => constraintsOn(draft, one)),
+  );
 }
 
 /**

@@ -10,15 +10,7 @@ import {
 } from "@quorate/cli";
 import { maskValue } from "@quorate/core";
 import { printConfiguration } from "@quorate/dialects";
-import {
-  Draft,
-  RESOURCES,
-  ancestorsOf,
-  constraintsOn,
-  orRefusal,
-  pairsIn,
-  resourceOf,
-} from "@quorate/operations";
+import { Draft, constraintsAround, orRefusal, pairsIn } from "@quorate/operations";
 import { visibleText } from "@quorate/terminal";
 import type { Command } from "commander";
 import { defaultProperty, storedProperty } from "../configuration/configure-queries.ts";
@@ -74,8 +66,11 @@ async function listConstraints(
 ): Promise<number> {
   const { root } = await fetchCib(await cli.client());
   const draft = new Draft(root);
-  const meant = resource === undefined ? null : constraintsAround(draft, resource);
-  const listed = draft.items("constraints").filter(({ id }) => meant?.has(id) !== false);
+  const found = orRefusal(() =>
+    resource === undefined ? null : constraintsAround(draft, resource),
+  );
+  if (!found.ok) throw new CommandFailure(EXIT.notFound, found.error.message);
+  const listed = draft.items("constraints").filter(({ id }) => found.value?.has(id) !== false);
   const rows = listed.map(({ id, name }) => ({ id, kind: name.replace(/^rsc_/, "") }));
   const text = printConfiguration(
     root,
@@ -88,17 +83,4 @@ async function listConstraints(
   } else if (rows.length === 0) cli.print("No constraints");
   else cli.environment.write(visibleText(text.text));
   return EXIT.ok;
-}
-
-/** A constraint on a member, on a group or clone around it, or on its tag affects a resource too. */
-function constraintsAround(draft: Draft, id: string): ReadonlySet<string> {
-  const found = orRefusal(() => resourceOf(draft, id));
-  if (!found.ok) throw new CommandFailure(EXIT.notFound, found.error.message);
-  const ids = [...ancestorsOf(found.value), ...found.value.all(...RESOURCES)].map((one) => one.id);
-  const tags = draft
-    .items("tags")
-    .filter((tag) => tag.children.some((one) => ids.includes(one.id)));
-  return new Set(
-    [...ids, ...tags.map((tag) => tag.id)].flatMap((one) => constraintsOn(draft, one)),
-  );
 }
