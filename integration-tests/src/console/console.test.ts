@@ -228,6 +228,67 @@ test("a resource is created and edited in a form, and the edit is reverted", asy
   for (const value of ["/a", LICENCE]) expect(xml).toContain(`value="${value}"`);
 });
 
+test("operations and constraints are added, changed and deleted, and then the resource", async () => {
+  await quorate("resource", "create", "cache", agent.name);
+  await quorate("wait", "resource", "cache");
+  const shown = () => quorate("configure", "show");
+  const row = (section: string, text: string) => region(section).getByRole("row").filter({ hasText: text });
+  await visit("resources/cache");
+  await follow("New operation");
+  await page.getByLabel("interval").fill("soon");
+  await press("Preview");
+  await see("This action is not possible");
+  await press("Cancel");
+  await page.getByLabel("interval").fill("17s");
+  await review("new-operation");
+  await press("Preview");
+  await see("quorate resource op add cache monitor interval=17s");
+  await apply();
+  await row("Configured operations", "17s").getByRole("link").click();
+  await page.getByLabel("timeout").fill("43s");
+  await press("Preview");
+  await see(/quorate resource op update \S+ timeout=43s/);
+  await apply();
+  expect(await shown()).toContain("timeout=43s");
+
+  await follow("New constraint");
+  await page.getByLabel("Type").selectOption("colocation");
+  await page.getByLabel("Other resource").selectOption("db");
+  await review("new-constraint");
+  await press("Preview");
+  await see("quorate constraint colocation cache with db INFINITY");
+  await apply();
+  await cluster.settled();
+  await row("Constraints", "cache with db").getByRole("link").click();
+  await page.getByLabel("score").fill("-INFINITY");
+  await press("Preview");
+  await see(/stop cache on \w+, start it on/);
+  await review("edit-constraint");
+  await apply();
+  await see("cache apart from db");
+  await cluster.settled();
+  await review("configured");
+  await row("Constraints", "cache apart from db").getByRole("button").click();
+  await see("quorate constraint delete");
+  await apply();
+  await see("No constraint names cache");
+  await cluster.settled();
+  await row("Configured operations", "43s").getByRole("button").click();
+  await apply();
+  expect(await shown()).not.toContain("timeout=43s");
+
+  await cluster.settled();
+  await press("Delete");
+  await see("stop cache on");
+  await see("quorate resource delete cache");
+  await review("delete");
+  await apply();
+  await see("server0", region("Resources"));
+  await expect.poll(() => quorate("events"), wait).toMatch(/resource\.stopped.* cache /);
+  await region("Resources").getByText("cache").waitFor({ state: "detached" });
+  expect(await shown()).not.toContain("cache");
+});
+
 test("an operator's preview does not predict a restart of resources with secrets", async () => {
   const { home } = await logInAs(cluster, "olga", "operator");
   vi.stubEnv("XDG_CONFIG_HOME", join(home, ".config"));

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { request as httpRequest } from "node:http";
 import { join } from "node:path";
-import { connectClient } from "@quorate/client";
+import { type Action, connectClient } from "@quorate/client";
 import { runProcess, silentLogger } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import {
@@ -12,6 +12,7 @@ import {
   startRoleCluster,
 } from "@quorate/fixtures/access-control-cluster";
 import { commandLine } from "./model/command-line.ts";
+import { editAction } from "./model/edits.ts";
 import { isOffered } from "./model/offered-actions.ts";
 import { type RunningConsole, startConsole } from "./service.ts";
 
@@ -45,6 +46,16 @@ const CHANGES = [
     parameters: { port: "1" },
     group: "g",
   },
+  editAction("db", { kind: "add-operation", resource: "db", name: "monitor", options: { interval: "7s", "on-fail": "block" } }),
+  ...[
+    { type: "location", attributes: { rsc: "web", node: "n1", score: "50" } },
+    { type: "location", attributes: { rsc: "web", node: "n1", score: "-INFINITY" } },
+    { type: "colocation", attributes: { rsc: "web", "with-rsc": "db", score: "-INFINITY" } },
+    // oxlint-disable-next-line unicorn/no-thenable -- the CIB's name for the attribute
+    { type: "order", attributes: { first: "db", then: "web", kind: "Optional" } },
+  ].map((constraint) => editAction("web", { kind: "add-constraint", ...constraint })),
+  editAction("pdu", { kind: "update-constraint", id: "never", settings: { score: "-5" } }),
+  editAction("pdu", { kind: "delete", ids: ["never"], only: "constraints" }),
 ];
 
 let cluster: RoleCluster;
@@ -195,8 +206,8 @@ describe("actions", () => {
     },
   );
 
-  test.each(CHANGES)("the command line makes the same change: %j", async (action) => {
-    const from = await revertAfterwards();
+  async function expectSameByCommand(action: Action) {
+    const from = await version();
     const changes = async () =>
       JSON.stringify((await cluster.client("root").cibDiff({ from })).changes).replaceAll(
         /\d{4}-[\d: -]+/g,
@@ -212,6 +223,28 @@ describe("actions", () => {
     const { code, text } = await cluster.run("root", ...stdout.trim().split("\n").slice(1));
     expect(code, text).toBe(0);
     expect(await changes()).toBe(byConsole);
+  }
+
+  test.each(CHANGES)("the command line makes the same change: %j", async (action) => {
+    await revertAfterwards();
+    await expectSameByCommand(action);
+  });
+
+  test("so it does when an operation is changed and deleted, and then its resource", async () => {
+    await revertAfterwards();
+    const resource = "app";
+    await perform({ kind: "create", resource, agent: "ocf:test:Service" });
+    const options = { interval: "7s", timeout: "9s" };
+    await perform(editAction(resource, { kind: "add-operation", resource, name: "monitor", options }));
+    const { operations } = await (await get("definition?resource=app", admin)).json();
+    expect(operations.at(-1)).toMatchObject({ name: "monitor", options });
+    const { id } = operations.at(-1);
+    for (const edit of [
+      { kind: "update-operation", id, settings: { interval: "8s", timeout: null } },
+      { kind: "remove-operation", id },
+      { kind: "delete", ids: [resource] },
+    ])
+      await expectSameByCommand(editAction(resource, edit));
   });
 
   test("an operator's action is recorded under their name, and keeps the secrets", async () => {
@@ -261,6 +294,7 @@ describe("requests", () => {
     { name: "with an unknown action", status: 400, body: { kind: "fence", node: "n1" } },
     { name: "without its node", status: 400, body: { kind: "standby" } },
     { name: "without its version", status: 400, body: { kind: "revert" } },
+    { name: "with a malformed edit", status: 400, body: editAction("web", { kind: "delete", ids: 1 }) },
     { name: "for an unknown node", status: 404, body: { kind: "standby", node: "n9" } },
   ])("a request $name gets $status", async ({ status, headers, body = STANDBY }) => {
     expect((await post("preview", body, admin, headers)).status).toBe(status);

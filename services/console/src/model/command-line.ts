@@ -1,6 +1,7 @@
 /** The command line that has the same effect as an action. Secrets in it are masked. Pure. */
 import type { Action } from "@quorate/client";
 import { maskValue } from "@quorate/core";
+import { type Changed, type ConstraintType, type Edit, type Values, editOf } from "./edits.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -56,7 +57,44 @@ function wordsOf(action: Action, privateNames: readonly string[]): readonly stri
       return [];
     case "revert":
       return ["cib", kind, `${version?.adminEpoch}.${version?.epoch}`];
+    case "intents":
+      return editWords(editOf(action));
   }
+}
+
+function editWords(edit: Edit): readonly string[] {
+  switch (edit.kind) {
+    case "delete":
+      return [edit.only ? "constraint" : "resource", "delete", ...edit.ids];
+    case "add-operation":
+      return ["resource", "op", "add", edit.resource, edit.name, ...pairWords(edit.options)];
+    case "update-operation":
+      return ["resource", "op", "update", edit.id, ...pairWords(edit.settings)];
+    case "remove-operation":
+      return ["resource", "op", "delete", edit.id];
+    case "add-constraint":
+      return ["constraint", edit.type, ...constraintWords(edit.type, edit.attributes)];
+    case "update-constraint":
+      return ["constraint", "update", edit.id, ...pairWords(edit.settings)];
+  }
+}
+
+function constraintWords(type: ConstraintType, attributes: Values): readonly string[] {
+  const { rsc = "", node, score = "", first = "", then = "", kind } = attributes;
+  switch (type) {
+    case "location":
+      return score.startsWith("-")
+        ? [rsc, "avoids", `${node}=${score.slice(1)}`]
+        : [rsc, "prefers", `${node}=${score}`];
+    case "colocation":
+      return [rsc, "with", attributes["with-rsc"] ?? "", score];
+    case "order":
+      return [first, "then", then, ...(kind ? [`kind=${kind}`] : [])];
+  }
+}
+
+function pairWords(values: Changed): readonly string[] {
+  return Object.entries(values).map(([name, value]) => `${name}=${value ?? ""}`);
 }
 
 function maintenanceWords({ kind, node, resource }: Action): readonly string[] {

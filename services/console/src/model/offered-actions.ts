@@ -1,12 +1,14 @@
 /** Decides which actions the console offers to a user. Pure. */
 import type { Action } from "@quorate/client";
-import { isAble } from "@quorate/core";
+import { type Abilities, isAble } from "@quorate/core";
+import { type Edit, editOf } from "./edits.ts";
 import type { SessionInfo } from "./responses.ts";
 
 export function isOffered(
-  { kind, node, resource }: Action,
+  action: Action,
   { abilities, isAdministrator }: Pick<SessionInfo, "abilities" | "isAdministrator">,
 ): boolean {
+  const { kind, node, resource } = action;
   switch (kind) {
     case "confirm-fence":
     case "intents":
@@ -33,5 +35,22 @@ export function isOffered(
     case "create":
     case "revert":
       return isAble(abilities, kind);
+    case "intents":
+      return isEditOffered(editOf(action), abilities, resource);
+  }
+}
+
+function isEditOffered(edit: Edit, abilities: Abilities, resource: string | undefined): boolean {
+  switch (edit.kind) {
+    case "delete":
+      return isAble(abilities, edit.only ? "edit-constraint" : "delete", edit.ids[0]);
+    case "add-operation":
+    case "update-operation":
+    case "remove-operation":
+      return isAble(abilities, "edit-operations", resource);
+    case "add-constraint":
+      return isAble(abilities, "constrain", resource);
+    case "update-constraint":
+      return isAble(abilities, "edit-constraint", edit.id);
   }
 }

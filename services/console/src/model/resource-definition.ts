@@ -5,10 +5,13 @@ import {
   child,
   children,
   findResource,
+  makeElement,
   movesOf,
   parseXml,
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
+import { type ConstraintRow, constraintRows } from "./constraint-rows.ts";
+import type { Values } from "./edits.ts";
 
 export interface ResourceDefinition {
   readonly description: string;
@@ -16,6 +19,15 @@ export interface ResourceDefinition {
   readonly meta: Readonly<Record<string, string>>;
   /** The ids of the constraints that moves and bans have left. */
   readonly moves: readonly string[];
+  /** Without those of a template. */
+  readonly operations: readonly OperationRow[];
+  readonly constraints: readonly ConstraintRow[];
+}
+
+export interface OperationRow {
+  readonly id: string;
+  readonly name: string;
+  readonly options: Values;
 }
 
 export function definitionOf(configurationXml: string, id: string): ResourceDefinition {
@@ -29,6 +41,10 @@ export function definitionOf(configurationXml: string, id: string): ResourceDefi
     parameters: settingsOf(children(resource, "instance_attributes")),
     meta: settingsOf(children(resource, "meta_attributes")),
     moves: movesOf(parsed.value, id),
+    operations: children(resource, "operations")
+      .flatMap((list) => children(list, "op"))
+      .map(({ attributes: { id: own = "", name = "", ...options } }) => ({ id: own, name, options })),
+    constraints: constraintRows(makeElement("cib", {}, [parsed.value]), id),
   };
 }
 

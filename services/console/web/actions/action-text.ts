@@ -1,8 +1,9 @@
 /** The names of actions, on buttons and in dialogs. */
 import type { Action } from "@quorate/client";
+import { type Edit, editOf } from "../../src/model/edits.ts";
 import { versionText } from "../format.ts";
 
-export const LABELS: Readonly<Record<Action["kind"], string>> = {
+const LABELS: Readonly<Record<Exclude<Action["kind"], "intents"> | Edit["kind"], string>> = {
   standby: "Standby",
   online: "End standby",
   "confirm-fence": "Confirm power off",
@@ -17,14 +18,41 @@ export const LABELS: Readonly<Record<Action["kind"], string>> = {
   create: "Create",
   update: "Change",
   revert: "Revert",
-  intents: "Change",
+  delete: "Delete",
+  "add-operation": "Add",
+  "update-operation": "Change",
+  "remove-operation": "Delete",
+  "add-constraint": "Add",
+  "update-constraint": "Change",
 };
 
-export function titleOf({ kind, node, resource, version }: Action): string {
+export function labelOf(action: Action): string {
+  return LABELS[action.kind === "intents" ? editOf(action).kind : action.kind];
+}
+
+export function titleOf(action: Action): string {
+  const { kind, node, resource, version } = action;
   const subject = resource ?? node ?? "the cluster";
+  if (kind === "intents") return `${labelOf(action)} ${objectOf(editOf(action), subject)}`;
   if (version !== undefined) return `Revert to version ${versionText(version)}`;
   if (kind === "standby") return `Put ${subject} in standby`;
   if (kind === "confirm-fence") return `Confirm that ${subject} is off`;
   const needsOf = ["online", "maintenance-on", "maintenance-off", "clear"].includes(kind);
   return `${LABELS[kind]} ${needsOf ? "of " : ""}${subject}`;
+}
+
+function objectOf(edit: Edit, resource: string): string {
+  switch (edit.kind) {
+    case "delete":
+      return edit.only ? `the constraint ${edit.ids[0]}` : edit.ids[0];
+    case "add-operation":
+      return `the operation ${edit.name} to ${resource}`;
+    case "update-operation":
+    case "remove-operation":
+      return `the operation ${edit.id}`;
+    case "add-constraint":
+      return `a constraint to ${resource}`;
+    case "update-constraint":
+      return `the constraint ${edit.id}`;
+  }
 }

@@ -3,13 +3,13 @@ import type { Action, AgentMetaData } from "@quorate/client";
 import { isSecretName } from "@quorate/core";
 import type { ComponentChildren, VNode } from "preact";
 import { useId, useState } from "preact/hooks";
+import type { Values } from "../../src/model/edits.ts";
 import { Section } from "../components/layout.tsx";
 import { Empty } from "../components/states.tsx";
 import { useCluster } from "../state/cluster.ts";
 import { href } from "../state/route.ts";
 
-type Values = Readonly<Record<string, string>>;
-type Setting = Partial<AgentMetaData["parameters"][number]> & { readonly name: string };
+export type Setting = Partial<AgentMetaData["parameters"][number]> & { readonly name: string };
 
 const META: readonly Setting[] = [
   {
@@ -57,18 +57,21 @@ export function SettingsForm(props: {
       <Section title="Meta attributes">
         <Fields known={META} values={meta} onChange={setMeta} />
       </Section>
-      <div class="actions">
-        <a
-          class="button"
-          href={action.kind === "create" ? "#/" : href(["resources", action.resource!])}
-        >
-          Cancel
-        </a>
-        <button type="submit" class="primary">
-          Preview
-        </button>
-      </div>
+      <FormButtons back={action.kind === "create" ? "#/" : href(["resources", action.resource!])} />
     </form>
+  );
+}
+
+export function FormButtons({ back }: { back: string }): VNode {
+  return (
+    <div class="actions">
+      <a class="button" href={back}>
+        Cancel
+      </a>
+      <button type="submit" class="primary">
+        Preview
+      </button>
+    </div>
   );
 }
 
@@ -79,7 +82,7 @@ function edited(before: Values, after: Values): Values {
   );
 }
 
-function Fields(props: {
+export function Fields(props: {
   known: readonly Setting[];
   values: Values;
   onChange: (values: Values) => void;

@@ -1,5 +1,6 @@
 /** One resource: its state, placement, operations and settings. */
 import type { VNode } from "preact";
+import { editAction } from "../../src/model/edits.ts";
 import { isOffered } from "../../src/model/offered-actions.ts";
 import type { ResourceRow } from "../../src/model/overview.ts";
 import type { ResourceDefinition } from "../../src/model/resource-definition.ts";
@@ -12,6 +13,7 @@ import { Links } from "../components/text.tsx";
 import { useCluster } from "../state/cluster.ts";
 import { href } from "../state/route.ts";
 import { useRead } from "../state/use-read.ts";
+import { ConfiguredOperations, Constraints } from "./resource-configuration.tsx";
 import { Operations } from "./resource-operations.tsx";
 import { Placement } from "./resource-placement.tsx";
 
@@ -39,6 +41,7 @@ export function ResourcePage({ row }: { row: ResourceRow }): VNode {
               Edit
             </a>
           )}
+          <ActionButton {...editAction(id, { kind: "delete", ids: [id] })} next="#/" />
         </>
       }
     >
@@ -58,12 +61,14 @@ export function ResourcePage({ row }: { row: ResourceRow }): VNode {
         </Section>
       )}
       <Placement resource={id} />
-      <Operations resource={id} />
       <Section title="Settings">
         <Await loaded={definition} what="the settings">
           {(data) => <Settings {...data} />}
         </Await>
       </Section>
+      {definition.data && agent !== null && <ConfiguredOperations resource={id} definition={definition.data} />}
+      {definition.data && <Constraints resource={id} definition={definition.data} />}
+      <Operations resource={id} />
     </Page>
   );
 }
