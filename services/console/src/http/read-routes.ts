@@ -36,6 +36,8 @@ export function readRoutes(): Hono<SessionEnv> {
     );
   }
   add("readiness", NOTHING, (client) => client.readiness({ quick: true }));
+  // The nodes run their checks anew, and keep the results for the next read
+  routes.post("/check", async (c) => c.json(await c.var.client.readiness()));
   add("budget", NOTHING, (client) => client.budget());
   add("incidents", NOTHING, listIncidents);
   add("incident", z.object({ id: POSITION }), (client, { id }) => readIncident(client, id));

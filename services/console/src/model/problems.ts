@@ -20,6 +20,7 @@ type Problem = NonNullable<ClusterStatus["problems"]>[number];
 /** The advice and the command for each kind of problem that is not about one resource. */
 const REMEDIES: Readonly<Record<string, readonly [advice: string, command: string]>> = {
   "no-failover": ["Show the cause and its fix", "quorate readiness"],
+  "failover-fault": ["Show the cause and its fix", "quorate readiness"],
   fencing: ["Fix the fence device, then test it", "quorate fence rehearse"],
   "node-isolated": ["On that node", "systemctl reboot"],
   bus: ["On that node", "systemctl restart quorate-nats-server"],

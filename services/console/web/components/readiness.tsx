@@ -1,12 +1,14 @@
-/** Whether a failover would work now. */
+/** Whether a failover would work now, with the evidence for each answer. */
 import type { NodeReadiness, Readiness, Verdict } from "@quorate/client";
 import type { VNode } from "preact";
 import type { Condition } from "../../src/model/condition.ts";
-import { durationText } from "../format.ts";
+import { overallEvidence, presentOutages } from "../../src/model/readiness-summary.ts";
+import { ageText, durationText, timeText } from "../format.ts";
 import { useCluster } from "../state/cluster.ts";
 import type { Loaded } from "../state/use-read.ts";
 import { Badge } from "./badge.tsx";
 import { Table } from "./layout.tsx";
+import { Notice } from "./states.tsx";
 import { Links, Message, Output } from "./text.tsx";
 
 const VERDICTS: Readonly<Record<Verdict, Condition>> = {
@@ -20,35 +22,78 @@ export function ReadinessBadge({ loaded }: { loaded: Loaded<Readiness> }): VNode
   const { isDisconnected } = useCluster();
   if (isDisconnected || loaded.error) return <Badge {...VERDICTS.unknown} />;
   if (loaded.isOutdated || !loaded.data) return <Badge label="Checking" tone="busy" />;
-  return <Badge {...VERDICTS[loaded.data.verdict]} />;
+  const evidence = overallEvidence(loaded.data);
+  return (
+    <span>
+      <Badge {...VERDICTS[loaded.data.verdict]} /> {evidence && <Age label={evidence.level} atMs={evidence.atMs} />}
+    </span>
+  );
 }
 
 export function ReadinessTable({ nodes }: { nodes: readonly NodeReadiness[] }): VNode {
+  const outages = presentOutages(nodes);
   return (
-    <Table kind="readiness folding" columns={["If lost", "Failover", "What would happen"]}>
-      {nodes.map(({ node, verdict, moves, maxMs, obstacles }) => (
-        <tr key={node}>
-          <th scope="row">
-            <Links to="nodes" names={[node]} />
-          </th>
-          <td>
-            <Badge {...VERDICTS[verdict]} />
-          </td>
-          <td>
-            {moves.map(({ resource, to }) => `${resource} → ${to.join(", ")}`).join("; ")}
-            {moves.length + obstacles.length === 0 && "Nothing would move"}
-            {maxMs ? <span class="muted"> in at most {durationText(maxMs)}</span> : null}
-            {obstacles.map(({ cause, remedy }) => (
-              <>
-                <p>
-                  <Message text={cause} />
-                </p>
-                <Output label="Fix" text={remedy} />
-              </>
-            ))}
-          </td>
-        </tr>
-      ))}
-    </Table>
+    <>
+      {outages.length > 0 && (
+        <Notice tone="critical" title="Down already">
+          {outages.map((obstacle) => <Cause {...obstacle} />)}
+        </Notice>
+      )}
+      <Table kind="readiness folding" columns={["If lost", "Failover", "What would happen"]}>
+        {nodes.map((node) => <Row key={node.node} {...node} />)}
+      </Table>
+    </>
+  );
+}
+
+function Row({ node, verdict, evidence, fencing, moves, maxMs, obstacles }: NodeReadiness): VNode {
+  const own = obstacles.filter(({ kind }) => kind !== "down");
+  return (
+    <tr>
+      <th scope="row">
+        <Links to="nodes" names={[node]} />
+      </th>
+      <td>
+        <Badge {...VERDICTS[verdict]} /> <Age label={evidence.level} atMs={evidence.atMs} />
+      </td>
+      <td>
+        {fencing && (
+          <p>
+            Fencing <Age label={fencing.state} atMs={fencing.atMs} />
+          </p>
+        )}
+        {moves.map(({ resource, to, evidence: { level, atMs }, isNeedless }) => (
+          <p>
+            {resource} → {to.join(", ")} {isNeedless && <span class="tag">needless</span>}{" "}
+            <Age label={level} atMs={atMs} />
+          </p>
+        ))}
+        {moves.length + own.length === 0 && <p>Nothing would move</p>}
+        {maxMs ? <p class="muted">In at most {durationText(maxMs)}</p> : null}
+        {own.map((obstacle) => <Cause {...obstacle} />)}
+      </td>
+    </tr>
+  );
+}
+
+function Cause({ cause, remedy }: NodeReadiness["obstacles"][number]): VNode {
+  return (
+    <>
+      <p>
+        <Message text={cause} />
+      </p>
+      <Output label="Fix" text={remedy} />
+    </>
+  );
+}
+
+/** The age is measured on the node's clock, because the browser's may be wrong. */
+function Age({ label, atMs }: { label: string; atMs: number | null }): VNode {
+  const nowMs = useCluster().overview.atMs;
+  if (atMs === null) return <small class="age">{label}</small>;
+  return (
+    <small class="age" title={timeText(atMs)}>
+      {label} {ageText(nowMs - atMs)}
+    </small>
   );
 }

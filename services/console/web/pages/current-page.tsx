@@ -13,6 +13,7 @@ import { IncidentsPage } from "./incidents.tsx";
 import { NodePage } from "./node.tsx";
 import { EditOperationPage, NewOperationPage } from "./operation-editor.tsx";
 import { OverviewPage } from "./overview.tsx";
+import { ReadinessPage } from "./readiness.tsx";
 import { EditResourcePage, NewResourcePage } from "./resource-editor.tsx";
 import { ResourcePage } from "./resource.tsx";
 
@@ -22,6 +23,7 @@ export function CurrentPage({ path: [page, id, ...rest] }: { path: readonly stri
   const resource = resources.find((row) => row.id === id?.replace(/:\d+$/, ""));
   if (page === "" || page === "login") return <OverviewPage />;
   if (page === "incidents") return id ? <IncidentPage id={id} /> : <IncidentsPage />;
+  if (page === "readiness") return <ReadinessPage />;
   if (page === "events") return <EventsPage />;
   if (page === "changes") return <ChangesPage />;
   if (page === "new-resource") return <Form needs={["create"]} page={<NewResourcePage />} />;

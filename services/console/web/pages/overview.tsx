@@ -146,7 +146,7 @@ function Obstacles({ readiness }: { readiness: Loaded<Readiness> }): VNode | nul
   const part =
     shown.length < failing.length && `${shown.length} of ${failing.length} affected nodes`;
   return (
-    <Section title="Failover readiness" aside={part}>
+    <Section title="Failover readiness" aside={part} actions={<a href="#/readiness">Whole report</a>}>
       <Await loaded={readiness} what="the readiness">
         {() => <ReadinessTable nodes={shown} />}
       </Await>

@@ -52,7 +52,7 @@ export function useStateRevision(): string {
   }, [overview, connections]);
 }
 
-/** The check involves every node. It is repeated after changes, and every five minutes. */
+/** Uses the nodes' latest checks. It is repeated after changes, and every five minutes. */
 export function useReadiness(): Loaded<Readiness> {
   const period = Math.floor(useCluster().overview.atMs / (5 * 60_000));
   return useRead("readiness", {}, { revision: `${period} ${useStateRevision()}`, restMs: 5_000 });
