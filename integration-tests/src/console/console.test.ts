@@ -232,7 +232,8 @@ test("operations and constraints are added, changed and deleted, and then the re
   await quorate("resource", "create", "cache", agent.name);
   await quorate("wait", "resource", "cache");
   const shown = () => quorate("configure", "show");
-  const row = (section: string, text: string) => region(section).getByRole("row").filter({ hasText: text });
+  const row = (section: string, text: string) =>
+    region(section).getByRole("row").filter({ hasText: text });
   await visit("resources/cache");
   await follow("New operation");
   await page.getByLabel("interval").fill("soon");

@@ -20,6 +20,7 @@ const READS = [
   "session",
   "readiness",
   "budget",
+  "run",
   "incidents",
   "events",
   "versions?limit=50",
@@ -46,13 +47,18 @@ const CHANGES = [
     parameters: { port: "1" },
     group: "g",
   },
-  editAction("db", { kind: "add-operation", resource: "db", name: "monitor", options: { interval: "7s", "on-fail": "block" } }),
+  editAction("db", {
+    kind: "add-operation",
+    resource: "db",
+    name: "monitor",
+    options: { interval: "7s", "on-fail": "block" },
+  }),
   ...[
     { type: "location", attributes: { rsc: "web", node: "n1", score: "50" } },
     { type: "location", attributes: { rsc: "web", node: "n1", score: "-INFINITY" } },
     { type: "colocation", attributes: { rsc: "web", "with-rsc": "db", score: "-INFINITY" } },
     // oxlint-disable-next-line unicorn/no-thenable -- the CIB's name for the attribute
-    { type: "order", attributes: { first: "db", then: "web", kind: "Optional" } },
+    { type: "order", attributes: { kind: "Optional", first: "db", then: "web" } },
   ].map((constraint) => editAction("web", { kind: "add-constraint", ...constraint })),
   editAction("pdu", { kind: "update-constraint", id: "never", settings: { score: "-5" } }),
   editAction("pdu", { kind: "delete", ids: ["never"], only: "constraints" }),
@@ -235,7 +241,9 @@ describe("actions", () => {
     const resource = "app";
     await perform({ kind: "create", resource, agent: "ocf:test:Service" });
     const options = { interval: "7s", timeout: "9s" };
-    await perform(editAction(resource, { kind: "add-operation", resource, name: "monitor", options }));
+    await perform(
+      editAction(resource, { kind: "add-operation", resource, name: "monitor", options }),
+    );
     const { operations } = await (await get("definition?resource=app", admin)).json();
     expect(operations.at(-1)).toMatchObject({ name: "monitor", options });
     const { id } = operations.at(-1);
@@ -245,6 +253,12 @@ describe("actions", () => {
       { kind: "delete", ids: [resource] },
     ])
       await expectSameByCommand(editAction(resource, edit));
+  });
+
+  test("an order for a run needs the operator role, and a run", async () => {
+    expect((await post("run", { control: "abort" }, observer)).status).toBe(403);
+    expect((await post("run", { control: "abort" }, await logIn("operator"))).status).toBe(404);
+    expect((await post("run", { control: "start" }, admin)).status).toBe(400);
   });
 
   test("an operator's action is recorded under their name, and keeps the secrets", async () => {
@@ -294,7 +308,11 @@ describe("requests", () => {
     { name: "with an unknown action", status: 400, body: { kind: "fence", node: "n1" } },
     { name: "without its node", status: 400, body: { kind: "standby" } },
     { name: "without its version", status: 400, body: { kind: "revert" } },
-    { name: "with a malformed edit", status: 400, body: editAction("web", { kind: "delete", ids: 1 }) },
+    {
+      name: "with a malformed edit",
+      status: 400,
+      body: editAction("web", { kind: "delete", ids: 1 }),
+    },
     { name: "for an unknown node", status: 404, body: { kind: "standby", node: "n9" } },
   ])("a request $name gets $status", async ({ status, headers, body = STANDBY }) => {
     expect((await post("preview", body, admin, headers)).status).toBe(status);

@@ -13,7 +13,14 @@ import { useLive } from "./state/live.ts";
 import { href, useRoute } from "./state/route.ts";
 import { useRead } from "./state/use-read.ts";
 
-const TABS = { "": "Overview", readiness: "Readiness", incidents: "Incidents", events: "Events", changes: "Changes" };
+const TABS = {
+  "": "Overview",
+  readiness: "Readiness",
+  rolling: "Rolling work",
+  incidents: "Incidents",
+  events: "Events",
+  changes: "Changes",
+};
 const TOAST_MS = 4_000;
 
 export function Shell(props: {

@@ -1,4 +1,4 @@
-/** The only routes that change the cluster: a preview, and the confirmation of that preview. */
+/** The only routes that change the cluster: a previewed action, and an order for a rolling run. */
 import type { Action } from "@quorate/client";
 import { Hono } from "hono/tiny";
 import * as z from "zod/mini";
@@ -22,6 +22,7 @@ const ACTION = z.strictObject({
   intents: z.optional(z.tuple([z.record(NAME, z.unknown())])),
 }) as z.ZodMiniType<Action>;
 const CONFIRMATION = z.strictObject({ action: ACTION, fingerprint: NAME });
+const ORDER = z.strictObject({ control: z.enum(["pause", "resume", "abort"]) });
 
 export function actionRoutes(): Hono<SessionEnv> {
   const routes = new Hono<SessionEnv>();
@@ -33,5 +34,8 @@ export function actionRoutes(): Hono<SessionEnv> {
     const request = { ...(await readBody(c, CONFIRMATION)), by: "console" };
     return c.json(await c.var.client.applyAction(request));
   });
+  routes.post("/run", async (c) =>
+    c.json(await c.var.client.controlRun({ ...(await readBody(c, ORDER)), by: "console" })),
+  );
   return routes;
 }

@@ -39,6 +39,7 @@ export function readRoutes(): Hono<SessionEnv> {
   // The nodes run their checks anew, and keep the results for the next read
   routes.post("/check", async (c) => c.json(await c.var.client.readiness()));
   add("budget", NOTHING, (client) => client.budget());
+  add("run", NOTHING, (client) => client.getRun());
   add("incidents", NOTHING, listIncidents);
   add("incident", z.object({ id: POSITION }), (client, { id }) => readIncident(client, id));
   add("why", RESOURCE, async (client, query) => (await client.why(query)).lines);

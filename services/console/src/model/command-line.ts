@@ -53,8 +53,6 @@ function wordsOf(action: Action, privateNames: readonly string[]): readonly stri
     }
     case "update":
       return ["resource", kind, resource, ...settings(action, privateNames)];
-    case "intents":
-      return [];
     case "revert":
       return ["cib", kind, `${version?.adminEpoch}.${version?.epoch}`];
     case "intents":

@@ -14,12 +14,14 @@ test("the constraints of a member include those of its group, and no others", ()
     <rsc_ticket id="f" rsc="g" ticket="east"/>
   </constraints></configuration></cib>`);
   if (!parsed.ok) throw new Error("invalid XML");
-  expect(constraintRows(parsed.value, "web").map(({ text, settings }) => [text, settings])).toEqual([
-    ["g avoids n1", { score: "-5" }],
-    ["web is placed by a rule", {}],
-    ["web with db (Promoted)", { score: "INFINITY" }],
-    ["promote db, then start g", { kind: "", symmetrical: "" }],
-    ["sets (db, g)", { score: "0", symmetrical: "" }],
-    ["g needs the ticket east", {}],
-  ]);
+  expect(constraintRows(parsed.value, "web").map(({ text, settings }) => [text, settings])).toEqual(
+    [
+      ["g avoids n1", { score: "-5" }],
+      ["web is placed by a rule", {}],
+      ["web with db (Promoted)", { score: "INFINITY" }],
+      ["promote db, then start g", { kind: "", symmetrical: "" }],
+      ["sets (db, g)", { score: "0", symmetrical: "" }],
+      ["g needs the ticket east", {}],
+    ],
+  );
 });

@@ -1,8 +1,10 @@
 /** Decides which actions the console offers to a user. Pure. */
-import type { Action } from "@quorate/client";
+import type { Action, RollingRun, RunControl } from "@quorate/client";
 import { type Abilities, isAble } from "@quorate/core";
 import { type Edit, editOf } from "./edits.ts";
 import type { SessionInfo } from "./responses.ts";
+
+const CONTROL_RUN = "/quorate.policy.v1.RollingService/ControlRun";
 
 export function isOffered(
   action: Action,
@@ -11,7 +13,6 @@ export function isOffered(
   const { kind, node, resource } = action;
   switch (kind) {
     case "confirm-fence":
-    case "intents":
       return isAdministrator;
     case "standby":
     case "online":
@@ -38,6 +39,15 @@ export function isOffered(
     case "intents":
       return isEditOffered(editOf(action), abilities, resource);
   }
+}
+
+/** A drill fences nodes, so only administrators may resume one. */
+export function isControlOffered(
+  control: RunControl,
+  kind: RollingRun["kind"],
+  { methods, isAdministrator }: Pick<SessionInfo, "methods" | "isAdministrator">,
+): boolean {
+  return control === "resume" && kind === "drill" ? isAdministrator : methods.includes(CONTROL_RUN);
 }
 
 function isEditOffered(edit: Edit, abilities: Abilities, resource: string | undefined): boolean {

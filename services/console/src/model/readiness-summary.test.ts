@@ -16,6 +16,9 @@ test.each([
 
 test("a resource that is down already is named once", () => {
   const down = { kind: "down", cause: "db is down" };
-  const nodes = [{ obstacles: [down, { kind: "fencing", cause: "x" }] }, { obstacles: [{ ...down }] }];
+  const nodes = [
+    { obstacles: [down, { kind: "fencing", cause: "x" }] },
+    { obstacles: [{ ...down }] },
+  ];
   expect(presentOutages(nodes)).toEqual([down]);
 });

@@ -3,12 +3,18 @@ import type { Evidence, NodeReadiness, Readiness } from "@quorate/client";
 
 type Obstacle = NodeReadiness["obstacles"][number];
 
-const STRENGTH: Readonly<Record<Evidence["level"], number>> = { simulated: 0, checked: 1, drilled: 2 };
+const STRENGTH: Readonly<Record<Evidence["level"], number>> = {
+  simulated: 0,
+  checked: 1,
+  drilled: 2,
+};
 
 /** Returns the weakest, and then the oldest, evidence of the nodes that decide the verdict. */
 export function overallEvidence({ verdict, nodes }: Readiness): Evidence | null {
   const deciding = nodes.filter((node) => node.verdict === verdict).map(({ evidence }) => evidence);
-  const [weakest] = deciding.toSorted((a, b) => STRENGTH[a.level] - STRENGTH[b.level] || a.atMs - b.atMs);
+  const [weakest] = deciding.toSorted(
+    (a, b) => STRENGTH[a.level] - STRENGTH[b.level] || a.atMs - b.atMs,
+  );
   return weakest ?? null;
 }
 

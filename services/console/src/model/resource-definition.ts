@@ -43,7 +43,11 @@ export function definitionOf(configurationXml: string, id: string): ResourceDefi
     moves: movesOf(parsed.value, id),
     operations: children(resource, "operations")
       .flatMap((list) => children(list, "op"))
-      .map(({ attributes: { id: own = "", name = "", ...options } }) => ({ id: own, name, options })),
+      .map(({ attributes: { id: own = "", name = "", ...options } }) => ({
+        id: own,
+        name,
+        options,
+      })),
     constraints: constraintRows(makeElement("cib", {}, [parsed.value]), id),
   };
 }

@@ -8,6 +8,7 @@ import type {
   Explanation,
   Readiness,
   ResourceLog,
+  RollingRun,
 } from "@quorate/client";
 import type { Abilities } from "@quorate/core";
 import type { IncidentSummary } from "./incident.ts";
@@ -19,6 +20,7 @@ export interface Reads {
   session: SessionInfo;
   readiness: Readiness;
   budget: Budget;
+  run: RollingRun | null;
   incidents: readonly IncidentSummary[];
   incident: Incident;
   why: readonly string[];

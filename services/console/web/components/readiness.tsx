@@ -25,7 +25,8 @@ export function ReadinessBadge({ loaded }: { loaded: Loaded<Readiness> }): VNode
   const evidence = overallEvidence(loaded.data);
   return (
     <span>
-      <Badge {...VERDICTS[loaded.data.verdict]} /> {evidence && <Age label={evidence.level} atMs={evidence.atMs} />}
+      <Badge {...VERDICTS[loaded.data.verdict]} />{" "}
+      {evidence && <Age label={evidence.level} atMs={evidence.atMs} />}
     </span>
   );
 }
@@ -36,11 +37,15 @@ export function ReadinessTable({ nodes }: { nodes: readonly NodeReadiness[] }): 
     <>
       {outages.length > 0 && (
         <Notice tone="critical" title="Down already">
-          {outages.map((obstacle) => <Cause {...obstacle} />)}
+          {outages.map((obstacle) => (
+            <Cause {...obstacle} />
+          ))}
         </Notice>
       )}
       <Table kind="readiness folding" columns={["If lost", "Failover", "What would happen"]}>
-        {nodes.map((node) => <Row key={node.node} {...node} />)}
+        {nodes.map((node) => (
+          <Row key={node.node} {...node} />
+        ))}
       </Table>
     </>
   );
@@ -70,7 +75,9 @@ function Row({ node, verdict, evidence, fencing, moves, maxMs, obstacles }: Node
         ))}
         {moves.length + own.length === 0 && <p>Nothing would move</p>}
         {maxMs ? <p class="muted">In at most {durationText(maxMs)}</p> : null}
-        {own.map((obstacle) => <Cause {...obstacle} />)}
+        {own.map((obstacle) => (
+          <Cause {...obstacle} />
+        ))}
       </td>
     </tr>
   );

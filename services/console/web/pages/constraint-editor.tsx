@@ -42,7 +42,7 @@ export function NewConstraintPage({ row }: { row: ResourceRow }): VNode {
     location: { rsc: id, node, score },
     colocation: { rsc: id, "with-rsc": other, score },
     // oxlint-disable-next-line unicorn/no-thenable -- the CIB's name for the attribute
-    order: { first: other, then: id, ...(kind && { kind }) },
+    order: { ...(kind && { kind }), first: other, then: id },
   };
   const types: readonly Choice[] = [
     ["location", `Location: ${id} on a node`],
@@ -60,7 +60,12 @@ export function NewConstraintPage({ row }: { row: ResourceRow }): VNode {
             onChange={(chosen) => setType(chosen as ConstraintType)}
           />
           {type === "location" ? (
-            <Select label="Node" value={node} choices={nodes.map(({ name }) => name)} onChange={setNode} />
+            <Select
+              label="Node"
+              value={node}
+              choices={nodes.map(({ name }) => name)}
+              onChange={setNode}
+            />
           ) : (
             <Select label="Other resource" value={other} choices={others} onChange={setOther} />
           )}

@@ -16,6 +16,7 @@ import { OverviewPage } from "./overview.tsx";
 import { ReadinessPage } from "./readiness.tsx";
 import { EditResourcePage, NewResourcePage } from "./resource-editor.tsx";
 import { ResourcePage } from "./resource.tsx";
+import { RollingPage } from "./rolling.tsx";
 
 export function CurrentPage({ path: [page, id, ...rest] }: { path: readonly string[] }): VNode {
   const { nodes, resources } = useCluster().overview;
@@ -24,6 +25,7 @@ export function CurrentPage({ path: [page, id, ...rest] }: { path: readonly stri
   if (page === "" || page === "login") return <OverviewPage />;
   if (page === "incidents") return id ? <IncidentPage id={id} /> : <IncidentsPage />;
   if (page === "readiness") return <ReadinessPage />;
+  if (page === "rolling") return <RollingPage />;
   if (page === "events") return <EventsPage />;
   if (page === "changes") return <ChangesPage />;
   if (page === "new-resource") return <Form needs={["create"]} page={<NewResourcePage />} />;
@@ -42,14 +44,25 @@ export function CurrentPage({ path: [page, id, ...rest] }: { path: readonly stri
 
 function resourceView(row: ResourceRow, [view, id]: readonly string[]): VNode {
   const resource = row.id;
-  if (view === "edit") return <Form needs={["edit", resource]} page={<EditResourcePage row={row} />} />;
+  if (view === "edit")
+    return <Form needs={["edit", resource]} page={<EditResourcePage row={row} />} />;
   if (view === "operation") {
-    const page = id ? <EditOperationPage resource={resource} id={id} /> : <NewOperationPage resource={resource} />;
+    const page = id ? (
+      <EditOperationPage resource={resource} id={id} />
+    ) : (
+      <NewOperationPage resource={resource} />
+    );
     return <Form needs={["edit-operations", resource]} page={page} />;
   }
   if (view === "constraint" && id)
-    return <Form needs={["edit-constraint", id]} page={<EditConstraintPage resource={resource} id={id} />} />;
-  if (view === "constraint") return <Form needs={["constrain", resource]} page={<NewConstraintPage row={row} />} />;
+    return (
+      <Form
+        needs={["edit-constraint", id]}
+        page={<EditConstraintPage resource={resource} id={id} />}
+      />
+    );
+  if (view === "constraint")
+    return <Form needs={["constrain", resource]} page={<NewConstraintPage row={row} />} />;
   return <ResourcePage row={row} />;
 }
 

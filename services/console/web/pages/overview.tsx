@@ -16,6 +16,7 @@ import { useCluster, useEventRevision, useReadiness } from "../state/cluster.ts"
 import { href } from "../state/route.ts";
 import { type Loaded, useRead } from "../state/use-read.ts";
 import { ResourceList } from "./resource-list.tsx";
+import { RunNotice } from "./rolling.tsx";
 
 const PROBLEMS_SHOWN = 5;
 const EVENTS_SHOWN = 6;
@@ -31,6 +32,7 @@ export function OverviewPage(): VNode {
       aside={isMaintenance && <Badge label="Maintenance: nothing is recovered" tone="warning" />}
       actions={<ActionButton kind={isMaintenance ? "maintenance-off" : "maintenance-on"} />}
     >
+      <RunNotice />
       <Problems />
       <Facts
         items={{
@@ -146,7 +148,11 @@ function Obstacles({ readiness }: { readiness: Loaded<Readiness> }): VNode | nul
   const part =
     shown.length < failing.length && `${shown.length} of ${failing.length} affected nodes`;
   return (
-    <Section title="Failover readiness" aside={part} actions={<a href="#/readiness">Whole report</a>}>
+    <Section
+      title="Failover readiness"
+      aside={part}
+      actions={<a href="#/readiness">Whole report</a>}
+    >
       <Await loaded={readiness} what="the readiness">
         {() => <ReadinessTable nodes={shown} />}
       </Await>

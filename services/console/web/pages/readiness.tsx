@@ -32,8 +32,8 @@ export function ReadinessPage(): VNode {
         {(report) => <Report {...report} />}
       </Await>
       <p class="muted">
-        Simulated: follows from the configuration. Checked: a machine or a device was asked. Drilled:
-        really tried by <code>quorate drill</code>.
+        Simulated: follows from the configuration. Checked: a machine or a device was asked.
+        Drilled: really tried by <code>quorate drill</code>.
       </p>
     </Page>
   );

@@ -20,7 +20,13 @@ export function ConfiguredOperations({ resource, definition: { operations } }: P
   return (
     <Section
       title="Configured operations"
-      actions={mayEdit && <a class="button" href={href(path)}>New operation</a>}
+      actions={
+        mayEdit && (
+          <a class="button" href={href(path)}>
+            New operation
+          </a>
+        )
+      }
     >
       {operations.length === 0 ? (
         <Empty>No operations are set directly.</Empty>
@@ -34,7 +40,10 @@ export function ConfiguredOperations({ resource, definition: { operations } }: P
                   <Pairs values={options} />
                   <div class="actions">
                     {mayEdit && <EditLink path={path} id={id} />}
-                    <ActionButton {...editAction(resource, { kind: "remove-operation", id })} of={id} />
+                    <ActionButton
+                      {...editAction(resource, { kind: "remove-operation", id })}
+                      of={id}
+                    />
                   </div>
                 </div>
               </td>
@@ -53,7 +62,13 @@ export function Constraints({ resource, definition: { constraints } }: Props): V
   return (
     <Section
       title="Constraints"
-      actions={mayAdd && <a class="button" href={href(path)}>New constraint</a>}
+      actions={
+        mayAdd && (
+          <a class="button" href={href(path)}>
+            New constraint
+          </a>
+        )
+      }
     >
       {constraints.length === 0 ? (
         <Empty>No constraint names {resource}.</Empty>
@@ -67,9 +82,8 @@ export function Constraints({ resource, definition: { constraints } }: Props): V
                   <span>{text}</span>
                   <Pairs values={withoutEmpty(settings)} />
                   <div class="actions">
-                    {Object.keys(settings).length > 0 && isAble(abilities, "edit-constraint", id) && (
-                      <EditLink path={path} id={id} />
-                    )}
+                    {Object.keys(settings).length > 0 &&
+                      isAble(abilities, "edit-constraint", id) && <EditLink path={path} id={id} />}
                     <ActionButton
                       {...editAction(resource, { kind: "delete", ids: [id], only: "constraints" })}
                       of={id}

@@ -66,7 +66,9 @@ export function ResourcePage({ row }: { row: ResourceRow }): VNode {
           {(data) => <Settings {...data} />}
         </Await>
       </Section>
-      {definition.data && agent !== null && <ConfiguredOperations resource={id} definition={definition.data} />}
+      {definition.data && agent !== null && (
+        <ConfiguredOperations resource={id} definition={definition.data} />
+      )}
       {definition.data && <Constraints resource={id} definition={definition.data} />}
       <Operations resource={id} />
     </Page>
