@@ -229,7 +229,7 @@ test("a resource is created and edited in a form, and the edit is reverted", asy
 });
 
 test("operations and constraints are added, changed and deleted, and then the resource", async () => {
-  await quorate("resource", "create", "cache", agent.name);
+  await quorate("configure", "primitive", "cache", agent.name);
   await quorate("wait", "resource", "cache");
   const shown = () => quorate("configure", "show");
   const row = (section: string, text: string) =>

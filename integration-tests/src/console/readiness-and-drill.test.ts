@@ -124,7 +124,7 @@ monitor) [ -e "$state" ] || exit 7 ;;
 esac
 `;
   writeFileSync(join(testAgents(cluster.layout.dir), "test", "Site"), agent, { mode: 0o755 });
-  await quorate("resource", "create", "site", "ocf:test:Site");
+  await quorate("configure", "primitive", "site", "ocf:test:Site");
   await quorate("resource", "move", "site", node, "--keep");
   await quorate("resource", "move", "server0", node, "--keep");
   await cluster.settled();

@@ -7,6 +7,9 @@ test("the constraints of a member include those of its group, and no others", ()
     <group id="g"><primitive id="web"/></group><primitive id="db"/></resources><constraints>
     <rsc_location id="a" rsc="g" node="n1" score="-5"/>
     <rsc_location id="b" rsc="web"><rule id="r" score="1"/></rsc_location>
+    <rsc_location id="cli-prefer-g" rsc="g"><rule id="m" score="INFINITY" boolean-op="and">
+      <expression id="x" attribute="#uname" operation="eq" value="n2"/>
+      <date_expression id="y" operation="lt" end="2027-01-04"/></rule></rsc_location>
     <rsc_location id="other" rsc="db" node="n1" score="5"/>
     <rsc_colocation id="c" rsc="web" with-rsc="db" with-rsc-role="Promoted" score="INFINITY"/>
     <rsc_order id="d" first="db" first-action="promote" then="g" then-action="start"/>
@@ -18,6 +21,7 @@ test("the constraints of a member include those of its group, and no others", ()
     [
       ["g avoids n1", { score: "-5" }],
       ["web is placed by a rule", {}],
+      ["g prefers n2 (INFINITY) until 2027-01-04", {}],
       ["web with db (Promoted)", { score: "INFINITY" }],
       ["promote db, then start g", { kind: "", symmetrical: "" }],
       ["sets (db, g)", { score: "0", symmetrical: "" }],

@@ -51,7 +51,7 @@ function textOf(constraint: DraftElement): string {
   const isNegative = get("score").startsWith("-");
   switch (constraint.name) {
     case "rsc_location":
-      if (constraint.named("rule").length > 0) return `${subject} is placed by a rule`;
+      if (constraint.named("rule").length > 0) return `${subject} ${ruleText(constraint)}`;
       return `${subject} ${isNegative ? "avoids" : "prefers"} ${get("node")}`;
     case "rsc_colocation":
       if (sets.length > 0) return `sets ${subject}`;
@@ -64,4 +64,22 @@ function textOf(constraint: DraftElement): string {
     default:
       return `${subject} needs the ticket ${get("ticket")}`;
   }
+}
+
+/** Spells out only a rule that names one node, as that of a move or a ban does. */
+function ruleText(constraint: DraftElement): string {
+  const [rule, ...others] = constraint.all("rule");
+  const [node, ...ends] = rule!.children;
+  const score = rule!.get("score");
+  const isSimple =
+    others.length === 0 &&
+    score !== undefined &&
+    rule!.get("role") === undefined &&
+    (ends.length === 0 || rule!.get("boolean-op") !== "or") &&
+    node?.get("attribute") === "#uname" &&
+    node.get("operation") === "eq" &&
+    ends.every((one) => one.name === "date_expression" && one.get("operation") === "lt");
+  if (!isSimple) return "is placed by a rule";
+  const until = ends.map((one) => ` until ${one.get("end")}`).join("");
+  return `${score.startsWith("-") ? "avoids" : "prefers"} ${node.get("value")} (${score})${until}`;
 }
