@@ -9,6 +9,7 @@ import type { Platform } from "@quorate/preflight";
 import { type Machine, localMachine } from "../import/local-machine.ts";
 import type { OwnAddress } from "./node-identity.ts";
 import {
+  type NodeLayout,
   isActive,
   restartServices,
   run,
@@ -28,7 +29,7 @@ export interface BootstrapMachine extends Machine {
    */
   obstacles(ports: BusPorts): Promise<readonly string[]>;
   /** Enables and starts Quorate's systemd units. */
-  startUnits(options: { readonly witness: boolean }): Promise<void>;
+  startUnits(layout: NodeLayout): Promise<void>;
   /** Restarts the running services one by one, waiting for each to be ready. */
   restartServices(printProgress: (text: string) => void): Promise<void>;
   isActive(unit: string): Promise<boolean>;

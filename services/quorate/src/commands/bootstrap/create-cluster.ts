@@ -19,6 +19,7 @@ export interface InitOptions {
   readonly address?: string;
   readonly link?: readonly string[];
   readonly pauseTolerance?: string;
+  readonly singleProcess?: boolean;
 }
 
 const KEY_BYTES = 32;
@@ -47,7 +48,7 @@ export async function createCluster(
       ? await prepare(options, machine, printProgress)
       : resumeExisting(present, options);
   printProgress("Starting the services");
-  await machine.startUnits({ witness: false });
+  await machine.startUnits({ witness: false, singleProcess: options.singleProcess === true });
   const client = await cli.client();
   await waitUntilOnline(client);
   const tolerance = await applyInitialTolerance(client, {

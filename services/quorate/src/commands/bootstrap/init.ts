@@ -40,6 +40,8 @@ after an interruption.
 When the second node joins, the cluster property two-node is set to true, unless
 it has a value. It takes effect while there are two nodes and no witness.`;
 
+const SINGLE_PROCESS_HELP = "run all services in one process, which needs less memory";
+
 export function addInitCommands(
   program: Command,
   cli: Cli,
@@ -57,6 +59,7 @@ export function addInitCommands(
     .option("--address <address>", "address at which other nodes reach this one")
     .option("--link <name=address>", "address on an additional network (repeatable)", collect)
     .option("--pause-tolerance <time>", "how long a node may pause (default: by platform)")
+    .option("--single-process", SINGLE_PROCESS_HELP)
     .option("--adopt", "convert this node's cluster, which is configured in files")
     .addHelpText("after", INIT_HELP);
   addChangeAction(cli, initCommand, (on, options: GivenInitOptions) =>
@@ -71,6 +74,7 @@ export function addInitCommands(
     .option("--link <name=address>", "address on an additional network (repeatable)", collect)
     .option("--replace", "replace the existing node of the same name")
     .option("--witness", "join as a witness, which votes but runs no resources")
+    .option("--single-process", SINGLE_PROCESS_HELP)
     .option("--force", "join even if the preflight checks find errors")
     .addHelpText("after", JOIN_HELP);
   addChangeAction(cli, joining, (on, host: string, options: JoinOptions) =>
@@ -97,17 +101,17 @@ async function init(cli: Cli, options: InitOptions, machine: BootstrapMachine): 
 
 async function adoption(
   cli: Cli,
-  { cluster: name, node: own, address, link, pauseTolerance }: InitOptions,
+  { cluster: name, node: own, address, link, pauseTolerance, singleProcess }: InitOptions,
   machine: BootstrapMachine,
 ): Promise<number> {
   if (pauseTolerance !== undefined) {
     const advice = `run \`quorate property set pause-tolerance=${pauseTolerance}\` afterwards`;
     throw new CommandFailure(EXIT.usage, `--adopt does not change the cluster's timing: ${advice}`);
   }
-  if ([name, own, address, link].some((given) => given !== undefined)) {
+  if ([name, own, address, link, singleProcess].some((given) => given !== undefined)) {
     throw new CommandFailure(
       EXIT.usage,
-      "--adopt reads its settings from quorate.yaml: omit --cluster, --node, --address and --link",
+      "--adopt reads its settings from quorate.yaml: omit --cluster, --node, --address, --link and --single-process",
     );
   }
   const { cluster, node, left } = await adoptCluster(cli, machine);

@@ -16,6 +16,7 @@ export interface JoinOptions {
   readonly link?: readonly string[];
   readonly replace?: boolean;
   readonly witness?: boolean;
+  readonly singleProcess?: boolean;
   /** If true, the machine joins even if the preflight checks find errors. */
   readonly force?: boolean;
 }
@@ -77,7 +78,7 @@ export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   const { clusterKey } = entry;
   await writeNodeFiles({ cluster, node, clusterKey, network: readNetwork(entry.network) });
   printProgress("Starting the services");
-  await machine.startUnits({ witness });
+  await machine.startUnits({ witness, singleProcess: options.singleProcess === true });
   printProgress("Fetching the cluster's data");
   const state = await becomeMember(cli, () => calls.admitNode({ token, node }));
   return { cluster, node, ...state };

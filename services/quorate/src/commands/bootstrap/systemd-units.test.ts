@@ -1,6 +1,6 @@
 import { runProcess } from "@quorate/runtime";
 import { expect, test } from "vitest";
-import { startUnits } from "./systemd-units.ts";
+import { type NodeLayout, startUnits } from "./systemd-units.ts";
 
 test.each([
   {
@@ -20,5 +20,30 @@ test.each([
   },
 ])("explains a failed start if systemctl prints nothing: $name", async ({ call, want }) => {
   const systemctl = () => runProcess({ ...call, env: {} }).result;
-  await expect(startUnits({ witness: false }, systemctl)).rejects.toThrow(want);
+  await expect(startUnits({ witness: false }, systemctl, async () => false)).rejects.toThrow(want);
+});
+
+async function enabledBy(layout: NodeLayout, enabled = ""): Promise<string> {
+  let words: readonly string[] = [];
+  const systemctl = (...args: readonly string[]) => {
+    words = args;
+    return runProcess({ command: "/bin/true", args: [], env: {}, timeoutMs: 60_000 }).result;
+  };
+  await startUnits(layout, systemctl, async (unit) => unit === enabled);
+  return words.slice(5).join(" ").replaceAll("quorate-", "");
+}
+
+test.each([
+  { witness: false, want: "membership policy-engine executor fencing-gateway notifier leave" },
+  { witness: true, want: "membership policy-engine" },
+  { witness: false, singleProcess: true, want: "node leave" },
+  { witness: true, singleProcess: true, want: "node" },
+])("enables $want", async ({ want, ...layout }) => {
+  expect(await enabledBy(layout)).toBe(want);
+});
+
+test("a repeated command never enables both layouts", async () => {
+  expect(await enabledBy({ witness: false }, "quorate-node")).toBe("node leave");
+  const single = { witness: false, singleProcess: true };
+  await expect(enabledBy(single, "quorate-policy-engine")).rejects.toThrow(/separate services/);
 });

@@ -2,18 +2,16 @@
 import { CommandFailure, EXIT } from "@quorate/cli";
 import type { RunResult } from "@quorate/runtime";
 
-const UNITS = [
-  "quorate.target",
-  "quorate-nats-server",
-  "quorate-membership",
-  "quorate-policy-engine",
-];
-const WORKERS = [
-  "quorate-executor",
-  "quorate-fencing-gateway",
-  "quorate-notifier",
-  "quorate-leave",
-];
+export interface NodeLayout {
+  /** A witness only votes. */
+  readonly witness: boolean;
+  /** If true, `quorate-node` runs all services. */
+  readonly singleProcess?: boolean;
+}
+
+const SINGLE_PROCESS = "quorate-node";
+const POLICY_ENGINE = "quorate-policy-engine";
+const WORKERS = ["quorate-executor", "quorate-fencing-gateway", "quorate-notifier"];
 /** The services in the order in which they are restarted, as documented in docs/operations.md. */
 export const SERVICES: readonly string[] = [
   "policy-engine",
@@ -27,22 +25,35 @@ export const SERVICES: readonly string[] = [
 ];
 const SYSTEMCTL_MS = 90_000;
 
-/** Returns the systemd units that a full node or a witness (vote-only node) runs. */
-export function unitsOf({ witness }: { readonly witness: boolean }): readonly string[] {
-  return witness ? UNITS : [...UNITS, ...WORKERS];
+export function unitsOf({ witness, singleProcess = false }: NodeLayout): readonly string[] {
+  const separate = ["quorate-membership", POLICY_ENGINE, ...(witness ? [] : WORKERS)];
+  const services = singleProcess ? [SINGLE_PROCESS] : separate;
+  return ["quorate.target", "quorate-nats-server", ...services, ...(witness ? [] : ["quorate-leave"])];
 }
 
+/** A node keeps the layout that it has: the two conflict, and both would start at the next boot. */
 export async function startUnits(
-  node: { readonly witness: boolean },
+  { witness, singleProcess = false }: NodeLayout,
   call: typeof systemctl = systemctl,
+  isEnabled: (unit: string) => Promise<boolean> = isUnitEnabled,
 ): Promise<void> {
-  const ended = await call("enable", "--now", "--quiet", ...unitsOf(node));
+  if (singleProcess && (await isEnabled(POLICY_ENGINE))) {
+    const advice = "Omit --single-process, or change the layout as docs/install.md describes";
+    throw new CommandFailure(EXIT.exists, `this node already runs separate services. ${advice}`);
+  }
+  const units = unitsOf({ witness, singleProcess: singleProcess || (await isEnabled(SINGLE_PROCESS)) });
+  const ended = await call("enable", "--now", "--quiet", ...units);
   if (ended.code === 0) return;
   const advice = "Check `journalctl -u 'quorate-*' -n 50`, then run this command again";
   throw new CommandFailure(
     EXIT.error,
     `the services did not start: ${startFailure(ended)}\n${advice}`,
   );
+}
+
+async function isUnitEnabled(unit: string): Promise<boolean> {
+  const { code } = await systemctl("is-enabled", "--quiet", unit);
+  return code === 0;
 }
 
 export async function isActive(unit: string): Promise<boolean> {
