@@ -3,6 +3,7 @@ import type { ChangesSample } from "./changes.ts";
 import type { RowName, Value } from "./cluster-metric-definitions.ts";
 import type { Plan, Sample } from "./five-nodes/samples.ts";
 import { type Side, measureSide } from "./five-nodes/run-plan-on-cluster.ts";
+import { costValues, measureInstalled } from "./installed/measure-installed.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
 import { numberOf, withPeerCluster } from "./pacemaker-baseline-cluster.ts";
@@ -32,6 +33,8 @@ export interface Source {
   readonly rows: readonly RowName[];
   /** If true, the measurement takes minutes and runs only in the first turn. */
   readonly isOnce?: boolean;
+  /** If true, Pacemaker is measured without the scripts in `dir`. */
+  readonly bringsPeer?: boolean;
   ours(turn: Turn): Promise<readonly Value[]>;
   /**
    * Takes the same measurement on Pacemaker; absent if Pacemaker has no equivalent. `dir` holds the
@@ -42,20 +45,29 @@ export interface Source {
 
 /** Measures a cluster of five nodes with resource groups. */
 const fiveNodes: Source = {
-  rows: ["crash", "cold", "rest", "memory", "status"],
+  rows: ["crash", "cold", "status"],
   async ours(turn) {
-    const idleMeasurements = (["rest", "memory", "status"] as const).filter((row) =>
-      turn.rows.has(row),
-    );
-    return (await samplesOf({ system: "quorate" }, planOf(turn, idleMeasurements))).flatMap(
-      valuesOf,
-    );
+    const plan = planOf(turn, turn.rows.has("status") ? ["status"] : []);
+    return (await samplesOf({ system: "quorate" }, plan)).flatMap(valuesOf);
   },
   async peer(turn, dir) {
-    const idleMeasurements = (["rest", "memory"] as const).filter((row) => turn.rows.has(row));
-    const plan = planOf(turn, idleMeasurements);
-    if (idleMeasurements.length + plan.failovers + plan.colds === 0) return [];
+    const plan = planOf(turn, []);
+    if (plan.failovers + plan.colds === 0) return [];
     return (await samplesOf({ system: "pacemaker", peer: dir }, plan)).flatMap(valuesOf);
+  },
+};
+
+/** Measures the CPU time and memory of three installed machines. */
+const installed: Source = {
+  rows: ["installed"],
+  bringsPeer: true,
+  async ours() {
+    const separate = costValues("services", await measureInstalled("services"));
+    return [...separate, ...costValues("single", await measureInstalled("single"))];
+  },
+  async peer() {
+    const samples = await measureInstalled("pacemaker");
+    return [...costValues("services", samples), ...costValues("single", samples)];
   },
 };
 
@@ -183,6 +195,7 @@ const manyPeers: Source = {
 
 export const SOURCES: readonly Source[] = [
   fiveNodes,
+  installed,
   changes,
   lasting,
   simulate,
@@ -224,16 +237,9 @@ function valuesOf(sample: Sample): Value[] {
     }
     case "cold":
       return [{ figure: "cold", value: sample.runningMs }];
-    case "rest":
-      return [
-        { figure: "rest", value: sample.daemonsPercent },
-        { figure: "restWithBus", value: sample.withBusPercent ?? sample.daemonsPercent },
-        { figure: "wakes", value: sample.wakes ?? Number.NaN },
-      ];
-    case "memory":
-      return [{ figure: "memory", value: sample.megabytes }];
     case "status":
       return [{ figure: "status", value: sample.tookMs }];
+    case "rest":
     case "error":
       return [];
   }

@@ -19,26 +19,28 @@ export interface Figure {
   readonly goal?: Goal;
 }
 
+const CPU: Pick<Figure, "digits" | "goal"> = { digits: 2, goal: { most: 2, ofPeer: true } };
+
 export const FIGURES = {
   crash: { row: "crash", title: "crash: all runs again, ms", goal: { most: 900 } },
   noticed: { row: "crash", title: "  the loss is noticed", goal: { most: 500 } },
   fenced: { row: "crash", title: "  ... confirmed as off", goal: { most: 80 } },
   started: { row: "crash", title: "  ... address, disk, server", goal: { most: 300 } },
   cold: { row: "cold", title: "cold start: all runs, ms", goal: { most: 10_000 } },
-  rest: {
-    row: "rest",
-    title: "a node at rest, % of a core",
-    digits: 2,
-    goal: { most: 2, ofPeer: true },
+  servicesCpu: { row: "installed", title: "idle node: % of a core", ...CPU },
+  servicesClientCpu: { row: "installed", title: "  ... with a client", ...CPU },
+  servicesMemory: { row: "installed", title: "  ... memory, MB", goal: { most: 200 } },
+  servicesClientMemory: { row: "installed", title: "  ... with a client", goal: { most: 200 } },
+  servicesAnonymous: { row: "installed", title: "  ... of which anonymous" },
+  singleCpu: { row: "installed", title: "as one process: % of a core", ...CPU },
+  singleClientCpu: { row: "installed", title: "  ... with a client", ...CPU },
+  singleMemory: { row: "installed", title: "  ... memory, MB", goal: { most: 1, ofPeer: true } },
+  singleClientMemory: {
+    row: "installed",
+    title: "  ... with a client",
+    goal: { most: 1, ofPeer: true },
   },
-  restWithBus: {
-    row: "rest",
-    title: "  ... with its nats-server",
-    digits: 2,
-    goal: { most: 2.5, ofPeer: true },
-  },
-  wakes: { row: "rest", title: "  ... wake-ups a second", goal: { most: 30 } },
-  memory: { row: "memory", title: "memory of a node, MB", goal: { most: 1, ofPeer: true } },
+  singleAnonymous: { row: "installed", title: "  ... of which anonymous" },
   grown: {
     row: "lasting",
     title: "65,000 changes: memory, times",

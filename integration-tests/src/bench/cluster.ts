@@ -1,5 +1,5 @@
 /**
- * `npm run bench:cluster [-- --rows rest,memory --runs 10 --colds 4 --json --peer DIR]`: measures a
+ * `npm run bench:cluster [-- --rows crash,installed --runs 10 --colds 4 --json --peer DIR]`: measures a
  * cluster's resource use and speed. If DIR holds the scripts that create a Pacemaker cluster,
  * Pacemaker is measured too. Quorate and Pacemaker are measured alternately, because a machine's
  * speed varies over time. Needs root.
@@ -28,7 +28,8 @@ const rows = new Set(values.rows.split(",").map(rowOf));
 const runs = whole("--runs", values.runs, 1);
 const colds = whole("--colds", values.colds, 1);
 if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
-const withPeer = !values["no-peer"] && isPeerReady(values.peer);
+const withPeer = !values["no-peer"];
+const hasPeerScripts = withPeer && isPeerReady(values.peer);
 await Promise.all([
   findNatsServer(installation.cacheDir),
   findResourceAgents(installation.cacheDir),
@@ -62,6 +63,7 @@ async function measureAll(number: number): Promise<void> {
     say("quorate");
     ours.push(...(await source.ours(part)));
     if (!withPeer || source.peer === undefined) continue;
+    if (!hasPeerScripts && source.bringsPeer !== true) continue;
     say("pacemaker");
     peer.push(...(await source.peer(part, values.peer)));
   }

@@ -1,16 +1,5 @@
 /** Measures the CPU use and the wake-ups of idle nodes. */
 import { readFileSync, readdirSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
-import { nodeProcesses } from "./node-memory.ts";
-import { processorSecondsOf } from "./process-cpu.ts";
-
-export interface IdleCost {
-  /** Percent of a core, without and with the node's nats-server. */
-  readonly daemonsPercent: number;
-  readonly withBusPercent: number;
-  /** Wake-ups per second of all threads, without the nats-server. */
-  readonly wakes: number;
-}
 
 export interface ThreadCount {
   readonly ns: number;
@@ -19,35 +8,6 @@ export interface ThreadCount {
 
 /** Covers the work that follows a start: the JIT warm-up, and the first check of readiness. */
 export const IDLE_WARM_UP_MS = 60_000;
-
-/** Returns the cost of each node whose command line contains `program`. */
-export async function idleCosts(program: string, forMs: number): Promise<readonly IdleCost[]> {
-  const nodes = nodeProcesses(program);
-  const before = nodes.map(countNode);
-  const startedMs = performance.now();
-  await sleep(forMs);
-  const seconds = (performance.now() - startedMs) / 1_000;
-  return nodes.map(countNode).map((after, index) => {
-    const rate = (key: keyof typeof after): number => (after[key] - before[index]![key]) / seconds;
-    const daemonsPercent = 100 * rate("own");
-    return {
-      daemonsPercent,
-      withBusPercent: daemonsPercent + 100 * rate("bus"),
-      wakes: rate("wakes"),
-    };
-  });
-}
-
-function countNode({
-  pid,
-  bus,
-}: ReturnType<typeof nodeProcesses>[number]): Record<"own" | "bus" | "wakes", number> {
-  return {
-    own: processorSecondsOf(Number(pid)),
-    bus: bus.reduce((sum, server) => sum + processorSecondsOf(Number(server)), 0),
-    wakes: [...countThreads(pid).values()].reduce((sum, { wakes }) => sum + wakes, 0),
-  };
-}
 
 /** Returns the totals of a process by thread name. */
 export function countThreads(pid: string): ReadonlyMap<string, ThreadCount> {

@@ -3,18 +3,20 @@ import type { ObservedCluster } from "../../systemd/machines/observed-cluster.ts
 import { until } from "../../testbed/until.ts";
 import { type Manager, type Roles, type Site, WAIT } from "./manager.ts";
 
+/** `nodeOptions` are passed to both `quorate init` and `quorate join`. */
 export async function startQuorate(
   cluster: ObservedCluster,
   { toleranceMs, resources }: Site,
+  nodeOptions = "",
 ): Promise<Manager> {
   const [first, ...others] = [...cluster.machines.values()];
   const quorate = async (words: string): Promise<void> =>
     void (await first!.must(`quorate ${words}`));
   const tolerance = `--pause-tolerance ${toleranceMs / 1_000}s`;
-  const output = await first!.must(`quorate init --cluster web ${tolerance}`);
+  const output = await first!.must(`quorate init --cluster web ${tolerance} ${nodeOptions}`);
   const [join] = /quorate join \S+ --token \S+/.exec(output) ?? [];
   if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
-  await Promise.all(others.map((machine) => machine.must(join)));
+  await Promise.all(others.map((machine) => machine.must(`${join} ${nodeOptions}`)));
   for (const definition of resources) await quorate(`resource create ${definition}`);
   await quorate("configure rsc_defaults resource-stickiness=1");
 

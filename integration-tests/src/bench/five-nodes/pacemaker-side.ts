@@ -11,8 +11,6 @@ import { pacemakerCluster } from "./pacemaker-cluster.ts";
 import { type Plan, SIZE, TOLERANCE_MS, print } from "./samples.ts";
 import { runTrials } from "./trials.ts";
 
-const WATCHED_SECONDS = "30";
-
 const values = readToolOptions({
   plan: { type: "string", default: "" },
   peer: { type: "string", default: "" },
@@ -28,16 +26,9 @@ const peer = { dir: values.peer, nodes: SIZE.nodes, tokenMs };
 await withPeerCluster(peer, async (measure, runDir) => {
   const cluster = pacemakerCluster(runDir, SIZE);
   await cluster.setConsensus(consensusMs);
-  // Measure cold starts and idle cost first, because these measurements expect each group to run on
-  // its initial node
+  // Measure cold starts first, because they expect each group to run on its initial node
   for (const record of plan.colds > 0 ? measure("cold", "-k", String(plan.colds)) : [])
     print({ kind: "cold", runningMs: numberOf(record, "all_running") });
-  for (const record of plan.idleMeasurements.length > 0
-    ? measure("idle", "--secs", WATCHED_SECONDS)
-    : []) {
-    print({ kind: "rest", daemonsPercent: numberOf(record, "cpu_daemons_pct") });
-    print({ kind: "memory", megabytes: numberOf(record, "pss_mib") });
-  }
   await cluster.disableFailback();
   await runTrials(cluster, plan);
 });

@@ -10,8 +10,8 @@ import { whole, readToolOptions } from "../../../../scripts/parse-dev-script-opt
 import { installation } from "@quorate/fixtures/installation";
 import { startTestCluster } from "../../testbed/test-cluster.ts";
 import { until } from "../../testbed/until.ts";
-import { nodeMemories } from "../node-memory.ts";
-import { IDLE_WARM_UP_MS, idleCosts } from "../idle-cost.ts";
+import { IDLE_WARM_UP_MS } from "../idle-cost.ts";
+import { processorShares } from "../process-cpu.ts";
 import { type Plan, SIZE, TOLERANCE_MS, print } from "./samples.ts";
 import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
 
@@ -38,7 +38,7 @@ const witnesses = Array.from(
 );
 const program = installation.program("node");
 
-const measurements = { rest: measureIdleCpu, memory: measureMemory, status: callStatus };
+const measurements = { rest: measureIdleCpu, status: callStatus };
 const cluster = await startTestCluster({
   nodes: SIZE.nodes + witnesses.length,
   witnesses,
@@ -97,12 +97,8 @@ function underTest(): ClusterUnderTest {
 }
 
 async function measureIdleCpu(): Promise<void> {
-  for (const cost of await idleCosts(program, WATCHED_MS)) print({ kind: "rest", ...cost });
-}
-
-async function measureMemory(): Promise<void> {
-  const memories = nodeMemories(program);
-  for (const megabytes of memories) print({ kind: "memory", megabytes });
+  for (const daemonsPercent of await processorShares(program, WATCHED_MS))
+    print({ kind: "rest", daemonsPercent });
 }
 
 async function callStatus(): Promise<void> {

@@ -12,7 +12,7 @@ export interface Plan {
   readonly failovers: number;
   readonly colds: number;
   /** Measurements to take while the cluster is idle. */
-  readonly idleMeasurements: readonly ("rest" | "memory" | "status")[];
+  readonly idleMeasurements: readonly ("rest" | "status")[];
 }
 
 /**
@@ -32,14 +32,7 @@ export type Sample =
   /** The time from powering on all nodes until every resource runs. */
   | { readonly kind: "cold"; readonly runningMs: number }
   /** Percent of a core that the daemons of an idle node use. */
-  | {
-      readonly kind: "rest";
-      readonly daemonsPercent: number;
-      readonly withBusPercent?: number;
-      readonly wakes?: number;
-    }
-  /** Memory use of one node, including its nats-server. */
-  | { readonly kind: "memory"; readonly megabytes: number }
+  | { readonly kind: "rest"; readonly daemonsPercent: number }
   /** The duration of one run of `quorate status -1`. */
   | { readonly kind: "status"; readonly tookMs: number }
   | { readonly kind: "error"; readonly message: string };
