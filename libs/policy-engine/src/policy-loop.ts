@@ -241,13 +241,14 @@ export class PolicyLoop {
 
   /**
    * Asks the voters to confirm the watchdog's lease. The request is sent even while the disk is
-   * stalled.
+   * stalled. Returns false if no request was sent.
    */
   requestLease(
     request: { readonly id: string; readonly bootId: BootId },
     onGranted: () => void,
-  ): void {
-    if (!this.#loop.isStopped) this.engine.leases.request(request, { send: this.#send, onGranted });
+  ): boolean {
+    if (this.#loop.isStopped) return false;
+    return this.engine.leases.request(request, { send: this.#send, onGranted });
   }
 
   /** Stops accepting inputs. After `onStopped` is called, the store may be closed. */

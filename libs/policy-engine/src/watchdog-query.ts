@@ -26,7 +26,7 @@ type OnAnswer = (failure: CommandOutcome["error"], verdict: WatchdogVerdict) => 
 export class WatchdogQueries {
   readonly #loop: WatchdogQueryLoop;
   /**
-   * The id of the newest watchdog query, or null once the linearizable read for that query has
+   * The id of the newest watchdog query, or null once the first way of confirming that query has
    * succeeded.
    */
   #unanswered: string | null = null;
@@ -41,8 +41,9 @@ export class WatchdogQueries {
   }
 
   /**
-   * Calls `onAnswer` once, after a linearizable read. If reads are delayed, a majority of the
-   * voters can confirm the lease instead (lease-quorum.ts).
+   * Calls `onAnswer` once, after a linearizable read or after a majority of the voters has granted
+   * the lease (lease-quorum.ts). A cluster without work renews leases by grants, because reads
+   * would keep it out of idle mode. After a query without an answer, both ways are tried.
    */
   answer(query: WatchdogQuery, onAnswer: OnAnswer): void {
     const { requestId, boot, session, noticeRequest, wallMs } = query;
@@ -62,14 +63,26 @@ export class WatchdogQueries {
     // One of two voters cannot read while it fences its peer, but holds every committed entry
     const isCurrent = (): boolean =>
       this.#hasRead || loop.engine.leases.mayGrantAlone({ from: boot.node, bootId: boot.bootId });
-    if (this.#unanswered !== null && !isAddingSbd && isCurrent())
-      loop.requestLease({ id: requestId, bootId: boot.bootId }, () => answer(null));
+    const changedNotice = (): ReturnType<typeof watchdogNotice> =>
+      watchdogNotice(replica, boot, { session, noticeRequest, atMs: wallMs() });
+    const isLate = this.#unanswered !== null;
+    const lease = { id: requestId, bootId: boot.bootId };
+    const confirm = (): void => {
+      if (this.#unanswered === requestId) this.#unanswered = null;
+    };
     this.#unanswered = requestId;
+    if (isLate && !isAddingSbd && isCurrent()) loop.requestLease(lease, () => answer(null));
+    const isRenewal = !isLate && !isAddingSbd && this.#hasRead && changedNotice() === null;
+    const onRenewed = (): void => {
+      confirm();
+      answer(null);
+    };
+    if (isRenewal && loop.engine.idleMode.isSettling && loop.requestLease(lease, onRenewed)) return;
     loop.ask({ kind: "read", requestId }, ({ error }) => {
       if (error !== null) return answer(error);
       this.#hasRead = true;
-      if (this.#unanswered === requestId) this.#unanswered = null;
-      const notice = watchdogNotice(replica, boot, { session, noticeRequest, atMs: wallMs() });
+      confirm();
+      const notice = changedNotice();
       // The watchdog learns from its next query whether its promise to reset (`notice`) was
       // committed
       if (notice !== null)

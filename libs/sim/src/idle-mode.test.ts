@@ -32,6 +32,19 @@ test.each([
   expect(isInIdleMode(idleCluster(options).world)).toBe(true);
 });
 
+test.each([
+  { name: "watchdogs", options: { nodes: 3, watchdogs: true } },
+  { name: "SBD", options: { nodes: 3, sbd: true } },
+  { name: "SBD and two nodes", options: { nodes: 2, twoNodes: true, sbd: true } },
+])("a cluster with $name stays idle, and its leases are renewed", ({ options }) => {
+  const stage = idleCluster({ ...options, backgroundTasks: false });
+  const bootIds = () => stage.nodes.map(({ bootId }) => bootId);
+  const before = bootIds();
+  stage.run(20_000);
+  stage.forbid("the cluster wakes", 60_000, () => !isInIdleMode(stage.world));
+  expect(bootIds()).toEqual(before);
+});
+
 test("a cluster below the feature level stays awake", () => {
   const stage = idleCluster();
   for (const { engine } of stage.nodes) engine!.replica.featureLevel = 4;

@@ -238,8 +238,7 @@ function play({
     for (const node of world.nodes.values())
       world.queue.after(shape.below(1_500), () => node.powerOn());
     world.run(4_000 + shape.below(4_000));
-    // A watchdog renews its lease through Raft, which keeps the cluster awake
-    if (idleMode && !world.watchdogs) awaitIdleMode(world);
+    if (idleMode) awaitIdleMode(world);
     if (profile === "recovery") {
       injectRecovery(world, recoveryPrng);
       return result(null);

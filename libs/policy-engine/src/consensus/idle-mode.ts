@@ -50,6 +50,11 @@ export class IdleMode {
     return this.#quietMs >= IDLE_AFTER_MS;
   }
 
+  /** True if this engine will allow idle mode unless it gets work, such as a linearizable read. */
+  get isSettling(): boolean {
+    return this.#options.config.idleMode === true && this.#isSettled;
+  }
+
   get isActive(): boolean {
     return this.deadlineMs !== null;
   }

@@ -1,5 +1,5 @@
 /**
- * Renews a watchdog lease without the Raft leader, for times when a stalled disk blocks
+ * Renews a watchdog lease without the Raft leader: in idle mode, and when a stalled disk blocks
  * linearizable reads. The node asks the voters directly, and each voter answers from memory. Every
  * committed entry is held by at least one voter of any majority. A majority of grants therefore
  * proves that no fence intent for this boot was committed before the request. Source:
@@ -56,24 +56,25 @@ export class LeaseQuorum {
 
   /**
    * Starts a round of lease requests to the voters, and abandons the previous round. `onGranted` is
-   * called at most once.
+   * called at most once. Returns false if this node itself cannot grant the lease.
    */
   request(
     { id, bootId }: { readonly id: string; readonly bootId: BootId },
     ports: { readonly send: SendLeasePacket; readonly onGranted: () => void },
-  ): void {
+  ): boolean {
     const { config, replica, store } = this.#options;
     const { node } = config;
     const { announcedMs } = watchdogView(replica, { node, bootId });
     this.#round = null;
-    if (replica.featureLevel < LEASE_QUORUM_LEVEL || announcedMs === null) return;
+    if (replica.featureLevel < LEASE_QUORUM_LEVEL || announcedMs === null) return false;
     const request = { from: node, id, bootId, announcedMs };
-    if (!this.mayGrant(request)) return;
+    if (!this.mayGrant(request)) return false;
     const { onGranted } = ports;
     this.#round = { request, changedAt: this.#changedAt, granted: new Set([node]), onGranted };
     for (const to of store.electorate.voters.filter((voter) => voter !== node))
       ports.send(to, { ...store.head(store.clusterUuid!, to), kind: "leaseRequest", ...request });
     this.#countGrants();
+    return true;
   }
 
   /**

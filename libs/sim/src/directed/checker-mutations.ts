@@ -73,7 +73,7 @@ function renewLeaseInFirstTermOnly(): Undo {
     return (terms.get(engine) ?? term) === term;
   };
   return together(
-    replace(PolicyLoop, "requestLease", () => () => {}),
+    replace(PolicyLoop, "requestLease", () => () => false),
     replace(PolicyLoop, "ask", (original) => {
       return function (this: PolicyLoop, input, onOutcome) {
         original.call(this, input, (outcome) => {
