@@ -12,6 +12,15 @@ find_main() {
   [ -f "$main" ] || main=$home/dist/$1.js
 }
 
+# Becomes the service. $1 caps each half of V8's young generation in MB, which otherwise grows under
+# load and never shrinks. glibc would keep a malloc arena for each thread. Agents inherit neither.
+exec_service() {
+  semi_space=$1
+  shift
+  export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+  exec "$node" --max-semi-space-size="$semi_space" "$main" "$@"
+}
+
 # Sets `node` to the Node.js bundled with Quorate, searching node_modules in this directory and its
 # parents. Falls back to the system's Node.js if that is new enough.
 find_node() {

@@ -48,8 +48,8 @@ const bundle = await rolldown({
   resolve: { conditionNames: ["@quorate/source", "node", "import", "default"] },
   // These packages cannot be bundled. lmdb locates its native addon relative to its installation.
   // net-snmp fails in strict mode, which all ES modules use. cpu-features and sshcrypto.node are
-  // optional native addons of ssh2.
-  external: ["lmdb", "net-snmp", "cpu-features", /sshcrypto\.node$/],
+  // optional native addons of ssh2. gRPC loads proto-loader only for services that we do not offer.
+  external: ["lmdb", "net-snmp", "cpu-features", /sshcrypto\.node$/, "@grpc/proto-loader"],
   plugins: [directImports({ projectDir })],
   // Disable the standalone mode of the demo's fake servers, which is only used in a checkout
   transform: { define: { "import.meta.main": "false" } },

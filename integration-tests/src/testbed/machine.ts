@@ -161,7 +161,7 @@ export function programsOf(place: TestNode, settings: ProgramSettings): ProgramC
     QUORATE_CONFIG: `${place.dir}/quorate.yaml`,
     NODE_OPTIONS: process.env["QUORATE_TEST_NODE_OPTIONS"] ?? "",
     NODE_COMPILE_CACHE: `${installation.cacheDir}/compile`,
-    MALLOC_ARENA_MAX: "2", // as in bin/quorate-node
+    MALLOC_ARENA_MAX: "2", // as in bin/common.sh
     ...release.env,
   };
   const program = (name: ProgramName, ...words: readonly string[]): ProgramCommand => ({

@@ -32,6 +32,7 @@ await runUntilSignal({
   log,
   settings,
   locksMemory: true,
+  isRealTime: true,
   deadlineMs: STOP_DEADLINE_MS,
   start: () => membership.current.start(),
   take: (plan) => membership.take(plan, "membership"),

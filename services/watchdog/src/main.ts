@@ -34,6 +34,7 @@ await runUntilSignal({
   log,
   settings,
   locksMemory: true,
+  isRealTime: true,
   deadlineMs: STOP_DEADLINE_MS,
   start: async () => {
     await lockService({ service: "watchdog", config, log });

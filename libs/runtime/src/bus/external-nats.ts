@@ -4,7 +4,6 @@
  * error before it answers the flush.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { jetstream } from "@nats-io/jetstream";
 import { type NatsConnection, errors, headers } from "@nats-io/transport-node";
 import { QuorateError, isQuorateError, reasonOf } from "@quorate/core";
 import { type Link, type LinkOptions, openFirst } from "./bus-link.ts";
@@ -56,6 +55,7 @@ export function createExternalNats({
     const denied = denialOn(connection);
     try {
       if (isStored) {
+        const { jetstream } = await import("@nats-io/jetstream");
         await jetstream(connection).publish(subject, payload, { msgID: msgId, timeout: timeoutMs });
       } else {
         const named = headers();

@@ -3,14 +3,7 @@
  * never wait for it: every call has a timeout, and fails if JetStream is unavailable.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  type JetStreamManager,
-  RetentionPolicy,
-  StorageType,
-  type StreamConfig,
-  jetstream,
-  jetstreamManager,
-} from "@nats-io/jetstream";
+import type { JetStreamManager, StreamConfig } from "@nats-io/jetstream";
 import { type NatsConnection, errors, nanos } from "@nats-io/transport-node";
 import {
   QuorateError,
@@ -91,6 +84,8 @@ const SUBJECT_BYTES_MAX = 3_584;
  * server has JetStream enabled.
  */
 export async function ensureEventStream(options: EventStreamOptions): Promise<EventStream> {
+  // A standby notifier never needs this library
+  const { jetstream, jetstreamManager } = await import("@nats-io/jetstream");
   const timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   const stream = eventStreamName(options.cluster);
   const managerOf = (connection: NatsConnection): Promise<JetStreamManager> =>
@@ -165,8 +160,8 @@ function streamConfig(
   return {
     name,
     subjects: [busSubjects(options.cluster).events(SUBJECT_WILDCARD)],
-    retention: RetentionPolicy.Limits,
-    storage: StorageType.File,
+    retention: "limits",
+    storage: "file",
     num_replicas: copiesFor(options.servers),
     max_age: nanos(options.maxAgeMs ?? MAX_AGE_MS),
     max_bytes: options.maxBytes ?? MAX_BYTES,

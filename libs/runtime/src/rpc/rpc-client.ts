@@ -25,6 +25,7 @@ export const rpcChannelOptions: ChannelOptions = {
   "grpc.keepalive_time_ms": 10_000,
   "grpc.keepalive_timeout_ms": 5_000,
   "grpc.enable_http_proxy": 0,
+  "grpc.enable_channelz": 0,
 };
 
 /** The kernel reports the exit of a local process, so pings only have to find one that hangs. */

@@ -4,9 +4,11 @@ import type { Logger } from "../logger.ts";
 import { TimeLimit } from "../time/time-limit.ts";
 import { createMemoryLock } from "./memory-lock.ts";
 import { honourNice } from "./cpu-priority.ts";
+import { compactHeapWhenIdle, trimMallocWhenIdle } from "./release-memory.ts";
 import { Reloads } from "./reloads.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { startFailure } from "./start-service.ts";
+import { limitV8HelperThreads } from "./v8-helper-threads.ts";
 
 /** Delay before exiting on a store failure. Rapid restarts would only add load to a full disk. */
 const STORE_PAUSE_MS = 2_000;
@@ -32,6 +34,8 @@ export interface Lifecycle {
    * node fenced.
    */
   readonly locksMemory?: boolean;
+  /** If true, the main thread must never pause, so its heap is not compacted. */
+  readonly isRealTime?: boolean;
 }
 
 /**
@@ -63,6 +67,11 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   const reloads = settings === undefined || isatty(0) ? null : new Reloads(settings, take);
 
   honourNice(log);
+  limitV8HelperThreads();
+  if (lifecycle.isRealTime !== true) {
+    compactHeapWhenIdle();
+    trimMallocWhenIdle();
+  }
   const lockMemory = lifecycle.locksMemory === true ? createMemoryLock(log) : null;
   lockMemory?.();
   setInterval(() => {}, 2 ** 30); // signal handlers alone do not keep the event loop alive (exit code 13)

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { afterEach, expect, test, vi } from "vitest";
 import { every, runIntervalsEarly } from "./timers.ts";
 
@@ -42,29 +41,4 @@ test("an interval that runs early keeps its rate, and falls back to its own time
   stop();
   runIntervalsEarly();
   expect(calls).toEqual({ early: 10, timer: 3 });
-});
-
-// A busy machine causes fewer voluntary context switches, never more
-test.each([
-  ["timer", "systemTimers({}).after(10, () => {})()"],
-  ["unreferenced time limit", "new TimeLimit(10, { ref: false }).cancel()"],
-])("a cancelled %s does not wake the thread", (_, startAndCancel) => {
-  const script = `
-    import { readFileSync } from "node:fs";
-    import { setImmediate, setTimeout } from "node:timers/promises";
-    import { systemTimers } from "${new URL("timers.ts", import.meta.url).href}";
-    import { TimeLimit } from "${new URL("time-limit.ts", import.meta.url).href}";
-    const status = () => readFileSync("/proc/thread-self/status", "utf8");
-    const sleeps = () => status().match(/^voluntary\\D+(\\d+)/m)[1];
-    const counts = [];
-    for (let round = 0; round < 21; round++) {
-      await setImmediate();
-      const before = sleeps();
-      ${startAndCancel};
-      await setTimeout(30);
-      counts.push(sleeps() - before);
-    }
-    console.log(counts.sort((a, b) => a - b)[10]);`;
-  const median = execFileSync(process.execPath, ["--input-type=module", "--eval", script]);
-  expect(Number.parseInt(String(median))).toBeLessThanOrEqual(1);
 });

@@ -20,8 +20,6 @@ interface Interval {
 }
 
 const intervals = new Set<Interval>();
-let pendingSkip: NodeJS.Immediate | null = null;
-let zeroDelayTimer: NodeJS.Timeout | null = null;
 
 /**
  * Like setInterval, but aligns the calls with the thread's other intervals so that they share
@@ -38,7 +36,7 @@ export function every(
     const nowMs = phasedNowMs();
     const afterMs = Math.max(nowMs, interval.dueMs);
     interval.dueMs = afterMs + periodMs - (afterMs % periodMs);
-    if (timer !== undefined) discard(timer);
+    if (timer !== undefined) cancelTimer(timer);
     timer = setTimeout(onTimer, interval.dueMs - nowMs);
     if (!ref) timer.unref();
   };
@@ -62,43 +60,20 @@ export function every(
 
 /**
  * Runs this thread's intervals that are due soon. A thread that is woken regularly by I/O calls
- * this function each time, and then needs no wake-ups for its intervals.
+ * this function each time, so that its intervals run while its caches are warm.
  */
 export function runIntervalsEarly(): void {
   const nowMs = phasedNowMs();
-  for (const { periodMs, dueMs, run } of intervals) {
-    if (dueMs - nowMs > EARLY_FRACTION * periodMs) continue;
-    run();
-    skipCancelledTimers();
-  }
-}
-
-/** Like clearTimeout, but the thread then does not wake when the timer would have expired. */
-export function cancelTimer(timer: NodeJS.Timeout): void {
-  discard(timer);
-  skipCancelledTimers();
-}
-
-/** Node.js forgets the expiry time of a cancelled timer only if the timer is referenced. */
-function discard(timer: NodeJS.Timeout): void {
-  clearTimeout(timer.ref());
+  for (const { periodMs, dueMs, run } of intervals)
+    if (dueMs - nowMs <= EARLY_FRACTION * periodMs) run();
 }
 
 /**
- * Keeps cancelled timers from waking this thread. Node.js computes its next wake-up only after it
- * has run a timer, so this function runs one before the thread sleeps. That needs a delay of zero,
- * which only the undocumented `_idleTimeout` allows. If Node.js drops that property, timers stay
- * correct, but each call costs a wake-up.
+ * Like clearTimeout, for a timer that may be unreferenced. Node.js forgets the expiry time of a
+ * cancelled timer only if the timer is referenced.
  */
-function skipCancelledTimers(): void {
-  // Inside a timer's callback, a delay of zero could be rounded up and cause another wake-up
-  pendingSkip ??= setImmediate(runZeroDelayTimer);
-}
-
-function runZeroDelayTimer(): void {
-  pendingSkip = null;
-  zeroDelayTimer ??= Object.assign(setTimeout(() => {}, 1).unref(), { _idleTimeout: 0 });
-  zeroDelayTimer.refresh();
+export function cancelTimer(timer: NodeJS.Timeout): void {
+  clearTimeout(timer.ref());
 }
 
 function phasedNowMs(): number {
@@ -111,16 +86,8 @@ export function systemTimers(clock: Clock): Timers {
     nowMs: () => clock.nowMs(),
     wallMs: () => clock.wallMs(),
     after(delayMs, act) {
-      let isPending = true;
-      const timer = setTimeout(() => {
-        isPending = false;
-        act();
-      }, delayMs);
-      return () => {
-        if (!isPending) return;
-        isPending = false;
-        cancelTimer(timer);
-      };
+      const timer = setTimeout(act, delayMs);
+      return () => clearTimeout(timer);
     },
     every,
   };

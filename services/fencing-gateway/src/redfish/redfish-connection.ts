@@ -2,13 +2,16 @@
  * HTTPS requests to one BMC, over connections that are kept open. A connection carries no request
  * until its certificate has passed the check, and no request goes to another host or port.
  */
-import { Agent, type IncomingMessage, request as httpRequest } from "node:http";
+import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { type SecureContext, type TLSSocket, connect } from "node:tls";
 import { reasonOf } from "@quorate/core";
 import { type Answer, RedfishError, UNAUTHORIZED } from "./redfish-answer.ts";
 import type { Endpoint, Trust } from "./redfish-parameters.ts";
+
+// An import of node:http would also load the WebSocket client, which takes 2 MB
+const { Agent, request: httpRequest } = process.getBuiltinModule("node:http");
 
 export interface Request {
   readonly method: "GET" | "POST" | "DELETE";

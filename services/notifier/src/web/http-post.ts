@@ -3,16 +3,14 @@
  * (`HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY`) names one. Redirects are not followed.
  */
 import { lookup } from "node:dns";
-import {
-  type ClientRequest,
-  Agent as HttpAgent,
-  type IncomingMessage,
-  request as requestHttp,
-} from "node:http";
+import type { ClientRequest, IncomingMessage } from "node:http";
 import { Agent as HttpsAgent, request as requestHttps } from "node:https";
 import { type LookupFunction, isIP } from "node:net";
 import { RefusedAddressError, guardedLookup, isLinkLocal } from "@quorate/runtime";
 import type { Answer } from "./http-outcome.ts";
+
+// An import of node:http would also load the WebSocket client, which takes 2 MB
+const { Agent: HttpAgent, request: requestHttp } = process.getBuiltinModule("node:http");
 
 export interface HttpPoster {
   /** Rejects with the connection error or the signal's abort reason. */

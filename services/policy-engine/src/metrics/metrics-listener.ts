@@ -1,8 +1,11 @@
 /** The read-only HTTP listener that Prometheus scrapes. */
-import { type IncomingMessage, type ServerResponse, createServer } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { reasonOf } from "@quorate/core";
 import type { Logger } from "@quorate/runtime";
 import { parseHostPort } from "@quorate/setup";
+
+// An import of node:http would also load the WebSocket client, which takes 2 MB
+const { createServer } = process.getBuiltinModule("node:http");
 
 export interface MetricsListener {
   /** The port that the listener is bound to, or null while the address cannot be bound. */
