@@ -58,9 +58,12 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
   "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
   "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),
-  "lease-needs-leader": () => replace(LeaseQuorum, "request", () => () => {}),
+  "lease-needs-leader": () => replace(LeaseQuorum, "request", () => () => false),
   "lease-without-majority": () =>
-    replace(LeaseQuorum, "request", () => (_request, ports) => ports.onGranted()),
+    replace(LeaseQuorum, "request", () => (_request, ports) => {
+      ports.onGranted();
+      return true;
+    }),
   "ticks-pile-up": () =>
     replace(
       CoreLoop,

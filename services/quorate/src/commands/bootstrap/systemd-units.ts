@@ -28,7 +28,12 @@ const SYSTEMCTL_MS = 90_000;
 export function unitsOf({ witness, singleProcess = false }: NodeLayout): readonly string[] {
   const separate = ["quorate-membership", POLICY_ENGINE, ...(witness ? [] : WORKERS)];
   const services = singleProcess ? [SINGLE_PROCESS] : separate;
-  return ["quorate.target", "quorate-nats-server", ...services, ...(witness ? [] : ["quorate-leave"])];
+  return [
+    "quorate.target",
+    "quorate-nats-server",
+    ...services,
+    ...(witness ? [] : ["quorate-leave"]),
+  ];
 }
 
 /** A node keeps the layout that it has: the two conflict, and both would start at the next boot. */
@@ -41,7 +46,10 @@ export async function startUnits(
     const advice = "Omit --single-process, or change the layout as docs/install.md describes";
     throw new CommandFailure(EXIT.exists, `this node already runs separate services. ${advice}`);
   }
-  const units = unitsOf({ witness, singleProcess: singleProcess || (await isEnabled(SINGLE_PROCESS)) });
+  const units = unitsOf({
+    witness,
+    singleProcess: singleProcess || (await isEnabled(SINGLE_PROCESS)),
+  });
   const ended = await call("enable", "--now", "--quiet", ...units);
   if (ended.code === 0) return;
   const advice = "Check `journalctl -u 'quorate-*' -n 50`, then run this command again";
