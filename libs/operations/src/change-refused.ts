@@ -19,7 +19,7 @@ export class ChangeRefused extends QuorateError {
     this.isForcible = isForcible;
   }
 
-  /** Returns the message for gRPC, whose errors have no other fields. Its last line is a verdict. */
+  /** Returns the message for gRPC, whose errors have no other fields. It ends with a verdict. */
   toText(): string {
     return `${this.message}\n${this.isForcible ? FORCE_ADVICE : NOT_VALID}`;
   }

@@ -1,9 +1,9 @@
 /**
  * What an administrator asks for, independent of any syntax. An option that is left out means
- * Quorate's own behaviour. The others are the deliberate differences of pcs, crmsh and crm_resource.
+ * Quorate's own behaviour. The others are deliberate differences of pcs, crmsh and crm_resource.
  */
 import type { MoveSpec } from "@quorate/cib";
-import type { ChangeMode, Statement } from "./define/statement.ts";
+import type { ChangeMode, Statement } from "./statement.ts";
 import type { Pairs } from "./draft.ts";
 
 export type Intent =

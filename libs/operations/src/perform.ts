@@ -23,7 +23,6 @@ import {
   withoutPlaces,
 } from "@quorate/cib";
 import { type Issue, QuorateError, isQuorateError } from "@quorate/core";
-import { fencingWarnings } from "@quorate/fencing-gateway";
 import { changedDefinitions } from "./advised-operations.ts";
 import { ChangeRefused, warningOf } from "./change-refused.ts";
 import { changesBetween } from "./describe-changes.ts";
@@ -67,6 +66,8 @@ export interface ChangeHost {
   factsOf(cib: Cib): Facts;
   /** Asks the agents of these primitives and templates which operations they advise. */
   advise(definitions: readonly XmlElement[]): Promise<Advice>;
+  /** Finds the nodes that cannot be fenced. This is the only check of a routine change. */
+  fencingWarnings(root: XmlElement): readonly Issue[];
   /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
   review(before: XmlElement, plan: Plan): Promise<readonly Finding[]>;
   /** @throws QuorateError QUORATE_CIB_STALE if another client has changed the CIB first */
@@ -112,8 +113,8 @@ export function enablesTwoNode(before: XmlElement, after: XmlElement): boolean {
 function prepareUnchecked(before: Cib, { intents }: ChangeRequest, host: ChangeHost): Prepared {
   const planned = plan(edit(before.root, intents, host.factsOf(before)), () => null);
   // Disabling a fence device or its group may leave a node that cannot be fenced
-  const known = new Set(fencingWarnings(before.root).map(({ message }) => message));
-  const ofFencing = fencingWarnings(planned.root).filter(({ message }) => !known.has(message));
+  const known = new Set(host.fencingWarnings(before.root).map(({ message }) => message));
+  const ofFencing = host.fencingWarnings(planned.root).filter(({ message }) => !known.has(message));
   const issues = [...planned.warnings.map(warningOf), ...ofFencing];
   return { ...planned, before, summary: changesBetween(before.root, planned.root), issues };
 }

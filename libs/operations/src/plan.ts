@@ -13,7 +13,7 @@ import { withAdvisedOperations } from "./advised-operations.ts";
 import { cloneResource } from "./clone-resource.ts";
 import { addConstraint, updateConstraint } from "./constraints.ts";
 import { createResource } from "./create-resource.ts";
-import { defineElements } from "./define/change-configuration.ts";
+import { defineElements } from "./change-configuration.ts";
 import { deleteElements } from "./delete-elements.ts";
 import { Draft } from "./draft.ts";
 import { groupResources, ungroupResources } from "./group-members.ts";

@@ -165,7 +165,7 @@ test.each([
   {
     name: "a file system that the agent does not monitor",
     change: ["Name pvfs2-fs", "Name orangefs"],
-    want: /^cib:\d+ error: pvfs1 monitors the file system pvfs2-fs, but its server has only orangefs.*\n > .*value="orangefs"\/>\ncib:\d+ error: pvfs2 /,
+    want: /^cib:\d+ error: pvfs1 monitors the file system pvfs2-fs, but its server has only orangefs.* Run: quorate resource update pvfs1 fsname=orangefs\ncib:\d+ error: pvfs2 /,
   },
   {
     name: "clients that give up too early",

@@ -75,7 +75,8 @@ function checkDaemon(daemon: ClusterPart, config: Pvfs2Config): readonly Finding
   if (names.length > 0 && !names.includes(name)) {
     const message =
       `${daemon.id} monitors the file system ${name}, but its server has only ${names.join(", ")}: ` +
-      `the server would count as failed. Run: quorate resource update ${daemon.id} fsname=${names[0]}`;
+      "the server would count as failed. " +
+      `Run: quorate resource update ${daemon.id} fsname=${names[0]}`;
     findings.push({ ...at, message, instead: [] });
   }
   return findings;

@@ -219,18 +219,14 @@ function readMonitorStatement(words: WordReader): Statement {
 }
 
 function readGroupChange(words: WordReader): Statement {
-  const group = words.take("the id of a group");
+  const group = words.take("the id of a group").text;
   const isAdded = words.takeWord("add");
   if (!isAdded && !words.takeWord("remove")) words.fail("add or remove", ["add", "remove"]);
-  const { text: member, place } = words.take("the id of a resource");
+  const member = words.take("the id of a resource");
   const side = (["after", "before"] as const).find((one) => isAdded && words.takeWord(one));
   const position = side && { side, id: words.take("the id of a resource in the group").text };
   words.end("the end of the statement");
-  const names = { group: group.text, members: [member] };
-  const intent = isAdded
-    ? ({ kind: "group", ...names, position: position ?? null } as const)
-    : ({ kind: "ungroup", ...names } as const);
-  return { kind: "regroup", intent, place };
+  return { kind: "regroup", change: { group, member, isAdded, position: position ?? null } };
 }
 
 function readXml(word: Word, xml: string, issues: Issue[]): Statement[] {

@@ -17,6 +17,7 @@ import type { ChangeHost } from "@quorate/operations";
 import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
 import type { QuorateConfig } from "@quorate/runtime";
 import { type ClusterState, readState } from "@quorate/scheduler";
+import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { Analyst } from "../analysis/analyst.ts";
 import { checkChanges } from "../calls/check-changes.ts";
 import { type CibChangerParts, createCibChanger } from "../calls/cib-changer.ts";
@@ -98,6 +99,7 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       const calls = transient.map((one) => ({ method: "SetAttribute", ...one }));
       return checkChanges({ operations: changes, calls }, { replica, caller, agentSecrets });
     },
+    fencingWarnings,
     async review(before, plan) {
       if (plan.changes.length === 0) return [];
       // Agents run with the new parameters, so the caller must be allowed to set them

@@ -1,4 +1,4 @@
-/** OperateService: a call for each routine change. Each becomes the intents that the command sends. */
+/** OperateService: a call for each routine change, which becomes the intents of its command. */
 import { QuorateError } from "@quorate/core";
 import { type ChangeHost, type Performed, Refusal, performChange } from "@quorate/operations";
 import { rpcHandler } from "@quorate/runtime";

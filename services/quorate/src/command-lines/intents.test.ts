@@ -66,7 +66,7 @@ describe("the node plans", () => {
   });
 
   test("the command plans an intent that the node does not know", async () => {
-    const { perform } = cluster.client;
+    const perform = cluster.client.perform.bind(cluster.client);
     vi.spyOn(cluster.client, "perform").mockImplementation((request) =>
       perform({ ...request, intents: [{ ...request.intents[0], ofLaterVersion: true }] }),
     );

@@ -23,6 +23,7 @@ import {
 } from "@quorate/operations";
 import { readState } from "@quorate/scheduler";
 import { visibleLine } from "@quorate/terminal";
+import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { Target } from "./cib-target.ts";
 
 /** With `validates`, the agents of a running cluster validate the parameters that have changed. */
@@ -37,6 +38,7 @@ export function localHost(
     read: (attempt) => fetchCib(client, { latest: attempt > 1 && isLive }),
     factsOf: (cib) => factsOf(cli, cib),
     advise: async (definitions) => (await askAgents(environment, definitions)).advice,
+    fencingWarnings,
     async review(before, { root: after }) {
       const change = { before, after, isLive, validates: validates && isLive };
       const findings = await reviewChange(environment, change);

@@ -23,8 +23,8 @@ export interface ChangeOptions {
   /** The output format of a dry run. Default: text. */
   readonly outputAs?: OutputAs;
   /**
-   * Present only for commands such as `resource create`, which reject likely mistakes unless `force`
-   * is true. For statements, likely mistakes are warnings, so that existing scripts keep working.
+   * Present only for commands such as `resource create`, which reject likely mistakes unless
+   * `force` is true. For statements they are warnings, so that existing scripts keep working.
    */
   readonly typed?: { readonly force: boolean };
 }

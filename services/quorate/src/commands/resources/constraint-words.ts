@@ -13,7 +13,7 @@ const ROLE = /^(?:master|slave|promoted|unpromoted|started|stopped)$/i;
 const ACTION = /^(?:start|stop|promote|demote)$/i;
 const IN_CRMSH = "resource sets need crmsh syntax: quorate configure";
 
-/** Reads `RESOURCE prefers|avoids NODE[=SCORE] ...` or `RESOURCE rule [NAME=VALUE ...] EXPRESSION`. */
+/** Reads `RESOURCE prefers|avoids NODE[=SCORE] ...` or `RESOURCE rule [OPTIONS] EXPRESSION`. */
 export const readLocation: Reader = ([rsc = "", verb = "", ...rest], usage) => {
   if (!["prefers", "avoids", "rule"].includes(verb) || rest.length === 0) fail(usage);
   if (verb === "rule") return [ruleIntent(rsc, rest, usage)];

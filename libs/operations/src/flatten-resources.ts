@@ -5,7 +5,7 @@
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { suggestion } from "../refusal.ts";
+import { suggestion } from "./refusal.ts";
 import { MEMBER } from "./statement.ts";
 
 const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);

@@ -1,7 +1,6 @@
 /** The parts of a `define` intent. They keep their positions in the user's text, for messages. */
 import type { XmlElement } from "@quorate/cib";
 import type { Place } from "@quorate/core";
-import type { GroupIntent, UngroupIntent } from "../intent.ts";
 
 /**
  * How definitions are applied to the existing configuration:
@@ -23,14 +22,18 @@ export type Statement =
   | { readonly kind: "delete"; readonly ids: readonly Token[] }
   /** Adds an operation to a primitive. */
   | { readonly kind: "monitor"; readonly resource: Token; readonly operation: XmlElement }
-  /** The group must exist. */
-  | {
-      readonly kind: "regroup";
-      readonly intent: GroupIntent | UngroupIntent;
-      readonly place: Place | null;
-    }
+  | { readonly kind: "regroup"; readonly change: GroupChange }
   /** Changes one existing value. The path is `ID.NAME` or `ID.OPERATION[.INTERVAL].NAME`. */
   | { readonly kind: "set"; readonly path: Token; readonly value: string };
+
+/** Adds a resource to an existing group, or removes it. */
+export interface GroupChange {
+  readonly group: string;
+  readonly member: Token;
+  readonly isAdded: boolean;
+  /** Null puts a new member last. */
+  readonly position: { readonly side: "before" | "after"; readonly id: string } | null;
+}
 
 /** The element with which a group or clone refers, by id, to a separately defined member. */
 export const MEMBER = "resource-member";

@@ -13,9 +13,9 @@ import {
   withCanonicalCase,
 } from "@quorate/cib";
 import { type Issue, type Result, err, ok } from "@quorate/core";
-import type { Draft } from "../draft.ts";
-import type { DefineIntent } from "../intent.ts";
-import { StatementsRefused } from "../refusal.ts";
+import type { Draft } from "./draft.ts";
+import type { DefineIntent } from "./intent.ts";
+import { StatementsRefused } from "./refusal.ts";
 import { ConfigurationDraft } from "./configuration-draft.ts";
 import type { ChangeMode, Statement } from "./statement.ts";
 
@@ -50,7 +50,7 @@ export function changeConfiguration(
   ]) {
     if (statement.kind === "define") draft.define(statement.element, statement.word);
     else if (statement.kind === "delete") draft.delete(statement.ids);
-    else if (statement.kind === "regroup") draft.regroup(statement.intent, statement.place);
+    else if (statement.kind === "regroup") draft.regroup(statement.change);
     else if (statement.kind === "set") draft.setValue(statement.path, statement.value);
     else draft.addMonitor(statement.resource, statement.operation);
   }

@@ -14,19 +14,18 @@ import {
   withSection,
 } from "@quorate/cib";
 import type { Issue, Place } from "@quorate/core";
-import { completeIds, freeId, targetOf, withOldIds } from "../complete-ids.ts";
-import { deleteElements } from "../delete-elements.ts";
-import { Draft } from "../draft.ts";
-import { groupOf, groupResources, ungroupResources } from "../group-members.ts";
-import type { GroupIntent, UngroupIntent } from "../intent.ts";
-import { redirectConstraint } from "../redirect-constraints.ts";
-import { orRefusal, suggestion } from "../refusal.ts";
-import { propertyNames, updateOtherNames } from "../set-properties.ts";
+import { completeIds, freeId, targetOf, withOldIds } from "./complete-ids.ts";
+import { deleteElements } from "./delete-elements.ts";
+import { Draft } from "./draft.ts";
+import { groupOf, groupResources, ungroupResources } from "./group-members.ts";
+import { redirectConstraint } from "./redirect-constraints.ts";
+import { orRefusal, suggestion } from "./refusal.ts";
+import { propertyNames, updateOtherNames } from "./set-properties.ts";
 import { areEquivalent, referencedIds } from "./element-equivalence.ts";
 import { flattenResources, membersOf, nestResources } from "./flatten-resources.ts";
 import { isPlainSet, withPair, withPairs } from "./merge-nvpairs.ts";
 import { setByPath } from "./set-by-path.ts";
-import type { ChangeMode, Token } from "./statement.ts";
+import type { ChangeMode, GroupChange, Token } from "./statement.ts";
 
 /**
  * The section that each element type belongs to. Options and fencing levels are handled separately.
@@ -149,11 +148,12 @@ export class ConfigurationDraft {
     this.#edit(place, (draft) => setByPath(draft, text, value));
   }
 
-  regroup(intent: GroupIntent | UngroupIntent, place: Place | null): void {
-    this.#edit(place, (draft) => {
-      groupOf(draft, intent.group);
-      if (intent.kind === "group") groupResources(draft, intent);
-      else ungroupResources(draft, intent);
+  regroup({ group, member, isAdded, position }: GroupChange): void {
+    const members = [member.text];
+    this.#edit(member.place, (draft) => {
+      groupOf(draft, group);
+      if (isAdded) groupResources(draft, { kind: "group", group, members, position });
+      else ungroupResources(draft, { kind: "ungroup", group, members });
     });
   }
 

@@ -1,8 +1,8 @@
 /** Implements crmsh's `set PATH VALUE`, which changes a value that is already there. */
 import { parseIntervalMs } from "@quorate/cib";
-import type { Draft } from "../draft.ts";
-import { refuse } from "../refusal.ts";
-import { updateOtherNames } from "../set-properties.ts";
+import type { Draft } from "./draft.ts";
+import { refuse } from "./refusal.ts";
+import { updateOtherNames } from "./set-properties.ts";
 
 /** @throws Refusal */
 export function setByPath(draft: Draft, path: string, value: string): void {
