@@ -85,9 +85,52 @@ async function standbyOf(cluster: ObservedCluster): Promise<SystemdMachine> {
 }
 
 describe.runIf(HAS_MACHINES).each([2, 3])("%i nodes", { timeout: LIMIT_MS }, (machines) => {
-  describe("wiring", () => {
-    const shared = shareCluster({ machines });
+  const shared = shareCluster({ machines });
 
+  describe("health", () => {
+    test("a healthy cluster passes: each node reboots once, and nobody is paged", async () => {
+      const cluster = shared();
+      const [home, boots] = [await activeNode(cluster), bootsOf(cluster)];
+      const unasked = await anyOf(cluster).run("quorate drill </dev/null");
+      expect(unasked.stdout).toContain("If a cable or an address is swapped");
+      expect(unasked.stderr).toContain("confirm with --yes");
+      const { id, state } = await untilRest(cluster, DRILL);
+      expect(state).toBe("completed");
+      await cluster.settled();
+      for (const [name, count] of Object.entries(bootsOf(cluster)))
+        expect(count, name).toBe(boots[name]! + 1);
+      expect(await activeNode(cluster)).toBe(home);
+      const results = await anyOf(cluster).must("quorate drill results");
+      expect(results.match(/proven/g)).toHaveLength(machines);
+      expect(results.match(/web: started/g)).toHaveLength(machines);
+      const alerts = cluster.events.find({}).filter((e) => e.index > id && e.severity !== "info");
+      expect(alerts.map(({ message }) => message)).toEqual([]);
+    });
+  });
+
+  describe("services", () => {
+    test("a syntax error in nginx's configuration on a standby is found", async () => {
+      const cluster = shared();
+      const standby = await standbyOf(cluster);
+      await standby.must("echo 'no such directive' > /etc/nginx/conf.d/typo.conf; sync");
+      await expectFailedStart(cluster, standby);
+      await standby.must("rm /etc/nginx/conf.d/typo.conf; sync; quorate resource cleanup web");
+    });
+
+    test("a port that is taken on a standby is found", async () => {
+      const cluster = shared();
+      const standby = await standbyOf(cluster);
+      const unit = `[Service]\nExecStart=/bin/sh /root/listen\n[Install]\nWantedBy=multi-user.target`;
+      await standby.must(`cat > /root/listen <<'END'\nexec ${LISTEN}\nEND`);
+      await standby.must(`cat > /etc/systemd/system/squatter.service <<'END'\n${unit}\nEND`);
+      await standby.must("systemctl enable --now squatter; sync");
+      await expectFailedStart(cluster, standby);
+      await standby.must("systemctl disable --now squatter; sync; quorate resource cleanup web");
+    });
+  });
+
+  // Last, because it replaces the fence device
+  describe("wiring", () => {
     test("two swapped outlets are named, and usable again once cleared", async () => {
       const cluster = shared();
       await cluster.power.swapDuring(["node1", "node2"], () => expectSwapFound(cluster));
@@ -127,52 +170,6 @@ describe.runIf(HAS_MACHINES).each([2, 3])("%i nodes", { timeout: LIMIT_MS }, (ma
       await create("right", {});
       await cluster.settled();
       expect(await first.must("quorate drill --dry-run")).toContain("with right-node1");
-    });
-  });
-
-  describe("services", () => {
-    const shared = shareCluster({ machines });
-
-    test("a syntax error in nginx's configuration on a standby is found", async () => {
-      const cluster = shared();
-      const standby = await standbyOf(cluster);
-      await standby.must("echo 'no such directive' > /etc/nginx/conf.d/typo.conf; sync");
-      await expectFailedStart(cluster, standby);
-      await standby.must("rm /etc/nginx/conf.d/typo.conf; sync; quorate resource cleanup web");
-    });
-
-    test("a port that is taken on a standby is found", async () => {
-      const cluster = shared();
-      const standby = await standbyOf(cluster);
-      const unit = `[Service]\nExecStart=/bin/sh /root/listen\n[Install]\nWantedBy=multi-user.target`;
-      await standby.must(`cat > /root/listen <<'END'\nexec ${LISTEN}\nEND`);
-      await standby.must(`cat > /etc/systemd/system/squatter.service <<'END'\n${unit}\nEND`);
-      await standby.must("systemctl enable --now squatter; sync");
-      await expectFailedStart(cluster, standby);
-      await standby.must("systemctl disable --now squatter; sync; quorate resource cleanup web");
-    });
-  });
-
-  describe("health", () => {
-    const shared = shareCluster({ machines });
-
-    test("a healthy cluster passes: each node reboots once, and nobody is paged", async () => {
-      const cluster = shared();
-      const [home, boots] = [await activeNode(cluster), bootsOf(cluster)];
-      const unasked = await anyOf(cluster).run("quorate drill </dev/null");
-      expect(unasked.stdout).toContain("If a cable or an address is swapped");
-      expect(unasked.stderr).toContain("confirm with --yes");
-      const { id, state } = await untilRest(cluster, DRILL);
-      expect(state).toBe("completed");
-      await cluster.settled();
-      for (const [name, count] of Object.entries(bootsOf(cluster)))
-        expect(count, name).toBe(boots[name]! + 1);
-      expect(await activeNode(cluster)).toBe(home);
-      const results = await anyOf(cluster).must("quorate drill results");
-      expect(results.match(/proven/g)).toHaveLength(machines);
-      expect(results.match(/web: started/g)).toHaveLength(machines);
-      const alerts = cluster.events.find({}).filter((e) => e.index > id && e.severity !== "info");
-      expect(alerts.map(({ message }) => message)).toEqual([]);
     });
   });
 });

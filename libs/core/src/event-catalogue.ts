@@ -441,7 +441,7 @@ export const EVENT_CATALOGUE = {
       data: {},
     },
   },
-  "drill.switching": {
+  "fencing.drill-started": {
     severity: "info",
     meaning: "`quorate drill` switches a drained node off and on. Ordinary fencing is held.",
     facts: { devices: "the fence devices", holdMs: "the limit of the hold" },
@@ -451,7 +451,7 @@ export const EVENT_CATALOGUE = {
       data: { devices: "pdu", holdMs: "190000" },
     },
   },
-  "drill.fenced": {
+  "fencing.drill-passed": {
     severity: "info",
     meaning: "The drilled node came back with a new boot id, and no other node went down.",
     facts: { devices: "the fence devices" },
@@ -461,7 +461,7 @@ export const EVENT_CATALOGUE = {
       data: { devices: "pdu" },
     },
   },
-  "drill.failed": {
+  "fencing.drill-failed": {
     severity: "warning",
     meaning: "A fence drill ended without showing whether the wiring is right.",
     facts: { devices: "the fence devices" },
@@ -471,7 +471,7 @@ export const EVENT_CATALOGUE = {
       data: { devices: "pdu" },
     },
   },
-  "drill.miswired": {
+  "fencing.miswired": {
     severity: "critical",
     meaning:
       "A drill switched off another node, or none. The affected plugs are no longer used for fencing.",
@@ -487,7 +487,7 @@ export const EVENT_CATALOGUE = {
       data: { devices: "pdu", outcome: "wrong-machine", nodes: "node2 node3" },
     },
   },
-  "drill.cleared": {
+  "fencing.quarantine-cleared": {
     severity: "warning",
     meaning: "An administrator ended the quarantine of a node's plugs.",
     facts: { by: "the user" },

@@ -43,7 +43,7 @@ const ADVICE: Readonly<Partial<Record<EventType, Advice>>> = {
   "fencing.unproven": () => "Fix the fence device, then test it with `quorate fence rehearse`.",
   "fencing.unfencing-failed": () =>
     "Fix the fence device, then test it with `quorate fence rehearse`.",
-  "drill.miswired": () =>
+  "fencing.miswired": () =>
     "Run `quorate drill results` to see the plugs, and check that every machine is on again.",
   "resource.failed": ({ resource }) =>
     `Run \`quorate why ${resource}\` to see its state. ` +

@@ -210,6 +210,7 @@ export class Engine {
       ...shared,
       liveness,
       isDc: () => this.#dc.leading,
+      hasClaimedAll: () => this.#dc.hasClaimedAll,
       isReadyPair: () => twoNode.status()?.phase === "ready",
       submit: (command) =>
         this.#clientRequests.add(command.requestId, command, observations.tickedAtMs),

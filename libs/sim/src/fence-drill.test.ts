@@ -36,6 +36,8 @@ describe("with the right cables", () => {
     const boots = bootsOf(stage);
     stage.request(target);
     const alerts = alertsOf(stage);
+    stage.await("no setup", 5_000, () => stage.drill?.phase === "switching");
+    expect(stage.dc, "the target has handed over").not.toBe(target);
     expect(stage.awaitVerdict().outcome).toBe("passed");
     stage.awaitRecovery();
     stage.run(8_000);
@@ -133,13 +135,27 @@ describe("with swapped cables", () => {
     expect(stage.switchedOff).toEqual([target.name]);
   });
 
+  test("a swap disproves the victim's earlier result, also once it is cleared", () => {
+    const stage = new DrillStage({ nodes: 3 });
+    const { follower, other } = cast(stage);
+    stage.request(other);
+    expect(stage.awaitVerdict().outcome).toBe("passed");
+    stage.swap(follower, other);
+    stage.request(follower);
+    expect(stage.awaitVerdict().outcome).toBe("wrong-machine");
+    const change = { kind: "clear", nodes: stage.quarantined } as const;
+    stage.send(stage.dc, (about) => ({ kind: "drill", by: "test", change, ...about }));
+    stage.run(1_000);
+    expect(drillResults(stage.replica)).toMatchObject({ fencings: [], miswired: [] });
+  });
+
   test("one of two power supplies is swapped: nothing goes down, and the plugs are named", () => {
     const stage = new DrillStage({ nodes: 3, layout: "pair" });
     const { follower, other } = cast(stage);
     stage.swap(follower, other, ["right"]);
     stage.request(follower);
     expect(stage.awaitVerdict().outcome).toBe("no-effect");
-    expect(stage.quarantined).toEqual([follower.name]);
+    expect(stage.quarantined, "the other end is unknown").toEqual(stage.world.names);
     expect(["left", "right"].some((id) => stage.world.power.isOff(id, follower.name))).toBe(false);
   });
 });
@@ -214,6 +230,17 @@ describe("a real failure", () => {
     stage.await("not fenced", 2_500, () => stage.switchedOff.includes(other.name));
     expect(stage.awaitVerdict().outcome).toBe("passed");
     stage.awaitRecovery();
+  });
+
+  test("of one supply's device while the power is off: the other supply is switched on", () => {
+    const stage = new DrillStage({ nodes: 3, layout: "pair" });
+    const { follower } = cast(stage);
+    stage.request(follower);
+    stage.await("not off", 20_000, () => !follower.powered);
+    stage.run(1_200);
+    stage.world.power.fail("left", "login");
+    expect(stage.awaitVerdict().detail).toContain("The power may still be off");
+    expect(follower.powered).toBe(true);
   });
 
   test("of the device's login: nothing is switched", () => {

@@ -138,6 +138,14 @@ export class Dc {
     return this.#leading === null ? [] : this.#awaited;
   }
 
+  /** True if this node is the DC, and every member's executor has accepted it. */
+  get hasClaimedAll(): boolean {
+    const executors = this.#leading?.executors;
+    return (
+      executors !== undefined && executors.authority !== null && executors.unclaimed.length === 0
+    );
+  }
+
   get leading(): boolean {
     return this.#leading !== null;
   }

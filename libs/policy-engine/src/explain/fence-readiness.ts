@@ -16,6 +16,7 @@ import {
 import type { FenceRecord } from "@quorate/replica";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import type { DrillResults } from "../state-queries/drill-results.ts";
+import { hasPowerPlug } from "../state-queries/quarantined-plugs.ts";
 import { type FailedFencings, failedPeerFencings } from "../state-queries/failed-peer-fencings.ts";
 import type { FailoverBudget } from "./failover-budget.ts";
 import { type Lack, mergedLacks } from "./machine-faults.ts";
@@ -71,8 +72,13 @@ export function fenceReadiness(node: NodeName, question: Question): FenceReadine
   ];
   if (blockers.length > 0)
     return { blockers, evidence: { state: "failed", atMs: blockers[0]!.evidence.atMs } };
-  const drilled = drills?.fencings.findLast((one) => one.node === node);
-  if (drilled !== undefined) return { blockers, evidence: { state: "proven", atMs: drilled.atMs } };
+  const passes = drills?.fencings.filter((one) => one.node === node) ?? [];
+  // Any plug that is tried can report a false success, so one proven level is not enough
+  const isProven = ({ id }: FenceDevice): boolean => passes.some((one) => one.devices.includes(id));
+  if (passes.length > 0 && levels.flat(2).filter(hasPowerPlug).every(isProven)) {
+    const atMs = Math.min(...passes.map((one) => one.atMs));
+    return { blockers, evidence: { state: "proven", atMs } };
+  }
   const check = lastDeviceCheck({ cib }, node);
   const atMs = check?.failedSinceMs === null ? check.provenAtMs : null;
   return { blockers, evidence: { state: atMs === null ? "unchecked" : "reachable", atMs } };

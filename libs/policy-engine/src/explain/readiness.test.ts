@@ -415,6 +415,23 @@ test("the evidence of a failover is that of its weakest part", () => {
   expect(of(drilled({ starts, fencings }))).toEqual(["drilled", 7, "proven"]);
 });
 
+test("a node is proven only if every plug that could be tried has passed a drill", () => {
+  const bmc = `<primitive id="bmc" class="stonith" type="fence_any">${pairs("instance_attributes", "b", { pcmk_host_list: "n1" })}</primitive>`;
+  const stateAfter = (...ids: string[]): unknown => {
+    const fencings = ids.map((id) => ({ node: "n1", devices: [id], atMs: 9 }));
+    return lossOfN1({ resources: primitive("web") + bmc }, drilled({ fencings })).fencing?.state;
+  };
+  expect([stateAfter("pdu"), stateAfter("pdu", "bmc")]).toEqual(["unchecked", "proven"]);
+});
+
+test("a gap of two nodes does not hide a quarantine", () => {
+  const twoNodeGaps = [{ text: "only a BMC", remedy: "Add a PDU" }];
+  const votes = { ...VOTES, voters: ["n1", "n2"], present: ["n1", "n2"], twoNodeGaps };
+  const miswired = [{ node: "n1", device: "pdu", detail: "swapped", remedy: "Rewire" }];
+  const { obstacles } = lossOfN1({}, { votes, ...drilled({ miswired }) });
+  expect(obstacles.map(({ cause }) => cause)).toEqual(["only a BMC", "swapped"]);
+});
+
 test("a check that needs the shared disk is listed, and is no failure", () => {
   const startChecks = [{ node: "n2", resource: "web", skipped: "it needs the disk", atMs: 1 }];
   expect(readinessOf({ constraints: PREFER_N2 }, { startChecks })).toMatchObject({

@@ -131,8 +131,10 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
     const canRecover = online.includes(node) && quorum.every(({ source }) => source !== "votes");
     const recovered = canRecover ? recovery(node, fencing.blockers.length === 0) : NO_RECOVERY;
     const { moves, obstacles: unplaced, waiting, startsMs } = recovered;
-    // The gaps of two nodes include those of their fencing
-    const fenceBlockers = quorum.length > 0 ? [] : fencing.blockers;
+    // The gaps of two nodes include those of their fencing, but not a drill's findings
+    const fenceBlockers = fencing.blockers.filter(
+      ({ evidence }) => quorum.length === 0 || evidence.level === "drilled",
+    );
     // A device that switches the wrong machine also harms the resources of other nodes
     const affectedBy = ({ source }: Blocker): readonly ResourceId[] =>
       source === "wiring" && waiting.length === 0 ? running : waiting;

@@ -6,7 +6,7 @@ const OFF = ["left", "right"];
 
 /** n1 is the target. By default, its two outlets were off, and have been on again for 10 s. */
 function verdictOf({ nodes = 3, phase = "switching", down = ["n1"], elapsedMs = 15_000, ...more }) {
-  const { isTargetBack = false, committed = [], ...outlets } = more;
+  const { isTargetBack = false, committed = [], deadTimeMs = 500, ...outlets } = more;
   const boots = ["n1", "n2", "n3"].slice(0, nodes).map((node) => ({ node, bootId: node }));
   const drill = { target: "n1", devices: OFF, phase, boots, holdMs: HOLD_MS, returnMs: HOLD_MS };
   const verdict = judgeDrill({
@@ -15,6 +15,7 @@ function verdictOf({ nodes = 3, phase = "switching", down = ["n1"], elapsedMs = 
     isTargetBack,
     outlets: { seenOff: OFF, isUnread: false, restoredForMs: 10_000, failure: null, ...outlets },
     elapsedMs,
+    deadTimeMs,
     plugs: "pdu",
   });
   return verdict.kind === "end" ? verdict.outcome : verdict.kind;
@@ -28,6 +29,7 @@ test.each([
   ["a reboot without a confirmed off proves nothing", { seenOff: [] }, "failed"],
   ["nor does one of two supplies", { seenOff: ["left"] }, "failed"],
   ["a target that keeps running", { down: [] }, "no-effect"],
+  ["but not before the dead time is over", { down: [], deadTimeMs: 20_000 }, "wait"],
   ["a victim on one supply", { down: ["n2"], seenOff: ["left"] }, "wrong-machine"],
   ["a shared outlet", { down: ["n1", "n2"] }, "wrong-machine"],
   ["a paused node gets time to resume", { down: ["n1", "n2"], restoredForMs: 5_000 }, "wait"],

@@ -22,6 +22,8 @@ export interface Evidence {
   readonly isTargetBack: boolean;
   readonly outlets: OutletFacts;
   readonly elapsedMs: number;
+  /** The silence after which a node counts as down. */
+  readonly deadTimeMs: number;
   /** The devices with their plugs, for messages. */
   readonly plugs: string;
 }
@@ -38,10 +40,10 @@ export type DrillVerdict =
       readonly victims: readonly NodeName[];
     };
 
-/** A node that has lost its power is suspected well within this time. */
-const NOTICE_MS = 3_000;
+/** A node that has lost its power is suspected well within the dead time plus this time. */
+const NOTICE_MS = 2_500;
 /** Lets a paused node resume, a late `off` take effect, and a survivor commit its observations. */
-const DOUBT_MS = 10_000;
+const DOUBT_MS = 9_500;
 
 const WAIT: DrillVerdict = { kind: "wait" };
 
@@ -54,7 +56,7 @@ function judgeSwitching(evidence: Evidence): DrillVerdict {
   const { target, devices } = drill;
   const isOverdue = elapsedMs > drill.holdMs;
   const hasWaited = (waitMs: number): boolean =>
-    isOverdue || (outlets.restoredForMs ?? 0) >= waitMs;
+    isOverdue || (outlets.restoredForMs ?? 0) >= waitMs + evidence.deadTimeMs;
   const isOff = (id: string): boolean => drill.seenOff.includes(id) || outlets.seenOff.includes(id);
   const victims = down.filter((node) => node !== target);
   const isClear = victims.length === 0 && devices.every(isOff);

@@ -20,7 +20,12 @@ import {
   hasFenceIntent,
 } from "@quorate/replica";
 import type { RequestCommand } from "../io/request-command.ts";
-import { drillHoldMs, drilledDevices, plugsText } from "../state-queries/drill-levels.ts";
+import {
+  drillHoldMs,
+  drillLevels,
+  drilledDevices,
+  plugsText,
+} from "../state-queries/drill-levels.ts";
 import { hasPowerPlug } from "../state-queries/quarantined-plugs.ts";
 import type { TwoNodeContext } from "../two-node/context.ts";
 import { LogEnd } from "../two-node/log-end.ts";
@@ -32,6 +37,8 @@ import { OutletCycle } from "./outlet-cycle.ts";
 
 export interface FenceDrillContext extends Omit<TwoNodeContext, "stores" | "nextSchedulerToken"> {
   readonly isDc: () => boolean;
+  /** On the DC, true if every member's executor has accepted it. */
+  readonly hasClaimedAll: () => boolean;
   readonly isReadyPair: () => boolean;
   readonly submit: (command: RequestCommand & { readonly requestId: string }) => void;
 }
@@ -133,7 +140,7 @@ export class FenceDrills {
     if (work.setup !== null && time.nowMs - work.setup.atMs <= CUT_WITHIN_MS) return;
     const { id, target } = drill;
     if (work.devices === null) return this.#giveUp(turn, DEVICES_CHANGED);
-    const obstacle = this.#obstacle(turn);
+    const obstacle = this.#obstacle(turn) ?? this.#leadershipObstacle(turn);
     if (obstacle !== null) {
       if (time.nowMs - work.sinceMs > OBSTACLE_MS_MAX) this.#giveUp(turn, obstacle);
       return;
@@ -141,10 +148,24 @@ export class FenceDrills {
     const reach = work.reach.advance(turn);
     if (reach.kind === "unreached") this.#giveUp(turn, reach.why);
     if (reach.kind !== "reached") return;
-    const holdMs = drillHoldMs(state, target, work.devices);
+    const holdMs = drillHoldMs(state, target, work.devices) + this.#context.config.deadTimeMs;
     const setup = { gateways: reach.gateways, boots: runningBoots(report), holdMs };
     const requestId = this.#submit({ kind: "switch", id, ...setup }, time);
     if (requestId !== null) work.setup = { requestId, atMs: time.nowMs };
+  }
+
+  /**
+   * A DC that has not claimed the target's executor could promote nothing while the target boots.
+   * So the target hands over its leadership, and its successor claims it before the cut.
+   */
+  #leadershipObstacle({ drill, reachable, time: { nowMs } }: Turn): string | null {
+    const { config, store, out, hasClaimedAll } = this.#context;
+    if (drill.target !== config.node)
+      return hasClaimedAll() ? null : "not every node has accepted the DC";
+    const others = reachable.slice(1).filter((node) => store.electorate.voters.includes(node));
+    const to = others[Math.floor(nowMs / RESUBMIT_MS) % others.length];
+    if (to !== undefined && this.#isDue("transfer", nowMs)) out.raft({ kind: "transfer", to });
+    return "no other node has taken over as DC";
   }
 
   #switchAndJudge(turn: Turn): void {
@@ -160,6 +181,7 @@ export class FenceDrills {
       isTargetBack: isTargetBack && !hasFenceIntent(state, old),
       outlets: work.cycle.facts(time.nowMs),
       elapsedMs,
+      deadTimeMs: this.#context.config.deadTimeMs,
       plugs: work.devices === null ? drill.devices.join(" and ") : plugsText(target, work.devices),
     });
     if (verdict.kind === "rebooting") this.#submit({ kind: "rebooting", id: drill.id }, time);
@@ -231,11 +253,17 @@ export class FenceDrills {
   /** Returns the request's id, or null if such a change was submitted a moment ago. */
   #submit(change: DrillChange, { nowMs, wallMs: atMs }: Time): string | null {
     const { config, submit } = this.#context;
-    if (nowMs - (this.#submittedAtMs.get(change.kind) ?? -Infinity) < RESUBMIT_MS) return null;
-    this.#submittedAtMs.set(change.kind, nowMs);
+    if (!this.#isDue(change.kind, nowMs)) return null;
     const requestId = `drill/${config.session}/${change.kind}/${Math.round(nowMs)}`;
     submit({ kind: "drill", atMs, requestId, by: "the cluster", change });
     return requestId;
+  }
+
+  /** Limits how often an action is repeated while its effect is awaited. */
+  #isDue(action: string, nowMs: MonotonicMs): boolean {
+    if (nowMs - (this.#submittedAtMs.get(action) ?? -Infinity) < RESUBMIT_MS) return false;
+    this.#submittedAtMs.set(action, nowMs);
+    return true;
   }
 }
 
@@ -262,7 +290,19 @@ function plugsToQuarantine(
     devices
       .filter((device) => mayFence(device, node))
       .map((device) => ({ node, device: device.id, plug: plugIdentity(device, node), cause }));
-  if (outcome === "no-effect") return plugsOf(drill.target, work.devices ?? all);
+  if (outcome === "no-effect") {
+    // With several supplies, a swap stops no machine, so its other end could be at any node
+    const others = drill.devices.length > 1 ? [...state.nodes.keys()] : [];
+    const shared = others.flatMap((node) => plugsOf(node, redundantSupplies(state, node)));
+    return [
+      ...shared.filter(({ node }) => node !== drill.target),
+      ...plugsOf(drill.target, work.devices ?? all),
+    ];
+  }
   if (outcome !== "wrong-machine") return [];
   return [drill.target, ...victims].flatMap((node) => plugsOf(node, all));
+}
+
+function redundantSupplies(replica: Replica, node: NodeName): readonly FenceDevice[] {
+  return drillLevels(replica, node).flatMap((devices) => (devices.length > 1 ? devices : []));
 }

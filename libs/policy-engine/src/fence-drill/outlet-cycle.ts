@@ -11,13 +11,13 @@ import type { OutletFacts } from "./drill-verdict.ts";
 
 /** Lets the membership service notice the silence, and the DC commit that the outlets were off. */
 const OFF_MS_MIN = 2_000;
-/** A machine that still sends heartbeats this long after a confirmed `off` has kept its power. */
+/** A machine that is on the outlet has lost its power this long after a confirmed `off`. */
 const OFF_MS_MAX = 10_000;
 const RETRY_MS = 1_000;
 /** The pause between readings while an `off` may yet take effect. */
 const WATCH_MS = 3_000;
 
-type Stage = "cutting" | "reading" | "off" | "restoring" | "restored";
+type Stage = "cutting" | "reading" | "off" | "restoring" | "retrying" | "restored";
 
 export interface CycleInput extends Situation {
   readonly drill: FenceDrill;
@@ -35,11 +35,13 @@ export class OutletCycle {
   #next = 0;
   /** True if this round has found an outlet off. */
   #isOff = false;
+  /** True if an `on` of this round has failed. */
+  #isIncomplete = false;
   #isUnread = false;
   #stageAtMs: MonotonicMs = 0;
-  #retryAtMs: MonotonicMs = 0;
   #restoredAtMs: MonotonicMs | null = null;
-  #failures = 0;
+  /** The number of failed requests, by device. */
+  readonly #failures = new Map<string, number>();
   #failure: string | null = null;
 
   constructor(devices: readonly FenceDevice[], requests: DrillRequests) {
@@ -68,7 +70,7 @@ export class OutletCycle {
     const stage = this.#nextStage(input);
     if (stage !== null) this.#enter(stage, input.nowMs);
     const device = this.#devices[this.#next];
-    if (device === undefined || input.nowMs < this.#retryAtMs) return;
+    if (device === undefined) return;
     const action = ACTIONS[this.#stage];
     if (action !== null)
       this.#requests.send({ action, device, gateway: this.#gateway(input) }, input);
@@ -80,12 +82,14 @@ export class OutletCycle {
       this.#isOff = true;
       this.#restoredAtMs = null;
     }
-    if (powered !== null) return void (this.#next += 1);
+    // One power supply can be enough, so a device that fails must not hold up the next
+    this.#next += 1;
+    if (powered !== null) return;
     if (action !== "status" || this.#failure === null) this.#failure = detail;
     if (action === "off") return this.#enter("reading", nowMs);
-    this.#failures += 1;
-    if (action === "on") this.#retryAtMs = nowMs + RETRY_MS;
-    else [this.#next, this.#isUnread] = [this.#next + 1, true];
+    this.#failures.set(device.id, (this.#failures.get(device.id) ?? 0) + 1);
+    if (action === "on") this.#isIncomplete = true;
+    else this.#isUnread = true;
   }
 
   /** Returns null to stay in the present stage. */
@@ -102,7 +106,10 @@ export class OutletCycle {
       case "off":
         return stageMs >= (down.length > 0 ? OFF_MS_MIN : OFF_MS_MAX) ? "restoring" : null;
       case "restoring":
-        return isComplete ? "restored" : null;
+        if (!isComplete) return null;
+        return this.#isIncomplete ? "retrying" : "restored";
+      case "retrying":
+        return stageMs >= RETRY_MS ? "restoring" : null;
       case "restored": {
         // A device may carry out an `off` seconds after the request has timed out
         const mayBeLate = this.#seenOff.size < this.#devices.length;
@@ -115,6 +122,7 @@ export class OutletCycle {
     this.#stage = stage;
     this.#stageAtMs = nowMs;
     this.#next = 0;
+    this.#isIncomplete = false;
     if (stage !== "restored") return;
     this.#isOff = false;
     this.#restoredAtMs ??= nowMs;
@@ -130,7 +138,8 @@ export class OutletCycle {
     const candidates = [...new Set([chosen, ...reachable])].filter((one) =>
       reachable.includes(one),
     );
-    return candidates[this.#failures % candidates.length]!;
+    const failures = this.#failures.get(this.#devices[this.#next]!.id) ?? 0;
+    return candidates[failures % candidates.length]!;
   }
 }
 
@@ -139,5 +148,6 @@ const ACTIONS = {
   reading: "status",
   off: null,
   restoring: "on",
+  retrying: null,
   restored: null,
 } as const;

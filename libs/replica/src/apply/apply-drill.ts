@@ -75,7 +75,7 @@ function applySwitch(replica: Replica, drill: FenceDrill, change: Change<"switch
     `Other fencing is held for up to ${Math.ceil(holdMs / 1_000)} s`;
   const data = { devices: devices.join(" "), holdMs: String(holdMs) };
   return setCurrent(replica, { ...drill, gateways, boots, holdMs, phase: "switching" }, [
-    draft("drill.switching", "info", atMs, message, { node, data }),
+    draft("fencing.drill-started", "info", atMs, message, { node, data }),
   ]);
 }
 
@@ -83,9 +83,11 @@ function applyEnd(replica: Replica, drill: FenceDrill, change: Change<"end">): A
   const { id, target, devices, devicesDigest, atMs } = drill;
   const { outcome, detail } = change;
   const { fencings, quarantine } = replica.drills;
-  const others = fencings.filter(
-    (one) => one.target !== target || one.devices.join(" ") !== devices.join(" "),
-  );
+  // The cables have been moved since a quarantined node passed, so clearing it proves nothing
+  const suspects = nodesOf(change.quarantine);
+  const others = fencings
+    .filter((one) => one.target !== target || one.devices.join(" ") !== devices.join(" "))
+    .filter((one) => !suspects.includes(one.target));
   const result = { id, target, devices, devicesDigest, outcome, detail, atMs };
   const kept = quarantine.filter(
     (old) => !change.quarantine.some(({ node, plug }) => node === old.node && plug === old.plug),
@@ -103,12 +105,14 @@ function endEvent({ target: node, devices, atMs }: FenceDrill, end: Change<"end"
   const { outcome, detail, quarantine } = end;
   const data = { devices: devices.join(" ") };
   const message = `Drill: ${detail}`;
-  if (outcome === "passed") return draft("drill.fenced", "info", atMs, message, { node, data });
-  if (outcome === "failed") return draft("drill.failed", "warning", atMs, message, { node, data });
+  if (outcome === "passed")
+    return draft("fencing.drill-passed", "info", atMs, message, { node, data });
+  if (outcome === "failed")
+    return draft("fencing.drill-failed", "warning", atMs, message, { node, data });
   const nodes = nodesOf(quarantine).join(" ");
   const advice = `Correct the cabling or the fence devices, then run \`quorate drill clear ${nodes}\``;
   const about = { node, data: { ...data, outcome, nodes } };
-  return draft("drill.miswired", "critical", atMs, `${message}. ${advice}`, about);
+  return draft("fencing.miswired", "critical", atMs, `${message}. ${advice}`, about);
 }
 
 function applyStarts(replica: Replica, change: Change<"starts">, { atMs }: DrillCommand): Applied {
@@ -132,7 +136,7 @@ function applyClear(
   replica.drills = { ...replica.drills, quarantine: kept };
   const events = cleared.map((node) => {
     const message = `${by} allowed fencing ${node} through the plugs that a drill found miswired`;
-    return draft("drill.cleared", "warning", atMs, message, { node, data: { by } });
+    return draft("fencing.quarantine-cleared", "warning", atMs, message, { node, data: { by } });
   });
   return { events, error: null };
 }

@@ -66,7 +66,7 @@ export class DrillStage extends Stage {
 
   /** Drains the node, and requests the drill of its first fencing level. */
   request(target: SimNode): void {
-    const xml = `<rsc_location id="drain" rsc-pattern="^g" node="${target.name}" score="-INFINITY"/>`;
+    const xml = `<rsc_location id="drain-${target.name}" rsc-pattern="^g" node="${target.name}" score="-INFINITY"/>`;
     const operation = { kind: "create", section: "constraints", xml, parentId: null } as const;
     this.send(this.dc, (about) => ({ kind: "cib", by: "test", operation, ...about }));
     this.await("the target is not drained", 10_000, () => groupsOn(target) === 0);
