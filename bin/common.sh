@@ -35,3 +35,12 @@ find_node() {
   echo "quorate: Node.js 24 or later is needed. The npm package brings its own for Linux on x64 and arm64, unless it was installed with --omit=optional." >&2
   exit 1
 }
+
+# Switches to SCHED_RR with the unit's REALTIME_PRIORITY, unless a drop-in has set a policy. A kernel
+# with CONFIG_RT_GROUP_SCHED, such as RHEL 8's, refuses that once any unit uses the CPU controller.
+use_realtime_priority() {
+  [ -n "${REALTIME_PRIORITY-}" ] || return 0
+  case $(chrt --pid $$) in *SCHED_RR* | *SCHED_FIFO*) return 0 ;; esac
+  chrt --rr --pid "$REALTIME_PRIORITY" $$ ||
+    echo "quorate: cannot use real-time scheduling; this service runs without it" >&2
+}

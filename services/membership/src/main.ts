@@ -9,7 +9,7 @@ import { createMembershipService } from "./service.ts";
 const STOP_DEADLINE_MS = 5_000;
 /**
  * Highest priority, so that busy processes do not delay heartbeats. Node.js cannot request
- * real-time scheduling (SCHED_RR); the systemd unit has to set that.
+ * real-time scheduling (SCHED_RR); bin/quorate-membership sets that.
  */
 const PRIORITY = -20;
 
