@@ -1,8 +1,9 @@
 #!/bin/sh
 # Installs crm, crm_mon, cibadmin and the other Pacemaker-compatible tools as symlinks to quorate.
 # Without --divert, it never replaces a tool of an installed Pacemaker. With --divert, it moves
-# Pacemaker's tools aside with dpkg-divert, so that pcs and crmsh work on Quorate.
-# usage: install.sh [--divert | --remove] [DIR]     (default: /usr/sbin)
+# Pacemaker's tools aside, so that pcs and crmsh work on Quorate. Only dpkg respects that in an
+# update. Elsewhere, --repair restores the links after Pacemaker was updated or removed.
+# usage: install.sh [--divert | --repair | --remove] [DIR]     (default: /usr/sbin)
 set -eu
 
 tools="crm crm_mon cibadmin crm_resource crm_standby crm_verify crm_node crm_attribute crm_failcount
@@ -22,13 +23,13 @@ program_of() {
   esac
 }
 
-usage="usage: $0 [--divert | --remove] [DIR]"
+usage="usage: $0 [--divert | --repair | --remove] [DIR]"
 mode=install
 folder=
 for word; do
   case $mode:$folder:$word in
   *:--help) echo "$usage" && exit 0 ;;
-  install:*:--remove | install:*:--divert) mode=${word#--} ;;
+  install:*:--remove | install:*:--divert | install:*:--repair) mode=${word#--} ;;
   *::[!-]*) folder=$word ;;
   *) echo "unexpected argument $word; $usage" >&2 && exit 64 ;;
   esac
@@ -64,14 +65,22 @@ hidden_by() {
   done
 }
 
+# The RHEL family and SUSE have dpkg as an optional tool, which does not manage their files.
+has_dpkg() {
+  command -v dpkg-divert >/dev/null && ! grep -Eqs '^ID(_LIKE)?=.*(rhel|fedora|suse)' /etc/os-release
+}
+
 # pcs and crmsh ask this daemon for the parameters of fence devices.
 fencer=/usr/lib/pacemaker/pacemaker-fenced
+if [ -d /usr/libexec/pacemaker ] && ! has_dpkg; then
+  fencer=/usr/libexec/pacemaker/pacemaker-fenced
+fi
 # While Pacemaker is not running, crmsh refuses to show the configuration unless this file exists.
 old_cib=/var/lib/pacemaker/cib/cib.xml
 
 if [ "$mode" = divert ]; then
-  if [ "$folder" != /usr/sbin ] || ! command -v dpkg-divert >/dev/null; then
-    echo "--divert needs dpkg-divert, and applies only to /usr/sbin" >&2
+  if [ "$folder" != /usr/sbin ]; then
+    echo "--divert applies only to /usr/sbin" >&2
     exit 64
   fi
   if grep -Eq ' (@|/run/)(lrmd|crmd)@*$' /proc/self/net/unix; then
@@ -87,7 +96,35 @@ elif [ "$mode" = remove ] && [ "$folder" = /usr/sbin ]; then
 fi
 
 is_diverted() {
-  command -v dpkg-divert >/dev/null && [ "$(dpkg-divert --truename "$1")" = "$1.pacemaker" ]
+  if has_dpkg; then
+    [ "$(dpkg-divert --truename "$1")" = "$1.pacemaker" ]
+  else
+    [ -e "$1.pacemaker" ]
+  fi
+}
+
+divert() {
+  if has_dpkg; then
+    dpkg-divert --quiet --local --rename --divert "$1.pacemaker" --add "$1"
+  elif [ -e "$1" ]; then
+    mv -f "$1" "$1.pacemaker"
+  fi
+}
+
+undivert() {
+  if has_dpkg; then
+    dpkg-divert --quiet --local --rename --remove "$1"
+  elif [ -e "$1" ]; then
+    rm "$1.pacemaker" # an update has installed a newer one
+  else
+    mv "$1.pacemaker" "$1"
+  fi
+}
+
+# Deals with a diverted tool whose link rpm has overwritten or deleted.
+reclaim() {
+  if has_dpkg || is_ours "$1"; then return 0; fi
+  if [ -e "$1" ]; then divert "$1"; elif [ "$mode" = repair ]; then rm "$1.pacemaker"; fi
 }
 
 left=0
@@ -97,11 +134,18 @@ for tool in $tools; do
     case $tool in
     # Keep crmsh itself, and the program of pacemaker.service.
     crm | pacemakerd) [ ! -e "$link" ] || continue ;;
-    *) is_diverted "$link" || {
-      ! is_ours "$link" || rm "$link"
-      dpkg-divert --quiet --local --rename --divert "$link.pacemaker" --add "$link"
-    } ;;
+    *)
+      if is_diverted "$link"; then
+        reclaim "$link"
+      else
+        ! is_ours "$link" || rm "$link"
+        divert "$link"
+      fi
+      ;;
     esac
+  elif [ "$mode" = repair ]; then
+    is_diverted "$link" || continue
+    reclaim "$link"
   fi
   if [ "$mode" = remove ]; then
     if is_ours "$link"; then
@@ -109,7 +153,7 @@ for tool in $tools; do
       echo "$link: removed"
     fi
     if [ "$folder" = /usr/sbin ] && is_diverted "$link"; then
-      dpkg-divert --quiet --local --rename --remove "$link"
+      undivert "$link"
     fi
   elif is_ours "$link"; then
     echo "$link: already installed"

@@ -37,7 +37,7 @@ afterEach(async () => {
 /** Process ids of the services and the nats-server of each node. */
 async function processIds(): Promise<readonly string[]> {
   const found = nodes().map((node) =>
-    cluster.machine(node).run("pgrep -x 'node|MainThread|nats-server'"),
+    cluster.machine(node).run("pgrep -x 'quorate-.*|nats-server'"),
   );
   return (await Promise.all(found)).map(({ stdout }) => stdout.trim());
 }

@@ -6,6 +6,7 @@ import { access, constants, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { makeElement, similarName } from "@quorate/cib";
 import type { XmlElement } from "@quorate/cib";
+import { STONITH_PLUGIN_DIRECTORIES } from "@quorate/core";
 import { BUILT_IN_DEVICES } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
 import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
@@ -17,8 +18,10 @@ import { agentDirectoriesOf } from "./agent-directories.ts";
 export const AGENT_CLASSES = ["ocf", "stonith", "systemd", "lsb"] as const;
 export type AgentClass = (typeof AGENT_CLASSES)[number];
 
-/** The directory in which cluster-glue installs plugins such as `external/ipmi`. */
-export const PLUGINS = "/usr/lib/stonith/plugins/external";
+/** The directories in which cluster-glue installs plugins such as `external/ipmi`. */
+export const PLUGINS: readonly string[] = STONITH_PLUGIN_DIRECTORIES.map(
+  (path) => `${path}/external`,
+);
 /** The agent classes to search, in this order, if an agent name is given without a class. */
 const SHORT_CLASSES: readonly AgentClass[] = ["ocf", "stonith"];
 /** The agent classes that the init system manages. Agents of these classes take no parameters. */
@@ -43,7 +46,7 @@ export async function installedAgents(
         return ocfAgents(resourceAgents);
       case "stonith": {
         const agents = (await programsIn(fenceAgents)).filter((one) => FENCE_AGENT_NAME.test(one));
-        const plugins = (await programsIn([PLUGINS])).map((name) => `external/${name}`);
+        const plugins = (await programsIn(PLUGINS)).map((name) => `external/${name}`);
         return [...new Set([...BUILT_IN_DEVICES, ...agents, ...plugins])];
       }
       case "systemd":

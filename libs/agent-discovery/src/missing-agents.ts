@@ -1,5 +1,6 @@
 /** Finds the OCF agents that resources use but that this machine lacks. Runs no agent. */
-import { findOcfAgent } from "@quorate/machine/agents";
+import { installHint } from "@quorate/core";
+import { findOcfAgent, localFamily } from "@quorate/machine/agents";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 import type { AgentEnvironment } from "./remote-agents.ts";
 
@@ -34,7 +35,7 @@ export async function agentsMissingHere(
     if ((await findOcfAgent(agent, resourceAgents)) !== null) continue;
     const resources = users.map(({ resource }) => resource).join(", ");
     const debian = PACKAGES.get(agent.provider);
-    const remedy = debian === undefined ? "" : `; on Debian: apt install ${debian}`;
+    const remedy = debian === undefined ? "" : `; ${installHint(localFamily(), debian)}`;
     messages.push(`${name} is not installed, so ${resources} cannot run here${remedy}`);
   }
   return messages;

@@ -13,7 +13,8 @@ import {
   descendants,
   resourcesOf,
 } from "@quorate/cib";
-import type { Issue } from "@quorate/core";
+import { type Issue, installHint } from "@quorate/core";
+import { localFamily } from "@quorate/machine/agents";
 import { type MissingProgram, OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 import { validate } from "./validate-parameters.ts";
@@ -82,7 +83,7 @@ function warning(resource: XmlElement, text: string, program: MissingProgram): I
 }
 
 function remedyFor({ package: name }: MissingProgram): string {
-  return name === null ? "" : `; on Debian: apt install ${name}`;
+  return name === null ? "" : `; ${installHint(localFamily(), name)}`;
 }
 
 interface Missing {

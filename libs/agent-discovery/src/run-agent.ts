@@ -32,7 +32,7 @@ export async function runAgent(
   const usual = { env: fenceEnvironment(places), timeoutMs };
   const [, plugin = ""] = /^external\/(.*)$/.exec(type) ?? [];
   if (AGENT_FILE.test(plugin) && task === "meta-data") {
-    const command = await findExecutable(plugin, [PLUGINS]);
+    const command = await findExecutable(plugin, PLUGINS);
     return command === null
       ? null
       : runProcess({ command, args: ["getinfo-xml"], ...usual }).result;

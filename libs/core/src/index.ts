@@ -6,6 +6,15 @@ export { parseEnvironment } from "./environment-file.ts";
 export type { Variables } from "./environment-file.ts";
 export { ANY_NAME, SUBJECT_WILDCARD, busSubjects, eventStreamName } from "./bus-subjects.ts";
 export type { BusSubjects } from "./bus-subjects.ts";
+export {
+  DISTRIBUTION_FAMILIES,
+  type DistributionFamily,
+  NATS_SERVER_DIRECTORIES,
+  STONITH_PLUGIN_DIRECTORIES,
+  familyOf,
+  installCommand,
+  installHint,
+} from "./distribution.ts";
 export { DEFAULT_PORTS, checkNetwork, networkText, parseNetwork } from "./cluster-network.ts";
 export type {
   ClusterNetwork,

@@ -14,6 +14,7 @@ import type { QuorateConfig } from "@quorate/runtime";
 import { readAgentEnvironment, withAgentEnvironment } from "@quorate/runtime/agents";
 
 export { inspectUnits } from "./inspect-units.ts";
+export { localFamily } from "./local-distribution.ts";
 
 export interface AgentPlaces {
   readonly host: AgentHost;

@@ -4,6 +4,7 @@
  * device.
  */
 import { existsSync } from "node:fs";
+import { STONITH_PLUGIN_DIRECTORIES } from "@quorate/core";
 import {
   type MissingProgram,
   OCF_EXIT,
@@ -37,7 +38,6 @@ const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-
  */
 const RESOURCES_MAX = 64;
 /** The directory in which cluster-glue installs `external/`. */
-const PLUGINS = "/usr/lib/stonith/plugins";
 
 /**
  * Returns one entry per agent, listing the programs that the agent needs for any of its resources
@@ -145,7 +145,10 @@ export async function fenceAgentFacts(
 ): Promise<readonly FenceAgentFacts[]> {
   const known = agents.filter((agent) => FENCE_AGENT.test(agent));
   const found = await inspector.each(known, async (agent): Promise<FenceAgentFacts> => {
-    const command = await findExecutable(agent, [...places.fenceAgents, PLUGINS]);
+    const command = await findExecutable(agent, [
+      ...places.fenceAgents,
+      ...STONITH_PLUGIN_DIRECTORIES,
+    ]);
     if (command === null) return { agent, isThere: false, failure: null, missing: [] };
     const is = { agent, isThere: true, failure: null, missing: [] };
     if (agent.startsWith("external/")) return is;

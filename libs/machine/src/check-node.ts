@@ -19,6 +19,7 @@ import { fenceAgentFacts } from "./check-installed-agents.ts";
 import { type StartNeed, VALIDATE_MS_MAX, startFacts } from "./check-start.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./inspect-block-devices.ts";
 import { interfaceFacts } from "./inspect-ip-addresses.ts";
+import { localFamily } from "./local-distribution.ts";
 import { type Run, createInspector } from "./read-only-command-runner.ts";
 
 /** The time limit for starting checks. */
@@ -62,6 +63,7 @@ export async function checkNode(options: NodeCheckOptions): Promise<NodeFacts> {
     featureLevel: FEATURE_LEVEL,
     hostname: hostname(),
     upMs: Math.round(uptime() * 1_000),
+    family: localFamily(),
     space: { path: paths.data, freeBytes: null },
     interfaces: await interfaceFacts(),
     names: [],

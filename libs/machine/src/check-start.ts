@@ -4,7 +4,7 @@
  */
 import { readlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { SECRET_MASK, maskValue, parameterSecrets } from "@quorate/core";
+import { SECRET_MASK, installCommand, maskValue, parameterSecrets } from "@quorate/core";
 import {
   OCF_EXIT,
   agentErrorText,
@@ -29,6 +29,7 @@ import {
   ocfEnvironment,
 } from "./agents.ts";
 import { unitFault } from "./check-unit-start.ts";
+import { localFamily } from "./local-distribution.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 
 /** A primitive, with the parameters that a start on this node would get, including secrets. */
@@ -127,7 +128,8 @@ async function judge(need: StartNeed, metaData: MetaData, result: RunResult): Pr
   const program = code === OCF_EXIT.notInstalled ? missingProgram(reason) : null;
   // A program with a path may be on the shared disk
   if (program !== null && !program.name.includes("/")) {
-    const remedy = program.package === null ? "install it" : `apt install ${program.package}`;
+    const remedy =
+      program.package === null ? "install it" : installCommand(localFamily(), program.package);
     return failed(`${need.name} needs the program ${program.name}, which is not installed`, remedy);
   }
   const values = [

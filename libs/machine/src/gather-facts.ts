@@ -4,7 +4,7 @@
  */
 import { hostname, uptime } from "node:os";
 import { FEATURE_LEVEL } from "@quorate/core";
-import type { NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/preflight";
+import type { Listener, NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/preflight";
 import { type QuorateConfig, freeDiskBytes } from "@quorate/runtime";
 import { agentPlacesOf } from "./agents.ts";
 import { addressFacts, interfaceFacts } from "./inspect-ip-addresses.ts";
@@ -17,7 +17,9 @@ import {
 import { detectPlatform } from "./detect-platform.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./inspect-block-devices.ts";
 import { inspectPacemaker } from "./inspect-pacemaker.ts";
+import { systemFacts } from "./inspect-system.ts";
 import { wrongToolFacts } from "./inspect-tools.ts";
+import { localFamily } from "./local-distribution.ts";
 import { type Run, createInspector } from "./read-only-command-runner.ts";
 import { nameFacts } from "./resolve-host-names.ts";
 
@@ -38,6 +40,8 @@ export interface FactsOptions {
    * Which of the other cluster nodes this node can reach. Null if this node is not a member yet.
    */
   readonly peers: readonly PeerFacts[] | null;
+  /** The ports to look up in the firewall. Default: none. */
+  readonly listeners?: readonly Listener[];
   /** Where enabled units are looked up. Default: /etc. */
   readonly etcDirectory?: string;
 }
@@ -47,6 +51,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
   const inspector = createInspector(run, GATHER_MS);
   const places = agentPlacesOf({ node, paths });
   const names = needs.nodes.map(({ name }) => name);
+  const system = systemFacts(inspector, options.listeners ?? []);
   const [interfaces, platform] = await Promise.all([interfaceFacts(), detectPlatform(run)]);
   const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents, units, wrongTools] =
     await Promise.all([
@@ -68,6 +73,8 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     hostname: hostname(),
     upMs: Math.round(uptime() * 1_000),
     platform,
+    family: localFamily(),
+    system: await system,
     space: { path: paths.data, freeBytes: freeDiskBytes(paths.data) },
     interfaces,
     names: found,

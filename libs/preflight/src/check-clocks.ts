@@ -3,6 +3,8 @@
  * logs, date rules and credentials do. The reported skew excludes the measurement error of half a
  * round trip.
  */
+import { installCommand } from "@quorate/core";
+import { familyOfNode } from "./check-system.ts";
 import type { PreflightInput } from "./preflight-input.ts";
 import type { PreflightRow } from "./report-row.ts";
 
@@ -15,24 +17,26 @@ const TOKENS_MS = 60_000;
  */
 const CERTIFICATES_MS = 86_400_000;
 
-const REMEDY = "synchronise the clocks on all nodes: apt install chrony, then chronyc makestep";
-
 export function checkClocks({ nodes, newcomer }: PreflightInput): readonly PreflightRow[] {
-  const known = nodes.flatMap(({ node, clock }) => (clock === null ? [] : [{ node, ...clock }]));
+  const known = nodes.flatMap(({ node, facts, clock }) =>
+    clock === null ? [] : [{ node, facts, ...clock }],
+  );
   const members = known.filter(({ node }) => node !== newcomer);
   // Compare each clock with the median clock, so that one wrong clock does not make the other
   // clocks look wrong.
   const sorted = members.toSorted((a, b) => a.aheadMs - b.aheadMs);
   const middle = sorted[Math.floor((sorted.length - 1) / 2)];
   if (middle === undefined) return [];
-  return known.flatMap(({ node, aheadMs, uncertaintyMs }) => {
+  return known.flatMap(({ node, facts, aheadMs, uncertaintyMs }) => {
     const difference = aheadMs - middle.aheadMs;
     const certain = Math.abs(difference) - uncertaintyMs - middle.uncertaintyMs;
     if (certain < LOGS_MS) return [];
     const way = difference > 0 ? "ahead of" : "behind";
     const text = `its clock is ${spanText(certain)} ${way} that of ${middle.node}: ${effect(certain)}`;
     const level = certain < TOKENS_MS ? "warning" : "error";
-    return [{ check: "clocks", node, level, text, remedy: REMEDY } as const];
+    const install = installCommand(familyOfNode(facts), "chrony");
+    const remedy = `synchronise the clocks on all nodes: ${install}, then chronyc makestep`;
+    return [{ check: "clocks", node, level, text, remedy } as const];
   });
 }
 

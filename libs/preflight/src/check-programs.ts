@@ -1,8 +1,10 @@
 /**
  * Checks that agents, and the programs they call, are installed on every node that may run them.
  */
+import { type DistributionFamily, installCommand } from "@quorate/core";
+import { familyOfNode } from "./check-system.ts";
 import { type FenceAgentFacts, TIMED_OUT } from "./node-facts.ts";
-import type { FenceDeviceNeed, PreflightNeeds } from "./resource-needs.ts";
+import type { AgentNeed, FenceDeviceNeed, PreflightNeeds } from "./resource-needs.ts";
 import { mayRunOn } from "./allowed-nodes.ts";
 import { type PreflightInput, reportedFacts, workers } from "./preflight-input.ts";
 import type { CheckRow } from "./report-row.ts";
@@ -28,12 +30,13 @@ function agentRows(input: PreflightInput): readonly CheckRow[] {
       const prevents = users.map(({ resource }) => resource);
       if (!isThere) {
         const text = `${user.resource} needs ${agent}, which is not installed`;
-        const remedy = packageOf(user.standard, user.provider, user.type);
+        const remedy = packageOf(familyOfNode(facts), user);
         return [{ ...row(node, "error", text, remedy), prevents }];
       }
       return missing.map(({ name, package: debian }) => {
         const text = `${agent} needs the program ${name}, which is not installed`;
-        const remedy = debian === null ? `install ${name}` : `apt install ${debian}`;
+        const remedy =
+          debian === null ? `install ${name}` : installCommand(familyOfNode(facts), debian);
         return { ...row(node, "error", text, remedy), prevents };
       });
     }),
@@ -76,9 +79,9 @@ function unitHazardRows(input: PreflightInput): readonly CheckRow[] {
   );
 }
 
-function packageOf(standard: string, provider: string | null, type: string): string {
+function packageOf(family: DistributionFamily, { standard, provider, type }: AgentNeed): string {
   if (standard !== "ocf") return `install the package of ${type}`;
-  if (provider === "heartbeat") return "apt install resource-agents";
+  if (provider === "heartbeat") return installCommand(family, "resource-agents");
   return `copy the agent from a node that has it`;
 }
 
@@ -88,17 +91,18 @@ function packageOf(standard: string, provider: string | null, type: string): str
  */
 function fenceAgentRows(input: PreflightInput): readonly CheckRow[] {
   return reportedFacts(input).flatMap(({ node, facts }) =>
-    facts.fenceAgents.flatMap((one) => fenceAgentRow(input.needs, node, one)),
+    facts.fenceAgents.flatMap((one) => fenceAgentRow(input.needs, node, familyOfNode(facts), one)),
   );
 }
 
 function fenceAgentRow(
   { fenceDevices = [] }: PreflightNeeds,
   node: string,
+  family: DistributionFamily,
   { agent, isThere, failure, missing }: FenceAgentFacts,
 ): readonly CheckRow[] {
   const isPlugin = agent.startsWith("external/");
-  const install = isPlugin ? "apt install cluster-glue" : "apt install fence-agents";
+  const install = installCommand(family, isPlugin ? "cluster-glue" : "fence-agents");
   const configured = fenceDevices.filter((one) => one.agent === agent);
   const devices = configured.filter(({ notOn }) => !notOn.includes(node));
   const disables = devices.map(({ id }) => id);

@@ -19,6 +19,7 @@ import { checkPauses } from "./check-pause-tolerance.ts";
 import { startsText } from "./check-starts.ts";
 import { failoverRows } from "./failover-findings.ts";
 import { checkTwoNodes } from "./check-two-nodes.ts";
+import { checkSystem, firewallText } from "./check-system.ts";
 import { checkSbd } from "./check-sbd.ts";
 import { type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
 import {
@@ -43,6 +44,7 @@ export function evaluatePreflight(input: PreflightInput): readonly PreflightRow[
     ...checkTwoNodes(input),
     ...checkVersions(input),
     ...checkSpace(input),
+    ...checkSystem(input),
     ...checkPauses(input),
   ];
   const bad = new Set(found.map(({ check }) => check));
@@ -78,6 +80,8 @@ function goodText(check: PreflightCheck, input: PreflightInput): string | null {
       return clocksText(input);
     case "links":
       return linksText(input);
+    case "firewall":
+      return firewallText(input);
     case "devices":
       return countText(devices.length + volumeGroups.length + drbd.length, {
         one: "device, the same on each node that may need it",
@@ -107,6 +111,7 @@ function goodText(check: PreflightCheck, input: PreflightInput): string | null {
       return versionsText(input);
     case "space":
       return spaceText(input);
+    case "security":
     case "pauses":
       return null;
   }

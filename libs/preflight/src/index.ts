@@ -18,9 +18,12 @@ export type {
   ProgramFacts,
   SpaceFacts,
   StartFacts,
+  SystemFacts,
   WrongToolFacts,
 } from "./node-facts.ts";
 export { evaluatePreflight } from "./evaluate-preflight.ts";
+export { closedPorts, closedPortsText, listenersOf, parseZones } from "./firewalld.ts";
+export type { ClosedPorts, Listener, NodeAddresses } from "./firewalld.ts";
 export { mayRunOn } from "./allowed-nodes.ts";
 export { type PacemakerFault, pacemakerFault } from "./check-pacemaker.ts";
 export { pauseAdvice, recommendedPauseTolerance } from "./check-pause-tolerance.ts";

@@ -3,6 +3,8 @@
  * between nodes as JSON, possibly by another version, so `readFacts` validates every field. A null
  * value could not be determined; `problems` gives the reason.
  */
+import { DISTRIBUTION_FAMILIES, type DistributionFamily } from "@quorate/core";
+import type { ClosedPorts } from "./firewalld.ts";
 import { PLATFORM_KINDS, type Platform } from "./platform.ts";
 
 export interface NodeFacts {
@@ -18,6 +20,10 @@ export interface NodeFacts {
    * report the platform.
    */
   readonly platform?: Platform | null;
+  /** Releases up to 0.4.0 do not report this. */
+  readonly family?: DistributionFamily;
+  /** Only `quorate preflight` and `join` gather this, and only since release 0.5.0. */
+  readonly system?: SystemFacts | null;
   readonly space: SpaceFacts;
   readonly interfaces: readonly InterfaceFacts[];
   readonly names: readonly NameFacts[];
@@ -58,6 +64,15 @@ export interface NodeFacts {
 export interface ProblemFacts {
   readonly check: string;
   readonly text: string;
+}
+
+export interface SystemFacts {
+  /** The cluster's ports that firewalld blocks. Null if it is not running, or was not asked. */
+  readonly firewall: readonly ClosedPorts[] | null;
+  /** "enforcing", "permissive" or "disabled". */
+  readonly selinux: string;
+  readonly isFips: boolean;
+  readonly hasPerl: boolean;
 }
 
 /** Free space in the cluster's data directory. */
@@ -274,6 +289,17 @@ const platform: Read<Platform | null> = (value) => {
   return read === null || kind === undefined ? null : { kind, name: read.name };
 };
 
+const system = object<SystemFacts>({
+  firewall: orNull(
+    list(
+      object<ClosedPorts>({ zone: string, ports: list(string), isOpenNow: flag, command: string }),
+    ),
+  ),
+  selinux: string,
+  isFips: flag,
+  hasPerl: flag,
+});
+
 const nodeFacts = object<NodeFacts>({
   node: string,
   version: string,
@@ -281,6 +307,8 @@ const nodeFacts = object<NodeFacts>({
   hostname: string,
   upMs: number,
   platform,
+  family: (value) => DISTRIBUTION_FAMILIES.find((known) => known === value) ?? "debian",
+  system: orNull(system),
   space: object<SpaceFacts>({ path: string, freeBytes: orNull(number) }),
   interfaces: list(
     object<InterfaceFacts>({

@@ -6,6 +6,7 @@ export const PREFLIGHT_CHECKS = [
   "names",
   "clocks",
   "links",
+  "firewall",
   "devices",
   "addresses",
   "programs",
@@ -14,6 +15,7 @@ export const PREFLIGHT_CHECKS = [
   "failover",
   "versions",
   "space",
+  "security",
   "pauses",
 ] as const;
 export type PreflightCheck = (typeof PREFLIGHT_CHECKS)[number];

@@ -54,7 +54,7 @@ export interface JournalNode {
   readonly name: string;
   /** The installed units that the takeover stops. */
   readonly units: readonly UnitState[];
-  /** The agents' packages that apt would remove together with Pacemaker. */
+  /** The agents' packages that apt or dnf would remove together with Pacemaker. */
   readonly automaticPackages: readonly string[];
 }
 

@@ -4,7 +4,7 @@
  */
 import { extname, join } from "node:path";
 import { QUORATE_ERRORS, reasonOf } from "@quorate/core";
-import { createLogger, notifySystemd, runProcess } from "@quorate/runtime";
+import { createLogger, notifySystemd, runProcess, setProcessName } from "@quorate/runtime";
 import { programVersion } from "@quorate/runtime/version";
 import type { Launch } from "./console-launch.ts";
 import { startConsole } from "./service.ts";
@@ -18,6 +18,7 @@ if (process.argv.includes("--version")) process.stdout.write(`${programVersion()
 else await start().catch(fail);
 
 async function start(): Promise<void> {
+  setProcessName("quorate-console");
   const { node, socket, ...settings } = await readLaunch();
   const log = createLogger({ service: "console", node });
   await startConsole({ ...settings, socket: () => socket, log });

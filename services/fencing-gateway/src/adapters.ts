@@ -1,7 +1,7 @@
 /** Combines all device adapters into one, which dispatches on the agent name. */
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
-import { QuorateError } from "@quorate/core";
+import { QuorateError, STONITH_PLUGIN_DIRECTORIES } from "@quorate/core";
 import { CMAPCTL, CMAPCTL_REMEDY, isSbd, needsCmapctl } from "@quorate/fencing-gateway";
 import { runProcess } from "@quorate/runtime";
 import { driveApcMenu } from "./apc/apc-pdu-ssh-driver.ts";
@@ -19,8 +19,6 @@ import { createSshDevice } from "./ssh/ssh-device.ts";
 
 const SECRET_SCRIPT_MS = 5_000;
 const SECRETS = "/etc/quorate/secrets";
-/** cluster-glue installs its plug-ins in `external/` under this directory. */
-const PLUGIN_DIRECTORY = "/usr/lib/stonith/plugins";
 
 export function createAdapters(options: {
   readonly agentDirectories: readonly string[];
@@ -41,7 +39,7 @@ export function createAdapters(options: {
     ["redfish", createRedfish(secrets)],
   ]);
   const agents = createFenceAgents({ directories: options.agentDirectories, environment });
-  const directories = [...options.agentDirectories, PLUGIN_DIRECTORY];
+  const directories = [...options.agentDirectories, ...STONITH_PLUGIN_DIRECTORIES];
   const plugins = withHostListCache(createExternalPlugins({ directories, environment }));
   const bootIdFile = "/proc/sys/kernel/random/boot_id";
   const sbd = createSbdAdapter(options.sbd ?? { node: hostname(), paths: [], bootIdFile });

@@ -71,6 +71,11 @@ function certificateOf(address: string, timeoutMs: number): Promise<X509Certific
 function connectionErrorText(error: Error): string {
   const { code = "" } = error as NodeJS.ErrnoException;
   if (code === "ECONNREFUSED") return "nothing listens there (ECONNREFUSED)";
+  // firewalld rejects a connection with an ICMP message that gives one of these errors
+  if (code === "EHOSTUNREACH" || code === "EACCES") {
+    const advice = "if a firewall blocks the port, `quorate preflight` there prints how to open it";
+    return `cannot be reached (${code}); ${advice}`;
+  }
   if (code === "ENOTFOUND" || code === "EAI_AGAIN") return `the name does not resolve (${code})`;
   if (code.startsWith("ERR_SSL")) return "does not speak TLS: is the port right?";
   return reasonOf(error);

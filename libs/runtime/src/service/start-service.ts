@@ -7,6 +7,7 @@ import { configFileOf } from "../config/config.ts";
 import type { ServiceName } from "../config/referenced-files.ts";
 import type { Logger, ServiceLogger } from "../logger.ts";
 import { programVersion } from "../program-version.ts";
+import { setProcessName } from "./process-name.ts";
 import { ServiceSettings } from "./service-settings.ts";
 
 export interface ServiceStart {
@@ -47,6 +48,7 @@ export function startService(
     process.stdout.write(`${programVersion()}\n`);
     process.exit(0);
   }
+  setProcessName(`quorate-${service}`);
   try {
     const settings = new ServiceSettings({ service, env, file: configFileOf(env) });
     return { config: settings.config, log: settings.log, settings };

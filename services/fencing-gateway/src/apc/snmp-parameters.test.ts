@@ -1,3 +1,4 @@
+import { setFips } from "node:crypto";
 import { expect, test } from "vitest";
 import { readSnmpTarget } from "./snmp-parameters.ts";
 
@@ -97,4 +98,17 @@ test.each([
 ])("rejects with: $want", ({ parameters, want }) => {
   const target = readSnmpTarget(parameters as Record<string, string>);
   expect(!target.ok && target.error).toBe(want);
+});
+
+test("in FIPS mode, MD5 is refused with the remedy, and SHA is accepted", () => {
+  setFips(true);
+  try {
+    expect(readSnmpTarget(V3)).toEqual({
+      ok: false,
+      error: expect.stringMatching(/FIPS mode: set snmp_auth_prot=SHA/),
+    });
+    expect(readSnmpTarget({ ...V3, snmp_auth_prot: "SHA" }).ok).toBe(true);
+  } finally {
+    setFips(false);
+  }
 });

@@ -6,6 +6,7 @@
  */
 import { type Result, err, ok } from "@quorate/core";
 import { parseDurationMs } from "@quorate/fencing-gateway";
+import { md5Refusal } from "@quorate/runtime";
 
 const AUTH_PROTOCOLS = ["md5", "sha", "sha224", "sha256", "sha384", "sha512"] as const;
 const PRIV_PROTOCOLS = ["aes", "aes256b", "aes256r"] as const;
@@ -110,6 +111,8 @@ function readUser(given: {
   const hasPriv = level === "authpriv";
   if (hasAuth && authProtocol === null)
     problems.push("snmp_auth_prot must be one of MD5, SHA, SHA224, SHA256, SHA384, SHA512");
+  const refusal = hasAuth && authProtocol === "md5" ? md5Refusal() : null;
+  if (refusal !== null) problems.push(`${refusal}: set snmp_auth_prot=SHA, also on the device`);
   if (hasAuth && password.length < PASSPHRASE_MIN)
     problems.push(`password is shorter than ${PASSPHRASE_MIN} characters`);
   if (hasPriv && privProtocol === null)

@@ -6,9 +6,9 @@
  * 4.2.7.
  */
 import { lookup } from "node:dns/promises";
-import { type ClusterEvent, EVENT_SEVERITIES } from "@quorate/core";
+import { type ClusterEvent, EVENT_SEVERITIES, QuorateError } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import { readSecret } from "@quorate/runtime";
+import { md5Refusal, readSecret } from "@quorate/runtime";
 import type { SnmpSinkConfig } from "@quorate/setup";
 import snmp, { type Session, type User, type Varbind } from "net-snmp";
 import type { ReadSecret, SinkContext } from "../recipients/recipient.ts";
@@ -159,6 +159,10 @@ async function userOf(
 ): Promise<User> {
   const { noAuthNoPriv, authNoPriv, authPriv } = snmp.SecurityLevel;
   if (typeof auth?.passwordFile !== "string") return { name, level: noAuthNoPriv };
+  const refusal = auth.protocol === "md5" ? md5Refusal() : null;
+  if (refusal !== null) {
+    throw new QuorateError("QUORATE_CONFIG_INVALID", `${refusal}: set auth.protocol to sha256`);
+  }
   const authProtocol = snmp.AuthProtocols[auth.protocol];
   const known = { name, authProtocol, authKey: await read(auth.passwordFile) };
   if (typeof privacy?.passwordFile !== "string") return { ...known, level: authNoPriv };

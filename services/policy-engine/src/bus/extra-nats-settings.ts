@@ -1,5 +1,6 @@
 /** The administrator's extra nats-server settings, appended to the generated configuration. */
 import { join } from "node:path";
+import { NATS_SERVER_DIRECTORIES } from "@quorate/core";
 import {
   type Logger,
   type QuorateConfig,
@@ -28,7 +29,7 @@ export interface ExtraSettings {
 }
 
 const TIMEOUT_MS = 10_000;
-const PATH = "/usr/local/sbin:/usr/sbin:/usr/local/bin:/usr/bin:/sbin:/bin";
+const PATH = NATS_SERVER_DIRECTORIES.join(":");
 
 /**
  * Creates the reader of the extra settings file. If the file becomes invalid, its last valid text

@@ -15,6 +15,7 @@ import {
   type PreflightNeeds,
   type PreflightRow,
   evaluatePreflight,
+  listenersOf,
   preflightNeeds,
   readFacts,
   twoNodeGaps,
@@ -24,6 +25,7 @@ import {
   type Logger,
   type QuorateConfig,
   createProcessStarter,
+  findNetwork,
   programVersion,
 } from "@quorate/runtime";
 import {
@@ -139,8 +141,10 @@ export function createPreflight(parts: PreflightParts): Preflight {
     try {
       const { node, paths } = config;
       const { run } = starter;
+      const network = findNetwork(paths).network ?? null;
+      const listeners = network === null ? [] : listenersOf(network, node);
       const [facts, { atMs = null, starts = [], fenceSecrets = [] }] = await Promise.all([
-        gatherFacts({ node, version, needs: needs(), paths, run, peers: peers() }),
+        gatherFacts({ node, version, needs: needs(), paths, run, peers: peers(), listeners }),
         parts.nodeChecks.facts({ isFresh: true }),
       ]);
       return { ...facts, atMs, starts, fenceSecrets };

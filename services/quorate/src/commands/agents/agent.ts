@@ -15,6 +15,8 @@ import {
   columnsOf,
   withOutputAs,
 } from "@quorate/cli";
+import { installHint } from "@quorate/core";
+import { localFamily } from "@quorate/machine/agents";
 import { foldText, visibleLine, visibleText } from "@quorate/terminal";
 import { managerParameters, builtInDeviceParameters } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
@@ -92,7 +94,7 @@ function noneText(
   const others = standard === "ocf" && all.length > 0 ? `; providers: ${providers}` : "";
   const install = standard === "ocf" ? "resource-agents" : "fence-agents";
   return others === "" && standard !== "systemd" && standard !== "lsb"
-    ? `no ${given} agents are installed on ${machine}; on Debian: apt install ${install}`
+    ? `no ${given} agents are installed on ${machine}; ${installHint(localFamily(), install)}`
     : `no ${given} agents are installed on ${machine}${others}`;
 }
 

@@ -4,7 +4,13 @@ import { access } from "node:fs/promises";
 import { createServer, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { DEFAULT_PORTS } from "@quorate/core";
+import {
+  type ClusterNetwork,
+  DEFAULT_PORTS,
+  NATS_SERVER_DIRECTORIES,
+  installCommand,
+} from "@quorate/core";
+import { localFamily } from "@quorate/machine/agents";
 import type { Platform } from "@quorate/preflight";
 import { type Machine, localMachine } from "../import/local-machine.ts";
 import type { OwnAddress } from "./node-identity.ts";
@@ -28,6 +34,8 @@ export interface BootstrapMachine extends Machine {
    * remedy.
    */
   obstacles(ports: BusPorts): Promise<readonly string[]>;
+  /** Describes the node's ports that the firewall blocks, with the command that opens them. */
+  firewallWarnings(network: ClusterNetwork, node: string): Promise<readonly string[]>;
   /** Enables and starts Quorate's systemd units. */
   startUnits(layout: NodeLayout): Promise<void>;
   /** Restarts the running services one by one, waiting for each to be ready. */
@@ -42,8 +50,7 @@ export interface BusPorts {
   readonly udp: readonly number[];
 }
 
-const BUS = "/usr/sbin/nats-server";
-/** The directories where `quorate install` and the Debian package put the systemd units. */
+/** The directories where `quorate install` and the packages put the systemd units. */
 const UNIT_DIRECTORIES = ["/etc/systemd/system", "/usr/lib/systemd/system"];
 export const DISTRIBUTION_BUS = "nats-server.service";
 /**
@@ -55,7 +62,8 @@ const PORT_PAUSE_MS = 100;
 
 export function bootstrapMachine(): BootstrapMachine {
   const units = { startUnits, restartServices, isActive, unitVariables };
-  return { ...localMachine(), addresses, addressTowards, obstacles, platform, ...units };
+  const checks = { obstacles, firewallWarnings, platform };
+  return { ...localMachine(), addresses, addressTowards, ...checks, ...units };
 }
 
 async function platform(): Promise<Platform> {
@@ -116,8 +124,27 @@ async function missingPrerequisites(): Promise<readonly string[]> {
   if (!(await Promise.all(targets)).includes(true)) {
     found.push("the systemd units are not installed: run `quorate install` first");
   }
-  if (!(await isThere(BUS))) found.push(`${BUS} is missing: apt install nats-server`);
+  const servers = NATS_SERVER_DIRECTORIES.map((directory) => isThere(`${directory}/nats-server`));
+  if (!(await Promise.all(servers)).includes(true)) {
+    const remedy =
+      localFamily() === "debian"
+        ? installCommand("debian", "nats-server")
+        : "install Quorate's RPM, which includes it, or copy the program to /usr/local/bin";
+    found.push(`nats-server is missing: ${remedy}`);
+  }
   return found;
+}
+
+async function firewallWarnings(network: ClusterNetwork, node: string): Promise<readonly string[]> {
+  const { GATHER_MS, createInspector, firewallFacts } = await import("@quorate/machine");
+  const { closedPortsText, listenersOf } = await import("@quorate/preflight");
+  const { runProcess } = await import("@quorate/runtime");
+  const inspector = createInspector(runProcess, GATHER_MS);
+  const closed = (await firewallFacts(inspector, listenersOf(network, node))) ?? [];
+  return [
+    ...closed.map((one) => `${closedPortsText(one)}\n  -> ${one.command}`),
+    ...inspector.problems.map(({ text }) => text),
+  ];
 }
 
 async function takenPorts(ports: BusPorts): Promise<readonly string[]> {

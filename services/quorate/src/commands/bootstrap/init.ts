@@ -87,7 +87,7 @@ interface GivenInitOptions extends InitOptions {
 }
 
 async function init(cli: Cli, options: InitOptions, machine: BootstrapMachine): Promise<number> {
-  const { cluster, node, tolerance } = await createCluster(cli, options, machine);
+  const { cluster, node, network, tolerance } = await createCluster(cli, options, machine);
   const { command, until, expiresAt } = await joinCommand(cli);
   cli.note({ cluster, node, command, expiresAt, pauseTolerance: tolerance });
   cli.print(`The cluster ${cluster} is running on ${node}. To add a machine, run this on it:`);
@@ -96,6 +96,9 @@ async function init(cli: Cli, options: InitOptions, machine: BootstrapMachine): 
   cli.printText(`\n${toleranceText(tolerance)}`);
   const advice = tolerance.source === "existing" ? null : await crashReportsAdvice();
   if (advice !== null) cli.printText(`\n${advice}`);
+  for (const warning of await machine.firewallWarnings(network, node)) {
+    cli.environment.writeError(`WARNING: ${warning}\n`);
+  }
   return EXIT.ok;
 }
 

@@ -69,7 +69,7 @@ export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   if (present === null) {
     await checkPrerequisites(network, machine);
     printProgress("Running preflight checks on this machine");
-    const own = { cluster, node, description, clock };
+    const own = { cluster, node, description, clock, network, addresses: place };
     await runJoinPreflight(cli, joining, own);
   }
   printProgress(`Joining the cluster ${cluster} as ${node} (${place.address})`);

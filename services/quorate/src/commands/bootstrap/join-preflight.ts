@@ -1,8 +1,8 @@
 /** Runs the `quorate preflight` checks on this machine before it joins. */
 import type { ClusterDescription, JoinClient, PreflightFinding } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
-import { isQuorateError } from "@quorate/core";
-import type { PreflightNeeds } from "@quorate/preflight";
+import { type ClusterNetwork, isQuorateError } from "@quorate/core";
+import type { NodeAddresses, PreflightNeeds } from "@quorate/preflight";
 import { type Membership, pathsOf } from "./node-files.ts";
 
 export interface Inspection {
@@ -15,6 +15,8 @@ export interface Inspection {
 
 export interface JoiningNode extends Membership {
   readonly description: ClusterDescription;
+  readonly network: ClusterNetwork;
+  readonly addresses: NodeAddresses;
   readonly clock: { readonly aheadMs: number; readonly uncertaintyMs: number };
 }
 
@@ -47,10 +49,13 @@ async function inspect(
 ): Promise<readonly PreflightFinding[]> {
   const { node, description, clock } = joiningNode;
   const { gatherFacts } = await import("@quorate/machine");
+  const { listenersOf } = await import("@quorate/preflight");
   const { runProcess } = await import("@quorate/runtime");
   const needs = JSON.parse(description.needs) as PreflightNeeds;
   const paths = await pathsOf(joiningNode);
-  const facts = await gatherFacts({ node, version, needs, paths, run: runProcess, peers: null });
+  const listeners = listenersOf(joiningNode.network, node, joiningNode.addresses);
+  const cluster = { needs, listeners, peers: null };
+  const facts = await gatherFacts({ node, version, paths, run: runProcess, ...cluster });
   const report = { token: options.token, facts: JSON.stringify(facts), ...clock };
   return (await calls.inspectMachine(report)).rows;
 }

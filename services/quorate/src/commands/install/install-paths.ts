@@ -24,6 +24,8 @@ export interface InstallPaths {
   readonly manuals: string;
   /** The completion script's path for each shell on Debian. */
   readonly completions: Readonly<Record<Shell, string>>;
+  /** Keeps needrestart from restarting the services. The packages use another file name. */
+  readonly needrestart: string;
   /** The services' compile cache directory. */
   readonly cache: string;
 }
@@ -48,6 +50,7 @@ export function installPaths(root: string): InstallPaths {
       bash: join(root, "usr/local/share/bash-completion/completions/quorate"),
       zsh: join(root, "usr/local/share/zsh/site-functions/_quorate"),
     },
+    needrestart: join(root, "etc/needrestart/conf.d/quorate-npm.conf"),
     cache: join(root, "var/cache/quorate"),
   };
 }

@@ -194,3 +194,13 @@ test("rejects a version that cannot run, is incomplete or was modified", async (
   await expect(installPrevious(options())).rejects.toThrow("there is no version to go back to");
   expect(readlinkSync(paths.current)).toContain(version);
 });
+
+test("needrestart is told to leave the services alone, if it is installed", async () => {
+  const directory = makePackage("one");
+  write(join(directory, "deploy/host/needrestart.conf"), "rule\n");
+  await installVersion(directory, options());
+  expect(existsSync(paths.needrestart)).toBe(false);
+  write(join(paths.needrestart, "../README"), "");
+  await installVersion(directory, options());
+  expect(readFileSync(paths.needrestart, "utf8")).toBe("rule\n");
+});

@@ -4,6 +4,7 @@
  * result, agents are never missing, and running processes keep the files that they started with.
  */
 import {
+  copyFileSync,
   existsSync,
   mkdirSync,
   readFileSync,
@@ -28,6 +29,7 @@ import { inspectPath, replaceDirectory, switchLink } from "./replace-symlink-ato
  */
 const CURRENT = "/usr/lib/quorate";
 const GENERATOR = "deploy/crm-tools/quorate-orderings";
+const NEEDRESTART = "deploy/host/needrestart.conf";
 const DIGEST_LENGTH = 8;
 /** Matches the targets of symlinks created by npm or by this command. */
 const OUR_LINK = /(?:^|\/)quorate(?:-versions\/[^/]+)?\/(?:bin|dist\/man)\//;
@@ -142,6 +144,9 @@ async function useVersion(
   if (existsSync(join(directory, GENERATOR)))
     switchLink(paths.generator, `${CURRENT}/${GENERATOR}`);
   else rmSync(paths.generator, { force: true });
+  if (existsSync(dirname(paths.needrestart)) && existsSync(join(directory, NEEDRESTART))) {
+    copyFileSync(join(directory, NEEDRESTART), paths.needrestart);
+  }
   const foreignFiles = [...linkCommands(directory, paths), ...(await installCompletions(paths))];
   const kept = new Set(
     [paths.current, paths.previous]

@@ -3,6 +3,8 @@ import { existsSync, lstatSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parseXml } from "@quorate/cib";
+import { installCommand } from "@quorate/core";
+import { localFamily } from "@quorate/machine/agents";
 import { MAINTENANCE } from "@quorate/preflight";
 import { writeDurable } from "@quorate/runtime";
 import type { TransientAttribute } from "@quorate/setup";
@@ -22,9 +24,8 @@ export async function pacemakerTool(
     (one) => existsSync(one) && !lstatSync(one).isSymbolicLink(),
   );
   if (path !== undefined) return runProgram(path, args, options);
-  throw new Error(
-    `Pacemaker's ${name} is not installed: apt install pacemaker pacemaker-cli-utils`,
-  );
+  const install = installCommand(localFamily(), "pacemaker", "pacemaker-cli-utils");
+  throw new Error(`Pacemaker's ${name} is not installed: ${install}`);
 }
 
 export async function pacemakerVersion(): Promise<string> {

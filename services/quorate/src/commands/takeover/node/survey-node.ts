@@ -24,7 +24,6 @@ import { COROSYNC_CONF, existingNodeFiles } from "./quorate-files.ts";
 import { installationDirectory, runProgram } from "./run-program.ts";
 import { type SiteUnits, siteUnits } from "./site-units.ts";
 import { MASKED_UNITS, PACEMAKER, killModeText, unitFacts } from "./swap-services.ts";
-import { canInstallTools } from "./swap-tools.ts";
 
 export interface SurveyRequest {
   readonly node: string;
@@ -82,12 +81,11 @@ export async function surveyNode(request: SurveyRequest): Promise<Survey> {
     automaticPackages: await automaticPackages(needs),
   };
   // The takeover stops Pacemaker and replaces its tools, so these are no findings
-  const wrongTools = canInstallTools() ? [] : (facts.wrongTools ?? []);
   return {
     before,
     obstacles,
     siteUnits: await siteUnits(),
-    facts: { ...facts, wrongTools, pacemaker: { isRunning: false, isEnabled: false } },
+    facts: { ...facts, wrongTools: [], pacemaker: { isRunning: false, isEnabled: false } },
   };
 }
 

@@ -1,18 +1,12 @@
 /** Swaps the tools in /usr/sbin, where some agents, DRBD's handlers and monitoring call them. */
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { installationDirectory, runProgram } from "./run-program.ts";
-
-/** Only dpkg can move a package's file aside so that an update of the package respects that. */
-export function canInstallTools(): boolean {
-  return existsSync("/usr/bin/dpkg-divert");
-}
 
 /** Pacemaker must have stopped. */
 export async function installTools(): Promise<void> {
   // Exit code 1 means that a foreign file was left alone, which preflight reports if it matters
   const script = 'sh "$0" --divert || [ $? = 1 ]';
-  if (canInstallTools()) await runProgram("sh", ["-c", script, installer()]);
+  await runProgram("sh", ["-c", script, installer()]);
 }
 
 export async function restoreTools(): Promise<void> {

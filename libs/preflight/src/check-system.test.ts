@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { evaluatePreflight } from "./evaluate-preflight.ts";
+import { type SystemFacts, readFacts } from "./node-facts.ts";
+
+const PLAIN = { firewall: null, selinux: "disabled", isFips: false, hasPerl: true };
+const CLOSED = { zone: "public", ports: ["4222/tcp"], isOpenNow: false, command: "open it" };
+
+/** Returns the rows for a node whose facts arrive as JSON. Null is a node of an older release. */
+function rowsOf(change: Partial<SystemFacts> | null, more: object = {}): readonly string[] {
+  const system = change === null ? {} : { family: "rhel", system: { ...PLAIN, ...change } };
+  const identity = { node: "a", hostname: "a", version: "", featureLevel: 1, upMs: 1 };
+  const facts = readFacts(
+    JSON.stringify({ ...identity, space: { path: "/" }, ...system, ...more }),
+  );
+  const resources = { agents: [], devices: [], volumeGroups: [], drbd: [], addresses: [] };
+  const needs = { nodes: [], fenceAgents: [], ...resources };
+  expect(facts).not.toBeNull();
+  return evaluatePreflight({ needs, nodes: [{ node: "a", facts, silence: "", clock: null }] })
+    .filter(({ check }) => ["firewall", "security", "programs"].includes(check))
+    .map(({ level, text, remedy }) => `${level}: ${text} -> ${remedy}`);
+}
+
+test("says nothing about a plain system, or about a node of an older release", () => {
+  expect([...rowsOf({}), ...rowsOf(null)]).toEqual([]);
+});
+
+test.each([
+  [{ firewall: [] }, /^ok: firewalld admits the cluster's ports on a /],
+  [{ firewall: [CLOSED] }, /^error: firewalld blocks 4222\/tcp in the zone public.* -> open it$/],
+  [{ firewall: [{ ...CLOSED, isOpenNow: true }] }, /^warning: firewalld will block/],
+  [{ selinux: "enforcing" }, /^ok: SELinux is enforcing on a\..*ausearch/],
+  [{ selinux: "permissive" }, /^ok: SELinux is permissive on a /],
+  [{ isFips: true }, /^ok: FIPS mode is on for a\..*not FIPS-validated/],
+  [{ hasPerl: false }, /^warning: \/usr\/bin\/perl .* -> dnf install perl$/],
+])("reports %j", (change, row) => expect(rowsOf(change)).toEqual([expect.stringMatching(row)]));
+
+test("a remedy uses the package manager of the node that it is for", () => {
+  const more = { fenceAgents: [{ agent: "fence_x", isThere: false }] };
+  expect(rowsOf({}, { ...more, family: "suse" })[0]).toMatch(/-> zypper install fence-agents$/);
+  expect(rowsOf(null, more)[0]).toMatch(/-> apt install fence-agents$/);
+});

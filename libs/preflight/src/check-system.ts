@@ -1,0 +1,84 @@
+/** Checks each machine's operating system: its firewall, SELinux, FIPS mode and Perl. */
+import { type DistributionFamily, installCommand } from "@quorate/core";
+import { closedPortsText } from "./firewalld.ts";
+import type { NodeFacts } from "./node-facts.ts";
+import { type PreflightInput, listed, reportedFacts, workers } from "./preflight-input.ts";
+import type { PreflightRow } from "./report-row.ts";
+
+export function checkSystem(input: PreflightInput): readonly PreflightRow[] {
+  return [...firewallRows(input), ...securityRows(input), ...perlRows(input)];
+}
+
+/** Returns null if firewalld runs on no node. */
+export function firewallText(input: PreflightInput): string | null {
+  const nodes = nodesWith(input, ({ system }) => (system?.firewall ?? null) !== null);
+  return nodes === null ? null : `firewalld admits the cluster's ports on ${nodes}`;
+}
+
+/** Releases up to 0.4.0, which do not report a family, were packaged only for Debian. */
+export function familyOfNode(facts: NodeFacts | null): DistributionFamily {
+  return facts?.family ?? "debian";
+}
+
+function firewallRows(input: PreflightInput): readonly PreflightRow[] {
+  return reportedFacts(input).flatMap(({ node, facts }) =>
+    (facts.system?.firewall ?? []).map((closed): PreflightRow => {
+      const level = closed.isOpenNow ? "warning" : "error";
+      const text = closedPortsText(closed);
+      return { check: "firewall", node, level, text, remedy: closed.command };
+    }),
+  );
+}
+
+/** Neither mode is a fault, and an administrator could not make a warning about it go away. */
+function securityRows(input: PreflightInput): readonly PreflightRow[] {
+  const row = (nodes: string | null, text: string, remedy: string | null): PreflightRow[] =>
+    nodes === null
+      ? []
+      : [
+          {
+            check: "security",
+            node: null,
+            level: "ok",
+            text: text.replace("NODES", nodes),
+            remedy,
+          },
+        ];
+  return [
+    ...row(
+      nodesWith(input, ({ system }) => system?.selinux === "enforcing"),
+      "SELinux is enforcing on NODES. Quorate has no policy module, and is untested with SELinux",
+      "test a failover, then look for denials: ausearch -m avc -ts recent",
+    ),
+    ...row(
+      nodesWith(input, ({ system }) => system?.selinux === "permissive"),
+      "SELinux is permissive on NODES",
+      null,
+    ),
+    ...row(
+      nodesWith(input, ({ system }) => system?.isFips === true),
+      "FIPS mode is on for NODES. Quorate uses its own cryptographic libraries, " +
+        "which are not FIPS-validated",
+      null,
+    ),
+  ];
+}
+
+function perlRows(input: PreflightInput): readonly PreflightRow[] {
+  return workers(input)
+    .filter(({ facts }) => facts.system?.hasPerl === false)
+    .map(({ node, facts }) => ({
+      check: "programs",
+      node,
+      level: "warning",
+      text:
+        "/usr/bin/perl or its module POSIX is missing: Quorate's IPaddr2 and Filesystem agents " +
+        "need Perl, and so does every agent that calls a tool such as crm_attribute",
+      remedy: installCommand(familyOfNode(facts), "perl-base"),
+    }));
+}
+
+function nodesWith(input: PreflightInput, has: (facts: NodeFacts) => boolean): string | null {
+  const nodes = reportedFacts(input).filter(({ facts }) => has(facts));
+  return nodes.length === 0 ? null : listed(nodes.map(({ node }) => node));
+}
