@@ -42,6 +42,8 @@ const SERVERS = /^src\/(databases\/|systemd\/watches\/|systemd\/unit-resources\/
 /** Tests whose machines get the Debian package instead of the npm package. */
 const DEBIAN_PACKAGE =
   /^src\/systemd\/(ansible|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
+/** Tests whose machines get the RPM. */
+const RPM = /^src\/systemd\/rpm\//;
 /** Tests that make a machine's wall clock jump. */
 const CLOCK_JUMPS = /^src\/systemd\/(year\/year|disturbances\/load-and-clock)\.test\.ts$/;
 
@@ -73,6 +75,10 @@ export function hasClockJumps(file: string): boolean {
 /** True if the file tests the Debian package. */
 export function needsDebianPackage(file: string): boolean {
   return DEBIAN_PACKAGE.test(file);
+}
+
+export function needsRpm(file: string): boolean {
+  return RPM.test(file);
 }
 
 /**

@@ -23,6 +23,7 @@ import {
   needsAnsible,
   needsDebianPackage,
   needsPacemaker,
+  needsRpm,
   needsSystemdMachines,
   needsServers,
   makeLanes,
@@ -133,7 +134,8 @@ function makeMachineImages(files: readonly string[]): void {
   makeImages({
     dir: join(dir, "images"),
     withAnsible: files.some(needsAnsible),
-    withNpmPackage: !files.every(needsDebianPackage),
+    withNpmPackage: !files.every((file) => needsDebianPackage(file) || needsRpm(file)),
+    withRpm: files.some(needsRpm),
     withServers: files.some(needsServers),
     withPacemaker: files.some(needsPacemaker),
     withDebianPackage: files.some(needsDebianPackage),

@@ -194,6 +194,7 @@ const SYSTEM = [
     "systemd/rolling/*",
   ]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
+  machines("rpm", "the RPM and its page, with dnf, zypper and firewalld", 240, ["systemd/rpm/*"]),
   ANSIBLE,
   onDebian13(ANSIBLE),
   onDebian13(machines("debian-package", "the Debian package", 240, ["systemd/debian-package"])),

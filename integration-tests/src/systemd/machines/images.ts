@@ -15,6 +15,8 @@ import { LAYER } from "./overlay.ts";
 
 /** The environment variable that passes the image paths to the tests. */
 const IMAGES = "QUORATE_MACHINE_IMAGES";
+/** The version of the RPM that simulates a later release. */
+export const NEWER_RPM = "99.0.0";
 const LOCK_TIMEOUT_S = 1_800;
 const PROGRAM = join(import.meta.dirname, "make-images.ts");
 const ANSIBLE = join(import.meta.dirname, "ansible-images.ts");
@@ -22,6 +24,7 @@ const DEBIAN = join(import.meta.dirname, "debian-images.ts");
 const SERVERS = join(import.meta.dirname, "server-packages.ts");
 const PACEMAKER = join(import.meta.dirname, "pacemaker-packages.ts");
 const FAKETIME = join(import.meta.dirname, "faketime.ts");
+const RPM_TOOLS = join(import.meta.dirname, "rpm-tools.ts");
 const LINTIAN = join(import.meta.dirname, "lintian.ts");
 
 /** The paths of the read-only images. Only the images that this run needs are built. */
@@ -38,6 +41,8 @@ export interface Images {
   readonly pacemaker: string;
   /** A layer on top of the image `bare`, with lintian. */
   readonly lintian: string;
+  /** A layer on top of the image `bare`, with rpm, dnf, zypper and firewalld. */
+  readonly rpmTools: string;
   /** A layer on top of the image `bare`, with libfaketime. */
   readonly faketime: string;
   /**
@@ -47,13 +52,15 @@ export interface Images {
   readonly installed: string;
   /** The path of our Debian package. */
   readonly debianPackage: string;
+  /** The paths of our RPM, and of the same files as the version `NEWER_RPM`. */
+  readonly rpms: readonly string[];
 }
 
 /**
  * Returns the image paths. Each name contains a hash of the source files that build the image, so
  * editing such a file forces a rebuild.
  */
-function imagesFor(tarball: string, debianPackage: string): Images {
+function imagesFor(tarball: string, debianPackage: string, rpms: readonly string[]): Images {
   const cacheDir = debianCache();
   const release = selectedDebian();
   const prefix = release === DEBIAN_12 ? "debian" : `debian-${release.suite}`;
@@ -66,9 +73,11 @@ function imagesFor(tarball: string, debianPackage: string): Images {
     servers: join(cacheDir, `${prefix}-servers-${hashOf(DEBIAN, SERVERS)}`),
     pacemaker: join(cacheDir, `${prefix}-pacemaker-${hashOf(DEBIAN, PACEMAKER)}`),
     lintian: join(cacheDir, `${prefix}-lintian-${hashOf(DEBIAN, LINTIAN)}`),
+    rpmTools: join(cacheDir, `${prefix}-rpm-${hashOf(DEBIAN, RPM_TOOLS)}`),
     faketime: join(cacheDir, `${prefix}-faketime-${hashOf(DEBIAN, FAKETIME)}`),
     installed: join(installation.cacheDir, "machines", release.suite, `${version}.tar`),
     debianPackage,
+    rpms,
   };
 }
 
@@ -104,6 +113,8 @@ export interface ImageOptions {
   readonly withPacemaker: boolean;
   /** Whether the Debian package is tested. */
   readonly withDebianPackage: boolean;
+  /** Whether the RPM is tested. Default: false. */
+  readonly withRpm?: boolean;
   /** Whether tests change the wall clock of a machine. */
   readonly withFaketime: boolean;
 }
@@ -113,7 +124,9 @@ export function makeImages(options: ImageOptions): void {
   const { dir, withNpmPackage, withServers, withDebianPackage, withFaketime } = options;
   mkdirSync(dir);
   const tarball = withNpmPackage ? (options.tarball ?? packProject(dir)) : "";
-  const made = imagesFor(tarball, withDebianPackage ? makeDebianPackage(dir) : "");
+  const versions = options.withRpm === true ? [[], ["--version", NEWER_RPM]] : [];
+  const rpms = versions.map((version) => makePackage(dir, "--rpm", ...version));
+  const made = imagesFor(tarball, withDebianPackage ? makePackage(dir) : "", rpms);
   const recipe = {
     tarball,
     withAnsible: options.withAnsible,
@@ -145,12 +158,16 @@ export function packProject(dir: string, root: string = installation.root): stri
   return join(dir, packed.stdout.trim().split("\n").at(-1) ?? "");
 }
 
-/** Builds the Debian package as `npm run package` does, and returns its path. */
-function makeDebianPackage(dir: string): string {
+/** Builds a package as `npm run package` does, and returns its path. */
+function makePackage(dir: string, ...args: readonly string[]): string {
   const script = join(installation.root, "scripts", "package.mjs");
   const env = withoutNpm(process.env);
   const options = { cwd: installation.root, encoding: "utf8", env } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [script, "--to", dir], options);
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [script, "--to", dir, ...args],
+    options,
+  );
   if (status !== 0) throw new Error(`npm run package:\n${stdout}${stderr}`);
   return stdout.trim().split("\n").at(-1) ?? "";
 }

@@ -10,6 +10,7 @@ import type { Images } from "./images.ts";
 import { installLintian } from "./lintian.ts";
 import { LAYER, mountWritableRoot } from "./overlay.ts";
 import { installPacemaker } from "./pacemaker-packages.ts";
+import { installRpmTools } from "./rpm-tools.ts";
 import { installServers } from "./server-packages.ts";
 
 interface Options {
@@ -32,6 +33,11 @@ if (options.withAnsible) {
 }
 if (withLintian) {
   await once(images.lintian, "a layer with lintian", (place) => installLintian(images.bare, place));
+}
+if (images.rpms.length > 0) {
+  await once(images.rpmTools, "a layer with rpm, dnf and zypper", (place) =>
+    installRpmTools(images.bare, place),
+  );
 }
 if (withFaketime) {
   await once(images.faketime, "a layer with libfaketime", (place) =>

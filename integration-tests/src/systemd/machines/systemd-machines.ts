@@ -30,7 +30,7 @@ export interface SystemdMachinesOptions {
    * How Quorate is provided: `installed` (the default), or as a package file in /root of a fresh
    * Debian.
    */
-  readonly quorate?: "installed" | "npm package" | "Debian package";
+  readonly quorate?: "installed" | "npm package" | "Debian package" | "RPM";
   /** If true, databases and file servers are installed. Default: false. */
   readonly servers?: boolean;
   /** The path of a further layer, which lies directly below Quorate's. */
@@ -115,9 +115,10 @@ function mountLayer(dir: string, made: Images, quorate: SystemdMachinesOptions["
   const home = join(layer, "root");
   mkdirSync(layer);
   execFileSync("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", layer]);
-  if (quorate === "Debian package") {
+  if (quorate === "Debian package" || quorate === "RPM") {
+    const file = quorate === "RPM" ? (made.rpms[0] ?? "") : made.debianPackage;
     mkdirSync(home, { mode: 0o700 });
-    copyFileSync(made.debianPackage, join(home, basename(made.debianPackage)));
+    copyFileSync(file, join(home, basename(file)));
   } else {
     // /root includes npm's cache, because the machines have no internet access
     const part = quorate === "npm package" ? ["./root"] : [];

@@ -6,4 +6,8 @@ galaxy_info:
   platforms:
     - name: Debian
       versions: [bookworm, trixie]
+    - name: EL
+      versions: ["8", "9", "10"]
+    - name: SLES
+      versions: ["15", "16"]
 dependencies: []

@@ -5,14 +5,15 @@
     that:
       - inventory_hostname in groups[quorate_group] | default([])
       - quorate_files | length == 1
-      - quorate_files[0] | basename is match('quorate_[^_]+_[^_]+[.]deb$')
+      - quorate_files[0] | basename is match('quorate_[^_]+_[^_]+[.]deb$|quorate-[^-]+-[^-]+[.]rpm$')
       - quorate_secrets is mapping
       - quorate_secrets | reject('match', '[A-Za-z0-9][A-Za-z0-9_.-]*$') | list | length == 0
       - quorate_node_options is not string
     fail_msg: >-
       Expected a host of the group {{ quorate_group }}, exactly one file
-      quorate_VERSION_ARCHITECTURE.deb for quorate_package (found: {{ quorate_files }}), file names
-      as the keys of quorate_secrets, and a list in quorate_node_options.
+      quorate_VERSION_ARCHITECTURE.deb or quorate-VERSION-1.x86_64.rpm for quorate_package (found:
+      {{ quorate_files }}), file names as the keys of quorate_secrets, and a list in
+      quorate_node_options.
     quiet: true
   vars:
     quorate_files: "{{ query('ansible.builtin.fileglob', quorate_package) }}"
@@ -27,11 +28,16 @@
 
 - name: Read the installed version
   ansible.builtin.command:
-    argv: [dpkg-query, --show, "--showformat=${db:Status-Status} ${Version}", quorate]
+    argv: "{{ quorate_version_queries[quorate_file | splitext | last] }}"
+  vars:
+    quorate_file: "{{ query('ansible.builtin.fileglob', quorate_package) | first }}"
+    quorate_version_queries:
+      .deb: [dpkg-query, --show, "--showformat=${db:Status-Status} ${Version}", quorate]
+      .rpm: [rpm, --query, "--queryformat=installed %{VERSION}", quorate]
   register: quorate_installed
   check_mode: false
   changed_when: false
-  failed_when: quorate_installed.rc not in [0, 1] # 1: dpkg does not know the package
+  failed_when: quorate_installed.rc not in [0, 1] # 1: the package is unknown
 
 - name: Record the node's state
   ansible.builtin.set_fact:
@@ -41,9 +47,9 @@
       is_witness: "{{ quorate_witness | bool }}"
       options: "{{ quorate_node_options }}"
       package: "{{ quorate_file }}"
-      needs_package: >-
-        {{ quorate_installed.stdout != 'installed ' ~ (quorate_file | basename).split('_')[1] }}
+      needs_package: "{{ quorate_installed.stdout != 'installed ' ~ quorate_version }}"
   vars:
+    quorate_version: "{{ (quorate_file | basename).split('_' if quorate_file is search('deb$') else '-')[1] }}"
     quorate_file: "{{ query('ansible.builtin.fileglob', quorate_package) | first }}"
 
 # A node that was not inspected may hold the cluster, and `quorate init` would create a second one

@@ -10,7 +10,8 @@
   delegate_to: "{{ quorate_target }}"
   vars:
     quorate_source: "{{ hostvars[quorate_target].quorate_node.package }}"
-    quorate_copy: /var/cache/apt/{{ quorate_source | basename }}
+    quorate_copy: /var/cache/{{ '' if quorate_is_rpm | bool else 'apt/' }}{{ quorate_source | basename }}
+    quorate_is_rpm: "{{ quorate_source is search('[.]rpm$') }}"
   block:
     - name: Copy the package
       ansible.builtin.copy:
@@ -22,6 +23,7 @@
     - name: Update the package lists
       ansible.builtin.command: apt-get --quiet update
       changed_when: true
+      when: not quorate_is_rpm | bool
 
     # The apt module would need python3-apt, and install the file with dpkg instead of apt
     - name: Run apt-get install
@@ -32,6 +34,13 @@
       environment:
         DEBIAN_FRONTEND: noninteractive
       changed_when: true
+      when: not quorate_is_rpm | bool
+
+    - name: Install the RPM
+      ansible.builtin.script: >-
+        install-rpm.sh {{ quorate_copy | quote }}
+        {{ '--allow-downgrade' if quorate_allow_downgrade | bool else '' }}
+      when: quorate_is_rpm | bool
   always:
     - name: Remove the copy
       ansible.builtin.file: { path: "{{ quorate_copy }}", state: absent }

@@ -1,16 +1,22 @@
-// Finds the runtime dependencies of a package in node_modules.
+/** Finds the runtime dependencies of a package in node_modules. */
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+
+export interface Manifest {
+  readonly name: string;
+  readonly version: string;
+  readonly license: string;
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly optionalDependencies?: Readonly<Record<string, string>>;
+}
 
 /**
  * Returns the directories of all runtime dependencies. Skips optional dependencies that are not
  * installed, such as those for other platforms.
- * @param {string} projectDir
  */
-export function dependencyFolders(projectDir) {
-  /** @type {Set<string>} */
-  const found = new Set();
-  const visit = (/** @type {string} */ folder) => {
+export function dependencyFolders(projectDir: string): readonly string[] {
+  const found = new Set<string>();
+  const visit = (folder: string): void => {
     const { dependencies, optionalDependencies } = readPackage(folder);
     const optional = Object.keys(optionalDependencies ?? {});
     for (const name of Object.keys({ ...dependencies, ...optionalDependencies })) {
@@ -26,16 +32,12 @@ export function dependencyFolders(projectDir) {
   return [...found].map((folder) => relative(projectDir, folder)).toSorted();
 }
 
-/** @param {string} folder */
-export function readPackage(folder) {
-  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+export function readPackage(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
 }
 
-/**
- * Resolves a package as Node.js does.
- * @param {string} name @param {string} from @param {string} top
- */
-function resolvePackage(name, from, top) {
+/** Resolves a package as Node.js does. */
+function resolvePackage(name: string, from: string, top: string): string | null {
   for (let at = from; at.startsWith(top); at = dirname(at)) {
     const place = join(at, "node_modules", name);
     if (existsSync(join(place, "package.json"))) return place;
@@ -43,8 +45,8 @@ function resolvePackage(name, from, top) {
   return null;
 }
 
-/** Paths of all files below a folder, relative to it. @param {string} folder @returns {string[]} */
-export function filesBelow(folder) {
+/** Paths of all files below a folder, relative to it. */
+export function filesBelow(folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => !entry.isDirectory())
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)))

@@ -1,7 +1,7 @@
-// Generates /usr/share/doc/quorate/copyright, which Debian requires in every package.
+/** Generates the file with the licences of all code in a package. */
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { readPackage } from "./dependencies.mjs";
+import { readPackage } from "./dependencies.ts";
 
 const RULE = "-".repeat(80);
 /**
@@ -12,28 +12,34 @@ const APACHE =
   /^[ \t#*]*Apache License\s+Version 2\.0, January 2004[^]*?END OF TERMS AND CONDITIONS/gm;
 const REFERENCE = "The Apache License 2.0 is in /usr/share/common-licenses/Apache-2.0.";
 
-/**
- * `dependencies` lists the directories of the runtime dependencies.
- * @param {{ projectDir: string, dependencies: readonly string[] }} options
- */
-export function debianCopyright({ projectDir, dependencies }) {
-  const read = (/** @type {string} */ file) => readFileSync(join(projectDir, file), "utf8");
+export interface Sources {
+  readonly projectDir: string;
+  /** The directories of the runtime dependencies. */
+  readonly dependencies: readonly string[];
+}
+
+/** Returns /usr/share/doc/quorate/copyright, which Debian requires in every package. */
+export function debianCopyright(sources: Sources): string {
+  return copyright(sources, REFERENCE).replaceAll(APACHE, REFERENCE);
+}
+
+/** `reference` is the sentence that says where the text of the Apache licence is. */
+export function copyright({ projectDir, dependencies }: Sources, reference: string): string {
+  const read = (file: string): string => readFileSync(join(projectDir, file), "utf8");
   const others = dependencies.map((folder) => licenceOf(join(projectDir, folder)));
-  const text = `${read("NOTICE").trim()}
+  return `${read("NOTICE").trim()}
 
 Quorate is under the Apache License, Version 2.0.
-${REFERENCE}
+${reference}
 
 ${RULE}
 ${read("dist/LICENCES.txt").trim()}
 
 ${others.join("\n\n")}
 `;
-  return text.replaceAll(APACHE, REFERENCE);
 }
 
-/** @param {string} folder */
-function licenceOf(folder) {
+function licenceOf(folder: string): string {
   const { name, version, license } = readPackage(folder);
   const files = readdirSync(folder);
   const own = files.filter((file) => /^(licen[cs]e|copying|notice)([.-].*)?$/i.test(file));
@@ -42,8 +48,7 @@ function licenceOf(folder) {
   return [RULE, `${name} ${version}, ${license}`, "", ...texts].join("\n");
 }
 
-/** @param {string} folder */
-function licenceInReadme(folder) {
+function licenceInReadme(folder: string): readonly string[] {
   const readme = readFileSync(join(folder, "README.md"), "utf8");
   const [, section] = /^#+ *licen[cs]e\b[^\n]*\n([^]*?)(?=^#|$(?![^]))/im.exec(readme) ?? [];
   return section === undefined ? [] : [section.trim()];
