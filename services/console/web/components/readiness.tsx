@@ -69,8 +69,8 @@ function Row({ node, verdict, evidence, fencing, moves, maxMs, obstacles }: Node
         )}
         {moves.map(({ resource, to, evidence: { level, atMs }, isNeedless }) => (
           <p>
-            {resource} → {to.join(", ")} {isNeedless && <span class="tag">needless</span>}{" "}
-            <Age label={level} atMs={atMs} />
+            {resource} → {to.join(", ")} <Age label={level} atMs={atMs} />{" "}
+            {isNeedless && <span class="tag">needless</span>}
           </p>
         ))}
         {moves.length + own.length === 0 && <p>Nothing would move</p>}
