@@ -60,7 +60,7 @@ describe("a drill without faults", () => {
     { name: "two nodes with two levels", nodes: 2, layout: "levels", cycles: 4 },
     { name: "two nodes with watchdogs", nodes: 2, watchdogs: true, cycles: 2 },
     { name: "two nodes and a witness", nodes: 3, groups: 1, witnesses: ["n3"], cycles: 2 },
-  ] as const)("proves $name, with no alert", ({ name: _, cycles, ...shape }) => {
+  ] as const)("proves $name, with no alert", ({ cycles, ...shape }) => {
     const trial = new Trial(shape);
     trial.start();
     const { id, nodes } = trial.state;

@@ -1,7 +1,7 @@
 /**
- * Carries out the fence drill that the log holds. The DC tests the devices, switches the outlets off
- * and on, and commits the verdict. A node without a leader only switches them on, and commits its
- * observations later. Source: docs/adr/0041-drills.md.
+ * Carries out the fence drill that the log holds. The DC tests the devices, switches the outlets
+ * off and on, and commits the verdict. A node without a leader only switches them on, and commits
+ * its observations later. Source: docs/adr/0041-drills.md.
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
@@ -195,7 +195,7 @@ export class FenceDrills {
     );
   }
 
-  /** Sends the `off` if this DC's own setup was committed. Returns false if it calls the drill off. */
+  /** Sends the `off` if this DC's setup was committed. Returns false if it ends the drill. */
   #cutIfProposer(turn: Turn, { requestId, atMs }: NonNullable<Work["setup"]>): boolean {
     const { work, drill, time } = turn;
     if (this.#context.replica.requests.get(requestId) === null) {
@@ -217,7 +217,7 @@ export class FenceDrills {
     return true;
   }
 
-  /** A node that returns much later must not switch on a machine that has been switched off since. */
+  /** A node that returns much later must not switch on a machine that is now meant to be off. */
   #restoreAlone(turn: Turn): void {
     const { drill, work, report, time, elapsedMs } = turn;
     const limitMs = drill.holdMs + drill.returnMs;
@@ -280,7 +280,7 @@ function downNodes(drill: FenceDrill, report: MembershipReport): readonly NodeNa
   return drill.boots.flatMap(({ node, bootId }) => (running.get(node) === bootId ? [] : node));
 }
 
-/** A swap has two ends, and the drill has tried only one, so all plugs of both nodes are suspect. */
+/** The drill has tried only one end of a swap, so all plugs of both nodes are suspect. */
 function plugsToQuarantine(
   { drill, work, state }: Turn,
   { outcome, finding: cause, victims }: Extract<DrillVerdict, { kind: "end" }>,
