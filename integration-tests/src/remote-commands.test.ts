@@ -98,6 +98,23 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   "cluster stop",
   "cluster start",
   "wait healthy",
+  "rolling reboot --dry-run",
+  "rolling status",
+  "drill start --dry-run",
+  "drill status",
+  "drill results",
+  "drill clear node2",
+  ...["rolling", "drill"].flatMap((kind) =>
+    ["pause", "resume", "abort"].map((verb) => ({
+      line: `${kind} ${verb}`,
+      refusal: /no run is in progress/,
+    })),
+  ),
+  "crash-reports enable --dry-run",
+  "crash-reports status",
+  "crash-reports disable",
+  "fence list",
+  "fence plan",
   "fence rehearse",
   "fence history",
   "preflight",
@@ -108,6 +125,8 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   "alarm --message test",
   "notify list",
   "notify test hook",
+  "notify add HOME/recipient.yaml",
+  "notify remove extra",
   "notify deadletters",
   "notify retry --all",
   "notify silence hook --for 1min --reason test",
@@ -132,6 +151,8 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
     line: "fence confirm node2 --yes-i-have-checked-that-it-is-off",
     refusal: /node2 is a member|heard|reachable|heartbeat/,
   },
+  "fence node node3",
+  "wait healthy",
   "fence node3",
   "fence create spare apc-pdu-snmp ip=127.0.0.1 pcmk_host_list=none",
   // These need the cluster key or the node's own store, and are refused by design
@@ -158,6 +179,8 @@ beforeAll(async () => {
   });
   installScriptedAgent(cluster.layout.dir);
   admin = await logInAs(cluster, "ada", "administrator");
+  const recipient = { name: "extra", kind: "webhook", url: webhook.url };
+  writeFileSync(join(admin.home, "recipient.yaml"), JSON.stringify(recipient));
 });
 afterAll(async () => {
   await cluster?.close();
