@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import type { SimNode } from "./sim-node.ts";
 import { World, type WorldOptions } from "./world.ts";
 import { FIXED_OPTIONS } from "./world/cluster-options.ts";
+import { QUICK_TIMING } from "./world/timing.ts";
 
 const RESOURCES = 6;
 /** Longer than the wait of a node without quorum before its alarm, and than any watchdog. */
@@ -225,4 +226,19 @@ test("start waits for a node whose disk is slow, so that its resources start onc
   start();
   run(15_000);
   expect([running(), resourcesOf("resource.started").length]).toEqual([before, RESOURCES]);
+});
+
+test("another stop holds a cluster that is about to start after power-on", () => {
+  const { nodes, run, running, stop, isStopped } = cluster({
+    timing: { ...QUICK_TIMING, initialDeadTimeMs: 30_000 },
+  });
+  stop();
+  run(5_000);
+  for (const node of nodes) node.powerOff();
+  for (const node of nodes.slice(0, 2)) node.powerOn();
+  run(15_000);
+  expect(isStopped()).toBe(true);
+  stop();
+  run(LONG_MS);
+  expect([isStopped(), running()]).toEqual([true, []]);
 });

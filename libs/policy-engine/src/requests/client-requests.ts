@@ -34,6 +34,7 @@ import type { StepOutput } from "../io/step-output.ts";
 import type { Liveness } from "../liveness/liveness.ts";
 import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
 import { PendingReads } from "./pending-reads.ts";
+import { withRunningBoots } from "./cluster-stop-request.ts";
 import { refusalOf } from "./rejection-entry.ts";
 import type { RequestCommand } from "../io/request-command.ts";
 import { PendingRequests } from "./pending-requests.ts";
@@ -242,7 +243,8 @@ export class ClientRequests {
     }
     if (command.kind === "document" || command.kind === "letters") {
       const refused = documentsRefusal(replica);
-      return refused === null ? command : refusalOf(command, refused);
+      if (refused !== null) return refusalOf(command, refused);
+      return withRunningBoots(command, this.#options.observations.report);
     }
     if (command.kind === "rolling") {
       const refused = rollingRefusal(replica);

@@ -41,13 +41,15 @@ export function applyDocument(replica: Replica, index: LogIndex, command: Change
   return { events: eventsOf(replica, command), error: null };
 }
 
-/** Copies the request into the CIB's status section, for the scheduler. */
+/** Copies the request into the CIB's status section. Its text lists the running boots. */
 function applyClusterStop(replica: Replica, command: ChangeDocument): readonly EventDraft[] {
   const { text, by, atMs } = command;
   const isRequested = text !== "";
-  if (isRequested === isClusterStopRequested(replica.cib)) return [];
-  const bootIds = [...replica.nodes.values()].flatMap(({ bootId }) => bootId ?? []);
+  const wasRequested = isClusterStopRequested(replica.cib);
+  const known = [...replica.nodes.values()].flatMap(({ bootId }) => bootId ?? []);
+  const bootIds = [...new Set([...known, ...text.split(" ")])];
   replica.cib = withClusterStop(replica.cib, isRequested ? bootIds : null);
+  if (isRequested === wasRequested) return [];
   const about = { data: { by } };
   return isRequested
     ? [draft("cluster.stopping", "info", atMs, `${by} is stopping the cluster`, about)]

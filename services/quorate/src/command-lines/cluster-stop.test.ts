@@ -175,3 +175,13 @@ test("node start on a node without services names the command that starts them",
   expect(await runCli(["node", "start"], environment, "1.2.3")).toBe(102);
   expect(errors).toContain("run `systemctl start quorate.target` there");
 });
+
+test("cluster stop repeats its request, which ends the countdown after a power-on", async () => {
+  [answers, document] = [[stopped()], "stop"];
+  expect([await run("cluster stop"), requests]).toEqual([0, ["stop"]]);
+});
+
+test("node stop keeps a node out of a stopped cluster that starts later", async () => {
+  answers = [stopped()];
+  expect([await run("node stop node3"), requests]).toEqual([0, ["attribute"]]);
+});

@@ -131,12 +131,13 @@ export class ClusterStop {
   }
 
   /**
-   * True if no reachable node is still in the boot with which it left. Before the nodes have left,
-   * the boots at the request count: the power may fail in the middle of the stop.
+   * True if no reachable node is still in the boot that it had at the last request, or with which
+   * it left. The power may fail before the nodes have left.
    */
   #haveAllRebooted(report: MembershipReport): boolean {
     const { replica } = this.#options;
-    const boots = isClusterStopped(replica) ? knownBoots(replica) : clusterStopBoots(replica.cib);
+    const left = isClusterStopped(replica) ? knownBoots(replica) : [];
+    const boots = [...clusterStopBoots(replica.cib), ...left];
     const running = [report, ...report.peers.filter(isReachable)];
     return !running.some(({ bootId }) => bootId !== null && boots.includes(bootId));
   }

@@ -64,8 +64,9 @@ async function stop(cli: Cli, { wait }: Options): Promise<number> {
   }
   if (!(await isRequested(cli))) {
     failIfAny("nothing was stopped", [...(await runObstacles(cli)), ...stopObstacles(before)]);
-    await request(cli, "stop");
   }
+  // A repeated request holds nodes that were powered on since the first one
+  await request(cli, "stop");
   if (wait === 0) {
     cli.printText("The cluster is stopping. To wait for that, run: quorate cluster stop");
     return EXIT.ok;

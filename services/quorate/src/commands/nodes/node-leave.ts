@@ -28,6 +28,9 @@ const WAIT_SECONDS = 600;
  */
 const OFFLINE_POLLS = 4;
 
+const STAYS_OUT =
+  ". It stays out when the cluster starts, unless it has rebooted since the cluster was stopped";
+
 interface Waiting {
   readonly wait: number;
 }
@@ -64,9 +67,12 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   }
   const target = nodeOf(before, wanted);
   const { name, online, unclean, pending } = target;
-  if (isStopped(before)) {
-    if (before.haveQuorum) await awaitDisarmed(cli, before, { name, seconds: wait });
-    cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
+  if (isStopped(before) && !isWitness(target)) {
+    const now = before.haveQuorum ? await leaveStoppedCluster(cli, name) : before;
+    if (!isStopped(now)) return stop(cli, name, { wait });
+    if (now.haveQuorum) await awaitDisarmed(cli, now, { name, seconds: wait });
+    const more = now.haveQuorum ? STAYS_OUT : armedWarning(target);
+    cli.printText(outText(name) + more);
     return EXIT.ok;
   }
   const warning = isReachable(before, target) ? quorumWarning(before, name) : null;
@@ -84,8 +90,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       return EXIT.ok;
     }
   }
-  const value = String(Math.floor(cli.environment.wallMs() / 1000));
-  await client.setAttribute({ node: name, name: REQUEST, value });
+  await requestLeave(cli, name);
   if (wait === 0) {
     cli.printText(`${name} will leave as soon as its resources have moved`);
     return EXIT.ok;
@@ -130,6 +135,23 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   await awaitSafeToStop(cli, latest, { name, seconds: wait });
   cli.printText(outcome);
   return EXIT.ok;
+}
+
+async function requestLeave(cli: Cli, name: string): Promise<void> {
+  const value = String(Math.floor(cli.environment.wallMs() / 1000));
+  await (await cli.client()).setAttribute({ node: name, name: REQUEST, value });
+}
+
+/** Keeps the node out when the cluster starts, and returns the status after that. */
+async function leaveStoppedCluster(cli: Cli, name: string): Promise<ClusterStatus> {
+  const client = await cli.client();
+  try {
+    await requestLeave(cli, name);
+  } catch (error) {
+    // The other nodes may be shutting down at the same time
+    if ((await client.status()).haveQuorum) throw error;
+  }
+  return client.status();
 }
 
 /** Waits until the services of a node that runs no resources can stop without harm. */
