@@ -6,6 +6,7 @@ import { describe, expect, test } from "vitest";
 import { Stage } from "./directed/stage.ts";
 import { runScenario } from "./scenario.ts";
 import type { WorldOptions } from "./world.ts";
+import { FIXED_OPTIONS } from "./world/cluster-options.ts";
 
 const RUN_MS_MAX = 120_000;
 const withoutHomes = (cib: string): string =>
@@ -321,11 +322,23 @@ test("a node that rejoins without having rebooted does not count as back", () =>
   expect(trial.drained).toEqual([node.name]);
 });
 
-test("a witness that fails during the hook prevents the reboot", () => {
+test("a failure elsewhere halts the run only after the hook, and before the reboot", () => {
+  const trial = new Trial({ groups: 3, options: { ...FIXED_OPTIONS, failureTimeoutMs: 0 } });
+  trial.world.rolling.hookMs = 15_000;
+  trial.start();
+  const { turn } = trial.until(() => trial.world.rolling.begun.length > 0);
+  trial.nodes.find(({ active }) => active.has("g0-ip"))!.kill("g0-ip");
+  trial.run(13_000);
+  expect(trial.state.state).toBe("running");
+  expect(trial.untilRest().reason).toMatch(/^monitor of g0-ip failed/);
+  expect([trial.drained, trial.reboots]).toEqual([[turn!.node], []]);
+});
+
+test("a witness whose policy-engine ends during the hook prevents the reboot", () => {
   const trial = new Trial({ witnesses: ["n3"] });
   trial.start();
   trial.until(() => trial.world.rolling.begun.length > 0);
-  trial.node("n3").powerOff();
+  trial.node("n3").services.kill("policy-engine");
   expect([trial.untilRest().reason, trial.reboots]).toEqual(["waited 20 s for n3 to respond", []]);
 });
 

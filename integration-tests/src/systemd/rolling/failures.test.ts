@@ -62,21 +62,24 @@ describe.runIf(HAS_MACHINES)("three machines", { timeout: LIMIT_MS }, () => {
     );
     const status = async (): Promise<string> => (await node.run("quorate status -1")).stdout;
     await expect.poll(status, { timeout: 60_000 }).toContain(`${turn!.node} stays drained`);
-    console.log(followed.stdout, await status(), (await node.run("quorate rolling status")).stdout);
     expect(await inStandby()).toEqual([turn!.node]);
     await node.must("quorate rolling abort");
     await expect.poll(inStandby).toEqual([]);
     expect(boots()).toBe(3);
   });
 
-  test("a hook that hangs is stopped, although the node's services restart meanwhile", async () => {
+  test("a hook that hangs is stopped, although the policy-engine restarts meanwhile", async () => {
     await install("slow", "echo began >> /run/slow; sleep 600");
-    await (await dc()).must(`${REBOOT} --detach --hook slow --hook-timeout 25s`);
+    await (await dc()).must(`${REBOOT} --detach --hook slow --hook-timeout 60s`);
     const { turn } = await untilRun(shared(), ({ turn: one }) => one?.step === "hook");
     const node = shared().machine(turn!.node);
-    await node.must("until test -e /run/slow; do sleep 0.2; done; systemctl restart quorate-node");
+    await node.must(
+      "until test -e /run/slow; do sleep 0.2; done; systemctl restart quorate-policy-engine",
+    );
+    // systemd has killed everything in the control group of the policy-engine
+    expect(await node.must("cat /proc/$(pgrep -xf 'sleep 600')/cgroup")).not.toContain("quorate");
     expect((await untilRun(shared())).reason).toContain(
-      `slow on ${node.name} was stopped after 25 s`,
+      `slow on ${node.name} was stopped after 60 s`,
     );
     expect(await node.must("cat /run/slow; pgrep -xf 'sleep 600' || true")).toBe("began\n");
     await node.must("quorate rolling abort");

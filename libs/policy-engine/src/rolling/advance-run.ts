@@ -125,9 +125,16 @@ function troubleOf(context: TurnContext, kind: RunKind): Verdict | null {
   const down = mayBeDown ? othersDown(context) : downNodes(replica);
   if (down.length > 0)
     return { kind: "halt", reason: `${namesText(down)} ${down.length > 1 ? "are" : "is"} down` };
-  if (run.state === "aborting") return null;
+  // A halt would lose the result of a task that has begun. The failure halts the run afterwards
+  if (run.state === "aborting" || isNodeAtWork(run)) return null;
   const failure = failuresOf(context).find(({ key }) => !turn.knownFailures.includes(key));
   return failure === undefined ? null : { kind: "halt", reason: failure.text };
+}
+
+/** True from the start of a hook until its result, and from the start of a reboot. */
+function isNodeAtWork({ turn, reports }: RunInput["run"]): boolean {
+  const isRebooting = turn?.task?.action === "reboot" && reports.length > 0;
+  return isRebooting || reports.some(({ outcome }) => outcome === "started");
 }
 
 function othersDown({ replica, turn }: TurnContext): readonly NodeName[] {
@@ -212,14 +219,15 @@ function endTurn(context: TurnContext, outcome: RunNode["outcome"], detail: stri
 function halt(context: TurnContext, verdict: Extract<Verdict, { kind: "halt" }>): CommandDraft {
   const { run, turn } = context;
   const facts = { ...run.facts, ...verdict.facts };
+  const hasHook = turn.task?.action === "hook" && isNodeAtWork(run);
+  const reason = `${verdict.reason}${hasHook ? `; the hook on ${turn.node} may still be running` : ""}`;
   if (run.state === "aborting")
     return progress(context, {
       state: "aborted",
-      reason: `${run.reason}; ${verdict.reason}`,
+      reason: `${run.reason}; ${reason}`,
       facts,
     });
   const isDrained = turn.isDrained && turn.phase !== "drain" && othersDown(context).length === 0;
-  const { reason } = verdict;
   return progress(context, { state: "halted", reason, facts, turn: { ...held(turn), isDrained } });
 }
 

@@ -9,7 +9,7 @@ export interface RunInput {
   readonly replica: Replica;
   readonly run: RollingRun;
   readonly dc: NodeName;
-  /** The nodes and witnesses with which the DC does not exchange heartbeats. */
+  /** The nodes and witnesses that could not vote now. */
   readonly unreachable: readonly NodeName[];
   /** The time in this phase and step. A new DC counts from zero. */
   readonly elapsedMs: number;

@@ -1,10 +1,13 @@
 /** Which nodes take part in a rolling run, whether they are up, and in which order they go. */
 import { isClusterStopRequested } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import type { MembershipReport } from "@quorate/membership";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import { type ClusterSurvey, servingNodes } from "./cluster-survey.ts";
+
+/** Longer than the interval at which an idle policy-engine shows that it works. */
+const ENGINE_SILENCE_MS_MAX = 5_000;
 
 /** Returns all nodes except witnesses, which are recorded as having left without ever joining. */
 export function workingNodes({ nodes }: Pick<Replica, "nodes">): readonly NodeName[] {
@@ -19,11 +22,17 @@ export function downNodes(replica: Replica): readonly NodeName[] {
   );
 }
 
+/** Returns the nodes and witnesses that could not vote now. Heartbeats alone do not show that. */
 export function unreachableNodes(replica: Replica, report: MembershipReport | null): NodeName[] {
-  const mutual = report?.peers.filter((peer) => peer.mutual && peer.state === "alive") ?? [];
+  const mutual = report?.peers.filter(canVote) ?? [];
   return [...replica.nodes.keys()].filter(
     (node) => node !== report?.node && !mutual.some((peer) => peer.node === node),
   );
+}
+
+function canVote({ mutual, state, progress }: PeerReport): boolean {
+  const isWorking = (progress?.policyEngineAgeMs ?? Infinity) < ENGINE_SILENCE_MS_MAX;
+  return mutual && state === "alive" && isWorking && progress?.diskWaitMs === undefined;
 }
 
 /** Returns what a node or witness has yet to do to be a full member, to follow its name. */

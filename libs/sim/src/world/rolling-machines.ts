@@ -39,6 +39,8 @@ export class RollingMachines {
   readonly upToDate: Set<NodeName> = new Set();
   /** The machines that stay off after their reboot. */
   readonly unbootable: Set<NodeName> = new Set();
+  /** The least duration of a hook. */
+  hookMs = 500;
   /** Each hook and reboot that has begun, such as `hook n1`. */
   readonly begun: string[] = [];
   readonly #world: Surroundings;
@@ -90,7 +92,7 @@ export class RollingMachines {
     const { queue, prng } = this.#world;
     const failure = { outcome: "failed", detail: `the hook on ${name} exited with 1` } as const;
     const result = this.failingHooks.has(name) ? failure : OK;
-    const hook = { id, bootId, endsAtMs: queue.nowMs + 500 + prng.below(1_500), result };
+    const hook = { id, bootId, endsAtMs: queue.nowMs + this.hookMs + prng.below(1_500), result };
     this.#hooks.set(name, hook);
     this.begun.push(`hook ${name}`);
     return hook;

@@ -21,6 +21,8 @@ export interface HookStart {
   readonly program: string;
   readonly env: Record<string, string>;
   readonly timeoutMs: number;
+  /** True under systemd. */
+  readonly hasOwnScope: boolean;
 }
 
 const POLL_MS = 250;
@@ -29,22 +31,26 @@ const START_TIMEOUT_MS = 10_000;
 const KILL_AFTER_SECONDS = 30;
 
 /**
- * Arguments: run directory, log file, id, seconds, program. The hook gets niceness 0, not ours. The
- * status is "timeout" only if the time has passed, because a hook may exit with 124 itself.
+ * Arguments: a marker, run directory, log file, id, seconds, program. The hook inherits neither our
+ * niceness nor our protection from the OOM killer. The status is "timeout" only if the time has
+ * passed, because a hook may exit with 124 itself.
  */
-const SUPERVISOR = `
+const SUPERVISOR = `shift
 began=$(cut -d. -f1 /proc/uptime)
-nice -n $((0 - $(nice))) timeout -k ${KILL_AFTER_SECONDS} "$4" "$5" >"$2" 2>&1 &
-group=$!; wait $group; code=$?
+{ echo 0 >/proc/self/oom_score_adj; } 2>/dev/null
+nice -n $((0 - $(nice))) timeout -k ${KILL_AFTER_SECONDS} "$4" "$5" >>"$2" 2>&1 &
+group=$!; wait $group 2>/dev/null; code=$?
 if [ $code = 124 ] || [ $code = 137 ]; then
-  [ $(($(cut -d. -f1 /proc/uptime) - began)) -lt "$4" ] || { code=timeout; kill -KILL -$group; }
+  [ $(($(cut -d. -f1 /proc/uptime) - began)) -lt "$4" ] || { code=timeout; kill -KILL -$group 2>/dev/null; }
 fi
 echo "$3 $code" >"$1/hook.ended"`;
-const LAUNCHER = `
-script=$1; shift
-(umask 077; : >"$2") || exit 1
-setsid sh -c "$script" quorate-hook "$@" </dev/null >/dev/null 2>&1 &
+/** Arguments: the supervisor, the command that starts it, and its arguments after the marker. */
+const LAUNCHER = `script=$1 runner=$2; shift 2
+(umask 077; : >"$2"; printf '%s\\n' "$script" >"$1/hook.sh") || exit 1
+setsid $runner sh "$1/hook.sh" quorate-hook "$@" </dev/null >/dev/null 2>>"$2" &
 echo "$3 $!" >"$1/hook.began"`;
+/** systemd kills what is left in the control group of a unit that stops, so the hook leaves ours. */
+const OWN_SCOPE = "systemd-run --scope --quiet --collect --slice=system.slice --";
 
 /** Starts the hook, unless it was already started under this id. */
 export async function startHook(paths: HookPaths, start: HookStart): Promise<void> {
@@ -53,7 +59,15 @@ export async function startHook(paths: HookPaths, start: HookStart): Promise<voi
   if (await isHookRunning(paths))
     throw new QuorateError("QUORATE_EXISTS", "an earlier hook is still running");
   const seconds = String(Math.ceil(timeoutMs / 1000));
-  const given = [SUPERVISOR, paths.run, paths.log, String(id), seconds, program];
+  const given = [
+    SUPERVISOR,
+    start.hasOwnScope ? OWN_SCOPE : "",
+    paths.run,
+    paths.log,
+    String(id),
+    seconds,
+    program,
+  ];
   const args = ["-c", LAUNCHER, "quorate-hook", ...given];
   const options = { command: "/bin/sh", args, env, cwd: "/", timeoutMs: START_TIMEOUT_MS };
   const { code, stderr } = await runProcess(options).result;

@@ -35,6 +35,7 @@ function perform(order: Partial<TaskOrder>, signal = new AbortController().signa
     places: { directories: [join(dir, "hooks")], owner: process.getuid!() },
     paths: { run: dir, log: join(dir, "hook.log") },
     rebootFlag: join(dir, "reboot-required"),
+    isSystemdUnit: false,
     machine: {
       whyNoReboot: async () => null,
       isStopping: async () => false,

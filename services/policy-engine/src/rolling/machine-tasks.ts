@@ -13,6 +13,8 @@ export interface MachineTaskParts {
   readonly paths: HookPaths;
   /** The file whose presence asks for a reboot. */
   readonly rebootFlag: string;
+  /** True if this process runs as root under systemd. */
+  readonly isSystemdUnit: boolean;
   readonly machine: {
     /** Resolves with the reason why `reboot` would fail, or with null. */
     whyNoReboot(): Promise<string | null>;
@@ -81,7 +83,8 @@ export function createMachineTasks(parts: MachineTaskParts): MachineTasks {
   async function runHook({ id, hook, hookTimeoutMs, mayBegin }: TaskOrder): Promise<TaskResult> {
     if (mayBegin) {
       const { program } = await findHook(places, hook);
-      await startHook(paths, { id, program, env, timeoutMs: hookTimeoutMs });
+      const hasOwnScope = parts.isSystemdUnit;
+      await startHook(paths, { id, program, env, timeoutMs: hookTimeoutMs, hasOwnScope });
     }
     const end = await awaitHook(paths, id, parts.signal);
     if (end === 0) return OK;

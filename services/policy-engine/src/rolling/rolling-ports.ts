@@ -1,4 +1,5 @@
 /** Connects the background tasks of rolling runs to this machine and to the analysis thread. */
+import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type NodeName, reasonOf } from "@quorate/core";
 import {
@@ -28,6 +29,7 @@ export function tasksOfThisMachine({ config, shutdown }: StartOptions): MachineT
     },
     paths: { run: config.paths.run, log: join(config.paths.data, "hook.log") },
     rebootFlag: REBOOT_FLAG,
+    isSystemdUnit: process.getuid?.() === 0 && existsSync("/run/systemd/system"),
     machine: systemdPower(config),
     secrets: () => secretsOfNode(config),
     signal: ending.signal,
