@@ -38,7 +38,7 @@ export function addCibHistoryCommands(cib: Command, cli: Cli): void {
   const command = cib
     .command("revert")
     .description("restore the configuration of an earlier version")
-    .argument("<version>", VERSION_HELP, parseVersion)
+    .argument("<version>", `${VERSION_HELP}; to undo 0.42, name 0.41`, parseVersion)
     .option(
       "--if-version <version>",
       "refuse unless this is still the current version; --dry-run prints it",

@@ -44,7 +44,7 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
   addChange(cli, ban, banResource);
   const clear = resource
     .command("clear <resource>")
-    .description("remove a resource's move constraints");
+    .description("remove a resource's moves and bans; stickiness may keep it where it is");
   addChange(cli, clear, clearMoves);
 }
 
