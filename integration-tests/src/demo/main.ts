@@ -294,10 +294,15 @@ async function showStatus(cluster: Cluster, node: string): Promise<void> {
 }
 
 async function keepRunning(cluster: Cluster, consoleLink?: string): Promise<void> {
-  const socket = join(cluster.machine("node1").place.dir, "run", "policy-engine.sock");
-  process.stdout.write(
-    `\nThe cluster goes on running; Ctrl-C ends it and removes everything. In another shell:\n  ${installation.command} --connect unix:${socket} status --watch\n  ${installation.command} --connect unix:${socket} events --follow\nLogs: ${cluster.layout.dir}/node*/log\n`,
-  );
+  // The configuration names the node's socket, and also the directories of its agents
+  const config = join(cluster.machine("node1").place.dir, "quorate.yaml");
+  process.stdout.write(`
+The cluster goes on running; Ctrl-C ends it and removes everything. In another shell:
+  export QUORATE_CONFIG=${config}
+  ${installation.command} status --watch
+  ${installation.command} events --follow
+Logs: ${cluster.layout.dir}/node*/log
+`);
   if (consoleLink !== undefined)
     process.stdout.write(
       `\nOpen the console, and press "Cut power" on a node:\n  ${consoleLink}\n`,

@@ -61,9 +61,9 @@ export interface CliEnvironment {
    */
   keepDetails?(details: string): string | null;
   connect(address: string): Promise<QuorateClient>;
-  /** Milliseconds since the Unix epoch. */
   /** Resolves with the command's connection if that leads to another machine, otherwise null. */
   readonly remoteClient?: () => Promise<QuorateClient | null>;
+  /** Milliseconds since the Unix epoch. */
   wallMs(): number;
   /**
    * Calls `handler` once on Ctrl-C, SIGTERM, SIGHUP or a closed output pipe. Returns a function
