@@ -130,7 +130,14 @@ export {
 export { nodeAttributeMasker } from "./secrets/node-attributes.ts";
 export { expandReferences, hasReferences, referenceResolver } from "./references.ts";
 export type { ResolveReference } from "./references.ts";
-export { freeId, nodeAttributePairs, nodeAttributeXml, pairIn } from "./nvpair-edit.ts";
+export {
+  configuredNode,
+  configuredNodes,
+  freeId,
+  nodeAttributePairs,
+  nodeAttributeXml,
+  pairIn,
+} from "./nvpair-edit.ts";
 export type { PairSetting } from "./nvpair-edit.ts";
 export { plainParameters } from "./options/read-parameters-ignoring-rules.ts";
 export { serializeXml } from "./xml/serialize-xml.ts";

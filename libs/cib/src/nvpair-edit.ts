@@ -46,9 +46,13 @@ export function nodeAttributePairs(
     .filter((pair) => attribute(pair, "name") === name);
 }
 
-function configuredNode(root: XmlElement, name: string): XmlElement | null {
+export function configuredNodes(root: XmlElement): readonly XmlElement[] {
   const nodes = child(child(root, "configuration") ?? root, "nodes");
-  const all = nodes === null ? [] : children(nodes, "node");
+  return nodes === null ? [] : children(nodes, "node");
+}
+
+export function configuredNode(root: XmlElement, name: string): XmlElement | null {
+  const all = configuredNodes(root);
   return all.find((one) => (attribute(one, "uname") ?? attribute(one, "id")) === name) ?? null;
 }
 

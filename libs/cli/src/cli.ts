@@ -79,6 +79,10 @@ export function createCli(
   };
 }
 
+export function writeWarnings({ environment }: Cli, texts: readonly string[]): void {
+  for (const text of texts) environment.writeError(`warning: ${visibleLine(text)}\n`);
+}
+
 /** Adds `--output-as text|json`, named after the option of Pacemaker's tools. */
 export function withOutputAs(command: Command): Command {
   return command.addOption(

@@ -10,7 +10,7 @@ export { fetchCib } from "./cib/live-cib.ts";
 export { activityOf, awaitActivity, failedResources } from "./cib/resource-activity.ts";
 export { fetchDecision, fetchTransition } from "./cib/fetch-scheduler-decision.ts";
 export type { FetchedDecision } from "./cib/fetch-scheduler-decision.ts";
-export { createCli, withOutputAs } from "./cli.ts";
+export { createCli, withOutputAs, writeWarnings } from "./cli.ts";
 export type { Cli, CliRun, OutputAs } from "./cli.ts";
 export { callOrFallback } from "./connection/call-or-fallback.ts";
 export { connectTo } from "./connection/connect.ts";

@@ -15,7 +15,6 @@ export const EVENT_FAMILIES = [
   "cib",
   "notifier",
 ] as const;
-export type EventFamily = (typeof EVENT_FAMILIES)[number];
 export const EVENT_SEVERITIES = ["info", "warning", "error", "critical"] as const;
 export type EventSeverity = (typeof EVENT_SEVERITIES)[number];
 

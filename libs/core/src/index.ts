@@ -101,7 +101,7 @@ export {
   eventPosition,
   incidentId,
 } from "./event.ts";
-export type { ClusterEvent, EventFamily, EventSeverity } from "./event.ts";
+export type { ClusterEvent, EventSeverity } from "./event.ts";
 export { compareAuthority } from "./ids.ts";
 export type {
   Authority,

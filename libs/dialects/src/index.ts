@@ -4,7 +4,7 @@ export { readArguments, readRuleArguments, readStatements } from "./read/read-st
 export type { ReadStatements } from "./read/read-statements.ts";
 export { readScore } from "./read/score.ts";
 export { selectedIds } from "./print/select-elements.ts";
-export { nearestWord } from "./read/keywords.ts";
+export { nearestWordHint } from "./read/keywords.ts";
 export { planPcsStep, readPcsLine } from "./pcs/interpret.ts";
 export type { PcsStepResult } from "./pcs/interpret.ts";
 export type { PcsLine, Step as PcsStep } from "./pcs/call.ts";

@@ -5,12 +5,12 @@ import {
   attribute,
   child,
   children,
+  configurationOf,
   descendants,
-  makeElement,
   withAttribute,
+  withCanonicalCase,
   withChildren,
   withSection,
-  withCanonicalCase,
 } from "@quorate/cib";
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import type { Draft } from "./draft.ts";
@@ -35,10 +35,7 @@ export function changeConfiguration(
   statements: readonly Statement[],
   mode: ChangeMode,
 ): Result<XmlElement, CibError> {
-  const draft = new ConfigurationDraft(
-    child(root, "configuration") ?? makeElement("configuration"),
-    mode,
-  );
+  const draft = new ConfigurationDraft(configurationOf(root), mode);
   // Apply `monitor` and `fencing_topology` statements last, because they can depend on resources
   // and nodes that are defined later in the text
   const isLate = (statement: Statement): boolean =>

@@ -3,7 +3,7 @@ import { parseXml } from "@quorate/cib";
 import { completeIds } from "./complete-ids.ts";
 import { type Draft, type DraftElement, draftOf, elementOf } from "./draft.ts";
 import type { AddConstraintIntent, UpdateConstraintIntent } from "./intent.ts";
-import { refuse, suggestion } from "./refusal.ts";
+import { oneWithId, refuse } from "./refusal.ts";
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 
@@ -56,9 +56,7 @@ export function updateConstraint(draft: Draft, { id, settings }: UpdateConstrain
 
 export function constraintOf(draft: Draft, id: string): DraftElement {
   const all = draft.items("constraints");
-  const ids = all.map((one) => one.id);
-  const hint = (): string => suggestion(id, ids) || "; see `quorate constraint list`";
-  return all[ids.indexOf(id)] ?? refuse("notFound", `there is no constraint ${id}${hint()}`);
+  return oneWithId(all, id, { what: "constraint", advice: "see `quorate constraint list`" });
 }
 
 function missingDefaults({ type, style }: AddConstraintIntent, given: Attributes): Attributes {

@@ -2,7 +2,14 @@
  * Describes the differences between two configurations in words. Values are shown only for cluster
  * options, because resource parameters may be secret. Pure.
  */
-import { type XmlElement, attribute, child, descendants, equalElements } from "@quorate/cib";
+import {
+  type XmlElement,
+  attribute,
+  children,
+  configurationOf,
+  descendants,
+  equalElements,
+} from "@quorate/cib";
 import { SECRET_MASK, maskValue } from "@quorate/core";
 
 /** Configuration sections that hold name/value options. */
@@ -11,17 +18,13 @@ const DETAILS_MAX = 8;
 
 /** Returns one line per change, in document order. `before` and `after` are whole CIB documents. */
 export function changesBetween(before: XmlElement, after: XmlElement): readonly string[] {
-  const [old, next] = [before, after].map((root) => child(root, "configuration")?.children ?? []);
-  const names = new Set([...(next ?? []), ...(old ?? [])].map(({ name }) => name));
+  const [old, next] = [configurationOf(before), configurationOf(after)];
+  const names = new Set([...next.children, ...old.children].map(({ name }) => name));
   return [...names].flatMap((name) => {
-    const was = (old ?? []).filter((section) => section.name === name);
-    const is = (next ?? []).filter((section) => section.name === name);
-    const [one, other] = [was, is].map((sections) =>
-      sections.flatMap((section) => section.children),
-    );
-    return OPTIONS.has(name)
-      ? optionChanges(one ?? [], other ?? [])
-      : entryChanges(one ?? [], other ?? []);
+    const entriesOf = (configuration: XmlElement): Elements =>
+      children(configuration, name).flatMap((section) => section.children);
+    const compare = OPTIONS.has(name) ? optionChanges : entryChanges;
+    return compare(entriesOf(old), entriesOf(next));
   });
 }
 

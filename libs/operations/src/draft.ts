@@ -1,5 +1,5 @@
 /** A mutable copy of a CIB's configuration, which a plan or one step of a pcs command edits. */
-import { type XmlElement, child, makeElement, withSection } from "@quorate/cib";
+import { type XmlElement, configurationOf, withSection } from "@quorate/cib";
 import { BEYOND_THIS_NODE, refuse } from "./refusal.ts";
 
 export type Pairs = ReadonlyMap<string, string>;
@@ -113,7 +113,7 @@ export class Draft {
   /** Searches are refused once they have visited `visitsMax` elements in all. */
   constructor(root: XmlElement, visitsMax: number = Infinity) {
     this.original = root;
-    this.configuration = draftOf(child(root, "configuration") ?? makeElement("configuration"));
+    this.configuration = draftOf(configurationOf(root));
     this.#size = visitsMax === Infinity ? 0 : this.configuration.all().length;
     this.#visitsLeft = visitsMax;
   }

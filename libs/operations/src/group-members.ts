@@ -3,7 +3,7 @@ import type { Draft, DraftElement } from "./draft.ts";
 import type { GroupIntent, Position, UngroupIntent } from "./intent.ts";
 import { redirectConstraints } from "./redirect-constraints.ts";
 import { referencesTo, removeWithReferences } from "./references.ts";
-import { refuse, suggestion } from "./refusal.ts";
+import { oneWithId, refuse, suggestion } from "./refusal.ts";
 import { allResources, ancestorsOf, cloneAround, resourceOf } from "./resources.ts";
 
 export function groupResources(draft: Draft, intent: GroupIntent): void {
@@ -64,10 +64,7 @@ export function ungroupResources(draft: Draft, intent: UngroupIntent): void {
 
 export function groupOf(draft: Draft, id: string): DraftElement {
   const groups = allResources(draft).filter(({ name }) => name === "group");
-  const ids = groups.map((one) => one.id);
-  return (
-    groups[ids.indexOf(id)] ?? refuse("notFound", `there is no group ${id}${suggestion(id, ids)}`)
-  );
+  return oneWithId(groups, id, { what: "group" });
 }
 
 /** Returns the group, and creates it if the id is unused. */

@@ -31,7 +31,7 @@ export type {
   SetKind,
 } from "./intent.ts";
 export { readIntents } from "./intent-json.ts";
-export { nodeOf, refuseNode } from "./node-attributes.ts";
+export { knownNode, nodeOf } from "./node-attributes.ts";
 export { ChangeRefused, FORCE_ADVICE, warningOf } from "./change-refused.ts";
 export { ATTEMPTS_MAX, detailsOf, enablesTwoNode, performChange } from "./perform.ts";
 export type { ChangeDetails, ChangeHost, ChangeRequest, Finding, Performed } from "./perform.ts";

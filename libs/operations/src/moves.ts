@@ -11,7 +11,7 @@ import {
 import { isPromotable } from "./attribute-value.ts";
 import { type DraftElement, draftOf, elementOf } from "./draft.ts";
 import type { ClearIntent, MoveIntent } from "./intent.ts";
-import { refuseNode } from "./node-attributes.ts";
+import { knownNode } from "./node-attributes.ts";
 import type { Facts, Planning } from "./planning.ts";
 import { refuse } from "./refusal.ts";
 import { cloneAround, nodesOf, resourceOf } from "./resources.ts";
@@ -66,11 +66,6 @@ function currentNodes(facts: Facts, resource: DraftElement, role: string): reado
   const instances = facts.state().resources.filter(({ configId }) => ids.has(configId));
   const promoted = instances.filter((one) => one.role === "Promoted");
   return nodesOf(role === "Promoted" || promoted.length > 0 ? promoted : instances).toSorted();
-}
-
-function knownNode(facts: Facts, name: string): string {
-  const names = facts.state().nodes.map((node) => node.name);
-  return names.includes(name) ? name : refuseNode(name, names);
 }
 
 function put({ draft, moves }: Planning, move: MoveSpec): void {

@@ -9,6 +9,7 @@ import {
   type XmlElement,
   attribute,
   child,
+  configurationOf,
   makeElement,
   putConstraint,
   sameIdentity,
@@ -20,7 +21,7 @@ import {
  * opposite order, a resource could move or start in between.
  */
 export function narrowChanges(before: XmlElement, after: XmlElement): readonly CibOperation[] {
-  const old = child(before, "configuration") ?? makeElement("configuration");
+  const old = configurationOf(before);
   const edited = (child(after, "configuration")?.children ?? [])
     .map((is) => ({ is, was: child(old, is.name) ?? makeElement(is.name) }))
     .filter(({ was, is }) => was !== is);

@@ -2,7 +2,7 @@
 import { hasTransientAttribute } from "@quorate/cib";
 import { type Draft, type DraftElement, plainPairs, plainSets } from "./draft.ts";
 import type { NodeIntent } from "./intent.ts";
-import type { Planning } from "./planning.ts";
+import type { Facts, Planning } from "./planning.ts";
 import { refuse, suggestion } from "./refusal.ts";
 
 export function setNodeAttributes({ draft, transient }: Planning, intent: NodeIntent): void {
@@ -29,7 +29,12 @@ export function nodeOf(draft: Draft, name: string): DraftElement {
   return nodes[names.indexOf(name)] ?? refuseNode(name, names);
 }
 
-export function refuseNode(name: string, known: readonly string[]): never {
+export function knownNode(facts: Facts, name: string): string {
+  const names = facts.state().nodes.map((node) => node.name);
+  return names.includes(name) ? name : refuseNode(name, names);
+}
+
+function refuseNode(name: string, known: readonly string[]): never {
   const hint = suggestion(name, known) || "; see `quorate node list`";
   return refuse("notFound", `there is no node ${name}${hint}`);
 }

@@ -59,3 +59,14 @@ export function suggestion(given: string, names: Iterable<string>): string {
   const similar = similarName(given, names);
   return similar === null ? "" : `; did you mean ${similar}?`;
 }
+
+/** Returns the element with this id. A refusal suggests a similar id, or else gives the advice. */
+export function oneWithId<Element extends { readonly id: string }>(
+  all: readonly Element[],
+  id: string,
+  { what, advice = "" }: { readonly what: string; readonly advice?: string },
+): Element {
+  const ids = all.map((one) => one.id);
+  const hint = (): string => suggestion(id, ids) || (advice && `; ${advice}`);
+  return all[ids.indexOf(id)] ?? refuse("notFound", `there is no ${what} ${id}${hint()}`);
+}

@@ -2,17 +2,14 @@
 import type { RenameIntent } from "./intent.ts";
 import type { Planning } from "./planning.ts";
 import { RESOURCE_ATTRIBUTES, referencesTo } from "./references.ts";
-import { refuse, suggestion } from "./refusal.ts";
+import { oneWithId, refuse } from "./refusal.ts";
 import { allResources, nodesOf } from "./resources.ts";
 
 export function renameElement({ draft, facts }: Planning, { id, to }: RenameIntent): void {
   const resources = allResources(draft);
   const others = ["resources", "constraints", "tags"].flatMap((section) => draft.items(section));
   const all = [...resources, ...others];
-  const ids = all.map((one) => one.id);
-  const element =
-    all.find((one) => one.id === id) ??
-    refuse("notFound", `there is no resource, constraint or tag ${id}${suggestion(id, ids)}`);
+  const element = oneWithId(all, id, { what: "resource, constraint or tag" });
   // The cluster would start the new resource without waiting for the old one to stop
   const parts = new Set(element.all("primitive").map((one) => one.id));
   const nodes = nodesOf(facts.state().resources.filter(({ configId }) => parts.has(configId)));

@@ -3,7 +3,7 @@ import { parseIntervalMs, similarName } from "@quorate/cib";
 import type { Draft, DraftElement } from "./draft.ts";
 import type { AddOperationIntent, OperationSpec, UpdateOperationIntent } from "./intent.ts";
 import type { Planning } from "./planning.ts";
-import { refuse, suggestion } from "./refusal.ts";
+import { oneWithId, refuse } from "./refusal.ts";
 import { operationsOf, resourceOf } from "./resources.ts";
 
 export const OPERATION_NAMES: readonly string[] = [
@@ -73,9 +73,7 @@ export function updateOperation(draft: Draft, { id, settings }: UpdateOperationI
 export function operationOf(draft: Draft, id: string): DraftElement {
   draft.countSearch();
   const all = draft.items("resources").flatMap((one) => one.all("op"));
-  const ids = all.map((one) => one.id);
-  const hint = (): string => suggestion(id, ids) || "; see `quorate resource op list`";
-  return all[ids.indexOf(id)] ?? refuse("notFound", `there is no operation ${id}${hint()}`);
+  return oneWithId(all, id, { what: "operation", advice: "see `quorate resource op list`" });
 }
 
 function splitOptions<Value>(

@@ -1,7 +1,7 @@
 /** Finds resources and their parts in a draft. */
 import type { Draft, DraftElement } from "./draft.ts";
 import type { Instance } from "./planning.ts";
-import { refuse, suggestion } from "./refusal.ts";
+import { oneWithId, refuse } from "./refusal.ts";
 
 export const CLONES: readonly string[] = ["clone", "master"];
 export const RESOURCES: readonly string[] = ["primitive", "group", "bundle", ...CLONES];
@@ -19,12 +19,7 @@ export function resourceOf(
 ): DraftElement {
   const templates = kinds.includes("template") ? draft.section("resources").named("template") : [];
   const all = [...allResources(draft), ...templates];
-  const found = all.find((one) => one.id === id);
-  const ids = all.map((one) => one.id);
-  if (found === undefined) {
-    const hint = suggestion(id, ids) || "; see `quorate resource list`";
-    refuse("notFound", `there is no resource ${id}${hint}`);
-  }
+  const found = oneWithId(all, id, { what: "resource", advice: "see `quorate resource list`" });
   if (kinds.includes(found.name)) return found;
   const wanted = kinds.filter((kind) => kind !== "master").join(" or ");
   return refuse("usage", `${id} is a ${found.name}, but a ${wanted} is expected`);

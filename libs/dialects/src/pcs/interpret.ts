@@ -7,7 +7,7 @@
 import { type XmlElement, equalElements, loadCib } from "@quorate/cib";
 import type { Result } from "@quorate/core";
 import { type Refusal, orRefusal, promotedMonitorWarnings, refuse } from "@quorate/operations";
-import { nearestWord } from "../read/keywords.ts";
+import { nearestWordHint } from "../read/keywords.ts";
 import { Call, type PcsLine, type Plan, type Step, usageOf, waitSeconds } from "./call.ts";
 import { COMMANDS, helpText, wordsAfter } from "./command-table.ts";
 import { splitOptions } from "./options.ts";
@@ -44,9 +44,8 @@ export function readPcsLine(args: readonly string[]): Result<PcsRequest, Refusal
 
 function refuseUnknown(path: readonly string[], word: string | undefined): never {
   const known = wordsAfter(path);
-  const nearest = word === undefined ? null : nearestWord(word, known);
   const found = word === undefined ? "" : `, not ${word}`;
-  const guess = nearest === null ? "" : `; did you mean ${nearest}?`;
+  const guess = word === undefined ? "" : nearestWordHint(word, known);
   const name = ["pcs", ...path].join(" ");
   return refuse("usage", `${name} takes one of ${known.join(", ")}${found}${guess}`);
 }

@@ -4,7 +4,6 @@ import {
   RESOURCES,
   nodesOf,
   refuse,
-  refuseNode,
   resourceOf,
   withTagsExpanded,
 } from "@quorate/operations";
@@ -56,9 +55,4 @@ export function expectStopped(call: Call, ids: readonly string[]): void {
 
 export function nodeNames(call: Call): readonly string[] {
   return call.world.state(call.root).nodes.map(({ name }) => name);
-}
-
-export function knownNode(call: Call, name: string): string {
-  const names = nodeNames(call);
-  return names.includes(name) ? name : refuseNode(name, names);
 }

@@ -70,3 +70,9 @@ export function nearestWord(given: string, known: Iterable<string>): string | nu
     .toSorted((a, b) => a.distance - b.distance);
   return nearest?.word ?? null;
 }
+
+/** Returns the end of a message that suggests the nearest word, or "" if there is none. */
+export function nearestWordHint(given: string, known: Iterable<string>): string {
+  const nearest = nearestWord(given, known);
+  return nearest === null ? "" : `; did you mean ${nearest}?`;
+}

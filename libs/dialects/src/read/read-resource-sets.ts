@@ -6,7 +6,7 @@ import type { XmlElement } from "@quorate/cib";
 import type { Place } from "@quorate/core";
 import { elementAt } from "./element-with-source-position.ts";
 import { StatementError } from "./word-reader.ts";
-import { type Word, nearestWord } from "./keywords.ts";
+import { type Word, nearestWordHint } from "./keywords.ts";
 
 /** The values allowed after the colon in `RESOURCE:ROLE` or `RESOURCE:ACTION`. */
 export interface Qualifier {
@@ -100,8 +100,7 @@ export function readReference({ text, place }: Word, kind: Qualifier): Reference
   if (given === undefined) return { id, qualifier: null };
   const known = kind.words.find((word) => word.toLowerCase() === given.toLowerCase());
   if (known !== undefined) return { id, qualifier: known };
-  const nearest = nearestWord(given, kind.words);
-  const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
+  const hint = nearestWordHint(given, kind.words);
   const expected = `one of ${kind.words.join(", ")} after ${id}:`;
   throw new StatementError(`expected ${expected}, found ${JSON.stringify(given)}${hint}`, place);
 }

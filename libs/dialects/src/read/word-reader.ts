@@ -3,7 +3,13 @@
  * with an error.
  */
 import type { Issue, Place } from "@quorate/core";
-import { PART_WORDS, STATEMENT_WORDS, type Word, nearestWord } from "./keywords.ts";
+import {
+  PART_WORDS,
+  STATEMENT_WORDS,
+  type Word,
+  nearestWord,
+  nearestWordHint,
+} from "./keywords.ts";
 
 /**
  * A syntax error in one statement. The error never leaves this package, because the statement
@@ -116,8 +122,7 @@ function hintFor(word: Word, known: readonly string[]): string {
 /** Builds the error for an unknown statement keyword. */
 export function unknownStatement(word: Word): StatementError {
   const isPart = PART_WORDS.includes(word.text.toLowerCase()) || word.text.includes("=");
-  const nearest = nearestWord(word.text, STATEMENT_WORDS);
-  const meant = nearest === null ? "" : `; did you mean ${nearest}?`;
+  const meant = nearestWordHint(word.text, STATEMENT_WORDS);
   const hint = isPart ? "; to continue a statement, end the previous line with \\" : meant;
   const expected = "expected a statement such as primitive, group or location";
   return new StatementError(`${expected}, found ${JSON.stringify(word.text)}${hint}`, word.place);

@@ -2,7 +2,7 @@
  * The effects that the DC and the no-quorum controller return. The caller performs them in order.
  */
 import type { Cib } from "@quorate/cib";
-import type { ClusterEvent, NodeName, WallMs } from "@quorate/core";
+import type { NodeName, WallMs } from "@quorate/core";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { Decision } from "@quorate/scheduler";
 import type { Command, CommandOutcome } from "@quorate/replica";
@@ -58,8 +58,6 @@ export interface Answer {
   readonly requestId: string;
   readonly outcome: CommandOutcome;
 }
-
-export type EventBatch = readonly ClusterEvent[];
 
 /** A request to an executor. The reply carries the same `token`, which is never reused. */
 export interface OutgoingRequest {

@@ -5,10 +5,9 @@ import {
   type CibVersion,
   type XmlElement,
   attribute,
-  child,
-  configurationOf,
+  configuredNodes,
 } from "@quorate/cib";
-import { type Cli, CommandFailure, exitOfCode, fetchCib } from "@quorate/cli";
+import { type Cli, CommandFailure, exitOfCode, fetchCib, writeWarnings } from "@quorate/cli";
 import type { ChangeCheck, QuorateClient } from "@quorate/client";
 import { type Issue, type QuorateError, isQuorateError, isUnknownCall } from "@quorate/core";
 import {
@@ -22,7 +21,6 @@ import {
   replacementBy,
 } from "@quorate/operations";
 import { readState } from "@quorate/scheduler";
-import { visibleLine } from "@quorate/terminal";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { Target } from "./cib-target.ts";
 
@@ -62,8 +60,7 @@ export function planIntents(cli: Cli, cib: Cib, intents: readonly Intent[]): Pla
 
 export async function storePlan(cli: Cli, planned: Plan): Promise<void> {
   await store(cli, await cli.client(), planned);
-  for (const text of planned.warnings)
-    cli.environment.writeError(`warning: ${visibleLine(text)}\n`);
+  writeWarnings(cli, planned.warnings);
 }
 
 /**
@@ -128,11 +125,9 @@ async function unknownNodes(
   before: XmlElement,
   after: XmlElement,
 ): Promise<Issue[]> {
-  const nodesOf = (root: XmlElement): readonly XmlElement[] =>
-    child(configurationOf(root), "nodes")?.children ?? [];
   const nameOf = (node: XmlElement): string => attribute(node, "uname") ?? "";
-  const known = new Set(nodesOf(before).map(nameOf));
-  const added = nodesOf(after).filter((node) => !known.has(nameOf(node)));
+  const known = new Set(configuredNodes(before).map(nameOf));
+  const added = configuredNodes(after).filter((node) => !known.has(nameOf(node)));
   if (added.length === 0) return [];
   const members = (await client.status()).nodes.map(({ name }) => name);
   return added

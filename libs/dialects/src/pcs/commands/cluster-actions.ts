@@ -1,7 +1,6 @@
 /** The pcs commands that act on the running cluster and leave its configuration alone. */
-import { ancestorsOf, resourceOf } from "@quorate/operations";
+import { ancestorsOf, knownNode, resourceOf } from "@quorate/operations";
 import { type Call, type Commands, type Plan, run, waitSeconds } from "../call.ts";
-import { knownNode } from "../resources.ts";
 import { isPair, readKnownPairs } from "../words.ts";
 
 export const CLUSTER_ACTION_COMMANDS: Commands = {
@@ -53,6 +52,6 @@ function forget(call: Call, flag: string): Plan {
   const node = readKnownPairs(call.words.filter(isPair), ["node"]).get("node");
   const outermost = id === undefined ? undefined : ancestorsOf(resourceOf(call.draft, id)).at(-1);
   const resource = id === undefined ? [] : ["-r", outermost?.id ?? id];
-  const where = node === undefined ? [] : ["-N", knownNode(call, node)];
+  const where = node === undefined ? [] : ["-N", knownNode(call.facts, node)];
   return run("crm", "crm_resource", flag, ...resource, ...where);
 }

@@ -4,12 +4,13 @@ import {
   type DraftElement,
   allResources,
   constraintsOn,
+  knownNode,
   pairsIn,
   refuse,
   resourceOf,
 } from "@quorate/operations";
 import { type Call, type Command, type Commands, type Plan, print, run } from "../call.ts";
-import { isDevice, knownNode, subjectOf } from "../resources.ts";
+import { isDevice, subjectOf } from "../resources.ts";
 import { isPair, readKnownPairs } from "../words.ts";
 import { tagOf } from "./tags.ts";
 
@@ -141,7 +142,7 @@ function readFilter(call: Call): { readonly id?: string; readonly node?: string 
   if (id !== undefined && call.draft.find(id)?.name !== "tag") resourceOf(call.draft, id);
   return {
     ...(id === undefined ? {} : { id }),
-    ...(node === undefined ? {} : { node: knownNode(call, node) }),
+    ...(node === undefined ? {} : { node: knownNode(call.facts, node) }),
   };
 }
 

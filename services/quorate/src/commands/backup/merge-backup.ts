@@ -2,8 +2,8 @@
 import {
   type XmlElement,
   attribute,
-  child,
-  children,
+  configurationOf,
+  configuredNodes,
   makeElement,
   withAttributes,
   withSection,
@@ -27,9 +27,9 @@ export function restored(
   saved: XmlElement,
   members: readonly string[],
 ): Restored {
-  const configuration = child(saved, "configuration") ?? makeElement("configuration");
-  const here = nodesOf(running);
-  const there = nodesOf(saved);
+  const configuration = configurationOf(saved);
+  const here = configuredNodes(running);
+  const there = configuredNodes(saved);
   const known = new Set([...here.map(nameOf), ...members]);
   const kept = here.map((node) => {
     const old = there.find((one) => nameOf(one) === nameOf(node));
@@ -42,12 +42,6 @@ export function restored(
   const nodes = makeElement("nodes", {}, [...kept, ...missing]);
   const unknownNodes = there.map(nameOf).filter((name) => !known.has(name));
   return { root: withSection(running, withSection(configuration, nodes)), unknownNodes };
-}
-
-function nodesOf(root: XmlElement): readonly XmlElement[] {
-  const configuration = child(root, "configuration");
-  const nodes = configuration === null ? null : child(configuration, "nodes");
-  return nodes === null ? [] : children(nodes, "node");
 }
 
 function nameOf(node: XmlElement): string {

@@ -8,11 +8,6 @@ export interface OwnAddress {
   readonly device: string;
 }
 
-export interface NodeIdentity {
-  readonly node: string;
-  readonly address: string;
-}
-
 /**
  * Chooses the node's address from this machine's addresses (`own`). `given` is the value of
  * `--address`. `named` lists the addresses that the host name resolves to, which decide if the

@@ -1,6 +1,6 @@
 /** Makes one validated change of the configuration, and prints the result or the dry run. */
 import { formatVersion } from "@quorate/cib";
-import { type Cli, CommandFailure, EXIT, type OutputAs } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, type OutputAs, writeWarnings } from "@quorate/cli";
 import { type Issue, QuorateError } from "@quorate/core";
 import type { ReadStatements } from "@quorate/dialects";
 import {
@@ -96,10 +96,6 @@ export async function changeCib(
 
 function invalid({ name }: ChangeOptions, issues: readonly Issue[]): QuorateError {
   return new QuorateError("QUORATE_CIB_INVALID", `${name} is not valid (${countText(issues)})`);
-}
-
-function writeWarnings({ environment }: Cli, texts: readonly string[]): void {
-  for (const text of texts) environment.writeError(`warning: ${visibleLine(text)}\n`);
 }
 
 function writeIssues(

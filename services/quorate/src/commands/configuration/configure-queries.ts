@@ -11,7 +11,7 @@ import {
   serializeXml,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
-import { nearestWord, printConfiguration, selectedIds } from "@quorate/dialects";
+import { nearestWordHint, printConfiguration, selectedIds } from "@quorate/dialects";
 import { propertyNames } from "@quorate/operations";
 import { visibleText } from "@quorate/terminal";
 import type { Target } from "../../targets/cib-target.ts";
@@ -46,8 +46,7 @@ function xmlOf(root: XmlElement, id: string): string {
 }
 
 function describeMissing(root: XmlElement, id: string): string {
-  const nearest = nearestWord(id, printConfiguration(root).ids);
-  return `there is no ${id}${nearest === null ? "" : `; did you mean ${nearest}?`}`;
+  return `there is no ${id}${nearestWordHint(id, printConfiguration(root).ids)}`;
 }
 
 /** Prints the values of properties, or their names if none is given. `--true` prints booleans. */

@@ -3,24 +3,20 @@ import {
   type Meaning,
   type Subcommand,
   calls,
+  ofAtMostOne,
+  ofOne,
+  onNode,
   readAttributeWords,
   refused,
   tool,
+  withoutArguments,
 } from "./subcommand.ts";
 import { nodeLines, serverLines } from "./node-queries.ts";
 
-function onNode(node: string | undefined): readonly string[] {
-  return node === undefined ? [] : ["-N", node];
-}
-
 function setting(name: string, value: string): Subcommand {
-  return {
-    usage: "[NODE]",
-    make: ([node, ...more]) =>
-      more.length > 0
-        ? null
-        : calls(tool("crm_attribute", ...onNode(node), "-t", "nodes", "-n", name, "-v", value)),
-  };
+  return ofAtMostOne("[NODE]", (node) =>
+    tool("crm_attribute", ...onNode(node), "-t", "nodes", "-n", name, "-v", value),
+  );
 }
 
 function attributes(...place: readonly string[]): Subcommand {
@@ -36,19 +32,12 @@ function attributes(...place: readonly string[]): Subcommand {
   };
 }
 
-const LIST: Subcommand = {
-  usage: "",
-  make: (args) => (args.length > 0 ? null : calls(tool("crm_node", "-l"))),
-};
+const LIST = tool("crm_node", "-l");
 
-const SHOW: Subcommand = {
-  usage: "[NODE]",
-  make([node, ...more], flags) {
-    if (node === undefined) return LIST.make([], flags);
-    if (more.length > 0) return null;
-    return calls({ words: ["node", "show", node], query: (root) => nodeLines(root, node) });
-  },
-};
+const SHOW = ofAtMostOne("[NODE]", (node) => {
+  if (node === undefined) return LIST;
+  return { words: ["node", "show", node], query: (root) => nodeLines(root, node) };
+});
 
 function onEach(nodes: readonly string[], make: (where: readonly string[]) => string[]): Meaning {
   return calls(...(nodes.length === 0 ? [[]] : nodes.map(onNode)).map(make));
@@ -57,7 +46,7 @@ function onEach(nodes: readonly string[], make: (where: readonly string[]) => st
 const LIFETIMES = ["reboot", "forever"];
 
 export const NODE_COMMANDS: Readonly<Record<string, Subcommand>> = {
-  status: LIST,
+  status: withoutArguments(LIST),
   show: SHOW,
   list: SHOW,
   standby: {
@@ -75,16 +64,8 @@ export const NODE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   maintenance: setting("maintenance", "true"),
   ready: setting("maintenance", "false"),
-  fence: {
-    usage: "NODE",
-    make: ([node, ...more]) =>
-      node === undefined || more.length > 0 ? null : calls(tool("stonith_admin", "-B", node)),
-  },
-  delete: {
-    usage: "NODE",
-    make: ([node, ...more]) =>
-      node === undefined || more.length > 0 ? null : calls(tool("crm_node", "-R", node, "--force")),
-  },
+  fence: ofOne("NODE", (node) => tool("stonith_admin", "-B", node)),
+  delete: ofOne("NODE", (node) => tool("crm_node", "-R", node, "--force")),
   attribute: attributes("-l", "forever"),
   "status-attr": attributes("-l", "reboot"),
   utilization: attributes("-z"),

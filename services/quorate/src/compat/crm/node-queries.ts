@@ -1,5 +1,12 @@
 /** Answers `crm node show NODE` and `crm node server` from the CIB. Pure. */
-import { type XmlElement, attribute, child, children, readNvpairs } from "@quorate/cib";
+import {
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  configuredNodes,
+  readNvpairs,
+} from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 
 export function nodeLines(root: XmlElement, name: string): readonly string[] {
@@ -21,7 +28,7 @@ export function serverLines(root: XmlElement, names: readonly string[]): readonl
 
 /** Returns the named nodes, or all nodes if none is named. */
 function nodesOf(root: XmlElement, names: readonly string[]): readonly XmlElement[] {
-  const all = child(child(root, "configuration") ?? root, "nodes")?.children ?? [];
+  const all = configuredNodes(root);
   const unknown = names.find((name) => !all.some((node) => nameOf(node) === name));
   if (unknown !== undefined) throw new CommandFailure(EXIT.notFound, `there is no node ${unknown}`);
   return all.filter((node) => names.length === 0 || names.includes(nameOf(node)));

@@ -7,9 +7,13 @@ import {
   type Meaning,
   type Subcommand,
   calls,
+  ofAtMostOne,
+  ofOne,
+  onNode,
   readAttributeWords,
   refused,
   tool,
+  withoutArguments,
 } from "./subcommand.ts";
 
 const SWITCHES = {
@@ -59,14 +63,10 @@ function maintenanceCall(resource: string, isOn: boolean): Call {
 }
 
 function maintenance(isOn: boolean): Subcommand {
-  return {
-    usage: "[RESOURCE]",
-    make([resource, ...more]) {
-      if (more.length > 0) return null;
-      if (resource !== undefined) return calls(maintenanceCall(resource, isOn));
-      return calls(["property", "set", `maintenance-mode=${isOn}`]);
-    },
-  };
+  return ofAtMostOne("[RESOURCE]", (resource) => {
+    if (resource !== undefined) return maintenanceCall(resource, isOn);
+    return ["property", "set", `maintenance-mode=${isOn}`];
+  });
 }
 
 /** `crm maintenance`, for one resource or the whole cluster. */
@@ -89,8 +89,7 @@ function moving(flag: string): Subcommand {
       const nodes = rest.filter((word) => !isSpan(word) && word !== "force");
       const span = rest.find(isSpan);
       if (nodes.length > 1 || rest.filter(isSpan).length > 1) return null;
-      const [node] = nodes;
-      const where = node === undefined ? [] : ["-N", node];
+      const where = onNode(nodes[0]);
       const lifetime = span === undefined ? [] : ["-u", span];
       const force = flags.force || rest.includes("force") ? ["--force"] : [];
       return calls(tool("crm_resource", flag, "-r", resource, ...where, ...lifetime, ...force));
@@ -105,9 +104,7 @@ function withOptionalTarget(flag: string): Subcommand {
     make([resource, node, ...more]) {
       if (more.length > 0) return null;
       const what = resource === undefined ? [] : ["-r", resource];
-      return calls(
-        tool("crm_resource", flag, ...what, ...(node === undefined ? [] : ["-N", node])),
-      );
+      return calls(tool("crm_resource", flag, ...what, ...onNode(node)));
     },
   };
 }
@@ -137,20 +134,11 @@ function failCount([resource, verb, node, value, ...more]: readonly string[]): M
   return verb === "set" ? { kind: "refused", instead } : null;
 }
 
-const LIST: Subcommand = {
-  usage: "[RESOURCE]",
-  make: ([resource, ...more]) => {
-    if (more.length > 0) return null;
-    const one = resource === undefined ? ["-L"] : ["-W", "-r", resource];
-    return calls(tool("crm_resource", ...one));
-  },
-};
+const LIST = ofAtMostOne("[RESOURCE]", (resource) =>
+  resource === undefined ? tool("crm_resource", "-L") : tool("crm_resource", "-W", "-r", resource),
+);
 
-const ofOne = (make: (resource: string) => string[]): Subcommand => ({
-  usage: "RESOURCE",
-  make: ([resource, ...more]) =>
-    resource === undefined || more.length > 0 ? null : calls(make(resource)),
-});
+const CLEAR = ofOne("RESOURCE", (resource) => tool("crm_resource", "-U", "-r", resource));
 
 export const RESOURCE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   status: LIST,
@@ -177,26 +165,17 @@ export const RESOURCE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   move: moving("-M"),
   migrate: moving("-M"),
   ban: moving("-B"),
-  clear: ofOne((resource) => tool("crm_resource", "-U", "-r", resource)),
-  unmove: ofOne((resource) => tool("crm_resource", "-U", "-r", resource)),
-  unmigrate: ofOne((resource) => tool("crm_resource", "-U", "-r", resource)),
-  unban: ofOne((resource) => tool("crm_resource", "-U", "-r", resource)),
+  clear: CLEAR,
+  unmove: CLEAR,
+  unmigrate: CLEAR,
+  unban: CLEAR,
   cleanup: withOptionalTarget("-C"),
   refresh: withOptionalTarget("-R"),
-  reprobe: {
-    usage: "[NODE]",
-    make: ([node, ...more]) =>
-      more.length > 0
-        ? null
-        : calls(tool("crm_resource", "-R", ...(node === undefined ? [] : ["-N", node]))),
-  },
-  locate: ofOne((resource) => tool("crm_resource", "-W", "-r", resource)),
+  reprobe: ofAtMostOne("[NODE]", (node) => tool("crm_resource", "-R", ...onNode(node))),
+  locate: ofOne("RESOURCE", (resource) => tool("crm_resource", "-W", "-r", resource)),
   operations: withOptionalTarget("-O"),
-  constraints: ofOne((resource) => ["why", resource]),
-  scores: {
-    usage: "",
-    make: (args) => (args.length > 0 ? null : calls(tool("crm_simulate", "-sL"))),
-  },
+  constraints: ofOne("RESOURCE", (resource) => ["why", resource]),
+  scores: withoutArguments(tool("crm_simulate", "-sL")),
   failcount: {
     usage: "RESOURCE show NODE, or delete NODE",
     make: failCount,

@@ -56,6 +56,22 @@ export function refused(instead: string): Subcommand {
   return { usage: "...", make: () => ({ kind: "refused", instead }) };
 }
 
+export function withoutArguments(call: Call): Subcommand {
+  return { usage: "", make: (args) => (args.length > 0 ? null : calls(call)) };
+}
+
+export function ofOne(usage: string, make: (name: string) => Call): Subcommand {
+  return { usage, make: (args) => (args.length === 1 ? calls(make(args[0]!)) : null) };
+}
+
+export function ofAtMostOne(usage: string, make: (name: string | undefined) => Call): Subcommand {
+  return { usage, make: (args) => (args.length > 1 ? null : calls(make(args[0]))) };
+}
+
+export function onNode(node: string | undefined): readonly string[] {
+  return node === undefined ? [] : ["-N", node];
+}
+
 /** Parses `set NAME VALUE`, `delete NAME` or `show NAME`. */
 export function readAttributeWords(args: readonly string[]): {
   readonly verb: "delete" | "set" | "show";

@@ -11,6 +11,7 @@ import {
   calls,
   refused,
   tool,
+  withoutArguments,
 } from "./subcommand.ts";
 
 export type Translation =
@@ -121,10 +122,6 @@ function ofShadow(
         ? null
         : calls(tool("crm_shadow", flag, name, ...more)),
   };
-}
-
-function withoutArguments(call: readonly string[]): Subcommand {
-  return { usage: "", make: (args) => (args.length > 0 ? null : calls(call)) };
 }
 
 const LEVELS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {

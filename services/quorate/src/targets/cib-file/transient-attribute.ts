@@ -7,6 +7,7 @@ import {
   attribute,
   child,
   children,
+  configuredNode,
   makeElement,
   serializeXml,
   withAttributes,
@@ -27,10 +28,8 @@ export function transientAttributeXml(
   root: XmlElement,
   { node, name, value }: TransientSetting,
 ): string | null {
-  const nodes = child(child(root, "configuration") ?? root, "nodes");
-  const known = nodes === null ? [] : children(nodes, "node");
-  const found = known.find((one) => (attribute(one, "uname") ?? attribute(one, "id")) === node);
-  const id = found === undefined ? null : attribute(found, "id");
+  const found = configuredNode(root, node);
+  const id = found === null ? null : attribute(found, "id");
   if (id === null) return null;
   const status = child(root, "status") ?? makeElement("status");
   const state =

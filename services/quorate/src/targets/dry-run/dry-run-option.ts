@@ -6,10 +6,10 @@ import {
   type OutputAs,
   fetchCib,
   reportChange,
-  withJsonFailure,
   withChangeFormat,
+  withJsonFailure,
+  writeWarnings,
 } from "@quorate/cli";
-import { visibleLine } from "@quorate/terminal";
 import { effectOf } from "@quorate/policy-engine";
 import { effectJson, effectLines } from "../../output/render-effect.ts";
 import { checkChanges } from "../local-host.ts";
@@ -79,6 +79,6 @@ async function tryChange(
   const lead = preview.before.length === 0 ? "nothing would change: " : "";
   const effects = changes.length === 0 ? [`${lead}all resources stay where they are`] : changes;
   for (const line of [...preview.before, ...effects, ...preview.after]) cli.printLine(line);
-  for (const text of effect.warnings) cli.environment.writeError(`warning: ${visibleLine(text)}\n`);
+  writeWarnings(cli, effect.warnings);
   return EXIT.ok;
 }

@@ -1,7 +1,6 @@
 /** Resolves the resource and node arguments of crm_resource. */
-import { type XmlElement, attribute, child, pathTo } from "@quorate/cib";
+import { type XmlElement, attribute, child, configuredNode, pathTo } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
-import { nodePlace } from "../tools/attribute-store.ts";
 import type { ResourceGiven } from "./parsed-flags.ts";
 
 export function resourceId(given: ResourceGiven): string {
@@ -36,6 +35,6 @@ export function noResource(id: string): CommandFailure {
 }
 
 export function knownNode(root: XmlElement, node: string): string {
-  if (nodePlace(root, node) !== null) return node;
+  if (configuredNode(root, node) !== null) return node;
   throw new CommandFailure(EXIT.notFound, `Node '${node}' not found. crm_node -l lists the nodes`);
 }

@@ -8,6 +8,7 @@ import {
   attribute,
   child,
   children,
+  configuredNode,
   findById,
   makeElement,
   pairIn,
@@ -56,30 +57,16 @@ export function pairsIn({ owner, kind }: PairLocation): readonly StoredPair[] {
     }));
 }
 
-export interface PairChange {
-  readonly operation: CibOperation;
-  readonly id: string;
-  readonly setId: string;
-  /** True if the nvpair existed before the change. */
-  readonly wasThere: boolean;
-}
-
 export function pairChange(
   root: XmlElement,
   place: PairLocation,
   { name, value }: { readonly name: string; readonly value: string },
-): PairChange {
+): CibOperation {
   const { owner, kind, newSetId, section } = place;
   const set = pairIn(root, owner, { kind, name, value, newSetId });
-  const id = attribute(set.children[0] ?? set, "id") ?? "";
   const ownId = attribute(owner, "id");
   const xml = makeElement(owner.name, ownId === null ? {} : { id: ownId }, [set]);
-  return {
-    operation: { kind: "modify", section, xml: serializeXml(xml), allowCreate: true },
-    id,
-    setId: attribute(set, "id") ?? "",
-    wasThere: pairsIn(place).some((pair) => pair.id === id),
-  };
+  return { kind: "modify", section, xml: serializeXml(xml), allowCreate: true };
 }
 
 export function removalOf(section: CibSection, ids: readonly string[]): CibOperation {
@@ -93,11 +80,8 @@ export function nodePlace(
   node: string,
   kind: "instance_attributes" | "utilization" = "instance_attributes",
 ): PairLocation | null {
-  const nodes = child(child(root, "configuration") ?? root, "nodes");
-  const owner = (nodes === null ? [] : children(nodes, "node")).find(
-    (one) => (attribute(one, "uname") ?? attribute(one, "id")) === node,
-  );
-  if (owner === undefined) return null;
+  const owner = configuredNode(root, node);
+  if (owner === null) return null;
   const id = `nodes-${attribute(owner, "id") ?? ""}`;
   const newSetId = kind === "utilization" ? `${id}-utilization` : id;
   return { section: "nodes", owner, kind, newSetId };

@@ -145,27 +145,27 @@ async function change(
   given: Given,
   context: ToolContext,
   { root, scope, node, name, value }: Change,
-): Promise<number> {
-  if (scope === "status") return changeTransient(context, { node, name, value });
+): Promise<void> {
+  const { cli } = context;
+  const client = await cli.client();
+  if (scope === "status") return client.setAttribute({ node, name, value });
   const place = placeOf(given, { root, scope, node });
   if (scope === "crm_config" && (given.value("setName") ?? "") === "")
     return changeProperty(context, place, { root, name, value });
-  return value === null
-    ? remove(context, place, { name, scope })
-    : update(context, { root, place, name, value });
+  if (value === null) return removePairs(context, place, name);
+  await client.cibApply(pairChange(root, place, { name, value }), cli.environment.user);
 }
 
 async function changeProperty(
   { cli }: ToolContext,
   place: PairLocation,
   { root, name, value }: Pick<Change, "root" | "name" | "value">,
-): Promise<number> {
+): Promise<void> {
   const settings = new Map([[name, value]]);
   await storePlan(cli, planIntents(cli, makeCib(root), [{ kind: "property", settings }]));
   const removed = value === null ? pairsIn(place) : [];
   for (const pair of removed.filter((one) => propertyNames(name).includes(one.name)))
     cli.printLine(`Deleted crm_config option: id=${pair.id} name=${pair.name}`);
-  return EXIT.ok;
 }
 
 /**
@@ -338,46 +338,16 @@ export function pairLine(pair: { scope: string; name: string; value: string }): 
   return `scope=${pair.scope}  name=${pair.name} value=${pair.value}`;
 }
 
-interface Update {
-  readonly root: XmlElement;
-  readonly place: PairLocation;
-  readonly name: string;
-  readonly value: string;
-}
-
-async function update({ cli }: ToolContext, { root, place, ...pair }: Update): Promise<number> {
-  const { operation } = pairChange(root, place, pair);
-  await (await cli.client()).cibApply(operation, cli.environment.user);
-  return EXIT.ok;
-}
-
-interface Removal {
-  readonly name: string;
-  readonly scope: string;
-}
-
-export async function remove(
+export async function removePairs(
   { cli }: ToolContext,
   place: PairLocation,
-  { name, scope }: Removal,
-): Promise<number> {
+  name: string,
+): Promise<void> {
+  const { section } = place;
   const found = pairsIn(place).filter((pair) => pair.name === name);
-  if (found.length === 0) return EXIT.ok;
+  if (found.length === 0) return;
   const ids = found.map(({ id }) => id);
-  await (await cli.client()).cibApply(removalOf(place.section, ids), cli.environment.user);
-  const what = scope === "nodes" ? "attribute" : "option";
-  for (const id of ids) cli.printLine(`Deleted ${scope} ${what}: id=${id} name=${name}`);
-  return EXIT.ok;
-}
-
-interface Transient {
-  readonly node: string;
-  readonly name: string;
-  /** The new value, or null to delete the attribute. */
-  readonly value: string | null;
-}
-
-async function changeTransient({ cli }: ToolContext, change: Transient): Promise<number> {
-  await (await cli.client()).setAttribute(change);
-  return EXIT.ok;
+  await (await cli.client()).cibApply(removalOf(section, ids), cli.environment.user);
+  const what = section === "nodes" ? "attribute" : "option";
+  for (const id of ids) cli.printLine(`Deleted ${section} ${what}: id=${id} name=${name}`);
 }

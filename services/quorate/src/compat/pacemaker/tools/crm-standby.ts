@@ -2,9 +2,9 @@
 import { isTrue, parseBoolean } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { nodeIntent } from "@quorate/operations";
-import { nodePlace, pairsIn, removalOf, transientPairs } from "./attribute-store.ts";
+import { nodePlace, pairsIn, transientPairs } from "./attribute-store.ts";
 import { generalFlags } from "../common-flags.ts";
-import { noNode, pairLine } from "./crm-attribute.ts";
+import { noNode, pairLine, removePairs } from "./crm-attribute.ts";
 import {
   type CrmTool,
   type GivenFlags,
@@ -102,17 +102,13 @@ async function update(
   return EXIT.ok;
 }
 
-async function remove({ cli }: ToolContext, { node, lifetime }: Target): Promise<number> {
+async function remove(context: ToolContext, { node, lifetime }: Target): Promise<number> {
+  const { cli } = context;
   const client = await cli.client();
   const { root } = await fetchCib(client);
   const place = nodePlace(root, node);
   if (place === null) throw noNode(node);
-  const kept = lifetime === "reboot" ? [] : pairsIn(place).filter(({ name }) => name === NAME);
-  if (kept.length > 0) {
-    const ids = kept.map(({ id }) => id);
-    await client.cibApply(removalOf("nodes", ids), cli.environment.user);
-    for (const id of ids) cli.printLine(`Deleted nodes attribute: id=${id} name=${NAME}`);
-  }
+  if (lifetime !== "reboot") await removePairs(context, place, NAME);
   const isPassing = transientPairs(root, node).some(({ name }) => name === NAME);
   if (lifetime !== "forever" && isPassing) {
     await client.setAttribute({ node, name: NAME, value: null });
