@@ -11,10 +11,8 @@ export {
 } from "./authorize.ts";
 export type { CallSubject, Caller } from "./authorize.ts";
 export { listedCalls, rightOf } from "./grpc-method-permissions.ts";
-export type { CallRight } from "./grpc-method-permissions.ts";
 export { isAclEnabled, rolesOf } from "./permissions.ts";
 export type { User } from "./permissions.ts";
-export type { BuiltInRole } from "./built-in-roles.ts";
 export {
   USERS_DOCUMENT,
   parseUsers,
@@ -23,7 +21,7 @@ export {
   usersText,
   withUserKey,
 } from "./user-list.ts";
-export type { KnownUser, UserKey, UserList } from "./user-list.ts";
+export type { UserList } from "./user-list.ts";
 export { groupsWithAccess, listUsers, putUser, removeUser } from "./manage-users.ts";
 export type { UserStore } from "./manage-users.ts";
 export {

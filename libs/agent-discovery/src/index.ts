@@ -1,7 +1,5 @@
 export { askAgents } from "./agent-metadata.ts";
-export { type AgentQuestion, runAgent } from "./run-agent.ts";
-export { alertAgentWarnings } from "./alert-agents.ts";
-export { askFenceAgents } from "./fence-agents.ts";
+export { runAgent } from "./run-agent.ts";
 export { checkCib, checkRunningCib } from "./check/check-cib.ts";
 export { type Checked, checkText } from "./check/check-text.ts";
 export { introducedIssues, reviewChange } from "./check/review-change.ts";
@@ -15,7 +13,6 @@ export {
 } from "./installed-agents.ts";
 export type { AgentClass } from "./installed-agents.ts";
 export { agentsMissingHere } from "./missing-agents.ts";
-export { programWarnings, programsMissingHere } from "./required-programs.ts";
-export { unitWarnings } from "./unit-warnings.ts";
+export { programsMissingHere } from "./required-programs.ts";
 export { refusals } from "./validate-parameters.ts";
 export { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";

@@ -5,7 +5,7 @@ export {
   definitionsOf,
   resourcesOf,
 } from "./check/agent-warnings.ts";
-export type { AgentFacts, FactsOf, KnownParameter } from "./check/agent-warnings.ts";
+export type { AgentFacts, FactsOf } from "./check/agent-warnings.ts";
 export {
   FEATURE_SET,
   compareVersions,
@@ -95,9 +95,7 @@ export {
 } from "./operation.ts";
 export { memoized } from "./xml/memoize.ts";
 export { XML_LIMITS, parseXml } from "./xml/parse-xml.ts";
-export type { XmlLimits } from "./xml/parse-xml.ts";
 export { compilePattern } from "./posix-regex.ts";
-export type { Pattern } from "./posix-regex.ts";
 export {
   clusterValue,
   expectedOption,
@@ -105,7 +103,7 @@ export {
   readMeta,
   readOperationOption,
 } from "./options/read-option.ts";
-export type { ClusterValue, MetaValue, OperationValue } from "./options/read-option.ts";
+export type { ClusterValue, MetaValue } from "./options/read-option.ts";
 export {
   PAUSE_TOLERANCE_MS_MAX,
   addPauseToleranceOperation,
@@ -116,11 +114,9 @@ export {
 export { OPTIONS_WITHOUT_EFFECT } from "./options/obsolete-options.ts";
 export { addPropertyOperation, setPropertyOperation } from "./options/add-property.ts";
 export { PREFER_TAG, parsePreferredTag } from "./options/preferred-node-tag.ts";
-export type { PreferredTag } from "./options/preferred-node-tag.ts";
 export { SECRET_MASK, isSecretName } from "@quorate/core";
 export type { PrivateParameters } from "./secrets/find-secrets.ts";
 export { VALUE_ATTRIBUTES, maskSecrets, secretValues } from "./secrets/mask-secrets.ts";
-export type { MaskOptions } from "./secrets/mask-secrets.ts";
 export {
   indexElements,
   isMasked,
@@ -129,7 +125,6 @@ export {
 } from "./secrets/masked-values.ts";
 export { nodeAttributeMasker } from "./secrets/node-attributes.ts";
 export { expandReferences, hasReferences, referenceResolver } from "./references.ts";
-export type { ResolveReference } from "./references.ts";
 export {
   configuredNode,
   configuredNodes,
@@ -141,21 +136,11 @@ export {
 export type { PairSetting } from "./nvpair-edit.ts";
 export { plainParameters } from "./options/read-parameters-ignoring-rules.ts";
 export { serializeXml } from "./xml/serialize-xml.ts";
-export type { SerializeOptions } from "./xml/serialize-xml.ts";
 export { similarName } from "./similar-name.ts";
 export { differenceOf, withDifference } from "./xml/tree-difference.ts";
 export type { TreeDifference } from "./xml/tree-difference.ts";
-export type {
-  Cib,
-  CibError,
-  CibOperation,
-  CibSection,
-  CibVersion,
-  LoadedCib,
-  XmlElement,
-} from "./types.ts";
+export type { Cib, CibError, CibOperation, CibSection, CibVersion, XmlElement } from "./types.ts";
 export { upgradeFragment } from "./upgrade/upgrade-fragment.ts";
-export type { UpgradedFragment } from "./upgrade/upgrade-fragment.ts";
 export { CLUSTER_OPTION_CHANGES, HEARTBEAT_META_NAMES } from "./upgrade/upgrade-names.ts";
 export { PACEMAKER_3_SCHEMA, withPacemaker3Defaults } from "./upgrade/convert-pacemaker-3.ts";
 export { SCHEMA_NAME, upgradeCib } from "./upgrade/upgrade.ts";
@@ -172,7 +157,6 @@ export {
   parseWord,
   scoreText,
 } from "./values.ts";
-export type { HealthScores } from "./values.ts";
 export { XpathError, elementPath, findByXpath, pathOf } from "./xml/xpath.ts";
 export type { XpathMatch } from "./xml/xpath.ts";
 export {

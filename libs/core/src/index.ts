@@ -16,13 +16,7 @@ export {
   installHint,
 } from "./distribution.ts";
 export { DEFAULT_PORTS, checkNetwork, networkText, parseNetwork } from "./cluster-network.ts";
-export type {
-  ClusterNetwork,
-  NetworkLink,
-  NetworkNode,
-  NetworkPorts,
-  NetworkTimes,
-} from "./cluster-network.ts";
+export type { ClusterNetwork, NetworkLink, NetworkNode, NetworkTimes } from "./cluster-network.ts";
 export {
   withAddress,
   withLink,
@@ -31,7 +25,7 @@ export {
   withoutLink,
   withoutNode,
 } from "./network-changes.ts";
-export type { AddressChange, NetworkChange } from "./network-changes.ts";
+export type { NetworkChange } from "./network-changes.ts";
 export {
   BUS_LINK,
   LINKS_MAX,
@@ -46,9 +40,7 @@ export {
   nodeFlaws,
   unknownNodeFlaws,
 } from "./validate-nodes-and-links.ts";
-export type { NetworkFlaw } from "./validate-nodes-and-links.ts";
 export { CoreLoop } from "./core-loop.ts";
-export type { CoreLoopParts } from "./core-loop.ts";
 export { Ticker } from "./ticker.ts";
 export { WakeTimer } from "./wake-timer.ts";
 export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./io-interfaces.ts";
@@ -92,7 +84,7 @@ export {
 export { QUORATE_ERRORS, QuorateError, isQuorateError, isUnknownCall, reasonOf } from "./errors.ts";
 export type { QuorateErrorCode } from "./errors.ts";
 export { EVENT_CATALOGUE, eventKinds } from "./event-catalogue.ts";
-export type { EventExample, EventFacts, EventKind, EventType } from "./event-catalogue.ts";
+export type { EventFacts, EventKind, EventType } from "./event-catalogue.ts";
 export {
   EVENT_FAMILIES,
   EVENT_SEVERITIES,
@@ -127,9 +119,9 @@ export { err, ok } from "./result.ts";
 export { retryStale } from "./retry-cib-conflict.ts";
 export type { Issue, Place, Result } from "./result.ts";
 export type { SinkAnswer, SinkCall, SinkModule } from "./sink-module.ts";
-export { DISK_STALL_MS, DiskWait } from "./disk-stall-tracker.ts";
+export { DiskWait } from "./disk-stall-tracker.ts";
 export { SECRET_MASK, isSecretName, maskValue, parameterSecrets } from "./secrets.ts";
-export type { MaskedValue, ValueContext } from "./secrets.ts";
+export type { ValueContext } from "./secrets.ts";
 export { CONSOLES_DOCUMENT, isConsoleUrl, parseConsoleUrls } from "./console-urls.ts";
 export { CANNOT_COMMIT, STABLE_UPTIME_MS } from "./alarm-status.ts";
 export type { AlarmStatus, DirectAlarm } from "./alarm-status.ts";

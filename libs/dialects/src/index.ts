@@ -1,5 +1,4 @@
 export { printConfiguration } from "./print/print-configuration.ts";
-export type { PrintedConfiguration } from "./print/print-configuration.ts";
 export { readArguments, readRuleArguments, readStatements } from "./read/read-statements.ts";
 export type { ReadStatements } from "./read/read-statements.ts";
 export { readScore } from "./read/score.ts";

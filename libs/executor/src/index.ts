@@ -1,9 +1,8 @@
-export type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
+export type { ExecutorEffect, RunOutcome, StoredRecord } from "./effect.ts";
 export { createExecutorCore } from "./executor-core.ts";
-export type { ExecutorConfig, ExecutorCore, ExecutorCoreOptions } from "./executor-core.ts";
+export type { ExecutorCore } from "./executor-core.ts";
 export { ExecutorLoop, levelOf } from "./executor-loop.ts";
 export type {
-  AgentListener,
   AgentPort,
   ExecutorPorts,
   ReapRequest,

@@ -28,15 +28,13 @@ export {
   disabledDevices,
   fenceDevices,
 } from "./devices/configured-devices.ts";
-export type { ConfiguredDevice } from "./devices/configured-devices.ts";
 export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";
-export type { ActionOptions, DeviceOptions, HostCheck } from "./devices/device-options.ts";
+export type { HostCheck } from "./devices/device-options.ts";
 export {
   BUILT_IN_DEVICES,
   managerParameters,
   builtInDeviceParameters,
 } from "./devices/device-parameters.ts";
-export type { DeviceParameter } from "./devices/device-parameters.ts";
 export { nodesAllowedFor } from "./devices/device-placement.ts";
 export { fencingWarnings, isFencingEnabled } from "./devices/device-warnings.ts";
 export { deviceGap, fencingGap, fencingGapText, withoutBans } from "./devices/fencing-gap.ts";
@@ -53,7 +51,6 @@ export {
 } from "./devices/device-check-attribute.ts";
 export type { DeviceCheckRecord } from "./devices/device-check-attribute.ts";
 export { agentArguments, isForAgent } from "./devices/host-argument.ts";
-export type { HostArgument } from "./devices/host-argument.ts";
 export type { Plug } from "./devices/host-map.ts";
 export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";
 export type { PowerFile } from "./devices/power-switch-config.ts";
@@ -65,22 +62,15 @@ export {
   peerFencingPlan,
 } from "./devices/peer-fencing-plan.ts";
 export { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl } from "./devices/scsi-device.ts";
-export { isSbd, sbdNoticeOf, sbdPaths, withSbdTarget } from "./devices/sbd-device.ts";
+export { isSbd, sbdNoticeOf, withSbdTarget } from "./devices/sbd-device.ts";
 export type { SbdNotice } from "./devices/sbd-device.ts";
 export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
 export { createFencingCore } from "./gateway/core.ts";
-export type {
-  FencingCore,
-  FencingEffect,
-  FencingInput,
-  PersistEffect,
-  ReplyToken,
-} from "./gateway/core.ts";
+export type { FencingCore, FencingInput, PersistEffect } from "./gateway/core.ts";
 export type { DeviceResult, DeviceRun } from "./gateway/device-adapter-interface.ts";
 export { deviceTimes, requestTimes, timeProblems } from "./gateway/device-action-timeouts.ts";
-export type { ActionAsked, DeviceTimes } from "./gateway/device-action-timeouts.ts";
+export type { ActionAsked } from "./gateway/device-action-timeouts.ts";
 export { GatewayLoop } from "./gateway/gateway-loop.ts";
-export type { GatewayPorts } from "./gateway/gateway-loop.ts";
 export type { LedgerEntry, StoredFencing } from "./gateway/power-command-ledger.ts";
 export { canBeChecked, canConfirm, mayRestorePower } from "./gateway/power-command.ts";
 export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";
@@ -92,7 +82,6 @@ export {
   encodeMessage,
   encodeSlot,
 } from "./sbd/disk-format.ts";
-export type { SbdTimeouts } from "./sbd/disk-format.ts";
 export { runProcedure } from "./sbd/disk-procedure.ts";
 export type {
   DiskAccess,

@@ -1,13 +1,11 @@
 export { isPacemakerRunning } from "./detect-pacemaker.ts";
 export { detectPlatform } from "./detect-platform.ts";
 export { GATHER_MS, gatherFacts } from "./gather-facts.ts";
-export type { FactsOptions } from "./gather-facts.ts";
 export { firewallFacts } from "./inspect-firewall.ts";
 export { inspectPacemaker } from "./inspect-pacemaker.ts";
 export { createInspector, failureOf } from "./read-only-command-runner.ts";
 export type { Run } from "./read-only-command-runner.ts";
 export { createPrivateParameterReader } from "./private-parameters.ts";
-export type { ReadPrivateParameters } from "./private-parameters.ts";
 export { CHECK_MS_MAX, checkNode } from "./check-node.ts";
 export type { NodeCheckOptions } from "./check-node.ts";
 export type { StartNeed } from "./check-start.ts";

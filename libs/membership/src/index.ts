@@ -1,5 +1,4 @@
 export { daemonDownBeat } from "./proxy-heartbeat.ts";
-export type { DaemonDownOptions } from "./proxy-heartbeat.ts";
 export { createMembership } from "./membership.ts";
 export type { Membership } from "./membership.ts";
 export type {
@@ -8,11 +7,9 @@ export type {
   KeyReport,
   LinkName,
   LinkReport,
-  MembershipConfig,
   MembershipEffect,
   MembershipInput,
   MembershipReport,
-  MembershipSelf,
   PeerReport,
   Progress,
 } from "./types.ts";
@@ -20,14 +17,11 @@ export { Isolation } from "./isolation-detector.ts";
 export { Peer } from "./peer.ts";
 export { LocalProgress } from "./local-service-liveness.ts";
 export { KeyRollout } from "./key-rollout.ts";
-export type { KeyRolloutReport } from "./key-rollout.ts";
 export { MembershipLoop } from "./membership-loop.ts";
-export type { MembershipPorts } from "./membership-loop.ts";
 export { DELAY_CAUSES } from "./near-miss/delay-cause.ts";
 export type { Delay, DelayCause, SchedulingCounters } from "./near-miss/delay-cause.ts";
 export { NearMissDetector } from "./near-miss/near-miss-detector.ts";
 export type { NearMiss } from "./near-miss/near-miss-record.ts";
-export { IdleRing } from "./idle-ring.ts";
 export { CrashReport } from "./crash-reports/crash-report.ts";
 export { DATAGRAM_BYTES_MAX, parseKernelLine } from "./crash-reports/kernel-line.ts";
 export type { KernelLine } from "./crash-reports/kernel-line.ts";

@@ -1,7 +1,6 @@
 export { Bootstrap } from "./consensus/bootstrap.ts";
-export type { BootstrapStep, DiscoveredPeers } from "./consensus/bootstrap.ts";
 export { LogStore } from "./consensus/log-store.ts";
-export type { LogStoreOptions, RecordChange, RecordStore } from "./consensus/log-store.ts";
+export type { LogStoreOptions, RecordChange } from "./consensus/log-store.ts";
 export { UnfinishedPromotion } from "./consensus/unfinished-promotion.ts";
 export { RaftDriver } from "./consensus/raft-driver.ts";
 export { PeerStores, anotherMachineText } from "./consensus/peer-store-id-tracker.ts";
@@ -20,10 +19,8 @@ export {
 export { GatewayProbes } from "./dc/fencing/gateway-probes.ts";
 export { PowerChecks } from "./dc/fencing/query-suspect-power-state.ts";
 export { LastHeartbeats } from "./dc/fencing/watchdog-countdown.ts";
-export { Readmission } from "./dc/view/readmission.ts";
 export { UnresponsiveNodes } from "./dc/transition/unresponsive-nodes.ts";
-export type { DeviceCheckCommand } from "./device-checks/check-results.ts";
-export { DeviceCheckSchedule, lastDeviceCheck } from "./device-checks/check-schedule.ts";
+export { lastDeviceCheck } from "./device-checks/check-schedule.ts";
 export { deviceCheckWarnings } from "./device-checks/check-warnings.ts";
 export { fenceTestChanges } from "./device-checks/fence-test-results.ts";
 export { metadataRequest, readingOf } from "./device-checks/metadata-request.ts";
@@ -34,11 +31,7 @@ export {
   planFenceTest,
   withoutUncovered,
 } from "./device-checks/fence-test.ts";
-export type {
-  DeviceCheckResult,
-  FenceTestPlan,
-  FenceTestStep,
-} from "./device-checks/fence-test.ts";
+export type { DeviceCheckResult, FenceTestStep } from "./device-checks/fence-test.ts";
 export { EngineSupervisor } from "./engine-supervisor.ts";
 export type {
   EngineInstance,
@@ -49,49 +42,29 @@ export { Engine } from "./engine.ts";
 export type { ListedNodes } from "./engine.ts";
 export { EventSubscriptions } from "./event-subscriptions.ts";
 export type { Outlook } from "./explain/local-status-view.ts";
-export { failoverBudget } from "./explain/failover-budget.ts";
-export type {
-  BudgetSource,
-  FailoverBudget,
-  GroupBudget,
-  NoticeSettings,
-  StartStep,
-} from "./explain/failover-budget.ts";
+export type { FailoverBudget, GroupBudget, NoticeSettings } from "./explain/failover-budget.ts";
 export { fencingBudgets } from "./explain/fence-budget.ts";
-export type { BudgetWarning, FenceBudget, FenceStep } from "./explain/fence-budget.ts";
+export type { FenceBudget } from "./explain/fence-budget.ts";
 export { candidateLines, reasonsOf } from "./explain/reasons.ts";
 export { explain } from "./explain/why.ts";
 export type { Explanation, WhyQuestion } from "./explain/why.ts";
-export type {
-  Answer,
-  DcEffect,
-  DecisionAbout,
-  DecisionInBrief,
-  OutgoingRequest,
-} from "./io/effects.ts";
-export type { DcConfig, EngineConfig, SnapshotLimits } from "./io/engine-config.ts";
-export type {
-  CommandCodec,
-  EngineEffect,
-  EngineInput,
-  EngineStored,
-  PersistEffect,
-} from "./io/engine-io.ts";
+export type { Answer, DecisionAbout, DecisionInBrief, OutgoingRequest } from "./io/effects.ts";
+export type { EngineConfig, SnapshotLimits } from "./io/engine-config.ts";
+export type { CommandCodec, EngineInput, EngineStored, PersistEffect } from "./io/engine-io.ts";
 export type { LeaseRequest, Packet } from "./io/packet.ts";
 export { isRequestCommand } from "./io/request-command.ts";
 export type { RequestCommand } from "./io/request-command.ts";
-export type { Hello, StoredIdentity, StoredPromises } from "./io/store-identity.ts";
+export type { Hello, StoredIdentity } from "./io/store-identity.ts";
 export { secondsText } from "./liveness/format-seconds.ts";
 export { Liveness } from "./liveness/liveness.ts";
 export type { Suspect } from "./liveness/liveness.ts";
 export { LivenessClock } from "./liveness/liveness-clock.ts";
-export { DISK_HOLD_MS, LivenessRecord } from "./liveness/liveness-record.ts";
+export { LivenessRecord } from "./liveness/liveness-record.ts";
 export type { HoldReason } from "./liveness/liveness-record.ts";
 export { QuorumLoss } from "./liveness/quorum-loss.ts";
 export { maskedEvent } from "./mask-event-secrets.ts";
 export { PolicyLoop, unanswered } from "./policy-loop.ts";
 export type { GatewayAnswer, PolicyLoopOptions, PolicyPorts } from "./policy-loop.ts";
-export { clusterFindings } from "./problems/cluster-findings.ts";
 export { currentProblems } from "./problems/current-problems.ts";
 export {
   diskStallFinding,
@@ -100,20 +73,7 @@ export {
   isDiskStall,
 } from "./problems/disk-stalls.ts";
 export type { DiskStall } from "./problems/disk-stalls.ts";
-export { maskedProblems } from "./problems/superseded-problems.ts";
-export { NearMissWarnings } from "./problems/near-miss-warnings.ts";
-export {
-  OWN_PROBLEMS,
-  ANNOUNCED_PROBLEMS,
-  knownProblems,
-  mergeProblems,
-  ownProblems,
-  problemsNote,
-  announcedProblems,
-} from "./problems/store-problems-in-attributes.ts";
-export { ProblemDebounce, isMomentary } from "./problems/problem-debounce.ts";
-export type { DebounceTimes } from "./problems/problem-debounce.ts";
-export { problemEvents } from "./problems/problem-events.ts";
+export { ownProblems } from "./problems/store-problems-in-attributes.ts";
 export { INITIAL_CIB_BYTES_MAX } from "./requests/client-requests.ts";
 export { nodesOff, planJoin } from "./requests/join-plan.ts";
 export type { JoinRequest } from "./requests/join-plan.ts";
@@ -132,18 +92,17 @@ export type { JoinToken, JoinTokens } from "./requests/join-tokens.ts";
 export { RosterPublisher } from "./member-list-publisher.ts";
 export { ExpectedPauses } from "./state-queries/expected-pause.ts";
 export { isAskedToLeave } from "./state-queries/leave-request.ts";
-export { fenceRequest, orderedAction, whyNotFenced } from "./state-queries/manual-fencing.ts";
+export { fenceRequest, whyNotFenced } from "./state-queries/manual-fencing.ts";
 export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
 export { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
-export type { RestartPause } from "./state-queries/restart-pause.ts";
 export { FenceOperation } from "./dc/fencing/fence-operation.ts";
 export { WatchdogCountdown } from "./dc/fencing/watchdog-countdown.ts";
 export { SbdFencing } from "./dc/fencing/sbd-fencing.ts";
-export { watchdogNotice, watchdogView } from "./state-queries/watchdog-reset-promise.ts";
-export type { NodeBoot, WatchdogView } from "./state-queries/watchdog-reset-promise.ts";
+export { watchdogView } from "./state-queries/watchdog-reset-promise.ts";
+export type { NodeBoot } from "./state-queries/watchdog-reset-promise.ts";
 export { LeaseQuorum } from "./consensus/lease-quorum.ts";
 export { WatchdogQueries } from "./watchdog-query.ts";
-export type { WatchdogQueryLoop, WatchdogQuery } from "./watchdog-query.ts";
+export type { WatchdogQueryLoop } from "./watchdog-query.ts";
 export { AttributeWriter } from "./background/attribute-writer.ts";
 export type { AttributeSetting } from "./background/attribute-writer.ts";
 export { BackgroundTasks } from "./background/background-tasks.ts";
@@ -156,7 +115,6 @@ export { ProxyHeartbeats } from "./local/proxy-heartbeats.ts";
 export { admitCibOperation } from "./requests/cib-admission.ts";
 export { asReadNow, configurationText } from "./requests/full-cib-replacement.ts";
 export { twoNodeDefault } from "./requests/two-node-default.ts";
-export { twoNodePeer } from "./state-queries/two-node-mode.ts";
 export { RACE_DELAY_MS, nodeRaceDelays } from "./state-queries/race-head-start.ts";
 export { raceDelayMs } from "./two-node/fence-race.ts";
 export { PeerVote } from "./two-node/peer-vote.ts";
@@ -192,7 +150,6 @@ export type {
   Readiness,
   Verdict,
 } from "./explain/readiness-report.ts";
-export { IdleMode } from "./consensus/idle-mode.ts";
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
 export { withTimeZoneInForce } from "./state-queries/rule-times.ts";
@@ -202,7 +159,7 @@ export { effectOf, predictEffect } from "./preview/change-effect.ts";
 export type { ChangeEffect, PlannedChange } from "./preview/change-effect.ts";
 export { type SimulatedReplica, simulatedReplica } from "./preview/simulated-replica.ts";
 export { describeSteps, fencingText, stepTexts, stepsOf } from "./preview/transition-steps.ts";
-export type { FencingStep, Step } from "./preview/transition-steps.ts";
+export type { Step } from "./preview/transition-steps.ts";
 export type {
   CrashReportPath,
   CrashReportPorts,
@@ -211,7 +168,6 @@ export type {
 } from "./background/crash-report-sender.ts";
 export { isClusterStopped } from "./state-queries/stopped-cluster.ts";
 export { drillResults } from "./state-queries/drill-results.ts";
-export type { DrillResults } from "./state-queries/drill-results.ts";
 export { drillLevels, fenceDrillRequest } from "./state-queries/drill-levels.ts";
 export type { TaskOrder, TaskResult } from "./background/node-tasks.ts";
 export { type ClusterSurvey, surveyCluster } from "./rolling/cluster-survey.ts";

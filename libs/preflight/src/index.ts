@@ -6,7 +6,6 @@ export type {
   ContentFacts,
   DefinitionFacts,
   DeviceFacts,
-  EnabledUnitFacts,
   FenceAgentFacts,
   FenceSecretFacts,
   InterfaceFacts,
@@ -15,8 +14,6 @@ export type {
   PacemakerFacts,
   PeerFacts,
   ProblemFacts,
-  ProgramFacts,
-  SpaceFacts,
   StartFacts,
   SystemFacts,
   WrongToolFacts,
@@ -30,27 +27,13 @@ export { pauseAdvice, recommendedPauseTolerance } from "./check-pause-tolerance.
 export { DMI_FIELDS, classifyPlatform, platformText } from "./platform.ts";
 export type { DmiData, Platform } from "./platform.ts";
 export { preflightNeeds } from "./resource-needs.ts";
-export type {
-  AddressNeed,
-  AgentNeed,
-  DeviceNeed,
-  NodeNeed,
-  PreflightNeeds,
-  ResourceNeed,
-} from "./resource-needs.ts";
+export type { AgentNeed, NodeNeed, PreflightNeeds, ResourceNeed } from "./resource-needs.ts";
 export { isInNetwork, isSameAddress } from "./network.ts";
 export type { Network } from "./network.ts";
-export type {
-  ClockReading,
-  FenceCheckResult,
-  LinkNeed,
-  NodeReport,
-  PreflightInput,
-} from "./preflight-input.ts";
+export type { ClockReading, FenceCheckResult, NodeReport } from "./preflight-input.ts";
 export { compareRows } from "./report-row.ts";
-export type { PreflightCheck, PreflightLevel, PreflightRow } from "./report-row.ts";
+export type { PreflightLevel, PreflightRow } from "./report-row.ts";
 export { preventsFailover, twoNodeGapText, twoNodeGaps } from "./two-node-gaps.ts";
-export type { TwoNodeGap } from "./two-node-gaps.ts";
 export {
   MAINTENANCE,
   handBackDocuments,
@@ -64,6 +47,5 @@ export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemak
 export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
 export type { Obstacle } from "./takeover/handover-obstacles.ts";
 export { failoverFindings } from "./failover-findings.ts";
-export type { FailoverFindings } from "./failover-findings.ts";
 export { absentPrerequisite, pathsIn, prerequisitesIn } from "./prerequisites.ts";
 export type { Prerequisite } from "./prerequisites.ts";

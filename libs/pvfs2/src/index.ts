@@ -1,15 +1,12 @@
 export { checkPvfs2 } from "./check-pvfs2.ts";
 export type { ClusterFacts, Pvfs2Check } from "./check-pvfs2.ts";
-export type { AddressesOf } from "./check-resources.ts";
 export type { FailoverTime } from "./check-retries.ts";
 export { clusterParts } from "./cib-resources.ts";
-export type { ClusterPart, ClusterParts } from "./cib-resources.ts";
 export type { Finding, Severity } from "./finding.ts";
 export { readPvfs2Config } from "./pvfs2-config.ts";
-export type { ConfFile, Pvfs2Config } from "./pvfs2-config.ts";
 export { readDescription, nodesOf } from "./cluster-description.ts";
 export type { ClusterDescription } from "./cluster-description.ts";
 export { EXAMPLE_DESCRIPTION } from "./example-description.ts";
-export type { FieldPath, FieldProblem } from "./field-reader.ts";
+export type { FieldProblem } from "./field-reader.ts";
 export { CONF_PATH, generateCib } from "./generate-cib.ts";
 export { generateConf } from "./generate-conf.ts";

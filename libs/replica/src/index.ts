@@ -57,7 +57,6 @@ export {
 } from "./state/resource-activity.ts";
 export { configuredId, resourceIndex } from "./state/resource-index.ts";
 export { withRunMarks } from "./state/rolling-marks.ts";
-export type { RunPosition } from "./state/rolling-marks.ts";
 export {
   NODE_OUTCOMES,
   RUN_CONTROLS,
@@ -73,7 +72,6 @@ export {
 export type {
   NodeTask,
   RollingRun,
-  RunBasis,
   RunChange,
   RunControl,
   RunKindName,
@@ -82,7 +80,6 @@ export type {
   RunOptions,
   RunPhase,
   RunProgress,
-  RunState,
   RunTurn,
   TaskAction,
   TaskReport,
@@ -104,12 +101,7 @@ export {
   withTransientAttributes,
 } from "./state/status-section.ts";
 export { REACHED, UNREACHED } from "./state/unreachable-nodes.ts";
-export {
-  CIB_REVISIONS_MAX,
-  configurationAt,
-  isSameEpoch,
-  revisionsOf,
-} from "./state/cib-history.ts";
-export type { CibRevision, RevisionContents } from "./state/cib-history.ts";
+export { configurationAt, isSameEpoch, revisionsOf } from "./state/cib-history.ts";
+export type { CibRevision } from "./state/cib-history.ts";
 export { elementOf, treeOf } from "./state/tree-patch.ts";
 export type { Tree } from "./state/tree-patch.ts";

@@ -1,5 +1,5 @@
 export { injectOperation } from "./inject-operation.ts";
-export type { Injected, PretendedResult } from "./inject-operation.ts";
+export type { PretendedResult } from "./inject-operation.ts";
 export { moveOutlook } from "./move-progress.ts";
 export type { MoveOutlook } from "./move-progress.ts";
 export { dateExpressionPasses, parseDate } from "./read/dates.ts";
@@ -18,18 +18,14 @@ export type {
   FailedOperation,
   FencingDecision,
   NodeState,
-  Promotion,
   ResourceState,
   ResourceTree,
   Role,
   ScoreTerm,
   SummaryAction,
-  UtilizationReport,
 } from "./types.ts";
 export { explainResource } from "./why/explain-resource.ts";
 export type { ResourceExplanation, WhyQuestion } from "./why/explain-resource.ts";
-export type { FoundChange, WhatIf } from "./why/what-if.ts";
-export { didYouMean } from "./why/did-you-mean.ts";
 export { explanationLines } from "./why/format-explanation.ts";
 export { compareOutlines, outlineOf } from "./decision-as-text.ts";
 export type { DecisionOutline, OutlineDifference } from "./decision-as-text.ts";
@@ -42,4 +38,4 @@ export { withoutNegativeProbes } from "./without-probes.ts";
 export { simulateCib } from "./simulation-report.ts";
 export type { Execution, SimulationReport } from "./simulation-report.ts";
 export { withAssumedDigests } from "./masked-digests.ts";
-export { type StartCall, startCalls } from "./start-calls.ts";
+export { startCalls } from "./start-calls.ts";

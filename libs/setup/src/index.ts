@@ -1,6 +1,5 @@
 export { isIpv4, isNumericAddress } from "./ip-address.ts";
 export { readAuthkeys } from "./authkeys.ts";
-export type { AuthKey } from "./authkeys.ts";
 export { readCorosyncConf } from "./corosync-conf.ts";
 export type { CorosyncCluster } from "./corosync-conf.ts";
 export { readHaCf } from "./ha-cf.ts";
@@ -9,24 +8,22 @@ export { knownNodes } from "./imported-node-names.ts";
 export type { CibNode, KnownNode } from "./imported-node-names.ts";
 export { clusterYaml } from "./cluster-yaml.ts";
 export { natsServerConfig } from "./nats-server-config.ts";
-export type { NatsRole, NatsServerOptions, NatsTls, NatsUser } from "./nats-server-config.ts";
+export type { NatsRole, NatsServerOptions } from "./nats-server-config.ts";
 export { isNatsDown, reloadRemedy } from "./nats-reload.ts";
 export { ownNatsSettings, restartOnlySettings } from "./nats-custom-settings.ts";
 export { nodeAddresses, unresolvedHosts } from "./node-addresses.ts";
 export type { AddressSources, NodeAddresses } from "./node-addresses.ts";
 export { planNode } from "./node-setup.ts";
-export type { NodeSetup, SetupChoices, SetupNode } from "./node-setup.ts";
+export type { NodeSetup } from "./node-setup.ts";
 export type { ImportNote, OldCluster } from "./imported-cluster-model.ts";
 export { CONFIG_DIRECTORY } from "./defaults.ts";
 export { NATS_ROLES, secureNatsConfig } from "./secure-nats-server.ts";
-export type { NatsLogin, SecureNatsServer } from "./secure-nats-server.ts";
+export type { NatsLogin } from "./secure-nats-server.ts";
 export { plainFiles, secureFiles } from "./setup-files.ts";
 export type { SecretPurpose, SetupFile } from "./setup-files.ts";
 export { readSbdConfig, sbdConfigDevices } from "./sbd-config.ts";
 export type { HeaderSeconds, OldSbd } from "./sbd-config.ts";
 export {
-  TAKEOVER_STEPS,
-  UNDO_STEPS,
   attributesToCopy,
   beginTakeover,
   beginUndo,
@@ -52,12 +49,11 @@ export { isLoopback, parseHostPort } from "./host-port.ts";
 export type { CommonSinkConfig, SinkFile } from "./sinks/common.ts";
 export type { EmailSinkConfig } from "./sinks/email.ts";
 export { QUIET_HOURS } from "./sinks/filters.ts";
-export type { HeartbeatSinkConfig } from "./sinks/heartbeat.ts";
 export { sinkFiles, sinkFlaws, sinkSchema } from "./sinks/kinds.ts";
 export type { SinkConfig } from "./sinks/kinds.ts";
 export type { ModuleSinkConfig } from "./sinks/module.ts";
 export type { NatsSinkConfig } from "./sinks/nats.ts";
-export type { ProgramSinkConfig, ProgramStyle } from "./sinks/program.ts";
+export type { ProgramSinkConfig } from "./sinks/program.ts";
 export { checkSharedSettings, secretFilesOf, sinkFlawText, usableSink } from "./sinks/shared.ts";
 export type { SnmpSinkConfig } from "./sinks/snmp.ts";
 export { SYSLOG_FACILITIES } from "./sinks/syslog.ts";

@@ -1,4 +1,3 @@
-export { fetchView } from "./fetch-status.ts";
 export { placeOfMove } from "./move-constraint-reminder.ts";
 export { printStatus } from "./print-status.ts";
 export type { StatusOptions } from "./print-status.ts";
@@ -10,5 +9,5 @@ export type { NodeView } from "./render-nodes.ts";
 export { countResources, renderResources } from "./render-resources.ts";
 export type { ResourceCounts, ResourceOptions, ResourceView } from "./render-resources.ts";
 export { renderStatus } from "./render-status.ts";
-export { hasColours, paintStatus, painted } from "./status-colours.ts";
+export { hasColours, painted } from "./status-colours.ts";
 export { watchScreen, watchStatus } from "./watch-status.ts";

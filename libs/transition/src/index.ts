@@ -1,5 +1,5 @@
 export type { Action, ActionId, ActionKind, Graph } from "./graph.ts";
 export { restrictToNode, withoutActions } from "./restrict-graph.ts";
 export { Walk } from "./walk.ts";
-export type { WalkEffect, WalkOutcome } from "./walk.ts";
+export type { WalkEffect } from "./walk.ts";
 export { AWAITED_ATTRIBUTE } from "./graph.ts";

@@ -1,3 +1,2 @@
 export { startConsole } from "./service.ts";
-export type { ConsoleOptions, RunningConsole } from "./service.ts";
 export type { PowerSwitch } from "./http/demo-routes.ts";
