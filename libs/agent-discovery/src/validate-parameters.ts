@@ -4,6 +4,7 @@ import {
   agentName,
   attribute,
   definitionsOf,
+  isMasked,
   isSecretName,
   plainParameters,
 } from "@quorate/cib";
@@ -44,7 +45,7 @@ export async function validate(
   if (metaData?.actions.some(({ name }) => name === "validate-all") !== true) return null;
   const owners = definition === resource ? [resource] : [definition, resource];
   const all = Object.entries(plainParameters(root, owners));
-  const open = all.filter(([name]) => !isSecretName(name));
+  const open = all.filter(([name, value]) => !isSecretName(name) && !isMasked(value));
   const parameters = Object.fromEntries(open);
   const known = cache.get(environment) ?? new Map<string, Promise<RunResult | null>>();
   cache.set(environment, known);

@@ -28,27 +28,35 @@ export function completeIds(root: XmlElement, taken: Set<string> = new Set()): X
     const id = attribute(element, "id");
     if (id !== null) taken.add(id);
   }
-  return complete(root, "", taken);
+  return complete(root, "", { taken, numbers: new Map() });
 }
 
-function complete(element: XmlElement, around: string, taken: Set<string>): XmlElement {
+interface Ids {
+  readonly taken: Set<string>;
+  readonly numbers: Map<string, number>;
+}
+
+function complete(element: XmlElement, around: string, ids: Ids): XmlElement {
   const suffix = SUFFIXES[element.name];
   const id = attribute(element, "id");
   const needsId = suffix !== undefined && id === null && attribute(element, "id-ref") === null;
-  const made = needsId ? freeId(`${around}-${suffix(element)}`, taken) : id;
+  const made = needsId ? freeId(`${around}-${suffix(element)}`, ids.taken, ids.numbers) : id;
   const attributes = needsId ? { id: made ?? "", ...element.attributes } : element.attributes;
   const owner = made ?? (element.name === "fencing-topology" ? "fencing" : around);
-  const children = element.children.map((inner) => complete(inner, owner, taken));
+  const children = element.children.map((inner) => complete(inner, owner, ids));
   const isSame = !needsId && children.every((inner, at) => inner === element.children[at]);
   return isSame ? element : { ...element, attributes, children };
 }
 
-export function freeId(wanted: string, taken: Set<string>): string {
+/** `numbers` has the last suffix of each wanted id, so that many siblings take linear time. */
+export function freeId(wanted: string, taken: Set<string>, numbers?: Map<string, number>): string {
   const plain = wanted
     .replace(/[^\w.\u{80}-\u{10FFFF}-]/gu, "_")
     .replace(/^(?![A-Za-z_\u{80}-\u{10FFFF}])/u, "_");
   let id = plain;
-  for (let number = 1; taken.has(id); number += 1) id = `${plain}-${number}`;
+  let number = numbers?.get(plain) ?? 0;
+  while (taken.has(id)) id = `${plain}-${(number += 1)}`;
+  numbers?.set(plain, number);
   taken.add(id);
   return id;
 }

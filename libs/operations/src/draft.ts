@@ -107,7 +107,8 @@ export class Draft {
   readonly configuration: DraftElement;
   /** The CIB without any edits. */
   readonly original: XmlElement;
-  readonly #size: number;
+  /** The number of elements, plus one for each id that was generated since. */
+  #size: number;
   #visitsLeft: number;
 
   /** Searches are refused once they have visited `visitsMax` elements in all. */
@@ -143,7 +144,8 @@ export class Draft {
   }
 
   find(id: string): DraftElement | undefined {
-    this.countSearch();
+    // Generating an id takes time in proportion to its length
+    this.countSearch(this.#size + id.length);
     return findIn(this.configuration, id);
   }
 
@@ -164,6 +166,7 @@ export class Draft {
     const base = wanted.replaceAll(/^[^\p{L}_]+|[^\p{L}\p{N}_.-]/gu, "");
     let id = base;
     for (let number = 1; this.find(id) !== undefined; number += 1) id = `${base}-${number}`;
+    this.#size += 1;
     return id;
   }
 

@@ -4,6 +4,7 @@ import { BEYOND_THIS_NODE, refuse } from "./refusal.ts";
 
 /** A node plans beside its policy loop, which a large request would hold up. */
 const VALUES_MAX = 1_000;
+const CHARACTERS_MAX = 256_000;
 
 /** `at` is the path of the value, for messages. */
 type Reader<T> = (value: unknown, at: string) => T;
@@ -36,7 +37,16 @@ const SHAPES: { readonly [Kind in SentKind]: Fields<Intent & { readonly kind: Ki
     set: oneOf("instance_attributes", "meta_attributes", "utilization"),
     settings,
     reach: optional(
-      oneOf("quorate", "own", "crm_resource", "crmsh", "pcs-enable", "pcs-manage", "pcs-unmanage"),
+      oneOf(
+        "quorate",
+        "private",
+        "own",
+        "crm_resource",
+        "crmsh",
+        "pcs-enable",
+        "pcs-manage",
+        "pcs-unmanage",
+      ),
     ),
   },
   property: { settings },
@@ -85,15 +95,27 @@ const SHAPES: { readonly [Kind in SentKind]: Fields<Intent & { readonly kind: Ki
 
 /** @throws Refusal */
 export function readIntents(json: string): readonly Intent[] {
-  let count = 0;
+  if (json.length > CHARACTERS_MAX)
+    refuse("usage", `${BEYOND_THIS_NODE} more than ${CHARACTERS_MAX} characters`);
+  let [count, longest] = [0, 0];
+  const measure = (name: string, value: unknown): unknown => {
+    const own = typeof value === "string" ? value : "";
+    // A rule is XML, and each of its tags counts as a value
+    count += own.split("<").length;
+    longest = Math.max(longest, name.length, own.length);
+    return value;
+  };
   let parsed: unknown;
   try {
-    parsed = JSON.parse(json, (_name, value: unknown) => ((count += 1), value));
+    parsed = JSON.parse(json, measure);
   } catch {
     // The parser's message would quote the text, which may hold a secret
     refuse("usage", "the intents are not valid JSON");
   }
   if (count > VALUES_MAX) refuse("usage", `${BEYOND_THIS_NODE} more than ${VALUES_MAX} values`);
+  // Each value may get an id, which repeats the id of its owner
+  if (count * longest > CHARACTERS_MAX)
+    refuse("usage", `${BEYOND_THIS_NODE} so many values together with long texts`);
   return list(intent)(parsed, "intents");
 }
 

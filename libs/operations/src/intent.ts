@@ -39,9 +39,14 @@ export interface SetIntent {
   readonly reach?: Reach;
 }
 
-/** Selects the resources around and within the named one that get a meta attribute. */
+/**
+ * Selects the resources around and within the named one that get a meta attribute. `own` and
+ * `private` select only the named one. `quorate` and `private` never change a set or pair that
+ * another resource uses through `id-ref`; the others do, like the tools that they reproduce.
+ */
 export type Reach =
   | "quorate"
+  | "private"
   | "own"
   | "crm_resource"
   | "crmsh"
@@ -241,7 +246,7 @@ export function metaIntent(
   resources: readonly string[],
   [name, value]: readonly [name: string, value: string | null],
   reach: Reach = "quorate",
-): Intent {
+): SetIntent {
   const settings = new Map([[name, value]]);
   return { kind: "set", resources, set: "meta_attributes", settings, reach };
 }

@@ -11,6 +11,7 @@ export function setNodeAttributes({ draft, transient }: Planning, intent: NodeIn
     const owner = nodeOf(draft, node);
     const setId = `nodes-${owner.id}${kind === "utilization" ? "-utilization" : ""}`;
     for (const [name, value] of settings) {
+      draft.countSearch();
       const pairs = plainPairs(owner, kind, [name]);
       for (const pair of pairs) pair.assign(value);
       if (value !== null && pairs.length === 0) {

@@ -64,8 +64,11 @@ export interface ChangeHost {
   /** Returns the CIB as the user may read it. `attempt` counts from 1. */
   read(attempt: number): Promise<Cib>;
   factsOf(cib: Cib): Facts;
-  /** Asks the agents of these primitives and templates which operations they advise. */
-  advise(definitions: readonly XmlElement[]): Promise<Advice>;
+  /**
+   * Asks the agents of these primitives and templates which operations they advise. `unadvised`
+   * returns the plan without advice, so that a node can check the user's rights before agents run.
+   */
+  advise(definitions: readonly XmlElement[], unadvised: () => Plan): Promise<Advice>;
   /** Finds the nodes that cannot be fenced. This is the only check of a routine change. */
   fencingWarnings(root: XmlElement): readonly Issue[];
   /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
@@ -127,10 +130,9 @@ async function prepareChecked(
 ): Promise<Prepared> {
   const old = withoutPlaces(before.root);
   const edited = edit(old, intents, host.factsOf(before));
-  const advised = plan(edited, await host.advise(changedDefinitions(old, edited.root)));
-  const { root, issues: notes } = upgraded(old, withCanonicalCase(advised.root));
-  const summary = changesBetween(old, root);
-  const planned = { ...advised, root, changes: summary.length === 0 ? [] : [replacementBy(root)] };
+  const unadvised = (): Plan => asDocument(old, plan(edited)).planned;
+  const advice = await host.advise(changedDefinitions(old, edited.root), unadvised);
+  const { planned, summary, notes } = asDocument(old, plan(edited, advice));
   const found: Finding[] = [
     ...notes,
     ...planned.warnings.map(warningOf),
@@ -142,6 +144,17 @@ async function prepareChecked(
   });
   if (issues.some(isError)) throw new ChangeRefused(issues, !found.some(isError));
   return { ...planned, before, summary, issues };
+}
+
+/** Makes a plan replace the whole document, in its current form. `notes` tell of conversions. */
+function asDocument(
+  old: XmlElement,
+  given: Plan,
+): { planned: Plan; summary: readonly string[]; notes: readonly Issue[] } {
+  const { root, issues: notes } = upgraded(old, withCanonicalCase(given.root));
+  const summary = changesBetween(old, root);
+  const changes = summary.length === 0 ? [] : [replacementBy(root)];
+  return { planned: { ...given, root, changes }, summary, notes };
 }
 
 /**

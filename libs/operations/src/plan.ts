@@ -14,15 +14,15 @@ import { cloneResource } from "./clone-resource.ts";
 import { addConstraint, updateConstraint } from "./constraints.ts";
 import { createResource } from "./create-resource.ts";
 import { defineElements } from "./change-configuration.ts";
-import { deleteElements } from "./delete-elements.ts";
 import { Draft } from "./draft.ts";
-import { groupResources, ungroupResources } from "./group-members.ts";
+import { groupResources } from "./group-members.ts";
 import type { Intent } from "./intent.ts";
 import { clearMoves, moveResource } from "./moves.ts";
 import { narrowChanges } from "./narrow-changes.ts";
 import { setNodeAttributes } from "./node-attributes.ts";
 import type { Facts, Outcome, Planning } from "./planning.ts";
 import { promotedMonitorWarnings, withPromotedMonitors } from "./promoted-monitor.ts";
+import { releaseMembers } from "./released-members.ts";
 import { renameElement } from "./rename-element.ts";
 import { addOperation, operationOf, updateOperation } from "./resource-operations.ts";
 import { setAttributes } from "./set-attributes.ts";
@@ -106,11 +106,10 @@ function perform(planning: Planning, intent: Intent): void {
     case "clone":
       return cloneResource(planning.draft, intent);
     case "delete":
-      return deleteElements(planning.draft, intent);
+    case "ungroup":
+      return releaseMembers(planning, intent);
     case "group":
       return groupResources(planning.draft, intent);
-    case "ungroup":
-      return ungroupResources(planning.draft, intent);
     case "add-operation":
       return addOperation(planning, intent);
     case "update-operation":

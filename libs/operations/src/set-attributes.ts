@@ -23,21 +23,29 @@ interface Setting extends SettingName {
 }
 
 /** The meta attributes that switch something off, each with a test for the value that does. */
-const SWITCHES: ReadonlyMap<string, (value: string | null) => boolean> = new Map([
+export const SWITCHES: ReadonlyMap<string, (value: string | null) => boolean> = new Map([
   ["target-role", (value) => value?.toLowerCase() === "stopped"],
   ["is-managed", (value) => parseBoolean(value ?? "") === false],
   ["maintenance", (value: string | null) => isTrue(value)],
 ]);
 
-export function setAttributes(planning: Planning, intent: SetIntent): void {
-  const { draft } = planning;
-  const { set, settings } = intent;
-  const reach = set === "meta_attributes" ? (intent.reach ?? "quorate") : "own";
+interface Writing extends Planning {
+  /** Returns the elements outside the owner that a change of its set or pair must not affect. */
+  readonly sharersOf: (part: DraftElement, owner: DraftElement) => readonly DraftElement[];
+}
+
+export function setAttributes(given: Planning, intent: SetIntent): void {
+  const { draft } = given;
+  const { set, settings, reach: asked = "quorate" } = intent;
+  const reach = set === "meta_attributes" ? asked : "own";
+  const keepsShared = asked === "quorate" || asked === "private";
+  const planning: Writing = { ...given, sharersOf: keepsShared ? sharersIn(draft) : () => [] };
   for (const id of withTagsExpanded(draft, intent.resources)) {
     const resource = resourceOf(draft, id, [...RESOURCES, "template"]);
     for (const [name, value] of settings) {
       const setting = { set, name, value };
       const { written, overriding = [] } = targetsOf(draft, resource, { reach, setting });
+      if (value === null) warnIfShared(planning, resource, setting);
       for (const one of written) write(planning, one, setting);
       for (const member of overriding) {
         write(planning, member, { ...setting, value: null });
@@ -53,7 +61,7 @@ export function setAttributes(planning: Planning, intent: SetIntent): void {
 export function undoIntents(pairs: readonly WrittenPair[]): readonly Intent[] {
   return pairs.toReversed().map(({ resource, set, name, previous }) => {
     const settings = new Map([[name, previous]]);
-    return { kind: "set", resources: [resource], set, settings, reach: "own" };
+    return { kind: "set", resources: [resource], set, settings, reach: "private" };
   });
 }
 
@@ -77,6 +85,7 @@ function targetsOf(
   const clone = resource.parent?.name === "group" ? undefined : cloneAround(resource);
   switch (reach) {
     case "own":
+    case "private":
       return { written: [resource] };
     case "quorate": {
       // Switching off reaches every member. Switching on leaves a member that is off by itself
@@ -104,31 +113,60 @@ function targetsOf(
   }
 }
 
-function write({ draft, pairs }: Planning, owner: DraftElement, setting: Setting): void {
+function sharersIn(draft: Draft): Writing["sharersOf"] {
+  draft.countSearch();
+  const references = draft.configuration.all().filter((one) => one.get("id-ref") !== undefined);
+  const byTarget = Map.groupBy(references, (one) => one.get("id-ref"));
+  return (part, owner) => {
+    const parts = part.name === "nvpair" ? [part, part.parent!] : [part];
+    const found = parts.flatMap(({ id }) => byTarget.get(id) ?? []);
+    draft.countSearch(found.length);
+    return found
+      .flatMap((one) => (one.name === "nvpair" ? one.parent : one)?.parent ?? [])
+      .filter((user) => user !== owner && !ancestorsOf(user).includes(owner));
+  };
+}
+
+/** A value that exists only in a shared set or pair cannot be removed for one resource. */
+function warnIfShared(planning: Writing, owner: DraftElement, { set, name }: Setting): void {
+  const sharers = plainPairs(owner, set, [name]).map((pair) => planning.sharersOf(pair, owner));
+  if (sharers.length === 0 || sharers.some((users) => users.length === 0)) return;
+  const users = [...new Set(sharers.flat().map((one) => one.id || one.name))].join(", ");
+  planning.warnings.push(
+    `${owner.id} keeps ${name}, which it shares with ${users} through id-ref: set another value`,
+  );
+}
+
+function write(planning: Writing, owner: DraftElement, setting: Setting): void {
+  const { draft, pairs, sharersOf } = planning;
   const { set, name, value } = setting;
+  const own = plainPairs(owner, set, [name]).filter((pair) => sharersOf(pair, owner).length === 0);
   const note = (pair: DraftElement, previous: string | null): void => {
     const ids = { resource: owner.id, setId: pair.parent?.id ?? "", id: pair.id };
     pairs.push({ ...ids, set, name, value, previous });
   };
-  for (const pair of plainPairs(owner, set, [name])) {
+  for (const pair of own) {
     note(pair, pair.get("value") ?? "");
     pair.assign(value);
   }
   if (value === null) return;
-  const isOwn = plainPairs(owner, set, [name]).length > 0;
-  if (isOwn && definitionOf(draft, owner, setting)?.value === value) return;
-  note(draft.addPair(winningSet(draft, owner, setting), name, value), null);
+  if (own.length > 0 && definitionOf(draft, owner, setting)?.value === value) return;
+  note(draft.addPair(winningSet(planning, owner, setting), name, value), null);
 }
 
 /** Returns a set of the owner in which a new pair takes effect. The set is created if needed. */
-function winningSet(draft: Draft, owner: DraftElement, setting: SettingName): DraftElement {
+function winningSet(
+  { draft, sharersOf }: Writing,
+  owner: DraftElement,
+  setting: SettingName,
+): DraftElement {
   const rival = definitionOf(draft, owner, setting)?.set;
   const order = setsByPrecedence(draft, owner, setting.set);
   const wins = (set: DraftElement): boolean =>
     rival === undefined || order.indexOf(set) < order.indexOf(rival);
   const id = `${owner.id}-${setting.set}`;
   return (
-    plainSets(owner, setting.set).find(wins) ??
+    plainSets(owner, setting.set).find((set) => wins(set) && sharersOf(set, owner).length === 0) ??
     owner.add(setting.set, { id: draft.idFor(id), score: rival?.get("score") })
   );
 }

@@ -1,6 +1,7 @@
 /** Lets `performChange` read, validate and store on this node, with the rights of one caller. */
 import { type Caller, isRestricted, readableCib, seesSecrets } from "@quorate/access";
 import {
+  type Advice,
   type Cib,
   type CibOperation,
   type XmlElement,
@@ -19,6 +20,7 @@ import type { QuorateConfig } from "@quorate/runtime";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { Analyst } from "../analysis/analyst.ts";
+import { createSerialQueue } from "../analysis/serial-queue.ts";
 import { checkChanges } from "../calls/check-changes.ts";
 import { type CibChangerParts, createCibChanger } from "../calls/cib-changer.ts";
 import { agentEnvironment } from "../inspect/agent-calls.ts";
@@ -46,6 +48,9 @@ export interface NodeHost extends ChangeHost {
 /** Planning runs beside the policy loop. This is enough to set 100 of 1,000 resources at once. */
 const VISITS_MAX = 4_000_000;
 
+/** Each request starts a process for each of its agents, so requests must not pile up. */
+const askInTurn = createSerialQueue("requests for agent metadata");
+
 /** `call` is the gRPC call, and `by` the requester that it names. */
 export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
   const { config, engine, requests, reviewer, clock, log } = parts;
@@ -64,8 +69,15 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
     });
   }
 
+  /** `root` must hold only what the caller may read, or the masks would confirm a guess. */
   async function withoutSecrets(root: XmlElement): Promise<(text: string) => string> {
-    const secrets = secretValues(root, { privateParameters: await agentSecrets(root) })
+    const declared = await agentSecrets(root);
+    // All values of an unknown agent would count, even "1" or the name of a node
+    const privateParameters = (definition: XmlElement): ReadonlySet<string> => {
+      const names = declared(definition);
+      return names === "unknown" ? new Set() : names;
+    };
+    const secrets = secretValues(root, { privateParameters })
       .filter((secret) => secret !== "")
       .toSorted((a, b) => b.length - a.length);
     return (text) => secrets.reduce((left, secret) => left.replaceAll(secret, SECRET_MASK), text);
@@ -90,10 +102,14 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       let state: ClusterState | undefined;
       return { nowMs, visitsMax: VISITS_MAX, state: () => (state ??= readState(cib, nowMs)) };
     },
-    async advise(definitions) {
+    async advise(definitions, unadvised) {
       // This package is loaded only when needed, to save the memory of an idle node
       const { askAgents } = await import("@quorate/agent-discovery");
-      return (await askAgents(agentEnvironment(config), definitions)).advice;
+      const ask = async (): Promise<Advice> =>
+        (await askAgents(agentEnvironment(config), definitions)).advice;
+      if (definitions.length === 0) return ask();
+      if (isRestricted(replica.cib, caller)) await authorize(unadvised());
+      return askInTurn(ask);
     },
     check({ changes, transient }) {
       const calls = transient.map((one) => ({ method: "SetAttribute", ...one }));
@@ -104,10 +120,11 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       if (plan.changes.length === 0) return [];
       // Agents run with the new parameters, so the caller must be allowed to set them
       await authorize(plan);
-      const cib = withoutPrivateAttributes(replica.cib);
-      if (epochText(cib.version) !== epochText(readVersion(before)))
+      if (epochText(replica.cib.version) !== epochText(readVersion(before)))
         throw new QuorateError("QUORATE_CIB_STALE", "the configuration has changed");
-      const after = keepMaskedValues(plan.root, cib.root).element;
+      // Findings quote the caller's text, so they must not depend on a secret that is masked here
+      const cib = makeCib(before);
+      const after = keepMaskedValues(plan.root, before).element;
       const xml = serializeXml(child(after, "configuration")!);
       const findings = await reviewer.run("review", cib, { xml, agents: agentEnvironment(config) });
       const mask = await withoutSecrets(after);

@@ -292,6 +292,8 @@ const INTENTS: readonly ((prng: Prng) => Forms)[] = [
     const words = `resource group remove ${group} ${member}`;
     return {
       native: words,
+      // Only the native command keeps the member of a stopped group stopped
+      after: `resource enable ${group === "stack" ? "stacks" : group}`,
       foreign: [`pcs ${words}`, `crm configure modgroup ${group} remove ${member}`],
       ...sent({ kind: "ungroup", group, members: [member] }),
     };

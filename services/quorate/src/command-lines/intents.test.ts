@@ -1,4 +1,6 @@
 /** Tests the call that carries intents, and the commands that have no other syntax to compare. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { findById, movesInForce, serializeXml } from "@quorate/cib";
 import type { IntentData, QuorateClient } from "@quorate/client";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
@@ -27,6 +29,10 @@ async function done(line: string): Promise<string> {
   const { code, text } = await cluster.run(line);
   expect(code, `${line}: ${text}`).toBe(0);
   return text;
+}
+
+function ruleIntent(rule: string): IntentData {
+  return { kind: "add-constraint", type: "location", attributes: { rsc: "web" }, rules: [rule] };
 }
 
 function xmlOf(id: string): string | null {
@@ -95,6 +101,15 @@ describe("a user who may not read a password", () => {
     }
   });
 
+  test("cannot find it among guesses that a warning quotes", async () => {
+    cluster.role = "operator";
+    const node = "guess,hunter2";
+    const attributes = { id: "cli-ban-web-on-x", rsc: "web", score: "-INFINITY", node };
+    const intents = [{ kind: "add-constraint", type: "location", attributes }];
+    const request = { intents, refuses: "nothing", dryRun: true, by } as const;
+    expect((await cluster.client.perform(request)).warnings.join()).toContain(`"${node}"`);
+  });
+
   test("does not get it as the previous value", async () => {
     cluster.role = "observer";
     const request = {
@@ -137,6 +152,9 @@ test.each([
   [[{ kind: "ban", resource: "web", node: "ash", endMs: 1e18 }], "intents[0].endMs: expected ms"],
   [[{ kind: "add-constraint", type: "location", rules: ["<"] }], "expected a <rule> element"],
   [[{ kind: "delete", ids: Array.from({ length: 1_000 }, () => "web") }], "more than 1000 values"],
+  [[ruleIntent(`<rule>${"<rule/>".repeat(1_000)}</rule>`)], "more than 1000 values"],
+  [[ruleIntent(`<rule id="${"r".repeat(9_000)}">${"<rule/>".repeat(50)}</rule>`)], "long texts"],
+  [[{ kind: "delete", ids: ["x".repeat(300_000)] }], "more than 256000 characters"],
   [[null], "intents[0]: expected an object"],
 ])("a malformed intent is refused: %#", async (intents, message) => {
   await expect(cluster.client.perform({ intents, by })).rejects.toMatchObject({
@@ -153,6 +171,84 @@ test("a short request that names a large tag many times is refused", async () =>
   cluster.role = "observer";
   const intents = ids.map((name) => metaIntent(["all"], [name, "1"]));
   await expect(cluster.client.perform({ intents, by })).rejects.toThrow("so large a change");
+});
+
+test("a short request that repeats many settings for many nodes is refused", async () => {
+  cluster.role = "observer";
+  const settings = Object.fromEntries(Array.from({ length: 330 }, (_, at) => [`k${at}`, "1"]));
+  const intents = [{ kind: "node", nodes: Array(100).fill("ash"), set: "utilization", settings }];
+  await expect(cluster.client.perform({ intents, by })).rejects.toThrow("so large a change");
+});
+
+describe("an agent's metadata", () => {
+  const log = (): string => join(cluster.agents, "..", "runs.log");
+  beforeEach(() => writeFileSync(log(), ""));
+
+  /** Creates a resource with a new agent, which logs its first run. */
+  function create(id: string): Promise<unknown> {
+    const script = `#!/bin/sh
+      mkdir ${log()}.${id} && { echo begin; sleep 0.3; echo end; } >> ${log()}
+      exec ${cluster.agents}/test/Service "$@"`;
+    writeFileSync(join(cluster.agents, "test", id), script, { mode: 0o755 });
+    const intents = [{ kind: "create", id, agent: `ocf:test:${id}` }];
+    return cluster.client.perform({ intents, dryRun: true, by });
+  }
+
+  test("is not read for a user who may not make the change", async () => {
+    cluster.role = "observer";
+    await expect(create("refused")).rejects.toMatchObject({ code: "QUORATE_FORBIDDEN" });
+    expect(readFileSync(log(), "utf8")).toBe("");
+  });
+
+  test("is read for one request at a time", async () => {
+    await Promise.all(["one", "two", "three"].map(create));
+    expect(readFileSync(log(), "utf8")).toBe("begin\nend\n".repeat(3));
+  });
+});
+
+describe("a set that another resource uses through id-ref", () => {
+  beforeEach(() =>
+    cluster.load(`primitive a ${AGENT} params $id=ap size=1 meta $id=am target-role=Started
+      primitive b ${AGENT} params $id-ref=ap meta $id-ref=am`),
+  );
+
+  test.each([
+    ["resource disable a", ["stop a"]],
+    ["resource update a size=2", ["restart a"]],
+    ["resource restart a", ["stop a", "start a"]],
+  ])("%s leaves it alone", async (line, steps) => {
+    const shared = [xmlOf("ap"), xmlOf("am")];
+    await done(line);
+    expect(cluster.steps().map((step) => step.split(" ", 2).join(" "))).toEqual(steps);
+    expect([xmlOf("ap"), xmlOf("am")]).toEqual(shared);
+  });
+
+  test("keeps a value that one resource removes", async () => {
+    expect(await done("resource update a size=")).toContain("a keeps size, which it shares with b");
+    expect(xmlOf("ap")).toContain('name="size"');
+  });
+});
+
+describe("a resource that leaves its group or clone", () => {
+  const load = (meta: string, outer: string): void =>
+    cluster.load(`primitive fs ${AGENT}\nprimitive db ${AGENT}\ngroup g fs db ${outer} ${meta}`);
+
+  test.each([
+    ["resource delete g", ""],
+    ["resource delete g", "\nclone c g"],
+    ["resource delete c", "\nclone c g"],
+    ["resource group remove g db", ""],
+  ])("stays stopped after %s %j", async (line, outer) => {
+    load("meta target-role=Stopped", outer);
+    await done(line);
+    expect(cluster.steps()).toEqual([]);
+  });
+
+  test.each(["is-managed=false", "maintenance=true"])("keeps %s", async (pair) => {
+    load(`meta ${pair}`, "");
+    expect(await done("resource delete g")).toContain("fs, db: not deleted with g");
+    expect(xmlOf("db")).toContain(`name="${pair.replace("=", '" value="')}"`);
+  });
 });
 
 describe("constraints", () => {
