@@ -21,10 +21,11 @@ describe.runIf(HAS_MACHINES).each([3, 2])("%i machines", { timeout: LIMIT_MS }, 
     const mark = cluster.events.mark();
     cluster.pollingClient.forget();
 
-    // The command ends with the reboot of its own machine, which is the last
-    const { stdout } = await dc.run(COMMAND, LIMIT_MS);
-    expect(stdout).toMatch(/running the hook apt[^]+: done \(rebooted\)/);
+    // The command ends with the reboot of its own machine. A shell from outside would block that
+    await dc.must(`systemd-run --property StandardOutput=file:/root/progress ${COMMAND}`);
     expect(await untilRun(cluster)).toMatchObject({ state: "completed", reason: "" });
+    const stdout = await dc.must("cat /root/progress");
+    expect(stdout).toMatch(/running the hook apt[^]+: done \(rebooted\)/);
     for (const machine of all)
       expect([machine.boots(), await machine.must(PATCH_LEVEL)]).toEqual([2, "2"]);
     await expect.poll(() => effectsSince(cluster, mark).comings).toMatch(oneAtATime(machines));
