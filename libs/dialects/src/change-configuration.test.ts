@@ -190,6 +190,11 @@ describe("delete", () => {
     expect(findById(root, "web")).toBeNull();
   });
 
+  test("deletes the last element of a section", () => {
+    const root = change("rsc_defaults only: resource-stickiness=1\ndelete only", "create");
+    expect(findById(root, "only")).toBeNull();
+  });
+
   test("a deleted id can be redefined in the same text", () => {
     expect(show(change("delete db\nprimitive db ocf:pacemaker:Dummy", "create"), "db")).toBe(
       "primitive db ocf:pacemaker:Dummy\n",

@@ -286,6 +286,8 @@ export class ConfigurationDraft {
       this.addError(message, place, code === "QUORATE_NOT_FOUND" ? code : undefined);
       return;
     }
+    // The planner removes a section together with its last element
+    for (const name of this.#sections.keys()) this.#sections.set(name, []);
     for (const { name, children: entries } of child(draft.toRoot(), "configuration")!.children)
       this.#sections.set(name, name === "resources" ? flattenResources(entries) : entries);
   }
