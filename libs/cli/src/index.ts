@@ -20,7 +20,7 @@ export { newKeysText } from "./connection/detect-changed-ca.ts";
 export { parseDuration } from "./duration.ts";
 export { columnsOf, processEnvironment } from "./environment/environment.ts";
 export type { CliEnvironment } from "./environment/environment.ts";
-export { readInputFile } from "./environment/input-file.ts";
+export { readErrorText, readInputFile } from "./environment/input-file.ts";
 export {
   replaceOutputFile,
   replacePublicFile,
@@ -34,3 +34,4 @@ export { explainError } from "./failure/explain-error.ts";
 export type { Failed } from "./failure/explain-error.ts";
 export { parseNumber, parseSeconds } from "./option-values.ts";
 export { pollUntil } from "./poll-until.ts";
+export { withTimeout } from "./with-timeout.ts";

@@ -294,16 +294,8 @@ export function connectClient(options: ClientOptions): QuorateClient {
     opened.push(client);
     return client;
   };
-  const policy = open(PolicyServiceClient);
-  const recovery = open(RecoveryServiceClient);
-  const keys = open(KeyServiceClient);
   const preflight = open(PreflightServiceClient);
-  const cib = open(CibServiceClient);
   const events = open(EventServiceClient);
-  const documents = open(DocumentServiceClient);
-  const login = open(LoginServiceClient);
-  const notify = open(NotifyServiceClient);
-  const operate = open(OperateServiceClient);
   const inspect = open(InspectServiceClient);
   const streams = new Set<EventStream>();
   const track = (stream: EventStream): EventStream => {
@@ -312,11 +304,11 @@ export function connectClient(options: ClientOptions): QuorateClient {
     return stream;
   };
   return {
-    ...policyCalls(policy, limits),
-    ...cibCalls(cib, limits),
-    ...recoveryCalls(recovery, limits),
-    ...keyCalls(keys, limits),
-    ...documentCalls(documents, limits),
+    ...policyCalls(open(PolicyServiceClient), limits),
+    ...cibCalls(open(CibServiceClient), limits),
+    ...recoveryCalls(open(RecoveryServiceClient), limits),
+    ...keyCalls(open(KeyServiceClient), limits),
+    ...documentCalls(open(DocumentServiceClient), limits),
     ...historyCalls(open(HistoryServiceClient), limits),
     ...inspectCalls(inspect, limits),
     ...userCalls(open(UserServiceClient), limits),
@@ -324,9 +316,9 @@ export function connectClient(options: ClientOptions): QuorateClient {
     ...rollingCalls(open(RollingServiceClient), limits),
     ...drillCalls(open(DrillServiceClient), limits),
     ...sessionCalls(open(SessionServiceClient), limits),
-    ...loginCalls(login, limits),
-    ...notifyCalls(notify, limits),
-    ...operateCalls(operate, limits),
+    ...loginCalls(open(LoginServiceClient), limits),
+    ...notifyCalls(open(NotifyServiceClient), limits),
+    ...operateCalls(open(OperateServiceClient), limits),
     async preflight() {
       return preflightReportFromProto(await unaryCall(preflight, "preflight", {}, limits.fence));
     },
@@ -341,30 +333,21 @@ export function connectClient(options: ClientOptions): QuorateClient {
 }
 
 type RecoveryCalls = Pick<QuorateClient, "planRecovery" | "recover">;
-type PolicyCalls = Omit<
+type PolicyCalls = Pick<
   QuorateClient,
-  | "cibQuery"
-  | "cibApply"
-  | "cibCheck"
-  | "cibVerify"
-  | "followEvents"
-  | "listEvents"
-  | "watchStatus"
-  | "close"
-  | "preflight"
-  | "rotateKeys"
-  | keyof RecoveryCalls
-  | keyof ActionCalls
-  | keyof RollingCalls
-  | keyof DrillCalls
-  | keyof SessionCalls
-  | keyof DocumentCalls
-  | keyof HistoryCalls
-  | keyof InspectCalls
-  | keyof UserCalls
-  | keyof LoginCalls
-  | keyof NotifyCalls
-  | keyof OperateCalls
+  | "status"
+  | "why"
+  | "fenceNode"
+  | "changeNode"
+  | "finishUpgrade"
+  | "confirmFence"
+  | "rehearseFencing"
+  | "fenceHistory"
+  | "cleanup"
+  | "setAttribute"
+  | "raiseAlarm"
+  | "listDecisions"
+  | "getDecision"
 >;
 
 function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCalls {

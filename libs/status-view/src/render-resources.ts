@@ -54,7 +54,8 @@ export function countResources(resources: readonly ResourceStatus[]): ResourceCo
   };
 }
 
-function leavesOf(resource: ResourceStatus): ResourceStatus[] {
+/** Returns the primitives within a resource, or the resource itself if it is one. */
+export function leavesOf(resource: ResourceView): ResourceView[] {
   return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
 }
 
@@ -225,7 +226,7 @@ function isFoldable(
   clone: ResourceView,
   options: ResourceOptions,
 ): boolean {
-  const leaves = leavesOf(instance) as ResourceView[];
+  const leaves = leavesOf(instance);
   const calm = leaves.every(
     (leaf) =>
       !leaf.failed &&

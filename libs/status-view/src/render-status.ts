@@ -9,6 +9,7 @@ import {
   bullet,
   section,
   textOfLines,
+  plural,
 } from "@quorate/terminal";
 import { renderFailCounts, renderFailedOperations, renderFenceRecords } from "./render-history.ts";
 import { renderNodes } from "./render-nodes.ts";
@@ -127,10 +128,6 @@ function watchdogLine({ nodes }: ClusterStatus): string[] {
   });
   const names = watched.join(", ");
   return names === "" ? [] : bullet(1, `Watchdogs: ${names}`);
-}
-
-function plural(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 /**

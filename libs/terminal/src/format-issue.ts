@@ -14,7 +14,9 @@ export function issueLine(file: string, { severity, path, place, message }: Issu
 export function countText(issues: readonly Pick<Issue, "severity">[]): string {
   const errors = issues.filter(({ severity }) => severity === "error").length;
   const warnings = issues.length - errors;
-  const plural = (count: number, noun: string): string =>
-    `${count} ${noun}${count === 1 ? "" : "s"}`;
   return [plural(errors, "error"), plural(warnings, "warning")].join(", ");
+}
+
+export function plural(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

@@ -18,12 +18,12 @@ export async function readInputFile(file: string, environment: CliEnvironment): 
     const name = file === "-" ? "standard input" : file;
     throw new CommandFailure(
       error instanceof CommandFailure ? error.exit : EXIT.noInput,
-      `${name} cannot be read: ${reasonOf(error)}`,
+      `${name} cannot be read: ${readErrorText(error)}`,
     );
   }
 }
 
-function reasonOf(error: unknown): string {
+export function readErrorText(error: unknown): string {
   if (error instanceof CommandFailure) return error.message;
   const code = (error as NodeJS.ErrnoException).code;
   if (code === "ENOENT") return "there is no such file";

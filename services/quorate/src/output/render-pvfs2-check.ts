@@ -1,5 +1,5 @@
 /** Formats PVFS2 findings as `file:line:` messages, which editors can jump to. */
-import { textOfLines } from "@quorate/terminal";
+import { textOfLines, plural } from "@quorate/terminal";
 import type { Pvfs2Check } from "@quorate/pvfs2";
 
 export interface FindingCounts {
@@ -37,8 +37,6 @@ function insteadLines(instead: readonly string[]): readonly string[] {
 
 function sumUp(name: string, check: Pvfs2Check): string {
   const { errors, warnings, advice } = countFindings(check);
-  const plural = (count: number, noun: string): string =>
-    `${count} ${noun}${count === 1 ? "" : "s"}`;
   const counts = `${plural(errors, "error")}, ${plural(warnings, "warning")}, ${advice} advice`;
   return `${name}: ${verdict(errors, check.unchecked.length)} (${counts})`;
 }

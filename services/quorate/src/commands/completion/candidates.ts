@@ -1,5 +1,5 @@
 /** Fetches completion candidates from this machine and the cluster, with short timeouts. */
-import type { Cli } from "@quorate/cli";
+import { type Cli, withTimeout } from "@quorate/cli";
 import { findAgent, installedAgents, metaDataOf } from "@quorate/agent-discovery";
 import { managerParameters, builtInDeviceParameters } from "@quorate/fencing-gateway";
 import type { AgentParameter } from "@quorate/ocf";
@@ -42,7 +42,7 @@ export async function candidatesFor(cli: Cli, wanted: Wanted): Promise<readonly 
       return texts(...new Set(types), ...names);
     }
     case "parameters":
-      return withTimeout(START_MS, parametersOf(cli, wanted), []);
+      return attempt(START_MS, parametersOf(cli, wanted), []);
   }
 }
 
@@ -92,8 +92,8 @@ async function resourcesOf(cli: Cli): Promise<readonly ResourceStatus[]> {
 }
 
 async function recipientsOf(cli: Cli): Promise<readonly Candidate[]> {
-  const client = await withTimeout(START_MS, cli.client(), null);
-  const all = client === null ? [] : await withTimeout(CLUSTER_MS, client.listRecipients(), []);
+  const client = await attempt(START_MS, cli.client(), null);
+  const all = client === null ? [] : await attempt(CLUSTER_MS, client.listRecipients(), []);
   return all.map(({ name, kind }) => ({ value: name, about: kind }));
 }
 
@@ -107,26 +107,18 @@ function statusOf(cli: Cli): Promise<ClusterStatus | null> {
 }
 
 async function queryStatus(cli: Cli): Promise<ClusterStatus | null> {
-  const client = await withTimeout(START_MS, cli.client(), null);
-  return client === null ? null : withTimeout(CLUSTER_MS, client.status(), null);
+  const client = await attempt(START_MS, cli.client(), null);
+  return client === null ? null : attempt(CLUSTER_MS, client.status(), null);
 }
 
 /**
  * Returns the fallback value `otherwise` if the work times out or fails, because tab completion
  * cannot display errors.
  */
-async function withTimeout<Value, Other>(
+async function attempt<Value, Other>(
   limitMs: number,
   work: Promise<Value>,
   otherwise: Other,
 ): Promise<Other | Value> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<Other>((resolve) => {
-    timer = setTimeout(() => resolve(otherwise), limitMs);
-  });
-  try {
-    return await Promise.race([work.catch(() => otherwise), late]);
-  } finally {
-    clearTimeout(timer);
-  }
+  return (await withTimeout(limitMs, work).catch(() => null)) ?? otherwise;
 }

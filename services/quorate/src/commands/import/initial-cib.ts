@@ -5,12 +5,11 @@ import {
   addPropertyOperation,
   applyOperation,
   attribute,
-  child,
-  children,
   makeElement,
   serializeXml,
   withSection,
   isTimeZoneWarning,
+  configuredNodes,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
@@ -36,8 +35,7 @@ export async function readOldCib(cli: Cli, file: string): Promise<Cib> {
 }
 
 export function cibNodes({ root }: Cib): readonly CibNode[] {
-  const nodes = child(child(root, "configuration") ?? root, "nodes");
-  return (nodes === null ? [] : children(nodes, "node"))
+  return configuredNodes(root)
     .filter((node) => !["remote", "ping"].includes(attribute(node, "type") ?? ""))
     .map((node) => ({ id: attribute(node, "id") ?? "", name: attribute(node, "uname") ?? "" }))
     .filter(({ name }) => name !== "");

@@ -1,7 +1,7 @@
 /** Reads another cluster manager's configuration files, in any common text encoding. */
 import { open } from "node:fs/promises";
 import { resolve } from "node:path";
-import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
+import { type CliEnvironment, CommandFailure, EXIT, readErrorText } from "@quorate/cli";
 
 /** The maximum file size, which is far larger than any real configuration file. */
 const BYTES_MAX = 131_072;
@@ -30,15 +30,8 @@ export async function readOldBytes(file: string, environment: CliEnvironment): P
       await handle.close();
     }
   } catch (error) {
-    throw new CommandFailure(EXIT.noInput, `${file} cannot be read: ${reasonOf(error)}`);
+    throw new CommandFailure(EXIT.noInput, `${file} cannot be read: ${readErrorText(error)}`);
   }
   if (length <= BYTES_MAX) return buffer.subarray(0, length);
   throw new CommandFailure(EXIT.badData, `${file} is larger than 128 KiB: is it the right file?`);
-}
-
-function reasonOf(error: unknown): string {
-  const { code } = error as NodeJS.ErrnoException;
-  if (code === "ENOENT") return "there is no such file";
-  if (code === "EACCES") return "permission denied";
-  return code === "EISDIR" ? "it is a directory" : (code ?? String(error));
 }

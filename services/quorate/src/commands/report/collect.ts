@@ -1,6 +1,6 @@
 /** Collects the parts of a report one by one. A part that fails does not affect the others. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
+import { withTimeout } from "@quorate/cli";
 
 export interface ReportPart {
   /** The file name in the archive. */
@@ -35,11 +35,8 @@ export async function collect(options: CollectOptions): Promise<Collected> {
   const remarks: string[] = [];
   for (const { name, make } of parts) {
     onPart(name);
-    const over = new AbortController();
     try {
-      const late = sleep(timeoutMs, null, { signal: over.signal });
-      late.catch(() => {});
-      const text = await Promise.race([make(), late]);
+      const text = await withTimeout(timeoutMs, make());
       if (text === null) throw new Error(`timed out after ${timeoutMs / 1_000} s`);
       // Mask secrets before truncating, because a secret that is cut in half would no longer be
       // recognized
@@ -49,8 +46,6 @@ export async function collect(options: CollectOptions): Promise<Collected> {
       files.push({ name, text: lastLines(clean, lengthMax) });
     } catch (error) {
       remarks.push(`${name} is missing: ${hide(reasonOf(error))}`);
-    } finally {
-      over.abort();
     }
   }
   return { files, remarks };

@@ -1,6 +1,5 @@
 /** `quorate check`: a Nagios and Icinga plugin that always prints one line on standard output. */
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Cli } from "@quorate/cli";
+import { type Cli, withTimeout } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { NAGIOS, nagiosText } from "../../compat/pacemaker/mon/simple-status.ts";
 import type { Command } from "commander";
@@ -53,12 +52,9 @@ async function check(
   if (timeout === true || !(seconds > 0 && seconds <= SECONDS_MAX)) {
     return unknown(cli, `--timeout: expected seconds up to ${SECONDS_MAX}`);
   }
-  const over = new AbortController();
   try {
-    const status = await Promise.race([
-      cli.client().then((client) => client.status()),
-      sleep(seconds * 1_000, null, { signal: over.signal }),
-    ]);
+    const asked = cli.client().then((client) => client.status());
+    const status = await withTimeout(seconds * 1_000, asked);
     if (status === null) return failed(cli, `no answer within ${seconds} s`);
     const { line, exitCode } = checkStatus(status);
     cli.print(line);
@@ -66,8 +62,6 @@ async function check(
   } catch (error) {
     const why = reasonOf(error);
     return isQuorateError(error) && UNKNOWN.has(error.code) ? unknown(cli, why) : failed(cli, why);
-  } finally {
-    over.abort();
   }
 }
 

@@ -2,13 +2,13 @@
  * Computes the `quorate check` result: the `crm_mon -s` verdict plus Nagios performance data. Pure.
  */
 import { NO_FAILOVER } from "@quorate/core";
-import { countResources } from "@quorate/status-view";
+import { countResources, leavesOf } from "@quorate/status-view";
 import {
   type SimpleStatus,
   nagiosText,
   simpleStatus,
 } from "../../compat/pacemaker/mon/simple-status.ts";
-import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quorate/wire";
+import { type ClusterStatus, isParticipating } from "@quorate/wire";
 
 export function checkStatus(status: ClusterStatus): SimpleStatus {
   const { nodes, dc, haveQuorum, node, problems = [] } = status;
@@ -46,8 +46,4 @@ function measuredValues(status: ClusterStatus): readonly string[] {
     `failed_operations=${failedOperations.length};;;0`,
     `fencing_pending=${pendingFencing.length};;;0`,
   ];
-}
-
-function leavesOf(resource: ResourceStatus): readonly ResourceStatus[] {
-  return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
 }

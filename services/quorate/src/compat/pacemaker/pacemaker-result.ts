@@ -9,7 +9,7 @@ import { PACEMAKER_VERSION } from "@quorate/ocf";
  * The version of Pacemaker's XML output API that this output follows. Pacemaker 2.1.5 uses this
  * version.
  */
-export const API_VERSION = "2.25";
+const API_VERSION = "2.25";
 
 const MESSAGES: Readonly<Record<number, string>> = {
   0: "OK",

@@ -11,7 +11,6 @@ export interface ResourceRecord extends ResourceHistory {
   readonly threshold: number;
   readonly failCount: number;
   readonly lastFailureMs: number | null;
-  readonly orphan: boolean;
 }
 
 /**
@@ -30,7 +29,6 @@ export function recordsOf(view: MonView, node: string): readonly ResourceRecord[
       threshold: readMeta("migration-threshold", threshold),
       failCount: count?.count ?? 0,
       lastFailureMs: count?.lastFailureMs ?? null,
-      orphan: false,
     };
   });
 }

@@ -65,7 +65,7 @@ function classOf(line: string): string {
   return /Online|Started|Promoted/.test(line) ? "rsc-ok" : "plain";
 }
 
-function escapeHtml(text: string): string {
+export function escapeHtml(text: string): string {
   return text
     .replaceAll("&", "&amp;")
     .replaceAll("<", "&lt;")

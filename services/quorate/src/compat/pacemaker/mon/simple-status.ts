@@ -1,8 +1,7 @@
 /** Implements `crm_mon -s`: a one-line status with a Nagios exit code. Pure. */
-import { visibleLine } from "@quorate/terminal";
+import { visibleLine, plural } from "@quorate/terminal";
 import { NO_FAILOVER, type Problem } from "@quorate/core";
 import { type NodeStatus, isParticipating } from "@quorate/wire";
-import { plural } from "./text.ts";
 import type { MonNode, MonView } from "./view.ts";
 
 /** Nagios plugin exit codes. */

@@ -14,6 +14,7 @@ import {
   bullet,
   section,
   textOfLines,
+  plural,
 } from "@quorate/terminal";
 import {
   renderFailedOperations,
@@ -23,6 +24,7 @@ import {
   renderDeviceChecks,
   renderResources,
 } from "@quorate/status-view";
+import type { NodeState } from "@quorate/scheduler";
 import { bansOf } from "./bans.ts";
 import { briefLines } from "./brief.ts";
 import { failureDetails } from "./failures.ts";
@@ -201,7 +203,7 @@ function resourceLines(view: MonView, options: MonOptions): string[] {
 /** Matches internal node attributes, which are omitted from the Node Attributes section. */
 const INTERNAL = /^(?:#|fail-count-|last-failure-|(?:standby|terminate|shutdown|probe_complete)$)/;
 
-export function shownAttributes({ attributes }: MonNode): readonly (readonly [string, string])[] {
+export function shownAttributes({ attributes }: NodeState): readonly (readonly [string, string])[] {
   return Object.entries(attributes)
     .filter(([name]) => !INTERNAL.test(name))
     .toSorted(([a], [b]) => (a < b ? -1 : 1));
@@ -244,8 +246,4 @@ function banLines({ cib }: MonView, { banPrefix }: MonOptions): string[] {
     const role = isPromotedOnly ? "as Promoted " : "";
     return bullet(1, `${id}\tprevents ${resource} from running ${role}on ${node}`);
   });
-}
-
-export function plural(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

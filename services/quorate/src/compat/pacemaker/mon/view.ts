@@ -2,15 +2,27 @@
  * Builds crm_mon's data model from the scheduler's view of the CIB and, if available, the live
  * status. Pure.
  */
-import { type Cib, type XmlElement, attribute, child, children, descendants } from "@quorate/cib";
+import {
+  type Cib,
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  descendants,
+  configuredNodes,
+} from "@quorate/cib";
 import { OCF_EXIT } from "@quorate/ocf";
-import { type ResourceCounts, type ResourceView, countResources } from "@quorate/status-view";
+import {
+  type ResourceCounts,
+  type ResourceView,
+  countResources,
+  leavesOf,
+} from "@quorate/status-view";
 import { type ClusterState, type NodeState, readState } from "@quorate/scheduler";
 import type { ClusterStatus } from "@quorate/wire";
 import { marksOf, nodeViews, resourceViews } from "../simulate/state-view.ts";
 
-export interface MonNode extends Omit<NodeState, "kind"> {
-  readonly kind: NodeState["kind"];
+export interface MonNode extends NodeState {
   readonly id: string;
   /** The displayed state, such as "online" or "UNCLEAN (offline)". */
   readonly words: string;
@@ -94,15 +106,10 @@ function withOrphans(resources: readonly ResourceView[]): ResourceCounts {
   return { ...counts, instances: counts.instances + orphans };
 }
 
-function leavesOf(resource: ResourceView): readonly ResourceView[] {
-  return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
-}
-
 /** Maps node names to their ids in the configuration. */
 export function nodeIds({ root }: Pick<Cib, "root">): ReadonlyMap<string, string> {
-  const nodes = child(child(root, "configuration") ?? root, "nodes");
   return new Map(
-    (nodes === null ? [] : children(nodes, "node")).flatMap((node) => {
+    configuredNodes(root).flatMap((node) => {
       const id = attribute(node, "id");
       return id === null ? [] : [[attribute(node, "uname") ?? id, id] as const];
     }),

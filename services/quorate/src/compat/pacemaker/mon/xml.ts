@@ -7,7 +7,7 @@ import {
 } from "@quorate/cib";
 import { ocfExitName } from "@quorate/ocf";
 import type { FenceRecord } from "@quorate/wire";
-import { resourceElement } from "../simulate/render-xml.ts";
+import { resourceElement, attributeElements, some } from "../simulate/render-xml.ts";
 import { bansOf } from "./bans.ts";
 import { failureRecords } from "./failures.ts";
 import { recordsOf } from "./history-lines.ts";
@@ -33,17 +33,15 @@ export function monElements(view: MonView, options: XmlOptions): readonly XmlEle
     ...(sections.has("resources") && !options.byNode
       ? [makeElement("resources", {}, resources())]
       : []),
-    ...(sections.has("attributes") ? some("node_attributes", attributeElements(view)) : []),
+    ...(sections.has("attributes")
+      ? some("node_attributes", attributeElements(view.nodes, shownAttributes))
+      : []),
     ...(history ? some("node_history", historyElements(view, options)) : []),
     ...(sections.has("failures") ? some("failures", failureElements(view)) : []),
     ...fencingElements(view, options),
     ...(sections.has("tickets") ? some("tickets", ticketElements(view, options)) : []),
     ...(sections.has("bans") ? some("bans", banElements(view, options)) : []),
   ];
-}
-
-function some(name: string, inner: readonly XmlElement[]): XmlElement[] {
-  return inner.length === 0 ? [] : [makeElement(name, {}, inner)];
 }
 
 function summaryElements(view: MonView, options: XmlOptions): XmlElement[] {
@@ -133,15 +131,6 @@ function nodeAttributes(node: MonNode, { dc }: MonView): Record<string, string> 
     resources_running: String(node.resourceCount),
     type: node.kind === "guest" ? "remote" : node.kind,
   };
-}
-
-function attributeElements({ nodes }: MonView): XmlElement[] {
-  return nodes.flatMap((node) => {
-    const own = shownAttributes(node).map(([name, value]) =>
-      makeElement("attribute", { name, value }),
-    );
-    return own.length === 0 ? [] : [makeElement("node", { name: node.name }, own)];
-  });
 }
 
 function historyElements(view: MonView, { sections, time }: MonOptions): XmlElement[] {

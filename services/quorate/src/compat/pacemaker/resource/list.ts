@@ -4,7 +4,7 @@
  */
 import { makeElement } from "@quorate/cib";
 import { EXIT } from "@quorate/cli";
-import { type ResourceView, renderResources } from "@quorate/status-view";
+import { type ResourceView, renderResources, leavesOf } from "@quorate/status-view";
 import { localTimeText } from "@quorate/terminal";
 import { resourceElement } from "../simulate/render-xml.ts";
 import type { ResourceGiven } from "./parsed-flags.ts";
@@ -44,10 +44,6 @@ export async function listIds(given: ResourceGiven, context: ToolContext): Promi
     await writeResult(given, context, ids.map((id) => `${id}\n`).join(""));
   }
   return EXIT.ok;
-}
-
-function leavesOf(resource: ResourceView): readonly ResourceView[] {
-  return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
 }
 
 export async function locate(given: ResourceGiven, context: ToolContext): Promise<number> {

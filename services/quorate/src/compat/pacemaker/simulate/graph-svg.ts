@@ -5,6 +5,7 @@
 import { spanText } from "@quorate/terminal";
 import type { Action, Graph } from "@quorate/transition";
 import { type Layout, type Place, layoutGraph } from "./graph-layout.ts";
+import { escapeHtml } from "../mon/html.ts";
 
 const LINE_HEIGHT = 15;
 /** Upper bound on the character width of the monospace fonts below, in pixels. */
@@ -48,11 +49,11 @@ export function graphSvg(graph: Graph, title: string): string {
   const shift = (width - layout.width) / 2;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img">`,
-    `<title>${escaped(title)}</title>`,
+    `<title>${escapeHtml(title)}</title>`,
     "<style>text{font:12px 'DejaVu Sans Mono',Menlo,Consolas,monospace;fill:#1c1c1c}.t{font-weight:bold;font-size:14px}.n{fill:#444}.w{fill:#fff}.e{fill:none;stroke:#5f6b76;stroke-width:1.3}</style>",
     '<defs><marker id="a" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z" fill="#5f6b76"/></marker></defs>',
     `<rect width="${width}" height="${height}" fill="#ffffff"/>`,
-    `<text class="t" x="20" y="23">${escaped(title)}</text>`,
+    `<text class="t" x="20" y="23">${escapeHtml(title)}</text>`,
     `<g transform="translate(${round(shift)} ${TITLE_HEIGHT})">`,
     ...arrows(layout),
     ...graph.actions.map((action) => box(action, layout)),
@@ -98,13 +99,13 @@ function box(action: Action, layout: Layout): string {
   const light = look(action) === "fence" ? "w" : "n";
   const baseline = place.y + (second === "" ? 4 : -3);
   return [
-    `<g><title>${escaped(`${action.key}: ${action.reason}`)}</title>`,
+    `<g><title>${escapeHtml(`${action.key}: ${action.reason}`)}</title>`,
     `<rect x="${round(place.x - width / 2)}" y="${round(place.y - BOX_HEIGHT / 2)}" width="${round(width)}" height="${BOX_HEIGHT}" rx="6" fill="${fill}" stroke="${stroke}"${action.kind === "pseudo" ? ' stroke-dasharray="4 3"' : ""}/>`,
-    `<text text-anchor="middle" x="${round(place.x)}" y="${round(baseline)}"${light === "w" ? ' class="w"' : ""}>${escaped(first)}</text>`,
+    `<text text-anchor="middle" x="${round(place.x)}" y="${round(baseline)}"${light === "w" ? ' class="w"' : ""}>${escapeHtml(first)}</text>`,
     ...(second === ""
       ? []
       : [
-          `<text class="${light}" text-anchor="middle" x="${round(place.x)}" y="${round(baseline + LINE_HEIGHT)}">${escaped(second)}</text>`,
+          `<text class="${light}" text-anchor="middle" x="${round(place.x)}" y="${round(baseline + LINE_HEIGHT)}">${escapeHtml(second)}</text>`,
         ]),
     "</g>",
   ].join("");
@@ -141,12 +142,4 @@ function legend(height: number): string[] {
 
 function round(value: number): number {
   return Math.round(value * 10) / 10;
-}
-
-function escaped(text: string): string {
-  return text
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;")
-    .replaceAll('"', "&quot;");
 }

@@ -1,5 +1,5 @@
 /** Renders a simulation in the format of `crm_simulate --output-as=xml`. Pure. */
-import { type XmlElement, makeElement, scoreText, serializeXml } from "@quorate/cib";
+import { type XmlElement, makeElement, scoreText } from "@quorate/cib";
 import type { ResourceView } from "@quorate/status-view";
 import {
   type Amounts,
@@ -11,11 +11,12 @@ import {
   type SimulationReport,
 } from "@quorate/scheduler";
 import { ocfExitName } from "@quorate/ocf";
-import { API_VERSION } from "../pacemaker-result.ts";
+import { pacemakerResult } from "../pacemaker-result.ts";
 import { readExecutedLine } from "./parse-executed-action.ts";
 import type { SimulationOptions } from "./render-simulation.ts";
 import { shownAttributes } from "./state-lines.ts";
 import { resourceViews } from "./state-view.ts";
+import { agentOf } from "../mon/brief.ts";
 
 /** Maps node names to their CIB ids. */
 export type NodeIds = ReadonlyMap<string, string>;
@@ -31,36 +32,27 @@ export interface XmlOptions extends SimulationOptions {
 /** Returns the XML with a trailing newline. */
 export function simulationXml(report: SimulationReport, options: XmlOptions): string {
   const { before, modifications, decision, execution } = report;
-  const result = makeElement(
-    "pacemaker-result",
-    { "api-version": API_VERSION, request: options.request },
-    [
-      ...(options.quiet ? [] : [statusElement("cluster_status", before, options)]),
-      ...(modifications.length === 0 ? [] : [modificationsElement(modifications, options.nodeIds)]),
-      ...(options.scores || options.utilization ? [allocations(decision, options)] : []),
-      makeElement("actions", {}, [
-        ...decision.fencing.map(({ node, op, reason }) =>
-          makeElement("node_action", { task: `Fence (${op})`, node, reason }),
-        ),
-        ...decision.actions.map(actionElement),
-      ]),
-      ...(execution === null
-        ? []
-        : [makeElement("transition", {}, execution.executed.map(executedElement))]),
-      ...(execution === null || options.quiet
-        ? []
-        : [statusElement("revised_cluster_status", execution.after, options)]),
-      makeElement("status", { code: "0", message: "OK" }),
-    ],
-  );
-  return serializeXml(result, { indent: true });
+  return pacemakerResult(options.request, [
+    ...(options.quiet ? [] : [statusElement("cluster_status", before, options)]),
+    ...(modifications.length === 0 ? [] : [modificationsElement(modifications, options.nodeIds)]),
+    ...(options.scores || options.utilization ? [allocations(decision, options)] : []),
+    makeElement("actions", {}, [
+      ...decision.fencing.map(({ node, op, reason }) =>
+        makeElement("node_action", { task: `Fence (${op})`, node, reason }),
+      ),
+      ...decision.actions.map(actionElement),
+    ]),
+    ...(execution === null
+      ? []
+      : [makeElement("transition", {}, execution.executed.map(executedElement))]),
+    ...(execution === null || options.quiet
+      ? []
+      : [statusElement("revised_cluster_status", execution.after, options)]),
+  ]);
 }
 
 function statusElement(name: string, state: ClusterState, options: XmlOptions): XmlElement {
   const { nodeIds, attributes, failCounts } = options;
-  const reported = state.nodes
-    .map((node) => ({ name: node.name, own: shownAttributes(node) }))
-    .filter(({ own }) => own.length > 0);
   return makeElement(name, {}, [
     makeElement(
       "nodes",
@@ -72,30 +64,27 @@ function statusElement(name: string, state: ClusterState, options: XmlOptions): 
       {},
       resourceViews(state).map((view) => resourceElement(view, nodeIds)),
     ),
-    ...(attributes && reported.length > 0
-      ? [
-          makeElement(
-            "node_attributes",
-            {},
-            reported.map(({ name: node, own }) =>
-              makeElement(
-                "node",
-                { name: node },
-                own.map(([attribute, value]) =>
-                  makeElement("attribute", { name: attribute, value }),
-                ),
-              ),
-            ),
-          ),
-        ]
-      : []),
+    ...(attributes ? some("node_attributes", attributeElements(state.nodes, shownAttributes)) : []),
     ...(failCounts && state.failCounts.length > 0
       ? [makeElement("node_history", {}, historyElements(state, options))]
       : []),
-    ...(state.failedOperations.length > 0
-      ? [makeElement("failures", {}, state.failedOperations.map(failureElement))]
-      : []),
+    ...some("failures", state.failedOperations.map(failureElement)),
   ]);
+}
+
+/** Wraps `inner` in an element, which is omitted if it would be empty. */
+export function some(name: string, inner: readonly XmlElement[]): XmlElement[] {
+  return inner.length === 0 ? [] : [makeElement(name, {}, inner)];
+}
+
+export function attributeElements(
+  nodes: readonly NodeState[],
+  shown: (node: NodeState) => readonly (readonly [string, string])[],
+): XmlElement[] {
+  return nodes.flatMap((node) => {
+    const own = shown(node).map(([name, value]) => makeElement("attribute", { name, value }));
+    return own.length === 0 ? [] : [makeElement("node", { name: node.name }, own)];
+  });
 }
 
 function historyElements({ failCounts, nodes }: ClusterState, { time }: XmlOptions): XmlElement[] {
@@ -221,12 +210,9 @@ function primitiveElement(
   nodeIds: NodeIds,
   { offline, unique = false, hasMaintenance = false }: ElementOptions,
 ): XmlElement {
-  const { class: standard = "", provider = null, type = "" } = view.agent ?? {};
   const attributes = {
     id: unique ? view.id : view.id.replace(/:\d+$/, ""),
-    resource_agent: [standard, provider, type]
-      .filter((part) => part !== null && part !== "")
-      .join(":"),
+    resource_agent: agentOf(view),
     role:
       view.pendingNode !== undefined && view.pendingTask !== "Monitoring"
         ? (view.pendingTask ?? view.role)

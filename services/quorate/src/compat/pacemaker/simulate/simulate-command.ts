@@ -2,15 +2,7 @@
  * Implements `quorate simulate`, which shows what the cluster would do. A node answers the usual
  * questions about the live cluster. For files and the other options, the scheduler runs here.
  */
-import {
-  type Cib,
-  attribute,
-  checkCib,
-  child,
-  children,
-  runtimeWarnings,
-  serializeCib,
-} from "@quorate/cib";
+import { type Cib, attribute, checkCib, runtimeWarnings, serializeCib } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
@@ -23,7 +15,7 @@ import {
   printEvaluationTime,
   writeOutputFile,
 } from "@quorate/cli";
-import { localTimeText } from "@quorate/terminal";
+import { localTimeText, plural } from "@quorate/terminal";
 import { maskValue } from "@quorate/core";
 import {
   type Injection,
@@ -41,6 +33,7 @@ import { parseOperationSpec } from "./op-spec.ts";
 import { renderSimulation } from "./render-simulation.ts";
 import { simulationXml } from "./render-xml.ts";
 import { addReplacedOptions } from "./unsupported-options.ts";
+import { nodeIds } from "../mon/view.ts";
 
 interface Options extends Omit<Injection, "quorum"> {
   readonly xmlFile?: string;
@@ -335,7 +328,7 @@ async function saveFiles(
 
 function titleOf({ decision }: SimulationReport): string {
   const real = decision.graph.actions.filter(({ kind }) => kind !== "pseudo").length;
-  return `Transition: ${real} action${real === 1 ? "" : "s"}, ${decision.fencing.length} fencing${decision.fencing.length === 1 ? "" : "s"}`;
+  return `Transition: ${plural(real, "action")}, ${plural(decision.fencing.length, "fencing")}`;
 }
 
 function show(
@@ -373,7 +366,7 @@ function show(
         simulationXml(report, {
           ...shown,
           request: "quorate simulate",
-          nodeIds: nodeIdsOf(cib),
+          nodeIds: nodeIds(cib),
           dc: attribute(cib.root, "dc-uuid"),
         }),
       );
@@ -392,16 +385,6 @@ function withoutSecrets(graph: Graph): Graph {
     ...graph,
     actions: graph.actions.map((action) => ({ ...action, parameters: masked(action.parameters) })),
   };
-}
-
-function nodeIdsOf({ root }: Cib): ReadonlyMap<string, string> {
-  const nodes = child(child(root, "configuration") ?? root, "nodes") ?? root;
-  return new Map(
-    children(nodes, "node").flatMap((node) => {
-      const id = attribute(node, "id");
-      return id === null ? [] : [[attribute(node, "uname") ?? id, id] as const];
-    }),
-  );
 }
 
 function parseOperations(text: string, all: readonly OperationSpec[]): readonly OperationSpec[] {

@@ -20,7 +20,7 @@ import {
   withAttributes,
   withChildren,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, readInputFile } from "@quorate/cli";
+import { CommandFailure, EXIT, readInputFile, withTimeout } from "@quorate/cli";
 import { issueLine } from "@quorate/terminal";
 import { QuorateError } from "@quorate/core";
 import { md5Hex } from "@quorate/ocf";
@@ -124,20 +124,8 @@ const FLAGS = {
 } as const;
 
 type Given = GivenFlags<keyof typeof FLAGS>;
-type Command =
-  | "query"
-  | "replace"
-  | "modify"
-  | "create"
-  | "delete"
-  | "deleteAll"
-  | "patch"
-  | "erase"
-  | "upgrade"
-  | "empty"
-  | "md5";
 
-const COMMANDS: readonly Command[] = [
+const COMMANDS = [
   "query",
   "replace",
   "modify",
@@ -149,7 +137,9 @@ const COMMANDS: readonly Command[] = [
   "upgrade",
   "empty",
   "md5",
-];
+] as const;
+type Command = (typeof COMMANDS)[number];
+
 const SECTIONS: readonly CibSection[] = [
   "configuration",
   "nodes",
@@ -218,17 +208,9 @@ function secondsOf(given: Given): number | null {
 }
 
 async function within(seconds: number, work: Promise<number>): Promise<number> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    const message = `no answer within ${seconds} s`;
-    const end = (): void => reject(new QuorateError("QUORATE_TIMEOUT", message));
-    timer = setTimeout(end, seconds * 1_000);
-  });
-  try {
-    return await Promise.race([work, late]);
-  } finally {
-    clearTimeout(timer);
-  }
+  const exit = await withTimeout(seconds * 1_000, work);
+  if (exit !== null) return exit;
+  throw new QuorateError("QUORATE_TIMEOUT", `no answer within ${seconds} s`);
 }
 
 function perform(command: Command, given: Given, context: ToolContext): Promise<number> {
@@ -304,6 +286,11 @@ function matches(
   }
 }
 
+async function queryRoot({ cli }: ToolContext): Promise<XmlElement> {
+  const { xml } = await (await cli.client()).cibQuery("all");
+  return parseText(xml, "the CIB");
+}
+
 function nothing(message: string): CommandFailure {
   return new CommandFailure(EXIT.notFound, message);
 }
@@ -366,8 +353,7 @@ async function upgrade(given: Given, { cli, cibFile }: ToolContext): Promise<num
 
 async function patch(given: Given, context: ToolContext): Promise<number> {
   const { text, name } = await inputOf(given, context);
-  const { xml } = await (await context.cli.client()).cibQuery("all");
-  const root = parseText(xml, "the CIB");
+  const root = await queryRoot(context);
   const patched = applyPatch(root, parseText(text, name));
   if (!patched.ok) {
     const exit = patched.error.isOld ? EXIT.old : EXIT.configuration;
@@ -418,8 +404,7 @@ async function remove(given: Given, context: ToolContext, isAll: boolean): Promi
   }
   const scope = sectionOf(given);
   const pattern = path === null ? parseInput(await inputOf(given, context)) : null;
-  const { xml } = await (await cli.client()).cibQuery("all");
-  const root = parseText(xml, "the CIB");
+  const root = await queryRoot(context);
   const found = (
     pattern === null
       ? matches(root, path ?? "", scope).map(({ element }) => element)
@@ -538,8 +523,7 @@ async function change(
     const operation: CibOperation = { kind, section: "all", xml: input.text, force };
     return send(operation, context, input.name);
   }
-  const present = await (await context.cli.client()).cibQuery("all");
-  const root = parseText(present.xml, "the CIB");
+  const root = await queryRoot(context);
   const [match] = path === null ? [] : matches(root, path, sectionOf(given));
   const target = match?.element ?? null;
   if (path !== null && target === null) throw nothing(`nothing matches ${path}`);

@@ -1,7 +1,7 @@
 /** `stonith_admin`: fences nodes, and shows fence devices and the fencing history. */
 import { makeElement, parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
-import { localTimeText } from "@quorate/terminal";
+import { localTimeText, plural } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
 import { fenceDevices, hasDynamicHosts, mayFence } from "@quorate/fencing-gateway";
 import type { FenceRecord } from "@quorate/wire";
@@ -9,7 +9,6 @@ import { listFenceAgents } from "../agents/list-agents.ts";
 import { printMetadata } from "../agents/print-metadata.ts";
 import { validateDevice } from "../agents/validate.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
-import { plural } from "../mon/text.ts";
 import { nodeIds } from "../mon/view.ts";
 import { reportingChange, reportingText, wantsXml, writeResult } from "../output.ts";
 import { pacemakerTexts } from "../pacemaker-result.ts";
