@@ -126,5 +126,6 @@
       </transient_attributes>
     </node_state>
     <tickets><ticket_state id="site-a" granted="true" standby="false" last-granted="1767600000"/></tickets>
+    <cluster_stop boots="boot-1 boot-2"/>
   </status>
 </cib>
