@@ -115,8 +115,12 @@ function targetsOf(
 
 function sharersIn(draft: Draft): Writing["sharersOf"] {
   draft.countSearch();
-  const references = draft.configuration.all().filter((one) => one.get("id-ref") !== undefined);
-  const byTarget = Map.groupBy(references, (one) => one.get("id-ref"));
+  const byTarget = new Map<string, DraftElement[]>();
+  for (const one of draft.configuration.all()) {
+    const target = one.get("id-ref");
+    if (target === undefined) continue;
+    if (!byTarget.get(target)?.push(one)) byTarget.set(target, [one]);
+  }
   return (part, owner) => {
     const parts = part.name === "nvpair" ? [part, part.parent!] : [part];
     const found = parts.flatMap(({ id }) => byTarget.get(id) ?? []);

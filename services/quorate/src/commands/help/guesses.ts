@@ -30,6 +30,7 @@ export const GUESSES: Readonly<Record<string, readonly string[]>> = {
   "node delete": ["node remove"],
   "node fence": ["fence node"],
   "constraint remove": ["constraint delete"],
+  "cib undo": ["cib revert"],
   "config show": ["configure show"],
 };
 
