@@ -19,11 +19,13 @@ export function checkInterfaces(input: PreflightInput): readonly CheckRow[] {
   );
 }
 
+const ACCEPTED: readonly string[] = ["passed", "running"];
+
 function networkRows(input: PreflightInput, need: AddressNeed): readonly CheckRow[] {
   const { name, nic, resource } = need;
   // The agent knows better: it may find the interface through a route
   const isAccepted = ({ starts = [] }: NodeFacts): boolean =>
-    starts.some((one) => one.resource === resource && one.outcome === "passed");
+    starts.some((one) => one.resource === resource && ACCEPTED.includes(one.outcome));
   return workers(input)
     .filter(({ node, facts }) => mayRunOn(need, node) && !hasInterfaceFor(facts.interfaces, need))
     .filter(({ facts }) => !isAccepted(facts))
@@ -33,7 +35,7 @@ function networkRows(input: PreflightInput, need: AddressNeed): readonly CheckRo
       const remedy =
         nic === null
           ? "give an interface an address in that network, or keep the resource off that node"
-          : `set "nic" to an interface that all nodes have, or leave it out`;
+          : `create it, or set "nic" to an interface that all nodes have, or leave it out`;
       const text = `${why}, which ${resource} needs`;
       return { ...row(node, "error", text, remedy), prevents: [resource] };
     });

@@ -92,7 +92,7 @@ function siteOf(cluster: ObservedCluster): Site {
       await Promise.all(nodes.map((node) => cluster.machine(node).must(command)));
     },
     async roles() {
-      await expect.poll(placesOfWeb, WAIT).not.toContain(null);
+      await expect.poll(() => placesOfWeb(), WAIT).not.toContain(null);
       const active = (await placesOfWeb())[0]!;
       return { active, standbys: [...cluster.machines.keys()].filter((one) => one !== active) };
     },

@@ -116,6 +116,8 @@ function ageText(ageMs: number): string {
 function effectText({ moves, staysDown, verdict }: NodeReadiness): string {
   const byTarget = new Map<string, string[]>();
   for (const { resource, to, isPromotion, isNeedless } of moves) {
+    // The first members of a group would start, but its service would not
+    if (staysDown.includes(resource)) continue;
     const target = `${isPromotion ? "promoted on" : "->"} ${to.join(" ")}${isNeedless ? " (needlessly)" : ""}`;
     byTarget.set(target, [...(byTarget.get(target) ?? []), resource]);
   }

@@ -1,0 +1,45 @@
+import type { NodeReadiness, Obstacle } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { renderReadiness } from "./render-readiness.ts";
+
+const NOW_MS = 1_000_000_000;
+const evidence = { level: "checked", atMs: NOW_MS - 180_000 } as const;
+const move = { resource: "web", to: ["n3"], isPromotion: false, isNeedless: false, evidence };
+
+function render(...rows: Partial<NodeReadiness>[]): string {
+  const nodes = rows.map((row, at): NodeReadiness => {
+    const lists = { moves: [], staysDown: [], obstacles: [], uncheckedTargets: [] };
+    const fencing = { state: "proven", atMs: NOW_MS - 3 * 86_400_000 } as const;
+    return { node: `n${at + 1}`, verdict: "yes", maxMs: null, evidence, fencing, ...lists, ...row };
+  });
+  const { verdict } = nodes[0]!;
+  return renderReadiness({ verdict, nodes, warnings: [], atMs: NOW_MS, notChecked: [] }, 80).join(
+    "\n",
+  );
+}
+
+function failing(kind: Obstacle["kind"]): Partial<NodeReadiness> {
+  const obstacle = { kind, resources: ["web"], cause: "a fault", remedy: "Repair it", evidence };
+  const obstacles = [{ ...obstacle, source: "machine" } as const];
+  return { verdict: "no", staysDown: ["web"], moves: [move], obstacles };
+}
+
+test("an answer names its evidence and its age", () => {
+  const text = render({ moves: [{ ...move, isNeedless: true }] });
+  expect(text).toContain("Weakest evidence: checked 3 min ago. Only `quorate drill` proves");
+  expect(text).toContain(
+    "web -> n3 (needlessly)\n  Basis: fence device proven 3 days ago; start checked 3 min ago",
+  );
+});
+
+test("a cause that breaks several failovers is printed once", () => {
+  const text = render(failing("placement"), failing("placement"));
+  expect(text.match(/a fault/g)).toHaveLength(1);
+  expect(text).toMatch(/n2 +FAILS +- +web would stay down\n {2}Cause: as for n1$/);
+});
+
+test("a resource that is down already is named above the table, once", () => {
+  const text = render(failing("down"), failing("down"));
+  expect(text).toMatch(/^NOT READY: down already: web\n {2}Cause: a fault\n/);
+  expect(text.match(/a fault/g)).toHaveLength(1);
+});
