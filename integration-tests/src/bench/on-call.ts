@@ -23,8 +23,12 @@ const execFileAsync = promisify(execFile);
 const RUNS = 5;
 const NODES = 16;
 const VERSIONS = 1_000;
-const XML = largeCib({ nodes: NODES, resources: 1_000, scenario: "steady" });
 const NAMES = Array.from({ length: NODES }, (_, at) => `node${String(at + 1).padStart(3, "0")}`);
+const HOSTS = `<instance_attributes id="fence-i"><nvpair id="fence-hosts" name="pcmk_host_list" value="${NAMES.join(" ")}"/></instance_attributes>`;
+const XML = largeCib({ nodes: NODES, resources: 1_000, scenario: "steady" }).replace(
+  /(<primitive id="fence"[^>]*)\/>/,
+  `$1>${HOSTS}</primitive>`,
+);
 
 async function report(what: string, run: () => unknown, runs = RUNS): Promise<void> {
   const seconds: number[] = [];
