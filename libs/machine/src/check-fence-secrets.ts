@@ -10,6 +10,8 @@ export interface DeviceWithSecrets {
 }
 
 const SCRIPTS = ["password_script", "passwd_script", "snmp_priv_passwd_script"];
+/** A command line without any syntax of the shell, through which some fence agents run it. */
+const PLAIN_COMMAND = /^[\w /.,:=@+-]+$/;
 const KEY_FILE = "identity_file";
 
 export async function fenceSecretFacts(
@@ -42,20 +44,18 @@ function keyFault(path: string): Promise<string | null> {
   );
 }
 
-/** The result names neither the arguments nor the output, which may hold the secret. */
+/** The result names neither the command nor its output, which observers may not see. */
 async function scriptFault(
   inspector: Inspector,
   script: string,
   places: AgentPlaces,
 ): Promise<string | null> {
   const [program = "", ...args] = script.trim().split(/\s+/);
-  // Only the fence agent knows how it splits quoted arguments
-  if (/["'\\]/.test(script)) return null;
-  const absent = await keyFault(program);
-  if (absent !== null) return absent;
+  if (!PLAIN_COMMAND.test(script)) return null;
+  if ((await keyFault(program)) !== null) return "does not exist";
   const env = fenceEnvironment(places);
   const { code, stdout, timedOut } = await inspector.call(program, args, { env });
   if (timedOut) return null;
-  if (code !== 0) return `${program} ${code === null ? "cannot be run" : `exits with ${code}`}`;
-  return stdout.trim() === "" ? `${program} prints nothing` : null;
+  if (code !== 0) return code === null ? "cannot be run" : `exits with ${code}`;
+  return stdout.trim() === "" ? "prints nothing" : null;
 }

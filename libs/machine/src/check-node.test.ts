@@ -109,6 +109,11 @@ test("the agent gets secrets and meta attributes, and its answer shows no secret
   expect((await validate(lines, [], need)).detail).toBe("******** ******** 2");
 });
 
+test("a secret that a reference has given another name is masked too", async () => {
+  const need = { parameters: { connect: "S3cret" }, secrets: () => ["S3cret"] };
+  expect((await validate(fails("no $OCF_RESKEY_connect"), [], need)).detail).toBe("no ********");
+});
+
 test("an action that the agent does not advertise is not run", async () => {
   const metaData = METADATA.replace("validate-all", "start");
   script("own/A", `[ $1 = meta-data ] && { echo '${metaData}'; exit; }\nexit 6`);
@@ -139,11 +144,12 @@ test("reports the fence secrets that cannot be read, without their values", asyn
     { id: "good", parameters: { password_script: script("good", "echo hunter2") } },
     { id: "failing", parameters: { passwd_script: `${script("bad", "echo $1; exit 3")} hunter2` } },
     { id: "empty", parameters: { password_script: script("empty", "true") } },
+    { id: "piped", parameters: { password_script: `${dir}/bad 2>/dev/null | head -1` } },
     { id: "keyless", parameters: { identity_file: "/no/key" } },
   ];
   expect((await check({ fenceDevices })).fenceSecrets).toEqual([
-    { device: "failing", detail: `its passwd_script ${dir}/bad exits with 3` },
-    { device: "empty", detail: `its password_script ${dir}/empty prints nothing` },
+    { device: "failing", detail: "its passwd_script exits with 3" },
+    { device: "empty", detail: "its password_script prints nothing" },
     { device: "keyless", detail: "its identity_file /no/key does not exist" },
   ]);
 });

@@ -40,6 +40,8 @@ export interface StartNeed extends Pick<
   readonly meta: Readonly<Record<string, string>>;
   /** True if it runs here. Its validation then only shows which complaints do not matter. */
   readonly isRunning?: boolean;
+  /** Returns the secrets of the whole CIB, which an `id-ref` can give a harmless name. */
+  readonly secrets?: () => readonly string[];
   readonly prerequisites: () => readonly Prerequisite[];
 }
 
@@ -170,10 +172,16 @@ async function destinationOf(path: string, linksLeft = LINKS_MAX): Promise<strin
   return directory;
 }
 
-function withoutSecrets(text: string, { parameters }: StartNeed, metaData: MetaData): string {
+function withoutSecrets(
+  text: string,
+  { parameters, secrets }: StartNeed,
+  metaData: MetaData,
+): string {
   const isPrivate = (name: string): boolean =>
     metaData.parameters.some((one) => one.name === name && one.private);
-  const masked = parameterSecrets(parameters, (name) => ({ isPrivate: isPrivate(name) }))
+  const own = parameterSecrets(parameters, (name) => ({ isPrivate: isPrivate(name) }));
+  const masked = [...own, ...(secrets?.() ?? [])]
+    .toSorted((a, b) => b.length - a.length)
     .filter(({ length }) => length >= SECRET_LENGTH_MIN)
     .reduce((rest, secret) => rest.replaceAll(secret, SECRET_MASK), text);
   return printable(maskValue("output", masked).text);

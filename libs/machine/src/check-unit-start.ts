@@ -55,7 +55,7 @@ async function show(inspector: Inspector, unit: string, names: string): Promise<
 
 function loadFault(unit: string, get: Properties): UnitFault | null {
   const fault = (text: string, remedy: string): UnitFault => ({ text, remedy, path: null });
-  switch (get("LoadState")[0]) {
+  switch (get("LoadState")[0] ?? "") {
     case "masked":
       return fault(`${unit} is masked`, `systemctl unmask ${unit}`);
     case "not-found":

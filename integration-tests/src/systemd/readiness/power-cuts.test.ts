@@ -27,6 +27,8 @@ describe.each([3, 2])(`%i nodes, seed ${SEED}`, { timeout: 600_000 }, (machines)
 
   beforeAll(async () => {
     site = await startSite(machines);
+    // The fenced node must stay off, or the service would return to it
+    await site.on(["node1"], "quorate property set stonith-action=off");
     await site.on(["node1"], `quorate ${VALID_STATUS_URL} && quorate wait healthy`);
   }, 600_000);
   afterAll(() => site?.cluster.close());

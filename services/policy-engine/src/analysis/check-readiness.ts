@@ -25,6 +25,19 @@ export interface ReadinessParts {
   readonly analyst: Pick<Analyst, "run">;
 }
 
+/** A new check runs programs as root on every node, so observers share one for this long. */
+const OBSERVER_REST_MS = 30_000;
+
+/** Returns a function that says whether a caller who is no administrator gets a new check. */
+export function createObserverLimit(nowMs: () => number): () => boolean {
+  let lastMs = Number.NEGATIVE_INFINITY;
+  return () => {
+    if (nowMs() - lastMs < OBSERVER_REST_MS) return false;
+    lastMs = nowMs();
+    return true;
+  };
+}
+
 export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
   const { config, engine, preflight, analyst } = parts;
 

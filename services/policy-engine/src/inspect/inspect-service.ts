@@ -7,10 +7,11 @@ import {
   type ClusterStatus,
   type InspectServiceServer,
   InspectServiceService,
+  PreflightServiceService,
   type ResourceLogRequestProto,
   readinessToProto,
 } from "@quorate/wire";
-import type { CheckReadiness } from "../analysis/check-readiness.ts";
+import { type CheckReadiness, createObserverLimit } from "../analysis/check-readiness.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
 import { statusFor } from "../status/redact-status-secrets.ts";
 import { agentCalls } from "./agent-calls.ts";
@@ -26,12 +27,17 @@ export interface InspectServiceParts extends WhatIfParts {
 }
 
 const WATCH = { path: InspectServiceService.watchStatus.path, subject: {} };
+const PREFLIGHT = { path: PreflightServiceService.preflight.path, subject: {} };
 const LOCAL: Caller = { kind: "local" };
 
 export function createInspectService(parts: InspectServiceParts): RpcService {
   const { engine, queries, checkReadiness, status, callerOf = () => LOCAL, log } = parts;
   const { replica } = engine;
   const watchStatus = createStatusWatch(engine, status);
+
+  const isObserversTurn = createObserverLimit(() => performance.now());
+  const mayCheckAnew = (call: object): boolean =>
+    refusalOf(PREFLIGHT, callerOf(call), replica.cib) === null || isObserversTurn();
 
   /** A stream may outlive the caller's role, so the right is checked for every message. */
   function watched(current: ClusterStatus, call: object): ClusterStatus {
@@ -48,8 +54,8 @@ export function createInspectService(parts: InspectServiceParts): RpcService {
       { log },
     ),
     readiness: rpcHandler(
-      async ({ quick }: { quick: boolean }) =>
-        readinessToProto(await checkReadiness({ thorough: !quick })),
+      async ({ quick }: { quick: boolean }, call: object) =>
+        readinessToProto(await checkReadiness({ thorough: !quick && mayCheckAnew(call) })),
       log,
     ),
     resourceLog: rpcHandler(

@@ -3,7 +3,7 @@
  * report that says whether a failover would work reads it from here (docs/adr/0039-one-set-of-checks.md).
  */
 import { createHash } from "node:crypto";
-import { type Cib, type XmlElement, child } from "@quorate/cib";
+import { type Cib, type XmlElement, child, secretValues } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { fenceDevices, gatewaysFor, isFencingEnabled } from "@quorate/fencing-gateway";
 import type { NodeCheckOptions, StartNeed } from "@quorate/machine";
@@ -152,12 +152,14 @@ function planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Plan {
   );
   const calls = needs.agents.length === 0 ? null : startCalls(cib, clock.wallMs(), node);
   let prerequisitesOf: ReturnType<typeof prerequisitesIn> | undefined;
+  let known: readonly string[] | undefined;
+  const secrets = (): readonly string[] => (known ??= secretValues(cib.root));
   const starts = needs.agents.flatMap((need) => {
     const call = calls?.get(need.resource);
     if (call === undefined || !mayRunOn(need, node)) return [];
     const prerequisites = (): ReturnType<StartNeed["prerequisites"]> =>
       (prerequisitesOf ??= prerequisitesIn(cib, needs.agents))(need.resource);
-    return { ...need, ...call, prerequisites, key: JSON.stringify([need.name, call]) };
+    return { ...need, ...call, prerequisites, secrets, key: JSON.stringify([need.name, call]) };
   });
   return {
     configuration: child(cib.root, "configuration"),
