@@ -180,3 +180,4 @@ export type { BackgroundPorts } from "./background/background-tasks.ts";
 export { drillReport } from "./rolling/drill-report.ts";
 export type { NodeDrills } from "./rolling/drill-report.ts";
 export { quarantineObstacles } from "./state-queries/quarantined-plugs.ts";
+export { workingPeers } from "./state-queries/working-peers.ts";

@@ -13,6 +13,7 @@ import {
 } from "../explain/readiness-report.ts";
 import { privateName } from "../state-queries/private-attributes.ts";
 import { isAtRest } from "../rolling/advance-run.ts";
+import { workingPeers } from "../state-queries/working-peers.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
 
 /** Evaluates the readiness outside the policy loop. Passes null if that failed. */
@@ -72,11 +73,7 @@ export class ReadinessWatch {
     const nowMs = timers.nowMs();
     const { cib, nodes, fences, drills, run } = engine.replica;
     // The loss of a witness, a failed fencing and a drill do not change the CIB
-    const marks = [
-      engine.report?.peers.filter(({ mutual }) => mutual).length,
-      fences.at(-1),
-      drills,
-    ];
+    const marks = [workingPeers(engine.report).length, fences.at(-1), drills];
     const isStale = this.#changes === null && nowMs - this.#evaluatedMs >= REPEAT_MS;
     if (
       this.#seen?.cib !== cib ||

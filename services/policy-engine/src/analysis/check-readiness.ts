@@ -5,6 +5,7 @@ import {
   type Votes,
   drillResults,
   nodeRaceDelays,
+  workingPeers,
 } from "@quorate/policy-engine";
 import { type QuorateConfig, detectionTimers, witnessesOf } from "@quorate/runtime";
 import { withoutNegativeProbes } from "@quorate/scheduler";
@@ -62,9 +63,7 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
 
 function votesOf({ config: { node }, live, engine }: ReadinessParts): Votes {
   const { voters } = engine.electorate;
-  const reachable = (engine.report?.peers ?? [])
-    .filter(({ mutual }) => mutual)
-    .map((peer) => peer.node);
+  const reachable = workingPeers(engine.report);
   const pair = twoNodesStatus({ engine, node, witnesses: witnessesOf(live.present) });
   return {
     voters,
