@@ -108,7 +108,13 @@ export interface ScenarioOptions {
 const FAULTS_MS = 30_000;
 const ADMINISTRATED_ONE_OF = 4;
 /** The shares of the runs with random faults. */
-const PERCENT = { production: 30, randomOptions: 50, lastingFault: 30, kernelCrashes: 30, rollingRuns: 40 };
+const PERCENT = {
+  production: 30,
+  randomOptions: 50,
+  lastingFault: 30,
+  kernelCrashes: 30,
+  rollingRuns: 40,
+};
 /** The values that `quorate init` sets on hardware, on virtual machines and in a cloud. */
 const PRODUCTION_TOLERANCES_MS = [3_000, 3_000, 3_000, 10_000, 10_000, 30_000];
 const PRODUCTION_WATCHDOG_TIMEOUT_MS = 5_000;
