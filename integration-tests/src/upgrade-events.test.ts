@@ -89,13 +89,12 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
     const raised = await source.stop();
     process.stdout.write(`    ${raised} events\n`);
     expect(raised).toBeGreaterThan(100);
-    const complete = (arrivals: readonly Arrival[]): boolean =>
-      checkArrivals(sent(), arrivals).missing.length === 0;
-    await cluster.until(
-      "all recipients to have all events",
-      async () => (await arrivals()).every(([, got]) => complete(got)),
-      STEP_TIMEOUT_MS,
-    );
+    const incomplete = async (): Promise<readonly string[]> =>
+      (await arrivals()).flatMap(([name, got]) => {
+        const { length } = checkArrivals(sent(), got).missing;
+        return length === 0 ? [] : [`${name} lacks ${length} events`];
+      });
+    await expect.poll(incomplete, { timeout: STEP_TIMEOUT_MS, interval: 500 }).toEqual([]);
     const flaws = (await arrivals()).map(([name, got]) => {
       const { duplicates, early, unknown } = checkArrivals(sent(), got);
       return { name, duplicates, early, unknown };
