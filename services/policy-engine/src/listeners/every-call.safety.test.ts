@@ -169,6 +169,8 @@ test("each call is allowed only for the expected callers", async () => {
     RollingService StartRun: operator, administrator, node
     RollingService GetRun: observer, operator, administrator, node
     RollingService ControlRun: operator, administrator, node
+    DrillService GetDrills: observer, operator, administrator, node
+    DrillService ClearQuarantine: administrator, node
     SessionService CreateTicket: observer, operator, administrator, node
     SessionService OpenSession: -
     SessionService CloseSessions: observer, operator, administrator, node
