@@ -156,7 +156,16 @@ describe("an operator", () => {
       "more",
     );
     expect(await change("root", "modify", "resources", shared)).toMatchObject({ code: 0 });
-    await expectRefusal(FORBIDDEN, () => cluster.run("operator", "resource", "disable", "web"));
+    const stopped = '<nvpair id="web-role" name="target-role" value="Stopped"/>';
+    await expectRefusal(FORBIDDEN, () => change("operator", "modify", "resources", stopped));
+    // The command stops the resource with a pair of its own
+    const sharedParts = async () => {
+      const cib = await cluster.cib("root");
+      return ["db", "web-role"].map((id) => serializeXml(findById(cib, id)));
+    };
+    const before = await sharedParts();
+    expect(await cluster.run("operator", "resource", "disable", "web")).toMatchObject({ code: 0 });
+    expect(await sharedParts()).toEqual(before);
   });
 });
 
