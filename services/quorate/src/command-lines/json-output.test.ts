@@ -23,6 +23,7 @@ const READING: readonly string[] = [
   "wait healthy",
   "wait resource",
   "wait node",
+  "wait reboot",
   "takeover serve",
   "demo",
   "crm",
