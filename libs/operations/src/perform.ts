@@ -77,7 +77,7 @@ export interface ChangeHost {
   store(changes: readonly CibOperation[], transient: Plan["transient"]): Promise<CibVersion | null>;
 }
 
-/** What the command prints about a change. A node sends it as JSON. */
+/** The report that the command prints about a change. A node sends it as JSON. */
 export interface ChangeDetails extends Pick<Plan, "pairs" | "moves" | "cleared"> {
   readonly enablesTwoNode: boolean;
 }

@@ -20,7 +20,7 @@ export interface Checked {
   /** The parsed CIB, or null if the document is invalid. */
   readonly cib: Cib | null;
   readonly issues: readonly Issue[];
-  /** Those of the issues that are likely mistakes in writing, such as a misspelt name. */
+  /** The issues that are probably typing mistakes, such as a misspelt name. */
   readonly written: readonly Issue[];
 }
 

@@ -25,7 +25,7 @@ export interface RollingPorts {
 const OBJECTIONS_VALID_MS = 10_000;
 const UNKNOWN = ["the readiness could not be evaluated"];
 
-/** What this DC has learnt during one step. Nothing is carried into the next. */
+/** This DC's observations during one step. Nothing is carried into the next. */
 interface Step {
   readonly key: string;
   readonly sinceMs: MonotonicMs;

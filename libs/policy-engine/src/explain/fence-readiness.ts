@@ -22,7 +22,7 @@ import type { FailoverBudget } from "./failover-budget.ts";
 import { type Lack, mergedLacks } from "./machine-faults.ts";
 import type { Blocker, FenceEvidence } from "./readiness-report.ts";
 
-/** What is known about the fence devices beyond the CIB. */
+/** The facts about the fence devices that the CIB does not hold. */
 export interface FenceKnowledge {
   /** The fencing ledger, oldest first. */
   readonly fences?: readonly FenceRecord[];

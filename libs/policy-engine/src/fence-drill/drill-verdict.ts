@@ -34,7 +34,7 @@ export type DrillVerdict =
       readonly kind: "end";
       readonly outcome: FenceDrillOutcome;
       readonly finding: string;
-      /** What an administrator must do at once, as sentences that follow the finding. */
+      /** Urgent instructions for an administrator, as sentences that follow the finding. */
       readonly urgent: string;
       /** The other nodes that went down. */
       readonly victims: readonly NodeName[];

@@ -4,7 +4,7 @@ import type { NodeTask, Replica, RollingRun, RunMove, RunTurn } from "@quorate/r
 import type { CommandDraft } from "../io/request-command.ts";
 import type { ClusterSurvey } from "./cluster-survey.ts";
 
-/** What the DC knows when it decides. */
+/** The inputs of the DC's decision. */
 export interface RunInput {
   readonly replica: Replica;
   readonly run: RollingRun;

@@ -90,7 +90,7 @@ export interface RunTurn {
   /** The position within the phase. Empty when the phase begins. */
   readonly step: string;
   readonly isDrained: boolean;
-  /** What the run is doing or waiting for, for display. */
+  /** The run's current activity or wait, for display. */
   readonly activity: string;
   readonly task: NodeTask | null;
   /** The resources that the run keeps on certain nodes. */

@@ -11,7 +11,7 @@ import type { World } from "../world.ts";
 export class RollingOperator {
   readonly #world: World;
   readonly #prng: Prng;
-  /** What the operator does with an open run after the faults. Null until then. */
+  /** The operator's action on an open run after the faults. Null until then. */
   #ending: RunControl | null = null;
 
   constructor(world: World, prng: Prng) {

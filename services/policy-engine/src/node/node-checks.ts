@@ -40,7 +40,7 @@ export interface NodeCheckParts {
   readonly onResult: (digest: string | null) => void;
 }
 
-/** What the configuration asks of this node. The keys change whenever the questions do. */
+/** The checks that the configuration requires of this node. Their keys change when they do. */
 interface Plan extends Omit<NodeCheckWork, "starts" | "wallMs"> {
   readonly configuration: XmlElement | null;
   readonly key: string;

@@ -1,4 +1,4 @@
-/** What the status says about stopping nodes or the whole cluster. Pure. */
+/** Pure queries on the status about stopping nodes or the whole cluster. */
 import {
   type ClusterStatus,
   type NodeStatus,
