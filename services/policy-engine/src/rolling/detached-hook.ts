@@ -29,20 +29,43 @@ const POLL_MS = 250;
 const START_TIMEOUT_MS = 10_000;
 /** The time between SIGTERM and SIGKILL. */
 const KILL_AFTER_SECONDS = 30;
+/** The log shares its disk with the cluster's store. At this size its older half is dropped. */
+const LOG_BYTES_MAX = 8 * 2 ** 20;
+
+/**
+ * Copies its input to the file `$1`, at most 1 MiB per round. dd is used because it does not
+ * buffer. If the file cannot be written, the rest is discarded, so that the hook gets no SIGPIPE.
+ */
+const KEEP_LOG = `keep_log() {
+  umask 077
+  while before=$(wc -c <"$1") && $fair dd bs=4096 count=256 >>"$1" &&
+    size=$(wc -c <"$1") && [ "$size" -ne "$before" ]; do
+    [ "$size" -lt ${LOG_BYTES_MAX} ] && continue
+    $fair tail -c ${LOG_BYTES_MAX / 2} "$1" >"$1.new" && mv -f "$1.new" "$1" || break
+  done 2>/dev/null
+  rm -f "$1.new"; exec $fair cat >/dev/null
+}`;
 
 /**
  * Arguments: a marker, run directory, log file, id, seconds, program. The hook inherits neither our
  * niceness nor our protection from the OOM killer. The status is "timeout" only if the time has
- * passed, because a hook may exit with 124 itself.
+ * passed, because a hook may exit with 124 itself. The end of the output is awaited only briefly,
+ * because a daemon that the hook has started may keep it open.
  */
 const SUPERVISOR = `shift
+${KEEP_LOG}
 began=$(cut -d. -f1 /proc/uptime)
 { echo 0 >/proc/self/oom_score_adj; } 2>/dev/null
-nice -n $((0 - $(nice))) timeout -k ${KILL_AFTER_SECONDS} "$4" "$5" >>"$2" 2>&1 &
+fair="nice -n $((0 - $(nice)))"
+rm -f "$1/hook.pipe"; mkfifo -m 600 "$1/hook.pipe" || exit 1
+keep_log "$2" <"$1/hook.pipe" &
+keeper=$!
+$fair timeout -k ${KILL_AFTER_SECONDS} "$4" "$5" >"$1/hook.pipe" 2>&1 &
 group=$!; wait $group 2>/dev/null; code=$?
 if [ $code = 124 ] || [ $code = 137 ]; then
   [ $(($(cut -d. -f1 /proc/uptime) - began)) -lt "$4" ] || { code=timeout; kill -KILL -$group 2>/dev/null; }
 fi
+for try in $(seq 20); do kill -0 $keeper 2>/dev/null || break; sleep 0.1; done
 echo "$3 $code" >"$1/hook.ended"`;
 /** Arguments: the supervisor, the command that starts it, and its arguments after the marker. */
 const LAUNCHER = `script=$1 runner=$2; shift 2

@@ -6,6 +6,7 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -60,6 +61,22 @@ test("a failed hook is reported with its last line, without secrets", async () =
     outcome: "failed",
     detail: `the hook mine on n1 exited with 124: login ******** refused (output in ${dir}/hook.log)`,
   });
+});
+
+test("the log of a hook that prints without end stays small, and has its last line", async () => {
+  install("mine", "yes | head -c 30000000; wc -c < hook.log > size; echo the end; exit 1");
+  expect((await perform({})).detail).toContain("exited with 1: the end");
+  const { size, mode } = statSync(join(dir, "hook.log"));
+  const sizeMeanwhile = Number(readFileSync(join(dir, "size"), "utf8"));
+  expect(Math.max(size, sizeMeanwhile)).toBeLessThanOrEqual(9 * 2 ** 20);
+  expect(mode & 0o777).toBe(0o600);
+});
+
+test("a daemon that inherits the output neither holds the hook nor loses its output", async () => {
+  install("mine", "(timeout 20 sh -c 'until [ -e go ]; do sleep 0.1; done' && echo later) &");
+  expect((await perform({})).outcome).toBe("ok");
+  writeFileSync(join(dir, "go"), "");
+  await expect.poll(() => readFileSync(join(dir, "hook.log"), "utf8")).toBe("later\n");
 });
 
 test("a hook that hangs is stopped with its children, even those that ignore SIGTERM", async () => {
