@@ -15,6 +15,15 @@ export interface Readiness {
   readonly atMs: WallMs;
   /** The predicted starts that no check covers. They are not failures. */
   readonly notChecked: readonly NotChecked[];
+  /** The configured nodes on which the verdict does not count, sorted by name. */
+  readonly unavailable: readonly UnavailableNode[];
+}
+
+/** A node that could take over no resource now, or a witness that does not vote. */
+export interface UnavailableNode {
+  readonly node: NodeName;
+  /** `offline`, `shutting down`, `in standby` or `in maintenance`. */
+  readonly state: string;
 }
 
 /** The predicted outcome of a power loss on one node. */

@@ -1,6 +1,6 @@
 import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
 import { DEVICE_CHECK_ATTRIBUTE, formatDeviceCheck } from "@quorate/fencing-gateway";
-import type { FenceRecord } from "@quorate/replica";
+import { type FenceRecord, changeNodeState, setNodeStatus } from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import type { DrillResults } from "../state-queries/drill-results.ts";
@@ -496,4 +496,17 @@ test("a planned stop needs a working target and the votes, but no fencing", () =
   expect(kinds({}, pair("bmc-only"))).toEqual([]);
   expect(kinds({}, pair("mode-off"))).toEqual(["quorum"]);
   expect(kinds({}, { ...pair("bmc-only"), lacks: NODES.map(lack) })).toEqual(["placement"]);
+});
+
+test("nodes in standby and offline are named, and a witness only if it does not vote", () => {
+  const withStandby = running({ attributes: { n2: { standby: "on" } } });
+  const cib = changeNodeState(withStandby, "n3", (state) => setNodeStatus(state, "down"));
+  const named = (votes: Partial<ReadinessInput["votes"]>): string[] =>
+    readinessOf({}, { cib, votes: { ...VOTES, ...votes } }).unavailable.map(
+      ({ node, state }) => `${node} ${state}`,
+    );
+  expect(readinessOf({}).unavailable).toEqual([]);
+  expect(named({})).toEqual(["n2 in standby", "n3 offline"]);
+  expect(named({ witnesses: ["n3"] })).toEqual(["n2 in standby"]);
+  expect(named({ witnesses: ["n3"], present: ["n1", "n2"] })).toContain("n3 offline");
 });

@@ -8,6 +8,7 @@ import { asLost, changeNodeState } from "@quorate/replica";
 import {
   type Loss,
   type LossOutcome,
+  type NodeState,
   type Placements,
   nodesOf,
   placementsOf,
@@ -34,6 +35,7 @@ import {
   type NodeReadiness,
   type Obstacle,
   type Readiness,
+  type UnavailableNode,
   type Verdict,
   distinctObstacles,
   namesText,
@@ -60,6 +62,7 @@ export interface Votes {
   readonly voters: readonly NodeName[];
   /** The voters that are reachable. */
   readonly present: readonly NodeName[];
+  readonly witnesses?: readonly NodeName[];
   /** True if both nodes vote in two-node mode, so either may continue after fencing the other. */
   readonly mayContinueAlone: boolean;
   /** The reasons why one of two nodes could not continue alone. */
@@ -186,7 +189,37 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
     warnings: [...new Set(warnings)].slice(0, WARNINGS_MAX),
     atMs: nowMs,
     notChecked: moveEvidence.notChecked,
+    unavailable: unavailableNodes(decision.state.nodes, votes),
   };
+}
+
+/** Guest nodes are left out, because they are resources. */
+function unavailableNodes(
+  nodes: readonly NodeState[],
+  { present, witnesses = [] }: Votes,
+): readonly UnavailableNode[] {
+  const working = nodes.filter(({ name, kind }) => kind !== "guest" && !witnesses.includes(name));
+  const silent = witnesses.filter((name) => !present.includes(name));
+  return [
+    ...working.map((node) => ({ node: node.name, state: whyUnavailable(node) })),
+    ...silent.map((node) => ({ node, state: "offline" })),
+  ]
+    .filter(({ state }) => state !== "")
+    .toSorted((a, b) => (a.node < b.node ? -1 : 1));
+}
+
+function whyUnavailable({
+  online,
+  unclean,
+  pending,
+  shutdown,
+  standby,
+  maintenance,
+}: NodeState): string {
+  if (!online || unclean || pending) return "offline";
+  if (shutdown) return "shutting down";
+  if (standby) return "in standby";
+  return maintenance ? "in maintenance" : "";
 }
 
 /**

@@ -33,7 +33,7 @@ export function readinessToProto({ verdict, nodes, ...rest }: Readiness): Readin
 
 /** Release 0.4.0 sends no evidence and no times, so its answers count as simulated at time 0. */
 export function readinessFromProto(proto: ReadinessResponseProto): Readiness {
-  const { verdict, nodes, warnings, atMs, notChecked } = proto;
+  const { verdict, nodes, warnings, atMs, notChecked, unavailable } = proto;
   const evidenceOf = (evidence: EvidenceProto | null | undefined): Evidence => ({
     level: EVIDENCE_LEVELS.find((level) => level === evidence?.level) ?? "simulated",
     atMs: evidence?.atMs ?? atMs,
@@ -54,6 +54,7 @@ export function readinessFromProto(proto: ReadinessResponseProto): Readiness {
     warnings,
     atMs,
     notChecked,
+    unavailable,
   };
 }
 

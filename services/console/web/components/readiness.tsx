@@ -23,10 +23,12 @@ export function ReadinessBadge({ loaded }: { loaded: Loaded<Readiness> }): VNode
   if (isDisconnected || loaded.error) return <Badge {...VERDICTS.unknown} />;
   if (loaded.isOutdated || !loaded.data) return <Badge label="Checking" tone="busy" />;
   const evidence = overallEvidence(loaded.data);
+  const without = loaded.data.unavailable.map(({ node, state }) => `${node} (${state})`);
   return (
     <span>
       <Badge {...VERDICTS[loaded.data.verdict]} />{" "}
       {evidence && <Age label={evidence.level} atMs={evidence.atMs} />}
+      {without.length > 0 && <small class="muted"> Not counted on: {without.join(", ")}</small>}
     </span>
   );
 }

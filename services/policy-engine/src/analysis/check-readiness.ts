@@ -64,9 +64,11 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
 function votesOf({ config: { node }, live, engine }: ReadinessParts): Votes {
   const { voters } = engine.electorate;
   const reachable = workingPeers(engine.report);
-  const pair = twoNodesStatus({ engine, node, witnesses: witnessesOf(live.present) });
+  const witnesses = witnessesOf(live.present);
+  const pair = twoNodesStatus({ engine, node, witnesses });
   return {
     voters,
+    witnesses,
     present: voters.filter((voter) => voter === node || reachable.includes(voter)),
     mayContinueAlone: pair?.phase === "ready",
     twoNodeGaps: pair?.gaps ?? [],

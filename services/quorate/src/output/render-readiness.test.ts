@@ -1,4 +1,4 @@
-import type { NodeReadiness, Obstacle } from "@quorate/wire";
+import type { NodeReadiness, Obstacle, Readiness } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { renderReadiness } from "./render-readiness.ts";
 
@@ -7,15 +7,17 @@ const evidence = { level: "checked", atMs: NOW_MS - 180_000 } as const;
 const move = { resource: "web", to: ["n3"], isPromotion: false, isNeedless: false, evidence };
 
 function render(...rows: Partial<NodeReadiness>[]): string {
+  return renderReadiness(reportOf(rows), 80).join("\n");
+}
+
+function reportOf(rows: readonly Partial<NodeReadiness>[]): Readiness {
   const nodes = rows.map((row, at): NodeReadiness => {
     const lists = { moves: [], staysDown: [], obstacles: [], uncheckedTargets: [] };
     const fencing = { state: "proven", atMs: NOW_MS - 3 * 86_400_000 } as const;
     return { node: `n${at + 1}`, verdict: "yes", maxMs: null, evidence, fencing, ...lists, ...row };
   });
   const { verdict } = nodes[0]!;
-  return renderReadiness({ verdict, nodes, warnings: [], atMs: NOW_MS, notChecked: [] }, 80).join(
-    "\n",
-  );
+  return { verdict, nodes, warnings: [], atMs: NOW_MS, notChecked: [], unavailable: [] };
 }
 
 function failing(kind: Obstacle["kind"]): Partial<NodeReadiness> {
@@ -42,4 +44,15 @@ test("a resource that is down already is named above the table, once", () => {
   const text = render(failing("down"), failing("down"));
   expect(text).toMatch(/^NOT READY: down already: web\n {2}Cause: a fault\n/);
   expect(text.match(/a fault/g)).toHaveLength(1);
+});
+
+test("the verdict names the nodes on which it does not count", () => {
+  const unavailable = [
+    { node: "n2", state: "in standby" },
+    { node: "n3", state: "offline" },
+  ];
+  expect(renderReadiness({ ...reportOf([{}]), unavailable }, 80).slice(0, 2)).toEqual([
+    "READY: the cluster would survive the loss of any one node that is up",
+    "Not counted on: n2 (in standby), n3 (offline)",
+  ]);
 });

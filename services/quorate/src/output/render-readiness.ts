@@ -53,8 +53,10 @@ export function renderReadiness(readiness: Readiness, columns: number): readonly
     ),
     ...warnings.flatMap((warning) => withCommand(warning, "Warning: ", fold)),
   ];
+  const without = readiness.unavailable.map(({ node, state }) => `${node} (${state})`);
   return [
     ...fold(headline(readiness, down), ""),
+    ...(without.length === 0 ? [] : fold(without.join(", "), "Not counted on: ")),
     ...down.flatMap((obstacle) => obstacleLines(obstacle, obstacle.resources, atMs, fold)),
     ...(readiness.verdict === "yes" ? fold(proofText(readiness), "") : []),
     "",
@@ -64,8 +66,9 @@ export function renderReadiness(readiness: Readiness, columns: number): readonly
   ];
 }
 
-function headline({ verdict, nodes }: Readiness, down: readonly Obstacle[]): string {
-  if (verdict === "yes") return "READY: the cluster would survive the loss of any one node";
+function headline({ verdict, nodes, unavailable }: Readiness, down: readonly Obstacle[]): string {
+  const scope = unavailable.length === 0 ? "" : " that is up";
+  if (verdict === "yes") return `READY: the cluster would survive the loss of any one node${scope}`;
   if (down.length > 0)
     return `NOT READY: down already: ${namesText(down.flatMap(({ resources }) => resources))}`;
   const names = namesText(nodes.filter((one) => one.verdict === verdict).map(({ node }) => node));
