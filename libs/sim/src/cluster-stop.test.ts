@@ -242,3 +242,67 @@ test("another stop holds a cluster that is about to start after power-on", () =>
   run(LONG_MS);
   expect([isStopped(), running()]).toEqual([true, []]);
 });
+
+describe.each(SHAPES)("a node that is stopped in a stopped cluster: %o", (shape) => {
+  const leave = (node: SimNode, value: string | null) =>
+    ({ kind: "attribute", node: node.name, name: "shutdown", value }) as const;
+  const reboot = (node: SimNode, run: (forMs: number) => void): void => {
+    node.powerOff();
+    run(3_000);
+    node.powerOn();
+    run(10_000);
+  };
+
+  test.each(["has rebooted", "is the leader"])("stays out until node start if it %s", (how) => {
+    const { nodes, run, running, dc, ask, stop, start, fenced } = cluster(shape);
+    stop();
+    run(5_000);
+    const node = how === "is the leader" ? dc() : nodes.find((one) => one !== dc())!;
+    if (how === "has rebooted") reboot(node, run);
+    ask(leave(node, "1"));
+    run(1_000);
+    start();
+    const isMember = (): boolean =>
+      nodes.some(({ engine }) => engine!.replica.view.members.some((m) => m.node === node.name));
+    for (let step = 0; step < 1_000; step++) {
+      run(10);
+      expect(isMember()).toBe(false);
+    }
+    expect(running()).toHaveLength(RESOURCES);
+    ask(leave(node, null));
+    run(10_000);
+    expect([isMember(), running().length, fenced()]).toEqual([true, RESOURCES, []]);
+  });
+
+  test("does not prevent the start after the others have rebooted too", () => {
+    const { nodes, run, running, ask, stop } = cluster(shape);
+    const [first, ...others] = nodes;
+    stop();
+    run(5_000);
+    reboot(first!, run);
+    ask(leave(first!, "1"));
+    run(1_000);
+    for (const node of others) reboot(node, run);
+    run(10_000);
+    expect([running().length, first!.active.size]).toEqual([RESOURCES, 0]);
+  });
+
+  test("the cluster waits for node start if all nodes are stopped", () => {
+    const { nodes, run, running, dc, ask, stop, start, alerts } = cluster(shape);
+    stop();
+    run(5_000);
+    for (const node of nodes) ask(leave(node, "1"));
+    run(1_000);
+    start();
+    run(LONG_MS);
+    expect([dc().engine!.replica.view.members, alerts()]).toEqual([[], []]);
+    ask(
+      leave(
+        nodes.find((one) => one !== dc())!,
+        null,
+      ),
+    );
+    run(10_000);
+    expect(running()).toHaveLength(RESOURCES);
+  });
+});

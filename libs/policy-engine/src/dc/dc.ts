@@ -390,6 +390,7 @@ export class Dc {
     if (report === null || !report.connectedQuorum || liveness.clock.isReportStale) return;
     liveness.update();
     const emptyView = clusterStop.advance(report, this.#activity(leading), time);
+    if (clusterStop.needsSuccessor(report)) leading.transfer.handOverStart(report, time);
     if (emptyView !== null) return void this.#changeView(leading, emptyView, time);
     this.#considerTransfer(leading, report, time);
     const proposal = proposeView({

@@ -34,7 +34,7 @@ import type { StepOutput } from "../io/step-output.ts";
 import type { Liveness } from "../liveness/liveness.ts";
 import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
 import { PendingReads } from "./pending-reads.ts";
-import { withRunningBoots } from "./cluster-stop-request.ts";
+import { withLeavingBoot, withRunningBoots } from "./cluster-stop-request.ts";
 import { refusalOf } from "./rejection-entry.ts";
 import type { RequestCommand } from "../io/request-command.ts";
 import { PendingRequests } from "./pending-requests.ts";
@@ -103,11 +103,11 @@ export class ClientRequests {
     if (command.kind === "cursor") return this.#forwardCursor(requestId, command, time);
     if (outsideWhy !== "")
       return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: outsideWhy });
-    const { twoNode } = this.#options;
+    const { twoNode, replica, observations } = this.#options;
     const refused = command.kind === "fenceConfirmed" ? twoNode.confirm(command, time) : null;
     if (refused !== null)
       return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: refused });
-    this.add(requestId, command, time.nowMs);
+    this.add(requestId, withLeavingBoot(command, replica, observations.report), time.nowMs);
     this.forwardDue(time);
   }
 

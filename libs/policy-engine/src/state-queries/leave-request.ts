@@ -6,7 +6,7 @@
  * removed or the node reboots.
  */
 import type { Cib } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
+import type { BootId, NodeName } from "@quorate/core";
 import {
   FENCE_REQUEST,
   type NodeCondition,
@@ -27,6 +27,15 @@ const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
  */
 export function isAskedToLeave(cib: Cib, node: NodeName): boolean {
   return (valueOf(cib, node, LEAVE_REQUEST) ?? "0") !== "0";
+}
+
+/** True if this boot has left, and may not return until the request is withdrawn. */
+export function isKeptOut(
+  { cib, nodes }: Pick<Replica, "cib" | "nodes">,
+  { node, bootId }: { readonly node: NodeName; readonly bootId: BootId | null },
+): boolean {
+  const record = nodes.get(node);
+  return record?.condition === "left" && record.bootId === bootId && isAskedToLeave(cib, node);
 }
 
 /**

@@ -38,10 +38,12 @@ import {
   changeResourceHistory,
   historyOf,
   nodeState,
+  transientAttribute,
   transientAttributes,
   withHistory,
   withTransientAttributes,
 } from "../state/status-section.ts";
+import { recordStoppedBoot } from "../state/stopped-boot.ts";
 
 export function applyResults(
   replica: Replica,
@@ -335,7 +337,8 @@ export function setTransientAttribute(
       events: [],
       error: { code: "QUORATE_NOT_FOUND", message: `${command.node} was never seen` },
     };
-  const previous = transientAttributes(state).get(command.name) ?? null;
+  recordStoppedBoot(replica, command);
+  const previous = transientAttribute(replica.cib, command.node, command.name);
   replica.cib = changeNodeState(replica.cib, command.node, (before) => {
     const values = new Map(transientAttributes(before));
     if (command.value === null) values.delete(command.name);

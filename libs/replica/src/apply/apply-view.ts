@@ -2,8 +2,16 @@
  * Applies the log commands `view` and `joined`, which record the members, the lost nodes, and the
  * resources that a joining node runs.
  */
-import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import {
+  type Cib,
+  type XmlElement,
+  attribute,
+  clusterStopBoots,
+  isClusterStopRequested,
+  withClusterStop,
+} from "@quorate/cib";
+import {
+  CLUSTER_STOP_LEVEL,
   CRASH_REPORTS_LEVEL,
   type LogIndex,
   type NodeName,
@@ -60,6 +68,7 @@ export function applyView(
   for (const member of command.members) events.push(...admitNode(replica, member, command.atMs));
   replica.view = { id: index, dc: command.dc, members: command.members, atMs: command.atMs };
   replica.cib = withDc(replica.cib, command.dc);
+  if (command.members.length === 0) replica.cib = withLeftBoots(replica.cib, before.members);
   if (before.dc !== command.dc) {
     events.push(
       draft("dc.elected", "info", command.atMs, `${command.dc} is the DC`, {
@@ -75,6 +84,13 @@ export function applyView(
       draft("cluster.stopped", "info", command.atMs, "The cluster is stopped", { data: {} }),
     );
   return { events, error: null };
+}
+
+/** A member may have rebooted between the request to stop the cluster and the empty view. */
+function withLeftBoots(cib: Cib, left: Replica["view"]["members"]): Cib {
+  if (left.length === 0 || !isClusterStopRequested(cib)) return cib;
+  const boots = [...clusterStopBoots(cib), ...left.map(({ bootId }) => bootId)];
+  return withClusterStop(cib, [...new Set(boots)]);
 }
 
 function viewEvent({ view, roster, nodes, featureLevel }: Replica): EventDraft {
@@ -197,10 +213,13 @@ function admitNode(
       "joining",
     ),
   );
+  // A request to leave may have recorded this boot before its first admission
+  const hasNeverJoined = record.condition === "left" && record.session === null;
+  const hasRebooted = newLife || (hasNeverJoined && replica.featureLevel >= CLUSTER_STOP_LEVEL);
   return [
     draft("node.up", "info", atMs, `${node} is up and in the view`, {
       node,
-      data: { bootId, newLife: String(newLife) },
+      data: { bootId, newLife: String(hasRebooted) },
     }),
   ];
 }

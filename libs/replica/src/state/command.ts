@@ -182,7 +182,7 @@ export type Command =
   /**
    * Sets a transient node attribute, or removes the attribute if `value` is null. `order` describes
    * a manual fence request, and is used only with the attribute `terminate`. For `dampenMs`, see
-   * attribute-dampening.ts.
+   * attribute-dampening.ts. `bootId` is used only with `shutdown`: see stopped-boot.ts.
    */
   | {
       readonly kind: "attribute";
@@ -193,6 +193,7 @@ export type Command =
       readonly value: string | null;
       readonly order?: FenceOrder;
       readonly dampenMs?: number;
+      readonly bootId?: BootId;
     }
   /** An event raised by a service or an external program, such as `fs-instance-alarm.pl`. */
   | {

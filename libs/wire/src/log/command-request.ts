@@ -92,6 +92,7 @@ export function attributeToProto(command: Attribute): AttributeChangeProto {
     order: command.order === undefined ? null : orderToProto(command.order),
     dampenMs:
       command.dampenMs === undefined ? null : count32(command.dampenMs, inAttribute("dampen_ms")),
+    bootId: command.bootId ?? null,
   };
 }
 
@@ -115,6 +116,7 @@ export function attributeFromProto(proto: AttributeChangeProto, atMs: WallMs): A
     value: proto.value ?? null,
     ...(proto.order === null ? {} : { order: orderFromProto(proto.order) }),
     ...((proto.dampenMs ?? null) === null ? {} : { dampenMs: proto.dampenMs! }),
+    ...((proto.bootId ?? null) === null ? {} : { bootId: proto.bootId! }),
   };
 }
 

@@ -140,8 +140,8 @@ test("cluster start waits for the reachable nodes, and names the others", async 
 test("in a stopped cluster, node stop needs no quorum, and node start starts nothing", async () => {
   answers = [stopped([OUT, OFF, OFF], { haveQuorum: false, dc: null })];
   expect([await run("node stop"), requests]).toEqual([0, []]);
-  answers = [stopped()];
-  expect([await run("node start"), document]).toEqual([0, ""]);
+  [answers, document] = [[stopped()], "stop"];
+  expect([await run("node start"), document]).toEqual([0, "stop"]);
   expect(out).toContain("To start it: quorate cluster start");
 });
 
@@ -182,6 +182,20 @@ test("cluster stop repeats its request, which ends the countdown after a power-o
 });
 
 test("node stop keeps a node out of a stopped cluster that starts later", async () => {
-  answers = [stopped()];
+  [answers, document] = [[stopped()], "stop"];
   expect([await run("node stop node3"), requests]).toEqual([0, ["attribute"]]);
+});
+
+test("node stop waits for a node that the starting cluster has just admitted", async () => {
+  const leaving = { shutdown: true };
+  const later = [status([{}, {}, leaving]), status([{}, {}, { ...OUT, ...leaving }])];
+  answers = [stopped(), stopped(), stopped(), ...later];
+  expect(await run("node stop node3")).toBe(0);
+  expect(out).toContain("node3 has left the cluster");
+});
+
+test("cluster start names the way out if every node was stopped", async () => {
+  [answers, document] = [[stopped(NAMES.map(() => ({ ...OUT, shutdown: true })))], "stop"];
+  expect(await run("cluster start --wait 1")).toBe(1);
+  expect(out).toContain("node1 stays out until you run: quorate node start node1");
 });

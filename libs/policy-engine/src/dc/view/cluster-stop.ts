@@ -17,9 +17,8 @@ import { type Replica, hasFenceIntent } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
-import { isAskedToLeave } from "../../state-queries/leave-request.ts";
+import { isKeptOut } from "../../state-queries/leave-request.ts";
 import { isClusterStopped } from "../../state-queries/stopped-cluster.ts";
-import { knownBoots } from "../../state-queries/watchdog-reset-promise.ts";
 import type { Executors } from "../transition/executors.ts";
 import type { ViewProposal } from "./view-policy.ts";
 
@@ -66,6 +65,13 @@ export class ClusterStop {
     return this.#gates === "reopening";
   }
 
+  /** True if the cluster is to start without this node. A DC is always in its own view. */
+  needsSuccessor(report: MembershipReport): boolean {
+    const { replica } = this.#options;
+    const isStarting = replica.view.members.length === 0 && !isClusterStopRequested(replica.cib);
+    return isStarting && isKeptOut(replica, report);
+  }
+
   onView(): void {
     if (this.#gates === "reopening" || this.#options.replica.view.members.length === 0)
       this.#gates = "open";
@@ -79,7 +85,8 @@ export class ClusterStop {
     const hasRebooted = isRequested && this.#haveAllRebooted(report);
     if (hasRebooted) this.#startAfterPowerOn(report, time);
     else this.#rebootedSinceMs = null;
-    if (isClusterStopped(replica)) return { members: [], gone: [], awaited: [], candidates: [] };
+    if (isClusterStopped(replica) || this.needsSuccessor(report))
+      return { members: [], gone: [], awaited: [], candidates: [] };
     if (members.length === 0 && replica.view.id > 0)
       this.#gathersUntilMs = time.nowMs + rules.initialDeadTimeMs;
     const mayLeave = isRequested && !hasRebooted;
@@ -113,7 +120,7 @@ export class ClusterStop {
     if (state !== "alive" || bootId === null || rules.witnesses?.includes(node) === true)
       return false;
     if (record === undefined || record.condition === "member") return false;
-    if (record.bootId === bootId && isAskedToLeave(replica.cib, node)) return false;
+    if (isKeptOut(replica, { node, bootId })) return false;
     return !hasFenceIntent(replica, { node, bootId });
   }
 
@@ -135,9 +142,7 @@ export class ClusterStop {
    * it left. The power may fail before the nodes have left.
    */
   #haveAllRebooted(report: MembershipReport): boolean {
-    const { replica } = this.#options;
-    const left = isClusterStopped(replica) ? knownBoots(replica) : [];
-    const boots = [...clusterStopBoots(replica.cib), ...left];
+    const boots = clusterStopBoots(this.#options.replica.cib);
     const running = [report, ...report.peers.filter(isReachable)];
     return !running.some(({ bootId }) => bootId !== null && boots.includes(bootId));
   }

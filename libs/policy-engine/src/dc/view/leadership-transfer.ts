@@ -7,6 +7,7 @@
  * - The DC cannot reach a node that other nodes can reach: see unreachable-executors.ts.
  * - A fencing is waiting for the operation history of a third node that only other nodes can reach.
  * - The DC is leaving the cluster, and another node stays.
+ * - A stopped cluster starts, and the DC was asked to stay out.
  */
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
@@ -14,7 +15,7 @@ import { type Replica, hasFenceIntent } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
-import { isAskedToLeave } from "../../state-queries/leave-request.ts";
+import { isAskedToLeave, isKeptOut } from "../../state-queries/leave-request.ts";
 import { bridgesTo, mayBeReached, reachedNote, unreachedNote } from "./unreachable-executors.ts";
 
 /** The time allowed for the next leader to take over, and for a log entry to be applied. */
@@ -66,6 +67,13 @@ export class LeadershipTransfer {
       this.#options.emit({ kind: "log", level: "error", message, fields: {} });
     }
     for (const peer of report.peers) this.#handOverFor(peer, report, time);
+  }
+
+  /** Hands over to a node that may be the first member of a starting cluster. */
+  handOverStart({ peers }: MembershipReport, time: Time): void {
+    const able = peers.filter((peer) => this.#mayLead(peer) && !this.#isWitness(peer));
+    const joining = able.filter((peer) => !isKeptOut(this.#options.replica, peer));
+    this.#ask(joining, time);
   }
 
   /**

@@ -16,7 +16,7 @@ import { mayStillRun } from "../../consensus/peer-store-id-tracker.ts";
 import { mayBeAnother } from "../../consensus/recovered-state.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
-import { isAskedToLeave } from "../../state-queries/leave-request.ts";
+import { isKeptOut } from "../../state-queries/leave-request.ts";
 import { describeLoss } from "./loss-reason.ts";
 
 export interface ViewInput {
@@ -129,8 +129,7 @@ function judgeBoot(input: ViewInput, subject: Subject, bootId: BootId): Verdict 
     if (record.condition !== "fenced" || !input.contradicted.has(node)) return { kind: "out" };
     return removal(node, "lost", "it still sends heartbeats although it was confirmed off");
   }
-  const hasLeft = record.condition === "left" && record.bootId === bootId;
-  if (hasLeft && isAskedToLeave(replica.cib, node)) return { kind: "out" };
+  if (isKeptOut(replica, { node, bootId })) return { kind: "out" };
   if (entry?.bootId === bootId || !isReady(input, peer!)) return null;
   // The cluster waits for an expected node anyway. Its claim in the new view is the round trip
   const mayJoin = entry !== undefined || isExpected(record) || input.answered.get(node) === bootId;

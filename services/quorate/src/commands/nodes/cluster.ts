@@ -115,7 +115,7 @@ async function start(cli: Cli, { wait, force = false }: Options): Promise<number
   }
   const poll = async (): Promise<ClusterStatus | null> => {
     const status = await client.status();
-    return isStopped(status) || joining(status).length > 0 ? null : status;
+    return (isStopped(status) && !status.haveQuorum) || joining(status).length > 0 ? null : status;
   };
   const after =
     wasRequested || isStopped(before) ? await pollUntil(poll, { seconds: wait }) : before;
@@ -127,6 +127,10 @@ async function start(cli: Cli, { wait, force = false }: Options): Promise<number
     if (!isReachable(after, node)) cli.printText(offText(node.name));
     else if (node.shutdown)
       cli.printText(`${node.name} stays out until you run: quorate node start ${node.name}`);
+  }
+  if (isStopped(after)) {
+    const message = "every reachable node was stopped, so the cluster waits for the first to join";
+    throw new CommandFailure(EXIT.error, message);
   }
   cli.printText("The cluster is running. To wait for its resources, run: quorate wait healthy");
   return EXIT.ok;
@@ -170,7 +174,8 @@ async function statusWithDc(cli: Cli, seconds: number): Promise<ClusterStatus> {
   throw new QuorateError("QUORATE_NO_QUORUM", message);
 }
 
-async function isRequested(cli: Cli): Promise<boolean> {
+/** True from `quorate cluster stop` until the start is requested. */
+export async function isRequested(cli: Cli): Promise<boolean> {
   const document = await (await cli.client()).getDocument(CLUSTER_STOP_DOCUMENT);
   return (document?.text ?? "") !== "";
 }

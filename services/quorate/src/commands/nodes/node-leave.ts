@@ -14,6 +14,7 @@ import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { awaitPeerFailover, awaitVoteHandover } from "./await-two-nodes.ts";
 import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
+import { isRequested } from "./cluster.ts";
 import { isReachable, isStopped, offText, quorumWarning } from "./cluster-state.ts";
 
 /**
@@ -28,8 +29,7 @@ const WAIT_SECONDS = 600;
  */
 const OFFLINE_POLLS = 4;
 
-const STAYS_OUT =
-  ". It stays out when the cluster starts, unless it has rebooted since the cluster was stopped";
+const STAYS_OUT = ". It stays out when the cluster starts, until it is rebooted or started";
 
 interface Waiting {
   readonly wait: number;
@@ -70,10 +70,12 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   if (isStopped(before) && !isWitness(target)) {
     const now = before.haveQuorum ? await leaveStoppedCluster(cli, name) : before;
     if (!isStopped(now)) return stop(cli, name, { wait });
-    if (now.haveQuorum) await awaitDisarmed(cli, now, { name, seconds: wait });
-    const more = now.haveQuorum ? STAYS_OUT : armedWarning(target);
-    cli.printText(outText(name) + more);
-    return EXIT.ok;
+    // If the start came first, the DC may be admitting the node right now
+    if (!now.haveQuorum || (await isRequested(cli))) {
+      if (now.haveQuorum) await awaitDisarmed(cli, now, { name, seconds: wait });
+      cli.printText(outText(name) + (now.haveQuorum ? STAYS_OUT : armedWarning(target)));
+      return EXIT.ok;
+    }
   }
   const warning = isReachable(before, target) ? quorumWarning(before, name) : null;
   if (warning !== null) cli.environment.writeError(`warning: ${warning}\n`);
@@ -84,7 +86,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     // The node is already offline, so there is normally nothing to do. The exception is the node to
     // which this command is connected, if that node has quorum: it may be about to join, so it
     // still needs a shutdown request
-    if (name !== before.node || !before.haveQuorum) {
+    if ((name !== before.node && !isStopped(before)) || !before.haveQuorum) {
       if (before.haveQuorum) await awaitSafeToStop(cli, before, { name, seconds: wait });
       cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
       return EXIT.ok;
@@ -100,7 +102,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   let latest = before;
   const outcome = await until(cli, leftSeconds, (status) => {
     latest = status;
-    if (isStopped(status)) return outText(name);
+    if (isStopped(status) && !wasOut) return outText(name);
     const node = nodeOf(status, name);
     const isOut = !node.online && !node.pending;
     wasOut &&= isOut;
@@ -176,7 +178,7 @@ async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): P
   if (shutdown || name === before.node) {
     await client.setAttribute({ node: name, name: REQUEST, value: null });
   }
-  if (isStopped(before)) {
+  if (isStopped(before) && (!before.haveQuorum || (await isRequested(cli)))) {
     cli.printText(`${name} joins when the cluster starts. To start it: quorate cluster start`);
     return EXIT.ok;
   }
