@@ -508,6 +508,7 @@ test("preflight and the readiness get the same faults, each named once", () => {
       { node: "b", cause: "web_ip cannot start: bad mask", isFatal: true, atMs: 500 },
     ],
     unchecked: ["c"],
+    doubts: [{ node: "b", text: expect.stringMatching(/web_ip .* start is assumed to do/) }],
   });
 });
 

@@ -77,8 +77,19 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
     unchecked: input.nodes
       .filter(({ facts }) => facts?.problems.some(({ check }) => check === "answers") !== false)
       .map(({ node }) => node),
-    doubts: reported.flatMap(({ node, facts }) =>
-      facts.problems.filter(({ check }) => check !== "answers").map(({ text }) => ({ node, text })),
-    ),
+    doubts: [
+      ...reported.flatMap(({ node, facts: { problems } }) =>
+        problems.filter(({ check }) => check !== "answers").map(({ text }) => ({ node, text })),
+      ),
+      ...fatal.map(({ node, resource }) => ({ node, text: assumedFatalText(resource) })),
+    ],
   };
+}
+
+/** A start may fail with another exit code than the validation, as that of Debian's nginx does. */
+function assumedFatalText(resource: string): string {
+  return (
+    `the validation of ${resource} reports a configuration error. Its start is assumed to do ` +
+    "the same, after which no other node is tried"
+  );
 }

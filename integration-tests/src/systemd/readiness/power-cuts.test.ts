@@ -8,6 +8,7 @@ import { shuffled } from "../year/plan.ts";
 import { FAULTS } from "./faults.ts";
 import { type Site, VALID_STATUS_URL, WAIT, rowOf, startSite } from "./site.ts";
 
+const NOT_CONFIGURED = 6;
 const SEED = Number(process.env["QUORATE_TEST_SEED"] ?? 1);
 const TRIALS = Number(process.env["QUORATE_TEST_TRIALS"] ?? 6);
 
@@ -41,22 +42,39 @@ describe.each([3, 2])(`%i nodes, seed ${SEED}`, { timeout: 600_000 }, (machines)
     );
   }
 
+  async function failedStartCode(observer: string, node: string): Promise<number> {
+    const find = async () =>
+      (await site.cluster.status(observer)).failedOperations.find(
+        (one) => one.node === node && one.task === "start",
+      );
+    await expect.poll(find, WAIT).toBeDefined();
+    return (await find())!.rc;
+  }
+
   test.each(trials)("$name", async ({ name, fault, count }) => {
     const { cluster } = site;
     const { active, standbys } = await site.roles();
     const broken = shuffled(standbys, prng).slice(0, count);
     const observer = standbys[0]!;
     await site.on(broken, fault.make);
-    const { verdict, moves } = rowOf(await cluster.client(observer).readiness(), active);
+    const readiness = await cluster.client(observer).readiness();
+    const { verdict, moves } = rowOf(readiness, active);
+    const healthy = standbys.find((node) => !broken.includes(node));
     console.log(`${name} (${broken.join(" ")}): predicted ${verdict} ${moves[0]?.to[0] ?? ""}`);
     if (count === 0) expect(verdict).toBe("yes");
 
     await cluster.machine(active).powerCut();
     const places = () => site.placesOfWeb(observer);
+    if (verdict !== "yes") expect(verdict).toBe("no");
+    // A healthy standby helps unless the start on the broken one fails as its validation did
+    const isAssumed = verdict === "no" && healthy !== undefined;
+    if (isAssumed) expect(readiness.warnings.join()).toMatch(/Its start is assumed to do the same/);
     if (verdict === "yes") {
       await expect.poll(places, WAIT).toEqual(Array(5).fill(moves[0]!.to[0]));
+    } else if (isAssumed && (await failedStartCode(observer, broken[0]!)) !== NOT_CONFIGURED) {
+      console.log("the start failed as predicted, but not with the exit code of the validation");
+      await expect.poll(places, WAIT).toEqual(Array(5).fill(healthy));
     } else {
-      expect(verdict).toBe("no");
       await expect.poll(() => hasGivenUp(observer), WAIT).toBe(true);
       expect((await places()).filter((node) => standbys.includes(node!)).length).toBeLessThan(5);
     }
