@@ -25,7 +25,7 @@ export function constraintsOn(draft: Draft, id: string): readonly string[] {
   return found.map((one) => one.id);
 }
 
-/** A constraint on a member, on a group or clone around it, or on its tag affects a resource too. */
+/** A constraint on a member, on an enclosing group or clone, or on a tag affects a resource too. */
 export function constraintsAround(draft: Draft, id: string): ReadonlySet<string> {
   const resource = resourceOf(draft, id);
   const ids = [...ancestorsOf(resource), ...resource.all(...RESOURCES)].map((one) => one.id);

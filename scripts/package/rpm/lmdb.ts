@@ -60,7 +60,7 @@ export function lmdbAddon(modules: string): string {
       .toSorted()
       .map((file) => `src/${file}`);
     const objects = [...C_SOURCES, ...cxxSources].map(compile);
-    // conda's compiler adds its own library directory as an RPATH, unless it uses its built-in specs
+    // conda's compiler adds its own library directory as an RPATH, except with its built-in specs
     const specs = join(work, "specs");
     output("sh", ["-c", '"$0" -dumpspecs >"$1"', cc, specs]);
     const link = [`-specs=${specs}`, "-shared", "-pthread", ...HARDENING, ...objects];

@@ -1,4 +1,4 @@
-/** Runs main.ts on machines that have this checkout's package, and turns its samples into figures. */
+/** Runs main.ts on machines with this checkout's package, and turns its samples into figures. */
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";

@@ -1,6 +1,6 @@
 /**
- * Draws healthy and broken clusters from a seed. Each time the active node then loses its power, and
- * the service must do what the readiness predicted.
+ * Draws healthy and broken clusters from a seed. Each time the active node then loses its power,
+ * and the service must do what the readiness predicted.
  */
 import { Prng } from "@quorate/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

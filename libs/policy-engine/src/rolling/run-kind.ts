@@ -51,7 +51,7 @@ export type Verdict =
   | { readonly kind: "halt"; readonly reason: string; readonly facts?: Facts };
 
 export interface RunKind {
-  /** Returns a command that stores findings, or null. It is asked before a failure halts the run. */
+  /** Returns a command that stores findings, or null. Called before a failure halts the run. */
   readonly record?: (context: TurnContext) => CommandDraft | null;
   /** Runs before the node is touched. */
   readonly prepare?: (context: TurnContext) => Verdict;

@@ -1,4 +1,4 @@
-/** Keeps this node's failed attempts to fence its peer until the log has them, for the readiness. */
+/** Keeps this node's failed attempts to fence its peer for the readiness, until they are logged. */
 import type { MonotonicMs, Time } from "@quorate/core";
 import { type Command, transientAttribute } from "@quorate/replica";
 import {
