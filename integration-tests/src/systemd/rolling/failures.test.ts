@@ -101,10 +101,8 @@ describe.runIf(HAS_MACHINES)("three machines", { timeout: LIMIT_MS }, () => {
       (await shared().status(node.name)).nodes.every(({ online, pending }) => online && !pending);
     await expect.poll(isBack, { timeout: 180_000 }).toBe(true);
     await node.must("quorate rolling resume --detach && quorate rolling pause");
-    const paused = await untilRun(
-      shared(),
-      ({ turn, state }) => turn === null || state === "halted",
-    );
+    // The next turn may begin before the pause arrives, and is then held before its drain
+    const paused = await untilRun(shared(), ({ turn }) => turn?.node !== lost.name);
     expect(paused.nodes.filter(({ outcome }) => outcome === "done")).toMatchObject([
       { node: lost.name },
     ]);
