@@ -2,6 +2,7 @@
 import { CLUSTER_STOP_DOCUMENT } from "@quorate/cib";
 import { isClusterStopped } from "@quorate/policy-engine";
 import { describe, expect, test } from "vitest";
+import { recover } from "./faults/recovery.ts";
 import type { SimNode } from "./sim-node.ts";
 import { World, type WorldOptions } from "./world.ts";
 import { FIXED_OPTIONS } from "./world/cluster-options.ts";
@@ -10,6 +11,9 @@ import { QUICK_TIMING } from "./world/timing.ts";
 const RESOURCES = 6;
 /** Longer than the wait of a node without quorum before its alarm, and than any watchdog. */
 const LONG_MS = 70_000;
+
+const leave = (node: SimNode, value: string | null) =>
+  ({ kind: "attribute", node: node.name, name: "shutdown", value }) as const;
 
 function cluster(options: Partial<WorldOptions> = {}) {
   const usual = { seed: 1, nodes: 3, groups: 3, mutation: null, backgroundTasks: true };
@@ -244,8 +248,6 @@ test("another stop holds a cluster that is about to start after power-on", () =>
 });
 
 describe.each(SHAPES)("a node that is stopped in a stopped cluster: %o", (shape) => {
-  const leave = (node: SimNode, value: string | null) =>
-    ({ kind: "attribute", node: node.name, name: "shutdown", value }) as const;
   const reboot = (node: SimNode, run: (forMs: number) => void): void => {
     node.powerOff();
     run(3_000);
@@ -305,4 +307,40 @@ describe.each(SHAPES)("a node that is stopped in a stopped cluster: %o", (shape)
     run(10_000);
     expect(running()).toHaveLength(RESOURCES);
   });
+});
+
+test("of two nodes, the only voter starts the cluster although it was stopped", () => {
+  const { nodes, run, running, dc, ask, stop, start } = cluster({ nodes: 2, twoNodes: true });
+  const [voter, other] = [dc(), nodes.find((one) => one !== dc())!];
+  ask(leave(other, "1"));
+  run(10_000);
+  other.powerOff();
+  run(3_000);
+  stop();
+  run(5_000);
+  other.powerOn();
+  run(10_000);
+  ask(leave(other, null));
+  ask(leave(voter, "1"));
+  run(1_000);
+  start();
+  run(30_000);
+  expect(running().filter((place) => place.endsWith(other.name))).toHaveLength(RESOURCES);
+  expect(dc().engine!.replica.view.members.map(({ node }) => node)).toEqual([other.name]);
+});
+
+test("a stopped node that is recovered alone fences the lost nodes", () => {
+  const { world, nodes, run, dc, ask, fenced } = cluster();
+  const survivor = nodes.find((one) => one !== dc())!;
+  const lost = nodes.filter((one) => one !== survivor);
+  ask(leave(survivor, "1"));
+  run(10_000);
+  for (const node of lost) {
+    node.unplugged = true;
+    node.powerOff();
+  }
+  run(20_000);
+  recover(world, survivor);
+  run(60_000);
+  expect(new Set(fenced())).toEqual(new Set(lost.map(({ name }) => name)));
 });

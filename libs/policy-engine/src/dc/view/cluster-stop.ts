@@ -11,9 +11,9 @@ import {
   clusterStopBoots,
   isClusterStopRequested,
 } from "@quorate/cib";
-import type { MonotonicMs, Time } from "@quorate/core";
+import { CLUSTER_STOP_LEVEL, type MonotonicMs, type Time } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
-import { type Replica, hasFenceIntent } from "@quorate/replica";
+import { type Replica, hasFenceIntent, votersOf } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
@@ -65,9 +65,14 @@ export class ClusterStop {
     return this.#gates === "reopening";
   }
 
-  /** True if the cluster is to start without this node. A DC is always in its own view. */
+  /**
+   * True if the cluster is to start without this node. A DC is always in its own view. The only
+   * voter has no successor: it joins, and leaves as usual once another node has a vote.
+   */
   needsSuccessor(report: MembershipReport): boolean {
     const { replica } = this.#options;
+    if (replica.featureLevel < CLUSTER_STOP_LEVEL) return false;
+    if (votersOf(replica.roster?.members ?? {}).length === 1) return false;
     const isStarting = replica.view.members.length === 0 && !isClusterStopRequested(replica.cib);
     return isStarting && isKeptOut(replica, report);
   }

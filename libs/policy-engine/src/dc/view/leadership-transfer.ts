@@ -71,8 +71,10 @@ export class LeadershipTransfer {
 
   /** Hands over to a node that may be the first member of a starting cluster. */
   handOverStart({ peers }: MembershipReport, time: Time): void {
-    const able = peers.filter((peer) => this.#mayLead(peer) && !this.#isWitness(peer));
-    const joining = able.filter((peer) => !isKeptOut(this.#options.replica, peer));
+    const { replica } = this.#options;
+    const voters = peers.filter(({ node }) => replica.roster?.members[node]?.votes !== false);
+    const able = voters.filter((peer) => this.#mayLead(peer) && !this.#isWitness(peer));
+    const joining = able.filter((peer) => !isKeptOut(replica, peer));
     this.#ask(joining, time);
   }
 
