@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { commandLine } from "../../src/model/command-line.ts";
 import { Loading, Notice } from "../components/states.tsx";
-import { Command, Message } from "../components/text.tsx";
+import { Command } from "../components/text.tsx";
 import { type ApiError, post } from "../state/api.ts";
 import { type Proposal, useCluster } from "../state/cluster.ts";
 import { titleOf } from "./action-text.ts";
@@ -77,10 +77,7 @@ export function ActionDialog({
         {phase.name === "previewing" && <Loading what="the preview" />}
         {"preview" in phase && <Preview {...phase.preview} />}
         {phase.name === "failed" && (
-          <Notice tone="critical" title={phase.title}>
-            <p>
-              <Message text={phase.message} />
-            </p>
+          <Notice tone="critical" title={phase.title} messages={[phase.message]}>
             <button type="button" onClick={() => previewAgain(action)}>
               Preview again
             </button>

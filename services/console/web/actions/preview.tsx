@@ -4,7 +4,6 @@ import type { Tone } from "../../src/model/condition.ts";
 import { Badge } from "../components/badge.tsx";
 import { Changes } from "../components/changes.tsx";
 import { Notice } from "../components/states.tsx";
-import { Message } from "../components/text.tsx";
 
 /** All other tasks interrupt a service briefly. */
 const TONES: Readonly<Record<string, Tone>> = {
@@ -28,15 +27,7 @@ export function Preview({ steps, changes, warnings }: ActionPreview): VNode {
           ))}
         </ul>
       </div>
-      {warnings.length > 0 && (
-        <Notice tone="warning" title="Warning">
-          {warnings.map((text) => (
-            <p>
-              <Message text={text} />
-            </p>
-          ))}
-        </Notice>
-      )}
+      {warnings.length > 0 && <Notice tone="warning" title="Warning" messages={warnings} />}
       {changes.length > 0 && (
         <div>
           <h3>Configuration</h3>

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { isControlOffered } from "../../src/model/offered-actions.ts";
 import type { RunProgress } from "../../src/model/run-progress.ts";
 import { Notice } from "../components/states.tsx";
-import { Command, Message } from "../components/text.tsx";
+import { Command } from "../components/text.tsx";
 import { type ApiError, post } from "../state/api.ts";
 import { useCluster } from "../state/cluster.ts";
 
@@ -60,11 +60,7 @@ function Confirmation(props: {
       </h2>
       <p>{effect}</p>
       {failure && (
-        <Notice tone="critical" title="The order was not confirmed">
-          <p>
-            <Message text={failure} />
-          </p>
-        </Notice>
+        <Notice tone="critical" title="The order was not confirmed" messages={[failure]} />
       )}
       <div>
         <h3>Command line</h3>

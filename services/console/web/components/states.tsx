@@ -3,6 +3,7 @@ import type { ComponentChildren, VNode } from "preact";
 import type { Tone } from "../../src/model/condition.ts";
 import type { Loaded } from "../state/use-read.ts";
 import { Badge } from "./badge.tsx";
+import { Message } from "./text.tsx";
 
 export function Loading({ what }: { what: string }): VNode {
   return (
@@ -16,10 +17,21 @@ export function Empty({ children }: { children: ComponentChildren }): VNode {
   return <p class="empty">{children}</p>;
 }
 
-export function Notice(props: { tone: Tone; title: string; children?: ComponentChildren }): VNode {
+export function Notice(props: {
+  tone: Tone;
+  title: string;
+  /** Messages of the cluster, one paragraph each. */
+  messages?: readonly string[];
+  children?: ComponentChildren;
+}): VNode {
   return (
     <div class={`notice ${props.tone}`} role={props.tone === "critical" ? "alert" : "status"}>
       <Badge label={props.title} tone={props.tone} />
+      {props.messages?.map((text) => (
+        <p>
+          <Message text={text} />
+        </p>
+      ))}
       {props.children}
     </div>
   );

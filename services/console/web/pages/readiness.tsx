@@ -42,15 +42,7 @@ export function ReadinessPage(): VNode {
 function Report({ nodes, warnings, notChecked }: Readiness): VNode {
   return (
     <>
-      {warnings.length > 0 && (
-        <Notice tone="warning" title="Warning">
-          {warnings.map((text) => (
-            <p>
-              <Message text={text} />
-            </p>
-          ))}
-        </Notice>
-      )}
+      {warnings.length > 0 && <Notice tone="warning" title="Warning" messages={warnings} />}
       <Section title="Loss of each node" actions={<Command line="quorate readiness" />}>
         <ReadinessTable nodes={nodes} />
       </Section>

@@ -73,13 +73,7 @@ function Run({ run }: { run: RollingRun }): VNode {
   const events = useRead("events", { type: `${EVENT_PREFIX}*` }, { revision: useRunRevision() });
   return (
     <>
-      {reason && (
-        <Notice tone={tone} title={label}>
-          <p>
-            <Message text={reason} />
-          </p>
-        </Notice>
-      )}
+      {reason && <Notice tone={tone} title={label} messages={[reason]} />}
       <Facts
         items={{
           "Nodes finished": `${finishedCount} of ${nodes.length}`,
