@@ -19,6 +19,7 @@ export {
   parseCib,
   readVersion,
   serializeCib,
+  withVersion,
 } from "./cib.ts";
 export {
   dateText,

@@ -5,8 +5,11 @@
 import { FlagError } from "./parse-flags.ts";
 import type { CrmTool, GivenFlags } from "./tool.ts";
 
-/** @throws FlagError */
-export function checkUsage({ flags, usage = {} }: CrmTool, given: GivenFlags): void {
+/**
+ * Returns the flag that selects the command, or "" if there is none.
+ * @throws FlagError
+ */
+export function checkUsage({ flags, usage = {} }: CrmTool, given: GivenFlags): string {
   const { commands = [], byDefault = "", only = {}, exclusive = [], repeatable = [] } = usage;
   const label = (name: string): string => {
     const spelling = flags[name]?.spelling ?? name;
@@ -27,4 +30,5 @@ export function checkUsage({ flags, usage = {} }: CrmTool, given: GivenFlags): v
     if (users === undefined || users.includes(command)) continue;
     throw new FlagError(`${label(name)} applies only to ${users.map(label).join(", ")}`);
   }
+  return command;
 }

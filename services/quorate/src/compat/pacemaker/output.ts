@@ -1,6 +1,7 @@
 /** Implements `--output-as` and `--output-to` for the tools. */
+import type { XmlElement } from "@quorate/cib";
 import { CommandFailure, EXIT, replaceOutputFile } from "@quorate/cli";
-import { pacemakerResult } from "./pacemaker-result.ts";
+import { type TextElement, pacemakerResult, pacemakerTexts } from "./pacemaker-result.ts";
 import type { FlagValues, ToolContext } from "./tool.ts";
 
 /** The parsed values of OUTPUT_FLAGS. */
@@ -12,44 +13,71 @@ export function wantsXml(given: OutputGiven): boolean {
   throw new CommandFailure(EXIT.usage, `--output-as=${form}: expected text or xml`);
 }
 
-/** Writes a tool's output. Text is wrapped on a terminal; XML is written unchanged. */
+/** Writes a tool's output and returns success. Only text is wrapped on a terminal. */
 export async function writeResult(
   given: OutputGiven,
   { cli }: ToolContext,
   output: string,
-): Promise<void> {
+): Promise<number> {
   const file = given.value("outputTo");
   if (file !== null) await replaceOutputFile(file, output, cli.environment);
   else if (output !== "" && !wantsXml(given)) cli.printText(output);
   else cli.environment.write(output);
+  return EXIT.ok;
 }
 
-type Work = (context: ToolContext) => Promise<number>;
-
-/** Applies the output flags to a change that prints plain lines. Its XML holds only the status. */
-export async function reportingChange(
+/** Writes `text`, or with `--output-as=xml` a result that holds the elements `xml`. */
+export async function writeAnswer(
   given: OutputGiven,
   context: ToolContext,
-  work: Work,
+  answer: { readonly text?: string; readonly xml?: readonly XmlElement[]; readonly exit?: number },
 ): Promise<number> {
-  if (!wantsXml(given) && !given.has("outputTo")) return work(context);
-  let text = "";
-  const write = (more: string): void => void (text += more);
-  const print = (line: string): void => write(`${line}\n`);
-  const environment = { ...context.cli.environment, write };
-  const cli = { ...context.cli, environment, print, printLine: print, printText: print };
-  const exit = await work({ ...context, cli });
-  const output = wantsXml(given) ? pacemakerResult(context.request, [], exit) : text;
+  const { text = "", xml = [], exit = EXIT.ok } = answer;
+  const output = wantsXml(given) ? pacemakerResult(context.request, xml, exit) : text;
   await writeResult(given, context, output);
   return exit;
 }
 
-/** Applies the output flags to a query that has no XML form. */
-export function reportingText(
+export interface Listing {
+  readonly list: XmlElement;
+  /** The XML element of each name. */
+  readonly item: Omit<TextElement, "text">;
+  readonly names: readonly string[];
+}
+
+/** Writes one line, or one XML element, for each name. */
+export function writeNames(
   given: OutputGiven,
   context: ToolContext,
-  work: Work,
+  { list, item, names }: Listing,
 ): Promise<number> {
-  if (!wantsXml(given)) return reportingChange(given, context, work);
-  throw new CommandFailure(EXIT.usage, "this command prints only text: omit --output-as=xml");
+  const items = names.map((text) => ({ ...item, text }));
+  const text = names.map((name) => `${name}\n`).join("");
+  const output = wantsXml(given) ? pacemakerTexts(context.request, list, items) : text;
+  return writeResult(given, context, output);
+}
+
+/** One command of a tool. */
+export type Work<Given> = (given: Given, context: ToolContext) => Promise<number>;
+
+/** Applies the output flags to a change that prints plain lines. Its XML holds only the status. */
+export function asChange<Given extends OutputGiven>(work: Work<Given>): Work<Given> {
+  return async (given, context) => {
+    if (!wantsXml(given) && !given.has("outputTo")) return work(given, context);
+    let text = "";
+    const write = (more: string): void => void (text += more);
+    const print = (line: string): void => write(`${line}\n`);
+    const environment = { ...context.cli.environment, write };
+    const cli = { ...context.cli, environment, print, printLine: print, printText: print };
+    const exit = await work(given, { ...context, cli });
+    return writeAnswer(given, context, { text, exit });
+  };
+}
+
+/** Applies the output flags to a query that has no XML form. */
+export function asText<Given extends OutputGiven>(work: Work<Given>): Work<Given> {
+  return (given, context) => {
+    if (!wantsXml(given)) return asChange(work)(given, context);
+    throw new CommandFailure(EXIT.usage, "this command prints only text: omit --output-as=xml");
+  };
 }

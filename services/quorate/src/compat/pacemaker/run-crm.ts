@@ -111,11 +111,11 @@ async function runTool(
       return EXIT.ok;
     }
     refuseFlags(tool, given, words);
-    asUsageError(tool, () => checkUsage(tool, given));
+    const selected = asUsageError(tool, () => checkUsage(tool, given));
     // Refuse an unknown format now, and not after a change has been made
     if (tool.flags["outputAs"] === OUTPUT_FLAGS.outputAs) wantsXml(given);
     refuseSources(environment.env);
-    return await tool.run(given, context);
+    return await tool.run(given, context, selected);
   } catch (error) {
     return explained(error, { program: tool.name, command, cli });
   } finally {

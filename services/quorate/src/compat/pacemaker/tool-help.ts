@@ -1,4 +1,5 @@
 /** Generates a tool's help text from its flag table. Pure. */
+import { wrap } from "@quorate/terminal";
 import type { CrmTool, ToolFlag } from "./tool.ts";
 
 const LEFT = 34;
@@ -39,15 +40,5 @@ function flagLines({ spelling }: Pick<ToolFlag, "spelling">, about: string): str
 }
 
 function fold(text: string, indent: number): string[] {
-  const lines: string[] = [];
-  let line = "";
-  for (const word of text.split(" ")) {
-    if (line !== "" && indent + line.length + 1 + word.length > WIDTH) {
-      lines.push(line);
-      line = word;
-    } else {
-      line = line === "" ? word : `${line} ${word}`;
-    }
-  }
-  return [...lines, line];
+  return wrap(text, { first: "", rest: "", columns: WIDTH - indent });
 }

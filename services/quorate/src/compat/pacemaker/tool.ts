@@ -93,6 +93,6 @@ export interface CrmTool<Name extends string = string> {
   readonly usage?: Usage<Name>;
   /** If true, the tool connects to the live cluster even when `CIB_shadow` is set. */
   readonly meansCluster?: true;
-  /** Runs the tool and returns its exit code. */
-  run(given: GivenFlags<Name>, context: ToolContext): Promise<number>;
+  /** Runs the tool and returns its exit code. `command` is one of `usage.commands`, or "". */
+  run(given: GivenFlags<Name>, context: ToolContext, command: string): Promise<number>;
 }

@@ -1,9 +1,8 @@
 /** Lists this machine's agents and their providers, for `crm_resource` and `stonith_admin`. */
 import { AGENT_CLASSES, type AgentClass, installedAgents } from "@quorate/agent-discovery";
-import { type XmlElement, makeElement } from "@quorate/cib";
+import { makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
-import { type OutputGiven, wantsXml, writeResult } from "../output.ts";
-import { type TextElement, pacemakerTexts } from "../pacemaker-result.ts";
+import { type Listing, type OutputGiven, writeNames } from "../output.ts";
 import type { ToolContext } from "../tool.ts";
 
 const STANDARDS: readonly string[] = ["ocf", "lsb", "service", "systemd", "stonith"];
@@ -51,10 +50,12 @@ export async function listAgents(
 }
 
 export async function listFenceAgents(given: OutputGiven, context: ToolContext): Promise<number> {
-  const names = await typesOf(context, "stonith");
+  return print(deviceListing(await typesOf(context, "stonith")), given, context);
+}
+
+export function deviceListing(names: readonly string[]): Listing {
   const list = makeElement("list", { name: "fence devices", count: String(names.length) });
-  const item = { name: "item", attributes: { name: "device" } };
-  return print({ list, item, names }, given, context);
+  return { list, item: { name: "item", attributes: { name: "device" } }, names };
 }
 
 async function typesOf(
@@ -70,25 +71,6 @@ async function typesOf(
   return own.map((parts) => parts.at(-1) ?? "").toSorted();
 }
 
-interface Listing {
-  readonly list: XmlElement;
-  /** The XML element of each name. */
-  readonly item: Omit<TextElement, "text">;
-  readonly names: readonly string[];
-}
-
-async function print(
-  { list, item, names }: Listing,
-  given: OutputGiven,
-  context: ToolContext,
-): Promise<number> {
-  const distinct = [...new Set(names)];
-  const items = distinct.map((text) => ({ ...item, text }));
-  const text = distinct.map((name) => `${name}\n`).join("");
-  await writeResult(
-    given,
-    context,
-    wantsXml(given) ? pacemakerTexts(context.request, list, items) : text,
-  );
-  return EXIT.ok;
+function print(listing: Listing, given: OutputGiven, context: ToolContext): Promise<number> {
+  return writeNames(given, context, { ...listing, names: [...new Set(listing.names)] });
 }

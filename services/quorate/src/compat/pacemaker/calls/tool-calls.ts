@@ -11,7 +11,6 @@ import { QuorateError } from "@quorate/core";
 import { runStatusCall, statusCall } from "./status-call.ts";
 import { parseFlags } from "../parse-flags.ts";
 import { runCrm } from "../run-crm.ts";
-import type { GivenFlags } from "../tool.ts";
 import { toolNamed } from "../tools.ts";
 
 export interface ToolCallParts {
@@ -112,18 +111,12 @@ function fitsHere(
 ): boolean {
   const tool = toolNamed(called);
   if (tool === null || !TOOLS.has(called)) return false;
-  const given = flagsOf(() => parseFlags(tool.flags, args).given);
-  if (isTerminal && given?.has("oneShot") !== true) return false;
-  return (
-    given?.all.every(({ name }) => !OWN_PROCESS.test(tool.flags[name]?.spelling ?? "")) !== false
-  );
-}
-
-function flagsOf(read: () => GivenFlags): GivenFlags | null {
   try {
-    return read();
+    const { given } = parseFlags(tool.flags, args);
+    if (isTerminal && !given.has("oneShot")) return false;
+    return given.all.every(({ name }) => !OWN_PROCESS.test(tool.flags[name]?.spelling ?? ""));
   } catch {
-    return null;
+    return !isTerminal;
   }
 }
 

@@ -4,6 +4,8 @@ import {
   attribute,
   child,
   children,
+  descendants,
+  epochText,
   readVersion,
   withAttribute,
   withChildren,
@@ -56,8 +58,8 @@ function otherVersion(root: XmlElement, patch: XmlElement): string | null {
   if (source === null) return null;
   const [wanted, present] = [readVersion(source), readVersion(root)];
   const isSame = wanted.adminEpoch === present.adminEpoch && wanted.epoch === present.epoch;
-  const text = ({ adminEpoch, epoch }: typeof wanted): string => `${adminEpoch}.${epoch}`;
-  return isSame ? null : `it is for version ${text(wanted)}, and the CIB has ${text(present)}`;
+  if (isSame) return null;
+  return `it is for version ${epochText(wanted)}, and the CIB has ${epochText(present)}`;
 }
 
 /** Returns the modified tree, or an error message. */
@@ -94,19 +96,10 @@ function modified(target: XmlElement, change: XmlElement): XmlElement {
 }
 
 function moved(root: XmlElement, target: XmlElement, position: number): XmlElement {
-  const parent = parentOf(root, target);
-  if (parent === null) return root;
+  const parent = [...descendants(root)].find((one) => one.children.includes(target));
+  if (parent === undefined) return root;
   const others = parent.children.filter((one) => one !== target);
   return replaced(root, parent, withChildren(parent, others.toSpliced(position, 0, target)));
-}
-
-function parentOf(root: XmlElement, target: XmlElement): XmlElement | null {
-  if (root.children.includes(target)) return root;
-  for (const inner of root.children) {
-    const found = parentOf(inner, target);
-    if (found !== null) return found;
-  }
-  return null;
 }
 
 function locate(root: XmlElement, path: string): XmlElement | null {

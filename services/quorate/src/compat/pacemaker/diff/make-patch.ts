@@ -6,6 +6,7 @@ import {
   readVersion,
   sameIdentity,
   withChildren,
+  withVersion,
 } from "@quorate/cib";
 
 /**
@@ -22,23 +23,16 @@ export function makePatch(
     ...changesOf(before, after, stepOf(after), versions),
   ];
   if (changes.length === 0) return null;
-  const reported = versions
-    ? [makeElement("version", {}, [sourceOf(before), targetOf(after)])]
-    : [];
+  const ends = [versionOf("source", before), versionOf("target", after)];
+  const reported = versions ? [makeElement("version", {}, ends)] : [];
   return makeElement("diff", { format: "2" }, [...reported, ...changes]);
 }
 
 const VERSION_NAMES: ReadonlySet<string> = new Set(["admin_epoch", "epoch", "num_updates"]);
 
 function versionOf(name: string, root: XmlElement): XmlElement {
-  const { adminEpoch, epoch, numUpdates } = readVersion(root);
-  const numbers = { admin_epoch: adminEpoch, epoch, num_updates: numUpdates };
-  const texts = Object.entries(numbers).map(([key, value]) => [key, String(value)]);
-  return makeElement(name, Object.fromEntries(texts) as Record<string, string>);
+  return withVersion(makeElement(name), readVersion(root)).root;
 }
-
-const sourceOf = (root: XmlElement): XmlElement => versionOf("source", root);
-const targetOf = (root: XmlElement): XmlElement => versionOf("target", root);
 
 /** Returns the element's XPath step, such as `/node[@id='1']`. */
 export function stepOf(element: XmlElement): string {

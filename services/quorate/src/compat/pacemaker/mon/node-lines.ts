@@ -98,9 +98,7 @@ export function runningText(resource: ResourceView): string {
   return `${id}\t(${agentOf(resource)}):\t ${words.join(" ")}${hold}`;
 }
 
-/** Returns the resource if any of its primitives is inactive, otherwise null. */
-export function inactiveOf(resource: ResourceView): ResourceView | null {
-  const isIdle = (one: ResourceView): boolean =>
-    one.kind === "primitive" ? one.nodes.length === 0 : one.children.some(isIdle);
-  return isIdle(resource) ? resource : null;
+/** True if any of the resource's primitives is inactive. */
+export function hasInactive({ kind, nodes, children }: ResourceView): boolean {
+  return kind === "primitive" ? nodes.length === 0 : children.some(hasInactive);
 }

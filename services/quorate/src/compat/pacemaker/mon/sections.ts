@@ -3,27 +3,7 @@
  * from left to right. Pure.
  */
 
-export type Section =
-  | "attributes"
-  | "bans"
-  | "counts"
-  | "dc"
-  | "failcounts"
-  | "failures"
-  | "fencing-failed"
-  | "fencing-pending"
-  | "fencing-succeeded"
-  | "maint-mode"
-  | "moves"
-  | "nodes"
-  | "operations"
-  | "options"
-  | "resources"
-  | "stack"
-  | "tickets"
-  | "times";
-
-const ALL: readonly Section[] = [
+const ALL = [
   "attributes",
   "bans",
   "counts",
@@ -41,7 +21,9 @@ const ALL: readonly Section[] = [
   "stack",
   "tickets",
   "times",
-];
+] as const;
+
+export type Section = (typeof ALL)[number] | "moves";
 /** Sections that Pacemaker lacks. They are shown only if named, because programs parse the output. */
 const OWN: readonly Section[] = ["moves"];
 const SUMMARY: readonly Section[] = ["stack", "dc", "times", "counts"];

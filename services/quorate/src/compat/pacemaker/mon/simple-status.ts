@@ -37,10 +37,10 @@ export function simpleStatus(view: SimpleSource): SimpleStatus {
   const warnings = [
     ...(dc === null ? ["No DC"] : []),
     ...(offline.length > 0 ? [offline.join(" ")] : []),
-    ...known.filter((problem) => !critical.includes(problem)).map(shortText),
+    ...known.filter((problem) => !critical.includes(problem)).map(({ text }) => nagiosText(text)),
   ];
   if (critical.length > 0) {
-    const problems = [...critical.map(shortText), ...warnings];
+    const problems = [...critical.map(({ text }) => nagiosText(text)), ...warnings];
     return { line: `CLUSTER CRIT: ${problems.join(", ")}`, exitCode: NAGIOS.critical };
   }
   if (warnings.length > 0) {
@@ -61,10 +61,6 @@ function factsOf({ nodes, counts }: SimpleSource): readonly string[] {
     ...idle,
     `${plural(counts.instances, "resource instance")} configured`,
   ];
-}
-
-function shortText({ text }: Problem): string {
-  return nagiosText(text);
 }
 
 /**

@@ -29,7 +29,7 @@ import { bansOf } from "./bans.ts";
 import { briefLines } from "./brief.ts";
 import { failureDetails } from "./failures.ts";
 import { historyLines } from "./history-lines.ts";
-import { byNodeLines, inactiveOf, nodeDetail, nodeTitle } from "./node-lines.ts";
+import { byNodeLines, hasInactive, nodeDetail, nodeTitle } from "./node-lines.ts";
 import type { Shown } from "./sections.ts";
 import { ticketsOf } from "./tickets.ts";
 import type { MonNode, MonView } from "./view.ts";
@@ -190,7 +190,7 @@ function nodeLines(view: MonView, options: MonOptions): string[] {
 function resourceLines(view: MonView, options: MonOptions): string[] {
   const { byNode, inactive, brief, detail } = options;
   if (byNode && !inactive) return [];
-  const shown = byNode ? view.resources.flatMap((one) => inactiveOf(one) ?? []) : view.resources;
+  const shown = byNode ? view.resources.filter(hasInactive) : view.resources;
   const nodes: readonly MonNode[] = view.nodes;
   const some = { depth: 1, inactive, nodes, detail };
   const lines = brief ? briefLines(shown, some) : renderResources(shown, some);

@@ -1,5 +1,5 @@
 /** Reads the tickets from the status section. Pure. */
-import { type Cib, attribute, child, children, isTrue } from "@quorate/cib";
+import { type Cib, type XmlElement, attribute, child, children, isTrue } from "@quorate/cib";
 
 export interface Ticket {
   readonly id: string;
@@ -8,10 +8,13 @@ export interface Ticket {
   readonly lastGrantedMs: number | null;
 }
 
-export function ticketsOf({ root }: Cib): readonly Ticket[] {
-  const status = child(root, "status");
-  const tickets = status === null ? null : child(status, "tickets");
-  return (tickets === null ? [] : children(tickets, "ticket_state")).map((ticket) => {
+export function ticketStates({ root }: Cib): readonly XmlElement[] {
+  const tickets = child(child(root, "status") ?? root, "tickets");
+  return tickets === null ? [] : children(tickets, "ticket_state");
+}
+
+export function ticketsOf(cib: Cib): readonly Ticket[] {
+  return ticketStates(cib).map((ticket) => {
     const last = Number(attribute(ticket, "last-granted"));
     return {
       id: attribute(ticket, "id") ?? "",

@@ -7,7 +7,12 @@ import {
 } from "@quorate/cib";
 import { ocfExitName } from "@quorate/ocf";
 import type { FenceRecord } from "@quorate/wire";
-import { resourceElement, attributeElements, some } from "../simulate/render-xml.ts";
+import {
+  attributeElements,
+  nodeAttributes,
+  resourceElement,
+  some,
+} from "../simulate/render-xml.ts";
 import { bansOf } from "./bans.ts";
 import { failureRecords } from "./failures.ts";
 import { recordsOf } from "./history-lines.ts";
@@ -15,7 +20,7 @@ import type { AllowedAttributes } from "./installed-schema.ts";
 import { runningOn } from "./node-lines.ts";
 import { type MonOptions, lastChange, shownAttributes } from "./text.ts";
 import { ticketsOf } from "./tickets.ts";
-import { type MonNode, type MonView, nodeIds } from "./view.ts";
+import { type MonView, nodeIds } from "./view.ts";
 
 export type XmlOptions = MonOptions & AllowedAttributes;
 
@@ -107,30 +112,10 @@ function nodeElements(view: MonView, { byNode }: MonOptions): XmlElement[] {
     const own = byNode ? runningOn(view, node.name) : [];
     return makeElement(
       "node",
-      nodeAttributes(node, view),
+      nodeAttributes(node, view.dc?.name === node.name),
       own.map((one) => resourceElement(one, ids, { unique: true })),
     );
   });
-}
-
-function nodeAttributes(node: MonNode, { dc }: MonView): Record<string, string> {
-  return {
-    name: node.name,
-    id: node.id,
-    online: String(node.online),
-    standby: String(node.standby),
-    standby_onfail: String(node.standbyOnFail),
-    maintenance: String(node.maintenance),
-    pending: String(node.pending),
-    unclean: String(node.unclean),
-    health: node.health,
-    ...(node.featureSet === null ? {} : { feature_set: node.featureSet }),
-    shutdown: String(node.shutdown),
-    expected_up: String(node.expectedUp),
-    is_dc: String(dc?.name === node.name),
-    resources_running: String(node.resourceCount),
-    type: node.kind === "guest" ? "remote" : node.kind,
-  };
 }
 
 function historyElements(view: MonView, { sections, time }: MonOptions): XmlElement[] {

@@ -21,8 +21,7 @@ export async function listOptions(
   const output = wantsXml(given)
     ? pacemakerRaw(context.request, metadataLines(list))
     : [`${list.about}\n`, ...list.parameters.map(parameterText)].join("\n");
-  await writeResult(given, context, output);
-  return EXIT.ok;
+  return writeResult(given, context, output);
 }
 
 function parameterText({

@@ -3,7 +3,6 @@
  * operations.
  */
 import { makeElement } from "@quorate/cib";
-import { EXIT } from "@quorate/cli";
 import { type ResourceView, renderResources, leavesOf } from "@quorate/status-view";
 import { localTimeText } from "@quorate/terminal";
 import { resourceElement } from "../simulate/render-xml.ts";
@@ -13,8 +12,8 @@ import { runningOn, runningText } from "../mon/node-lines.ts";
 import { pendingEntries } from "../mon/pending-history.ts";
 import { readMonView } from "../mon/read-view.ts";
 import { type MonView, nodeIds } from "../mon/view.ts";
-import { wantsXml, writeResult } from "../output.ts";
-import { pacemakerResult, pacemakerTexts } from "../pacemaker-result.ts";
+import { wantsXml, writeAnswer, writeNames, writeResult } from "../output.ts";
+import { pacemakerTexts } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
 import { noResource, resourceId } from "./resolve-resource-and-node.ts";
 
@@ -23,27 +22,19 @@ export async function listResources(given: ResourceGiven, context: ToolContext):
   if (wantsXml(given)) {
     const offline = new Set(nodes.filter(({ online }) => !online).map(({ name }) => name));
     const inner = resources.map((one) => resourceElement(one, nodeIds(cib), { offline }));
-    const result = pacemakerResult(context.request, [makeElement("resources", {}, inner)]);
-    await writeResult(given, context, result);
-    return EXIT.ok;
+    return writeAnswer(given, context, { xml: [makeElement("resources", {}, inner)] });
   }
   const lines = renderResources(resources, { depth: 1, inactive: true, nodes, stateOnly: true });
   const shown = lines.length === 0 ? ["  * No resources"] : lines;
-  await writeResult(given, context, `${["Full List of Resources:", ...shown].join("\n")}\n`);
-  return EXIT.ok;
+  return writeResult(given, context, `${["Full List of Resources:", ...shown].join("\n")}\n`);
 }
 
 export async function listIds(given: ResourceGiven, context: ToolContext): Promise<number> {
   const { resources } = await readMonView(context);
   const ids = resources.flatMap(leavesOf).map(({ id }) => id);
-  if (wantsXml(given)) {
-    const list = makeElement("list", { name: "resource names", count: String(ids.length) });
-    const items = ids.map((text) => ({ name: "item", attributes: { name: "resource" }, text }));
-    await writeResult(given, context, pacemakerTexts(context.request, list, items));
-  } else {
-    await writeResult(given, context, ids.map((id) => `${id}\n`).join(""));
-  }
-  return EXIT.ok;
+  const list = makeElement("list", { name: "resource names", count: String(ids.length) });
+  const item = { name: "item", attributes: { name: "resource" } };
+  return writeNames(given, context, { list, item, names: ids });
 }
 
 export async function locate(given: ResourceGiven, context: ToolContext): Promise<number> {
@@ -62,16 +53,14 @@ export async function locate(given: ResourceGiven, context: ToolContext): Promis
       return { name: "node", attributes: state, text };
     });
     const list = makeElement("nodes", { resource: id });
-    await writeResult(given, context, pacemakerTexts(context.request, list, items));
-    return EXIT.ok;
+    return writeResult(given, context, pacemakerTexts(context.request, list, items));
   }
   if (nodes.length === 0) context.cli.environment.writeError(`resource ${id} is NOT running\n`);
   const role = (node: string): string => (promoted.has(node) ? " Promoted" : "");
   const text = nodes.map((node) =>
     given.has("quiet") ? `${node}\n` : `resource ${id} is running on: ${node}${role(node)}\n`,
   );
-  await writeResult(given, context, text.join(""));
-  return EXIT.ok;
+  return writeResult(given, context, text.join(""));
 }
 
 /** Finds the resources with the given id. For a cloned primitive, returns all instances. */
@@ -103,15 +92,11 @@ export async function listOperations(
         one.resource === resource,
     )
     .filter((one, at, all) => all.findIndex((other) => isSame(one, other)) === at);
-  if (wantsXml(given)) {
-    const inner = operations.map((one) => makeElement("operation", operationAttributes(one)));
-    const result = pacemakerResult(context.request, [makeElement("operations", {}, inner)]);
-    await writeResult(given, context, result);
-  } else {
-    const lines = operations.map((one) => `${stateOf(view, one)}: ${operationText(one)}\n`);
-    await writeResult(given, context, lines.join(""));
-  }
-  return EXIT.ok;
+  const inner = operations.map((one) => makeElement("operation", operationAttributes(one)));
+  const xml = [makeElement("operations", {}, inner)];
+  if (wantsXml(given)) return writeAnswer(given, context, { xml });
+  const lines = operations.map((one) => `${stateOf(view, one)}: ${operationText(one)}\n`);
+  return writeResult(given, context, lines.join(""));
 }
 
 /**

@@ -10,19 +10,8 @@ import type { ToolContext } from "../tool.ts";
 import { configuredId, knownNode, resourceId, resourcePath } from "./resolve-resource-and-node.ts";
 import { planIntents, storePlan } from "../../../targets/local-host.ts";
 
-export function move(given: ResourceGiven, context: ToolContext): Promise<number> {
-  return place("move", given, context);
-}
-
-export function ban(given: ResourceGiven, context: ToolContext): Promise<number> {
-  return place("ban", given, context);
-}
-
-async function place(
-  kind: MoveIntent["kind"],
-  given: ResourceGiven,
-  context: ToolContext,
-): Promise<number> {
+export async function place(given: ResourceGiven, context: ToolContext): Promise<number> {
+  const kind = given.has("ban") ? "ban" : "move";
   const { cli } = context;
   const asked = resourceId(given);
   context.actsAs("resource move");

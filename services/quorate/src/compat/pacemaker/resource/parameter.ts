@@ -7,8 +7,8 @@ import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { Draft, type Plan, type SetKind, attributeValue } from "@quorate/operations";
 import { issueLine } from "@quorate/terminal";
 import type { ResourceGiven } from "./parsed-flags.ts";
-import { wantsXml, writeResult } from "../output.ts";
-import { pacemakerResult, pacemakerTexts } from "../pacemaker-result.ts";
+import { wantsXml, writeAnswer, writeNames, writeResult } from "../output.ts";
+import { pacemakerResult } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
 import { configuredId, resourceId } from "./resolve-resource-and-node.ts";
 import { changeWarnings } from "../../../targets/check/change-warnings.ts";
@@ -45,14 +45,9 @@ export async function getParameter(given: ResourceGiven, context: ToolContext): 
     if (wantsXml(given)) await writeResult(given, context, pacemakerResult(context.request, []));
     return EXIT.ok;
   }
-  if (wantsXml(given)) {
-    const list = makeElement("list", { name: "attributes", count: "1" });
-    const item = { name: "item", attributes: { name: asked }, text: value };
-    await writeResult(given, context, pacemakerTexts(context.request, list, [item]));
-  } else {
-    await writeResult(given, context, `${value}\n`);
-  }
-  return EXIT.ok;
+  const list = makeElement("list", { name: "attributes", count: "1" });
+  const item = { name: "item", attributes: { name: asked } };
+  return writeNames(given, context, { list, item, names: [value] });
 }
 
 export async function setParameter(given: ResourceGiven, context: ToolContext): Promise<number> {
@@ -122,14 +117,8 @@ async function planChange(
   return { resource, planned: planIntents(cli, cib, [intent]) };
 }
 
-async function report(
-  given: ResourceGiven,
-  context: ToolContext,
-  lines: readonly string[],
-): Promise<number> {
-  const text = lines.map((line) => `${line}\n`).join("");
-  await writeResult(given, context, wantsXml(given) ? pacemakerResult(context.request, []) : text);
-  return EXIT.ok;
+function report(given: ResourceGiven, context: ToolContext, lines: string[]): Promise<number> {
+  return writeAnswer(given, context, { text: lines.map((line) => `${line}\n`).join("") });
 }
 
 const ROLES: ReadonlyMap<string, string> = new Map([

@@ -2,6 +2,7 @@
 import type { FlagValues } from "../tool.ts";
 
 export type ResourceGiven = FlagValues<
+  | "ban"
   | "expired"
   | "force"
   | "get"

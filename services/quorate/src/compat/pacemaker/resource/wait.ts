@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
+import type { ResourceStatus } from "@quorate/client";
 import { schedule } from "@quorate/scheduler";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import type { ToolContext } from "../tool.ts";
@@ -44,13 +45,7 @@ async function tasksLeft({ cli, cibFile }: ToolContext): Promise<string[]> {
   return [...fencing, ...resources.flatMap(pendingOf), ...planned];
 }
 
-interface Busy {
-  readonly id: string;
-  readonly pendingTask: string | null;
-  readonly children: readonly Busy[];
-}
-
-function pendingOf({ id, pendingTask, children }: Busy): string[] {
+function pendingOf({ id, pendingTask, children }: ResourceStatus): string[] {
   const own = pendingTask === null || pendingTask === "Monitoring" ? [] : [`${pendingTask} ${id}`];
   return [...own, ...children.flatMap(pendingOf)];
 }

@@ -17,6 +17,7 @@ import type { SimulationOptions } from "./render-simulation.ts";
 import { shownAttributes } from "./state-lines.ts";
 import { resourceViews } from "./state-view.ts";
 import { agentOf } from "../mon/brief.ts";
+import type { MonNode } from "../mon/view.ts";
 
 /** Maps node names to their CIB ids. */
 export type NodeIds = ReadonlyMap<string, string>;
@@ -138,9 +139,20 @@ function nodeElement(
 ): XmlElement {
   const running = state.resources.filter(({ runningOn }) => runningOn.includes(node.name)).length;
   const id = nodeIds.get(node.name) ?? node.name;
-  return makeElement("node", {
+  const facts = { id, featureSet: null, expectedUp: node.online || node.unclean };
+  return makeElement(
+    "node",
+    nodeAttributes({ ...node, ...facts, resourceCount: running }, id === dc),
+  );
+}
+
+export function nodeAttributes(
+  node: Omit<MonNode, "words" | "reason">,
+  isDc: boolean,
+): Record<string, string> {
+  return {
     name: node.name,
-    id,
+    id: node.id,
     online: String(node.online),
     standby: String(node.standby),
     standby_onfail: String(node.standbyOnFail),
@@ -148,12 +160,13 @@ function nodeElement(
     pending: String(node.pending),
     unclean: String(node.unclean),
     health: node.health,
+    ...(node.featureSet === null ? {} : { feature_set: node.featureSet }),
     shutdown: String(node.shutdown),
-    expected_up: String(node.online || node.unclean),
-    is_dc: String(id === dc),
-    resources_running: String(running),
+    expected_up: String(node.expectedUp),
+    is_dc: String(isDc),
+    resources_running: String(node.resourceCount),
     type: node.kind === "guest" ? "remote" : node.kind,
-  });
+  };
 }
 
 interface ElementOptions {

@@ -1,7 +1,6 @@
 /** `cibadmin`: reads and changes the CIB. */
 import {
   SCHEMA_NAME,
-  type CibVersion,
   type XmlElement,
   XpathError,
   type XpathMatch,
@@ -11,7 +10,6 @@ import {
   emptyCib,
   findByXpath,
   makeElement,
-  parseXml,
   pathOf,
   readVersion,
   sameIdentity,
@@ -19,9 +17,9 @@ import {
   withAttribute,
   withAttributes,
   withChildren,
+  withVersion,
 } from "@quorate/cib";
-import { CommandFailure, EXIT, readInputFile, withTimeout } from "@quorate/cli";
-import { issueLine } from "@quorate/terminal";
+import { CommandFailure, EXIT, withTimeout } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
 import { md5Hex } from "@quorate/ocf";
 import type { CibOperation, CibSection } from "@quorate/wire";
@@ -42,6 +40,8 @@ import {
 import { featureText } from "./pacemakerd.ts";
 import { nodeIds } from "../mon/view.ts";
 import { withNodeIds } from "../../../targets/cib-file/node-number.ts";
+import type { Work } from "../output.ts";
+import { type Input, parseInput, readInput } from "../xml-input.ts";
 
 const OWN_RIGHTS = "commands run with the caller's permissions; see docs/security.md";
 
@@ -125,20 +125,20 @@ const FLAGS = {
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
-const COMMANDS = [
-  "query",
-  "replace",
-  "modify",
-  "create",
-  "delete",
-  "deleteAll",
-  "patch",
-  "erase",
-  "upgrade",
-  "empty",
-  "md5",
-] as const;
-type Command = (typeof COMMANDS)[number];
+const COMMANDS: Readonly<Record<string, Work<Given>>> = {
+  query,
+  replace: (given, context) => change("replace", given, context),
+  modify: (given, context) => change("modify", given, context),
+  create: (given, context) => change("create", given, context),
+  delete: remove,
+  deleteAll: remove,
+  patch,
+  erase,
+  upgrade,
+  empty: printEmpty,
+  md5: printDigest,
+};
+type Command = keyof typeof FLAGS;
 
 const SECTIONS: readonly CibSection[] = [
   "configuration",
@@ -159,7 +159,7 @@ const SCOPED: readonly Command[] = ["query", "create", "modify", "replace", "del
 const WITH_INPUT: readonly Command[] = ["create", "modify", "replace", "delete", "patch", "md5"];
 
 const USAGE: Usage<keyof typeof FLAGS> = {
-  commands: [...COMMANDS, "features"],
+  commands: [...(Object.keys(COMMANDS) as Command[]), "features"],
   only: {
     section: SCOPED,
     xpath: SCOPED,
@@ -178,26 +178,21 @@ export const CIBADMIN: CrmTool = {
   about: "Reads and changes the configuration of the cluster, the CIB.",
   flags: FLAGS,
   usage: USAGE,
-  async run(given: Given, context) {
+  async run(given: Given, context, command) {
     if (given.has("features")) {
       context.cli.print(featureText(context.version));
       return EXIT.ok;
     }
-    const command = given.all.findLast(({ name }) => isCommand(name))?.name;
-    if (command === undefined || !isCommand(command)) {
+    if (command === "") {
       throw new CommandFailure(EXIT.usage, "no command given. See cibadmin --help");
     }
     const isReading = ["query", "empty", "md5"].includes(command);
     context.actsAs(`cib ${isReading ? "query" : command}`);
     const seconds = secondsOf(given);
-    const work = perform(command, given, context);
+    const work = COMMANDS[command]!(given, context);
     return seconds === null ? work : within(seconds, work);
   },
 };
-
-function isCommand(name: string): name is Command {
-  return (COMMANDS as readonly string[]).includes(name);
-}
 
 function secondsOf(given: Given): number | null {
   const text = given.value("timeout");
@@ -213,35 +208,11 @@ async function within(seconds: number, work: Promise<number>): Promise<number> {
   throw new QuorateError("QUORATE_TIMEOUT", `no answer within ${seconds} s`);
 }
 
-function perform(command: Command, given: Given, context: ToolContext): Promise<number> {
-  switch (command) {
-    case "query":
-      return query(given, context);
-    case "empty":
-      return printEmpty(given.value("empty"), context);
-    case "md5":
-      return printDigest(given, context);
-    case "erase":
-      return erase(given, context);
-    case "upgrade":
-      return upgrade(given, context);
-    case "patch":
-      return patch(given, context);
-    case "delete":
-    case "deleteAll":
-      return remove(given, context, command === "deleteAll");
-    case "create":
-    case "modify":
-    case "replace":
-      return change(command, given, context);
-  }
-}
-
 async function query(given: Given, { cli }: ToolContext): Promise<number> {
   const section = sectionOf(given);
   const path = given.value("xpath");
   const { xml } = await (await cli.client()).cibQuery(path === null ? (section ?? "all") : "all");
-  const root = parseText(xml, "the CIB");
+  const root = parseInput({ text: xml, name: "the CIB" });
   const found = path === null ? [{ element: root, parent: null }] : matches(root, path, section);
   if (found.length === 0) throw nothing(`nothing matches ${path}`);
   if (given.has("nodePath")) {
@@ -288,23 +259,16 @@ function matches(
 
 async function queryRoot({ cli }: ToolContext): Promise<XmlElement> {
   const { xml } = await (await cli.client()).cibQuery("all");
-  return parseText(xml, "the CIB");
+  return parseInput({ text: xml, name: "the CIB" });
 }
 
 function nothing(message: string): CommandFailure {
   return new CommandFailure(EXIT.notFound, message);
 }
 
-function parseText(text: string, name: string): XmlElement {
-  const parsed = parseXml(text);
-  if (parsed.ok) return parsed.value;
-  const reported = parsed.error.map((issue) => issueLine(name, issue)).join("\n");
-  throw new CommandFailure(EXIT.configuration, `the XML cannot be read:\n${reported}`);
-}
-
-async function printEmpty(schema: string | null, { cli }: ToolContext): Promise<number> {
+async function printEmpty(given: Given, { cli }: ToolContext): Promise<number> {
   const { root } = emptyCib();
-  const named = { epoch: "1", "validate-with": schema ?? SCHEMA_NAME };
+  const named = { epoch: "1", "validate-with": given.value("empty") ?? SCHEMA_NAME };
   cli.environment.write(serializeXml(withAttributes(root, named), { indent: true }));
   return EXIT.ok;
 }
@@ -312,24 +276,14 @@ async function printEmpty(schema: string | null, { cli }: ToolContext): Promise<
 /** Prints the digest that Pacemaker computes for a CIB on disk. */
 async function printDigest(given: Given, context: ToolContext): Promise<number> {
   const { text, name } = await inputOf(given, context);
-  context.cli.print(md5Hex(` ${serializeXml(parseText(text, name))}\n`));
+  context.cli.print(md5Hex(` ${serializeXml(parseInput({ text, name }))}\n`));
   return EXIT.ok;
 }
 
-interface Input {
-  readonly text: string;
-  readonly name: string;
-}
-
-async function inputOf(given: Given, { cli }: ToolContext): Promise<Input> {
-  const text = given.value("text");
-  if (text !== null) return { text, name: "--xml-text" };
-  const file = given.has("pipe") ? "-" : given.value("file");
-  if (file === null) {
-    throw new CommandFailure(EXIT.usage, "no XML given. Use -x FILE, -X XML or -p");
-  }
-  const name = file === "-" ? "standard input" : file;
-  return { text: await readInputFile(file, cli.environment), name };
+async function inputOf(given: Given, context: ToolContext): Promise<Input> {
+  const input = await readInput(given, context);
+  if (input !== null) return input;
+  throw new CommandFailure(EXIT.usage, "no XML given. Use -x FILE, -X XML or -p");
 }
 
 function refuseUnforced(given: Given, danger: string): void {
@@ -354,29 +308,15 @@ async function upgrade(given: Given, { cli, cibFile }: ToolContext): Promise<num
 async function patch(given: Given, context: ToolContext): Promise<number> {
   const { text, name } = await inputOf(given, context);
   const root = await queryRoot(context);
-  const patched = applyPatch(root, parseText(text, name));
+  const patched = applyPatch(root, parseInput({ text, name }));
   if (!patched.ok) {
     const exit = patched.error.isOld ? EXIT.old : EXIT.configuration;
     throw new CommandFailure(exit, `${name}: ${patched.error.message}`);
   }
-  return send(wholeOperation(patched.value, readVersion(root)), context, name);
-}
-
-/**
- * Builds an operation that replaces the whole CIB. The operation carries the CIB version that was
- * read earlier, so the cluster rejects the operation if the configuration has changed since.
- */
-function wholeOperation(
-  root: XmlElement,
-  { adminEpoch, epoch, numUpdates }: CibVersion,
-): CibOperation {
-  const version = {
-    admin_epoch: String(adminEpoch),
-    epoch: String(epoch),
-    num_updates: String(numUpdates),
-  };
-  const xml = serializeXml(withAttributes(root, version));
-  return { kind: "replace", section: "all", xml, force: false };
+  // Send the CIB version that was read earlier, so that the cluster rejects the operation if the
+  // configuration has changed since
+  const xml = serializeXml(withVersion(patched.value, readVersion(root)).root);
+  return send({ kind: "replace", section: "all", xml, force: false }, context, name);
 }
 
 async function send(
@@ -392,7 +332,8 @@ async function send(
  * Deletes the elements that match the XPath or all given attributes. It is not an error if nothing
  * matches.
  */
-async function remove(given: Given, context: ToolContext, isAll: boolean): Promise<number> {
+async function remove(given: Given, context: ToolContext): Promise<number> {
+  const isAll = given.has("deleteAll");
   const { cli } = context;
   const path = given.value("xpath");
   if (isAll) {
@@ -485,10 +426,6 @@ function without(element: XmlElement, gone: readonly XmlElement[]): XmlElement {
     element,
     left.map((inner) => without(inner, gone)),
   );
-}
-
-function parseInput({ text, name }: Input): XmlElement {
-  return parseText(text, name);
 }
 
 function isLike(element: XmlElement, pattern: XmlElement): boolean {

@@ -17,8 +17,7 @@ import {
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { currentOption } from "./option-names.ts";
 import { listOptions } from "../options/list-options.ts";
-import { reportingChange, wantsXml, writeResult } from "../output.ts";
-import { pacemakerResult } from "../pacemaker-result.ts";
+import { asChange, writeAnswer } from "../output.ts";
 import {
   type CrmTool,
   type GivenFlags,
@@ -98,9 +97,8 @@ export const CRM_ATTRIBUTE: CrmTool = {
   about: "Reads and changes cluster options and attributes of nodes.",
   flags: FLAGS,
   usage: USAGE,
-  async run(given: Given, context) {
+  async run(given: Given, context, command) {
     if (given.has("listOptions")) return listOptions(["cluster"], given, context);
-    const command = given.all.findLast(({ name }) => COMMANDS.has(name))?.name ?? "query";
     const value = command === "update" ? given.value("update") : null;
     const asked = { scope: scopeOf(given), name: nameOf(given, context) };
     refuseOtherScope(given, asked.scope);
@@ -112,12 +110,13 @@ export const CRM_ATTRIBUTE: CrmTool = {
     const target = { root, scope, node };
     if (command === "query") return query(given, context, { ...target, name });
     context.actsAs("cib modify");
-    return reportingChange(given, context, async (own) => {
+    const changeAll = asChange<Given>(async (_, own) => {
       for (const one of name === null ? matchingNames(given, target) : [name]) {
         await change(given, own, { ...target, name: one, value: wanted.value });
       }
       return EXIT.ok;
     });
+    return changeAll(given, context);
   },
 };
 
@@ -192,8 +191,6 @@ function withCurrentName({ cli }: ToolContext, { name, ...wanted }: Wanted): Wan
     cli.environment.writeError(`${name} has been renamed to ${today.name}\n`);
   return today;
 }
-
-const COMMANDS: ReadonlySet<string> = new Set(["query", "update", "delete"]);
 
 type Scope = "crm_config" | "nodes" | "op_defaults" | "rsc_defaults" | "status";
 
@@ -296,8 +293,11 @@ async function query(
       `${name ?? "the requested attribute"} is not set in ${scope}`,
     );
   }
-  await writeResult(given, context, resultText(given, context, { shown, scope }));
-  return EXIT.ok;
+  const xml = shown.map((one) =>
+    makeElement("attribute", { name: one.name, value: one.value, scope }),
+  );
+  const lines = shown.map((one) => (given.has("quiet") ? one.value : pairLine({ scope, ...one })));
+  return writeAnswer(given, context, { text: `${lines.join("\n")}\n`, xml });
 }
 
 function pairsOf(given: Given, { root, scope, node }: AttributeTarget): readonly StoredPair[] {
@@ -316,22 +316,6 @@ function matcherOf(pattern: string): RegExp {
   } catch {
     throw new CommandFailure(EXIT.usage, `--pattern=${pattern} is not a valid regular expression`);
   }
-}
-
-interface Found {
-  readonly shown: readonly StoredPair[];
-  readonly scope: string;
-}
-
-function resultText(given: Given, { request }: ToolContext, { shown, scope }: Found): string {
-  if (wantsXml(given)) {
-    const elements = shown.map(({ name, value }) =>
-      makeElement("attribute", { name, value, scope }),
-    );
-    return pacemakerResult(request, elements);
-  }
-  const lineOf = ({ name, value }: StoredPair): string => pairLine({ scope, name, value });
-  return shown.map((pair) => `${given.has("quiet") ? pair.value : lineOf(pair)}\n`).join("");
 }
 
 export function pairLine(pair: { scope: string; name: string; value: string }): string {

@@ -1,7 +1,6 @@
 /** `crm_diff`: prints the difference between two CIBs as a patch, or applies a patch. */
-import { type XmlElement, parseXml, serializeXml } from "@quorate/cib";
+import { type XmlElement, serializeXml } from "@quorate/cib";
 import { CommandFailure, EXIT, readInputFile } from "@quorate/cli";
-import { issueLine } from "@quorate/terminal";
 import { generalFlags } from "../common-flags.ts";
 import { applyPatch } from "../diff/apply-patch.ts";
 import { makePatch } from "../diff/make-patch.ts";
@@ -13,6 +12,7 @@ import {
   differs,
   works,
 } from "../tool.ts";
+import { parseInput } from "../xml-input.ts";
 
 const FLAGS = {
   original: works("-o, --original=FILE", "the first document"),
@@ -87,8 +87,5 @@ async function documentOf({ cli }: ToolContext, { text, file, what }: Source): P
   if (text === null && file === null)
     throw new CommandFailure(EXIT.badData, `the ${what} is missing`);
   const xml = text ?? (await readInputFile(file ?? "-", cli.environment));
-  const parsed = parseXml(xml);
-  if (parsed.ok) return parsed.value;
-  const reported = parsed.error.map((issue) => issueLine(file ?? what, issue)).join("\n");
-  throw new CommandFailure(EXIT.badData, `the ${what} cannot be read:\n${reported}`);
+  return parseInput({ text: xml, name: file ?? what }, EXIT.badData, what);
 }

@@ -37,12 +37,11 @@ export const CRM_FAILCOUNT: CrmTool = {
   about: "Shows or clears the fail count of a resource on a node.",
   flags: FLAGS,
   usage: USAGE,
-  async run(given: Given, context) {
+  async run(given: Given, context, command) {
     const resource = given.value("resource");
     if (resource === null)
       throw new CommandFailure(EXIT.usage, "no resource given. Name it with -r");
-    const command = given.all.findLast(({ name }) => name === "query" || name === "delete")?.name;
-    if (command === undefined) throw new CommandFailure(EXIT.usage, "give -G or -D");
+    if (command === "") throw new CommandFailure(EXIT.usage, "give -G or -D");
     const node = given.value("node") ?? (await context.localNode());
     if (command === "query") return query(given, context, { resource, node });
     if (given.has("operation") || given.has("interval")) {

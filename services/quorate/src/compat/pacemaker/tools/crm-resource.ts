@@ -4,23 +4,15 @@ import { printMetadata } from "../agents/print-metadata.ts";
 import { validateResource } from "../agents/validate.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { listOptions } from "../options/list-options.ts";
-import { reportingChange, reportingText } from "../output.ts";
+import { type Work, asChange, asText } from "../output.ts";
 import { cleanUp, refresh } from "../resource/cleanup.ts";
 import { fail } from "../resource/fail.ts";
 import { listIds, listOperations, listResources, locate } from "../resource/list.ts";
-import { ban, clear, move } from "../resource/move.ts";
+import { clear, place } from "../resource/move.ts";
 import { deleteParameter, getParameter, setParameter } from "../resource/parameter.ts";
 import { explain, printXml, removeResource } from "../resource/query-delete-explain-resource.ts";
 import { waitUntilSettled } from "../resource/wait.ts";
-import {
-  type CrmTool,
-  type GivenFlags,
-  type ToolContext,
-  type Usage,
-  differs,
-  refused,
-  works,
-} from "../tool.ts";
+import { type CrmTool, type GivenFlags, type Usage, differs, refused, works } from "../tool.ts";
 
 const ADVANCED = "ids are generated automatically; use cibadmin to change an element by id";
 const BYPASS = "set is-managed=false with -p and -m, and call the agent yourself";
@@ -141,36 +133,26 @@ const RESOURCE_FLAGS = {
   ...generalFlags("-h, --help"),
 } as const;
 
-type Work = (given: GivenFlags, context: ToolContext) => Promise<number>;
-
-function change(work: Work): Work {
-  return (given, context) => reportingChange(given, context, (own) => work(given, own));
-}
-
-function text(work: Work): Work {
-  return (given, context) => reportingText(given, context, (own) => work(given, own));
-}
-
-const COMMANDS: Readonly<Record<string, Work>> = {
+const COMMANDS: Readonly<Record<string, Work<GivenFlags>>> = {
   list: listResources,
   listRaw: listIds,
   operations: (given, context) => listOperations(given, context, "there"),
   allOperations: (given, context) => listOperations(given, context, "all"),
-  queryXml: text(printXml),
-  queryXmlRaw: text(printXml),
+  queryXml: asText(printXml),
+  queryXmlRaw: asText(printXml),
   get: getParameter,
   locate,
-  why: text(explain),
-  cleanup: change(cleanUp),
-  refresh: change(refresh),
-  fail: change(fail),
+  why: asText(explain),
+  cleanup: asChange(cleanUp),
+  refresh: asChange(refresh),
+  fail: asChange(fail),
   set: setParameter,
   deleteParameter,
-  move: change(move),
-  ban: change(ban),
-  clear: change(clear),
-  delete: change(removeResource),
-  wait: change(waitUntilSettled),
+  move: asChange(place),
+  ban: asChange(place),
+  clear: asChange(clear),
+  delete: asChange(removeResource),
+  wait: asChange(waitUntilSettled),
   standards: listStandards,
   providers: (given, context) => listProviders(null, given, context),
   alternatives: (given, context) => listProviders(given.value("alternatives"), given, context),
@@ -181,6 +163,7 @@ const COMMANDS: Readonly<Record<string, Work>> = {
 };
 
 const PARAMETER_COMMANDS = ["get", "set", "deleteParameter"] as const;
+const NODE_CHANGES = ["cleanup", "refresh", "fail", "move", "ban", "clear"] as const;
 
 const USAGE: Usage<keyof typeof RESOURCE_FLAGS> = {
   commands: Object.keys(COMMANDS) as (keyof typeof RESOURCE_FLAGS)[],
@@ -189,17 +172,7 @@ const USAGE: Usage<keyof typeof RESOURCE_FLAGS> = {
     expired: ["clear"],
     lifetime: ["move", "ban"],
     promoted: ["move", "ban", "clear"],
-    node: [
-      "cleanup",
-      "refresh",
-      "fail",
-      "move",
-      "ban",
-      "clear",
-      "operations",
-      "allOperations",
-      "why",
-    ],
+    node: [...NODE_CHANGES, "operations", "allOperations", "why"],
     resource: [
       ...PARAMETER_COMMANDS,
       "operations",
@@ -208,12 +181,7 @@ const USAGE: Usage<keyof typeof RESOURCE_FLAGS> = {
       "queryXmlRaw",
       "locate",
       "why",
-      "cleanup",
-      "refresh",
-      "fail",
-      "move",
-      "ban",
-      "clear",
+      ...NODE_CHANGES,
       "delete",
       "wait",
       "validate",
@@ -242,8 +210,7 @@ export const CRM_RESOURCE: CrmTool = {
   about: "Shows where resources run, changes their settings, and moves them.",
   flags: RESOURCE_FLAGS,
   usage: USAGE,
-  run(given: GivenFlags, context) {
-    const name = Object.keys(COMMANDS).find((one) => given.has(one)) ?? "list";
-    return COMMANDS[name]!(given, context);
+  run(given: GivenFlags, context, command) {
+    return COMMANDS[command]!(given, context);
   },
 };

@@ -5,18 +5,16 @@ import {
   child,
   descendants,
   makeElement,
-  parseXml,
   TIME_ZONE,
   clusterValue,
   makeCib,
 } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib, readInputFile } from "@quorate/cli";
 import { dateExpressionPasses, parseDate } from "@quorate/scheduler";
-import { issueLine } from "@quorate/terminal";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
-import { wantsXml, writeResult } from "../output.ts";
-import { pacemakerResult } from "../pacemaker-result.ts";
+import { writeAnswer } from "../output.ts";
 import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from "../tool.ts";
+import { parseInput } from "../xml-input.ts";
 
 const FLAGS = {
   check: works("-c, --check", "check whether the rules are in effect"),
@@ -63,12 +61,7 @@ export const CRM_RULE: CrmTool = {
       makeElement("rule-check", { "rule-id": id, rc: String(rc) }),
     );
     const text = verdicts.map((one) => `Rule ${one.id} ${one.text}\n`).join("");
-    await writeResult(
-      given,
-      context,
-      wantsXml(given) ? pacemakerResult(context.request, checks, exit) : text,
-    );
-    return exit;
+    return writeAnswer(given, context, { text, xml: checks, exit });
   },
 };
 
@@ -85,10 +78,8 @@ function timeOf(text: string | null, nowMs: number, zone: string | null): number
 async function rootOf(given: Given, { cli }: ToolContext): Promise<XmlElement> {
   const text = given.value("text");
   if (text === null) return (await fetchCib(await cli.client())).root;
-  const parsed = parseXml(text === "-" ? await readInputFile("-", cli.environment) : text);
-  if (parsed.ok) return parsed.value;
-  const reported = parsed.error.map((issue) => issueLine("--xml-text", issue)).join("\n");
-  throw new CommandFailure(EXIT.badData, `the XML cannot be read:\n${reported}`);
+  const xml = text === "-" ? await readInputFile("-", cli.environment) : text;
+  return parseInput({ text: xml, name: "--xml-text" }, EXIT.badData);
 }
 
 function judge(root: XmlElement, id: string, atMs: number): Verdict {

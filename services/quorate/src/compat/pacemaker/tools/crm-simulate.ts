@@ -77,6 +77,19 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 
 /** Flags that are not forwarded to `quorate simulate`. */
 const OWN: ReadonlySet<string> = new Set(["verbose", "textFancy"]);
+/** The hypothetical events. Each flag may be repeated. */
+const EVENTS = [
+  "nodeUp",
+  "nodeDown",
+  "nodeFail",
+  "inject",
+  "fail",
+  "grant",
+  "revoke",
+  "standby",
+  "activate",
+] as const;
+
 /**
  * The flags that trigger a simulation. If no such flag is given, the tool only shows the current
  * state.
@@ -87,17 +100,9 @@ const WORK: readonly (keyof typeof FLAGS)[] = [
   "inPlace",
   "scores",
   "utilization",
-  "nodeUp",
-  "nodeDown",
-  "nodeFail",
-  "inject",
-  "fail",
+  ...EVENTS,
   "date",
   "quorum",
-  "grant",
-  "revoke",
-  "standby",
-  "activate",
   "saveInput",
   "saveOutput",
   "saveGraph",
@@ -107,17 +112,7 @@ const WORK: readonly (keyof typeof FLAGS)[] = [
 
 const USAGE: Usage<keyof typeof FLAGS> = {
   exclusive: [["live", "file", "pipe"]],
-  repeatable: [
-    "nodeUp",
-    "nodeDown",
-    "nodeFail",
-    "inject",
-    "fail",
-    "grant",
-    "revoke",
-    "standby",
-    "activate",
-  ],
+  repeatable: EVENTS,
 };
 
 export const CRM_SIMULATE: CrmTool = {

@@ -43,17 +43,16 @@ export const CRM_STANDBY: CrmTool = {
   about: "Puts a node in standby, where it runs no resources, or brings it back.",
   flags: FLAGS,
   usage: USAGE,
-  async run(given: Given, context) {
+  async run(given: Given, context, command) {
     const lifetime = given.value("lifetime");
     if (lifetime !== null && !["forever", "reboot"].includes(lifetime)) {
       throw new CommandFailure(EXIT.usage, `--lifetime=${lifetime}: expected forever or reboot`);
     }
     const node = given.value("node") ?? (await context.localNode());
-    const command = given.all.findLast(({ name }) => ["query", "update", "delete"].includes(name));
-    if (command?.name === "delete") return remove(context, { node, lifetime });
-    if (command?.name !== "update") return query(given, context, { node, lifetime });
+    if (command === "delete") return remove(context, { node, lifetime });
+    if (command !== "update") return query(given, context, { node, lifetime });
     context.actsAs("node standby");
-    return update(context, { node, lifetime, value: command.value ?? "" });
+    return update(context, { node, lifetime, value: given.value("update") ?? "" });
   },
 };
 

@@ -6,7 +6,7 @@ import { type Cib, attribute, child, children, makeElement, serializeXml } from 
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { generalFlags } from "../common-flags.ts";
-import { type Ticket, ticketsOf } from "../mon/tickets.ts";
+import { type Ticket, ticketStates, ticketsOf } from "../mon/tickets.ts";
 import {
   type CrmTool,
   type GivenFlags,
@@ -75,7 +75,7 @@ export const CRM_TICKET: CrmTool = {
       return EXIT.ok;
     }
     if (given.has("xml")) {
-      const found = statesOf(cib).filter((one) => isMeant(attribute(one, "id")));
+      const found = ticketStates(cib).filter((one) => isMeant(attribute(one, "id")));
       cli.environment.write(serializeXml(makeElement("tickets", {}, found), { indent: true }));
       return EXIT.ok;
     }
@@ -93,11 +93,6 @@ export const CRM_TICKET: CrmTool = {
 function constraintsOf({ root }: Cib): readonly ReturnType<typeof makeElement>[] {
   const constraints = child(child(root, "configuration") ?? root, "constraints");
   return constraints === null ? [] : children(constraints, "rsc_ticket");
-}
-
-function statesOf({ root }: Cib): readonly ReturnType<typeof makeElement>[] {
-  const tickets = child(child(root, "status") ?? root, "tickets");
-  return tickets === null ? [] : children(tickets, "ticket_state");
 }
 
 /** Lists all tickets. A ticket that appears only in a constraint counts as never granted. */

@@ -1,19 +1,12 @@
 /** `crm_verify`: validates a CIB and reports the warnings that the cluster would raise. */
-import { EXIT, readInputFile, replaceOutputFile } from "@quorate/cli";
+import { EXIT, replaceOutputFile } from "@quorate/cli";
 import { issueLine } from "@quorate/terminal";
 import type { Issue } from "@quorate/core";
 import { checkCib, checkRunningCib } from "@quorate/agent-discovery";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
-import { wantsXml, writeResult } from "../output.ts";
-import { pacemakerResult } from "../pacemaker-result.ts";
-import {
-  type CrmTool,
-  type GivenFlags,
-  type ToolContext,
-  type Usage,
-  differs,
-  works,
-} from "../tool.ts";
+import { wantsXml, writeAnswer } from "../output.ts";
+import { type CrmTool, type GivenFlags, type Usage, differs, works } from "../tool.ts";
+import { readInput } from "../xml-input.ts";
 
 const FLAGS = {
   live: differs("-L, --live-check", "check the live CIB", "this is also the default"),
@@ -44,9 +37,12 @@ export const CRM_VERIFY: CrmTool = {
   flags: FLAGS,
   usage: USAGE,
   async run(given: Given, context) {
-    const { cli } = context;
+    const { cli, cibFile } = context;
     context.actsAs("cib verify");
-    const { text, name, isLive } = await sourceOf(given, context);
+    const input = await readInput(given, context);
+    const text = input?.text ?? (await (await cli.client()).cibQuery("all")).xml;
+    const name = input?.name ?? cibFile ?? "live CIB";
+    const isLive = input === null && cibFile === null;
     const { issues } = await (isLive
       ? checkRunningCib(cli.environment, text)
       : checkCib(cli.environment, text, false));
@@ -57,9 +53,7 @@ export const CRM_VERIFY: CrmTool = {
     const file = given.value("save");
     if (file !== null) await replaceOutputFile(file, text, cli.environment);
     const exit = errors.length > 0 ? EXIT.configuration : EXIT.ok;
-    if (wantsXml(given))
-      await writeResult(given, context, pacemakerResult(context.request, [], exit));
-    return exit;
+    return wantsXml(given) ? writeAnswer(given, context, { exit }) : exit;
   },
 };
 
@@ -71,22 +65,4 @@ function summaryOf(
   if (errors.length > 0) return `crm_verify: Errors found during check: config not valid.${more}\n`;
   const text = "Warnings found during check: the config is valid, but may not work as intended";
   return issues.length === 0 ? "" : `crm_verify: ${text}.${more}\n`;
-}
-
-interface Source {
-  readonly text: string;
-  readonly name: string;
-  readonly isLive: boolean;
-}
-
-async function sourceOf(given: Given, { cli, cibFile }: ToolContext): Promise<Source> {
-  const text = given.value("text");
-  if (text !== null) return { text, name: "--xml-text", isLive: false };
-  const file = given.has("pipe") ? "-" : given.value("file");
-  if (given.has("live") || file === null) {
-    const { xml } = await (await cli.client()).cibQuery("all");
-    return { text: xml, name: cibFile ?? "live CIB", isLive: cibFile === null };
-  }
-  const name = file === "-" ? "standard input" : file;
-  return { text: await readInputFile(file, cli.environment), name, isLive: false };
 }

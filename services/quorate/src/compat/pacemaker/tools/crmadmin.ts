@@ -4,8 +4,7 @@ import { CommandFailure, EXIT } from "@quorate/cli";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
-import { wantsXml, writeResult } from "../output.ts";
-import { pacemakerResult } from "../pacemaker-result.ts";
+import { writeAnswer } from "../output.ts";
 import {
   type CrmTool,
   type GivenFlags,
@@ -42,8 +41,6 @@ const FLAGS = {
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
-const COMMANDS: ReadonlySet<string> = new Set(["status", "dc", "nodes"]);
-
 const USAGE: Usage<keyof typeof FLAGS> = {
   commands: ["status", "dc", "nodes"],
   only: { bash: ["nodes"] },
@@ -54,18 +51,16 @@ export const CRMADMIN: CrmTool = {
   about: "Shows the state of a node's controller, and which node is the DC.",
   flags: FLAGS,
   usage: USAGE,
-  async run(given: Given, context) {
-    const command = given.all.findLast(({ name }) => COMMANDS.has(name));
-    if (command === undefined) {
+  async run(given: Given, context, command) {
+    if (command === "") {
       throw new CommandFailure(EXIT.usage, "no command given. See crmadmin --help");
     }
-    if (command.name === "nodes") return printNodes(command.value ?? "all", given, context);
+    if (command === "nodes") return printNodes(given.value("nodes") ?? "all", given, context);
     const status = await (await context.cli.client()).status();
-    const reply = command.name === "dc" ? dcOf(status) : stateOf(command.value ?? "", status);
-    const xml = pacemakerResult(context.request, reply.element === null ? [] : [reply.element]);
+    const reply = command === "dc" ? dcOf(status) : stateOf(given.value("status") ?? "", status);
+    const xml = reply.element === null ? [] : [reply.element];
     const text = given.has("quiet") ? reply.short : reply.text;
-    await writeResult(given, context, wantsXml(given) ? xml : text === "" ? "" : `${text}\n`);
-    return EXIT.ok;
+    return writeAnswer(given, context, { text: text === "" ? "" : `${text}\n`, xml });
   },
 };
 
@@ -130,20 +125,11 @@ async function printNodes(types: string, given: Given, context: ToolContext): Pr
   const nodes = (await readMonView(context)).nodes
     .filter(({ kind }) => wanted.includes(kind))
     .map(({ name, id, kind }) => ({ type: kind === "member" ? "cluster" : kind, name, id }));
-  if (wantsXml(given)) {
-    const list = makeElement(
-      "nodes",
-      {},
-      nodes.map((node) => makeElement("node", node)),
-    );
-    await writeResult(given, context, pacemakerResult(context.request, [list]));
-    return EXIT.ok;
-  }
+  const elements = nodes.map((node) => makeElement("node", node));
   const lines = nodes.map(({ name, id, type }) => {
     if (given.has("bash")) return `export ${name}=${id}`;
     return given.has("quiet") ? name : `${type} node: ${name} (${id})`;
   });
-  const none = "No nodes configured";
-  await writeResult(given, context, `${(lines.length === 0 ? [none] : lines).join("\n")}\n`);
-  return EXIT.ok;
+  const text = `${lines.length === 0 ? "No nodes configured" : lines.join("\n")}\n`;
+  return writeAnswer(given, context, { text, xml: [makeElement("nodes", {}, elements)] });
 }

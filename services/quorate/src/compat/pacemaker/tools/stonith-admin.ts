@@ -1,17 +1,16 @@
 /** `stonith_admin`: fences nodes, and shows fence devices and the fencing history. */
-import { makeElement, parseTimeMs } from "@quorate/cib";
+import { parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { localTimeText, plural } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
 import { fenceDevices, hasDynamicHosts, mayFence } from "@quorate/fencing-gateway";
 import type { FenceRecord } from "@quorate/wire";
-import { listFenceAgents } from "../agents/list-agents.ts";
+import { deviceListing, listFenceAgents } from "../agents/list-agents.ts";
 import { printMetadata } from "../agents/print-metadata.ts";
 import { validateDevice } from "../agents/validate.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { nodeIds } from "../mon/view.ts";
-import { reportingChange, reportingText, wantsXml, writeResult } from "../output.ts";
-import { pacemakerTexts } from "../pacemaker-result.ts";
+import { type Work, asChange, asText, wantsXml, writeNames, writeResult } from "../output.ts";
 import {
   type CrmTool,
   type GivenFlags,
@@ -118,30 +117,20 @@ const FLAGS = {
 } as const;
 
 type Given = GivenFlags<keyof typeof FLAGS>;
-type Work = (value: string, given: Given, context: ToolContext) => Promise<number>;
 
-function change(work: Work): Work {
-  return (value, given, context) =>
-    reportingChange(given, context, (own) => work(value, given, own));
-}
-
-function text(work: Work): Work {
-  return (value, given, context) => reportingText(given, context, (own) => work(value, given, own));
-}
-
-const COMMANDS: Readonly<Record<string, Work>> = {
-  reboot: change((node, given, context) => fence(node, "reboot", given, context)),
-  fence: change((node, given, context) => fence(node, "off", given, context)),
-  confirm: change(confirm),
-  registered: (_, given, context) => listDevices(null, given, context),
+const COMMANDS: Readonly<Record<string, Work<Given>>> = {
+  reboot: asChange(fence),
+  fence: asChange(fence),
+  confirm: asChange(confirm),
+  registered: listDevices,
   list: listDevices,
-  targets: text(listTargets),
-  query: text(queryDevice),
-  history: text(printHistory),
-  last: text(printLast),
-  installed: (_, given, context) => listFenceAgents(given, context),
-  metadata: (_, given, context) => printMetadata(`stonith:${agentOf(given)}`, given, context),
-  validate: (_, given, context) => validateDevice(agentOf(given), given, context),
+  targets: asText(listTargets),
+  query: asText(queryDevice),
+  history: asText(printHistory),
+  last: asText(printLast),
+  installed: listFenceAgents,
+  metadata: (given, context) => printMetadata(`stonith:${agentOf(given)}`, given, context),
+  validate: (given, context) => validateDevice(agentOf(given), given, context),
 };
 
 function agentOf(given: Given): string {
@@ -167,45 +156,47 @@ export const STONITH_ADMIN: CrmTool = {
   about: "Fences nodes, and shows fence devices and the fencing history.",
   flags: FLAGS,
   usage: USAGE,
-  run(given: Given, context) {
-    const command = given.all.find(({ name }) => Object.hasOwn(COMMANDS, name));
-    if (command === undefined) {
+  run(given: Given, context, command) {
+    if (command === "") {
       throw new CommandFailure(EXIT.usage, "no command given. See stonith_admin --help");
     }
-    return COMMANDS[command.name]!(command.value ?? "", given, context);
+    return COMMANDS[command]!(given, context);
   },
 };
 
-async function fence(
-  node: string,
-  action: "off" | "reboot",
-  given: Given,
-  context: ToolContext,
-): Promise<number> {
+async function fence(given: Given, context: ToolContext): Promise<number> {
+  const action = given.has("fence") ? "off" : "reboot";
+  const node = given.value("fence") ?? given.value("reboot") ?? "";
   const { cli } = context;
   context.actsAs("fence");
   const isTolerant = toleranceOf(given) > 0;
-  const order = { node, action, by: callerOf(given, context) };
+  const order = { node, action, by: callerOf(given, context) } as const;
   const request = isTolerant ? { ...order, unlessFenced: true } : order;
   const { outcome, detail, action: done } = await (await cli.client()).fenceNode(request);
   const addition = detail === "" ? "" : `: ${detail}`;
-  const fail = (exit: number, message: string): CommandFailure => new CommandFailure(exit, message);
+
   switch (outcome) {
     case "succeeded":
       if (action === "off" && done !== "off" && !isTolerant) {
         const why = "a fencing that was already in progress was used instead";
-        throw fail(EXIT.error, `${node} was fenced, but may have been switched on again: ${why}`);
+        throw new CommandFailure(
+          EXIT.error,
+          `${node} was fenced, but may have been switched on again: ${why}`,
+        );
       }
       return EXIT.ok;
     case "refused":
-      throw fail(EXIT.unsafe, `fencing of ${node} was refused${addition}. Nothing was switched`);
+      throw new CommandFailure(
+        EXIT.unsafe,
+        `fencing of ${node} was refused${addition}. Nothing was switched`,
+      );
     case "failed":
-      throw fail(
+      throw new CommandFailure(
         EXIT.error,
         `fencing of ${node} FAILED${addition}. Its resources cannot start elsewhere`,
       );
     case "unknown":
-      throw fail(
+      throw new CommandFailure(
         EXIT.indeterminate,
         `whether ${node} was fenced is NOT KNOWN${addition}. It counts as not fenced`,
       );
@@ -230,7 +221,8 @@ function toleranceOf(given: Given): number {
  * Records the administrator's confirmation that a node is powered off. No fence device verifies
  * this, so the administrator must acknowledge the risk explicitly.
  */
-async function confirm(node: string, given: Given, context: ToolContext): Promise<number> {
+async function confirm(given: Given, context: ToolContext): Promise<number> {
+  const node = given.value("confirm") ?? "";
   const { cli, cibFile } = context;
   context.actsAs("fence confirm");
   const question =
@@ -249,12 +241,9 @@ async function confirm(node: string, given: Given, context: ToolContext): Promis
   return EXIT.ok;
 }
 
-/** Lists the devices that can fence `node`, or all devices if `node` is null. */
-async function listDevices(
-  node: string | null,
-  given: Given,
-  context: ToolContext,
-): Promise<number> {
+/** Lists the devices that can fence the node of `--list`, or else all devices. */
+async function listDevices(given: Given, context: ToolContext): Promise<number> {
+  const node = given.value("list");
   const cib = await fetchCib(await context.cli.client());
   if (node !== null && !nodeIds(cib).has(node)) {
     throw new CommandFailure(EXIT.notFound, `the CIB has no node ${node}. crm_node -l lists them`);
@@ -263,18 +252,13 @@ async function listDevices(
     (device) => node === null || mayFence(device, node),
   );
   const names = devices.map(({ id }) => id);
-  if (wantsXml(given)) {
-    const list = makeElement("list", { name: "fence devices", count: String(names.length) });
-    const items = names.map((text) => ({ name: "item", attributes: { name: "device" }, text }));
-    await writeResult(given, context, pacemakerTexts(context.request, list, items));
-    return EXIT.ok;
-  }
+  if (wantsXml(given)) return writeNames(given, context, deviceListing(names));
   const count = given.has("quiet") ? "" : `${plural(names.length, "fence device")} found\n`;
-  await writeResult(given, context, names.map((name) => `${name}\n`).join("") + count);
-  return EXIT.ok;
+  return writeResult(given, context, names.map((name) => `${name}\n`).join("") + count);
 }
 
-async function listTargets(id: string, _: Given, { cli }: ToolContext): Promise<number> {
+async function listTargets(given: Given, { cli }: ToolContext): Promise<number> {
+  const id = given.value("targets") ?? "";
   const cib = await fetchCib(await cli.client());
   const device = fenceDevices(cib.root).find((one) => one.id === id);
   if (device === undefined) throw noDevice(id);
@@ -292,7 +276,8 @@ function noDevice(id: string): CommandFailure {
   return new CommandFailure(EXIT.notFound, `no fence device ${id}. stonith_admin -L lists them`);
 }
 
-async function queryDevice(id: string, _: Given, { cli }: ToolContext): Promise<number> {
+async function queryDevice(given: Given, { cli }: ToolContext): Promise<number> {
+  const id = given.value("query") ?? "";
   const proofs = await (await cli.client()).rehearseFencing({ device: id });
   if (proofs.length === 0) throw noDevice(id);
   for (const { node, isProven, detail } of proofs) {
@@ -305,7 +290,8 @@ async function recordsOf(node: string, { cli }: ToolContext): Promise<readonly F
   return (await cli.client()).fenceHistory(node === "*" || node === "" ? {} : { node });
 }
 
-async function printHistory(node: string, given: Given, context: ToolContext): Promise<number> {
+async function printHistory(given: Given, context: ToolContext): Promise<number> {
+  const node = given.value("history") ?? "";
   const records = await recordsOf(node, context);
   if (given.has("quiet")) {
     const [last] = records.filter(isDone);
@@ -322,7 +308,8 @@ function isDone({ outcome }: FenceRecord): boolean {
   return outcome === "succeeded" || outcome === "confirmed";
 }
 
-async function printLast(node: string, _: Given, context: ToolContext): Promise<number> {
+async function printLast(given: Given, context: ToolContext): Promise<number> {
+  const node = given.value("last") ?? "";
   const [last] = (await recordsOf(node, context)).filter(isDone);
   const text = last === undefined ? "has never been fenced" : `last fenced at: ${timeOf(last)}`;
   context.cli.printLine(`Node ${node} ${text}`);
