@@ -25,7 +25,7 @@ export function addChangeAction<Args extends readonly unknown[]>(
   withChangeFormat(cli, command).action(
     cli.action((...args: Args) => {
       const { outputAs = "text" } = command.opts<{ readonly outputAs?: OutputAs }>();
-      return reportChange(cli, outputAs, (on) => change(on, ...args));
+      return reportChange(cli, { outputAs }, (on) => change(on, ...args));
     }),
   );
 }
@@ -44,13 +44,16 @@ export function withChangeFormat(cli: Cli, command: Command): Command {
  * Runs `change` and prints its result as text or JSON. JSON example: `{ "cib": "0.13.0", "said":
  * ["web now prefers node2"] }`, plus any fields passed to `cli.note`. `cib` is the new CIB version,
  * or null if the configuration did not change. `said` holds the text output. On failure, the JSON
- * gets an `error` field, and the error is also printed to standard error.
+ * gets an `error` field, and the error is also printed to standard error. A dry run must print
+ * its own JSON, unless it fails.
  */
 export async function reportChange(
   cli: Cli,
-  outputAs: OutputAs,
+  options: { readonly outputAs?: OutputAs; readonly dryRun?: boolean },
   change: (cli: Cli) => Promise<number>,
 ): Promise<number> {
+  const { outputAs = "text", dryRun = false } = options;
+  if (dryRun) return withJsonFailure(cli, outputAs, () => change(cli));
   if (outputAs === "text") return change(cli);
   let text = "";
   let cib: string | null = null;

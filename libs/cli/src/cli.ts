@@ -89,3 +89,17 @@ export function withOutputAs(command: Command): Command {
     new Option("--output-as <format>", "output format").choices(["text", "json"]).default("text"),
   );
 }
+
+/** The option that `withOutputAs` adds. */
+export interface OutputOption {
+  readonly outputAs: OutputAs;
+}
+
+/** Adds `--output-as`, and registers `query`, which prints both formats, as the action. */
+export function addQueryAction<Args extends readonly unknown[]>(
+  cli: Cli,
+  command: Command,
+  query: (cli: Cli, ...args: Args) => Promise<number>,
+): void {
+  withOutputAs(command).action(cli.action((...args: Args) => query(cli, ...args)));
+}

@@ -1,8 +1,8 @@
 export {
   addChangeAction,
   reportChange,
-  withJsonFailure,
   withChangeFormat,
+  withJsonFailure,
 } from "./change-output.ts";
 export { readCibFile, printEvaluationTime } from "./cib/cib-file.ts";
 export { endOfLifetime, endOfSpan } from "./cib/move-lifetime.ts";
@@ -10,8 +10,8 @@ export { fetchCib } from "./cib/live-cib.ts";
 export { activityOf, awaitActivity, failedResources } from "./cib/resource-activity.ts";
 export { fetchDecision, fetchTransition } from "./cib/fetch-scheduler-decision.ts";
 export type { FetchedDecision } from "./cib/fetch-scheduler-decision.ts";
-export { createCli, withOutputAs, writeWarnings } from "./cli.ts";
-export type { Cli, CliRun, OutputAs } from "./cli.ts";
+export { addQueryAction, createCli, withOutputAs, writeWarnings } from "./cli.ts";
+export type { Cli, CliRun, OutputAs, OutputOption } from "./cli.ts";
 export { callOrFallback } from "./connection/call-or-fallback.ts";
 export { connectTo } from "./connection/connect.ts";
 export { readContexts, writeContexts } from "./connection/context-file.ts";
@@ -32,6 +32,6 @@ export { defectLine, keepDetails } from "./failure/defect-report.ts";
 export { CommandFailure, EXIT, exitOfCode } from "./failure/exit-code.ts";
 export { explainError } from "./failure/explain-error.ts";
 export type { Failed } from "./failure/explain-error.ts";
-export { parseNumber, parseSeconds } from "./option-values.ts";
+export { collectValues, parseNumber, parseSeconds } from "./option-values.ts";
 export { pollUntil } from "./poll-until.ts";
 export { withTimeout } from "./with-timeout.ts";

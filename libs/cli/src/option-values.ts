@@ -15,3 +15,8 @@ export function parseSeconds(text: string): number {
   if (ms !== null && ms <= 86_400_000) return ms / 1_000;
   throw new InvalidArgumentError("Give 0 to 86400 seconds, or a duration such as 5min.");
 }
+
+/** Collects the values of an option that may be repeated. */
+export function collectValues(value: string, before: readonly string[] = []): readonly string[] {
+  return [...before, value];
+}

@@ -15,7 +15,7 @@ export async function writeOutputFile(
   content: string,
   environment: CliEnvironment,
 ): Promise<void> {
-  await write(file, content, { environment, how: "writeFile" });
+  await write(file, content, environment, (path) => environment.writeFile(path, content));
 }
 
 /** Like `writeOutputFile`, but atomic: a failed write leaves the previous content intact. */
@@ -24,7 +24,7 @@ export async function replaceOutputFile(
   content: string,
   environment: CliEnvironment,
 ): Promise<void> {
-  await write(file, content, { environment, how: "replaceFile" });
+  await write(file, content, environment, (path) => environment.replaceFile(path, content));
 }
 
 /**
@@ -36,25 +36,21 @@ export async function replacePublicFile(
   content: string,
   environment: CliEnvironment,
 ): Promise<void> {
-  const replaceFile = (path: string, text: string): Promise<void> =>
-    environment.replaceFile(path, text, { keepsOwner: true, mode: 0o644 });
-  await write(file, content, { environment: { ...environment, replaceFile }, how: "replaceFile" });
-}
-
-interface WriteMethod {
-  readonly environment: CliEnvironment;
-  readonly how: "writeFile" | "replaceFile";
+  await write(file, content, environment, (path) =>
+    environment.replaceFile(path, content, { keepsOwner: true, mode: 0o644 }),
+  );
 }
 
 async function write(
   file: string,
   content: string,
-  { environment, how }: WriteMethod,
+  environment: CliEnvironment,
+  store: (path: string) => Promise<void>,
 ): Promise<void> {
   if (file === "-") return environment.write(content);
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, file);
   try {
-    await environment[how](path, content);
+    await store(path);
   } catch (error) {
     throw new CommandFailure(
       EXIT.cannotCreate,

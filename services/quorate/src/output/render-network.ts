@@ -1,5 +1,6 @@
 /** Formats the cluster network, and changes to it, as text. Pure. */
 import type { ClusterNetwork, NetworkLink } from "@quorate/core";
+import { alignColumns } from "./align-columns.ts";
 
 /** Renders a table with a row per node and a column per link, followed by ports and timers. */
 export function renderNetwork({ nodes, links, ports, times }: ClusterNetwork): string {
@@ -13,7 +14,7 @@ export function renderNetwork({ nodes, links, ports, times }: ClusterNetwork): s
   ];
   const { nats, routes, control } = ports;
   return [
-    ...aligned(table),
+    ...alignColumns(table),
     "",
     ...links.map((link) => `Link ${linkText(link)}`),
     `Ports: ${nats} (nats-server), ${routes} (between nats-servers), ${control} (control)`,
@@ -55,14 +56,4 @@ export function networkChanges(before: ClusterNetwork, after: ClusterNetwork): s
 
 function linkText({ name, port, multicast }: NetworkLink): string {
   return `${name}, port ${port}${multicast === undefined ? "" : `, group ${multicast}`}`;
-}
-
-function aligned(table: readonly (readonly string[])[]): string[] {
-  const widths = (table[0] ?? []).map((_, at) => Math.max(...table.map((row) => row[at]!.length)));
-  return table.map((row) =>
-    row
-      .map((cell, at) => cell.padEnd(widths[at]!))
-      .join("  ")
-      .trimEnd(),
-  );
 }

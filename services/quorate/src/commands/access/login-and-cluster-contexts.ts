@@ -11,6 +11,7 @@ import {
   writeContexts,
 } from "@quorate/cli";
 import type { Command } from "commander";
+import { alignColumns } from "../../output/align-columns.ts";
 
 /** The reserved context name for the local node. */
 const LOCAL = "local";
@@ -87,15 +88,7 @@ async function list(cli: Cli): Promise<number> {
     return EXIT.ok;
   }
   const all = [["  NAME", "CLUSTER", "USER", "ADDRESS"], ...rows];
-  const widths = [0, 1, 2].map((at) => Math.max(...all.map((row) => (row[at] ?? "").length)));
-  for (const row of all) {
-    cli.printLine(
-      row
-        .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-        .join("  ")
-        .trimEnd(),
-    );
-  }
+  for (const line of alignColumns(all)) cli.printLine(line);
   return EXIT.ok;
 }
 

@@ -15,14 +15,14 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
-  type OutputAs,
+  type OutputOption,
   addChangeAction,
+  addQueryAction,
   callOrFallback,
   fetchCib,
   findContext,
-  readContexts,
-  withOutputAs,
   parseDuration,
+  readContexts,
 } from "@quorate/cli";
 import { type Command, InvalidArgumentError } from "commander";
 
@@ -45,12 +45,9 @@ export function addUserCommands(program: Command, cli: Cli): void {
       VALID_MINUTES,
     );
   addChangeAction(cli, addition, add);
-  withOutputAs(user.command("list").description("list users with their roles and keys")).action(
-    cli.action(({ outputAs }: { outputAs: OutputAs }) => list(cli, outputAs)),
-  );
-  withOutputAs(user.command("whoami").description("show your own name and role")).action(
-    cli.action(({ outputAs }: { outputAs: OutputAs }) => whoAmI(cli, outputAs)),
-  );
+  const listing = user.command("list").description("list users with their roles and keys");
+  addQueryAction(cli, listing, list);
+  addQueryAction(cli, user.command("whoami").description("show your own name and role"), whoAmI);
   const removal = user
     .command("remove <name>")
     .description("revoke all of a user's access immediately");
@@ -124,7 +121,7 @@ async function storeOf(cli: Cli): Promise<UserStore> {
   };
 }
 
-async function whoAmI(cli: Cli, outputAs: OutputAs): Promise<number> {
+async function whoAmI(cli: Cli, { outputAs }: OutputOption): Promise<number> {
   const identity = await (await cli.client()).whoAmI();
   const { user, roles } = identity;
   if (outputAs === "json") cli.printJson(identity);
@@ -136,7 +133,7 @@ async function whoAmI(cli: Cli, outputAs: OutputAs): Promise<number> {
   return EXIT.ok;
 }
 
-async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
+async function list(cli: Cli, { outputAs }: OutputOption): Promise<number> {
   const store = await storeOf(cli);
   const rows = (await usersOf(cli)).map(({ name, roles, keys }) => ({
     name,

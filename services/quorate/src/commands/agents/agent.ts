@@ -11,9 +11,9 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
-  type OutputAs,
+  type OutputOption,
+  addQueryAction,
   columnsOf,
-  withOutputAs,
 } from "@quorate/cli";
 import { installHint } from "@quorate/core";
 import { localFamily } from "@quorate/machine/agents";
@@ -32,29 +32,19 @@ const LIST_HELP = "\nClasses: ocf (default), stonith (fence agents), systemd, ls
 
 export function addAgentCommands(program: Command, cli: Cli): void {
   const agent = program.command("agent").description("show installed agents and their parameters");
-  withOutputAs(
-    agent
-      .command("list [class]")
-      .description("list agents with a short description")
-      .usage("[options] [CLASS[:PROVIDER]]")
-      .addHelpText("after", LIST_HELP),
-  ).action(
-    cli.action((given: string | undefined, { outputAs }: { readonly outputAs: OutputAs }) =>
-      listAgents(cli, given ?? "ocf", outputAs),
-    ),
-  );
-  withOutputAs(
-    agent
-      .command("describe <agent>")
-      .description("show the parameters and operations of an agent, such as ocf:heartbeat:IPaddr2"),
-  ).action(
-    cli.action((given: string, { outputAs }: { readonly outputAs: OutputAs }) =>
-      describeAgent(cli, given, outputAs),
-    ),
-  );
+  const list = agent
+    .command("list [class]")
+    .description("list agents with a short description")
+    .usage("[options] [CLASS[:PROVIDER]]")
+    .addHelpText("after", LIST_HELP);
+  addQueryAction(cli, list, listAgents);
+  const describe = agent
+    .command("describe <agent>")
+    .description("show the parameters and operations of an agent, such as ocf:heartbeat:IPaddr2");
+  addQueryAction(cli, describe, describeAgent);
 }
 
-async function listAgents(cli: Cli, given: string, outputAs: OutputAs): Promise<number> {
+async function listAgents(cli: Cli, given = "ocf", { outputAs }: OutputOption): Promise<number> {
   const [first = "", provider = "", ...more] = given.split(":");
   const standard = AGENT_CLASSES.find((one) => one === first.toLowerCase());
   if (standard === undefined || more.length > 0 || (provider !== "" && standard !== "ocf")) {
@@ -112,7 +102,7 @@ async function* fetchMetaData(
   }
 }
 
-async function describeAgent(cli: Cli, given: string, outputAs: OutputAs): Promise<number> {
+async function describeAgent(cli: Cli, given: string, { outputAs }: OutputOption): Promise<number> {
   const name = await agentNamed(cli, given);
   const [standard = "", type = ""] = name.split(":");
   const metaData = await metaDataOf(cli.environment, name);

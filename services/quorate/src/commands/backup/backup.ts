@@ -22,7 +22,6 @@ import {
   replaceOutputFile,
   reportChange,
   withChangeFormat,
-  withJsonFailure,
 } from "@quorate/cli";
 import { countText, issueLine } from "@quorate/terminal";
 import { QuorateError, SHARED_SINKS_LEVEL, isMaskedSink } from "@quorate/core";
@@ -64,12 +63,9 @@ export function addBackupCommands(program: Command, cli: Cli): void {
     .option("--dry-run", "show what would change, but change nothing")
     .option("--force", "restore even a partial backup, or another cluster's")
     .action(
-      cli.action((file: string, options: RestoreOptions) => {
-        const { dryRun = false, outputAs = "text" } = options;
-        const work = (on: Cli): Promise<number> => restore(on, file, options);
-        if (dryRun) return withJsonFailure(cli, outputAs, () => work(cli));
-        return reportChange(cli, outputAs, work);
-      }),
+      cli.action((file: string, options: RestoreOptions) =>
+        reportChange(cli, options, (on) => restore(on, file, options)),
+      ),
     );
 }
 

@@ -11,7 +11,6 @@ import {
   DEFAULT_PORTS,
   DOCUMENTS_LEVEL,
   networkText,
-  parseNetwork,
   retryStale,
   withoutFormer,
 } from "@quorate/core";
@@ -22,6 +21,7 @@ import { environmentBeside } from "../configuration/environment-file.ts";
 import { networkChanges } from "../../output/render-network.ts";
 import type { BootstrapMachine } from "./bootstrap-machine.ts";
 import { findNode } from "./node-files.ts";
+import { NETWORK_DOCUMENT, fetchNetwork } from "../network/stored-network.ts";
 
 export interface Adopted {
   readonly cluster: string;
@@ -36,7 +36,6 @@ interface Adoption {
   readonly machine: BootstrapMachine;
 }
 
-const DOCUMENT = "network";
 const CONFIG_FILE = `${CONFIG_DIRECTORY}/quorate.yaml`;
 const BUS_FILE = `${CONFIG_DIRECTORY}/nats-server.conf`;
 const BUS_UNIT = "quorate-nats-server";
@@ -121,7 +120,7 @@ async function requireAdoptable({ client, config, machine }: Adoption): Promise<
 async function commonNetwork({ client, config }: Adoption): Promise<ClusterNetwork> {
   const { networkOfConfig } = await import("@quorate/runtime");
   const own = networkOfConfig(config, await portsOf(config));
-  const kept = await readNetwork(client);
+  const kept = await fetchNetwork(client);
   if (kept === null) {
     const network = { ...own, former: own.nodes.map(({ name }) => name) };
     const unknownNodes = (await client.status()).nodes.filter(
@@ -132,7 +131,7 @@ async function commonNetwork({ client, config }: Adoption): Promise<ClusterNetwo
       const message = `quorate.yaml does not list ${names}: correct \`nodes\` there first`;
       throw new CommandFailure(EXIT.configuration, message);
     }
-    const change = { name: DOCUMENT, expected: 0, text: networkText(network) };
+    const change = { name: NETWORK_DOCUMENT, expected: 0, text: networkText(network) };
     await client.putDocument({ ...change, by: `\`quorate init --adopt\` on ${config.node}` });
     return network;
   }
@@ -185,17 +184,6 @@ async function writeFiles(config: QuorateConfig, network: ClusterNetwork): Promi
   await runtime.writeDurable(CONFIG_FILE, runtime.adoptedText(text), 0o644);
 }
 
-async function readNetwork(
-  client: QuorateClient,
-): Promise<{ readonly network: ClusterNetwork; readonly version: number } | null> {
-  const kept = await client.getDocument(DOCUMENT);
-  if (kept === null) return null;
-  const parsed = parseNetwork(kept.text);
-  if (parsed.ok) return { network: parsed.value, version: kept.version };
-  const message = `cannot parse the cluster's network configuration: ${parsed.error.join("; ")}`;
-  throw new CommandFailure(EXIT.badData, message);
-}
-
 /**
  * Records in the cluster that this node is converted, and returns the nodes that are not converted
  * yet. Retries on failure, because the services have just restarted and may have no leader yet.
@@ -204,11 +192,11 @@ async function markAdopted(client: QuorateClient, node: string): Promise<readonl
   const left = await pollUntil(
     () =>
       retryStale(async () => {
-        const kept = await readNetwork(client);
+        const kept = await fetchNetwork(client);
         if (kept === null) return null;
         const { version: expected, network } = kept;
         const changed = withoutFormer(network, node);
-        const change = { name: DOCUMENT, expected, text: networkText(changed) };
+        const change = { name: NETWORK_DOCUMENT, expected, text: networkText(changed) };
         await client.putDocument({ ...change, by: `\`quorate init --adopt\` on ${node}` });
         return changed.former ?? [];
       }),

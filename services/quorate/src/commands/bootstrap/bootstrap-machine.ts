@@ -1,6 +1,6 @@
 /** The host checks and actions that `quorate init` and `join` need. */
+import { existsSync } from "node:fs";
 import { createSocket } from "node:dgram";
-import { access } from "node:fs/promises";
 import { createServer, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -18,11 +18,11 @@ import {
   type NodeLayout,
   isActive,
   restartServices,
-  run,
   startUnits,
   systemctl,
   unitVariables,
 } from "./systemd-units.ts";
+import { runSystemProgram } from "../run-system-program.ts";
 
 export interface BootstrapMachine extends Machine {
   addresses(): readonly OwnAddress[];
@@ -59,6 +59,7 @@ export const DISTRIBUTION_BUS = "nats-server.service";
  */
 const PORT_TRIES = 20;
 const PORT_PAUSE_MS = 100;
+const SS_MS = 90_000;
 
 export function bootstrapMachine(): BootstrapMachine {
   const units = { startUnits, restartServices, isActive, unitVariables };
@@ -97,7 +98,7 @@ async function addressTowards(address: string): Promise<string | null> {
 }
 
 async function obstacles(ports: BusPorts): Promise<readonly string[]> {
-  const missing = await missingPrerequisites();
+  const missing = missingPrerequisites();
   if (missing.length > 0) return missing;
   const inUse = await stopDistributionBus();
   return inUse === null ? takenPorts(ports) : [inUse];
@@ -105,7 +106,7 @@ async function obstacles(ports: BusPorts): Promise<readonly string[]> {
 
 /** Like `obstacles`, but leaves Debian's default nats-server running. */
 export async function foreseenObstacles(ports: BusPorts): Promise<readonly string[]> {
-  const missing = await missingPrerequisites();
+  const missing = missingPrerequisites();
   if (missing.length > 0) return missing;
   if (!(await isActive(DISTRIBUTION_BUS))) return takenPorts(ports);
   const inUse = await distributionBusUse();
@@ -113,19 +114,17 @@ export async function foreseenObstacles(ports: BusPorts): Promise<readonly strin
   return inUse === null ? takenPorts({ ...ports, tcp }) : [inUse];
 }
 
-async function missingPrerequisites(): Promise<readonly string[]> {
+function missingPrerequisites(): readonly string[] {
   if (process.getuid?.() !== 0) return ["this command must be run as root"];
   const found: string[] = [];
-  if (!(await isThere("/run/systemd/system"))) {
+  if (!existsSync("/run/systemd/system")) {
     const advice = "write quorate.yaml by hand, based on the example deploy/quorate.yaml";
     found.push(`this command needs systemd, which is not running here: ${advice}`);
   }
-  const targets = UNIT_DIRECTORIES.map((directory) => isThere(`${directory}/quorate.target`));
-  if (!(await Promise.all(targets)).includes(true)) {
+  if (!UNIT_DIRECTORIES.some((directory) => existsSync(`${directory}/quorate.target`))) {
     found.push("the systemd units are not installed: run `quorate install` first");
   }
-  const servers = NATS_SERVER_DIRECTORIES.map((directory) => isThere(`${directory}/nats-server`));
-  if (!(await Promise.all(servers)).includes(true)) {
+  if (!NATS_SERVER_DIRECTORIES.some((directory) => existsSync(`${directory}/nats-server`))) {
     const remedy =
       localFamily() === "debian"
         ? installCommand("debian", "nats-server")
@@ -170,7 +169,7 @@ export async function stopDistributionBus(): Promise<string | null> {
 }
 
 async function distributionBusUse(): Promise<string | null> {
-  const { stdout } = await run("ss", ["-Hntp", "state", "established"]);
+  const { stdout } = await runSystemProgram("ss", ["-Hntp", "state", "established"], SS_MS);
   const clients = stdout.split("\n").filter((line) => line.includes('("nats-server",')).length;
   if (clients > 0) {
     const advice = "move it to other ports and another unit, or stop it";
@@ -208,15 +207,8 @@ async function portText(
 ): Promise<string> {
   if (code !== "EADDRINUSE") return `${protocol} port ${port} cannot be opened (${code})`;
   const flag = protocol === "tcp" ? "-Hlntp" : "-Hlnup";
-  const { stdout } = await run("ss", [flag, `sport = :${port}`]);
+  const { stdout } = await runSystemProgram("ss", [flag, `sport = :${port}`], SS_MS);
   const user = /users:\(\("([^"]+)",pid=(\d+)/.exec(stdout);
   const who = user === null ? "" : ` by ${user[1]} (process ${user[2]})`;
   return `${protocol} port ${port} is in use${who}: stop the process that uses it`;
-}
-
-async function isThere(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }

@@ -12,6 +12,7 @@ import {
 import type { BootstrapMachine } from "./bootstrap-machine.ts";
 import { type ExistingNode, findNode, pathsOf, writeNodeFiles } from "./node-files.ts";
 import { chooseAddress, chooseName, readLinks } from "./node-identity.ts";
+import { usage } from "../import/import-options.ts";
 
 export interface InitOptions {
   readonly cluster?: string;
@@ -121,8 +122,4 @@ async function waitUntilOnline(client: QuorateClient): Promise<void> {
 export function accept<T>(result: { ok: true; value: T } | { ok: false; error: string }): T {
   if (result.ok) return result.value;
   throw usage(result.error);
-}
-
-function usage(message: string): CommandFailure {
-  return new CommandFailure(EXIT.usage, message);
 }

@@ -5,6 +5,7 @@ import {
   CommandFailure,
   EXIT,
   addChangeAction,
+  collectValues,
   exitOfCode,
   pollUntil,
 } from "@quorate/cli";
@@ -47,17 +48,13 @@ export function addInitCommands(
   cli: Cli,
   machine: () => BootstrapMachine = bootstrapMachine,
 ): void {
-  const collect = (value: string, before: readonly string[] = []): readonly string[] => [
-    ...before,
-    value,
-  ];
   const initCommand = program
     .command("init")
     .description("create a cluster on this machine for others to join")
     .option("--cluster <name>", "cluster name (default: quorate)")
     .option("--node <name>", "node name (default: the host name)")
     .option("--address <address>", "address at which other nodes reach this one")
-    .option("--link <name=address>", "address on an additional network (repeatable)", collect)
+    .option("--link <name=address>", "address on an additional network (repeatable)", collectValues)
     .option("--pause-tolerance <time>", "how long a node may pause (default: by platform)")
     .option("--single-process", SINGLE_PROCESS_HELP)
     .option("--adopt", "convert this node's cluster, which is configured in files")
@@ -71,7 +68,7 @@ export function addInitCommands(
     .requiredOption("--token <token>", "join token from `quorate init` or `quorate token`")
     .option("--node <name>", "node name (default: the host name)")
     .option("--address <address>", "address at which other nodes reach this one")
-    .option("--link <name=address>", "address on an additional network (repeatable)", collect)
+    .option("--link <name=address>", "address on an additional network (repeatable)", collectValues)
     .option("--replace", "replace the existing node of the same name")
     .option("--witness", "join as a witness, which votes but runs no resources")
     .option("--single-process", SINGLE_PROCESS_HELP)

@@ -1,6 +1,7 @@
 /** Starts, restarts and inspects the node's systemd units. */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import type { RunResult } from "@quorate/runtime";
+import { runSystemProgram } from "../run-system-program.ts";
 
 export interface NodeLayout {
   /** A witness only votes. */
@@ -111,11 +112,5 @@ function startFailure({ timedOut, spawnError, stderr, code, signal }: RunResult)
 }
 
 export function systemctl(...args: readonly string[]): Promise<RunResult> {
-  return run("systemctl", args);
-}
-
-export async function run(command: string, args: readonly string[]): Promise<RunResult> {
-  const { runProcess } = await import("@quorate/runtime");
-  const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
-  return runProcess({ command, args, env, timeoutMs: SYSTEMCTL_MS }).result;
+  return runSystemProgram("systemctl", args, SYSTEMCTL_MS);
 }

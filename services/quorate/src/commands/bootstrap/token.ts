@@ -4,15 +4,16 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
-  type OutputAs,
+  type OutputOption,
   addChangeAction,
-  withOutputAs,
+  addQueryAction,
 } from "@quorate/cli";
 import { JOIN_TOKENS_LEVEL } from "@quorate/core";
 import { type JoinToken, unexpiredTokens, withoutToken } from "@quorate/policy-engine";
 import type { Command } from "commander";
 import { TOKEN_ID, expiryText, joinCommand } from "./create-join-token.ts";
 import { changeTokens, readTokens, revokeAllTokens } from "./join-token-list.ts";
+import { alignColumns } from "../../output/align-columns.ts";
 
 const HOURS_MAX = 8_760;
 const HELP =
@@ -36,9 +37,7 @@ export function addTokenCommands(program: Command, cli: Cli): void {
     .option("--hours <number>", "how long the token is valid", "24")
     .option("--once", "make the token single-use");
   addChangeAction(cli, creation, create);
-  withOutputAs(token.command("list").description("list unexpired join tokens")).action(
-    cli.action(({ outputAs }: { outputAs: OutputAs }) => list(cli, outputAs)),
-  );
+  addQueryAction(cli, token.command("list").description("list unexpired join tokens"), list);
   const revocation = token
     .command("revoke [id-or-token]")
     .description("revoke a join token")
@@ -72,7 +71,7 @@ async function refuseOnWorkstation(cli: Cli): Promise<void> {
   );
 }
 
-async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
+async function list(cli: Cli, { outputAs }: OutputOption): Promise<number> {
   const stored = await readTokens(await cli.client());
   const tokens = unexpiredTokens(stored.list, cli.environment.wallMs());
   if (outputAs === "json") {
@@ -99,14 +98,7 @@ function tableOf(tokens: readonly JoinToken[]): readonly string[] {
     token.createdBy,
     token.usedBy.join(", "),
   ]);
-  const rows = [head, ...body];
-  const widths = head.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
-  return rows.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column]!))
-      .join("  ")
-      .trimEnd(),
-  );
+  return alignColumns([head, ...body]);
 }
 
 function useText({ once, usedBy }: JoinToken): string {

@@ -32,7 +32,8 @@ export async function machineProblems(
  * was copied from another node and still names that node.
  */
 function foreignAddresses({ node, nodes, membership }: QuorateConfig): Found[] {
-  const own = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(addressOf)));
+  const interfaces = Object.values(networkInterfaces()).flatMap((all = []) => all);
+  const own = new Set(interfaces.map(({ address }) => address));
   const found: Found[] = [];
   const check = (address: string | undefined, path: ConfigPath): void => {
     if (address === undefined || isIP(address) === 0 || isOwn(address, own)) return;
@@ -45,10 +46,6 @@ function foreignAddresses({ node, nodes, membership }: QuorateConfig): Found[] {
     check(addresses[node], ["membership", "links", at, "addresses", node]);
   }
   return found;
-}
-
-function addressOf({ address }: { readonly address: string }): string {
-  return address;
 }
 
 function isOwn(address: string, own: ReadonlySet<string>): boolean {
@@ -101,11 +98,7 @@ async function runningCib(run: string, environment: CliEnvironment): Promise<str
   if (!(await exists(address.replace(/^unix:/, "")))) return null;
   try {
     const client = await environment.connect(address);
-    try {
-      return (await client.cibQuery("all")).xml;
-    } finally {
-      client.close();
-    }
+    return (await client.cibQuery("all").finally(() => client.close())).xml;
   } catch {
     return null; // an unreachable service is not a configuration problem
   }

@@ -1,6 +1,6 @@
 /** `quorate cib history`, `diff` and `revert`: list, compare and undo configuration changes. */
 import { type CibVersion, configChangeText, epochText, formatVersion } from "@quorate/cib";
-import { type Cli, EXIT, type OutputAs, parseNumber, withOutputAs } from "@quorate/cli";
+import { type Cli, EXIT, type OutputAs, addQueryAction, parseNumber } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import type { Revision } from "@quorate/wire";
@@ -17,24 +17,18 @@ const LISTED = 20;
 const VERSION_HELP = "a version from `quorate cib history`, such as 0.42 or 42";
 
 export function addCibHistoryCommands(cib: Command, cli: Cli): void {
-  withOutputAs(
-    cib
-      .command("history")
-      .description("list configuration changes with their old and new values, newest first")
-      .option("-n, --count <count>", "how many to list; 0 lists all", parseNumber, LISTED),
-  ).action(cli.action((options: ListOptions) => list(cli, options)));
-  withOutputAs(
-    cib
-      .command("diff")
-      .description("compare two versions of the configuration; exit 1 if they differ")
-      .argument("<from>", VERSION_HELP, parseVersion)
-      .argument("[to]", "the other version (default: the current one)", parseVersion)
-      .option("--xml", "compare the XML instead of the crmsh text"),
-  ).action(
-    cli.action((from: TypedVersion, to: TypedVersion | undefined, options: DiffOptions) =>
-      diff(cli, { from, to }, options),
-    ),
-  );
+  const history = cib
+    .command("history")
+    .description("list configuration changes with their old and new values, newest first")
+    .option("-n, --count <count>", "how many to list; 0 lists all", parseNumber, LISTED);
+  addQueryAction(cli, history, list);
+  const comparison = cib
+    .command("diff")
+    .description("compare two versions of the configuration; exit 1 if they differ")
+    .argument("<from>", VERSION_HELP, parseVersion)
+    .argument("[to]", "the other version (default: the current one)", parseVersion)
+    .option("--xml", "compare the XML instead of the crmsh text");
+  addQueryAction(cli, comparison, diff);
   const command = cib
     .command("revert")
     .description("restore the configuration of an earlier version")
@@ -91,12 +85,13 @@ interface DiffOptions {
 
 async function diff(
   cli: Cli,
-  typed: { readonly from: TypedVersion; readonly to: TypedVersion | undefined },
+  first: TypedVersion,
+  second: TypedVersion | undefined,
   { xml = false, outputAs }: DiffOptions,
 ): Promise<number> {
   const client = await cli.client();
-  const from = await resolve(client, typed.from);
-  const other = typed.to === undefined ? {} : { to: await resolve(client, typed.to) };
+  const from = await resolve(client, first);
+  const other = second === undefined ? {} : { to: await resolve(client, second) };
   const found = await client.cibDiff({ from, ...other });
   const { changes } = found;
   const names = { from: epochText(from), to: epochText(found.to) };

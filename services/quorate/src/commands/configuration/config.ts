@@ -1,6 +1,6 @@
 /** `quorate config verify`: reports every problem in quorate.yaml. Needs no running services. */
 import { resolve } from "node:path";
-import { type Cli, type CliEnvironment, EXIT, type OutputAs, withOutputAs } from "@quorate/cli";
+import { type Cli, type CliEnvironment, EXIT, type OutputAs, addQueryAction } from "@quorate/cli";
 import { countText, visibleLine } from "@quorate/terminal";
 import type { ConfigProblem } from "@quorate/runtime";
 import type { Command } from "commander";
@@ -17,18 +17,15 @@ interface VerifyOptions {
 export function addConfigCommands(program: Command, cli: Cli): void {
   const config = program.command("config").description("check or prepare a node's configuration");
   addConfigPrepareCommand(config, cli);
-  withOutputAs(
-    config
-      .command("verify [file]")
-      .description(
-        "check quorate.yaml and the files it refers to before a restart or reload; " +
-          "exit 78 if the services cannot use it",
-      )
-      .option("--strict", "exit 78 on warnings too")
-      .option("-q, --quiet", "print only problems"),
-  ).action(
-    cli.action((file: string | undefined, options: VerifyOptions) => verify(cli, file, options)),
-  );
+  const command = config
+    .command("verify [file]")
+    .description(
+      "check quorate.yaml and the files it refers to before a restart or reload; " +
+        "exit 78 if the services cannot use it",
+    )
+    .option("--strict", "exit 78 on warnings too")
+    .option("-q, --quiet", "print only problems");
+  addQueryAction(cli, command, verify);
 }
 
 async function verify(

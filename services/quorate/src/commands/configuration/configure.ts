@@ -10,7 +10,6 @@ import {
   readInputFile,
   reportChange,
   withChangeFormat,
-  withJsonFailure,
 } from "@quorate/cli";
 import { type ChangeMode, metaIntent } from "@quorate/operations";
 import { type ReadStatements, readArguments, readStatements } from "@quorate/dialects";
@@ -69,11 +68,8 @@ export function addConfigureCommand(program: Command, cli: Cli): void {
     .addHelpText("after", FORMS)
     .action(
       cli.action((words: readonly string[], options: ConfigureOptions) => {
-        const { dryRun = false, outputAs = "text" } = options;
-        const work = (on: Cli): Promise<number> => configure(on, words, options);
-        const isPlan = dryRun && !READING.has(words[0] ?? "");
-        if (isPlan) return withJsonFailure(cli, outputAs, () => work(cli));
-        return reportChange(cli, outputAs, work);
+        const dryRun = options.dryRun === true && !READING.has(words[0] ?? "");
+        return reportChange(cli, { ...options, dryRun }, (on) => configure(on, words, options));
       }),
     );
 }

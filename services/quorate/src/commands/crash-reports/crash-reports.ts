@@ -4,11 +4,11 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
-  type OutputAs,
+  type OutputOption,
   addChangeAction,
+  addQueryAction,
   fetchCib,
   pollUntil,
-  withOutputAs,
 } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
 import {
@@ -52,14 +52,12 @@ export function addCrashReportsCommands(program: Command, cli: Cli): void {
     .command("status")
     .description("show which nodes each node's crash reports reach")
     .addHelpText("after", EXIT_HELP);
-  withOutputAs(status).action(
-    cli.action(async ({ outputAs }: { readonly outputAs: OutputAs }) => {
-      const state = await readState(await cli.client());
-      if (outputAs === "json") cli.printJson(state);
-      else for (const line of renderCrashReports(state)) cli.print(line);
-      return isWorking(state) ? EXIT.ok : EXIT.error;
-    }),
-  );
+  addQueryAction(cli, status, async (_, { outputAs }: OutputOption) => {
+    const state = await readState(await cli.client());
+    if (outputAs === "json") cli.printJson(state);
+    else for (const line of renderCrashReports(state)) cli.print(line);
+    return isWorking(state) ? EXIT.ok : EXIT.error;
+  });
 }
 
 async function enable(cli: Cli): Promise<number> {

@@ -7,10 +7,10 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
+  addQueryAction,
   callOrFallback,
   fetchCib,
   readCibFile,
-  withOutputAs,
 } from "@quorate/cli";
 import { alarmLine, localTimeText } from "@quorate/terminal";
 import { type FailoverBudget, type NoticeSettings, budgetOf } from "@quorate/policy-engine";
@@ -26,17 +26,11 @@ interface Options {
 }
 
 export function addBudgetCommand(program: Command, cli: Cli): void {
-  withOutputAs(
-    program
-      .command("budget [group]")
-      .description("show the worst-case failover time and the last measured one")
-      .option(
-        "-f, --file <file>",
-        "use this CIB (- for standard input) instead of the running one",
-      ),
-  ).action(
-    cli.action((group: string | undefined, options: Options) => printBudget(cli, group, options)),
-  );
+  const command = program
+    .command("budget [group]")
+    .description("show the worst-case failover time and the last measured one")
+    .option("-f, --file <file>", "use this CIB (- for standard input) instead of the running one");
+  addQueryAction(cli, command, printBudget);
 }
 
 async function printBudget(

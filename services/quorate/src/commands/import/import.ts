@@ -1,5 +1,12 @@
 /** `quorate import`: generates a node's configuration from Heartbeat 2 or Corosync files. */
-import { type Cli, EXIT, type OutputAs, withJsonFailure, withOutputAs } from "@quorate/cli";
+import {
+  type Cli,
+  EXIT,
+  type OutputOption,
+  addQueryAction,
+  collectValues,
+  withJsonFailure,
+} from "@quorate/cli";
 import type { Command } from "commander";
 import { importCluster } from "./import-cluster.ts";
 import type { ImportOptions } from "./import-options.ts";
@@ -14,51 +21,44 @@ export function addImportCommand(
   cli: Cli,
   machine: () => Machine = localMachine,
 ): void {
-  const collect = (value: string, before: readonly string[] = []): readonly string[] => [
-    ...before,
-    value,
-  ];
-  withOutputAs(
-    program
-      .command("import")
-      .description("generate this node's configuration from Heartbeat 2 or Corosync files")
-      .option("--ha-cf <file>", "Heartbeat's configuration")
-      .option("--authkeys <file>", "Heartbeat's keys")
-      .option("--corosync-conf <file>", "Corosync's configuration")
-      .option("--authkey <file>", "Corosync's key")
-      .option(
-        "--cib <file>",
-        "the old cluster's CIB (- for standard input); old schemas are upgraded",
-      )
-      .option(
-        "--sbd-config <file>",
-        "settings of sbd (default: /etc/sysconfig/sbd or /etc/default/sbd, if sbd is in use)",
-      )
-      .option("--node <name>", "node to generate files for (default: this machine)")
-      .option("--cluster <name>", "cluster name (default: the old name)")
-      .option(
-        "--address <node=address>",
-        "a node's address, if DNS does not have it; repeat for a second network",
-        collect,
-      )
-      .option(
-        "--witness <name=address>",
-        "add a witness, which votes but runs no resources",
-        collect,
-      )
-      .option(
-        "--keep-times",
-        "keep the old cluster's dead time, which also delays failover after a power loss",
-      )
-      .requiredOption("--output-dir <dir>", "output directory; the services read /etc/quorate")
-      .addHelpText("after", HELP),
-  ).action(
-    cli.action(async (options: ImportOptions & { readonly outputAs: OutputAs }) => {
-      const work = (): Promise<ImportReport> => importCluster(cli, options, machine());
-      const report = await withJsonFailure(cli, options.outputAs, work);
-      if (options.outputAs === "json") cli.printJson(reportJson(report));
-      else cli.printText(reportText(report));
-      return EXIT.ok;
-    }),
-  );
+  const command = program
+    .command("import")
+    .description("generate this node's configuration from Heartbeat 2 or Corosync files")
+    .option("--ha-cf <file>", "Heartbeat's configuration")
+    .option("--authkeys <file>", "Heartbeat's keys")
+    .option("--corosync-conf <file>", "Corosync's configuration")
+    .option("--authkey <file>", "Corosync's key")
+    .option(
+      "--cib <file>",
+      "the old cluster's CIB (- for standard input); old schemas are upgraded",
+    )
+    .option(
+      "--sbd-config <file>",
+      "settings of sbd (default: /etc/sysconfig/sbd or /etc/default/sbd, if sbd is in use)",
+    )
+    .option("--node <name>", "node to generate files for (default: this machine)")
+    .option("--cluster <name>", "cluster name (default: the old name)")
+    .option(
+      "--address <node=address>",
+      "a node's address, if DNS does not have it; repeat for a second network",
+      collectValues,
+    )
+    .option(
+      "--witness <name=address>",
+      "add a witness, which votes but runs no resources",
+      collectValues,
+    )
+    .option(
+      "--keep-times",
+      "keep the old cluster's dead time, which also delays failover after a power loss",
+    )
+    .requiredOption("--output-dir <dir>", "output directory; the services read /etc/quorate")
+    .addHelpText("after", HELP);
+  addQueryAction(cli, command, async (_, options: ImportOptions & OutputOption) => {
+    const work = (): Promise<ImportReport> => importCluster(cli, options, machine());
+    const report = await withJsonFailure(cli, options.outputAs, work);
+    if (options.outputAs === "json") cli.printJson(reportJson(report));
+    else cli.printText(reportText(report));
+    return EXIT.ok;
+  });
 }

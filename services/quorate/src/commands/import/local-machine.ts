@@ -5,6 +5,7 @@ import { BlockList, isIPv6 } from "node:net";
 import { hostname, networkInterfaces } from "node:os";
 import { CONFIG_DIRECTORY, isNumericAddress } from "@quorate/setup";
 import { hasPlainBus } from "./detect-unencrypted-nats.ts";
+import { runSystemProgram } from "../run-system-program.ts";
 
 export interface Machine {
   readonly hostname: string;
@@ -52,13 +53,7 @@ function localAddressInSubnet(address: string): string | null {
  */
 async function lookup(name: string): Promise<readonly string[]> {
   if (name.startsWith("-")) return []; // getent would parse the name as an option
-  const { runProcess } = await import("@quorate/runtime");
-  const { code, stdout } = await runProcess({
-    command: "getent",
-    args: ["ahosts", name],
-    env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" },
-    timeoutMs: LOOKUP_MS,
-  }).result;
+  const { code, stdout } = await runSystemProgram("getent", ["ahosts", name], LOOKUP_MS);
   if (code !== 0) return [];
   const addresses = stdout.split("\n").map((line) => line.split(/\s/)[0] ?? "");
   return [...new Set(addresses)].filter(isNumericAddress);

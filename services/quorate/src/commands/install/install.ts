@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
 import type { Command } from "commander";
 import type { Installed } from "./install-version.ts";
+import { runSystemProgram } from "../run-system-program.ts";
 
 interface Options {
   readonly back?: boolean;
@@ -47,16 +48,12 @@ async function install(cli: Cli, { back = false, root }: Options): Promise<numbe
   const installed = back
     ? await installPrevious(options)
     : await installVersion(fileURLToPath(new URL("..", import.meta.url)), options);
-  const isReloaded = root !== "/" || installed.units.changed.length === 0 || (await reload());
+  const isReloaded =
+    root !== "/" || installed.units.changed.length === 0 || (await systemctl("daemon-reload"));
   if (root === "/" && installed.units.changed.includes(GUARD_UNIT)) await startGuards();
   cli.printText(report(installed, isReloaded));
   cli.note({ version: installed.version });
   return EXIT.ok;
-}
-
-/** Makes systemd reload its units. Returns false on failure. */
-function reload(): Promise<boolean> {
-  return systemctl("daemon-reload");
 }
 
 /**
@@ -72,11 +69,7 @@ async function startGuards(): Promise<void> {
 }
 
 async function systemctl(...args: readonly string[]): Promise<boolean> {
-  const { runProcess } = await import("@quorate/runtime");
-  const env = { PATH: "/usr/bin:/bin" };
-  const { code } = await runProcess({ command: "systemctl", args, env, timeoutMs: RELOAD_MS })
-    .result;
-  return code === 0;
+  return (await runSystemProgram("systemctl", args, RELOAD_MS)).code === 0;
 }
 
 function report(

@@ -2,6 +2,7 @@
 import { lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { sync } from "./file-tree.ts";
+import { runSystemProgram } from "../run-system-program.ts";
 
 /** The kind of file found at a path. */
 export type PathState =
@@ -58,13 +59,7 @@ function newLink(path: string, target: string): string {
 async function exchange(one: string, other: string): Promise<boolean> {
   const call = { x64: 316, arm64: 276 }[process.arch as string];
   if (call === undefined) return false;
-  const { runProcess } = await import("@quorate/runtime");
   const program = "exit(syscall($ARGV[0] + 0, -100, $ARGV[1], -100, $ARGV[2], 2) == 0 ? 0 : 1)";
-  const { code } = await runProcess({
-    command: "perl",
-    args: ["-e", program, String(call), one, other],
-    env: { PATH: "/usr/bin:/bin" },
-    timeoutMs: 10_000,
-  }).result;
-  return code === 0;
+  const args = ["-e", program, String(call), one, other];
+  return (await runSystemProgram("perl", args, 10_000)).code === 0;
 }

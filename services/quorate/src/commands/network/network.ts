@@ -5,17 +5,16 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
+  type OutputOption,
+  addQueryAction,
   reportChange,
-  withJsonFailure,
   withChangeFormat,
-  withOutputAs,
 } from "@quorate/cli";
 import {
   type ClusterNetwork,
   LINK_PORT,
   type NetworkChange,
   networkText,
-  parseNetwork,
   retryStale,
   withAddress,
   withLink,
@@ -25,8 +24,7 @@ import type { Command } from "commander";
 import { cutOffNodes } from "./cut-off-nodes.ts";
 import { acceptsConnections } from "./probe-port.ts";
 import { networkChanges, renderNetwork } from "../../output/render-network.ts";
-
-const DOCUMENT = "network";
+import { NETWORK_DOCUMENT, type StoredNetwork, fetchNetwork } from "./stored-network.ts";
 
 interface ChangeOptions {
   readonly dryRun?: boolean;
@@ -38,9 +36,7 @@ export function addNetworkCommands(program: Command, cli: Cli): void {
   const network = program
     .command("network")
     .description("show and change node addresses and heartbeat links");
-  withOutputAs(network.command("show").description("show addresses, links and ports")).action(
-    cli.action(({ outputAs }: { readonly outputAs: OutputAs }) => show(cli, outputAs)),
-  );
+  addQueryAction(cli, network.command("show").description("show addresses, links and ports"), show);
   const set = network
     .command("set <node> <address>")
     .description("change a node's address without downtime")
@@ -82,16 +78,11 @@ function addNetworkChange<Args extends readonly unknown[]>(
     .option("--dry-run", "show what would change, but change nothing")
     .option("--force", "proceed even if a node has no other working link")
     .action(
-      cli.action((...args: Args) => {
-        const { dryRun = false, outputAs = "text" } = command.opts<ChangeOptions>();
-        const work = (on: Cli): Promise<number> => make(on, ...args);
-        if (dryRun) return withJsonFailure(cli, outputAs, () => work(cli));
-        return reportChange(cli, outputAs, work);
-      }),
+      cli.action((...args: Args) => reportChange(cli, command.opts(), (on) => make(on, ...args))),
     );
 }
 
-async function show(cli: Cli, outputAs: OutputAs): Promise<number> {
+async function show(cli: Cli, { outputAs }: OutputOption): Promise<number> {
   const { network, version } = await present(cli);
   if (outputAs === "json") cli.printJson({ version, ...network });
   else cli.printText(renderNetwork(network));
@@ -121,23 +112,13 @@ async function setAddress(
   return exit;
 }
 
-interface Present {
-  readonly network: ClusterNetwork;
-  readonly version: number;
-}
-
-async function present(cli: Cli): Promise<Present> {
-  const document = await (await cli.client()).getDocument(DOCUMENT);
-  if (document === null) {
-    const message =
-      "this cluster's addresses are in quorate.yaml on each node: change them there and reload " +
-      "the services, or run `quorate init --adopt` on all nodes first (see docs/operations.md)";
-    throw new CommandFailure(EXIT.notFound, message);
-  }
-  const network = parseNetwork(document.text);
-  if (network.ok) return { network: network.value, version: document.version };
-  const message = `cannot parse the cluster's network configuration: ${network.error.join("; ")}`;
-  throw new CommandFailure(EXIT.badData, message);
+async function present(cli: Cli): Promise<StoredNetwork> {
+  const stored = await fetchNetwork(await cli.client());
+  if (stored !== null) return stored;
+  const message =
+    "this cluster's addresses are in quorate.yaml on each node: change them there and reload " +
+    "the services, or run `quorate init --adopt` on all nodes first (see docs/operations.md)";
+  throw new CommandFailure(EXIT.notFound, message);
 }
 
 /**
@@ -168,8 +149,9 @@ function change(
       else cli.printText(lines.join("\n"));
       return EXIT.ok;
     }
-    const document = { name: DOCUMENT, expected: version, text: networkText(changed.value) };
-    await (await cli.client()).putDocument({ ...document, by: cli.environment.user });
+    const document = { name: NETWORK_DOCUMENT, text: networkText(changed.value) };
+    const by = cli.environment.user;
+    await (await cli.client()).putDocument({ ...document, expected: version, by });
     cli.printText(changes.join("\n"));
     return EXIT.ok;
   });

@@ -1,5 +1,5 @@
 /** `quorate fence list`: shows the configured fence devices. It contacts none of them. */
-import { type Cli, EXIT, type OutputAs, fetchCib } from "@quorate/cli";
+import { type Cli, EXIT, type OutputOption, fetchCib } from "@quorate/cli";
 import {
   allFenceDevices,
   disabledDevices,
@@ -7,6 +7,7 @@ import {
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
 import type { Cib } from "@quorate/cib";
+import { alignColumns } from "../../output/align-columns.ts";
 
 /** Leaves out the device's parameters, because they include passwords. */
 interface ListedDevice {
@@ -19,7 +20,7 @@ interface ListedDevice {
   readonly isLookedUp: boolean;
 }
 
-export async function listFenceDevices(cli: Cli, outputAs: OutputAs): Promise<number> {
+export async function listFenceDevices(cli: Cli, { outputAs }: OutputOption): Promise<number> {
   const cib = await fetchCib(await cli.client());
   const devices = listedDevices(cib);
   const isEnabled = isFencingEnabled(cib.root);
@@ -30,12 +31,8 @@ export async function listFenceDevices(cli: Cli, outputAs: OutputAs): Promise<nu
   if (!isEnabled) cli.printLine("FENCING IS DISABLED, so no device is used");
   if (devices.length === 0)
     cli.printLine("No fence device is configured. Add one with `quorate fence create`");
-  const idWidth = Math.max(...devices.map(({ id }) => id.length));
-  const agentWidth = Math.max(...devices.map(({ agent }) => agent.length));
-  for (const device of devices) {
-    const { id, agent } = device;
-    cli.printLine(`${id.padEnd(idWidth)}  ${agent.padEnd(agentWidth)}  ${targetsText(device)}`);
-  }
+  const rows = devices.map((device) => [device.id, device.agent, targetsText(device)]);
+  for (const line of alignColumns(rows)) cli.printLine(line);
   return EXIT.ok;
 }
 

@@ -1,5 +1,5 @@
 /** `quorate fence plan`: shows how each node would be fenced, from the configuration alone. */
-import { type Cli, CommandFailure, EXIT, type OutputAs, fetchCib } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, type OutputOption, fetchCib } from "@quorate/cli";
 import {
   type FenceEffect,
   type NodeFencePlan,
@@ -25,7 +25,7 @@ const EFFECTS: Readonly<Record<FenceEffect, string>> = {
 export async function showFencePlan(
   cli: Cli,
   node: string | undefined,
-  outputAs: OutputAs,
+  { outputAs }: OutputOption,
 ): Promise<number> {
   const cib = await fetchCib(await cli.client());
   const plans = fencePlanReport(cib).filter((plan) => node === undefined || plan.node === node);

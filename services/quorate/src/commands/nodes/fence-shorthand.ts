@@ -1,5 +1,5 @@
 /** Keeps `quorate fence NAME` working for a node that is named like a subcommand of `fence`. */
-import { attribute, child, children } from "@quorate/cib";
+import { attribute, configuredNodes } from "@quorate/cib";
 import { type Cli, fetchCib } from "@quorate/cli";
 import type { Command } from "commander";
 
@@ -39,6 +39,5 @@ export async function preferNodeName(
 
 async function hasNode(cli: Cli, name: string): Promise<boolean> {
   const { root } = await fetchCib(await cli.client());
-  const nodes = child(child(root, "configuration") ?? root, "nodes");
-  return nodes !== null && children(nodes, "node").some((one) => attribute(one, "uname") === name);
+  return configuredNodes(root).some((one) => attribute(one, "uname") === name);
 }

@@ -4,9 +4,9 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
-  type OutputAs,
+  type OutputOption,
   addChangeAction,
-  withOutputAs,
+  addQueryAction,
 } from "@quorate/cli";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
@@ -43,36 +43,24 @@ export function addFenceCommands(program: Command, cli: Cli): void {
       .description("reboot a node or power it off; its resources are recovered on other nodes")
       .addHelpText("after", NODE_HELP),
   );
-  withOutputAs(
-    fence.command("list").description("list the fence devices and the nodes that they are for"),
-  ).action(cli.action(({ outputAs }: { outputAs: OutputAs }) => listFenceDevices(cli, outputAs)));
+  const list = fence
+    .command("list")
+    .description("list the fence devices and the nodes that they are for");
+  addQueryAction(cli, list, listFenceDevices);
   addFenceCreateCommand(fence, cli);
-  withOutputAs(
-    fence.command("history [node]").description("show past and pending fencing, newest first"),
-  ).action(
-    cli.action((node: string | undefined, { outputAs }: { outputAs: OutputAs }) =>
-      fenceHistory(cli, node, outputAs),
-    ),
-  );
-  withOutputAs(
-    fence
-      .command("plan [node]")
-      .description("show the levels, devices and plugs that would fence each node"),
-  ).action(
-    cli.action((node: string | undefined, { outputAs }: { outputAs: OutputAs }) =>
-      showFencePlan(cli, node, outputAs),
-    ),
-  );
-  withOutputAs(
-    fence
-      .command("rehearse")
-      .description("test the fence devices by reading every node's power status; switches nothing")
-      .option("--device <id>", "test only this device"),
-  ).action(
-    cli.action(({ device, outputAs }: { device?: string; outputAs: OutputAs }) =>
-      rehearse(cli, device ?? null, outputAs),
-    ),
-  );
+  const history = fence
+    .command("history [node]")
+    .description("show past and pending fencing, newest first");
+  addQueryAction(cli, history, fenceHistory);
+  const plan = fence
+    .command("plan [node]")
+    .description("show the levels, devices and plugs that would fence each node");
+  addQueryAction(cli, plan, showFencePlan);
+  const rehearsal = fence
+    .command("rehearse")
+    .description("test the fence devices by reading every node's power status; switches nothing")
+    .option("--device <id>", "test only this device");
+  addQueryAction(cli, rehearsal, rehearse);
   const confirm = fence
     .command("confirm <node>")
     .description("confirm manually that a node is off, when no device can")
@@ -174,7 +162,7 @@ function notLeftOff(node: string, done: FenceAction | undefined): string {
 async function fenceHistory(
   cli: Cli,
   node: string | undefined,
-  outputAs: OutputAs,
+  { outputAs }: OutputOption,
 ): Promise<number> {
   const records = await (await cli.client()).fenceHistory(node === undefined ? {} : { node });
   if (outputAs === "json") cli.printJson(records);
@@ -186,7 +174,8 @@ async function fenceHistory(
   return EXIT.ok;
 }
 
-async function rehearse(cli: Cli, device: string | null, outputAs: OutputAs): Promise<number> {
+async function rehearse(cli: Cli, options: OutputOption & { device?: string }): Promise<number> {
+  const { device = null, outputAs } = options;
   const proofs = await (await cli.client()).rehearseFencing({ device });
   if (outputAs === "json") cli.printJson(proofs);
   else for (const line of proofs.map(deviceCheckLine)) cli.printLine(line);

@@ -1,6 +1,6 @@
 /** `quorate node`: lists nodes and manages their standby, maintenance and membership. */
-import { type Cli, EXIT, type OutputAs, addChangeAction, withOutputAs } from "@quorate/cli";
-import { textOfLines } from "@quorate/terminal";
+import { type Cli, EXIT, type OutputOption, addChangeAction, addQueryAction } from "@quorate/cli";
+import { plural, textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { nodeIntent } from "@quorate/operations";
@@ -9,6 +9,7 @@ import { addExpectPauseCommand } from "./expect-pause.ts";
 import { removeFromNetwork } from "./remove-from-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
+import { alignColumns } from "../../output/align-columns.ts";
 
 export function addNodeCommands(program: Command, cli: Cli): void {
   const node = program.command("node").description("list and manage nodes");
@@ -31,14 +32,13 @@ export function addNodeCommands(program: Command, cli: Cli): void {
   addExpectPauseCommand(node, cli);
   addLeaveCommands(node, cli);
   addMemberCommands(node, cli);
-  withOutputAs(node.command("list").description("list nodes and their states")).action(
-    cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
-      const { nodes } = await (await cli.client()).status();
-      if (outputAs === "json") cli.printJson(nodes);
-      else cli.environment.write(nodeTable(nodes));
-      return EXIT.ok;
-    }),
-  );
+  const list = node.command("list").description("list nodes and their states");
+  addQueryAction(cli, list, async (_, { outputAs }: OutputOption) => {
+    const { nodes } = await (await cli.client()).status();
+    if (outputAs === "json") cli.printJson(nodes);
+    else cli.environment.write(nodeTable(nodes));
+    return EXIT.ok;
+  });
 }
 
 async function standby(
@@ -122,12 +122,8 @@ function rotationAdvice(name: string): string {
 
 /** Formats one line per node: name, state and number of resource instances. */
 function nodeTable(nodes: readonly NodeStatus[]): string {
-  const width = Math.max(...nodes.map(({ name }) => name.length), 0);
-  const stateWidth = Math.max(...nodes.map(({ state }) => state.length), 0);
-  const lines = nodes.map(
-    ({ name, state, resourceCount }) =>
-      `${name.padEnd(width)}  ${state.padEnd(stateWidth)}  ${resourceCount} ` +
-      `resource${resourceCount === 1 ? "" : "s"}`,
+  const lines = alignColumns(
+    nodes.map(({ name, state, resourceCount }) => [name, state, plural(resourceCount, "resource")]),
   );
   return `${textOfLines(lines)}${lines.length === 0 ? "" : "\n"}`;
 }

@@ -4,8 +4,7 @@
  */
 import type { QuorateClient } from "@quorate/client";
 import { networkText, parseNetwork, retryStale, withoutNode } from "@quorate/core";
-
-const DOCUMENT = "network";
+import { NETWORK_DOCUMENT } from "../network/stored-network.ts";
 
 /**
  * Removes the node's addresses. Returns false if the cluster stores no valid network configuration,
@@ -17,13 +16,13 @@ export function removeFromNetwork(
   by: string,
 ): Promise<boolean> {
   return retryStale(async () => {
-    const document = await client.getDocument(DOCUMENT);
+    const document = await client.getDocument(NETWORK_DOCUMENT);
     const network = document === null ? null : parseNetwork(document.text);
     if (document === null || network?.ok !== true) return false;
     const rest = withoutNode(network.value, node);
     if (!rest.ok) return true; // the node is already gone from the network
     const text = networkText(rest.value);
-    await client.putDocument({ name: DOCUMENT, expected: document.version, text, by });
+    await client.putDocument({ name: NETWORK_DOCUMENT, expected: document.version, text, by });
     return true;
   });
 }

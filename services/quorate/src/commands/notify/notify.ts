@@ -5,10 +5,11 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
+  type OutputOption,
   addChangeAction,
+  addQueryAction,
   endOfSpan,
   withJsonFailure,
-  withOutputAs,
 } from "@quorate/cli";
 import { LOCAL_TIMES } from "@quorate/terminal";
 import type { Command } from "commander";
@@ -17,22 +18,21 @@ import { addSharedRecipientCommands } from "./shared-recipients.ts";
 
 export function addNotifyCommands(program: Command, cli: Cli): void {
   const notify = program.command("notify").description("manage event notifications");
-  withOutputAs(
-    notify.command("list").description("list recipients with their filters and delivery state"),
-  ).action(cli.action(({ outputAs }: Output) => list(cli, outputAs)));
+  const listing = notify
+    .command("list")
+    .description("list recipients with their filters and delivery state");
+  addQueryAction(cli, listing, list);
   addSharedRecipientCommands(notify, cli);
-  withOutputAs(
-    notify
-      .command("test [recipient...]")
-      .description("send a test event to these recipients (default: all) and report the result"),
-  ).action(
-    cli.action((names: string[], { outputAs }: Output) =>
-      withJsonFailure(cli, outputAs, () => test(cli, names, outputAs)),
-    ),
+  const testing = notify
+    .command("test [recipient...]")
+    .description("send a test event to these recipients (default: all) and report the result");
+  addQueryAction(cli, testing, (_, names: string[], { outputAs }: OutputOption) =>
+    withJsonFailure(cli, outputAs, () => test(cli, names, outputAs)),
   );
-  withOutputAs(
-    notify.command("deadletters").description("list events whose delivery failed and was given up"),
-  ).action(cli.action(({ outputAs }: Output) => printDeadLetters(cli, outputAs)));
+  const letters = notify
+    .command("deadletters")
+    .description("list events whose delivery failed and was given up");
+  addQueryAction(cli, letters, printDeadLetters);
   const again = notify
     .command("retry [id...]")
     .description("retry the delivery of dead letters")
@@ -43,11 +43,7 @@ export function addNotifyCommands(program: Command, cli: Cli): void {
   addSilenceCommand(notify, cli);
 }
 
-interface Output {
-  readonly outputAs: OutputAs;
-}
-
-async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
+async function list(cli: Cli, { outputAs }: OutputOption): Promise<number> {
   const recipients = await (await cli.client()).listRecipients();
   if (outputAs === "json") cli.printJson(recipients);
   else if (recipients.length === 0) cli.printText(NO_RECIPIENTS);
@@ -102,7 +98,7 @@ function namesOf(all: readonly RecipientStatus[], names: readonly string[]): rea
   return all.filter(isMeant).map(({ name }) => name);
 }
 
-async function printDeadLetters(cli: Cli, outputAs: OutputAs): Promise<number> {
+async function printDeadLetters(cli: Cli, { outputAs }: OutputOption): Promise<number> {
   const found = await (await cli.client()).listDeadLetters();
   if (outputAs === "json") cli.printJson(found);
   else if (found.length === 0) cli.printText("There are no dead letters.");

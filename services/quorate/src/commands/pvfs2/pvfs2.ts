@@ -4,9 +4,9 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
+  addQueryAction,
   readCibFile,
   readInputFile,
-  withOutputAs,
 } from "@quorate/cli";
 import { type Pvfs2Check, checkPvfs2, readPvfs2Config } from "@quorate/pvfs2";
 import type { Command } from "commander";
@@ -25,28 +25,25 @@ export function addPvfs2Commands(program: Command, cli: Cli): void {
   const pvfs2 = program
     .command("pvfs2")
     .description("check and generate failover configurations for PVFS2 (OrangeFS)");
-  withOutputAs(
-    pvfs2
-      .command("check <fs-conf> [server-conf...]")
-      .description(
-        "check that a file system's configuration survives a server failover; " +
-          "exit 65 if it does not",
-      )
-      .option("--cib <file>", "CIB of the cluster that runs the servers (- for standard input)")
-      .option("--strict", "exit 78 if there are warnings"),
-  ).action(
-    cli.action((file: string, others: readonly string[], options: CheckOptions) =>
-      check(cli, [file, ...others], options),
-    ),
-  );
+  const command = pvfs2
+    .command("check <fs-conf> [server-conf...]")
+    .description(
+      "check that a file system's configuration survives a server failover; " +
+        "exit 65 if it does not",
+    )
+    .option("--cib <file>", "CIB of the cluster that runs the servers (- for standard input)")
+    .option("--strict", "exit 78 if there are warnings");
+  addQueryAction(cli, command, check);
   addPvfs2GenerateCommand(pvfs2, cli);
 }
 
 async function check(
   cli: Cli,
-  names: readonly string[],
+  file: string,
+  others: readonly string[],
   { cib: cibName, strict = false, outputAs }: CheckOptions,
 ): Promise<number> {
+  const names = [file, ...others];
   if ([...names, cibName].filter((name) => name === "-").length > 1) {
     throw new CommandFailure(EXIT.usage, "only one file can come from standard input");
   }

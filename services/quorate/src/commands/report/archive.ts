@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import type { ReportFile } from "./collect.ts";
+import { runSystemProgram } from "../run-system-program.ts";
 
-const PATH = "/usr/bin:/bin";
 const TAR_MS = 120_000;
 
 export interface ArchiveOptions {
@@ -32,11 +32,8 @@ export async function writeArchive({ path, directory, files }: ArchiveOptions): 
     work = await mkdtemp(join(tmpdir(), "quorate-report-"));
     await mkdir(join(work, directory));
     for (const { name, text } of files) await writeFile(join(work, directory, name), text);
-    const { runProcess } = await import("@quorate/runtime");
     const args = ["-czf", path, "--owner=0", "--group=0", "-C", work, directory];
-    const limits = { env: { PATH }, timeoutMs: TAR_MS };
-    const { code, stderr, spawnError } = await runProcess({ command: "tar", args, ...limits })
-      .result;
+    const { code, stderr, spawnError } = await runSystemProgram("tar", args, TAR_MS);
     if (code !== 0) throw new Error(spawnError ?? stderr.trim());
   } catch (error) {
     await rm(path, { force: true });

@@ -4,10 +4,11 @@ import type { QuorateClient } from "@quorate/client";
 import { LOCAL_TIMES } from "@quorate/terminal";
 import { fetchCib, fetchDecision } from "@quorate/cli";
 import { renderStatus } from "@quorate/status-view";
-import { type ClusterEvent, reasonOf } from "@quorate/core";
+import { reasonOf } from "@quorate/core";
 import { eventLine } from "../status/events.ts";
 import type { CibMasker } from "./cib-masker.ts";
 import type { ReportPart } from "./collect.ts";
+import { filterStream } from "../status/stored-events.ts";
 
 /** The maximum number of scheduler decisions in a report. Each decision includes the whole CIB. */
 const DECISIONS_MAX = 20;
@@ -68,14 +69,6 @@ async function decisionOf(client: QuorateClient, id: number, masker: CibMasker):
 }
 
 async function eventsSince(client: QuorateClient, sinceMs: number): Promise<string> {
-  const events: ClusterEvent[] = [];
-  let failure: Error | null = null;
-  const stream = client.followEvents({
-    live: false,
-    onEvent: (event) => void (event.atMs >= sinceMs && events.push(event)),
-    onError: (error, willRetry) => void (willRetry || (failure = error)),
-  });
-  await stream.ended;
-  if (failure !== null) throw failure as Error;
+  const events = await filterStream(client, { sinceMs });
   return events.map((event) => `${eventLine(event)}\n`).join("");
 }

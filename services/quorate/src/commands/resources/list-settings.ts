@@ -5,8 +5,8 @@ import {
   CommandFailure,
   EXIT,
   type OutputAs,
+  addQueryAction,
   fetchCib,
-  withOutputAs,
 } from "@quorate/cli";
 import { maskValue } from "@quorate/core";
 import { printConfiguration } from "@quorate/dialects";
@@ -25,7 +25,7 @@ export function addPropertyList(property: Command, cli: Cli): void {
     .command("list")
     .description("list the properties that are set")
     .option("--all", "also list the others, with their defaults");
-  withOutputAs(list).action(cli.action((options: ListOptions) => listProperties(cli, options)));
+  addQueryAction(cli, list, listProperties);
 }
 
 async function listProperties(cli: Cli, { all = false, outputAs }: ListOptions): Promise<number> {
@@ -54,9 +54,7 @@ export function addConstraintList(constraint: Command, cli: Cli): void {
   const list = constraint
     .command("list [resource]")
     .description("list all constraints, or those of one resource, with their ids");
-  withOutputAs(list).action(
-    cli.action((id: string | undefined, options: ListOptions) => listConstraints(cli, id, options)),
-  );
+  addQueryAction(cli, list, listConstraints);
 }
 
 async function listConstraints(

@@ -1,5 +1,5 @@
 /** `quorate resource log`: a resource's recent operations on all nodes, with the agents' output. */
-import { type Cli, EXIT, type OutputAs, parseNumber, withOutputAs } from "@quorate/cli";
+import { type Cli, EXIT, type OutputAs, addQueryAction, parseNumber } from "@quorate/cli";
 import type { OperationRecord } from "@quorate/client";
 import { localTimeText, spanText, visibleLine } from "@quorate/terminal";
 import type { Command } from "commander";
@@ -14,14 +14,13 @@ interface Options {
 const LISTED = 20;
 
 export function addLogCommand(resource: Command, cli: Cli): void {
-  withOutputAs(
-    resource
-      .command("log <resource>")
-      .description("show recent operations with the agent's output, oldest first")
-      .option("--node <node>", "on this node only")
-      .option("--failed", "only failed operations")
-      .option("-n, --count <count>", "how many to show; 0 shows all", parseNumber, LISTED),
-  ).action(cli.action((id: string, options: Options) => printLog(cli, id, options)));
+  const command = resource
+    .command("log <resource>")
+    .description("show recent operations with the agent's output, oldest first")
+    .option("--node <node>", "on this node only")
+    .option("--failed", "only failed operations")
+    .option("-n, --count <count>", "how many to show; 0 shows all", parseNumber, LISTED);
+  addQueryAction(cli, command, printLog);
 }
 
 async function printLog(cli: Cli, resource: string, options: Options): Promise<number> {

@@ -1,6 +1,6 @@
 /** `quorate resource move`, `ban` and `clear`, which write and remove move constraints. */
 import { type Cli, CommandFailure, EXIT, endOfSpan, parseSeconds } from "@quorate/cli";
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { moveAndKeep, moveAndWait } from "./perform-move.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
@@ -29,11 +29,7 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
     )
     .option("--keep", "keep the constraint until `clear` or the end of --lifetime, and do not wait")
     .option("--promoted", "with --keep: move only the promoted instance of a promotable clone")
-    .addOption(
-      new Option("--wait <seconds>", "how long to wait; 0 returns at once")
-        .argParser(parseSeconds)
-        .default(WAIT_SECONDS),
-    )
+    .option("--wait <seconds>", "how long to wait; 0 returns at once", parseSeconds, WAIT_SECONDS)
     .option("--no-wait", "do not wait, and succeed even if the node cannot run the resource yet");
   addChange(cli, move, moveResource);
   const ban = resource

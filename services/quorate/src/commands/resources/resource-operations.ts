@@ -1,5 +1,5 @@
 /** `quorate resource op`: lists, adds, changes and deletes the operations of a resource. */
-import { type Cli, EXIT, type OutputAs, fetchCib, withOutputAs } from "@quorate/cli";
+import { type Cli, EXIT, type OutputOption, addQueryAction, fetchCib } from "@quorate/cli";
 import { Draft, orRefusal, removingEmpty, resourceOf } from "@quorate/operations";
 import type { Command } from "commander";
 import { targetOf } from "../../targets/cib-target.ts";
@@ -9,11 +9,10 @@ import { addTypedChange } from "./typed-change.ts";
 
 export function addOperationCommands(resource: Command, cli: Cli): void {
   const op = resource.command("op").description("manage operations, such as monitors");
-  withOutputAs(
-    op.command("list <resource>").description("list a resource's operations, with their ids"),
-  ).action(
-    cli.action((id: string, { outputAs }: { outputAs: OutputAs }) => list(cli, id, outputAs)),
-  );
+  const listing = op
+    .command("list <resource>")
+    .description("list a resource's operations, with their ids");
+  addQueryAction(cli, listing, list);
   const add = op
     .command("add <resource> <action> [words...]")
     .description("add an operation to a resource")
@@ -36,7 +35,7 @@ export function addOperationCommands(resource: Command, cli: Cli): void {
   );
 }
 
-async function list(cli: Cli, id: string, outputAs: OutputAs): Promise<number> {
+async function list(cli: Cli, id: string, { outputAs }: OutputOption): Promise<number> {
   const { root } = await fetchCib((await targetOf(cli, undefined)).client);
   const found = orRefusal(() => resourceOf(new Draft(root), id));
   if (!found.ok) throw failureOf(found.error);

@@ -1,5 +1,5 @@
 /** `quorate resource`: lists, enables, disables, cleans up and moves resources. */
-import { type Cli, EXIT, type OutputAs, failedResources, withOutputAs } from "@quorate/cli";
+import { type Cli, EXIT, type OutputOption, addQueryAction, failedResources } from "@quorate/cli";
 import { metaIntent } from "@quorate/operations";
 import { renderResources } from "@quorate/status-view";
 import type { ResourceStatus } from "@quorate/wire";
@@ -45,18 +45,15 @@ export function addResourceCommands(program: Command, cli: Cli): void {
   addRestartCommand(resource, cli);
   addMoveCommands(resource, cli);
   addLogCommand(resource, cli);
-  withOutputAs(
-    resource.command("list").description("list resources with their states and nodes"),
-  ).action(
-    cli.action(async ({ outputAs }: { outputAs: OutputAs }) => {
-      const { resources, nodes } = await (await cli.client()).status();
-      if (outputAs === "json") cli.printJson(resources satisfies readonly ResourceStatus[]);
-      else
-        for (const line of renderResources(resources, { depth: 0, inactive: true, nodes }))
-          cli.printLine(line);
-      return EXIT.ok;
-    }),
-  );
+  const list = resource.command("list").description("list resources with their states and nodes");
+  addQueryAction(cli, list, async (_, { outputAs }: OutputOption) => {
+    const { resources, nodes } = await (await cli.client()).status();
+    if (outputAs === "json") cli.printJson(resources satisfies readonly ResourceStatus[]);
+    else
+      for (const line of renderResources(resources, { depth: 0, inactive: true, nodes }))
+        cli.printLine(line);
+    return EXIT.ok;
+  });
 }
 
 async function cleanUp(

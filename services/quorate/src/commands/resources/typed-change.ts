@@ -1,11 +1,5 @@
 /** Registers a command that turns its words into intents, such as `quorate resource create`. */
-import {
-  type Cli,
-  type OutputAs,
-  reportChange,
-  withChangeFormat,
-  withJsonFailure,
-} from "@quorate/cli";
+import { type Cli, type OutputAs, reportChange, withChangeFormat } from "@quorate/cli";
 import type { Intent } from "@quorate/operations";
 import type { Command } from "commander";
 import { targetOf } from "../../targets/cib-target.ts";
@@ -30,12 +24,10 @@ export function addTypedChange<Args extends readonly unknown[]>(
       cli.action((...args: Args) => {
         const { dryRun = false, force = false, outputAs = "text" } = command.opts<TypedOptions>();
         const options = { name: "the change", dryRun, outputAs, typed: { force } };
-        const work = async (on: Cli): Promise<number> => {
+        return reportChange(cli, options, async (on) => {
           const intents = await intentsOf(...args);
           return changeCib(on, await targetOf(on, undefined), { ...options, intents });
-        };
-        if (dryRun) return withJsonFailure(cli, outputAs, () => work(cli));
-        return reportChange(cli, outputAs, work);
+        });
       }),
     );
 }

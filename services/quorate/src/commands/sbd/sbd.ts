@@ -1,7 +1,14 @@
 /** `quorate sbd create|list|test`: works on this machine's disks, and needs no running cluster. */
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import { type Cli, CommandFailure, EXIT, type OutputAs, withOutputAs } from "@quorate/cli";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputAs,
+  type OutputOption,
+  withOutputAs,
+} from "@quorate/cli";
 import {
   type DiskOutcome,
   SBD_DEFAULT_TIMEOUTS,
@@ -50,11 +57,7 @@ export function addSbdCommands(program: Command, cli: Cli): void {
   withOutputAs(sbd.command("list [device...]"))
     .description("show the header, slots and messages; default: watchdog.sbdDevices")
     .addHelpText("after", "\nExit codes: 0 all devices are readable, 1 otherwise.")
-    .action(
-      cli.action((paths: string[], options: { outputAs: OutputAs }) =>
-        list(cli, paths, options.outputAs),
-      ),
-    );
+    .action(cli.action((paths: string[], options: OutputOption) => list(cli, paths, options)));
   withOutputAs(sbd.command("test <node>"))
     .description("send a harmless message, and wait until the node has read it")
     .option("--device <device...>", "the disks to use; default: watchdog.sbdDevices")
@@ -94,10 +97,10 @@ const CONTENTS = {
 } as const;
 const NEXT_STEP = "Next, set watchdog.device and watchdog.sbdDevices on every node.";
 
-async function list(cli: Cli, given: readonly string[], outputAs: OutputAs): Promise<number> {
+async function list(cli: Cli, given: readonly string[], options: OutputOption): Promise<number> {
   const paths = await sbdDevices(cli, given);
   const outcomes = await onEachDevice(paths, listDisk);
-  if (outputAs === "json") {
+  if (options.outputAs === "json") {
     const devices = outcomes.map((one, at) =>
       one.ok ? listingJson(one.value) : { path: paths[at], error: one.error.message },
     );

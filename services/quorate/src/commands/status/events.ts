@@ -26,14 +26,11 @@ export function addEventCommands(program: Command, cli: Cli): void {
       .description("print cluster events, oldest first (JSON: one CloudEvent per line)"),
   )
     .option("-f, --follow", "keep printing new events until Ctrl-C")
-    .addOption(
-      new Option("--from <id>", "only events after this event id").argParser(parsePosition),
-    )
-    .addOption(
-      new Option(
-        "--since <time>",
-        'only events since this time: 2h, 14:05, "2026-12-21 14:05"',
-      ).argParser(parseSince),
+    .option("--from <id>", "only events after this event id", parsePosition)
+    .option(
+      "--since <time>",
+      'only events since this time: 2h, 14:05, "2026-12-21 14:05"',
+      parseSince,
     )
     .option("--type <types...>", "only these event types: node.lost, 'fencing.*'")
     .option("--node <node>", "only events about this node")
@@ -44,7 +41,7 @@ export function addEventCommands(program: Command, cli: Cli): void {
     .command("alarm")
     .description("raise a custom event, which is logged and delivered like any other")
     .requiredOption("--message <text>", "one-sentence description")
-    .addOption(new Option("--type <type>", TYPE_HELP).default("resource.alarm"))
+    .option("--type <type>", TYPE_HELP, "resource.alarm")
     .addOption(
       new Option("--severity <severity>", "event severity")
         .choices(EVENT_SEVERITIES)
@@ -52,11 +49,7 @@ export function addEventCommands(program: Command, cli: Cli): void {
     )
     .option("--node <node>", "affected node")
     .option("--resource <resource>", "affected resource")
-    .addOption(
-      new Option("--data <name=value...>", "machine-readable details")
-        .argParser(addFact)
-        .default({}),
-    );
+    .option("--data <name=value...>", "machine-readable details", addFact, {});
   addChangeAction(cli, alarm, raiseAlarm);
 }
 

@@ -5,9 +5,10 @@ import {
   EXIT,
   type FetchedDecision,
   type OutputAs,
+  type OutputOption,
+  addQueryAction,
   fetchDecision,
   parseNumber,
-  withOutputAs,
 } from "@quorate/cli";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import {
@@ -26,41 +27,31 @@ export function addHistoryCommand(program: Command, cli: Cli): void {
   const history = program
     .command("history")
     .description("inspect past scheduler decisions (each node stores those it made as DC)");
-  withOutputAs(
-    history
-      .command("list")
-      .description("list recent decisions, newest first")
-      .option("-n, --count <count>", "how many to list; 0 lists all", parseNumber, LISTED),
-  ).action(cli.action((options: ListOptions) => list(cli, options)));
-  withOutputAs(
-    history
-      .command("show")
-      .description("show a decision or its input")
-      .argument("<id>", "decision id", parseNumber)
-      .option("--order", "also show the order of the actions")
-      .option("--cib", "print the input CIB instead, with secrets masked"),
-  ).action(cli.action((id: number, options: ShowOptions) => show(cli, id, options)));
-  withOutputAs(
-    history
-      .command("replay")
-      .argument("<id>", "decision id", parseNumber)
-      .description("recompute a decision with this version; exit 1 if the result differs"),
-  ).action(
-    cli.action((id: number, options: { readonly outputAs: OutputAs }) => replay(cli, id, options)),
-  );
-  withOutputAs(
-    history
-      .command("diff")
-      .argument("<id>", "decision id", parseNumber)
-      .argument("[other]", "second decision to compare with", parseNumber)
-      .description(
-        "compare a decision with its replay or with another decision; exit 1 if they differ",
-      ),
-  ).action(
-    cli.action((id: number, other: number | undefined, options: { readonly outputAs: OutputAs }) =>
-      diff(cli, { id, other }, options),
-    ),
-  );
+  const listing = history
+    .command("list")
+    .description("list recent decisions, newest first")
+    .option("-n, --count <count>", "how many to list; 0 lists all", parseNumber, LISTED);
+  addQueryAction(cli, listing, list);
+  const showing = history
+    .command("show")
+    .description("show a decision or its input")
+    .argument("<id>", "decision id", parseNumber)
+    .option("--order", "also show the order of the actions")
+    .option("--cib", "print the input CIB instead, with secrets masked");
+  addQueryAction(cli, showing, show);
+  const replaying = history
+    .command("replay")
+    .argument("<id>", "decision id", parseNumber)
+    .description("recompute a decision with this version; exit 1 if the result differs");
+  addQueryAction(cli, replaying, replay);
+  const comparison = history
+    .command("diff")
+    .argument("<id>", "decision id", parseNumber)
+    .argument("[other]", "second decision to compare with", parseNumber)
+    .description(
+      "compare a decision with its replay or with another decision; exit 1 if they differ",
+    );
+  addQueryAction(cli, comparison, diff);
 }
 
 interface ListOptions {
@@ -119,10 +110,9 @@ const TITLES: Readonly<Record<keyof DecisionOutline, string>> = {
   graph: "Action order",
   warnings: "Warnings",
 };
-const PARTS = ["fencing", "actions", "places", "graph", "warnings"] as const;
 
 function printOutline(cli: Cli, outline: DecisionOutline): void {
-  for (const part of PARTS) {
+  for (const part of Object.keys(TITLES) as (keyof DecisionOutline)[]) {
     if (outline[part].length === 0) continue;
     cli.print(`  ${TITLES[part]}:`);
     for (const line of outline[part]) cli.printLine(`    * ${line}`);
@@ -137,11 +127,7 @@ function replayDecision({ cib, decision, outline }: FetchedDecision): OutlineDif
   return compareOutlines(outline, outlineOf(schedule(cib, decision.atMs)));
 }
 
-async function replay(
-  cli: Cli,
-  id: number,
-  { outputAs }: { readonly outputAs: OutputAs },
-): Promise<number> {
+async function replay(cli: Cli, id: number, { outputAs }: OutputOption): Promise<number> {
   const differences = replayDecision(await fetchDecision(await cli.client(), id));
   const same = differences.length === 0;
   if (outputAs === "json") cli.printJson({ id, same, differences });
@@ -159,19 +145,12 @@ function countText({ part, gone, come }: OutlineDifference): string {
   return `${TITLES[part].toLowerCase()}: ${gone.length} removed, ${come.length} added`;
 }
 
-interface Compared {
-  readonly id: number;
-  /**
-   * The id of the second scheduler decision to compare. If undefined, the first decision is
-   * compared with a replay of itself.
-   */
-  readonly other: number | undefined;
-}
-
+/** Without `other`, the scheduler decision `id` is compared with a replay of itself. */
 async function diff(
   cli: Cli,
-  { id, other }: Compared,
-  { outputAs }: { readonly outputAs: OutputAs },
+  id: number,
+  other: number | undefined,
+  { outputAs }: OutputOption,
 ): Promise<number> {
   const client = await cli.client();
   const made = await fetchDecision(client, id);

@@ -1,7 +1,7 @@
 /** `quorate status`: prints the cluster status once, or keeps it updated on the screen. */
 import { type Cli, EXIT, type OutputAs, parseDuration, withOutputAs } from "@quorate/cli";
 import { printStatus, watchStatus } from "@quorate/status-view";
-import { type Command, InvalidArgumentError, Option } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 
 const WATCH_SECONDS = 5;
 
@@ -20,11 +20,10 @@ export function addStatusCommand(program: Command, cli: Cli): void {
   )
     .option("-1, --one-shot", "print once and exit (default if the output is not a terminal)")
     .option("-r, --inactive", "also show stopped resources")
-    .addOption(
-      new Option(
-        "--watch [seconds]",
-        "keep running, and redraw at every change and at this interval",
-      ).argParser(parseSeconds),
+    .option(
+      "--watch [seconds]",
+      "keep running, and redraw at every change and at this interval",
+      parseSeconds,
     )
     .action(cli.action((options: Options) => showStatus(cli, options)));
 }

@@ -26,7 +26,8 @@ async function listAll(client: QuorateClient, filter: ListEventsRequest): Promis
   }
 }
 
-async function filterStream(
+/** Reads the events from the stream, which nodes of every version have. */
+export async function filterStream(
   client: QuorateClient,
   filter: ListEventsRequest,
 ): Promise<ClusterEvent[]> {

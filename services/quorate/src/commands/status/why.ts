@@ -19,7 +19,7 @@ import {
 import { localTimeText } from "@quorate/terminal";
 import { isQuorateError } from "@quorate/core";
 import { type ResourceExplanation, explainResource, explanationLines } from "@quorate/scheduler";
-import { type Command, InvalidArgumentError, Option } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 
 interface Options {
   readonly node?: string;
@@ -40,17 +40,15 @@ export function addWhyCommand(program: Command, cli: Cli): void {
       "-x, --xml-file <file>",
       "use this CIB (- for standard input) instead of the running one",
     )
-    .addOption(
-      new Option(
-        "--transition <number>",
-        "explain the past decision that started this transition",
-      ).argParser(parseNumber),
+    .option(
+      "--transition <number>",
+      "explain the past decision that started this transition",
+      parseNumber,
     )
-    .addOption(
-      new Option(
-        "--trials <count>",
-        "maximum number of trial changes; 0 disables the search",
-      ).argParser(parseCount),
+    .option(
+      "--trials <count>",
+      "maximum number of trial changes; 0 disables the search",
+      parseCount,
     )
     .action(cli.action((resource: string, options: Options) => why(cli, resource, options)));
 }

@@ -3,6 +3,7 @@ import {
   type Cli,
   CommandFailure,
   EXIT,
+  collectValues,
   parseSeconds,
   withJsonFailure,
   withOutputAs,
@@ -36,7 +37,7 @@ interruption, run it again to continue, or run \`quorate takeover undo\`.`;
 export function addTakeoverCommands(program: Command, cli: Cli): void {
   const takeover = withSharedOptions(program.command("takeover"))
     .description("take over a running Pacemaker cluster without restarting its resources")
-    .option("--accept <id>", "go on in spite of this error of the check; repeatable", collect)
+    .option("--accept <id>", "go on in spite of this error of the check; repeatable", collectValues)
     .option("--force", "accept every error that has an id")
     .addHelpText("after", HELP);
   // `takeover` parses the shared options, also those after the name of a subcommand
@@ -78,7 +79,7 @@ function withSharedOptions(command: Command): Command {
     .option(
       "--address <node=address>",
       "a node's address, if corosync.conf and DNS do not have it",
-      collect,
+      collectValues,
     );
 }
 
@@ -111,10 +112,6 @@ function withHandover(
       handover.close();
     }
   });
-}
-
-function collect(value: string, before: readonly string[] = []): readonly string[] {
-  return [...before, value];
 }
 
 function parseCount(text: string): number {

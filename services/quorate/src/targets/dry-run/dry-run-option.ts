@@ -7,7 +7,6 @@ import {
   fetchCib,
   reportChange,
   withChangeFormat,
-  withJsonFailure,
   writeWarnings,
 } from "@quorate/cli";
 import { effectOf } from "@quorate/policy-engine";
@@ -47,9 +46,8 @@ export function addChange<Args extends readonly unknown[]>(
       cli.action((...args: Args) => {
         const { dryRun = false, outputAs = "text" } = command.opts<DryRunOptions>();
         const work = (on: Cli): Promise<number> => change(on, ...args);
-        if (!dryRun) return reportChange(cli, outputAs, work);
-        return withJsonFailure(cli, outputAs, async () =>
-          tryChange(cli, outputAs, work, await preview(cli, ...args)),
+        return reportChange(cli, { dryRun, outputAs }, async (on) =>
+          dryRun ? tryChange(cli, outputAs, work, await preview(cli, ...args)) : work(on),
         );
       }),
     );

@@ -2,17 +2,25 @@
  * Implements `quorate simulate`, which shows what the cluster would do. A node answers the usual
  * questions about the live cluster. For files and the other options, the scheduler runs here.
  */
-import { type Cib, attribute, checkCib, runtimeWarnings, serializeCib } from "@quorate/cib";
+import {
+  type Cib,
+  attribute,
+  checkCib,
+  parseBoolean,
+  runtimeWarnings,
+  serializeCib,
+} from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
   EXIT,
   callOrFallback,
+  collectValues,
   fetchCib,
   fetchTransition,
   parseNumber,
-  readCibFile,
   printEvaluationTime,
+  readCibFile,
   writeOutputFile,
 } from "@quorate/cli";
 import { localTimeText, plural } from "@quorate/terminal";
@@ -75,14 +83,15 @@ const CALL_OPTIONS: ReadonlySet<string> = new Set<keyof Options>([
 ]);
 
 export function addSimulateCommand(program: Command, cli: Cli): void {
+  const repeated = <Value>(
+    flags: string,
+    text: string,
+    parse: (text: string, all: readonly Value[]) => readonly Value[],
+  ): Option => new Option(flags, `${text}; may be repeated`).default([], "none").argParser(parse);
   const list = (flags: string, text: string): Option =>
-    new Option(`${flags} <name>`, `${text}; may be repeated`)
-      .default([], "none")
-      .argParser((value: string, all: readonly string[]) => [...all, value]);
+    repeated(`${flags} <name>`, text, collectValues);
   const operations = (flags: string, text: string): Option =>
-    new Option(`${flags} <opspec>`, `${text}; may be repeated`)
-      .default([], "none")
-      .argParser(parseOperations);
+    repeated(`${flags} <opspec>`, text, parseOperations);
   const command = program.command("simulate");
   addReplacedOptions(command);
   command
@@ -93,11 +102,10 @@ export function addSimulateCommand(program: Command, cli: Cli): void {
     )
     .option("-p, --xml-pipe", "read the CIB from standard input")
     .option("-L, --live-check", "use the live CIB (default without -x and -p)")
-    .addOption(
-      new Option(
-        "--transition <number>",
-        "use the input CIB and time of this stored transition",
-      ).argParser(parseNumber),
+    .option(
+      "--transition <number>",
+      "use the input CIB and time of this stored transition",
+      parseNumber,
     )
     .option("-S, --simulate", "simulate the transition and show the resulting state (default)")
     .option("-R, --run", "only compute the transition")
@@ -118,23 +126,10 @@ export function addSimulateCommand(program: Command, cli: Cli): void {
     .addOption(list("-r, --ticket-revoke", "simulate revoking this ticket"))
     .addOption(list("-b, --ticket-standby", "simulate putting this ticket in standby"))
     .addOption(list("-e, --ticket-activate", "simulate activating this ticket"))
+    .option("-q, --quorum <yes|no>", "simulate having or lacking quorum", parseYesNo)
+    .option("-t, --set-datetime <date>", "simulate at this time (ISO 8601)", parseDate)
     .addOption(
-      new Option("-q, --quorum <yes|no>", "simulate having or lacking quorum").argParser(
-        parseYesNo,
-      ),
-    )
-    .addOption(
-      new Option("-t, --set-datetime <date>", "simulate at this time (ISO 8601)").argParser(
-        parseDate,
-      ),
-    )
-    .addOption(
-      new Option(
-        "--set-option <name=value>",
-        "simulate setting this cluster option; may be repeated",
-      )
-        .default([], "none")
-        .argParser(parseSetting),
+      repeated("--set-option <name=value>", "simulate setting this cluster option", parseSetting),
     )
     .option(
       "-s, --show-scores",
@@ -397,9 +392,8 @@ function parseOperations(text: string, all: readonly OperationSpec[]): readonly 
 }
 
 function parseYesNo(text: string): boolean {
-  const word = text.toLowerCase();
-  if (["yes", "true", "on", "y", "1"].includes(word)) return true;
-  if (["no", "false", "off", "n", "0"].includes(word)) return false;
+  const answer = parseBoolean(text);
+  if (answer !== null) return answer;
   throw new InvalidArgumentError("Give yes or no.");
 }
 
