@@ -269,3 +269,12 @@ describe("a real failure", () => {
     },
   );
 });
+
+test("a node that pauses within pause-tolerance during the cut is no victim", () => {
+  const stage = new DrillStage({ nodes: 3, groups: 1, pauseToleranceMs: 30_000 });
+  const { follower, other } = cast(stage);
+  stage.request(follower);
+  stage.await("the target is not off", 10_000, () => !follower.powered);
+  other.pause({ lastsMs: 28_000, stopsClock: false, buffered: 0, readsFirst: false });
+  expect([stage.awaitVerdict().outcome, stage.quarantined]).toEqual(["passed", []]);
+});

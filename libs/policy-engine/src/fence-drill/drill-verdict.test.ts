@@ -16,6 +16,7 @@ function verdictOf({ nodes = 3, phase = "switching", down = ["n1"], elapsedMs = 
     outlets: { seenOff: OFF, isUnread: false, restoredForMs: 10_000, failure: null, ...outlets },
     elapsedMs,
     deadTimeMs,
+    pauseToleranceMs: 0,
     plugs: "pdu",
   });
   return verdict.kind === "end" ? verdict.outcome : verdict.kind;

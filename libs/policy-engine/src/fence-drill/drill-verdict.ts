@@ -24,6 +24,8 @@ export interface Evidence {
   readonly elapsedMs: number;
   /** The silence after which a node counts as down. */
   readonly deadTimeMs: number;
+  /** A node that is silent for this long may only be paused. */
+  readonly pauseToleranceMs: number;
   /** The devices with their plugs, for messages. */
   readonly plugs: string;
 }
@@ -60,7 +62,8 @@ function judgeSwitching(evidence: Evidence): DrillVerdict {
   const isOff = (id: string): boolean => drill.seenOff.includes(id) || outlets.seenOff.includes(id);
   const victims = down.filter((node) => node !== target);
   const isClear = victims.length === 0 && devices.every(isOff);
-  if (!hasWaited(isClear ? NOTICE_MS : DOUBT_MS)) return WAIT;
+  const doubtMs = DOUBT_MS + (victims.length > 0 ? evidence.pauseToleranceMs : 0);
+  if (!hasWaited(isClear ? NOTICE_MS : doubtMs)) return WAIT;
   const failure = outlets.failure === null ? "" : `: ${outlets.failure}`;
   const stillOff =
     outlets.restoredForMs === null

@@ -3,6 +3,7 @@
  * off and on, and commits the verdict. A node without a leader only switches them on, and commits
  * its observations later. Source: docs/adr/0041-drills.md.
  */
+import { clusterValue } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
   type FenceDevice,
@@ -182,6 +183,7 @@ export class FenceDrills {
       outlets: work.cycle.facts(time.nowMs),
       elapsedMs,
       deadTimeMs: this.#context.config.deadTimeMs,
+      pauseToleranceMs: clusterValue(state.cib, "pause-tolerance"),
       plugs: work.devices === null ? drill.devices.join(" and ") : plugsText(target, work.devices),
     });
     if (verdict.kind === "rebooting") this.#submit({ kind: "rebooting", id: drill.id }, time);

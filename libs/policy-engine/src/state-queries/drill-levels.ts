@@ -59,7 +59,9 @@ export function drillHoldMs(
   const deviceTimeoutMs = clusterValue(cib, "stonith-timeout");
   const timeOf = (action: "off" | "on"): number =>
     requestTimes(devices, { action, target, deviceTimeoutMs }).timeoutMs;
-  return Math.ceil(timeOf("off") + timeOf("on")) + HOLD_MARGIN_MS;
+  // The verdict waits that much longer for another node that has fallen silent
+  const pauseMs = clusterValue(cib, "pause-tolerance");
+  return Math.ceil(timeOf("off") + timeOf("on")) + pauseMs + HOLD_MARGIN_MS;
 }
 
 /** Names the devices with the target's plugs, for messages. */
