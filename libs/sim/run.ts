@@ -4,7 +4,7 @@
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
- * [--rolling] [--watches] [--verbose]`
+ * [--rolling] [--planned drill|cluster-stop] [--watches] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
@@ -60,6 +60,7 @@ const values = readToolOptions({
   nodes: { type: "string" },
   "kernel-crashes": { type: "boolean", default: false },
   rolling: { type: "boolean", default: false },
+  planned: { type: "string" },
   production: { type: "boolean", default: false },
   "random-options": { type: "boolean", default: false },
   "lasting-fault": { type: "string" },
@@ -89,6 +90,7 @@ const lastingFault = oneOf("--lasting-fault", values["lasting-fault"], [
   ...FAULT_IDS,
   "random",
 ] as const);
+const planned = oneOf("--planned", values.planned, ["drill", "cluster-stop"] as const);
 const startedMs = performance.now();
 if (values.directed) process.exit(tryAllDirected());
 process.exit(values.mutations ? await findAll() : await replay());
@@ -114,7 +116,9 @@ async function replay(): Promise<number> {
         ...(hasSbd ? { sbd: true } : {}),
         ...(mutation === null ? {} : NO_EXTRAS),
         ...(values["kernel-crashes"] ? { kernelCrashes: true } : {}),
-        ...(values.rolling ? { rollingRuns: true, backgroundTasks: true, lastingFault: null } : {}),
+        ...(values.rolling || planned !== null
+          ? { rollingRuns: true, planned, backgroundTasks: true, lastingFault: null }
+          : {}),
         ...(values.production ? { production: true } : {}),
         ...(values["random-options"] ? { randomOptions: true } : {}),
         ...(lastingFault === null ? {} : { lastingFault }),
@@ -168,6 +172,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     nodes === null ? "" : ` --nodes ${nodes}`,
     values["kernel-crashes"] ? " --kernel-crashes" : "",
     values.rolling ? " --rolling" : "",
+    planned === null ? "" : ` --planned ${planned}`,
     values.production ? " --production" : "",
     values["random-options"] ? " --random-options" : "",
     lastingFault === null ? "" : ` --lasting-fault ${lastingFault}`,

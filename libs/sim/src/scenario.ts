@@ -6,6 +6,7 @@ import { Violation } from "./checks/violation.ts";
 import { Administrator } from "./faults/administrator.ts";
 import { breakOneConfig } from "./faults/bad-config.ts";
 import { Clients } from "./faults/clients.ts";
+import { ClusterStopOperator } from "./faults/cluster-stop-operator.ts";
 import { disturb } from "./faults/pauses-stalls-and-outages.ts";
 import { editOneList } from "./faults/edited-node-list.ts";
 import type { Mutation } from "./faults/mutation.ts";
@@ -101,6 +102,8 @@ export interface ScenarioOptions {
   readonly kernelCrashes?: boolean;
   /** Adds rolling reboots to a run that has background tasks and no lasting fault. */
   readonly rollingRuns?: boolean;
+  /** Replaces the rolling reboots by drills, or by stops and starts of the cluster. Default: no. */
+  readonly planned?: "drill" | "cluster-stop" | null;
   /** Leaves one fault unhealed when the others end. Such a run has no administrator. */
   readonly lastingFault?: FaultId | "random" | null;
 }
@@ -157,6 +160,7 @@ function play({
   idleMode = false,
   watches = false,
   nodes: sizeWanted,
+  planned = null,
   ...extras
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
@@ -250,7 +254,7 @@ function play({
       return result(null);
     }
     const clients = new Clients(world, new Prng(seed ^ 0xc11e));
-    let administrator: Administrator | RollingOperator | null = null;
+    let administrator: Administrator | RollingOperator | ClusterStopOperator | null = null;
     let unhealed: UnhealedFault | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);
     else if (profile === "failover") injectTwoNodeFailures(world, pairPrng);
@@ -258,9 +262,13 @@ function play({
     else {
       editOneList(world, seed);
       breakOneConfig(world, seed);
-      if (lastingFault === null && rollingRuns && backgroundTasks)
-        administrator = new RollingOperator(world, new Prng(seed ^ 0x4011));
-      else if (lastingFault === null) administrator = drawAdministrator(world, { seed, profile });
+      if (lastingFault === null && rollingRuns && backgroundTasks) {
+        const prng = new Prng(seed ^ 0x4011);
+        administrator =
+          planned === "cluster-stop"
+            ? new ClusterStopOperator(world, prng)
+            : new RollingOperator(world, prng, planned ?? "reboot");
+      } else if (lastingFault === null) administrator = drawAdministrator(world, { seed, profile });
       else {
         const fault = lastingFault === "random" ? null : lastingFault;
         const prng = new Prng(seed ^ 0x1a57_1a9);

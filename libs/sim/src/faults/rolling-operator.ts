@@ -1,5 +1,5 @@
 /**
- * An operator who starts, pauses, resumes and aborts rolling reboots while faults occur. After the
+ * An operator who starts, pauses, resumes and aborts rolling runs while faults occur. After the
  * faults, the last run is resumed until it completes, or is aborted.
  */
 import type { Prng } from "@quorate/core";
@@ -11,10 +11,12 @@ import type { World } from "../world.ts";
 export class RollingOperator {
   readonly #world: World;
   readonly #prng: Prng;
+  readonly #kind: RollingRun["kind"];
   /** The operator's action on an open run after the faults. Null until then. */
   #ending: RunControl | null = null;
 
-  constructor(world: World, prng: Prng) {
+  constructor(world: World, prng: Prng, kind: RollingRun["kind"] = "reboot") {
+    this.#kind = kind;
     this.#world = world;
     this.#prng = prng;
     this.#act();
@@ -23,8 +25,9 @@ export class RollingOperator {
   /** The unfinished work, or "" if there is none. */
   get task(): string {
     const run = this.#run;
+    if (this.#quarantined.length > 0) return "waits for the end of a quarantine";
     if (run === null || !isOpenRun(run)) return "";
-    return `waits for a rolling reboot, which is ${run.state}: ${run.reason || run.turn?.activity}`;
+    return `waits for a rolling ${run.kind}, which is ${run.state}: ${run.reason || run.turn?.activity}`;
   }
 
   stop(): void {
@@ -47,14 +50,27 @@ export class RollingOperator {
     return runs.toSorted((a, b) => b.revision - a.revision)[0] ?? null;
   }
 
+  /** A real failure during a drill looks like a swapped cable. */
+  get #quarantined(): readonly string[] {
+    const drills = [...this.#world.nodes.values()].flatMap(
+      ({ engine }) => engine?.replica.drills ?? [],
+    );
+    return [...new Set(drills.flatMap(({ quarantine }) => quarantine.map(({ node }) => node)))];
+  }
+
   #act(): void {
     const { names, nodes, queue } = this.#world;
     const change = this.#nextChange();
     const node = nodes.get(names[this.#prng.below(names.length)]!)!;
-    if (change !== null) {
+    const clear = { kind: "clear", nodes: this.#quarantined } as const;
+    if (change !== null || clear.nodes.length > 0) {
       const requestId = `rolling-${this.#world.nextNumber()}`;
       const about = { atMs: node.time().wallMs, requestId, by: "an operator" };
-      node.request(requestId, { kind: "rolling", change, ...about }, () => {});
+      const command =
+        change === null || clear.nodes.length > 0
+          ? ({ kind: "drill", change: clear } as const)
+          : ({ kind: "rolling", change } as const);
+      node.request(requestId, { ...command, ...about }, () => {});
     }
     queue.after(200 + this.#prng.below(1_500), () => this.#act());
   }
@@ -87,6 +103,6 @@ export class RollingOperator {
       settleMs: prng.below(500),
       timeoutMs: 5_000 + prng.below(20_000),
     };
-    return { kind: "start", runKind: "reboot", options, nodes: names };
+    return { kind: "start", runKind: this.#kind, options, nodes: names };
   }
 }
