@@ -278,3 +278,35 @@ test("a node that pauses within pause-tolerance during the cut is no victim", ()
   other.pause({ lastsMs: 28_000, stopsClock: false, buffered: 0, readsFirst: false });
   expect([stage.awaitVerdict().outcome, stage.quarantined]).toEqual(["passed", []]);
 });
+
+describe("a victim that has rebooted", () => {
+  function swappedPair() {
+    const stage = new DrillStage({ nodes: 2, groups: 1, pauseToleranceMs: 60_000 });
+    const { follower: target, dc: victim } = cast(stage);
+    const { bootId } = victim;
+    stage.swap(target, victim);
+    stage.request(target);
+    const isAdmitted = (): boolean => stage.replica.nodes.get(victim.name)!.bootId !== bootId;
+    stage.await("the victim is not back", 60_000, isAdmitted);
+    return { stage, target, victim };
+  }
+
+  test("was not paused, so the verdict does not wait for the tolerance", () => {
+    const { stage, target, victim } = swappedPair();
+    stage.run(15_000);
+    expect(stage.quarantined).toEqual([target.name, victim.name].toSorted());
+  });
+
+  test("does not fence the target by its plug before the verdict", () => {
+    const { stage, target, victim } = swappedPair();
+    const isCaughtUp = (): boolean => victim.engine!.replica.applied === stage.replica.applied;
+    stage.await("the victim has not caught up", 2_000, isCaughtUp);
+    stage.run(1_000);
+    expect(stage.drill?.phase).toBe("switching");
+    const { bootId } = victim;
+    const { holdMs } = stage.drill!;
+    target.pause({ lastsMs: 10 * holdMs, stopsClock: false, buffered: 0, readsFirst: false });
+    stage.run(holdMs + 90_000);
+    expect([victim.powered, victim.bootId]).toEqual([true, bootId]);
+  });
+});

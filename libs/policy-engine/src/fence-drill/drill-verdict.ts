@@ -24,7 +24,7 @@ export interface Evidence {
   readonly elapsedMs: number;
   /** The silence after which a node counts as down. */
   readonly deadTimeMs: number;
-  /** A node that is silent for this long may only be paused. */
+  /** A node that is silent for this long may only be paused. 0 if a victim has rebooted. */
   readonly pauseToleranceMs: number;
   /** The devices with their plugs, for messages. */
   readonly plugs: string;

@@ -176,6 +176,9 @@ export class FenceDrills {
     const { target } = drill;
     const old = drill.boots.find(({ node }) => node === target)!;
     const isTargetBack = state.nodes.get(target)?.bootId !== old.bootId;
+    const hasOtherRebooted = runningBoots(report).some(
+      ({ node, bootId }) => node !== target && !drill.boots.some((one) => one.bootId === bootId),
+    );
     const verdict = judgeDrill({
       drill,
       down: downNodes(drill, report),
@@ -183,7 +186,7 @@ export class FenceDrills {
       outlets: work.cycle.facts(time.nowMs),
       elapsedMs,
       deadTimeMs: this.#context.config.deadTimeMs,
-      pauseToleranceMs: clusterValue(state.cib, "pause-tolerance"),
+      pauseToleranceMs: hasOtherRebooted ? 0 : clusterValue(state.cib, "pause-tolerance"),
       plugs: work.devices === null ? drill.devices.join(" and ") : plugsText(target, work.devices),
     });
     if (verdict.kind === "rebooting") this.#submit({ kind: "rebooting", id: drill.id }, time);

@@ -69,11 +69,16 @@ export function peerFencePlan(
 
 /**
  * A drilled node that has outlived its peer cannot commit the verdict. The peer's plug may be its
- * own, so it treats that plug as quarantined, also after the hold.
+ * own, so it treats that plug as quarantined, also after the hold. So does the other node, if it
+ * has rebooted since the cut.
  */
 function isSuspectPlug(replica: Replica, device: FenceDevice, peer: NodeName): boolean {
+  const { nodes } = replica;
   const drill = replica.drills.current;
-  const mayBeSwapped = holdsFencing(drill, peer) && drill?.target !== peer;
+  const hasVictim =
+    drill?.phase === "switching" &&
+    drill.boots.some(({ node, bootId }) => node !== peer && nodes.get(node)?.bootId !== bootId);
+  const mayBeSwapped = holdsFencing(drill, peer) && (drill?.target !== peer || hasVictim);
   return (mayBeSwapped && hasPowerPlug(device)) || isQuarantined(replica, device, peer);
 }
 
