@@ -98,19 +98,22 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   "cluster stop",
   "cluster start",
   "wait healthy",
-  "rolling reboot --dry-run",
+  { line: "rolling reboot --dry-run", refusal: /node1 cannot be rebooted: .* not run systemd/ },
   "rolling status",
   "drill start --dry-run",
   "drill status",
   "drill results",
-  "drill clear node2",
+  {
+    line: "drill clear node2",
+    refusal: /no plug of node2 is quarantined\s+`quorate drill results`/,
+  },
   ...["rolling", "drill"].flatMap((kind) =>
     ["pause", "resume", "abort"].map((verb) => ({
       line: `${kind} ${verb}`,
       refusal: /no run is in progress/,
     })),
   ),
-  "crash-reports enable --dry-run",
+  // `crash-reports enable` would configure netconsole in the kernel that runs the tests
   "crash-reports status",
   "crash-reports disable",
   "fence list",
@@ -210,7 +213,7 @@ test("every command is either tried or local", () => {
   const untried = commandsOf(program).filter(
     (path) => !tried.some((line) => line.startsWith(`${path} `)),
   );
-  expect(untried.filter((path) => !LOCAL.test(path))).toEqual([]);
+  expect(untried.filter((path) => !LOCAL.test(path))).toEqual(["crash-reports enable"]);
 });
 
 test("each command works from another machine", { timeout: 10 * STEP_TIMEOUT_MS }, async () => {

@@ -125,6 +125,8 @@ function notFoundAdvice(command: string): string {
     case "cib replace":
     case "cib delete":
       return "Nothing was changed. `quorate cib query` shows what exists.";
+    case "drill clear":
+      return "`quorate drill results` shows the plugs in quarantine.";
     case "user add":
     case "user remove":
       return "Nothing was changed. See `quorate user list`.";
