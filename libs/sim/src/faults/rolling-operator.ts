@@ -31,7 +31,11 @@ export class RollingOperator {
   }
 
   stop(): void {
-    this.#ending = this.#prng.below(2) === 0 ? "resume" : "abort";
+    // A drill may halt again after every resume, while some node cannot reach a device
+    const { devices } = this.#world.power.plan;
+    const mayHaltAgain =
+      this.#kind === "drill" && devices.some(({ unreachedFrom }) => unreachedFrom.size > 0);
+    this.#ending = this.#prng.below(2) === 0 && !mayHaltAgain ? "resume" : "abort";
     this.#world.rolling.failingHooks.clear();
     this.#world.rolling.unhealthy.clear();
   }
