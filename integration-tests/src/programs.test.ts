@@ -123,7 +123,7 @@ test("Python puts a node in standby with Debian's grpcio", async ({ skip }) => {
   expect([code, stderr]).toStrictEqual([0, ""]);
   expect(stdout).toBe(`online: node1 node2 node3
 node1 goes to standby
-QUORATE_NOT_FOUND the CIB has no node nosuch
+QUORATE_NOT_FOUND there is no node nosuch
 `);
   const { nodes } = await cluster.status("node2");
   expect(nodes.filter(({ standby }) => standby).map(({ name }) => name)).toStrictEqual(["node1"]);
