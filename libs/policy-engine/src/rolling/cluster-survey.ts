@@ -1,6 +1,7 @@
 /** The scheduler's view of the cluster, reduced to what a rolling run needs to know. Pure. */
 import { type Cib, clusterValue, effectiveMeta, parseBoolean } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import { configuredId } from "@quorate/replica";
 import {
   type ClusterState,
   type Decision,
@@ -100,7 +101,8 @@ function failureOf(failed: FailedOperation): OperationFailure {
     resource,
     node,
     task,
-    key: `${node} ${resource} ${task} ${isProbe ? rc : (atMs ?? 0)}`,
+    // A drain renumbers the instances of an anonymous clone
+    key: `${node} ${configuredId(resource)} ${task} ${isProbe ? rc : (atMs ?? 0)}`,
     text: `${task} of ${resource} failed on ${node} (${exitReason || `rc ${rc}`})`,
   };
 }
