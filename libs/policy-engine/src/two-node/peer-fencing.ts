@@ -69,8 +69,8 @@ export function peerFencePlan(
 
 /**
  * A drilled node that has outlived its peer cannot commit the verdict. The peer's plug may be its
- * own, so it treats that plug as quarantined, also after the hold. So does the other node, if it
- * has rebooted since the cut.
+ * own, so it treats that plug as quarantined, also after the hold. A node that has rebooted
+ * during its peer's drill does the same, because that plug may have cut its own power.
  */
 function isSuspectPlug(replica: Replica, device: FenceDevice, peer: NodeName): boolean {
   const { nodes } = replica;

@@ -1,4 +1,4 @@
-/** Keeps this node's failed attempts to fence its peer for the readiness, until they are logged. */
+/** Keeps this node's failed attempts to fence its peer for the readiness, until they commit. */
 import type { MonotonicMs, Time } from "@quorate/core";
 import { type Command, transientAttribute } from "@quorate/replica";
 import {

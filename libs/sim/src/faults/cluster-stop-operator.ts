@@ -1,4 +1,4 @@
-/** An operator who stops and starts the whole cluster while faults occur, and starts it after them. */
+/** An operator who stops and starts the cluster while faults occur, and starts it after them. */
 import { CLUSTER_STOP_DOCUMENT } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";

@@ -27,7 +27,8 @@ export class RollingOperator {
     const run = this.#run;
     if (this.#quarantined.length > 0) return "waits for the end of a quarantine";
     if (run === null || !isOpenRun(run)) return "";
-    return `waits for a rolling ${run.kind}, which is ${run.state}: ${run.reason || run.turn?.activity}`;
+    const detail = run.reason || run.turn?.activity;
+    return `waits for a rolling ${run.kind}, which is ${run.state}: ${detail}`;
   }
 
   stop(): void {
