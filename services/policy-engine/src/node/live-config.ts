@@ -18,7 +18,7 @@ type Follower = (config: QuorateConfig) => void;
 
 export class LiveConfig {
   #present: QuorateConfig;
-  readonly #followers: Follower[] = [];
+  readonly #followers = new Set<Follower>();
 
   constructor(config: QuorateConfig) {
     this.#present = config;
@@ -33,9 +33,13 @@ export class LiveConfig {
     for (const follower of this.#followers) follower(config);
   }
 
-  /** Calls `follower` now with the current configuration, and again after each change. */
-  follow(follower: Follower): void {
-    this.#followers.push(follower);
+  /**
+   * Calls `follower` now with the current configuration, and again after each change. Returns a
+   * function that unsubscribes it.
+   */
+  follow(follower: Follower): () => void {
     follower(this.#present);
+    this.#followers.add(follower);
+    return () => void this.#followers.delete(follower);
   }
 }

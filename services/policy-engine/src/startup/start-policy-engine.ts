@@ -76,11 +76,12 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     });
   const fallbackRoutes = createFallbackRoutes({ config, log, clock, bus, listen: hear });
   shutdown.on("fallback routes", () => fallbackRoutes.close());
-  live.follow((present) => {
+  const unsubscribe = live.follow((present) => {
     bus.useServers(present.nats.servers);
     fallbackRoutes.useNetwork(present);
     engine.setListedNodes(listedNodes(present));
   });
+  shutdown.on("configuration changes", unsubscribe);
   const keys = createKeyExchange({
     config,
     engine,
