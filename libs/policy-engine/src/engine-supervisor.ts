@@ -30,7 +30,11 @@ export interface EngineSupervisorOptions<L extends EngineInstance> {
   readonly pauseMs?: { readonly first: number; readonly max: number };
 }
 
-const PAUSE_MS = { first: 1_000, max: 30_000 };
+/**
+ * The maximum is short because the DC declares a node lost if it does not become ready in time. A
+ * node whose disk was repaired must not miss that deadline by waiting here.
+ */
+const PAUSE_MS = { first: 1_000, max: 4_000 };
 /** The backoff resets once an instance has run for this long. */
 const BACKOFF_RESET_MS = 60_000;
 

@@ -147,6 +147,10 @@ test.each([
   expect(runScenario({ seed, profile }).violation).toBeNull();
 });
 
+test("a node whose full disk was repaired becomes ready before the DC's deadline", () => {
+  expect(runScenario({ seed: 469_446_550, production: true }).violation).toBeNull();
+});
+
 test("a seed always produces the same run", () => {
   const once = runScenario({ seed: 7, profile: "mixed" });
   const again = runScenario({ seed: 7, profile: "mixed" });

@@ -5,7 +5,7 @@ import type { World } from "../world.ts";
 
 /**
  * The time to converge with the shortened timeouts, which is four times the longest time measured
- * over many seeds. A policy-engine whose disk was full may pause for 30 s.
+ * over many seeds.
  */
 const CONVERGE_MS = 60_000;
 /** A command to a device may hang, and so may the status query after it, on each of two levels. */
