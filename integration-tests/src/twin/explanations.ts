@@ -78,6 +78,14 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
   {
     id: "no-waiting",
+    // A transition that begins between the demotion and the promotion has no promoted instance
+    scenarios: /^promoted-node-lost$/,
+    lines: [
+      /^step 3: .*_notify_(demote|master|promoted)_\w+ of call a (notify post-)?promote .*Quorate "[@ ]+"$/,
+    ],
+  },
+  {
+    id: "no-waiting",
     scenarios: /^transition-delay$/,
     lines: [/only Pacemaker: the first call is delayed$/],
   },

@@ -8,8 +8,8 @@ import {
   readdirSync,
   writeFileSync,
 } from "node:fs";
-
 import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type XmlElement, attribute, parseXml } from "@quorate/cib";
 import { images } from "../systemd/machines/images.ts";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
@@ -43,6 +43,8 @@ const AGENTS: readonly (readonly [source: string, path: string])[] = [
 const COMMAND_MS = 60_000;
 /** A cluster with planned actions needs a new event if no agent was called for this long. */
 const STUCK_MS = 8_000;
+/** The alert about a returning node may be delivered this long after the node is online. */
+const LATE_ALERT_MS = 3_000;
 const WAIT = { timeoutMs: 120_000, pollMs: 500 };
 
 export class TwinCluster {
@@ -122,10 +124,14 @@ export class TwinCluster {
   async reset(): Promise<void> {
     for (const node of NODES) emptyDirectory(this.#onDisk(node, "var/lib/twin/orders"));
     let isLoaded = false;
+    let hasStartedNodes = false;
     const isClean = async (): Promise<boolean> => {
       isLoaded ||= (await this.#load("node2", this.#base!, "2> /dev/null")) === 0;
       const snapshot = await this.snapshot("node2");
-      if (!isLoaded || !areAllOnline(snapshot)) return this.#startAll().then(() => false);
+      if (!isLoaded || !areAllOnline(snapshot)) {
+        hasStartedNodes = true;
+        return this.#startAll().then(() => false);
+      }
       const isIdle = await this.isIdle("node2", snapshot.cib!);
       if (!isIdle && Date.now() < this.log.activeAtMs + STUCK_MS) return false;
       const repairs = isIdle ? repairsOf(snapshot) : ["crm_resource --refresh"];
@@ -136,6 +142,7 @@ export class TwinCluster {
       ...WAIT,
       pollMs: 200,
     });
+    if (hasStartedNodes) await sleep(LATE_ALERT_MS);
     for (const node of NODES) emptyDirectory(join(this.#machine(node).root, "run/twin"));
     this.#bootsBefore = NODES.map((node) => this.#machine(node).boots());
     this.log.clear();
