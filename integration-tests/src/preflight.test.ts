@@ -44,6 +44,7 @@ test.runIf(KIND === "namespaces")("a healthy cluster passes all checks", async (
     "ok devices",
     "ok addresses",
     "ok programs",
+    "ok starts",
     "ok fencing",
     "ok versions",
     "ok space",
