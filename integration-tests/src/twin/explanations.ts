@@ -34,6 +34,12 @@ export const EXPLANATIONS: readonly Explanation[] = [
     lines: [/only Quorate: alert to all: fencing node1 st_notify_fence -62$/],
   },
   {
+    id: "unknown-fencing",
+    // If node1 is the DC, it is switched off before it can record the result
+    scenarios: /^stop-fails$/,
+    lines: [/^step 2: only Quorate: fence power off node1$/],
+  },
+  {
     id: "unfencing",
     scenarios: /^unfencing-after-fencing$/,
     lines: [/only Pacemaker: fence one on node\d$/],
