@@ -29,7 +29,13 @@ const runs = whole("--runs", values.runs, 1);
 const colds = whole("--colds", values.colds, 1);
 if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 const withPeer = !values["no-peer"];
-const hasPeerScripts = withPeer && isPeerReady(values.peer);
+const needsPeerScripts = SOURCES.some(
+  (source) =>
+    source.peer !== undefined &&
+    source.bringsPeer !== true &&
+    source.rows.some((row) => rows.has(row)),
+);
+const hasPeerScripts = withPeer && needsPeerScripts && isPeerReady(values.peer);
 await Promise.all([
   findNatsServer(installation.cacheDir),
   findResourceAgents(installation.cacheDir),
