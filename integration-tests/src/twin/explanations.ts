@@ -87,7 +87,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
     // A transition that begins between the demotion and the promotion has no promoted instance
     scenarios: /^promoted-node-lost$/,
     lines: [
-      /^step 3: .*_notify_(demote|master|promoted)_\w+ of call a (notify post-)?promote .*Quorate "[@ ]+"$/,
+      /^step 3: .*_notify_(demote|master|promoted)_\w+ of call a (notify post-)?promote .*"[@ ]+"$/,
     ],
   },
   {
