@@ -6,6 +6,8 @@ export interface Explanation {
   readonly id: string;
   /** The names of the scenarios in which it may appear. Default: all. */
   readonly scenarios?: RegExp;
+  /** Another line that the scenario must have. */
+  readonly requires?: RegExp;
   readonly lines: readonly RegExp[];
 }
 
@@ -15,6 +17,7 @@ export function asVerifiedReboot(call: Call): Call {
 }
 
 const META = "variable OCF_RESKEY_CRM_meta_";
+const LOST_FENCING_RESULT = /only Quorate: alert to all: fencing node1 st_notify_fence -62$/;
 
 export const EXPLANATIONS: readonly Explanation[] = [
   {
@@ -29,14 +32,12 @@ export const EXPLANATIONS: readonly Explanation[] = [
     scenarios: /^(stop-fails|standby-node-lost|random-)/,
     lines: [/only Pacemaker: machine node1: boots 1$/, /only Quorate: machine node1: off$/],
   },
-  {
-    id: "unknown-fencing",
-    lines: [/only Quorate: alert to all: fencing node1 st_notify_fence -62$/],
-  },
+  { id: "unknown-fencing", lines: [LOST_FENCING_RESULT] },
   {
     id: "unknown-fencing",
     // If node1 is the DC, it is switched off before it can record the result
     scenarios: /^stop-fails$/,
+    requires: LOST_FENCING_RESULT,
     lines: [/^step 2: only Quorate: fence power off node1$/],
   },
   {
@@ -215,11 +216,17 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
 ];
 
-/** Returns the id of the deliberate difference that explains the line, or null. */
-export function explanationOf(scenario: string, line: string): string | null {
+/** Returns the id of the deliberate difference that explains one of `allLines`, or null. */
+export function explanationOf(
+  scenario: string,
+  line: string,
+  allLines: readonly string[],
+): string | null {
   const found = EXPLANATIONS.find(
-    ({ scenarios, lines }) =>
-      (scenarios?.test(scenario) ?? true) && lines.some((one) => one.test(line)),
+    ({ scenarios, requires, lines }) =>
+      (scenarios?.test(scenario) ?? true) &&
+      (requires === undefined || allLines.some((other) => requires.test(other))) &&
+      lines.some((one) => one.test(line)),
   );
   return found?.id ?? null;
 }

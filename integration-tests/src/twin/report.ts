@@ -27,7 +27,7 @@ export function judge({ scenario, pacemaker, quorate }: RecordedScenario): reado
     calls: step.calls.map(asVerifiedReboot),
   }));
   const lines = differencesOf(scenario, [{ ...pacemaker, steps }, quorate]);
-  return lines.map((line) => ({ line, id: explanationOf(scenario.name, line) }));
+  return lines.map((line) => ({ line, id: explanationOf(scenario.name, line, lines) }));
 }
 
 /** Returns true if no difference is unexplained. `isVerbose` prints the explained ones too. */

@@ -97,7 +97,15 @@ describe("the comparison", () => {
         ),
     ],
   ])("reports, and does not explain: %s", (want, change) => {
-    const line = linesAfter(change).find((one) => one.includes(want));
-    expect([line, explanationOf("group", line)]).toEqual([expect.any(String), null]);
+    const lines = linesAfter(change);
+    const line = lines.find((one) => one.includes(want));
+    expect([line, explanationOf("group", line, lines)]).toEqual([expect.any(String), null]);
+  });
+
+  test("explains a second fencing only if the result of the first was reported as lost", () => {
+    const fencing = "step 2: only Quorate: fence power off node1";
+    const alert = "only Quorate: alert to all: fencing node1 st_notify_fence -62";
+    expect(explanationOf("stop-fails", fencing, [fencing])).toBeNull();
+    expect(explanationOf("stop-fails", fencing, [fencing, alert])).toBe("unknown-fencing");
   });
 });
