@@ -8,9 +8,10 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { installation } from "@quorate/fixtures/installation";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFailed, test } from "vitest";
 import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { LIMIT_MS } from "../disturbances/shared-cluster.ts";
+import { saveLogs } from "../machines/logs.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
 import { type ObservedCluster, observe } from "../machines/observed-cluster.ts";
 import { startPolling } from "../machines/polling-client.ts";
@@ -49,6 +50,9 @@ async function startGuideCluster(): Promise<ObservedCluster> {
   const luns = makeLuns();
   const cluster = observe(await makeSystemdMachines({ machines: 5 }));
   cleanups.push(() => cluster.close());
+  onTestFailed(async () => {
+    process.stdout.write(`Logs: ${await saveLogs(cluster, "quorate-rolling-")}\n`);
+  }, LIMIT_MS);
   const [first, ...others] = [...cluster.machines.values()];
   const standins = "/usr/lib/quorate/deploy/ocf/standin";
   const prepare = `set -e; ${luns.join("; ")}
