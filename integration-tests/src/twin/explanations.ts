@@ -6,7 +6,7 @@ export interface Explanation {
   readonly id: string;
   /** The names of the scenarios in which it may appear. Default: all. */
   readonly scenarios?: RegExp;
-  /** Another line that the scenario must have. */
+  /** It applies only if one of the scenario's differences matches this. */
   readonly requires?: RegExp;
   readonly lines: readonly RegExp[];
 }
@@ -216,7 +216,10 @@ export const EXPLANATIONS: readonly Explanation[] = [
   },
 ];
 
-/** Returns the id of the deliberate difference that explains one of `allLines`, or null. */
+/**
+ * Returns the id of the deliberate difference that explains `line`, or null. `allLines` are all the
+ * differences that were found in the scenario.
+ */
 export function explanationOf(
   scenario: string,
   line: string,
