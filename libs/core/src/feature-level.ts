@@ -4,7 +4,7 @@
  * downgraded with its data; afterwards none can. A new cluster starts at the highest level that all
  * its nodes support.
  *
- * Release 0.2.0 supports level 2, 0.3.0 level 4, 0.4.0 level 5, and 0.5.0 level 6.
+ * Release 0.2.0 supports level 2, 0.3.0 level 4, 0.4.0 level 5, 0.5.0 level 6, and 0.6.0 level 7.
  *
  * 1. The first release, 0.1.0.
  * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs a snapshot. Also
@@ -27,7 +27,7 @@
  * The highest feature level that this version supports. Raise it whenever anything is added to the
  * replicated state, because nodes at the same level must have identical states.
  */
-export const FEATURE_LEVEL = 6;
+export const FEATURE_LEVEL = 7;
 /** The feature level that is assumed for a node that reports none. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
