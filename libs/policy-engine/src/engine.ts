@@ -65,6 +65,7 @@ import { type Outlook, outlookOf } from "./explain/local-status-view.ts";
 import { CleanedResources } from "./explain/cleaned-resources.ts";
 import { ReplicaMaintenance } from "./consensus/replica-maintenance.ts";
 import { StepOutput } from "./io/step-output.ts";
+import { schedulerInput } from "./state-queries/scheduler-input.ts";
 import { NoQuorumController } from "./local/no-quorum-controller.ts";
 import { QuorumOutages } from "./local/quorum-outages.ts";
 import { RestartController } from "./local/restart-controller.ts";
@@ -579,9 +580,9 @@ export class Engine {
     if (this.liveness.quorumWaitLeftMs > 0) return;
     if (this.#twoNode.keepsResources) return this.#restartInPlace(time);
     this.#restarts = null;
-    const { cib, nodes } = this.replica;
+    const cib = schedulerInput(this.replica);
     this.#outages.onPolicyApplied(clusterValue(cib, "no-quorum-policy"));
-    const isThisBoot = nodes.get(node)?.bootId === bootId;
+    const isThisBoot = this.replica.nodes.get(node)?.bootId === bootId;
     if (this.#noQuorum.tick(cib, this.#noQuorumToken, time, isThisBoot)) this.#noQuorumToken -= 1;
   }
 

@@ -152,7 +152,7 @@ export type {
 } from "./explain/readiness-report.ts";
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
-export { withTimeZoneInForce } from "./state-queries/rule-times.ts";
+export { schedulerInput } from "./state-queries/scheduler-input.ts";
 export { type PendingOperation, pendingOperations } from "./state-queries/pending-operations.ts";
 export { readinessWarnings } from "./preview/readiness-warnings.ts";
 export { effectOf, predictEffect } from "./preview/change-effect.ts";

@@ -26,7 +26,6 @@ import type { Snapshot } from "@quorate/raft";
 import type { CommandOutcome } from "@quorate/replica";
 import type { Engine } from "./engine.ts";
 import type { EngineEffect, EngineInput, PersistEffect } from "./io/engine-io.ts";
-import { withTimeZoneInForce } from "./state-queries/rule-times.ts";
 import type { OutgoingRequest } from "./io/effects.ts";
 import { EventSubscriptions } from "./event-subscriptions.ts";
 import { maskedEvent } from "./mask-event-secrets.ts";
@@ -309,10 +308,8 @@ export class PolicyLoop {
       case "rebootMachine":
         log.error({ why: effect.why }, "rebooting this machine");
         return ports.reboot(effect.why);
-      case "schedule": {
-        const cib = withTimeZoneInForce(effect.cib, this.engine.replica.featureLevel);
-        return ports.schedule({ ...effect, cib });
-      }
+      case "schedule":
+        return ports.schedule(effect);
       case "executeLocal":
       case "restartLocal":
       case "repeatResults":

@@ -10,6 +10,7 @@ import type { ClusterSurvey } from "../rolling/cluster-survey.ts";
 import { SPARE_STEP } from "../rolling/common-phases.ts";
 import { unreachableNodes } from "../rolling/run-nodes.ts";
 import { type TaskContext, isDc } from "./task-context.ts";
+import { schedulerInput } from "../state-queries/scheduler-input.ts";
 
 /** Each port calls `onDone` once, with null if it failed. */
 export interface RollingPorts {
@@ -106,7 +107,7 @@ export class RollingDriver {
     const { cib } = engine.replica;
     if (this.#isSurveying || step.surveyed === cib) return;
     this.#isSurveying = true;
-    this.#ports.survey(cib, (survey) => {
+    this.#ports.survey(schedulerInput(engine.replica), (survey) => {
       this.#isSurveying = false;
       step.cluster = survey;
       step.surveyed = survey === null ? null : cib;

@@ -39,7 +39,7 @@ import { Readmission } from "./view/readmission.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
-import { isPrivateNote, withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
+import { isPrivateNote } from "../state-queries/private-attributes.ts";
 import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";
 import { type RunContext, TransitionController } from "./transition/transition-controller.ts";
 import type { PeerStores } from "../consensus/peer-store-id-tracker.ts";
@@ -422,9 +422,7 @@ export class Dc {
     if (clusterStop.isGathering(report, time.nowMs)) return;
     const transition = this.#transitions.nextTransition;
     const input = leading.dampening.asBefore(this.#transitions.schedulerInput(time));
-    const cib = withoutPrivateAttributes(
-      leading.failureDates.corrected(input, this.#replica.nodes.keys(), time),
-    );
+    const cib = leading.failureDates.corrected(input, this.#replica.nodes.keys(), time);
     schedulerTrigger.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
   }
 

@@ -4,7 +4,7 @@
  */
 import { type Cib, effectiveMeta, parseBoolean, parseScore } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { asLost, changeNodeState } from "@quorate/replica";
+import {} from "@quorate/replica";
 import {
   type Loss,
   type LossOutcome,
@@ -15,7 +15,7 @@ import {
   schedule,
   simulateLoss,
 } from "@quorate/scheduler";
-import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
+import { assumingLost } from "../state-queries/scheduler-input.ts";
 import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
 import { downObstacles } from "./down-resources.ts";
 import {
@@ -44,6 +44,7 @@ import {
 
 export interface ReadinessInput extends FenceKnowledge {
   /** With its private attributes, which hold the results of the fence device checks. */
+  /** From `schedulerInput`. */
   readonly cib: Cib;
   readonly nowMs: number;
   readonly settings: NoticeSettings;
@@ -87,13 +88,13 @@ const FATAL_ROUNDS_MAX = 3;
 
 export function evaluateReadiness(input: ReadinessInput): Readiness {
   const { nowMs, settings, votes, unchecked } = input;
-  const cib = withoutPrivateAttributes(input.cib);
+  const { cib } = input;
   const decision = schedule(cib, nowMs, "none");
   const before = placementsOf(decision);
   const online = decision.state.nodes.filter((node) => node.online).map(({ name }) => name);
   const mode = votes.mayContinueAlone ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
   const graph = { ...decision.graph, actions: [] };
-  const budget = failoverBudget({ cib: input.cib, nodes: online, graph, settings, ...mode });
+  const budget = failoverBudget({ cib, nodes: online, graph, settings, ...mode });
   const isOn = (name: string, resource: ResourceId): boolean =>
     parseBoolean(effectiveMeta(cib, resource, name) ?? "") !== false;
   const isExpected = (resource: ResourceId): boolean => isOn("expect-failover", resource);
@@ -110,7 +111,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
 
   /** Simulates the loss as if the votes and the fencing were no obstacle. */
   function recovery(node: NodeName, canBeFenced: boolean): Recovery {
-    const lost = changeNodeState(cib, node, (state) => asLost(state, "it is assumed to be lost"));
+    const lost = assumingLost(cib, node, "it is assumed to be lost");
     const outcome = simulateAttempts(lost, nowMs, { node, before, canBeFenced, lacks, online });
     const outages = outcome.outages.filter(({ resource }) => isExpected(resource));
     const wasThere = (resource: ResourceId): boolean => nodesOf(before.get(resource)!).has(node);

@@ -15,7 +15,6 @@ import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
-import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import { SelfFencing } from "./self-fencing.ts";
 
 export interface NoQuorumConfig {
@@ -81,8 +80,8 @@ export class NoQuorumController {
   }
 
   /**
-   * Call at every tick without quorum. `isThisBoot` is true if the CIB describes the machine's
-   * current boot. Returns true if `token` was used for a scheduler run.
+   * Call at every tick without quorum. `cib` comes from `schedulerInput`, and `isThisBoot` is true
+   * if it describes the machine's current boot. Returns true if `token` was used for a scheduler run.
    */
   tick(cib: Cib, token: number, time: Time, isThisBoot = false): boolean {
     const due = this.#hadQuorum || time.nowMs - this.#startedAtMs > this.#config.graceMs;
@@ -108,11 +107,7 @@ export class NoQuorumController {
     }
     this.#token = token;
     this.#needsReplan = false;
-    const known = withResults(
-      withoutPrivateAttributes(cib),
-      this.#config.node,
-      this.#activated.values(),
-    );
+    const known = withResults(cib, this.#config.node, this.#activated.values());
     const root = { ...known.root, attributes: { ...known.root.attributes, "have-quorum": "0" } };
     this.#effects.push({
       kind: "log",

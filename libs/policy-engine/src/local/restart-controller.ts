@@ -26,7 +26,7 @@ import {
 import { type ActionId, type Graph, Walk, type WalkEffect } from "@quorate/transition";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import type { EngineEffect } from "../io/engine-io.ts";
-import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
+import { schedulerInput } from "../state-queries/scheduler-input.ts";
 import { OutageHistory } from "./outage-history.ts";
 import { restartsIn } from "./restart-graph.ts";
 import { Restartable } from "./restartable.ts";
@@ -81,10 +81,10 @@ export class RestartController {
     if (this.#walk !== null || nowMs < this.#planAtMs) return;
     this.#planAtMs = nowMs + REFRESH_MS;
     const logged = state();
-    const known = logged === null ? null : this.#history.addTo(logged.cib);
+    const known = logged === null ? null : this.#history.addTo(schedulerInput(logged));
     if (logged === null || known === null) return;
     const peers = [...logged.nodes.keys()].filter((other) => other !== node);
-    const cib = peers.reduce(inMaintenance, withoutPrivateAttributes(known));
+    const cib = peers.reduce(inMaintenance, known);
     this.#token = nextToken();
     emit({ kind: "schedule", token: this.#token, cib, wallMs });
   }

@@ -11,7 +11,6 @@ import {
   placementsOf,
   schedule,
 } from "@quorate/scheduler";
-import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 
 /** A top-level resource, other than a fence device. */
 export interface Service {
@@ -50,7 +49,7 @@ export interface Failure {
 type OperationFailure = Failure & Pick<FailedOperation, "resource" | "node" | "task">;
 
 export function surveyCluster(cib: Cib, nowMs: number): ClusterSurvey {
-  return surveyOf(cib, schedule(withoutPrivateAttributes(cib), nowMs, "none"));
+  return surveyOf(cib, schedule(cib, nowMs, "none"));
 }
 
 export function surveyOf(cib: Cib, decision: Decision): ClusterSurvey {

@@ -4,7 +4,6 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import { type RunNode, withRunMarks } from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { namesText } from "../explain/readiness-report.ts";
-import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import {
   type ClusterSurvey,
   activeOnNode,
@@ -65,7 +64,7 @@ export function planRun(start: Cib, nowMs: number, { nodes, dc }: PlanQuestion):
     const turn = drained === null ? null : { node: drained, isDrained: true, moves: [] };
     return untilCalm(withRunMarks(cib, { state: "running", nodes: outcomes, turn }), nowMs);
   };
-  let before = calmed(withoutNegativeProbes(withoutPrivateAttributes(start)), null);
+  let before = calmed(withoutNegativeProbes(start), null);
   const inMaintenance = nodes.filter((node) => before.survey.inMaintenance.includes(node));
   if (inMaintenance.length > 0)
     return { turns, obstacles: [`first end the maintenance of ${namesText(inMaintenance)}`] };

@@ -58,10 +58,12 @@ export function withoutFailedLeaving(
         valueOf(cib, node, FENCE_REQUEST) !== undefined
       );
     })
-    .reduce((document, [node]) => changeNodeState(document, node, withoutRequest), cib);
+    .reduce((document, [node]) => changeNodeState(document, node, withoutLeaveRequest), cib);
 }
 
-function withoutRequest(state: Parameters<typeof transientAttributes>[0]): typeof state {
+export function withoutLeaveRequest(
+  state: Parameters<typeof transientAttributes>[0],
+): typeof state {
   const others = [...transientAttributes(state)].filter(([name]) => name !== LEAVE_REQUEST);
   return withTransientAttributes(state, new Map(others));
 }

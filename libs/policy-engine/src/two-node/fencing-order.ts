@@ -4,9 +4,9 @@
  */
 import { type Cib, attribute, makeCib } from "@quorate/cib";
 import type { NodeName, Time, WallMs } from "@quorate/core";
-import { asLost, changeNodeState } from "@quorate/replica";
+import type { Replica } from "@quorate/replica";
 import type { DecisionInBrief } from "../io/effects.ts";
-import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
+import { assumingLost, schedulerInput } from "../state-queries/scheduler-input.ts";
 import type { TwoNodeContext } from "./context.ts";
 
 /** The pause before a scheduler run that failed is repeated. */
@@ -39,17 +39,15 @@ export class FencingOrder {
   }
 
   /** Runs the scheduler, unless it is running or its decision for this CIB still holds. */
-  request(peer: NodeName, cib: Cib, { wallMs }: Time): void {
+  request(peer: NodeName, logEnd: Replica, { wallMs }: Time): void {
     const { config, out, nextSchedulerToken } = this.#context;
     const known = this.#question;
-    const epoch = epochOf(cib);
+    const epoch = epochOf(logEnd.cib);
     if (known?.answer === null) return;
     if (known?.epoch === epoch && wallMs < (known.answer.recheckAtMs ?? Infinity)) return;
     const token = nextSchedulerToken();
     this.#question = { epoch, token, answer: null };
-    const { root } = changeNodeState(withoutPrivateAttributes(cib), peer, (state) =>
-      asLost(state, "it does not respond"),
-    );
+    const { root } = assumingLost(schedulerInput(logEnd), peer, "it does not respond");
     const attributes = { ...root.attributes, "have-quorum": "1", "dc-uuid": config.node };
     out.effect({ kind: "schedule", token, cib: makeCib({ ...root, attributes }), wallMs });
   }

@@ -195,7 +195,7 @@ export class PeerFailover {
       this.#devices.forgetFailures();
     } else if (this.#hasMeans(peer)) {
       // Every election opens a record, and needs no decision
-      if (wait.record.isUnresponsive) this.#order.request(peer, this.#logEnd.state.cib, time);
+      if (wait.record.isUnresponsive) this.#order.request(peer, this.#logEnd.state, time);
       if (this.canFence(peer)) return this.#countDown(wait, time);
       wait.delay.postpone(this.#context.liveness.nowMs);
     }

@@ -5,6 +5,7 @@ import {
   type Votes,
   drillResults,
   nodeRaceDelays,
+  schedulerInput,
   workingPeers,
 } from "@quorate/policy-engine";
 import { type QuorateConfig, detectionTimers, witnessesOf } from "@quorate/runtime";
@@ -48,7 +49,7 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
     );
     const { replica } = engine;
     const timers = detectionTimers(config);
-    return analyst.run("readiness", withoutNegativeProbes(replica.cib), {
+    return analyst.run("readiness", withoutNegativeProbes(schedulerInput(replica)), {
       settings: { ...timers, raceDelays: nodeRaceDelays(replica, timers.deadTimeMs) },
       votes: votesOf(parts),
       fences: [...replica.fences],

@@ -1,12 +1,7 @@
 /** The InspectService calls that run the scheduler: Budget, Simulate and Explain. */
 import { type Caller, isRestricted, readableCib } from "@quorate/access";
 import { type Cib, makeCib } from "@quorate/cib";
-import {
-  type Engine,
-  nodeRaceDelays,
-  withoutPrivateAttributes,
-  withTimeZoneInForce,
-} from "@quorate/policy-engine";
+import { type Engine, nodeRaceDelays, schedulerInput } from "@quorate/policy-engine";
 import { type Logger, type QuorateConfig, detectionTimers, rpcHandler } from "@quorate/runtime";
 import {
   type ExplainRequestProto,
@@ -41,7 +36,7 @@ export function whatIfCalls(
   /** A hypothetical rule could otherwise be used to guess a secret. */
   async function cibFor(call: object): Promise<Cib> {
     const source = engine.replica.cib;
-    const cib = withTimeZoneInForce(withoutPrivateAttributes(source), engine.replica.featureLevel);
+    const cib = schedulerInput(engine.replica);
     const caller = callerOf(call);
     if (!isRestricted(cib, caller)) return cib;
     const privateParameters = await agentSecrets(cib.root);
@@ -55,11 +50,7 @@ export function whatIfCalls(
       const timers = detectionTimers(config);
       const raceDelays = nodeRaceDelays(engine.replica, timers.deadTimeMs);
       const settings = { ...timers, raceDelays, isTwoNode: engine.twoNodes !== null };
-      const budget = await analyst.run(
-        "budget",
-        withoutPrivateAttributes(engine.replica.cib),
-        settings,
-      );
+      const budget = await analyst.run("budget", schedulerInput(engine.replica), settings);
       return {
         noticeMs: budget.noticeMs,
         fencing: (budget.fencing ?? []).map(({ node, steps, maxMs }) => ({

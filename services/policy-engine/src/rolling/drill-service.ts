@@ -1,6 +1,6 @@
 /** DrillService: shows the results of drills, and ends the quarantine of miswired plugs. */
 import { QuorateError } from "@quorate/core";
-import { drillReport, drillResults } from "@quorate/policy-engine";
+import { drillReport, drillResults, schedulerInput } from "@quorate/policy-engine";
 import { type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type ClearQuarantineRequestProto,
@@ -16,7 +16,9 @@ export function createDrillService({ engine, requests, analyst, clock, log }: Pa
   const { replica } = engine;
 
   async function report(): Promise<GetDrillsResponseProto> {
-    return { nodes: drillReport(replica, await analyst.run("survey", replica.cib, null)) };
+    return {
+      nodes: drillReport(replica, await analyst.run("survey", schedulerInput(replica), null)),
+    };
   }
 
   async function clear({ nodes, by }: ClearQuarantineRequestProto): Promise<object> {

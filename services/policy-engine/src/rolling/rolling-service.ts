@@ -10,6 +10,7 @@ import {
   quarantineObstacles,
   unreachableNodes,
   workingNodes,
+  schedulerInput,
 } from "@quorate/policy-engine";
 import {
   RUN_CONTROLS,
@@ -144,7 +145,7 @@ async function planOf(parts: RollingServiceParts, asked: RunRequest): Promise<Ru
   if (miswired.length > 0) return { turns: [], obstacles: miswired };
   const nodes = workingNodes(replica);
   const [plan, readiness, unfit] = await Promise.all([
-    parts.analyst.run("planRun", replica.cib, { nodes, dc: replica.view.dc ?? "" }),
+    parts.analyst.run("planRun", schedulerInput(replica), { nodes, dc: replica.view.dc ?? "" }),
     parts.checkReadiness({ thorough: false }),
     Promise.all(asked.kind === "reboot" ? nodes.map((node) => whyUnfit(parts, node, asked)) : []),
   ]);

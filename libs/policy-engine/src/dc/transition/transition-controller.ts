@@ -21,7 +21,7 @@ import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
-import { withoutFailedLeaving } from "../../state-queries/leave-request.ts";
+import { schedulerInput } from "../../state-queries/scheduler-input.ts";
 import { devicesBefore } from "../fencing/implied-unfencing.ts";
 import { ReadingWait } from "../fencing/reading-wait.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
@@ -166,8 +166,7 @@ export class TransitionController {
     this.#ended = [];
     const { replica } = this.#options;
     this.#planned = replica.cib;
-    const known = withoutFailedLeaving(replica.cib, replica);
-    return withPending(known, this.#leftover, wallMs);
+    return withPending(schedulerInput(replica), this.#leftover, wallMs);
   }
 
   /** Call for every new scheduler decision, even if the decision is discarded. */

@@ -1,0 +1,21 @@
+/**
+ * Builds the scheduler's input from the replicated state. Every caller starts from this document,
+ * and adds only its own knowledge, such as running operations. A node without quorum and a
+ * prediction therefore decide as the DC does.
+ */
+import type { Cib } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import { type Replica, asLost, changeNodeState } from "@quorate/replica";
+import { withoutFailedLeaving, withoutLeaveRequest } from "./leave-request.ts";
+import { withoutPrivateAttributes } from "./private-attributes.ts";
+import { withTimeZoneInForce } from "./rule-times.ts";
+
+export function schedulerInput(replica: Pick<Replica, "cib" | "nodes" | "featureLevel">): Cib {
+  const known = withoutFailedLeaving(withoutPrivateAttributes(replica.cib), replica);
+  return withTimeZoneInForce(known, replica.featureLevel);
+}
+
+/** Returns the scheduler's input as it would be after the node's loss was committed. */
+export function assumingLost(input: Cib, node: NodeName, reason: string): Cib {
+  return changeNodeState(input, node, (state) => withoutLeaveRequest(asLost(state, reason)));
+}
