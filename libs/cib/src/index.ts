@@ -208,3 +208,4 @@ export {
   isClusterStopRequested,
   withClusterStop,
 } from "./cluster-stop.ts";
+export { UNVERIFIED_ATTRIBUTE } from "./unverified-attribute.ts";

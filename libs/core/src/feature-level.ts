@@ -21,6 +21,7 @@
  *    A failed start leaves the history with its fail count. The history has restart digests and
  *    shutdown locks. The ledger records how long a device took to switch a running machine off.
  *    The state has the rolling run.
+ * 7. A cleanup or a rejoin marks the history as unverified, and keeps the last known state.
  */
 
 /**
@@ -88,5 +89,7 @@ export const FAILURE_COUNTING_LEVEL = 6;
 export const CRASH_REPORTS_LEVEL = 6;
 /** From this feature level on, every node honours `quorate cluster stop` (ADR 0042). */
 export const CLUSTER_STOP_LEVEL = 6;
+/** From this feature level on, a cleanup or a rejoin keeps the last known state (ADR 0044). */
+export const UNVERIFIED_LEVEL = 7;
 /** From this feature level on, every node carries out rolling runs (ADR 0040). */
 export const ROLLING_LEVEL = 6;

@@ -79,6 +79,7 @@ export {
   UNFENCING_LEVEL,
   TIME_ZONE_LEVEL,
   TWO_NODE_LEVEL,
+  UNVERIFIED_LEVEL,
   VIEW_VOTES_LEVEL,
 } from "./feature-level.ts";
 export { QUORATE_ERRORS, QuorateError, isQuorateError, isUnknownCall, reasonOf } from "./errors.ts";

@@ -62,7 +62,6 @@ import {
   restoreReplica,
 } from "@quorate/replica";
 import { type Outlook, outlookOf } from "./explain/local-status-view.ts";
-import { CleanedResources } from "./explain/cleaned-resources.ts";
 import { ReplicaMaintenance } from "./consensus/replica-maintenance.ts";
 import { StepOutput } from "./io/step-output.ts";
 import { schedulerInput } from "./state-queries/scheduler-input.ts";
@@ -144,7 +143,6 @@ export class Engine {
   #seeded = "";
   #hasWarnedOfList = false;
   #isInTransition = false;
-  readonly cleanedResources: CleanedResources = new CleanedResources();
   #answeredNonMemberAtMs = Number.NEGATIVE_INFINITY;
   /**
    * The events up to this log index have been published. Installing a snapshot must not publish
@@ -749,9 +747,7 @@ export class Engine {
   #applyCommand({ index, data }: Entry, time: Time): void {
     const command = this.#codec.decode(data);
     this.#maintenance.onApplied(data.byteLength);
-    const { cib } = this.replica;
     const outcome = applyCommand(this.replica, index, command);
-    if (command.kind === "cleanup") this.cleanedResources.note(cib, this.replica, time.nowMs);
     if (command.kind === "members") {
       this.#members.settled();
       this.#store.applyMemberList(this.replica.roster);

@@ -181,3 +181,4 @@ export { drillReport } from "./rolling/drill-report.ts";
 export type { NodeDrills } from "./rolling/drill-report.ts";
 export { quarantineObstacles } from "./state-queries/quarantined-plugs.ts";
 export { workingPeers } from "./state-queries/working-peers.ts";
+export { dueProbes } from "./explain/due-probes.ts";

@@ -35,7 +35,11 @@ export { FENCE_REQUEST } from "./state/fence-request.ts";
 export { NO_QUORUM_SESSION_PREFIX } from "./state/no-quorum-operations.ts";
 export { votersOf } from "./state/member-list.ts";
 export type { MemberList, Roster } from "./state/member-list.ts";
-export { isUnexpectedProbeResult, recordResult } from "./state/operation-history.ts";
+export { cleanupRefusal } from "./apply/apply-cleanup.ts";
+export { lastKnownCib } from "./state/erased-history.ts";
+export { historiesOf } from "./state/reported-history.ts";
+export { isUnverified, mayBeActive } from "./state/unverified-history.ts";
+export { recordResult } from "./state/operation-history.ts";
 export { createReplica, newNodeRecord, replicaDigest, resetNodes } from "./state/replica.ts";
 export type {
   DeadLetter,

@@ -66,7 +66,7 @@ export function schedule(
   for (const check of cluster.deferred) check();
 
   replanAwaitedStarts(cluster);
-  planProbes(cluster);
+  planProbes(cluster, histories);
   clearOrphanFailCounts(cluster);
   for (const resource of cluster.resources) planActions(cluster, resource);
   orderRemoteActions(cluster);

@@ -1,6 +1,6 @@
 /** Tests what every node knows about operations in progress, and about a resource being probed. */
 import { serializeCib } from "@quorate/cib";
-import { pendingOperations } from "@quorate/policy-engine";
+import { dueProbes, pendingOperations } from "@quorate/policy-engine";
 import { readState } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import { Stage } from "./directed/stage.ts";
@@ -28,10 +28,9 @@ test("a group is shown as running while a cleanup probes it again", () => {
   const follower = stage.followers[0]!;
   const probes = new Set<string>();
   const isShownStopped = (): boolean => {
-    const { replica, cleanedResources } = follower.engine!;
-    const { nowMs, wallMs } = follower.time();
-    const shown = cleanedResources.restore(replica.cib, replica, nowMs);
-    for (const { resource } of shown.probes) probes.add(resource);
+    const { replica, outlook: shown } = follower.engine!;
+    const { wallMs } = follower.time();
+    for (const { resource } of dueProbes(shown.cib, replica)) probes.add(resource);
     const members = readState(shown.cib, wallMs).resources.filter(({ parent }) => parent === "g0");
     return members.some(({ role }) => role !== "Started");
   };

@@ -10,7 +10,7 @@ import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { withResults } from "./uncommitted-results.ts";
 import { withoutFailedLeaving } from "../state-queries/leave-request.ts";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
-import { type Replica, changeNodeState, setNodeStatus } from "@quorate/replica";
+import { type Replica, changeNodeState, lastKnownCib, setNodeStatus } from "@quorate/replica";
 
 export interface Outlook {
   /** The CIB with this node's local observations applied. This copy is never stored. */
@@ -46,7 +46,7 @@ export function outlookOf(input: OutlookInput): Outlook {
   }
   const lost = [...missing.keys()].reduce(
     (cib, other) => changeNodeState(cib, other, (state) => setNodeStatus(state, "lost")),
-    withoutFailedLeaving(withoutPrivateAttributes(replica.cib), replica, missing),
+    withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica, missing),
   );
   const cib = report?.connectedQuorum === true ? lost : withResults(lost, node, own);
   return { cib, missing, awaited: awaitedNodes(replica) };

@@ -27,6 +27,7 @@ import {
   type CommandOutcome,
   type KnownLevels,
   type Replica,
+  cleanupRefusal,
   documentsRefusal,
   rollingRefusal,
 } from "@quorate/replica";
@@ -248,6 +249,10 @@ export class ClientRequests {
     }
     if (command.kind === "rolling") {
       const refused = rollingRefusal(replica);
+      return refused === null ? command : refusalOf(command, refused);
+    }
+    if (command.kind === "cleanup") {
+      const refused = cleanupRefusal(replica, command);
       return refused === null ? command : refusalOf(command, refused);
     }
     if (command.kind !== "fenceConfirmed") return command;

@@ -5,13 +5,15 @@
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { type Replica, asLost, changeNodeState } from "@quorate/replica";
+import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/replica";
 import { withoutFailedLeaving, withoutLeaveRequest } from "./leave-request.ts";
 import { withoutPrivateAttributes } from "./private-attributes.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
 
-export function schedulerInput(replica: Pick<Replica, "cib" | "nodes" | "featureLevel">): Cib {
-  const known = withoutFailedLeaving(withoutPrivateAttributes(replica.cib), replica);
+export function schedulerInput(
+  replica: Pick<Replica, "cib" | "nodes" | "featureLevel" | "erased">,
+): Cib {
+  const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   return withTimeZoneInForce(known, replica.featureLevel);
 }
 

@@ -1,9 +1,8 @@
 /**
- * Applies the log commands for operation results, fail counts, cleanups and transient attributes.
+ * Applies the log commands for operation results, fail counts and transient attributes.
  */
-import { type XmlElement, attribute, failCountAfter } from "@quorate/cib";
+import { attribute, failCountAfter } from "@quorate/cib";
 import {
-  CLEANED_HISTORY_LEVEL,
   DOCUMENTS_LEVEL,
   type EventFacts,
   FAILURE_COUNTING_LEVEL,
@@ -16,12 +15,11 @@ import {
 import { type OperationResult, isFailure } from "@quorate/executor";
 import { activeOn, hasFailedStart } from "../state/resource-activity.ts";
 import { attributeEvents } from "../events/attribute-events.ts";
-import { withCleanupMarks } from "../state/cleaned-history.ts";
 import { forgetClearedFailure } from "../state/cleared-failures.ts";
 import type { Command } from "../state/command.ts";
-import { withoutFailedStarts } from "../state/drill-state.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import {
+  failedResource,
   hasFailCount,
   withFailedMonitor,
   withoutRecoveredFailures,
@@ -32,15 +30,13 @@ import type { Applied, Displaced, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
 import { isOrderedWithoutQuorum } from "../state/no-quorum-operations.ts";
 import { withLockAfter } from "../state/shutdown-locks.ts";
-import { forgetFailures, noteResult } from "../state/failure-streaks.ts";
+import { noteResult } from "../state/failure-streaks.ts";
 import {
   changeNodeState,
   changeResourceHistory,
-  historyOf,
   nodeState,
   transientAttribute,
   transientAttributes,
-  withHistory,
   withTransientAttributes,
 } from "../state/status-section.ts";
 import { recordStoppedBoot } from "../state/stopped-boot.ts";
@@ -249,80 +245,6 @@ function phasesOf({ fences, nodes }: Replica, displaced: Displaced, atMs: WallMs
     fencingMs: String(offAtMs - sinceMs),
     startMs: String(atMs - offAtMs),
   };
-}
-
-/**
- * Clears history and fail counts, so that the scheduler probes again. A clone's id covers all its
- * instances.
- */
-export function applyCleanup(
-  replica: Replica,
-  command: Extract<Command, { kind: "cleanup" }>,
-): Applied {
-  const { resource, node, by, atMs } = command;
-  const configured = resourceIndex(replica).primitivesOf.get(resource);
-  const matches = (id: ResourceId): boolean =>
-    id === resource || (configured?.includes(configuredId(id)) ?? false);
-  const nodes = node === null ? [...replica.nodes.keys()] : [node];
-  if (nodes.some((name) => !replica.nodes.has(name)))
-    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${node}` } };
-  const known =
-    configured !== undefined ||
-    [...replica.nodes.keys()].some((name) => historyIds(replica, name).includes(resource));
-  if (!known)
-    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
-  forgetFailures(replica, matches, node);
-  const top = resourceIndex(replica).topOf.get(resource) ?? resource;
-  replica.drills = withoutFailedStarts(replica.drills, { resource: top, node });
-  for (const name of nodes) {
-    if (nodeState(replica.cib, name) === null) continue;
-    if (replica.featureLevel >= CLEANED_HISTORY_LEVEL) markCleaned(replica, name, matches);
-    replica.cib = changeNodeState(replica.cib, name, (state) => {
-      const after = withoutHistory(state, matches);
-      return withTransientAttributes(
-        after,
-        new Map(
-          [...transientAttributes(after)].filter(
-            ([attributeName]) => !matches(failedResource(attributeName) ?? ""),
-          ),
-        ),
-      );
-    });
-  }
-  const where = node === null ? "all nodes" : node;
-  return {
-    events: [
-      draft("resource.cleaned-up", "info", atMs, `${by} cleaned up ${resource} on ${where}`, {
-        resource,
-        ...(node === null ? {} : { node }),
-        data: {},
-      }),
-    ],
-    error: null,
-  };
-}
-
-function markCleaned(replica: Replica, node: NodeName, matches: (id: ResourceId) => boolean): void {
-  const [record, state] = [replica.nodes.get(node), nodeState(replica.cib, node)];
-  if (record === undefined || state === null) return;
-  const removed = historyOf(state).filter((history) => matches(attribute(history, "id") ?? ""));
-  replica.nodes.set(node, withCleanupMarks(record, removed));
-}
-
-function historyIds(replica: Replica, node: NodeName): ResourceId[] {
-  const state = nodeState(replica.cib, node);
-  return state === null ? [] : historyOf(state).map((history) => attribute(history, "id") ?? "");
-}
-
-function withoutHistory(state: XmlElement, matches: (id: ResourceId) => boolean): XmlElement {
-  const all = historyOf(state);
-  const kept = all.filter((history) => !matches(attribute(history, "id") ?? ""));
-  return kept.length === all.length ? state : withHistory(state, kept);
-}
-
-/** Returns the resource id in a fail count attribute's name, or null for any other attribute. */
-function failedResource(attributeName: string): ResourceId | null {
-  return /^(?:fail-count|last-failure)-(.+)#[^#]*$/.exec(attributeName)?.[1] ?? null;
 }
 
 export function setTransientAttribute(

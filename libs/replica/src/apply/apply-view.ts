@@ -17,10 +17,10 @@ import {
   type NodeName,
   MONITOR_FAILURE_LEVEL,
   OUTAGE_EVENTS_LEVEL,
+  UNVERIFIED_LEVEL,
   VIEW_VOTES_LEVEL,
   type WallMs,
 } from "@quorate/core";
-import type { OperationResult } from "@quorate/executor";
 import { activeOn, isActive } from "../state/resource-activity.ts";
 import { withoutCleanedResults } from "../state/cleaned-history.ts";
 import type { Command, LostNode } from "../state/command.ts";
@@ -31,7 +31,8 @@ import {
   withoutRecoveredFailures,
 } from "../state/failed-monitors.ts";
 import { withoutFenceRequest } from "../state/fence-request.ts";
-import { recordResult } from "../state/operation-history.ts";
+import { historiesOf, markRejoined } from "../state/reported-history.ts";
+import { isUnverified } from "../state/unverified-history.ts";
 import { absentFrom } from "../state/inactive-on-lost-node.ts";
 import {
   type Applied,
@@ -46,7 +47,6 @@ import { withLocksOf } from "../state/shutdown-locks.ts";
 import { resourceIndex } from "../state/resource-index.ts";
 import {
   changeNodeState,
-  changeResourceHistory,
   clearHistory,
   historyOf,
   nodeState,
@@ -123,7 +123,7 @@ export function applyJoined(
   }
   replica.unreached.delete(node);
   const rejoined = record.session === session;
-  const current = withoutCleanedResults(record, command.history);
+  const current = withoutCleanedResults(record, command.history, replica.featureLevel);
   replica.nodes.set(node, {
     ...current.record,
     session,
@@ -140,7 +140,12 @@ export function applyJoined(
     const known = new Map(
       (keepsFailures ? historyOf(state) : []).map((one) => [attribute(one, "id"), one]),
     );
-    const history = historyElements(current.history, replica.featureLevel).map((one) =>
+    // An executor that has lost its store counts its calls anew, so the marks would not end
+    const reported = new Set<string | null>(command.history.map((one) => one.operation.resource));
+    const unverified = historyOf(state).filter(
+      (one) => isUnverified(one) && reported.has(attribute(one, "id")),
+    );
+    const history = historiesOf(current.history, replica.featureLevel, unverified).map((one) =>
       withFailedMonitor(one, known.get(attribute(one, "id")) ?? null),
     );
     const replaced = withLocksOf(state, withHistory(state, history), replica.featureLevel);
@@ -172,21 +177,6 @@ function forgetUndisplaced(replica: Replica, node: NodeName): void {
   }
 }
 
-function historyElements(
-  history: readonly OperationResult[],
-  featureLevel: number,
-): ReturnType<typeof historyOf> {
-  let state = { name: "node_state", attributes: {}, children: [], place: null } as Parameters<
-    typeof changeResourceHistory
-  >[0];
-  for (const result of [...history].sort((a, b) => a.callId - b.callId)) {
-    state = changeResourceHistory(state, result.operation.resource, (before) =>
-      recordResult(before, result, featureLevel),
-    );
-  }
-  return historyOf(state).filter(({ children }) => children.length > 0);
-}
-
 function admitNode(
   replica: Replica,
   { node, bootId }: { node: NodeName; bootId: string },
@@ -213,6 +203,8 @@ function admitNode(
       "joining",
     ),
   );
+  if (!newLife && record.condition === "left" && replica.featureLevel >= UNVERIFIED_LEVEL)
+    markRejoined(replica, node);
   // A request to leave may have recorded this boot before its first admission
   const hasNeverJoined = record.condition === "left" && record.session === null;
   const hasRebooted = newLife || (hasNeverJoined && replica.featureLevel >= CLUSTER_STOP_LEVEL);

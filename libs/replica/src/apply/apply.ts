@@ -6,7 +6,8 @@ import type { ClusterEvent, LogIndex } from "@quorate/core";
 import { INITIAL_CIB_REQUEST, applyCibCommand } from "./apply-cib.ts";
 import { applyDrill } from "./apply-drill.ts";
 import { applyFenceConfirmed, applyFenceEnded, applyFenceStarted } from "./apply-fencing.ts";
-import { applyCleanup, applyResults, setTransientAttribute } from "./apply-results.ts";
+import { applyCleanup } from "./apply-cleanup.ts";
+import { applyResults, setTransientAttribute } from "./apply-results.ts";
 import { applyMembers } from "./apply-members.ts";
 import { applyRolling } from "./apply-rolling.ts";
 import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition.ts";
@@ -22,6 +23,7 @@ import { applyFailureRequest, isFailureRequest } from "./apply-failure-request.t
 import { applyFeatureLevel } from "./apply-feature-level.ts";
 import { withIncident } from "../events/incidents.ts";
 import { noteReach } from "../state/unreachable-nodes.ts";
+import { pruneErasedHistory } from "../state/erased-history.ts";
 import { trimOutbox } from "../events/outbox-trim.ts";
 import { type Applied, REQUESTS_REMEMBERED_MAX, type Replica } from "../state/replica.ts";
 
@@ -35,6 +37,7 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
     return { index, error: replica.requests.get(requestId)!, events: [] };
   const { cib, lastChange } = replica;
   const { events: drafts, error } = dispatch(replica, index, command);
+  pruneErasedHistory(replica);
   // The history begins after the initial CIB
   if (lastChange.atMs !== 0 && replica.cib !== cib && "atMs" in command) {
     const by = "by" in command ? command.by : "the cluster";

@@ -5,8 +5,8 @@
  * for one boot.
  */
 import { type XmlElement, attribute } from "@quorate/cib";
-import type { ResourceId } from "@quorate/core";
-import type { OperationResult } from "@quorate/executor";
+import { type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
+import { type OperationResult, isFailure } from "@quorate/executor";
 import type { CleanupMark, NodeRecord } from "./replica.ts";
 
 /**
@@ -15,12 +15,9 @@ import type { CleanupMark, NodeRecord } from "./replica.ts";
  */
 const MARKS_MAX = 4_096;
 
-/**
- * Records in the node's record that the `lrm_resource` elements in `removed` were cleaned up. Only
- * elements that contain a failure need to be recorded.
- */
+/** Records in the node's record that the `lrm_resource` elements in `removed` were cleaned up. */
 export function withCleanupMarks(record: NodeRecord, removed: readonly XmlElement[]): NodeRecord {
-  const added = removed.filter(hasFailure).map(markOf);
+  const added = removed.map(markOf);
   if (added.length === 0) return record;
   const resources = new Set(added.map(({ resource }) => resource));
   const others = (record.cleaned ?? []).filter(({ resource }) => !resources.has(resource));
@@ -30,17 +27,21 @@ export function withCleanupMarks(record: NodeRecord, removed: readonly XmlElemen
 /**
  * Removes the results that a cleanup has already cleared from the history that an executor sent,
  * and forgets the cleanups that no longer match any result. Cleared successful results are removed
- * too, because a resource without history is probed again.
+ * too, because a resource without history is probed again. From `UNVERIFIED_LEVEL` on, healthy
+ * recurring operations stay, as they do in the CIB.
  */
 export function withoutCleanedResults(
   record: NodeRecord,
   history: readonly OperationResult[],
+  featureLevel: number,
 ): { readonly record: NodeRecord; readonly history: readonly OperationResult[] } {
   const { cleaned, ...unmarked } = record;
   if (cleaned === undefined) return { record, history };
   const marks = new Map(cleaned.map((mark) => [mark.resource, mark]));
+  const stays = (result: OperationResult): boolean =>
+    featureLevel >= UNVERIFIED_LEVEL && result.operation.intervalMs > 0 && !isFailure(result);
   const isCleaned = (result: OperationResult): boolean =>
-    covers(marks.get(result.operation.resource), result);
+    !stays(result) && covers(marks.get(result.operation.resource), result);
   const used = new Set(history.filter(isCleaned).map(({ operation }) => operation.resource));
   const kept = cleaned.filter(({ resource }) => used.has(resource));
   return {
@@ -56,11 +57,6 @@ export function withoutCleanedResults(
 function covers(mark: CleanupMark | undefined, result: OperationResult): boolean {
   if (mark === undefined) return false;
   return result.callId <= mark.callId && Math.floor(result.rcChangedAtMs / 1_000) <= mark.atSeconds;
-}
-
-function hasFailure(history: XmlElement): boolean {
-  const id = `${resourceOf(history)}_last_failure_0`;
-  return history.children.some((entry) => attribute(entry, "id") === id);
 }
 
 function markOf(history: XmlElement): CleanupMark {

@@ -4,8 +4,13 @@
  * "invalid parameter" from one. The entry stays until the resource has been stopped, because that
  * stop is still needed.
  */
-import { attribute } from "@quorate/cib";
-import { CLEARED_FAILURE_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
+import { type XmlElement, attribute } from "@quorate/cib";
+import {
+  CLEARED_FAILURE_LEVEL,
+  type NodeName,
+  type ResourceId,
+  UNVERIFIED_LEVEL,
+} from "@quorate/core";
 import { withCleanupMarks } from "./cleaned-history.ts";
 import { hasFailCount, isRecovered } from "./failed-monitors.ts";
 import type { Replica } from "./replica.ts";
@@ -27,12 +32,21 @@ export function forgetClearedFailure(replica: Replica, node: NodeName, resource:
   const failure = history === null ? null : lastFailureOf(history);
   if (record === undefined || state === null || history === null || failure === null) return;
   const key = `${attribute(failure, "operation")}_${attribute(failure, "interval")}`;
-  if (!CLEARABLE.has(key) || !isRecovered(history, failure) || hasFailCount(state, resource))
-    return;
+  // The probe after a rejoin replaces the stop
+  const isAbsent = replica.featureLevel >= UNVERIFIED_LEVEL && isProbedAbsent(history);
+  const isOver = isAbsent || isRecovered(history, failure);
+  if (!CLEARABLE.has(key) || !isOver || hasFailCount(state, resource)) return;
   // The executor still has the failure, and reports it whenever it is claimed
   replica.nodes.set(node, withCleanupMarks(record, [{ ...history, children: [failure] }]));
   const children = history.children.filter((entry) => entry !== failure);
   replica.cib = changeNodeState(replica.cib, node, (before) =>
     changeResourceHistory(before, resource, () => ({ ...history, children })),
+  );
+}
+
+function isProbedAbsent({ children }: XmlElement): boolean {
+  return children.some(
+    ({ attributes: { operation, interval, "rc-code": rc } }) =>
+      operation === "monitor" && interval === "0" && rc === "7",
   );
 }

@@ -170,7 +170,7 @@ export type Command =
       readonly outcome: "complete" | "aborted" | "failed";
       readonly detail: string;
     }
-  /** Clears a resource's operation history and fail counts. A null `node` means all nodes. */
+  /** Clears a resource's failures, and makes its probes due. A null `node` means all nodes. */
   | {
       readonly kind: "cleanup";
       readonly atMs: WallMs;
@@ -178,6 +178,8 @@ export type Command =
       readonly resource: ResourceId;
       readonly node: NodeName | null;
       readonly by: string;
+      /** Also deletes the last known state. Only transitions set this. */
+      readonly deletesHistory?: true;
     }
   /**
    * Sets a transient node attribute, or removes the attribute if `value` is null. `order` describes

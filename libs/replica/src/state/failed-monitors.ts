@@ -26,6 +26,11 @@ export function withFailedMonitor(after: XmlElement, before: XmlElement | null):
   return isRecovered(before, failure) ? without(after, failure) : after;
 }
 
+/** Returns the resource id in a fail count attribute's name, or null for any other attribute. */
+export function failedResource(attributeName: string): string | null {
+  return /^(?:fail-count|last-failure)-(.+)#[^#]*$/.exec(attributeName)?.[1] ?? null;
+}
+
 export function hasFailCount(state: XmlElement, resource: string | null): boolean {
   return [...transientAttributes(state)].some(
     ([name, value]) => name.startsWith(`fail-count-${resource}#`) && value !== "0",

@@ -8,6 +8,7 @@ import { isActive } from "./resource-activity.ts";
 import type { Replica } from "./replica.ts";
 import { resourceIndex } from "./resource-index.ts";
 import { historyOf, nodeState } from "./status-section.ts";
+import { isUnverified } from "./unverified-history.ts";
 
 const COPIED: ReadonlySet<string> = new Set(["clone", "master", "bundle"]);
 
@@ -17,11 +18,11 @@ const COPIED: ReadonlySet<string> = new Set(["clone", "master", "bundle"]);
  */
 export function absentFrom(replica: Replica, lost: NodeName): readonly ResourceId[] {
   const { topOf, elementOf } = resourceIndex(replica);
-  const here = activeIds(replica, lost);
+  const here = idsOn(replica, lost, (history) => isActive(history) || isUnverified(history));
   const elsewhere = new Set(
     [...replica.nodes.keys()]
       .filter((node) => node !== lost)
-      .flatMap((node) => activeIds(replica, node)),
+      .flatMap((node) => idsOn(replica, node, isActive)),
   );
   if (mayMigrateByDefault(replica)) return [];
   const isSingle = (id: ResourceId): boolean => {
@@ -31,12 +32,16 @@ export function absentFrom(replica: Replica, lost: NodeName): readonly ResourceI
   return [...elsewhere].filter((id) => !here.includes(id) && isSingle(id)).sort();
 }
 
-function activeIds(replica: Replica, node: NodeName): ResourceId[] {
+function idsOn(
+  replica: Replica,
+  node: NodeName,
+  matches: (history: XmlElement) => boolean,
+): ResourceId[] {
   const state = nodeState(replica.cib, node);
   if (state === null) return [];
   return historyOf(state).flatMap((history) => {
     const id = attribute(history, "id");
-    const counts = id !== null && attribute(history, "class") !== "stonith" && isActive(history);
+    const counts = id !== null && attribute(history, "class") !== "stonith" && matches(history);
     return counts ? [id] : [];
   });
 }

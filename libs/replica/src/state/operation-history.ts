@@ -4,9 +4,10 @@
  * scheduler and existing tools can read it.
  */
 import { type XmlElement, attribute, children, makeElement } from "@quorate/cib";
-import { FEATURE_LEVEL, RELOAD_LEVEL } from "@quorate/core";
+import { FEATURE_LEVEL, RELOAD_LEVEL, UNVERIFIED_LEVEL } from "@quorate/core";
 import { type OperationResult, isDefinite, isFailure, isReload } from "@quorate/executor";
 import { operationDigest } from "@quorate/ocf";
+import { leavesPromoted, verifiedBy } from "./unverified-history.ts";
 
 export const FEATURE_SET = "3.19.0";
 
@@ -36,19 +37,6 @@ export function operationStatus(result: OperationResult): number {
 }
 
 /**
- * True for a probe with an unexpected result, for example one that finds a supposedly stopped
- * resource running.
- */
-export function isUnexpectedProbeResult({ status, rc, operation }: OperationResult): boolean {
-  return (
-    status === "done" &&
-    operation.task === "monitor" &&
-    operation.intervalMs === 0 &&
-    rc !== operation.targetRc
-  );
-}
-
-/**
  * Adds a result to its resource's history. Cancelled operations and those that say nothing about
  * the resource's state are not recorded, and a successful stop removes the recurring operations. A
  * failed migration is recorded only in the last-failure entry, until the same task succeeds. The
@@ -72,7 +60,11 @@ export function recordResult(
   if (result.status === "cancelled" || isStateless(result)) return base;
   const { reload: _reload, ...plain } = result;
   if (featureLevel < RELOAD_LEVEL) return withEntry(base, plain);
-  return isReload(operation.task) ? withReload(base, result) : withEntry(base, result);
+  if (isReload(operation.task)) return withReload(base, result);
+  if (featureLevel < UNVERIFIED_LEVEL) return withEntry(base, result);
+  if (!leavesPromoted(base, result)) return withEntry(verifiedBy(base, result), result);
+  const failure = operationElement(result, `${operation.resource}_last_failure_0`);
+  return { ...base, children: [...base.children.filter((op) => !isLastFailure(op)), failure] };
 }
 
 /**

@@ -3,7 +3,7 @@
  * its cursors. Only `applyCommand` (apply.ts) changes it; replicas that applied the same entries
  * are equal (invariant 1).
  */
-import { type Cib, digestCib } from "@quorate/cib";
+import { type Cib, type XmlElement, digestCib } from "@quorate/cib";
 import {
   FIRST_LEVEL,
   type BootId,
@@ -38,7 +38,7 @@ export interface View {
  * - `lost`: must be fenced before its resources start elsewhere.
  * - `fencing`: lost, with a committed fence intent. This boot will never be admitted again.
  * - `fenced`: confirmed off, or isolated.
- * - `left`: left cleanly; runs no resources and accepts no commands.
+ * - `left`: left cleanly; runs no managed resources and accepts no commands.
  */
 export type NodeCondition = "pending" | "member" | "lost" | "fencing" | "fenced" | "left";
 
@@ -79,6 +79,13 @@ export interface CleanupMark {
   readonly callId: number;
   /** The result's time by the node's own clock, as in `last-rc-change`. */
   readonly atSeconds: number;
+}
+
+/** The last known state of an active resource whose history a cleanup has erased. */
+export interface ErasedHistory {
+  readonly node: NodeName;
+  readonly bootId: BootId | null;
+  readonly history: XmlElement;
 }
 
 export interface FenceRecord {
@@ -218,6 +225,8 @@ export interface Replica {
   readonly requests: Map<string, CommandOutcome["error"]>;
   /** A cached index of the configured resources, rebuilt when the configuration changes. */
   index: ResourceIndex | null;
+  /** Not replicated: see erased-history.ts. */
+  erased: readonly ErasedHistory[];
 }
 
 /**
@@ -251,6 +260,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     lastChange: { atMs: 0, by: "" },
     requests: new Map(),
     index: null,
+    erased: [],
   };
   resetNodes(replica, nodes);
   return replica;

@@ -25,6 +25,10 @@ export function withLockAfter(
   return after === before ? history : withAttribute(history, LOCK, after);
 }
 
+export function withoutLock(history: XmlElement): XmlElement {
+  return withAttribute(history, LOCK, null);
+}
+
 /** Copies the locks of a `node_state` element into the one whose history has replaced it. */
 export function withLocksOf(
   before: XmlElement,

@@ -12,15 +12,30 @@ import { guestOf, isFenceDevice, leavesOf, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { connectionState } from "../order/remote-orderings.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
+import type { NodeHistory } from "../read/history/history.ts";
 import { requestAction } from "./find-or-create-action.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
 
-export function planProbes(cluster: Cluster): void {
+export function planProbes(cluster: Cluster, histories: readonly NodeHistory[]): void {
   if (!cluster.options.startupProbes) return;
   for (const node of cluster.nodes) {
     if (!isProbed(node)) continue;
     for (const resource of cluster.resources)
       if (!node.inBundle || resource.kind === "bundle") planProbesOf(cluster, resource, node);
+  }
+  for (const history of histories) probeUnverified(cluster, history);
+}
+
+/**
+ * Plans the probes of histories that give only the last known state. A migration that is half done
+ * is completed instead, because a probe would replace its record.
+ */
+function probeUnverified(cluster: Cluster, { node, unverified }: NodeHistory): void {
+  if (unverified.length === 0 || !isProbed(node)) return;
+  for (const resource of unverified) {
+    const { partialMigration: migration, danglingSources } = resource;
+    const isMigrating = [migration?.source, migration?.target, ...danglingSources].includes(node);
+    if (!isMigrating && !topOf(resource).orphan) planProbe(cluster, resource, node);
   }
 }
 
@@ -79,13 +94,14 @@ function probedInstance(
 
 /** Plans and returns the probe of a primitive on a node, or returns null if none is needed. */
 function probePrimitive(cluster: Cluster, resource: Resource, node: Node): PlannedAction | null {
+  if (resource.orphan || cluster.known.has(resource, node)) return null;
+  return planProbe(cluster, resource, node);
+}
+
+/** Returns null if the resource is never probed on the node. */
+function planProbe(cluster: Cluster, resource: Resource, node: Node): PlannedAction | null {
   if (isRemote(node) && isKeptOffRemotes(resource, node)) return null;
-  if (
-    (resource.container !== null && resource.remoteNode === null) ||
-    resource.orphan ||
-    cluster.known.has(resource, node)
-  )
-    return null;
+  if (resource.container !== null && resource.remoteNode === null) return null;
   const top = topOf(resource);
   if (
     (resource.exclusiveDiscovery || top.exclusiveDiscovery) &&

@@ -69,6 +69,7 @@ export function cleanupToProto(command: Cleanup): CleanupHistoryProto {
     resource: text(resource, inCleanup("resource")),
     node,
     by,
+    deletesHistory: command.deletesHistory === true,
   };
 }
 
@@ -80,6 +81,7 @@ export function cleanupFromProto(proto: CleanupHistoryProto, atMs: WallMs): Clea
     resource: text(proto.resource, inCleanup("resource")),
     node: proto.node ?? null,
     by: proto.by,
+    ...(proto.deletesHistory ? { deletesHistory: true } : {}),
   };
 }
 

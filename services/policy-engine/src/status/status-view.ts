@@ -9,6 +9,7 @@ import {
   pauseText,
   deviceCheckWarnings,
   waitingRestarts,
+  dueProbes,
   pendingOperations,
 } from "@quorate/policy-engine";
 import {
@@ -136,7 +137,9 @@ export function clusterStatus(
   // Nodes are added to the CIB when the membership view changes. A new witness (vote-only node)
   // does not change the view, so add the witnesses here.
   const admitted = witnesses().filter((name) => replica.nodes.has(name));
-  const { cib, probes } = engine.cleanedResources.restore(outlook.cib, replica, time.nowMs);
+  const { cib } = outlook;
+  // Where probes are turned off, none follows
+  const probes = engine.isInTransition ? dueProbes(cib, replica) : [];
   const state = readState(withConfiguredNodes(cib, admitted), time.wallMs);
   const brief = briefStatus(source, time.wallMs);
   const { haveQuorum } = brief;

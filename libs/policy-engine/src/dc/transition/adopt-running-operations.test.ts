@@ -3,6 +3,7 @@ import type { Action } from "@quorate/transition";
 import { describe, expect, test } from "vitest";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { reconcile } from "./adopt-running-operations.ts";
+import { withProbesFirst } from "./unverified-states.ts";
 import { type Replica, createReplica } from "@quorate/replica";
 
 const AGENT = { class: "ocf", provider: "test", type: "Dummy" };
@@ -39,7 +40,7 @@ function actionOf(text: string, id: number): Action {
     canFail: false,
     priority: 0,
     parameters: value === undefined ? {} : { value },
-    meta: {},
+    meta: task === "migrate_to" ? { migrate_source: node, migrate_target: "n2" } : {},
     agent: AGENT,
     after: after === undefined ? [] : after.split(",").map(Number),
     reason: "",
@@ -47,9 +48,9 @@ function actionOf(text: string, id: number): Action {
 }
 
 function openOf(text: string): OpenOperation {
-  const { task, resource, node, parameters } = actionOf(text, 0);
+  const { task, resource, node, parameters, meta } = actionOf(text, 0);
   const what = { resource: resource!, agent: AGENT, task, intervalMs: 0, timeoutMs: 1_000 };
-  const operation = { transitionKey: text, ...what, targetRc: 0, parameters, meta: {} };
+  const operation = { transitionKey: text, ...what, targetRc: 0, parameters, meta };
   return { node: node!, operation, tag: null };
 }
 
@@ -128,25 +129,37 @@ describe("an operation in progress when a new decision arrives", () => {
       want: "start.c@n2 left(start.b@n2)",
     },
     {
-      name: "delays the stop of its resource if it is a probe, which may find a second copy",
-      graph: "stop.a@n2 monitor.a@n1 start.a@n1<0,1 stop.c@n2",
-      open: "monitor.a@n1",
-      want: "stop.a@n2<1 *monitor.a@n1 start.a@n1<0,1 stop.c@n2",
-    },
-    {
       name: "holds the probes of its resource if it is a migration",
       graph: "monitor.a@n2 migrate_to.a@n1<0 start.c@n2",
       open: "migrate_to.a@n1",
       want: "start.c@n2 left(migrate_to.a@n1)",
     },
     {
-      name: "holds nothing if it is only a monitor",
+      name: "holds nothing if it is only a notification",
+      graph: "start.a@n2",
+      open: "notify.a@n1",
+      want: "start.a@n2 left(notify.a@n1)",
+    },
+    {
+      name: "holds its resources if it is a probe that the decision does not expect",
       graph: "start.a@n2 start.b@n2",
       open: "monitor.a@n1",
       constraints: ORDER,
-      want: "start.a@n2 start.b@n2 left(monitor.a@n1)",
+      want: "left(monitor.a@n1)",
     },
   ])("$name", ({ graph, open, constraints, want }) => {
     expect(trace(graph, open, constraints)).toBe(want);
   });
+});
+
+test("operations wait for the probes of the resources that are tied to theirs", () => {
+  const actions = ["stop.a@n2", "monitor.a@n1", "stop.b@n2", "stop.c@n2"].map(actionOf);
+  const graph = withProbesFirst({ actions, batchLimit: 0, recheckAtMs: null }, known(ORDER));
+  expect(graph.actions.map(({ after }) => after)).toEqual([[4], [], [4], [], [1]]);
+});
+
+test("an action that a probe depends on does not wait for that probe", () => {
+  const actions = ["start.a@n1", "monitor.b@n1<0"].map(actionOf);
+  const graph = withProbesFirst({ actions, batchLimit: 0, recheckAtMs: null }, known(ORDER));
+  expect(graph.actions.map(({ after }) => after)).toEqual([[], [0], [1]]);
 });

@@ -4,7 +4,7 @@
  * - If the graph contains a running operation, the new transition adopts the operation: its
  *   successors wait for the result.
  * - Any other running operation is left to finish. Actions for its resource, and for all resources
- *   tied to that resource by constraints, are held back because their state is about to change.
+ *   tied to that resource by constraints, are held back because their state may be about to change.
  * - All other actions proceed at once.
  */
 import type { ResourceId } from "@quorate/core";
@@ -13,6 +13,7 @@ import { type Action, type ActionId, type Graph, withoutActions } from "@quorate
 import type { OpenOperation } from "./in-flight-operations.ts";
 import type { Replica } from "@quorate/replica";
 import { tiedTo, topOf } from "./related-resources.ts";
+import { isProbe } from "./unverified-states.ts";
 
 export interface Reconciled {
   readonly graph: Graph;
@@ -32,7 +33,7 @@ export function reconcile(
 ): Reconciled {
   if (open.length === 0) return { graph, adopted: new Map(), left: [], held: new Set() };
   const all = adopt(graph, open);
-  const changing = all.left.filter(({ operation }) => changesState(operation.task));
+  const changing = all.left.filter(({ operation }) => decidesState(operation));
   const held = tiedTo(
     replica,
     changing.map(({ operation }) => operation.resource),
@@ -42,25 +43,12 @@ export function reconcile(
   );
   const rest = withoutActions(graph, new Set(without.map(({ id }) => id)));
   const { adopted, left } = rest === graph ? all : adopt(rest, open);
-  return { graph: withStopsAfterProbes(rest, adopted), held, adopted, left };
+  return { graph: rest, held, adopted, left };
 }
 
-/**
- * Lets the stop of a resource wait for its running probes. One of them may find a second copy, and
- * `multiple-active` then decides what is stopped, if anything.
- */
-function withStopsAfterProbes(graph: Graph, adopted: Reconciled["adopted"]): Graph {
-  const probes = graph.actions.filter(
-    ({ id, task, intervalMs, meta }) =>
-      adopted.has(id) && task === "monitor" && intervalMs === 0 && meta["clone"] === undefined,
-  );
-  if (probes.length === 0) return graph;
-  const actions = graph.actions.map((action) => {
-    if (action.kind !== "rsc" || action.task !== "stop") return action;
-    const own = probes.filter(({ resource }) => resource === action.resource).map(({ id }) => id);
-    return { ...action, after: [...new Set([...action.after, ...own])] };
-  });
-  return { ...graph, actions };
+/** True if the resource's state is not known until the operation has ended. */
+export function decidesState(operation: Operation): boolean {
+  return changesState(operation.task) || isProbe(operation);
 }
 
 function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "adopted" | "left"> {
@@ -69,16 +57,21 @@ function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "
   for (const one of open) {
     const action = graph.actions.find((other) => !adopted.has(other.id) && isSame(other, one));
     const mayAdopt = action !== undefined && !comesAfterChange(graph, action, open);
-    if (mayAdopt && !isProbedMigration(graph, action)) adopted.set(action.id, one);
+    if (mayAdopt && !changesUnverified(graph, action)) adopted.set(action.id, one);
     else left.push(one);
   }
   return { adopted, left };
 }
 
-/** A probe of the target during `migrate_to` would hide the copy that is arriving there. */
-function isProbedMigration({ actions }: Graph, { task, resource }: Action): boolean {
-  const isProbe = (one: Action): boolean => one.task === "monitor" && one.intervalMs === 0;
-  return task === "migrate_to" && actions.some((one) => one.resource === resource && isProbe(one));
+/**
+ * True if the graph probes the resource on a node where the action changes it. The plan then rests
+ * on a state that no probe can verify before the action has ended.
+ */
+function changesUnverified({ actions }: Graph, { task, resource, node, meta }: Action): boolean {
+  const nodes = [node, ...MIGRATION.map((name) => meta[name])];
+  const isAffected = (one: Action): boolean =>
+    one.resource === resource && nodes.includes(one.node);
+  return changesState(task) && actions.some((one) => isProbe(one) && isAffected(one));
 }
 
 function isSame(action: Action, { node, operation }: OpenOperation): boolean {
@@ -88,6 +81,7 @@ function isSame(action: Action, { node, operation }: OpenOperation): boolean {
     action.resource === operation.resource &&
     action.task === operation.task &&
     action.intervalMs === operation.intervalMs &&
+    action.targetRc === operation.targetRc &&
     MIGRATION.every((name) => action.meta[name] === operation.meta[name]) &&
     sameAgent(action, operation) &&
     sameValues(action.parameters, operation.parameters)

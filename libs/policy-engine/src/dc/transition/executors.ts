@@ -17,6 +17,7 @@ import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
 import { type CommandBody, ExecutorLink, type LinkEvent } from "./executor-link.ts";
 import type { TransitionController } from "./transition-controller.ts";
+import { withoutStaleAbsences } from "./unverified-states.ts";
 
 export interface ExecutorsPorts {
   readonly emit: (effect: DcEffect) => void;
@@ -279,7 +280,7 @@ export class Executors {
   #onClaimed(link: ExecutorLink, reply: Claimed, time: Time): void {
     const { replica, ports } = this.#options;
     const { node } = link;
-    const { bootId, session, history } = reply;
+    const { bootId, session } = reply;
     if (replica.view.members.find((member) => member.node === node)?.bootId !== bootId) return;
     const known = replica.nodes.get(node)?.session === session;
     if (known && this.#joined.has(node)) return;
@@ -289,6 +290,7 @@ export class Executors {
     ports.transitions.onFound(node, reply.inFlight);
     this.#joined.delete(node);
     this.#joining.add(node);
+    const history = withoutStaleAbsences(reply.history, replica, node);
     const command = { kind: "joined", atMs: time.wallMs, node, bootId, session, history } as const;
     ports.emit({ kind: "propose", command });
   }

@@ -3,15 +3,15 @@
  * from the CIB alone, as Pacemaker's does; these passes add what only the DC knows.
  * docs/architecture.md shows the same list, and a test keeps the two equal.
  */
-import { changesState } from "@quorate/executor";
 import type { Replica } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
-import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
+import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
 import type { HeldPlan } from "./unresponsive-nodes.ts";
+import { withProbesFirst } from "./unverified-states.ts";
 
 export interface PassContext {
   readonly replica: Replica;
@@ -55,6 +55,13 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     apply: (plan, { replica }) => ({ ...plan, graph: withImpliedUnfencing(plan.graph, replica) }),
   },
   {
+    name: "wait for probes",
+    reason:
+      "The scheduler assumes the result of every probe. A resource, and all that constraints tie " +
+      "to it, is left alone until its probes have confirmed that assumption.",
+    apply: (plan, { replica }) => ({ ...plan, graph: withProbesFirst(plan.graph, replica) }),
+  },
+  {
     name: "hold back actions for unresponsive nodes",
     reason: "The rest of the cluster keeps working while the DC waits for a paused node.",
     apply: (plan, { restrict }) => ({ ...plan, ...restrict(plan.graph) }),
@@ -68,7 +75,7 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     apply(plan, { replica, open, ended }) {
       const fitted = reconcile(plan.graph, open, replica);
       const outdatedBy = fitted.left.find(
-        (one) => ended.includes(one) && changesState(one.operation.task),
+        (one) => ended.includes(one) && decidesState(one.operation),
       );
       if (outdatedBy !== undefined) return { outdatedBy };
       return { ...fitted, held: new Set([...fitted.held, ...plan.held]) };

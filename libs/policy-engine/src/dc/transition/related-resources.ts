@@ -16,23 +16,42 @@ export function topOf(replica: Replica, id: ResourceId): ResourceId {
  * those by order or colocation constraints.
  */
 export function tiedTo(replica: Replica, ids: Iterable<ResourceId>): ReadonlySet<ResourceId> {
-  const tied = new Set(Array.from(ids, (id) => topOf(replica, id)));
-  if (tied.size === 0) return tied;
-  const ties = readTies(replica);
-  for (let before = -1; tied.size > before;) {
-    before = tied.size;
-    for (const tie of ties) {
-      if (tie.some((id) => tied.has(id))) for (const id of tie) tied.add(id);
+  const tops = Array.from(ids, (id) => topOf(replica, id));
+  if (tops.length === 0) return new Set();
+  const setOf = tiedSets(replica);
+  const sets = new Set(tops.map(setOf));
+  const all = [...tops, ...resourceIndex(replica).topOf.values()];
+  return new Set(all.filter((top) => sets.has(setOf(top))));
+}
+
+/**
+ * Partitions the top-level resources by their ties. The returned function gives the same resource
+ * for all members of one set.
+ */
+export function tiedSets(replica: Replica): (top: ResourceId) => ResourceId {
+  const sets = new Map<ResourceId, ResourceId[]>();
+  for (const tie of readTies(replica)) {
+    const parts = new Set(Array.from(new Set(tie), (id) => sets.get(id) ?? [id]));
+    const [largest, ...others] = [...parts].sort((a, b) => b.length - a.length);
+    if (largest === undefined) continue;
+    sets.set(largest[0]!, largest);
+    for (const id of others.flat()) {
+      largest.push(id);
+      sets.set(id, largest);
     }
   }
-  return tied;
+  return (top) => sets.get(top)?.[0] ?? top;
 }
 
 function readTies(replica: Replica): readonly (readonly ResourceId[])[] {
   const { root } = replica.cib;
   const constraints = child(child(root, "configuration") ?? root, "constraints");
-  // A constraint may name a tag instead of the tagged resources
-  const tagged = readTags(root);
+  // A constraint may name a tag or a template instead of the resources that have it
+  const tagged = new Map<string, readonly ResourceId[]>(readTags(root));
+  for (const [id, element] of resourceIndex(replica).elementOf) {
+    const template = attribute(element, "template");
+    if (template !== null) tagged.set(template, [...(tagged.get(template) ?? []), id]);
+  }
   return (constraints?.children ?? [])
     .filter(({ name }) => TYING.has(name))
     .map((constraint) =>

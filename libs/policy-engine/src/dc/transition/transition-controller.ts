@@ -8,13 +8,12 @@ import {
   CANCELLED_BY_DC,
   type Operation,
   type OperationResult,
-  changesState,
   isFailure,
   hasDelayedFirstRun,
 } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { Action, Graph } from "@quorate/transition";
-import { type Command, type Replica, isUnexpectedProbeResult } from "@quorate/replica";
+import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import { clearedFailure } from "./cleared-failure.ts";
 import type { CommandBody } from "./executor-link.ts";
@@ -27,7 +26,8 @@ import { ReadingWait } from "../fencing/reading-wait.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
 import { PendingPublisher } from "./publish-pending-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
-import type { Reconciled } from "./adopt-running-operations.ts";
+import { outdatesPlan } from "./unverified-states.ts";
+import { type Reconciled, decidesState } from "./adopt-running-operations.ts";
 import { applyGraphPasses } from "./graph-passes.ts";
 import { RestartPauses } from "../../state-queries/restart-pause.ts";
 import { StartDelays } from "./start-delays.ts";
@@ -267,9 +267,8 @@ export class TransitionController {
     const { replica } = this.#options;
     const { want } = this.#options.ports;
     const what = `${textOf(result.operation)} on ${node}`;
-    // The graph assumed that every probe finds the expected state
-    if (isUnexpectedProbeResult(result)) {
-      const why = `a probe of ${result.operation.resource} on ${node} found an unexpected state`;
+    if (outdatesPlan(result)) {
+      const why = `${result.operation.resource} was probed on ${node}`;
       want(why);
       this.abort(why, time);
     }
@@ -290,7 +289,7 @@ export class TransitionController {
     // The scheduler cancels monitors in maintenance mode, but only those that have a result
     if (one.operation.intervalMs > 0 && clusterValue(replica.cib, "maintenance-mode"))
       return want(`${what} began in maintenance mode`);
-    if (!changesState(one.operation.task)) return;
+    if (!decidesState(one.operation)) return;
     if (this.#asked && result.status !== "cancelled") this.#ended.push(one);
     else want(`${what} ended`);
   }

@@ -245,6 +245,7 @@ export class TransitionRun {
       resource: action.resource!,
       node: action.node,
       by: "the DC",
+      deletesHistory: true,
     });
   }
 

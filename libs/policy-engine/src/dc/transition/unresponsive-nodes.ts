@@ -154,8 +154,7 @@ export class UnresponsiveNodes {
 
 /**
  * True if the rest of the plan stays valid when this action is skipped. A probe cannot be skipped:
- * the plan assumes that the probe finds nothing, and a promotion elsewhere does not wait for the
- * probe.
+ * the plan assumes its result.
  */
 function isPassive({ task, intervalMs }: Action): boolean {
   return task === "cancel" || (task === "monitor" && intervalMs > 0);

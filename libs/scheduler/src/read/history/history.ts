@@ -41,6 +41,8 @@ export interface NodeHistory {
    * and otherwise -1 (see `absencesIn`). Null if the fast path for such probes is disabled.
    */
   readonly absences: Int32Array | null;
+  /** The resources whose history gives only the last known state. */
+  readonly unverified: readonly Resource[];
 }
 
 /**
@@ -124,7 +126,8 @@ function readNodeHistory(
   });
   for (const at of orphans)
     linkOrphanToContainer(cluster, resources[at]!, recorded[at]!.element.attributes["container"]);
-  return { node, recorded, resources, absences };
+  const unverified = record.unverified.flatMap((at) => resources[at] ?? []);
+  return { node, recorded, resources, absences, unverified };
 }
 
 /**

@@ -5,7 +5,7 @@
  * history.
  */
 import type { XmlElement } from "@quorate/cib";
-import { child, children } from "@quorate/cib";
+import { UNVERIFIED_ATTRIBUTE, child, children } from "@quorate/cib";
 import type { ResourceList } from "../../model/resource-definition-types.ts";
 import { historyEntries, isProbe, RC, STATUS, targetRcOf } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
@@ -31,6 +31,8 @@ export interface RecordedHistory {
 /** All histories of one node, in document order. */
 export interface NodeRecord {
   readonly histories: readonly RecordedHistory[];
+  /** The positions of the histories that are unverified and need a probe. */
+  readonly unverified: readonly number[];
   /** Cache for `absencesIn` (not-running-probe-cache.ts); null until first used. */
   absences: { readonly resourceList: ResourceList; readonly resources: Int32Array } | null;
 }
@@ -43,7 +45,7 @@ export function recordOf(state: XmlElement): NodeRecord {
   const records = children(state, "lrm").map((element) => remember(OF_NODES, element, readRecord));
   return records.length === 1
     ? records[0]!
-    : { histories: records.flatMap(({ histories }) => histories), absences: null };
+    : makeRecord(records.flatMap(({ histories }) => histories));
 }
 
 function remember<T>(
@@ -64,7 +66,21 @@ function readRecord(lrm: XmlElement): NodeRecord {
         : remember(OF_RESOURCES, element, readHistory),
     ),
   );
-  return { histories, absences: null };
+  return makeRecord(histories);
+}
+
+/** A probe that has failed may leave the mark in place, but is not repeated. */
+function isProbeDue(history: RecordedHistory): boolean {
+  const mark = history.element.attributes[UNVERIFIED_ATTRIBUTE];
+  if (mark === undefined) return false;
+  return !history.entries.some(
+    (entry) => isProbe(entry) && entry.callId > Number.parseInt(mark, 10),
+  );
+}
+
+function makeRecord(histories: readonly RecordedHistory[]): NodeRecord {
+  const unverified = [...histories.keys()].filter((at) => isProbeDue(histories[at]!));
+  return { histories, unverified, absences: null };
 }
 
 /**

@@ -1,0 +1,92 @@
+/**
+ * A resource's state is unverified while a probe of it is due or running. The scheduler plans as if
+ * every probe will find what the history says, and reads no history as "stopped". The DC acts on
+ * that assumption only once the probes have confirmed it. Source:
+ * docs/adr/0044-unverified-states.md.
+ */
+import { attribute } from "@quorate/cib";
+import { type NodeName, type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
+import type { Operation, OperationResult } from "@quorate/executor";
+import { type Replica, historiesOf, historyOf, mayBeActive, nodeState } from "@quorate/replica";
+import type { Action, ActionId, Graph } from "@quorate/transition";
+import { tiedSets, topOf } from "./related-resources.ts";
+
+const NOT_RUNNING = 7;
+
+export function isProbe({ task, intervalMs }: Pick<Operation, "task" | "intervalMs">): boolean {
+  return task === "monitor" && intervalMs === 0;
+}
+
+/**
+ * True for a probe after which the DC must decide again. Only an expected absence leaves the plan
+ * valid: a probe that finds a copy also records its role and parameters.
+ */
+export function outdatesPlan({ status, rc, operation }: OperationResult): boolean {
+  const isAbsent = rc === NOT_RUNNING && operation.targetRc === NOT_RUNNING;
+  return status === "done" && isProbe(operation) && !isAbsent;
+}
+
+/**
+ * Orders every operation after the probes of the resources that are tied to its own, and a node's
+ * departure after the probes on that node. The actions that a fencing, an unfencing or a probe
+ * depends on do not wait.
+ */
+export function withProbesFirst(graph: Graph, replica: Replica): Graph {
+  const probes = graph.actions.filter((action) => action.kind === "rsc" && isProbe(action));
+  if (probes.length === 0) return graph;
+  const setOf = tiedSets(replica);
+  const keyOf = ({ resource }: Action): ResourceId => setOf(topOf(replica, resource!));
+  // One pseudo action for each set of tied resources keeps the number of edges linear
+  const barriers = new Map<ResourceId, Action & { readonly after: ActionId[] }>();
+  for (const probe of probes) {
+    const key = keyOf(probe);
+    const id = graph.actions.length + barriers.size;
+    const point = { id, kind: "pseudo", task: "probed", key: `${key}_probed_0` } as const;
+    if (!barriers.has(key))
+      barriers.set(key, { ...probe, ...point, node: null, agent: null, after: [] });
+    barriers.get(key)!.after.push(probe.id);
+  }
+  const fencings = graph.actions.filter(({ kind }) => kind === "fence");
+  const exempt = withPredecessors(graph, [...probes, ...fencings]);
+  const awaitedBy = (action: Action): readonly Action[] => {
+    if (exempt.has(action.id)) return [];
+    if (action.task === "do_shutdown") return probes.filter(({ node }) => node === action.node);
+    const barrier = action.kind === "rsc" ? barriers.get(keyOf(action)) : undefined;
+    return barrier === undefined ? [] : [barrier];
+  };
+  const actions = graph.actions.map((action) => {
+    const awaited = awaitedBy(action).map(({ id }) => id);
+    if (awaited.length === 0) return action;
+    return { ...action, after: [...new Set([...action.after, ...awaited])].sort((a, b) => a - b) };
+  });
+  return { ...graph, actions: [...actions, ...barriers.values()] };
+}
+
+/**
+ * Returns the part of an executor's history that the DC may commit. An old "stopped" must not take
+ * the place of a probe that is due: because the CIB has no history, or because the node rejoins
+ * and the cluster's feature level cannot mark its history as unverified.
+ */
+export function withoutStaleAbsences(
+  results: readonly OperationResult[],
+  replica: Replica,
+  node: NodeName,
+): readonly OperationResult[] {
+  const { cib, featureLevel } = replica;
+  const state = nodeState(cib, node);
+  if (state === null) return results;
+  const isAllDue = featureLevel < UNVERIFIED_LEVEL && attribute(state, "crmd") !== "online";
+  const recorded = isAllDue ? [] : historyOf(state).filter(({ children }) => children.length > 0);
+  const known = new Set(recorded.map((history) => attribute(history, "id")));
+  const unknown = results.filter(({ operation }) => !known.has(operation.resource));
+  const absent = historiesOf(unknown, featureLevel).filter((history) => !mayBeActive(history));
+  const stale = new Set(absent.map((history) => attribute(history, "id")));
+  return results.filter(({ operation }) => !stale.has(operation.resource));
+}
+
+function withPredecessors(graph: Graph, actions: readonly Action[]): ReadonlySet<ActionId> {
+  const found = new Set(actions.map(({ id }) => id));
+  // The iteration also visits the ids that it adds
+  for (const id of found) for (const before of graph.actions[id]!.after) found.add(before);
+  return found;
+}

@@ -1,0 +1,131 @@
+/** Applies the log command `cleanup`, which clears failures and makes probes due. */
+import { type XmlElement, attribute } from "@quorate/cib";
+import {
+  CLEANED_HISTORY_LEVEL,
+  type NodeName,
+  type ResourceId,
+  UNVERIFIED_LEVEL,
+} from "@quorate/core";
+import { withCleanupMarks } from "../state/cleaned-history.ts";
+import type { Command } from "../state/command.ts";
+import { withoutFailedStarts } from "../state/drill-state.ts";
+import { draft } from "../state/event-draft.ts";
+import { failedResource } from "../state/failed-monitors.ts";
+import { forgetFailures } from "../state/failure-streaks.ts";
+import type { Applied, Replica } from "../state/replica.ts";
+import { configuredId, resourceIndex } from "../state/resource-index.ts";
+import { withoutLock } from "../state/shutdown-locks.ts";
+import {
+  changeNodeState,
+  historyOf,
+  lastFailureOf,
+  nodeState,
+  transientAttributes,
+  withHistory,
+  withTransientAttributes,
+} from "../state/status-section.ts";
+import {
+  asUnverified,
+  mayBeActive,
+  withoutFailures,
+  withoutRecurring,
+} from "../state/unverified-history.ts";
+
+type Cleanup = Extract<Command, { kind: "cleanup" }>;
+
+export function applyCleanup(replica: Replica, command: Cleanup): Applied {
+  const { resource, node, by, atMs } = command;
+  if (node !== null && !replica.nodes.has(node))
+    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no node ${node}` } };
+  const { topOf } = resourceIndex(replica);
+  const names = [...replica.nodes.keys()];
+  const hasHistory = (name: NodeName): boolean => coveredOn(replica, name, command).length > 0;
+  if (!topOf.has(resource) && !names.some(hasHistory))
+    return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
+  forgetFailures(replica, (id) => covers(replica, command, id), node);
+  const top = topOf.get(resource) ?? resource;
+  replica.drills = withoutFailedStarts(replica.drills, { resource: top, node });
+  for (const name of node === null ? names : [node])
+    if (nodeState(replica.cib, name) !== null) cleanUpNode(replica, name, command);
+  const message = `${by} cleaned up ${resource} on ${node ?? "all nodes"}`;
+  const about = { resource, ...(node === null ? {} : { node }), data: {} };
+  return { events: [draft("resource.cleaned-up", "info", atMs, message, about)], error: null };
+}
+
+/**
+ * Returns why the leader must refuse a cleanup, or null. Below `UNVERIFIED_LEVEL`, it would erase
+ * the only record of a resource that still runs on a stopped node.
+ */
+export function cleanupRefusal(replica: Replica, command: Cleanup): string | null {
+  if (replica.featureLevel >= UNVERIFIED_LEVEL || !keepsState(replica, command)) return null;
+  for (const [node, { condition }] of replica.nodes) {
+    if (condition !== "left" || (command.node ?? node) !== node) continue;
+    const active = coveredOn(replica, node, command).find(mayBeActive);
+    if (active !== undefined)
+      return (
+        `${idOf(active)} still runs on the stopped node ${node}, and until ` +
+        "`quorate upgrade finish` a cleanup would forget that. " +
+        `Clean up the other nodes with --node, or start ${node} first`
+      );
+  }
+  return null;
+}
+
+function cleanUpNode(replica: Replica, node: NodeName, command: Cleanup): void {
+  const { featureLevel } = replica;
+  const record = replica.nodes.get(node)!;
+  const covered = new Set(coveredOn(replica, node, command));
+  const kept = keepsState(replica, command) ? [...covered].filter(hasEntries) : [];
+  const replicated = new Set(featureLevel >= UNVERIFIED_LEVEL ? kept : []);
+  if (featureLevel < UNVERIFIED_LEVEL) {
+    const histories = kept.filter(mayBeActive).map(lastKnown).map(withoutRecurring);
+    const erased = histories.map((history) => ({ node, bootId: record.bootId, history }));
+    replica.erased = [...replica.erased, ...erased];
+  }
+  // The executor may have an old failure that the CIB has dropped. Once a probe has replaced the
+  // start that followed it, that failure would look unrecovered
+  const marked = [...covered].filter(
+    (one) => lastFailureOf(one) !== null || (replicated.has(one) && mayBeActive(one)),
+  );
+  if (featureLevel >= CLEANED_HISTORY_LEVEL)
+    replica.nodes.set(node, withCleanupMarks(record, marked));
+  replica.cib = changeNodeState(replica.cib, node, (state) => {
+    const histories = historyOf(state)
+      .filter((one) => !covered.has(one) || replicated.has(one))
+      .map((one) => (covered.has(one) ? lastKnown(one) : one));
+    const attributes = [...transientAttributes(state)].filter(
+      ([name]) => !covers(replica, command, failedResource(name) ?? ""),
+    );
+    const after = covered.size === 0 ? state : withHistory(state, histories);
+    return withTransientAttributes(after, new Map(attributes));
+  });
+}
+
+function lastKnown(history: XmlElement): XmlElement {
+  return asUnverified(withoutLock(withoutFailures(history)));
+}
+
+/** A deleted resource is never probed, so its cleanup is the request to forget it. */
+function keepsState(replica: Replica, { resource, deletesHistory }: Cleanup): boolean {
+  return deletesHistory !== true && resourceIndex(replica).topOf.has(configuredId(resource));
+}
+
+/** The id of a group or clone covers all its members and instances. */
+function covers(replica: Replica, { resource }: Cleanup, id: ResourceId): boolean {
+  const primitives = resourceIndex(replica).primitivesOf.get(resource) ?? [];
+  return id === resource || primitives.includes(configuredId(id));
+}
+
+function coveredOn(replica: Replica, node: NodeName, command: Cleanup): readonly XmlElement[] {
+  const state = nodeState(replica.cib, node);
+  const all = state === null ? [] : historyOf(state);
+  return all.filter((history) => covers(replica, command, idOf(history)));
+}
+
+function hasEntries({ children }: XmlElement): boolean {
+  return children.length > 0;
+}
+
+function idOf(history: XmlElement): ResourceId {
+  return attribute(history, "id") ?? "";
+}

@@ -1,0 +1,212 @@
+/** Tests that cleanups and rejoins probe again and harm nothing, also before `upgrade finish`. */
+import { afterEach, describe, expect, test, vi } from "vitest";
+import {
+  beside,
+  clone,
+  group,
+  order,
+  prefer,
+  primitive,
+  promotable,
+} from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+import { World } from "./world.ts";
+
+const DATABASE = {
+  resources: promotable("db") + group("g", "fs", "app"),
+  constraints: order("db-clone", "g", "promote") + beside("g", "db-clone", "Promoted"),
+};
+const STORAGE = {
+  resources: group("g", "lvm", "fs") + primitive("app"),
+  constraints: order("g", "app") + beside("app", "g"),
+};
+const APP = { resources: primitive("app"), constraints: prefer("app", "n1", 500) };
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Returns a site in which app runs, with an empty list of calls. */
+function settled(featureLevel, options) {
+  const original = Object.getOwnPropertyDescriptor(World.prototype, "sendPacket").value;
+  vi.spyOn(World.prototype, "sendPacket").mockImplementation(function (from, to, packet) {
+    const hello = packet.kind === "hello" ? { hello: { ...packet.hello, featureLevel } } : {};
+    original.call(this, from, to, { ...packet, ...hello, featureLevel });
+  });
+  const site = new ScriptedSite(options);
+  site.need("app", () => site.on("app").length > 0);
+  site.run(2_000);
+  expect(site.dc.engine.replica.featureLevel).toBe(featureLevel);
+  site.calls.length = 0;
+  return site;
+}
+
+const isProbe = ({ task, intervalMs }) => task === "monitor" && intervalMs === 0;
+const probed = (site, id) =>
+  [
+    ...new Set(
+      site.calls.filter((call) => isProbe(call) && call.resource === id).map(({ node }) => node),
+    ),
+  ].sort();
+const slowProbesOn =
+  (node, slowMs = 800) =>
+  (call) =>
+    isProbe(call) && call.node === node ? slowMs : 30;
+
+describe.each([6, 7])("at feature level %i", (level) => {
+  test("a cleanup promotes no second primary beside a node in maintenance", () => {
+    const site = settled(level, { nodes: 2, ...DATABASE });
+    const [primary] = site.on("db", "promoted");
+    site.takesMs = slowProbesOn(primary);
+    site.attribute(primary, "maintenance", "true");
+    site.run(1_000);
+    site.cleanup("db-clone");
+    site.run(5_000);
+    expect(site.changes(0)).toEqual([]);
+    expect(probed(site, "db")).toEqual(["n1", "n2"]);
+  });
+
+  test("a cleanup during a switchover promotes no second primary", () => {
+    const site = settled(level, { nodes: 2, ...DATABASE });
+    site.takesMs = (call) => (call.task === "stop" ? 3_000 : slowProbesOn("n1")(call));
+    expect(site.on("db", "promoted")).toEqual(["n1"]);
+    site.attribute("n1", "standby", "on");
+    site.run(1_000);
+    site.cleanup("db-clone");
+    expect(site.within(15_000, () => site.on("db", "promoted").length > 1)).toBe(false);
+    expect(site.on("app")).toEqual(["n2"]);
+  });
+
+  test.each([
+    { id: "db-clone", member: "db", options: DATABASE },
+    { id: "g", member: "lvm", options: STORAGE },
+    { id: "app-clone", member: "app", options: { resources: clone("app", { "clone-max": 2 }) } },
+  ])("a cleanup of $id probes every node and stops nothing", ({ id, member, options }) => {
+    const site = settled(level, options);
+    site.takesMs = slowProbesOn("n1");
+    site.cleanup(id);
+    site.run(5_000);
+    expect(site.changes(0)).toEqual([]);
+    expect(probed(site, member)).toEqual(["n1", "n2", "n3"]);
+  });
+
+  test("a cleanup does not forget a resource that runs on a stopped node", () => {
+    const site = settled(level, APP);
+    site.meta("app", { maintenance: true });
+    site.run(1_000);
+    site.attribute("n1", "shutdown", "1");
+    site.run(5_000);
+    site.cleanup("app");
+    site.run(2_000);
+    site.meta("app", { maintenance: false });
+    expect(site.within(10_000, () => site.on("app").length > 1)).toBe(false);
+  });
+
+  test.each([
+    { what: "node", stop: (site, on) => site.attribute("n2", "shutdown", on ? "1" : null) },
+    { what: "cluster", stop: (site, on) => site.clusterStop(on ? "stop" : "") },
+  ])("a $what start finds a copy that was started by hand, despite a new DC", ({ stop }) => {
+    const site = settled(level, APP);
+    stop(site, true);
+    site.run(5_000);
+    site.node("n2").agents.active.add("app");
+    site.takesMs = slowProbesOn("n2", 3_000);
+    stop(site, false);
+    site.need("the probe", () => probed(site, "app").includes("n2"), 10_000);
+    site.dc.onInput({ kind: "resign" });
+    site.run(10_000);
+    expect(site.changes(0)).toContain("stop app@n2");
+    expect(site.on("app")).toEqual(["n1"]);
+  });
+
+  test("a stopped node blocks nothing that had stopped there", () => {
+    const site = settled(level, APP);
+    site.attribute("n1", "shutdown", "1");
+    site.run(5_000);
+    const [host] = site.on("app");
+    site.cleanup("app");
+    site.attribute(host, "standby", "on");
+    site.run(3_000);
+    expect(site.on("app")).toEqual([host === "n2" ? "n3" : "n2"]);
+  });
+
+  test("without probes, the last known state stands and failures are cleared", () => {
+    const site = settled(level, { ...APP, properties: { "enable-startup-probes": false } });
+    site.exitCode = ({ task, node }) => (task === "start" && node === "n1" ? 1 : null);
+    site.node("n1").agents.lose("app");
+    site.need("the failover", () => site.on("app").length === 1);
+    site.run(1_000);
+    const [[host], since] = [site.on("app"), site.now];
+    site.exitCode = () => null;
+    site.cleanup("app");
+    site.run(3_000);
+    expect(site.changes(since)).toEqual([`stop app@${host}`, "start app@n1"]);
+  });
+
+  test("a fencing and an unrelated resource do not wait for a probe", () => {
+    const site = settled(level, {
+      resources: APP.resources + primitive("other"),
+      constraints: APP.constraints + prefer("other", "n2", 500),
+      properties: { "pause-tolerance": "2s" },
+    });
+    site.takesMs = slowProbesOn("n2", 18_000);
+    site.cleanup("other");
+    site.run(500);
+    site.node("n1").powerOff();
+    expect(site.within(8_000, () => site.on("app").length === 1)).toBe(true);
+  });
+
+  test("a node without quorum stops a resource whose probe is due", () => {
+    const site = settled(level, { ...APP, properties: { "stonith-enabled": false } });
+    site.node("n1").crash();
+    site.node("n1").start();
+    site.run(5_000);
+    site.takesMs = slowProbesOn("n1", 3_000);
+    site.cleanup("app");
+    site.run(500);
+    site.split(site.node("n1"));
+    expect(site.within(15_000, () => !site.on("app").includes("n1"))).toBe(true);
+  });
+
+  test("the first probes of a running database promote no second primary", () => {
+    const site = settled(level, { nodes: 2, ...APP });
+    for (const { agents } of site.nodes) agents.active.add("db");
+    site.node("n1").agents.promoted.add("db");
+    site.attribute("n1", "master-db", "10");
+    site.attribute("n2", "master-db", "5");
+    site.attribute("n1", "maintenance", "true");
+    site.takesMs = slowProbesOn("n1");
+    site.modify("resources", promotable("db"));
+    site.run(5_000);
+    expect(site.changes(0)).toEqual([]);
+    expect(probed(site, "db")).toEqual(["n1", "n2"]);
+  });
+});
+
+test("a cleanup lets a migration finish", () => {
+  const site = settled(7, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  site.takesMs = ({ task }) => (task === "migrate_to" ? 2_000 : 30);
+  site.modify("constraints", prefer("app", "n2", "INFINITY"));
+  site.run(1_000);
+  site.cleanup("app");
+  site.run(5_000);
+  expect(site.changes(0)).toEqual(["migrate_to app@n1", "migrate_from app@n2", "stop app@n1"]);
+});
+
+test("a primary whose probe fails still counts as promoted", () => {
+  const site = settled(7, { nodes: 2, ...DATABASE });
+  site.attribute("n1", "maintenance", "true");
+  site.exitCode = (call) => (isProbe(call) && call.node === "n1" ? 1 : null);
+  site.cleanup("db-clone");
+  site.run(3_000);
+  site.dc.onInput({ kind: "resign" });
+  site.run(5_000);
+  expect(site.on("db", "promoted")).toEqual(["n1"]);
+  expect(site.calls.filter(isProbe)).toHaveLength(2);
+});
+
+test("maintenance just after a cleanup cancels the monitors", () => {
+  const site = settled(7, APP);
+  site.cleanup("app");
+  site.meta("app", { maintenance: true });
+  site.run(15_000);
+  expect(site.calls.filter(({ intervalMs }) => intervalMs > 0)).toEqual([]);
+});
