@@ -4,7 +4,8 @@
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
- * [--rolling] [--planned drill|cluster-stop] [--watches] [--verbose]`
+ * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|groups] [--site FILE]
+ * [--shrink] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
@@ -12,6 +13,7 @@
  * `npm run sim -- --mutations` tries every mutation, and exits with 0 if all are detected.
  * `--directed` does the same for the mutations that have a scenario instead of a seed.
  */
+import { readFileSync } from "node:fs";
 import {
   DEVICE_FAULTS,
   DIRECTED_MUTATIONS,
@@ -27,9 +29,11 @@ import {
   type Profile,
   type ScenarioOptions,
   type ScenarioResult,
+  type StoredScenario,
   faultOf,
   findMutation,
   runScenario,
+  shrinkSite,
   tryDirectedMutation,
 } from "@quorate/sim";
 import { oneOf, readToolOptions, whole } from "../../scripts/parse-dev-script-options.ts";
@@ -40,6 +44,16 @@ import { share } from "./worker-pool.ts";
 const SEEDS_PER_JOB_MIN = 20;
 const PROGRESS_EVERY = 100;
 const SHOWN_MAX = 20;
+/** Any other option concerns the random faults, so every run then has them. */
+const GENERAL_OPTIONS: ReadonlySet<string> = new Set([
+  "seeds",
+  "start",
+  "jobs",
+  "mutation",
+  "workload",
+  "shrink",
+  "verbose",
+]);
 
 const values = readToolOptions({
   seeds: { type: "string" },
@@ -64,10 +78,18 @@ const values = readToolOptions({
   production: { type: "boolean", default: false },
   "random-options": { type: "boolean", default: false },
   "lasting-fault": { type: "string" },
+  workload: { type: "string" },
+  site: { type: "string" },
+  shrink: { type: "boolean", default: false },
   verbose: { type: "boolean", default: false },
 });
-const seeds = whole("--seeds", values.seeds ?? (values.mutations ? "2000" : "300"), 1);
-const start = whole("--start", values.start, 0);
+const stored =
+  values.site === undefined
+    ? null
+    : (JSON.parse(readFileSync(values.site, "utf8")) as StoredScenario);
+const usualSeeds = values.mutations ? "2000" : "300";
+const seeds = stored === null ? whole("--seeds", values.seeds ?? usualSeeds, 1) : 1;
+const start = stored?.seed ?? whole("--start", values.start, 0);
 const jobs = whole("--jobs", values.jobs, 1);
 const mutation = oneOf<Mutation>("--mutation", values.mutation, MUTATIONS);
 const profile =
@@ -91,38 +113,68 @@ const lastingFault = oneOf("--lasting-fault", values["lasting-fault"], [
   "random",
 ] as const);
 const planned = oneOf("--planned", values.planned, ["drill", "cluster-stop"] as const);
+const site = chooseSite();
 const startedMs = performance.now();
+if (values.shrink) process.exit(shrink());
 if (values.directed) process.exit(tryAllDirected());
 process.exit(values.mutations ? await findAll() : await replay());
+
+function optionsOf(seed: number): ScenarioOptions {
+  return {
+    seed,
+    site,
+    mutation,
+    profile,
+    fencing,
+    pauseToleranceMs,
+    idleMode: values.idle,
+    watches: values.watches,
+    isolation: values.isolation,
+    ...(nodes === null ? {} : { nodes }),
+    ...(watchdogTimeoutMs === undefined ? {} : { watchdogTimeoutMs }),
+    ...(isPair ? { twoNodes: true } : {}),
+    ...(hasSbd ? { sbd: true } : {}),
+    ...(mutation === null ? {} : NO_EXTRAS),
+    ...(values["kernel-crashes"] ? { kernelCrashes: true } : {}),
+    ...(values.rolling || planned !== null
+      ? { rollingRuns: true, planned, backgroundTasks: true, lastingFault: null }
+      : {}),
+    ...(values.production ? { production: true } : {}),
+    ...(values["random-options"] ? { randomOptions: true } : {}),
+    ...(lastingFault === null ? {} : { lastingFault }),
+  };
+}
+
+/** Prints the smallest site that fails like the first seed's, in the form that `--site` reads. */
+function shrink(): number {
+  const options = optionsOf(start);
+  const first = runScenario(options);
+  if (first.violation === null || first.site === null) {
+    process.stderr.write(`nothing to shrink: seed ${start} passes, or has no site\n`);
+    return first.violation === null ? 0 : 1;
+  }
+  const small = shrinkSite(first.site, (one) => runScenario({ ...options, site: one }).violation);
+  const { violation } = runScenario({ ...options, site: small });
+  const scenario: StoredScenario = { about: violation ?? "", seed: start, site: small };
+  process.stdout.write(`${JSON.stringify(scenario, null, 2)}\n`);
+  return 1;
+}
+
+function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
+  if (stored !== null) return stored.site;
+  const usual = mutation !== null && faultOf(mutation).sites === true ? "sites" : "groups";
+  if ((oneOf("--workload", values.workload, ["sites", "groups"]) ?? usual) === "groups")
+    return null;
+  const given = Object.entries(values).filter(([, value]) => value !== false);
+  return given.every(([name]) => GENERAL_OPTIONS.has(name)) ? "random" : "with-faults";
+}
 
 async function replay(): Promise<number> {
   const failed: number[] = [];
   /** If a mutation (deliberate bug) is injected, stop at the first seed that detects the bug. */
   const isFound = (): boolean => mutation !== null && failed.length > 0;
   function* orders(): Generator<ScenarioOptions, undefined> {
-    for (let seed = start; seed < start + seeds && !isFound(); seed++)
-      yield {
-        seed,
-        mutation,
-        profile,
-        fencing,
-        pauseToleranceMs,
-        idleMode: values.idle,
-        watches: values.watches,
-        isolation: values.isolation,
-        ...(nodes === null ? {} : { nodes }),
-        ...(watchdogTimeoutMs === undefined ? {} : { watchdogTimeoutMs }),
-        ...(isPair ? { twoNodes: true } : {}),
-        ...(hasSbd ? { sbd: true } : {}),
-        ...(mutation === null ? {} : NO_EXTRAS),
-        ...(values["kernel-crashes"] ? { kernelCrashes: true } : {}),
-        ...(values.rolling || planned !== null
-          ? { rollingRuns: true, planned, backgroundTasks: true, lastingFault: null }
-          : {}),
-        ...(values.production ? { production: true } : {}),
-        ...(values["random-options"] ? { randomOptions: true } : {}),
-        ...(lastingFault === null ? {} : { lastingFault }),
-      };
+    for (let seed = start; seed < start + seeds && !isFound(); seed++) yield optionsOf(seed);
     return undefined;
   }
   let done = 0;
@@ -163,6 +215,9 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     );
   process.stdout.write(`${seeds} seeds, ${failed.length} with a violation, ${seconds()} s\n`);
   const flags = [
+    values.workload === undefined ? "" : ` --workload ${values.workload}`,
+    values.site === undefined ? "" : ` --site ${values.site}`,
+    values.profile === undefined ? "" : ` --profile ${values.profile}`,
     isPair ? " --two-nodes" : "",
     hasSbd ? " --sbd" : "",
     values.isolation ? " --isolation" : "",

@@ -18,6 +18,7 @@ import type { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import type { Tolerance } from "./checks/pause-tolerance.ts";
 import type { PeerFailovers } from "./checks/peer-failovers.ts";
 import type { Mutation } from "./faults/mutation.ts";
+import type { Workload } from "./workload.ts";
 import type { Bus, BusClient } from "./world/bus.ts";
 import type { EventQueue } from "./world/event-queue.ts";
 import type { NaiveGateway } from "./world/gateway-mutations.ts";
@@ -37,6 +38,7 @@ export interface Environment {
   readonly gateways: NaiveGateway;
   readonly recipients: Recipients;
   readonly rolling: RollingMachines;
+  readonly workload: Workload | null;
 
   // Configuration shared by all nodes
   /** The nodes that bootstrapped the cluster. */

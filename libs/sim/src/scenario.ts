@@ -1,6 +1,6 @@
 /** Runs one seed: starts a cluster, injects faults, heals them, and checks convergence. */
 import { Prng } from "@quorate/core";
-import { converge } from "./checks/converge.ts";
+import { type Convergence, converge } from "./checks/converge.ts";
 import { awaitIdleMode } from "./checks/idle-mode.ts";
 import { Violation } from "./checks/violation.ts";
 import { Administrator } from "./faults/administrator.ts";
@@ -23,9 +23,14 @@ import { injectSbdFaults } from "./faults/sbd-faults.ts";
 import { UnhealedFault } from "./faults/unhealed-fault.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
+import { calmWorld, runCalmly } from "./sites/calm-run.ts";
+import { drawCalmSite, drawSite } from "./sites/draw-site.ts";
+import { withSite } from "./sites/site-cib.ts";
+import { SiteWorkload } from "./sites/site-workload.ts";
+import type { Site } from "./sites/site.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
-import { drawOptions } from "./world/cluster-options.ts";
+import { FIXED_OPTIONS, drawOptions } from "./world/cluster-options.ts";
 import { drawPlan } from "./world/fence-device-wiring.ts";
 import type { FencingOptions } from "./world/fence-devices.ts";
 import { ISOLATIONS, drawStorageFault, isUnlisted } from "./world/isolation-kinds.ts";
@@ -35,7 +40,9 @@ import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-fault
 
 export interface ScenarioResult {
   readonly seed: number;
-  readonly profile: Profile;
+  /** The kind of site stands for the profile in a run without random faults. */
+  readonly profile: Profile | Site["kind"];
+  readonly site: Site | null;
   /** The first violation, or null if every invariant held and the cluster converged. */
   readonly violation: string | null;
   /** The time from the end of the faults until convergence. */
@@ -51,6 +58,11 @@ export interface ScenarioResult {
 export interface ScenarioOptions {
   readonly seed: number;
   readonly mutation?: Mutation | null;
+  /**
+   * The site to run. `random` draws one, and leaves out the random faults in half of the runs;
+   * `with-faults` never does. Runs that expect a fixed outcome have no site. Default: none.
+   */
+  readonly site?: Site | "random" | "with-faults" | null;
   /** The fault profile. If null, the profile is chosen at random from the seed. */
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */
@@ -139,9 +151,33 @@ export const NO_EXTRAS: Extras = {
 export function runScenario(options: ScenarioOptions): ScenarioResult {
   const undo = applyPatch(options.mutation ?? null);
   try {
-    return play(options);
+    const { seed, site = null, mutation = null, twoNodes, nodes } = options;
+    const given = site === "random" ? drawCalmSite(seed, twoNodes === true ? 2 : nodes) : site;
+    if (given === null || given === "with-faults" || given.kind === "faults") return play(options);
+    const world = calmWorld(given, seed, mutation);
+    const outcome = outcomeOf(world, () => runCalmly(world, given));
+    return { seed, profile: given.kind, site: given, standing: null, ...outcome };
   } finally {
     undo();
+  }
+}
+
+function outcomeOf(
+  world: World,
+  run: () => Convergence,
+): Omit<ScenarioResult, "seed" | "profile" | "site" | "standing"> {
+  const { violation, afterMs: restMs } = catchViolation(run);
+  const { queue, checker, notes } = world;
+  return { violation, restMs, virtualMs: queue.nowMs, entries: checker.entries, notes };
+}
+
+function catchViolation(run: () => Convergence): Convergence {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof Violation) return { violation: error.message, afterMs: 0 };
+    const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    return { violation: `unexpected error: ${text}`, afterMs: 0 };
   }
 }
 
@@ -161,6 +197,7 @@ function play({
   watches = false,
   nodes: sizeWanted,
   planned = null,
+  site: siteWanted = null,
   ...extras
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
@@ -194,20 +231,32 @@ function play({
   const plan = drawPlan(seed, nodes, unfencing || isolates ? "one" : fencing.layout);
   const toleranceMs = pauseToleranceMs ?? chooseTolerance(seed, production);
   const productionTimeoutMs = production ? PRODUCTION_WATCHDOG_TIMEOUT_MS : undefined;
+  const isRolling = lastingFault === null && rollingRuns && backgroundTasks;
+  const onlyResources = lastingFault !== null || administratorPrng(seed, profile) !== null;
+  const chosen = hasRandomFaults && !isRolling ? siteWanted : null;
+  const site =
+    typeof chosen === "string" ? drawSite(seed, { kind: "faults", nodes, onlyResources }) : chosen;
+  const groups = 1 + shape.below(3);
+  const edits = [
+    ...(profile === "races" && seed % 2 === 0 ? [withLongFenceTimeout] : []),
+    ...(unfencing ? [withUnfencing] : []),
+    ...(site === null ? [] : [(cib: string) => withSite(cib, site)]),
+  ];
   const world = new World({
     timing: production ? PRODUCTION_TIMING : QUICK_TIMING,
+    ...(site === null ? {} : { options: FIXED_OPTIONS, foundingLevel: site.featureLevel }),
     ...(randomOptions ? { options: drawOptions(new Prng(seed ^ 0x0b7_105)) } : {}),
     seed,
-    backgroundTasks,
+    // Agents write their attributes through a background task
+    backgroundTasks: backgroundTasks || site !== null,
     idleMode,
     watches,
     twoNodes,
     sbd,
     nodes,
-    groups: 1 + shape.below(3),
+    groups: site === null ? groups : 1,
     mutation,
-    ...(profile === "races" && seed % 2 === 0 ? { edit: withLongFenceTimeout } : {}),
-    ...(unfencing ? { edit: withUnfencing } : {}),
+    edit: (cib) => edits.reduce((text, edit) => edit(text), cib),
     watchdogModel: chooseWatchdog(seed, wanted, watchdogTimeoutMs ?? productionTimeoutMs),
     watchdogs: fencesByWatchdog || (isDirected && pairPrng.below(4) === 0),
     fenceDevice: !sbd && (!fencesByWatchdog || new Prng(seed ^ 0xd06).below(3) === 0),
@@ -234,24 +283,15 @@ function play({
   if (production) world.note("production timeouts");
   if (randomOptions) world.note(`options: ${JSON.stringify(world.options)}`);
   let standing: Standing | null = null;
-  const result = (violation: string | null, restMs = 0): ScenarioResult => ({
-    seed,
-    profile,
-    violation,
-    restMs,
-    standing,
-    virtualMs: world.queue.nowMs,
-    entries: world.checker.entries,
-    notes: world.notes,
-  });
-  try {
+  const workload = site === null ? null : new SiteWorkload(world, site);
+  const outcome = outcomeOf(world, () => {
     for (const node of world.nodes.values())
       world.queue.after(shape.below(1_500), () => node.powerOn());
     world.run(4_000 + shape.below(4_000));
     if (idleMode) awaitIdleMode(world);
     if (profile === "recovery") {
       injectRecovery(world, recoveryPrng);
-      return result(null);
+      return { violation: null, afterMs: 0 };
     }
     const clients = new Clients(world, new Prng(seed ^ 0xc11e));
     let administrator: Administrator | RollingOperator | ClusterStopOperator | null = null;
@@ -260,9 +300,10 @@ function play({
     else if (profile === "failover") injectTwoNodeFailures(world, pairPrng);
     else if (profile === "races") injectTwoNodeRace(world, pairPrng);
     else {
+      workload?.play(FAULTS_MS);
       editOneList(world, seed);
       breakOneConfig(world, seed);
-      if (lastingFault === null && rollingRuns && backgroundTasks) {
+      if (isRolling) {
         const prng = new Prng(seed ^ 0x4011);
         administrator =
           planned === "cluster-stop"
@@ -285,14 +326,9 @@ function play({
     standing = unhealed?.judge() ?? null;
     unhealed?.repair();
     clients.stop();
-    const { violation, afterMs } = converge({ world, history: clients.history, administrator });
-    return result(violation, afterMs);
-  } catch (error) {
-    if (error instanceof Violation) return result(error.message);
-    return result(
-      `unexpected error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
-    );
-  }
+    return converge({ world, history: clients.history, administrator });
+  });
+  return { seed, profile, site, standing, ...outcome };
 }
 
 type Extras = Required<Pick<ScenarioOptions, keyof typeof PERCENT>>;
@@ -347,8 +383,14 @@ function drawAdministrator(
   world: World,
   { seed, profile }: { seed: number; profile: Profile },
 ): Administrator | null {
+  const prng = administratorPrng(seed, profile);
+  return prng === null
+    ? null
+    : new Administrator(world, prng, { onlyBackups: profile === "backups" });
+}
+
+/** Returns null if the run has no administrator of machines. */
+function administratorPrng(seed: number, profile: Profile): Prng | null {
   const prng = new Prng(seed ^ 0xad_314);
-  return needsAdministrator(profile) || prng.below(ADMINISTRATED_ONE_OF) === 0
-    ? new Administrator(world, prng, { onlyBackups: profile === "backups" })
-    : null;
+  return needsAdministrator(profile) || prng.below(ADMINISTRATED_ONE_OF) === 0 ? prng : null;
 }

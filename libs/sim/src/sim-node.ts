@@ -214,6 +214,7 @@ export class SimNode implements Machine {
     this.services.watchdog?.losePower();
     this.#disk.log.losePower();
     this.agents.clear();
+    this.#world.workload?.onPowerLoss(this.name);
     this.#pause = null;
     this.clock.reset();
     this.#world.network.release(this.name);

@@ -33,6 +33,7 @@ import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
 import type { Environment } from "./environment.ts";
 import type { Mutation } from "./faults/mutation.ts";
+import type { Workload } from "./workload.ts";
 import { Bus, type BusAddress, type BusClient, type Reply } from "./world/bus.ts";
 import type { BusMessage } from "./world/bus-connection.ts";
 import { simulatedCib } from "./world/cluster-cib.ts";
@@ -111,6 +112,8 @@ export interface WorldOptions {
   readonly options?: ClusterOptions;
   /** If false, the checkers of the invariants are left out. Default: true. */
   readonly checksInvariants?: boolean;
+  /** The feature level at which the cluster is created. Default: the newest. */
+  readonly foundingLevel?: number | undefined;
 }
 
 export class World implements Environment {
@@ -180,6 +183,9 @@ export class World implements Environment {
    * powered on automatically.
    */
   repairMs: { readonly least: number; readonly most: number } | null = null;
+  /** The site that the cluster runs beside its groups. */
+  workload: Workload | null = null;
+  readonly #foundingLevel: number | undefined;
   readonly #mutation: Mutation | null;
   readonly #health: Health;
   #number = 0;
@@ -200,6 +206,7 @@ export class World implements Environment {
     this.witnesses = witnesses;
     this.prng = new Prng(seed);
     this.#mutation = mutation;
+    this.#foundingLevel = options.foundingLevel;
     this.groups = groups;
     this.initialNodes = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.names = this.initialNodes;
@@ -429,7 +436,8 @@ export class World implements Environment {
     this.bus.publish({ node: from, client }, { node: to, client: "membership" }, message, deliver);
   }
 
-  sendPacket(from: NodeName, to: NodeName, packet: Packet): void {
+  sendPacket(from: NodeName, to: NodeName, original: Packet): void {
+    const packet = withFoundingLevel(original, this.#foundingLevel);
     this.checker.sent(packet);
     const { storeId: _, ...unsigned } = packet;
     const sent = this.mutated("any-store-votes") ? (unsigned as Packet) : packet;
@@ -456,6 +464,7 @@ export class World implements Environment {
   ): void {
     if (this.mutated("start-before-claim") && request.kind === "claim")
       return this.#forgeClaim(node, request, onReply);
+    if (request.kind === "execute") this.workload?.onOrder(request.operation);
     const target = this.nodes.get(node)!;
     const { engine } = this.nodes.get(from)!;
     if (engine !== null) {
@@ -585,6 +594,7 @@ export class World implements Environment {
 
   #switchOff(node: SimNode): void {
     this.note(`power off ${node.name}`);
+    if (node.powered) this.workload?.onSwitchOff(node.name);
     node.powerOff();
     if (this.repairMs !== null)
       this.queue.after(
@@ -592,6 +602,13 @@ export class World implements Environment {
         () => node.powerOn(),
       );
   }
+}
+
+/** Makes the nodes of a new cluster take each other for an older version. */
+function withFoundingLevel(packet: Packet, featureLevel: number | undefined): Packet {
+  if (featureLevel === undefined || packet.kind !== "hello" || packet.hello.initialised)
+    return packet;
+  return { ...packet, hello: { ...packet.hello, featureLevel } };
 }
 
 function engineOn(node: NodeName): BusAddress {

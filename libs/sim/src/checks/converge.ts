@@ -70,7 +70,7 @@ function awaitConvergence(healed: Healed): Convergence {
     poll(world);
     missing = whyNotConverged(healed);
     const now = transitions(world);
-    if (now - before > TRANSITIONS_MAX)
+    if (now - before > TRANSITIONS_MAX + (world.workload?.allowance.transitions ?? 0))
       return failed(`${now - before} transitions after the faults`, world.queue.nowMs - beganAtMs);
     looks = missing === "" && now === last ? looks + 1 : 0;
     last = now;
@@ -195,6 +195,8 @@ function whyNotConverged({ world, history }: Healed): string {
       if (world.power.isBlocked(on[0]!.name)) return `g${group}-${part} runs without its storage`;
     }
   }
+  const unsettled = world.workload?.whyUnsettled() ?? "";
+  if (unsettled !== "") return unsettled;
   const short = shortLease(world);
   if (short !== null) return `the watchdog of ${short} would reset it within pause-tolerance`;
   const stopped = stoppedDevice(world);

@@ -19,7 +19,13 @@ export function convergenceMs(world: World): number {
 }
 
 /** How much longer a recovery may take than with the shortened timeouts and the fixed options. */
-export function extraRecoveryMs({ timing, options, extraWaitMs, pauseToleranceMs }: World): number {
+export function extraRecoveryMs({
+  timing,
+  options,
+  extraWaitMs,
+  pauseToleranceMs,
+  workload,
+}: World): number {
   const extra = (read: (one: Timing) => number): number => read(timing) - read(QUICK_TIMING);
   return (
     // A node that its watchdog resets late may need a fencing of its own
@@ -30,6 +36,7 @@ export function extraRecoveryMs({ timing, options, extraWaitMs, pauseToleranceMs
     extra(({ deliveryRetryMsMax }) => deliveryRetryMsMax) +
     Math.max(0, pauseToleranceMs - COVERED_TOLERANCE_MS) +
     Math.max(0, options.failureTimeoutMs - FIXED_OPTIONS.failureTimeoutMs) +
-    options.priorityFencingDelayMs
+    options.priorityFencingDelayMs +
+    (workload?.allowance.timeMs ?? 0)
   );
 }

@@ -27,6 +27,10 @@ export class FatalFailures {
       this.committed({ data: { task: operation.task }, resource: operation.resource }, machine);
   }
 
+  add(bootId: BootId): void {
+    this.#boots.add(bootId);
+  }
+
   has({ bootId }: Machine): boolean {
     return this.#boots.has(bootId);
   }

@@ -3,7 +3,8 @@
  * crash, but not a power loss.
  */
 import type { Prng } from "@quorate/core";
-import type { Operation } from "@quorate/executor";
+import type { Operation, RunOutcome } from "@quorate/executor";
+import type { AgentWork } from "../workload.ts";
 import type { MachineClock } from "../world/machine-clock.ts";
 
 /** One run of an agent. `key` is unique across executor restarts. */
@@ -33,6 +34,8 @@ export class Agents {
   onLoss: (resource: string) => void = () => {};
   /** The key of the agent run in progress on each resource. */
   readonly #running = new Map<string, string>();
+  /** The last run on each resource of a workload. */
+  readonly #works = new Map<string, AgentWork>();
 
   constructor(clock: MachineClock, prng: Prng) {
     this.#clock = clock;
@@ -64,8 +67,25 @@ export class Agents {
     });
   }
 
+  /** Like `run`, for an agent of a workload. */
+  perform(
+    { key, operation: { resource } }: AgentRun,
+    work: AgentWork,
+    done: (outcome: RunOutcome) => void,
+  ): void {
+    this.#running.set(resource, key);
+    this.#works.set(resource, work);
+    this.#clock.afterWork(work.durationMs, () => {
+      if (this.#running.get(resource) !== key) return;
+      this.#running.delete(resource);
+      done(work.end());
+    });
+  }
+
   kill(resource: string, key: string): void {
-    if (this.#running.get(resource) === key) this.#running.delete(resource);
+    if (this.#running.get(resource) !== key) return;
+    this.#running.delete(resource);
+    this.#works.get(resource)?.onKill();
   }
 
   /** Simulates a crash of the resource. */

@@ -114,6 +114,13 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
       }
       const key = `${session}/${callId}`;
       process.after(0, () => onSpawned(callId, "1"));
+      const work = world.workload?.beginAgent(node, operation) ?? null;
+      if (work !== null) {
+        agents.perform({ key, operation }, work, (outcome) =>
+          process.do(() => onEnded(outcome, false)),
+        );
+        return { kill: () => {}, mayBeLeft: () => false };
+      }
       const fault = (): number | null => world.agentFault(operation);
       agents.run({ key, operation }, fault, (rc) => {
         world.checker.activity();

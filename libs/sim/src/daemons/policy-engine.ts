@@ -234,6 +234,7 @@ export class PolicyEngine {
         world.heard.beforeStep(node.name, inputs);
         const effects = engine.step(inputs, time);
         world.peerFailovers?.afterEngineStep(node);
+        world.workload?.afterEngineStep(engine);
         if (world.checker.afterEngineStep(node.name, engine)) world.onLeader(node.name);
         return effects;
       },

@@ -17,6 +17,8 @@ interface Fault {
   readonly twoNodes?: true;
   /** True if the bug needs SBD in a profile other than `sbd`. */
   readonly sbd?: true;
+  /** True if the bug shows only with sites as the workload. */
+  readonly sites?: true;
   /** Injects the bug, unless method-mutations.ts or the simulated world does. */
   readonly patch?: () => Undo;
 }

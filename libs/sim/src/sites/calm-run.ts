@@ -1,0 +1,46 @@
+/** Runs a site without random faults, with the timeouts and the idle mode of a real installation. */
+import { CibHistory } from "../checks/cib-history.ts";
+import { type Convergence, converge } from "../checks/converge.ts";
+import type { Mutation } from "../faults/mutation.ts";
+import { World } from "../world.ts";
+import { FIXED_OPTIONS } from "../world/cluster-options.ts";
+import { PRODUCTION_TIMING } from "../world/timing.ts";
+import { withSite } from "./site-cib.ts";
+import { SiteWorkload } from "./site-workload.ts";
+import type { Site } from "./site.ts";
+
+/** By this time the cluster has formed. Slow probes and starts are still running. */
+const SCRIPT_BEGINS_MS = 3_000;
+
+export function calmWorld(site: Site, seed: number, mutation: Mutation | null): World {
+  return new World({
+    seed,
+    mutation,
+    nodes: site.nodes,
+    twoNodes: site.nodes === 2,
+    foundingLevel: site.featureLevel,
+    groups: 0,
+    edit: (cib) => withSite(cib, site),
+    timing: { ...PRODUCTION_TIMING, bootMs: { least: 2_000, more: 2_000 } },
+    options: { ...FIXED_OPTIONS, properties: {}, stickiness: "100", failureTimeoutMs: 0 },
+    pauseToleranceMs: 3_000,
+    backgroundTasks: true,
+    idleMode: true,
+  });
+}
+
+/** @throws Violation */
+export function runCalmly(world: World, site: Site): Convergence {
+  const workload = new SiteWorkload(world, site);
+  const settle = (): Convergence =>
+    converge({ world, history: new CibHistory(), administrator: null });
+  for (const node of world.nodes.values()) node.powerOn();
+  world.run(SCRIPT_BEGINS_MS);
+  if (site.kind === "harmless") {
+    const first = settle();
+    if (first.violation !== null) return first;
+    workload.judge.forbidStops();
+  }
+  world.run(world.queue.nowMs + workload.play());
+  return settle();
+}

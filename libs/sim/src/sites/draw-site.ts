@@ -1,0 +1,104 @@
+/** Draws a site, and the script of an administrator who does not wait for the cluster. */
+import { FEATURE_LEVEL } from "@quorate/core";
+import { Dice } from "./dice.ts";
+import { drawConfiguration } from "./draw-configuration.ts";
+import { type Site, flatten, nodeNames, primitivesOf, slowestMs } from "./site.ts";
+import type { Argument, Step } from "./step.ts";
+import { STEPS } from "./steps.ts";
+
+export interface SiteShape extends Pick<Site, "kind" | "nodes"> {
+  /** Leaves nodes and cluster alone, because another actor of the run relies on them. */
+  readonly onlyResources?: boolean;
+}
+
+type Configured = Omit<Site, "script">;
+
+/** A script among random faults ends before they do. */
+const AMONG_FAULTS_MS = 28_000;
+const PROPERTIES = {
+  "batch-limit": ["1", "3"],
+  "node-action-limit": ["1", "2"],
+  "start-failure-is-fatal": ["false"],
+  "shutdown-lock": ["true"],
+};
+
+/** Returns the site of a seed that has no random faults, or null if the seed has them. */
+export function drawCalmSite(seed: number, nodes: number | undefined): Site | null {
+  const dice = new Dice(seed ^ 0xca_1b);
+  if (dice.percent(50)) return null;
+  const kind = dice.percent(30) ? "harmless" : "scripted";
+  return drawSite(seed, { kind, nodes: nodes ?? dice.oneOf([2, 2, 3, 3, 3, 4]) });
+}
+
+export function drawSite(seed: number, { kind, nodes, onlyResources = false }: SiteShape): Site {
+  const dice = new Dice(seed ^ 0x51_7e5);
+  const site: Configured = {
+    kind,
+    nodes,
+    ...(dice.percent(20) ? { featureLevel: FEATURE_LEVEL - 1 } : {}),
+    // A run with random faults draws its own options
+    properties: kind === "faults" ? {} : dice.someOf(8, PROPERTIES),
+    ...drawConfiguration(dice, { kind, nodes }),
+  };
+  const hasMishaps = dice.percent(50);
+  const isAllowed = ({ isHarmless, scope, isMishap }: Step): boolean => {
+    if (kind === "harmless") return isHarmless === true;
+    if (scope === "machine" && kind === "faults") return false;
+    return (hasMishaps || isMishap !== true) && (!onlyResources || scope === undefined);
+  };
+  const names = Object.entries(STEPS).flatMap(([name, step]) =>
+    isAllowed(step) ? Array.from({ length: step.weight }, () => name) : [],
+  );
+  return { ...site, script: drawScript(dice, site, names) };
+}
+
+function drawScript(dice: Dice, site: Configured, names: readonly string[]): readonly string[] {
+  const longMs = Math.max(4_000, slowestMs(site.resources) / 2);
+  const pause = (): number => dice.below(dice.oneOf([30, 300, 1_500, longMs]));
+  const lines: { atMs: number; text: string }[] = [];
+  const add = (atMs: number, text: string): void => void lines.push({ atMs, text });
+  const isAmongFaults = site.kind === "faults";
+  let atMs = 0;
+  for (let left = 4 + dice.below(isAmongFaults ? 8 : 12); left > 0; left--) {
+    atMs += pause() * (isAmongFaults ? 3 : 1);
+    const name = dice.oneOf(names);
+    const { takes, sequels = [] } = STEPS[name]!;
+    const words = takes.map((argument) => drawArgument(dice, site, argument));
+    add(atMs, [name, ...words].join(" "));
+    const sequel = sequels.length === 0 ? [] : dice.oneOf(sequels);
+    const [node, primitive] = (["node", "primitive"] as const).map((argument) =>
+      drawArgument(dice, site, argument),
+    );
+    let laterMs = atMs;
+    for (const line of sequel) {
+      laterMs += pause() + pause();
+      const text = line.replace(/\$(\d)/g, (_, at) => words[Number(at) - 1]!);
+      if (site.kind !== "harmless" || STEPS[text.split(" ")[0]!]!.isHarmless === true)
+        add(laterMs, text.replace("NODE", node!).replace("PRIMITIVE", primitive!));
+    }
+  }
+  if (site.featureLevel !== undefined && dice.percent(70))
+    add(dice.below(atMs + 1), "upgrade-finish");
+  return lines
+    .filter((line) => !isAmongFaults || line.atMs < AMONG_FAULTS_MS)
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map((line) => `${line.atMs} ${line.text}`);
+}
+
+function drawArgument(dice: Dice, { resources, nodes }: Configured, argument: Argument): string {
+  if (typeof argument !== "string") return dice.oneOf(argument);
+  switch (argument) {
+    case "node":
+      return dice.oneOf(nodeNames(nodes));
+    case "top":
+      return dice.oneOf(resources).id;
+    case "resource":
+      return dice.oneOf(flatten(resources)).id;
+    case "primitive":
+      return dice.oneOf(primitivesOf(resources)).id;
+    case "two-tops": {
+      const later = 1 + dice.below(resources.length - 1);
+      return `${resources[dice.below(later)]!.id} ${resources[later]!.id}`;
+    }
+  }
+}

@@ -1,0 +1,116 @@
+/** The state of each resource on each node, as far as the agents' calls and the power show it. */
+import { type Call, RC, primitiveOf } from "./call.ts";
+import type { Role } from "./rules.ts";
+
+export interface Copy {
+  readonly node: string;
+  readonly resource: string;
+  readonly primitive: string;
+  /** True from the beginning of a start or promotion until a call shows that the role is gone. */
+  readonly has: Record<Role, boolean>;
+  /**
+   * A call that was ordered before this time may rely on the role. It is infinite after a successful
+   * start or promotion, and finite after a loss of which the DC has yet to learn.
+   */
+  readonly servesUntilMs: Record<Role, number>;
+  /** For a copy that was started by hand, the time from which the cluster could ask about it. */
+  visibleFromMs: number;
+  /** True from a failed call until a successful stop. */
+  hasFailed: boolean;
+  /** The call in progress, unless that is a recurring monitor. */
+  busyWith: Call | null;
+  /** When each recurring monitor last began, by its interval. */
+  readonly monitoredAtMs: Map<number, number>;
+}
+
+export const ROLES: readonly Role[] = ["started", "promoted"];
+/** The role that a task brings about, and the one that it ends. */
+export const GAINS: Readonly<Record<string, Role>> = { start: "started", promote: "promoted" };
+export const ENDS: Readonly<Record<string, Role>> = { stop: "started", demote: "promoted" };
+
+export class Copies {
+  readonly #copies = new Map<string, Copy>();
+  readonly #noticedMs: number;
+
+  /** `noticedMs` is the longest time until the DC learns of a loss. */
+  constructor(noticedMs: number) {
+    this.#noticedMs = noticedMs;
+  }
+
+  get all(): readonly Copy[] {
+    return [...this.#copies.values()];
+  }
+
+  of({ node, resource }: Pick<Call, "node" | "resource">): Copy {
+    const key = `${node} ${resource}`;
+    const copy = this.#copies.get(key) ?? {
+      node,
+      resource,
+      primitive: primitiveOf(resource),
+      has: { started: false, promoted: false },
+      servesUntilMs: { started: -Infinity, promoted: -Infinity },
+      visibleFromMs: -Infinity,
+      hasFailed: false,
+      busyWith: null,
+      monitoredAtMs: new Map(),
+    };
+    this.#copies.set(key, copy);
+    return copy;
+  }
+
+  onBegin(call: Call, nowMs: number): void {
+    const { node, task, intervalMs, orderedAtMs } = call;
+    const copy = this.of(call);
+    copy.busyWith = intervalMs > 0 ? null : call;
+    if (intervalMs > 0) return void copy.monitoredAtMs.set(intervalMs, nowMs);
+    for (const other of this.#copies.values())
+      if (other.node === node && orderedAtMs !== null)
+        other.visibleFromMs = Math.min(other.visibleFromMs, nowMs);
+    if (task in GAINS) copy.has[GAINS[task]!] = true;
+    if (task in ENDS) {
+      const untilMs = orderedAtMs === null ? nowMs + this.#noticedMs : -Infinity;
+      endService(copy, task === "stop" ? ROLES : ["promoted"], untilMs);
+    }
+    if (task !== "notify") copy.monitoredAtMs.clear();
+  }
+
+  onEnd(call: Call, rc: number, nowMs: number): void {
+    const { task, intervalMs, resource, target } = call;
+    const copy = this.of(call);
+    copy.busyWith = null;
+    if (rc === RC.error) copy.hasFailed = true;
+    else if (rc === RC.notRunning) {
+      copy.hasFailed ||= copy.has.started;
+      // With `on-fail=ignore` the cluster continues to rely on the resource
+      lose(copy, intervalMs > 0 ? Infinity : nowMs + this.#noticedMs);
+    } else if (task === "stop") {
+      lose(copy, Infinity);
+      copy.hasFailed = false;
+    } else if (task === "demote") copy.has.promoted = false;
+    else if (task === "migrate_to") {
+      lose(copy, Infinity);
+      this.of({ node: target!, resource }).has.started = true;
+    } else if (task !== "notify") {
+      copy.servesUntilMs.started = Infinity;
+      if (task === "promote" || rc === RC.promoted) copy.servesUntilMs.promoted = Infinity;
+    }
+  }
+
+  onPowerLoss(node: string, nowMs: number): void {
+    for (const copy of this.all.filter((one) => one.node === node)) {
+      lose(copy, nowMs + this.#noticedMs);
+      copy.busyWith = null;
+      copy.hasFailed = false;
+    }
+  }
+}
+
+function lose(copy: Copy, servesUntilMs: number): void {
+  for (const role of ROLES) copy.has[role] = false;
+  copy.visibleFromMs = -Infinity;
+  endService(copy, ROLES, servesUntilMs);
+}
+
+function endService({ servesUntilMs }: Copy, roles: readonly Role[], atMs: number): void {
+  for (const role of roles) servesUntilMs[role] = Math.min(servesUntilMs[role], atMs);
+}

@@ -1,0 +1,86 @@
+/** Decides whether an agent may be called now, under one configuration. */
+import { type Call, describe, primitiveOf } from "./call.ts";
+import { type Copy, ENDS, GAINS } from "./copies.ts";
+import type { Role, Rules, Tie } from "./rules.ts";
+
+export interface Situation {
+  readonly rules: Rules;
+  /** The copies before the call. */
+  readonly copies: readonly Copy[];
+  /** Those that the cluster must take into account. */
+  readonly known: readonly Copy[];
+}
+
+/** Returns the objection to the call, or null. */
+export function judgeCall(call: Call, situation: Situation): string | null {
+  const [gained, ended] = [GAINS[call.task], ENDS[call.task]];
+  if (gained !== undefined)
+    return oneTooMany(call, gained, situation) ?? tooEarly(call, gained, situation);
+  return ended === undefined ? null : stillNeeded(call, ended, situation);
+}
+
+/** True if the order's two resources must also share a node. */
+export function isLocal(order: Tie, { ties }: Rules): boolean {
+  return ties.some(
+    ({ kind, dependent, dependentRole, primaries, primaryRole }) =>
+      kind === "with" &&
+      dependent === order.dependent &&
+      dependentRole === order.dependentRole &&
+      primaryRole === order.primaryRole &&
+      primaries.join() === order.primaries.join(),
+  );
+}
+
+function oneTooMany(call: Call, role: Role, { rules, known }: Situation): string | null {
+  const most = rules.primitives.get(primitiveOf(call.resource))?.most[role] ?? Infinity;
+  const others = known.filter(
+    ({ resource, node, has }) => resource === call.resource && node !== call.node && has[role],
+  );
+  if (others.length < most) return null;
+  const what = role === "started" ? "copy" : "promotion";
+  const nodes = others.map(({ node }) => node).join(", ");
+  return `one ${what} too many: ${describe(call)} while it is ${role} on ${nodes}`;
+}
+
+function tooEarly(call: Call, role: Role, { rules, copies }: Situation): string | null {
+  for (const tie of rules.ties) {
+    const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
+    if (kind !== "after" || dependent !== primitiveOf(call.resource) || dependentRole !== role)
+      continue;
+    const serving = copies.filter(
+      ({ primitive, servesUntilMs }) =>
+        primaries.includes(primitive) && servesUntilMs[primaryRole] > (call.orderedAtMs ?? 0),
+    );
+    const needed = `${primaries.join(" or ")} is ${primaryRole}`;
+    if (serving.length === 0) return `order: ${describe(call)} before ${needed}`;
+    if (isLocal(tie, rules) && !serving.some(({ node }) => node === call.node))
+      return `colocation: ${describe(call)} before ${needed} there`;
+  }
+  return null;
+}
+
+function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation): string | null {
+  const id = primitiveOf(call.resource);
+  const holders = copies.filter(({ primitive, has }) => primitive === id && has[role]);
+  const own = holders.find(
+    ({ node, resource }) => node === call.node && resource === call.resource,
+  );
+  if (own === undefined) return null;
+  for (const tie of rules.ties) {
+    const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
+    if (kind !== "stops-before" || primaries[0] !== id || primaryRole !== role) continue;
+    const isHere = isLocal(tie, rules);
+    const remaining = holders.filter((one) => one !== own && (!isHere || one.node === call.node));
+    if (remaining.some((one) => one.servesUntilMs[role] === Infinity)) continue;
+    // A node without quorum cannot stop anything elsewhere
+    const isInReach = (node: string): boolean =>
+      node === call.node || (!isHere && call.orderedAtMs !== null);
+    const user = known.find(
+      ({ primitive, node, has }) =>
+        primitive === dependent && has[dependentRole] && isInReach(node),
+    );
+    if (user !== undefined)
+      return `order: ${describe(call)} while ${dependent} is ${dependentRole} on ${user.node}`;
+  }
+  return null;
+}

@@ -1,0 +1,74 @@
+/** Judges the final state of a site, in which all nodes are online and everything is managed. */
+import { type Copy, ROLES } from "./copies.ts";
+import type { Primitive, Rules, Tie } from "./rules.ts";
+
+/** A monitor may be late by its own duration, and by those of the resource's other monitors. */
+const MONITOR_SLACK_MS = 4_000;
+
+/** Returns the objections to the state. `active` has the copies that run. */
+export function judgeRest(rules: Rules, active: readonly Copy[], nowMs: number): readonly string[] {
+  const restricted = restrictedPrimitives(rules);
+  const free = [...rules.primitives.values()].filter(({ id }) => !restricted.has(id));
+  return [
+    ...active.flatMap((copy) => surplus(copy, rules, active)),
+    ...rules.ties.flatMap((tie) => brokenColocation(tie, active)),
+    ...free.flatMap((primitive) => missingRoles(primitive, active)),
+    ...active.flatMap((copy) => missingMonitors(copy, rules, nowMs)),
+  ];
+}
+
+function surplus(copy: Copy, rules: Rules, active: readonly Copy[]): readonly string[] {
+  const primitive = rules.primitives.get(copy.primitive);
+  if (primitive === undefined) return [`${copy.resource} was deleted, and runs on ${copy.node}`];
+  return ROLES.flatMap((role) => {
+    const holders = active.filter(({ resource, has }) => resource === copy.resource && has[role]);
+    if (holders.length <= primitive.most[role]) return [];
+    return `one too many: ${copy.resource} is ${role} on ${holders.map(({ node }) => node).join(", ")}`;
+  });
+}
+
+function brokenColocation(tie: Tie, active: readonly Copy[]): readonly string[] {
+  const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
+  if (kind !== "with" && kind !== "apart") return [];
+  const hosts = active
+    .filter(({ primitive, has }) => primaries.includes(primitive) && has[primaryRole])
+    .map(({ node }) => node);
+  const how = `${kind === "with" ? "without" : "beside"} ${primaries.join()}`;
+  return active
+    .filter(({ primitive, has }) => primitive === dependent && has[dependentRole])
+    .filter(({ node }) => hosts.includes(node) !== (kind === "with"))
+    .map(({ node }) => `colocation: ${dependent} is ${dependentRole} on ${node} ${how}`);
+}
+
+function missingRoles({ id, most }: Primitive, active: readonly Copy[]): readonly string[] {
+  return ROLES.filter((role) => most[role] > 0)
+    .filter((role) => !active.some(({ primitive, has }) => primitive === id && has[role]))
+    .map((role) => `${id} is ${role} nowhere`);
+}
+
+function missingMonitors(copy: Copy, rules: Rules, nowMs: number): readonly string[] {
+  const { primitive, resource, node, has, monitoredAtMs } = copy;
+  const isLate = (intervalMs: number): boolean =>
+    nowMs - (monitoredAtMs.get(intervalMs) ?? -Infinity) > intervalMs + MONITOR_SLACK_MS;
+  return (rules.primitives.get(primitive)?.monitors ?? [])
+    .filter(({ role, intervalMs }) => (role === "promoted") === has.promoted && isLate(intervalMs))
+    .map(({ intervalMs }) => `${resource} on ${node} lacks its monitor of ${intervalMs} ms`);
+}
+
+/** Returns the primitives that the configuration may keep down. Only a scheduler could say more. */
+function restrictedPrimitives({ primitives, ties, banned }: Rules): ReadonlySet<string> {
+  const restricted = new Set(banned);
+  for (const { id, isHeldDown } of primitives.values()) if (isHeldDown) restricted.add(id);
+  for (const { kind, dependent, dependentRole, primaries, primaryRole } of ties) {
+    const lacksRole = primaries.some((id) => primitives.get(id)!.most[primaryRole] === 0);
+    const mayLackInstance =
+      dependentRole === "promoted" && primitives.get(dependent)!.most.started < Infinity;
+    if (kind === "apart" || lacksRole || mayLackInstance) restricted.add(dependent);
+  }
+  // The loop also visits the ids that it adds
+  for (const id of restricted)
+    for (const { dependent, primaries } of ties)
+      if (dependent === id || primaries.includes(id))
+        for (const tied of [dependent, ...primaries]) restricted.add(tied);
+  return restricted;
+}

@@ -1,0 +1,178 @@
+/** Reads what a configuration demands of its primitives. Covers the syntax that sites use. */
+import type { XmlElement } from "@quorate/cib";
+import { descendants, idOf, named, pairsOf } from "./elements.ts";
+
+export type Role = "started" | "promoted";
+
+export interface Primitive {
+  readonly id: string;
+  /** The ids of the group and clone around it, and its own. */
+  readonly path: readonly string[];
+  readonly isCloned: boolean;
+  readonly isUnique: boolean;
+  readonly isManaged: boolean;
+  /** `target-role` keeps it from running, or from being promoted. */
+  readonly isHeldDown: boolean;
+  /** The number of copies that may have each role. For a unique clone, of each instance. */
+  readonly most: Readonly<Record<Role, number>>;
+  readonly monitors: readonly { readonly role: Role; readonly intervalMs: number }[];
+  /** The tasks that have `on-fail=fence`. */
+  readonly fatalTasks: readonly string[];
+}
+
+/** A mandatory constraint between two primitives. */
+export interface Tie {
+  /** `after` orders the starts, and `stops-before` the stops. */
+  readonly kind: "after" | "stops-before" | "with" | "apart";
+  readonly dependent: string;
+  readonly dependentRole: Role;
+  /** Any one of these is enough. Only `require-all=false` gives several. */
+  readonly primaries: readonly string[];
+  readonly primaryRole: Role;
+}
+
+export interface Rules {
+  readonly primitives: ReadonlyMap<string, Primitive>;
+  readonly ties: readonly Tie[];
+  /** The primitives that a location constraint bans from some node. */
+  readonly banned: ReadonlySet<string>;
+  readonly nodesInMaintenance: ReadonlySet<string>;
+}
+
+type Inside = (id: string | undefined) => readonly string[];
+
+/** Considers only the primitives whose agents are of this provider. */
+export function readRules(configuration: XmlElement, provider: string): Rules {
+  const all = descendants(configuration);
+  const every = (name: string): readonly XmlElement[] => all.filter((one) => one.name === name);
+  const options = pairsOf(every("crm_config")[0]!, "cluster_property_set");
+  const primitives = pathsIn(every("resources")[0]!)
+    .filter((path) => path.at(-1)!.attributes["provider"] === provider)
+    .map((path) => readPrimitive(path, options["maintenance-mode"] === "true"));
+  const inside: Inside = (id = "") =>
+    primitives.filter(({ path }) => path.includes(id)).map((one) => one.id);
+  const bans = every("rsc_location").filter((location) =>
+    descendants(location).some(({ attributes }) => attributes["score"] === "-INFINITY"),
+  );
+  const maintained = every("node").filter(
+    (node) => pairsOf(node, "instance_attributes")["maintenance"] === "true",
+  );
+  return {
+    primitives: new Map(primitives.map((one) => [one.id, one])),
+    ties: [
+      ...every("group").flatMap((group) =>
+        chain(
+          ["after", "stops-before", "with"],
+          inside(idOf(group)).map((id) => [id]),
+        ),
+      ),
+      ...every("rsc_order").flatMap((order) => readOrder(order, inside)),
+      ...every("rsc_colocation").flatMap((colocation) => readColocation(colocation, inside)),
+    ],
+    banned: new Set(bans.flatMap(({ attributes }) => inside(attributes["rsc"]))),
+    nodesInMaintenance: new Set(maintained.map(({ attributes }) => attributes["uname"]!)),
+  };
+}
+
+function pathsIn(parent: XmlElement): readonly (readonly XmlElement[])[] {
+  return named(parent, "primitive", "group", "clone").flatMap((one) =>
+    one.name === "primitive" ? [[one]] : pathsIn(one).map((path) => [one, ...path]),
+  );
+}
+
+function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean): Primitive {
+  const metas = path.map((one) => pairsOf(one, "meta_attributes"));
+  const has = (name: string, value: string): boolean => metas.some((meta) => meta[name] === value);
+  const clone = path[0]!.name === "clone" ? metas[0]! : null;
+  const isUnique = clone?.["globally-unique"] === "true";
+  const operations = named(path.at(-1)!, "operations").flatMap(({ children }) =>
+    children.map(({ attributes }) => attributes),
+  );
+  return {
+    id: idOf(path.at(-1)!),
+    path: path.map(idOf),
+    isCloned: clone !== null,
+    isUnique,
+    isManaged: !isMaintenanceMode && !has("is-managed", "false") && !has("maintenance", "true"),
+    isHeldDown: has("target-role", "Stopped") || has("target-role", "Unpromoted"),
+    most: {
+      started: clone === null || isUnique ? 1 : Number(clone["clone-max"] ?? Infinity),
+      promoted: clone?.["promotable"] === "true" ? Number(clone["promoted-max"] ?? 1) : 0,
+    },
+    monitors: operations
+      .filter(({ name }) => name === "monitor")
+      .map(({ role, interval = "" }) => ({
+        role: roleOf(role),
+        intervalMs: 1_000 * Number.parseInt(interval, 10),
+      })),
+    fatalTasks: operations.filter((one) => one["on-fail"] === "fence").map(({ name }) => name!),
+  };
+}
+
+function readOrder(order: XmlElement, inside: Inside): readonly Tie[] {
+  const { attributes } = order;
+  if ((attributes["kind"] ?? "Mandatory") !== "Mandatory") return [];
+  const kinds: readonly Tie["kind"][] =
+    attributes["symmetrical"] === "false" ? ["after"] : ["after", "stops-before"];
+  const sets = named(order, "resource_set");
+  if (sets.length === 0)
+    return chain(kinds, [inside(attributes["first"]), inside(attributes["then"])], {
+      primaryRole: roleOf(attributes["first-action"]),
+      dependentRole: roleOf(attributes["then-action"] ?? attributes["first-action"]),
+    });
+  return sets.flatMap((set, at) => {
+    const members = membersOf(set, inside);
+    const next = at + 1 < sets.length ? membersOf(sets[at + 1]!, inside).flat() : [];
+    if (set.attributes["sequential"] !== "false") return chain(kinds, [...members, next]);
+    if (set.attributes["require-all"] !== "false") return chain(kinds, [members.flat(), next]);
+    const primaries = members.flatMap((member) => member.slice(-1));
+    return next.map((dependent): Tie => ({ kind: "after", dependent, primaries, ...STARTED }));
+  });
+}
+
+function readColocation(colocation: XmlElement, inside: Inside): readonly Tie[] {
+  const { attributes } = colocation;
+  const { score = "" } = attributes;
+  if (!score.endsWith("INFINITY")) return [];
+  const kinds = [score.startsWith("-") ? "apart" : "with"] as const;
+  const [set] = named(colocation, "resource_set");
+  const lists =
+    set === undefined
+      ? [inside(attributes["with-rsc"]), inside(attributes["rsc"])]
+      : membersOf(set, inside);
+  const roles = {
+    primaryRole: roleOf(attributes["with-rsc-role"]),
+    dependentRole: roleOf(attributes["rsc-role"]),
+  };
+  // A group is where its first member is
+  return lists.slice(1).flatMap((list, at) => chain(kinds, [lists[at]!.slice(0, 1), list], roles));
+}
+
+function membersOf(set: XmlElement, inside: Inside): readonly (readonly string[])[] {
+  return set.children.map((reference) => inside(idOf(reference)));
+}
+
+const STARTED: Pick<Tie, "primaryRole" | "dependentRole"> = {
+  primaryRole: "started",
+  dependentRole: "started",
+};
+
+/** Ties each primitive of a list to each of the previous list. */
+function chain(
+  kinds: readonly Tie["kind"][],
+  lists: readonly (readonly string[])[],
+  roles = STARTED,
+): readonly Tie[] {
+  const pairs = lists
+    .slice(1)
+    .flatMap((list, at) =>
+      list.flatMap((dependent) =>
+        lists[at]!.map((primary) => ({ dependent, primaries: [primary] })),
+      ),
+    );
+  return pairs.flatMap((pair) => kinds.map((kind) => ({ kind, ...pair, ...roles })));
+}
+
+function roleOf(word: string | undefined): Role {
+  return word === "promote" || word === "Promoted" ? "promoted" : "started";
+}

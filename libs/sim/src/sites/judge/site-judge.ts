@@ -1,0 +1,153 @@
+/**
+ * Judges a site by its configuration, the calls of its agents and the power of its machines. This
+ * folder imports no code of the product, and never reads the status section.
+ */
+import type { XmlElement } from "@quorate/cib";
+import { Violation } from "../../checks/violation.ts";
+import { type Call, RC, describe, primitiveOf } from "./call.ts";
+import { Copies } from "./copies.ts";
+import { isLocal, judgeCall } from "./judge-call.ts";
+import { judgeRest } from "./judge-rest.ts";
+import { type Rules, readRules } from "./rules.ts";
+
+export interface JudgePorts {
+  /** The provider of the agents that are judged. */
+  readonly provider: string;
+  /** True if the run has faults that the judge cannot see. Invariant 8 then judges the fencings. */
+  readonly hasFaults: boolean;
+  readonly now: () => number;
+  /** True if the machine runs although a device has reported it off, or has isolated it. */
+  readonly isWrittenOff: (node: string) => boolean;
+  /** Called when a node deserves its fencing. */
+  readonly onFatalFailure: (node: string) => void;
+  readonly onViolation: (violation: Violation) => void;
+}
+
+/** The longest time until the DC learns that a node or resource is gone. */
+const NOTICED_MS = { calm: 5_000, faults: 60_000 };
+/** A node that loses power may be fenced this much later, even if it has booted meanwhile. */
+const FENCED_WITHIN_MS = 10_000;
+const QUIET_MS = 500;
+const DISRUPTIVE: ReadonlySet<string> = new Set(["stop", "demote", "migrate_to"]);
+const NO_RULES: Rules = {
+  primitives: new Map(),
+  ties: [],
+  banned: new Set(),
+  nodesInMaintenance: new Set(),
+};
+
+export class SiteJudge {
+  readonly everConfigured: Set<string> = new Set();
+  readonly #ports: JudgePorts;
+  readonly #copies: Copies;
+  /** Every configuration so far, oldest first. */
+  readonly #versions: { readonly sinceMs: number; readonly rules: Rules }[] = [];
+  /** Until when each node may be switched off. */
+  readonly #fenceableUntilMs = new Map<string, number>();
+  #forbidsStops = false;
+  #lastWorkAtMs = 0;
+
+  constructor(ports: JudgePorts) {
+    this.#ports = ports;
+    this.#copies = new Copies(ports.hasFaults ? NOTICED_MS.faults : NOTICED_MS.calm);
+  }
+
+  get rules(): Rules {
+    return this.#versions.at(-1)?.rules ?? NO_RULES;
+  }
+
+  /** True if agents have lately been called for recurring monitors only. */
+  get isQuiet(): boolean {
+    const isBusy = this.#copies.all.some(({ busyWith }) => busyWith !== null);
+    return !isBusy && this.#ports.now() - this.#lastWorkAtMs >= QUIET_MS;
+  }
+
+  /** Declares that the site is healthy, and that the commands to come should change nothing. */
+  forbidStops(): void {
+    this.#forbidsStops = true;
+  }
+
+  /** Returns the primitives that must run on the resource's node for as long as it does. */
+  foundationsOf(resource: string): readonly string[] {
+    const { rules } = this;
+    return rules.ties
+      .filter(
+        ({ kind, dependent }) => kind === "stops-before" && dependent === primitiveOf(resource),
+      )
+      .filter((tie) => tie.dependentRole === "started" && isLocal(tie, rules))
+      .flatMap(({ primaries }) => primaries);
+  }
+
+  onConfiguration(configuration: XmlElement): void {
+    const rules = readRules(configuration, this.#ports.provider);
+    this.#versions.push({ sinceMs: this.#ports.now(), rules });
+    for (const id of rules.primitives.keys()) this.everConfigured.add(id);
+  }
+
+  onBegin(call: Call): void {
+    if (this.#forbidsStops && DISRUPTIVE.has(call.task))
+      this.#object(`harmless commands caused the ${describe(call)}`);
+    if (call.intervalMs === 0 && !this.#ports.isWrittenOff(call.node)) this.#judge(call);
+    this.#copies.onBegin(call, this.#ports.now());
+  }
+
+  /** `isProvoked` is true if the call failed only because the cluster made it at the wrong time. */
+  onEnd(call: Call, { rc, isProvoked }: { rc: number; isProvoked: boolean }): void {
+    const { node, resource, task, intervalMs } = call;
+    const hasFailed = rc === RC.error || (rc === RC.notRunning && intervalMs > 0);
+    const isFatal = ({ rules }: { rules: Rules }): boolean =>
+      task === "stop" ||
+      (rules.primitives.get(primitiveOf(resource))?.fatalTasks ?? []).includes(task);
+    if (hasFailed && !isProvoked && this.#versions.some(isFatal)) this.onFenceRequest(node);
+    if (intervalMs === 0) this.#lastWorkAtMs = this.#ports.now();
+    this.#copies.onEnd(call, rc, this.#ports.now());
+  }
+
+  onStartByHand(node: string, resource: string): void {
+    const copy = this.#copies.of({ node, resource });
+    copy.has.started = true;
+    copy.visibleFromMs = Infinity;
+  }
+
+  /** Allows the fencing of the node's current boot. */
+  onFenceRequest(node: string): void {
+    this.#fenceableUntilMs.set(node, Infinity);
+    this.#ports.onFatalFailure(node);
+  }
+
+  onSwitchOff(node: string): void {
+    const { hasFaults, now } = this.#ports;
+    if (!hasFaults && now() > (this.#fenceableUntilMs.get(node) ?? 0))
+      this.#object(`a healthy node is switched off: ${node}`);
+  }
+
+  onPowerLoss(node: string): void {
+    this.#fenceableUntilMs.set(node, this.#ports.now() + FENCED_WITHIN_MS);
+    this.#copies.onPowerLoss(node, this.#ports.now());
+  }
+
+  /** Returns the first reason why this cannot be the final state, or "" if it can. */
+  whyUnsettled(): string {
+    if (!this.isQuiet) return "the site's agents are still being called";
+    const active = this.#copies.all.filter(({ has }) => has.started);
+    return judgeRest(this.rules, active, this.#ports.now())[0] ?? "";
+  }
+
+  /** A call is right if any configuration since its order allows it. */
+  #judge(call: Call): void {
+    const orderedAtMs = call.orderedAtMs ?? 0;
+    const copies = this.#copies.all;
+    const known = copies.filter(
+      ({ node, visibleFromMs }) => visibleFromMs < orderedAtMs && !this.#ports.isWrittenOff(node),
+    );
+    const objections = this.#versions
+      .filter((_, at) => (this.#versions[at + 1]?.sinceMs ?? Infinity) >= orderedAtMs)
+      .filter(({ rules }) => rules.primitives.size > 0 || rules === this.rules)
+      .map(({ rules }) => judgeCall(call, { rules, copies, known }));
+    if (!objections.includes(null)) this.#object(objections[0]!);
+  }
+
+  #object(text: string): void {
+    this.#ports.onViolation(new Violation(`site: ${text}`));
+  }
+}

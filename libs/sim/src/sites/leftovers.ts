@@ -1,0 +1,54 @@
+/**
+ * Finds what the administrator must undo after the script, before the cluster can be expected to
+ * converge. Only failures are cleaned up: a general cleanup would hide a missing probe or monitor.
+ */
+import { CLUSTER_STOP_DOCUMENT, type XmlElement, configurationOf } from "@quorate/cib";
+import { type Replica, isOpenRun, transientAttribute } from "@quorate/replica";
+import { descendants, idOf, named, pairsOf } from "./judge/elements.ts";
+
+/** Returns script lines, without their times. */
+export function leftoverSettings({ cib, documents, run, drills, nodes }: Replica): string[] {
+  const lines = descendants(configurationOf(cib.root)).flatMap(undoingsOf);
+  if (isOpenRun(run)) lines.push("control-run abort");
+  if ((documents.get(CLUSTER_STOP_DOCUMENT)?.text ?? "") !== "") lines.push("cluster-start");
+  for (const { node } of drills.quarantine) lines.push(`clear-quarantine ${node}`);
+  for (const node of nodes.keys())
+    if ((transientAttribute(cib, node, "shutdown") ?? "0") !== "0")
+      lines.push(`node-start ${node}`);
+  return lines;
+}
+
+/** Returns the cleanups for the recorded failures of these primitives. */
+export function leftoverFailures({ cib }: Replica, primitives: ReadonlySet<string>): string[] {
+  const states = named(cib.root, "status").flatMap((status) => named(status, "node_state"));
+  const lines = states.flatMap((state) =>
+    descendants(state)
+      .map(failedPrimitive)
+      .filter((id) => primitives.has(id))
+      .map((id) => `cleanup-on ${id} ${state.attributes["uname"]}`),
+  );
+  return [...new Set(lines)];
+}
+
+function undoingsOf(element: XmlElement): readonly string[] {
+  const { name, attributes } = element;
+  if (attributes["name"] === "maintenance-mode" && attributes["value"] === "true")
+    return ["maintenance-mode false"];
+  const lines: string[] = [];
+  if (name === "node") {
+    const { standby, maintenance } = pairsOf(element, "instance_attributes");
+    if (standby === "on") lines.push(`unstandby ${attributes["uname"]}`);
+    if (maintenance === "true") lines.push(`unmaintain-node ${attributes["uname"]}`);
+  }
+  const meta = pairsOf(element, "meta_attributes");
+  if (meta["is-managed"] === "false") lines.push(`manage ${idOf(element)}`);
+  if (meta["maintenance"] === "true") lines.push(`unmaintain ${idOf(element)}`);
+  return lines;
+}
+
+function failedPrimitive({ attributes }: XmlElement): string {
+  const { id = "", name = "", operation, interval, "rc-code": rc = "" } = attributes;
+  const isFinding = operation === "monitor" && interval === "0" && ["0", "7", "8"].includes(rc);
+  const listed = isFinding ? null : /^([^:]+)(?::\d+)?_last_failure_0$/.exec(id);
+  return (listed ?? /^fail-count-([^:#]+)/.exec(name))?.[1] ?? "";
+}

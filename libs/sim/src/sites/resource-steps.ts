@@ -1,0 +1,205 @@
+/** The administrator's commands for resources and constraints. */
+import { type Intent, constraintIntent, metaIntent } from "@quorate/operations";
+import { PROVIDER } from "./site-cib.ts";
+import type { Step } from "./step.ts";
+
+const STYLES = ["native", "pcs"];
+
+export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
+  cleanup: {
+    weight: 10,
+    takes: ["resource"],
+    isHarmless: true,
+    calls: ["Cleanup"],
+    perform: (at, resource) => at.request({ kind: "cleanup", resource, node: null }),
+  },
+  "cleanup-on": {
+    weight: 4,
+    takes: ["resource", "node"],
+    isHarmless: true,
+    perform: (at, resource, node) => at.request({ kind: "cleanup", resource, node }),
+  },
+  disable: {
+    ...setsMeta("target-role", "Stopped"),
+    weight: 4,
+    calls: ["EnableResource", "Perform", "ApplyAction", "Apply"],
+    sequels: [["enable $1"], ["enable $1"], ["cleanup $1", "enable $1"], ["rename $1"]],
+  },
+  enable: { ...setsMeta("target-role", null), isHarmless: true },
+  demote: { ...setsMeta("target-role", "Unpromoted"), takes: ["top"], sequels: [["enable $1"]] },
+  unmanage: {
+    ...setsMeta("is-managed", "false"),
+    weight: 2,
+    isHarmless: true,
+    sequels: [["manage $1"], ["cleanup $1", "manage $1"]],
+  },
+  manage: { ...setsMeta("is-managed", null), weight: 0, isHarmless: true },
+  maintain: {
+    ...setsMeta("maintenance", "true"),
+    weight: 2,
+    isHarmless: true,
+    sequels: [["unmaintain $1"], ["cleanup $1", "unmaintain $1"]],
+  },
+  unmaintain: { ...setsMeta("maintenance", null), weight: 0, isHarmless: true },
+  annotate: { ...setsMeta("owner", "ops"), isHarmless: true },
+  "set-parameter": {
+    weight: 3,
+    takes: ["primitive", ["path", "verbosity"], ["1", "2"]],
+    calls: ["UpdateResource"],
+    perform(at, id, name, value) {
+      const settings = new Map([[name, value]]);
+      at.change({ kind: "set", resources: [id], set: "instance_attributes", settings });
+    },
+  },
+  move: { ...moves("move"), weight: 5, calls: ["MoveResource"] },
+  ban: moves("ban"),
+  clear: {
+    weight: 1,
+    takes: ["top"],
+    isHarmless: true,
+    calls: ["ClearMoves"],
+    perform: (at, resource) => at.change({ kind: "clear", resource }),
+  },
+  create: {
+    weight: 1,
+    takes: [["new1", "new2"]],
+    calls: ["CreateResource"],
+    sequels: [[], ["clone $1"], ["delete pcs $1"]],
+    perform: (at, id) => at.change(creation(id)),
+  },
+  "create-after": {
+    weight: 1,
+    takes: [["new3", "new4"], "primitive"],
+    perform(at, id, member) {
+      const parent = at.parentOf(member);
+      if (parent?.name !== "group") return;
+      const position = { side: "after", id: member } as const;
+      at.change({ ...creation(id), group: parent.attributes["id"], position });
+    },
+  },
+  clone: {
+    weight: 1,
+    takes: ["top"],
+    perform(at, resource) {
+      const clone = { id: undefined, suffix: "clone", meta: new Map() };
+      // A guest cannot migrate to a node that runs it already
+      if (!resource.startsWith("vm")) at.change({ kind: "clone", resource, clone });
+    },
+  },
+  delete: { weight: 2, takes: [STYLES, "resource"], perform: deletes() },
+  "delete-both": { weight: 1, takes: [STYLES, "two-tops"], perform: deletes() },
+  rename: {
+    weight: 0,
+    takes: ["resource"],
+    perform: (at, id) => at.change({ kind: "rename", id, to: `${id}-renamed` }),
+  },
+  group: {
+    weight: 1,
+    takes: ["primitive"],
+    perform: (at, id) => at.change({ kind: "group", group: `${id}-group`, members: [id] }),
+  },
+  ungroup: {
+    weight: 1,
+    takes: ["primitive"],
+    perform(at, id) {
+      at.change({ kind: "ungroup", group: at.parentOf(id)?.attributes["id"] ?? "", members: [id] });
+    },
+  },
+  "add-monitor": {
+    weight: 1,
+    takes: ["primitive"],
+    isHarmless: true,
+    sequels: [[], ["remove-monitor $1"]],
+    perform(at, resource) {
+      const options = new Map(Object.entries({ id: `${resource}-deep`, interval: "6s" }));
+      at.change({ kind: "add-operation", resource, name: "monitor", options, style: "pcs" });
+    },
+  },
+  "remove-monitor": {
+    weight: 0,
+    takes: ["primitive"],
+    isHarmless: true,
+    perform: (at, id) => at.change({ kind: "remove-operation", id: `${id}-deep` }),
+  },
+  "set-interval": {
+    weight: 1,
+    takes: ["primitive", ["2s", "5s"]],
+    isHarmless: true,
+    sequels: [[], ["set-interval $1 4s"]],
+    perform(at, id, interval) {
+      const settings = new Map([["interval", interval]]);
+      at.change({ kind: "update-operation", id: `${id}-monitor`, settings });
+    },
+  },
+  "define-score": {
+    weight: 1,
+    takes: ["top", "node", ["200", "-200"]],
+    sequels: [[], ["set-score defined-$1 -INFINITY", "delete native defined-$1"]],
+    perform(at, rsc, node, score) {
+      const attributes = { id: `defined-${rsc}`, rsc, node, score };
+      const element = { name: "rsc_location", attributes, children: [], place: null };
+      const word = { text: "location", place: null };
+      at.change({
+        kind: "define",
+        mode: "update",
+        statements: [{ kind: "define", element, word }],
+      });
+    },
+  },
+  "set-score": {
+    weight: 0,
+    takes: [],
+    perform: (at, id, score) =>
+      at.change({ kind: "update-constraint", id, settings: new Map([["score", score]]) }),
+  },
+  order: {
+    weight: 1,
+    takes: ["two-tops"],
+    perform(at, first, second) {
+      const attributes = new Map([
+        ["first", first],
+        ["then", second],
+      ]);
+      at.change({ kind: "add-constraint", type: "order", attributes });
+    },
+  },
+  colocate: {
+    weight: 1,
+    takes: ["two-tops"],
+    perform(at, primary, rsc) {
+      // The id is taken if the resource has a colocation, which this one might contradict
+      const attributes = { id: `with-${rsc}`, rsc, "with-rsc": primary, score: "INFINITY" };
+      at.change(constraintIntent("colocation", attributes));
+    },
+  },
+  untie: {
+    weight: 1,
+    takes: [["order", "with", "place"], "top"],
+    perform: (at, kind, id) => at.change({ kind: "delete", ids: [`${kind}-${id}`] }),
+  },
+};
+
+function setsMeta(name: string, value: string | null): Step {
+  const perform: Step["perform"] = (at, id) => at.change(metaIntent([id], [name, value]));
+  return { weight: 1, takes: ["resource"], perform };
+}
+
+function moves(kind: "move" | "ban"): Step {
+  return {
+    weight: 2,
+    takes: ["top", "node"],
+    sequels: [[], ["clear $1"], ["cleanup $1", "clear $1"], ["move $1 NODE", "clear $1"]],
+    perform: (at, resource, node) => at.change({ kind, resource, node, endMs: null }),
+  };
+}
+
+function deletes(): Step["perform"] {
+  return (at, style, ...ids) =>
+    at.change({ kind: "delete", ids, ...(style === "pcs" ? { style } : {}) });
+}
+
+function creation(id: string): Extract<Intent, { kind: "create" }> {
+  const operations = [{ name: "monitor", options: new Map([["interval", "4s"]]) }];
+  const agent = `ocf:${PROVIDER}:Service`;
+  return { kind: "create", id, agent, parameters: new Map(), meta: new Map(), operations };
+}

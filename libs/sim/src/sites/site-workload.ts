@@ -1,0 +1,149 @@
+/** Connects a site's agents, administrator and judge to a simulated cluster. */
+import { type XmlElement, configurationOf } from "@quorate/cib";
+import { type NodeName, assert } from "@quorate/core";
+import type { Operation } from "@quorate/executor";
+import type { Engine } from "@quorate/policy-engine";
+import type { Replica } from "@quorate/replica";
+import type { Machine } from "../machine.ts";
+import type { SimNode } from "../sim-node.ts";
+import type { AgentWork, Workload } from "../workload.ts";
+import type { World } from "../world.ts";
+import { SiteJudge } from "./judge/site-judge.ts";
+import { leftoverFailures, leftoverSettings } from "./leftovers.ts";
+import { SiteAgents } from "./site-agents.ts";
+import { PROVIDER } from "./site-cib.ts";
+import { QUICK_MS, type Site, primitivesOf } from "./site.ts";
+import { STEPS } from "./steps.ts";
+import { NodeTerminal } from "./terminal.ts";
+
+const TIDY_MS = 2_000;
+/** The time that a rolling run gets after the script, before it is aborted. */
+const ROLLING_MS = 8_000;
+/** The calls for one copy after the script: two restarts with a change of role, and a timeout. */
+const CALLS_PER_COPY = 10;
+const HANG_MS = 40_000;
+
+export class SiteWorkload implements Workload {
+  readonly allowance: Workload["allowance"];
+  readonly judge: SiteJudge;
+  readonly #world: World;
+  readonly #site: Site;
+  readonly #agents: SiteAgents;
+  /** When each operation was first sent, by its transition key. */
+  readonly #orderedAtMs = new Map<string, number>();
+  /** The newest leader. */
+  #leader: { readonly term: number; readonly replica: Replica } | null = null;
+  #configuration: XmlElement | null = null;
+  /** True if the script stops nodes. Otherwise a stopped node is another actor's business. */
+  readonly #ownsNodes: boolean;
+
+  constructor(world: World, site: Site) {
+    this.#world = world;
+    this.#site = site;
+    this.#ownsNodes = site.script.some((line) => / (node-stop|rolling) /.test(line));
+    const bootOf = (name: NodeName): string => world.nodes.get(name)!.bootId;
+    this.judge = new SiteJudge({
+      provider: PROVIDER,
+      hasFaults: site.kind === "faults",
+      now: () => world.queue.nowMs,
+      isWrittenOff: (name) => world.power.liedAbout(bootOf(name)) || world.power.isBlocked(name),
+      onFatalFailure: (name) => world.checker.fatalFailures.add(bootOf(name)),
+      onViolation: (violation) => world.fail(violation),
+    });
+    this.#agents = new SiteAgents(world, this.judge, site);
+    const primitives = primitivesOf(site.resources);
+    const timesMs = primitives.map(({ workMs = QUICK_MS, checkMs = QUICK_MS }) => workMs + checkMs);
+    const calls = CALLS_PER_COPY * site.nodes;
+    this.allowance = {
+      timeMs: HANG_MS + (calls / 2) * timesMs.reduce((sum, one) => sum + one, 0),
+      transitions: calls * primitives.length,
+    };
+    world.workload = this;
+  }
+
+  /** Schedules the script, and the tidying up that follows it. Returns the script's duration. */
+  play(leastMs = 0): number {
+    const { queue } = this.#world;
+    let lastMs = leastMs;
+    for (const line of this.#site.script) {
+      const [time, ...words] = line.split(" ");
+      const atMs = Number(time);
+      const isAwaited = words[0] === "rolling" && leastMs === 0;
+      lastMs = Math.max(lastMs, atMs + (isAwaited ? ROLLING_MS : 0));
+      queue.after(atMs, () => this.#type(words.join(" "), atMs));
+    }
+    queue.after(lastMs + TIDY_MS, () => this.#tidy(0));
+    return lastMs;
+  }
+
+  beginAgent(node: Machine, operation: Operation): AgentWork | null {
+    if (operation.agent.provider !== PROVIDER) return null;
+    const orderedAtMs = this.#orderedAtMs.get(operation.transitionKey) ?? null;
+    return this.#agents.begin(node, operation, orderedAtMs);
+  }
+
+  onOrder({ transitionKey }: Operation): void {
+    if (!this.#orderedAtMs.has(transitionKey))
+      this.#orderedAtMs.set(transitionKey, this.#world.queue.nowMs);
+  }
+
+  afterEngineStep({ raftStatus: { role, term }, replica }: Engine): void {
+    if (role !== "leader" || term < (this.#leader?.term ?? 0)) return;
+    // A new leader may not have applied its log yet
+    if (replica.applied < (this.#leader?.replica.applied ?? 0)) return;
+    this.#leader = { term, replica };
+    for (const [name, { order, bootId }] of replica.nodes)
+      if (order !== undefined && bootId === this.#world.nodes.get(name)!.bootId)
+        this.judge.onFenceRequest(name);
+    const configuration = configurationOf(replica.cib.root);
+    if (configuration === this.#configuration) return;
+    this.#configuration = configuration;
+    this.judge.onConfiguration(configuration);
+    this.#agents.onConfiguration();
+  }
+
+  onSwitchOff(node: NodeName): void {
+    if (this.#leader?.replica.drills.current?.target === node) this.judge.onFenceRequest(node);
+    this.judge.onSwitchOff(node);
+  }
+
+  onPowerLoss(node: NodeName): void {
+    this.judge.onPowerLoss(node);
+  }
+
+  whyUnsettled(): string {
+    const [line] = this.#leftovers();
+    return line === undefined ? this.judge.whyUnsettled() : `the administrator repeats: ${line}`;
+  }
+
+  #tidy(round: number): void {
+    this.#agents.repair();
+    for (const line of this.#leftovers()) this.#type(line, round);
+    this.#world.queue.after(TIDY_MS, () => this.#tidy(round + 1));
+  }
+
+  #leftovers(): readonly string[] {
+    if (this.#leader === null) return [];
+    const { replica } = this.#leader;
+    const primitives = new Set(this.judge.isQuiet ? this.judge.everConfigured : []);
+    const lines = [...leftoverSettings(replica), ...leftoverFailures(replica, primitives)];
+    return lines.filter((line) => this.#ownsNodes || !line.startsWith("node-start"));
+  }
+
+  /** `choice` selects one of the nodes that answer. */
+  #type(line: string, choice: number): void {
+    const world = this.#world;
+    const [name = "", ...words] = line.split(" ");
+    const step = STEPS[name];
+    assert(step !== undefined, `${name} is a step`);
+    const usable = world.names.map((one) => world.nodes.get(one)!).filter(isUsable);
+    const node = usable[choice % usable.length];
+    if (node === undefined) return;
+    world.note(`${node.name}# ${line}`);
+    step.perform(new NodeTerminal(world, this.#agents, node), ...words);
+  }
+}
+
+function isUsable({ reachableEngine }: SimNode): boolean {
+  return (reachableEngine?.running.replica.lastChange.atMs ?? 0) > 0;
+}

@@ -1,0 +1,29 @@
+/** The interface through which a site (sites/) takes part in a simulated cluster. */
+import type { NodeName } from "@quorate/core";
+import type { Operation, RunOutcome } from "@quorate/executor";
+import type { Engine } from "@quorate/policy-engine";
+import type { Machine } from "./machine.ts";
+
+export interface AgentWork {
+  readonly durationMs: number;
+  /** Called after that time, unless the agent was killed. */
+  readonly end: () => RunOutcome;
+/** Called if a restarted executor kills the agent. */
+readonly onKill: () => void;
+}
+
+export interface Workload {
+  /** How much longer the cluster may take to converge, and how many more transitions. */
+  readonly allowance: { readonly timeMs: number; readonly transitions: number };
+  /** Returns null if the resource is not one of the workload. */
+  beginAgent(node: Machine, operation: Operation): AgentWork | null;
+  /** Called whenever a DC sends the operation to an executor. */
+  onOrder(operation: Operation): void;
+  afterEngineStep(engine: Engine): void;
+  /** Called before a fence device switches a running machine off. */
+  onSwitchOff(node: NodeName): void;
+  /** Called when a machine loses power, for any reason. */
+  onPowerLoss(node: NodeName): void;
+  /** Returns the first reason why the workload is not at rest, or "" if it is. */
+  whyUnsettled(): string;
+}
