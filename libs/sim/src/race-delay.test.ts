@@ -27,14 +27,11 @@ function cluster({ seed = 1, slowness = () => 0, layout = "one", pauseToleranceM
     n1,
     n2,
     fenceByHand() {
-      // The result of a DC's own fencing is lost with it
-      for (let left = stage.dc === n2 ? 2 : 1; left > 0; left -= 1) {
-        world.expectFencing("n2");
-        stage.setAttribute(n2, "terminate", "true");
-        stage.await("n2 is not switched off", 30_000, () => !n2.powered);
-        awaitPeerFailover();
-        rejoin();
-      }
+      world.expectFencing("n2");
+      stage.setAttribute(n2, "terminate", "true");
+      stage.await("n2 is not switched off", 30_000, () => !n2.powered);
+      awaitPeerFailover();
+      rejoin();
     },
     split(before = () => {}) {
       const { bootId } = n1;

@@ -144,6 +144,14 @@ class TwoNodeFailures {
     // A machine that reboots has power again long before it sends heartbeats
     const { statusFaults, plan } = this.#world.power;
     if (plan.layout === "one") statusFaults.set("pdu", "false-on");
+    // The DC hands over, and is then cut off before its successor can take its vote
+    const { network, names, power } = this.#world;
+    const { onCommand } = power;
+    if (plan.layout === "one" && victim.engine!.raftStatus.role === "leader")
+      power.onCommand = (command) => {
+        onCommand(command);
+        network.part(new Set([victim.name]), names);
+      };
     this.#world.expectFencing(victim.name);
     this.#script.send(survivor, {
       kind: "attribute",
@@ -157,6 +165,8 @@ class TwoNodeFailures {
       isFenced,
       keeps,
     );
+    power.onCommand = onCommand;
+    network.heal();
     statusFaults.clear();
   }
 

@@ -7,11 +7,13 @@
  * - The DC cannot reach a node that other nodes can reach: see unreachable-executors.ts.
  * - A fencing is waiting for the operation history of a third node that only other nodes can reach.
  * - The DC is leaving the cluster, and another node stays.
+ * - An administrator fences the DC of two nodes.
  * - A stopped cluster starts, and the DC was asked to stay out.
  */
+import { clusterValue } from "@quorate/cib";
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
-import { type Replica, hasFenceIntent } from "@quorate/replica";
+import { FENCE_REQUEST, type Replica, hasFenceIntent, transientAttribute } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
@@ -67,6 +69,7 @@ export class LeadershipTransfer {
       this.#options.emit({ kind: "log", level: "error", message, fields: {} });
     }
     for (const peer of report.peers) this.#handOverFor(peer, report, time);
+    this.#handOverBeforeFencing(report, time);
   }
 
   /** Hands over to a node that may be the first member of a starting cluster. */
@@ -105,6 +108,23 @@ export class LeadershipTransfer {
     const isEarly = input.mustBeFenced && time.nowMs - this.#unableSinceMs < TRANSFER_TIMEOUT_MS;
     const others = able.filter(({ node, bootId }) => !isEarly || !this.#isToBeFenced(node, bootId));
     return this.#ask(input.leaves || staying.length > 0 ? staying : others, time);
+  }
+
+  /**
+   * A DC that has itself switched off takes the result with it, and the time of the `off` that the
+   * race delay needs. Raft holds back the fence intent during the transfer, and accepts it if the
+   * transfer fails. There is no second attempt, so that the fencing cannot starve.
+   */
+  #handOverBeforeFencing(report: MembershipReport, time: Time): void {
+    const { replica } = this.#options;
+    const isRequested = (node: NodeName): boolean =>
+      transientAttribute(replica.cib, node, FENCE_REQUEST) !== null;
+    if (this.#asked !== null || replica.nodes.size !== 2 || !isRequested(report.node)) return;
+    if (hasFenceIntent(replica, report) || !clusterValue(replica.cib, "two-node")) return;
+    const able = report.peers
+      .filter((peer) => this.#mayLead(peer) && !this.#isWitness(peer) && this.#stays(peer.node))
+      .filter(({ node, bootId }) => !isRequested(node) && !this.#isToBeFenced(node, bootId));
+    this.#ask(able, time);
   }
 
   /** Lets a pending fencing proceed under a DC that can reach the member that it waits for. */
