@@ -50,6 +50,7 @@ export class LocalStore {
   /** The Raft hard state that is not persisted yet. Only its commit index differs from `#saved`. */
   #unsaved: HardState | null = null;
   #distrusted: StoredDistrust | null;
+  #ledTerm: number;
 
   constructor({ config, stored, hash, out }: LocalStoreOptions) {
     const { node, cluster, voters, configHash } = config;
@@ -63,6 +64,7 @@ export class LocalStore {
     this.#writeCounter = new WriteCounter(promises);
     this.#saved = hardState;
     this.#distrusted = stored.distrusted ?? null;
+    this.#ledTerm = stored.ledTerm ?? 0;
   }
 
   get identity(): StoredIdentity {
@@ -104,6 +106,14 @@ export class LocalStore {
     this.persist({ distrusted });
   }
 
+  /**
+   * The last term that this node led, or 0 if it has voted for another node since. Such a vote
+   * shows that the candidate holds this node's whole log.
+   */
+  get ledTerm(): number {
+    return this.#ledTerm;
+  }
+
   /** Periodically persists the write counts received from peers. */
   persistPeerCounts(nowMs: MonotonicMs): void {
     if (!this.#writeCounter.isDue(nowMs)) return;
@@ -115,7 +125,7 @@ export class LocalStore {
    * Persists Raft's output. If only the commit index changed, the change need not be durable (see
    * the raft package) and is saved with the next required write.
    */
-  persistReady({ hardState, install, append, forget }: Ready): void {
+  persistReady({ hardState, install, append, forget, status }: Ready): void {
     const isVital =
       install !== null ||
       append.length > 0 ||
@@ -124,10 +134,20 @@ export class LocalStore {
     if (isVital) {
       this.#saved = hardState ?? this.#unsaved ?? this.#saved;
       this.#unsaved = null;
-      this.persist({ hardState: this.#saved, install, append, forget });
+      const led = this.#updateLedTerm(status?.role === "leader");
+      this.persist({ hardState: this.#saved, install, append, forget, ...led });
     } else if (hardState !== null) {
       this.#unsaved = hardState;
     }
+  }
+
+  /** A new leader appends an entry and a voter stores its vote, so this needs no write of its own. */
+  #updateLedTerm(isLeader: boolean): Pick<Change, "ledTerm"> {
+    const { term, votedFor } = this.#saved;
+    const before = this.#ledTerm;
+    if (isLeader) this.#ledTerm = term;
+    else if (votedFor !== null && votedFor !== this.#node) this.#ledTerm = 0;
+    return this.#ledTerm === before ? {} : { ledTerm: this.#ledTerm };
   }
 
   // The member list.

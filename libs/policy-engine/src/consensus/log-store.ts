@@ -56,6 +56,7 @@ const HARD_STATE = "raft/hard-state";
 const IDENTITY = "raft/identity";
 const PROMISES = "raft/promises";
 const DISTRUSTED = "two-node/distrusted";
+const LED_TERM = "two-node/led-term";
 const PLACE = "raft/place";
 const LOG_PREFIX = "raft/log/";
 const SNAPSHOT = "raft/snapshot";
@@ -100,6 +101,7 @@ export class LogStore {
     if (!isPlaceKnown) changes.push(...this.#placeRecord());
     const promises = this.#text(PROMISES);
     const distrusted = this.#text(DISTRUSTED);
+    const ledTerm = this.#text(LED_TERM);
     const snapshot = this.#snapshot();
     if (snapshot !== null) this.#head = headOf(snapshot);
     changes.push(...this.#strayParts());
@@ -111,6 +113,7 @@ export class LogStore {
       ...(snapshot === null ? {} : { snapshot }),
       ...(promises === null ? {} : { promises: JSON.parse(promises) as StoredPromises }),
       ...(distrusted === null ? {} : { distrusted: JSON.parse(distrusted) as StoredDistrust }),
+      ...(ledTerm === null ? {} : { ledTerm: Number(ledTerm) }),
       isCopy,
     };
     if (changes.length === 0) return onLoaded(null, stored);
@@ -118,7 +121,7 @@ export class LogStore {
   }
 
   save(change: Omit<PersistEffect, "kind">, written: Written): void {
-    const { hardState, install, append, forget, identity, promises, distrusted } = change;
+    const { hardState, install, append, forget, identity, promises, distrusted, ledTerm } = change;
     const { encodeEntry, encodeHardState } = this.#options.codec;
     const batch: RecordChange[] = [];
     if (install !== null) {
@@ -139,6 +142,7 @@ export class LogStore {
     if (hardState !== null) batch.push({ put: HARD_STATE, value: encodeHardState(hardState) });
     if (identity !== null) batch.push(this.#json(IDENTITY, identity));
     if (distrusted !== undefined) batch.push(this.#json(DISTRUSTED, distrusted));
+    if (ledTerm !== undefined) batch.push(this.#json(LED_TERM, ledTerm));
     batch.push(this.#json(PROMISES, promises));
     // A copied store keeps its old file fingerprint until the hard state records that the store is
     // stale
@@ -255,7 +259,7 @@ export class LogStore {
 
   #json(
     key: string,
-    value: StoredIdentity | StoredPromises | StoredDistrust | SnapshotHead,
+    value: StoredIdentity | StoredPromises | StoredDistrust | SnapshotHead | number,
   ): RecordChange {
     return { put: key, value: this.#options.codec.encodeText(JSON.stringify(value)) };
   }

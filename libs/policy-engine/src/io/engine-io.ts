@@ -45,6 +45,8 @@ export interface EngineStored extends StoredState {
   readonly promises?: StoredPromises;
   /** Absent unless a device has misled this node in two-node mode. */
   readonly distrusted?: StoredDistrust;
+  /** See `LocalStore.ledTerm`. Absent: 0. */
+  readonly ledTerm?: number;
   /** True if the store's file is a copy, which may be stale. */
   readonly isCopy?: boolean;
 }
@@ -111,6 +113,8 @@ export interface PersistEffect {
   readonly promises: StoredPromises;
   /** Replaces the stored record. Absent: no change. */
   readonly distrusted?: StoredDistrust;
+  /** Replaces the stored term. Absent: no change. */
+  readonly ledTerm?: number;
 }
 
 export type EngineEffect =

@@ -35,13 +35,15 @@ export interface RaceRole {
   /** True for the node that must lose a split. */
   readonly yields: boolean;
   /**
-   * How long the node waits after `pause-tolerance`. 0 if the devices have their own delays, and
-   * null if the configuration leaves it to the time of the peer's `off`.
+   * How long the node waits after `pause-tolerance` if it yields. 0 if the devices have their own
+   * delays, and null if the configuration leaves it to the time of the peer's `off`.
    */
   readonly delayMs: number | null;
   readonly peerOff: MeasuredOff;
   /** How long the peer may wait for a crash or test conditions before it switches this node. */
-  readonly peerObservesMs?: number;
+  readonly peerObservesMs: number;
+  /** The shortest and longest wait of the device with which this node switches its peer. */
+  readonly deviceDelaysMs: readonly number[];
 }
 
 /** How failed fence devices may have held up the peer's fencing. */
@@ -52,36 +54,45 @@ export interface Setback {
   readonly needsRetry: boolean;
 }
 
-export const FIRST: RaceRole = {
-  yields: false,
-  delayMs: 0,
-  peerOff: { slowestMs: null, isComplete: false },
-};
+/** The roles of both nodes according to one state of the replica. */
+export interface Race {
+  readonly own: RaceRole;
+  readonly peer: RaceRole;
+}
+
+interface Opponents {
+  readonly node: NodeName;
+  readonly peer: NodeName;
+}
 
 interface ActiveResource {
   readonly id: ResourceId;
   readonly isPromoted: boolean;
 }
 
+export function raceOf(replica: Replica, { node, peer }: Opponents): Race {
+  return {
+    own: raceRole(replica, { node, peer }),
+    peer: raceRole(replica, { node: peer, peer: node }),
+  };
+}
+
 /** Returns the role of `node` in a race with `peer`. Exactly one of the two yields. */
-export function raceRole(
-  replica: Replica,
-  { node, peer }: { readonly node: NodeName; readonly peer: NodeName },
-): RaceRole {
+export function raceRole(replica: Replica, { node, peer }: Opponents): RaceRole {
   const leadOver = (weigh: (resource: ActiveResource) => number): number => {
     const total = (name: NodeName): number =>
       activeResources(replica, name).reduce((sum, resource) => sum + weigh(resource), 0);
     return total(node) - total(peer);
   };
-  const yielding = {
-    yields: true,
+  const times = {
     peerOff: measuredOff(replica, { gateway: peer, target: node }),
     peerObservesMs: observationMs(replica.cib, node),
+    deviceDelaysMs: raceDelayRangeMs(replica.cib, peer),
   };
   const priorityDelayMs = clusterValue(replica.cib, "priority-fencing-delay");
   if (priorityDelayMs > 0) {
     const lead = leadOver((resource) => priorityOf(replica, resource));
-    if (lead !== 0) return lead > 0 ? FIRST : { ...yielding, delayMs: priorityDelayMs };
+    if (lead !== 0) return { ...times, yields: lead < 0, delayMs: priorityDelayMs };
   }
   const protectionMs = (target: NodeName): number =>
     raceDelayRangeMs(replica.cib, target).reduce((sum, ms) => sum + ms, 0);
@@ -89,8 +100,8 @@ export function raceRole(
   const lead =
     (hasDelays ? protectionMs(node) - protectionMs(peer) : 0) ||
     leadOver(({ isPromoted }) => (isPromoted ? 2 : 1));
-  if (lead > 0 || (lead === 0 && node < peer)) return FIRST;
-  return { ...yielding, delayMs: hasDelays ? 0 : null };
+  const yields = lead < 0 || (lead === 0 && node > peer);
+  return { ...times, yields, delayMs: hasDelays ? 0 : null };
 }
 
 /**
@@ -98,7 +109,7 @@ export function raceRole(
  * full head start after it has given up on them.
  */
 export function raceDelayMs(role: RaceRole, setback: Setback, race: RaceConditions): number {
-  const { yields, delayMs, peerOff, peerObservesMs = 0 } = role;
+  const { yields, delayMs, peerOff, peerObservesMs } = role;
   if (!yields) return 0;
   const heldUpMs = peerObservesMs + setback.stuckMs;
   const isOrderly = race.isOrderly && setback.stuckMs === 0 && !setback.needsRetry;

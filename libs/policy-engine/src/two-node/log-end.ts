@@ -3,6 +3,7 @@
  * and acted on entries that this node holds but has not applied, and a peer failover commits them
  * all.
  */
+import type { LogIndex } from "@quorate/core";
 import type { LogPosition } from "@quorate/raft";
 import {
   type Replica,
@@ -32,16 +33,20 @@ export class LogEnd {
 
   /** The result must not be changed. It is the replica itself if every entry has been applied. */
   get state(): Replica {
+    return this.stateAt(this.#context.consensus.lastIndex);
+  }
+
+  /** Returns the state after an entry, from the last applied one on. It is valid until the next call. */
+  stateAt(lastIndex: LogIndex): Replica {
     const { codec, consensus, replica } = this.#context;
-    const { index: lastIndex, term } = this.position;
     if (lastIndex <= replica.applied) return replica;
-    const copy = this.#reusableCopy() ?? copyOf(replica);
+    const copy = this.#reusableCopy(lastIndex) ?? copyOf(replica);
     for (let index = copy.applied + 1; index <= lastIndex; index += 1) {
       const { data } = consensus.entry(index)!;
       copy.applied = index;
       if (data.length > 0) applyCommand(copy, index, codec.peek?.(data) ?? codec.decode(data));
     }
-    this.#ahead = { replica: copy, term };
+    this.#ahead = { replica: copy, term: consensus.termAt(lastIndex)! };
     return copy;
   }
 
@@ -50,8 +55,8 @@ export class LogEnd {
     this.#ahead = null;
   }
 
-  #reusableCopy(): Replica | null {
-    if (this.#ahead === null) return null;
+  #reusableCopy(lastIndex: LogIndex): Replica | null {
+    if (this.#ahead === null || this.#ahead.replica.applied > lastIndex) return null;
     const { consensus, replica } = this.#context;
     const { replica: copy, term } = this.#ahead;
     return copy.applied >= replica.applied && consensus.termAt(copy.applied) === term ? copy : null;

@@ -2,7 +2,7 @@
  * Lets one of two voters continue alone: waits for the unresponsive peer, fences it, and becomes
  * the sole voter. Source: docs/adr/0029-two-nodes.md, rules 1 to 5.
  */
-import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
+import type { Authority, BootId, LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { FenceLevel, FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { LogPosition } from "@quorate/raft";
@@ -17,11 +17,13 @@ import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { DeviceWatch } from "./device-watch.ts";
 import type { DistrustedDevices } from "./distrusted-devices.ts";
-import { FIRST, RETRY_PAUSES_MS, type RaceRole, raceDelayMs, raceRole } from "./fence-race.ts";
+import { RETRY_PAUSES_MS, type Race } from "./fence-race.ts";
 import { FencingOrder } from "./fencing-order.ts";
 import { LogEnd } from "./log-end.ts";
 import { type FenceEnded, PeerFencing, peerFencePlan } from "./peer-fencing.ts";
+import { PossibleRaces } from "./possible-races.ts";
 import { RaceDelay } from "./race-delay.ts";
+import { mustYield, turnDelayMs } from "./race-turn.ts";
 import { type Loss, peerFailoverEntries } from "./peer-failover-entries.ts";
 import { UnreportedFailures } from "./unreported-failures.ts";
 
@@ -41,12 +43,13 @@ type Phase =
     }
   | { readonly kind: "fenced"; readonly loss: Loss; readonly proof: readonly Command[] };
 
-/** How the peer would be fenced, according to the log up to `position`. */
+/** How the peer would be fenced, according to the log from `fromIndex` to `position`. */
 interface Tactics {
+  readonly fromIndex: LogIndex;
   readonly position: LogPosition;
   readonly plan: readonly FenceLevel[];
-  readonly role: RaceRole;
-  /** True if a DC has already decided to fence the peer. */
+  readonly races: readonly Race[];
+  /** True if a DC has already decided to fence the peer, and the peer cannot race. */
   readonly hasIntent: boolean;
 }
 
@@ -70,6 +73,7 @@ export class PeerFailover {
   readonly failures: UnreportedFailures;
   readonly #context: TwoNodeContext;
   readonly #logEnd: LogEnd;
+  readonly #races: PossibleRaces;
   readonly #order: FencingOrder;
   readonly #devices: DeviceWatch;
   readonly #distrusted: DistrustedDevices;
@@ -86,6 +90,7 @@ export class PeerFailover {
     this.#context = context;
     this.failures = new UnreportedFailures(context);
     this.#logEnd = new LogEnd(context);
+    this.#races = new PossibleRaces(context);
     this.#order = new FencingOrder(context);
     this.#devices = new DeviceWatch(`${context.config.session}/peer`);
     this.#distrusted = distrusted;
@@ -191,6 +196,7 @@ export class PeerFailover {
     if (peer === null || wait === null) {
       this.#failure = null;
       this.#logEnd.forget();
+      this.#races.forget();
       this.#order.forget();
       this.#devices.forgetFailures();
     } else if (this.#hasMeans(peer)) {
@@ -212,7 +218,7 @@ export class PeerFailover {
     const { nowMs } = time;
     const { config, liveness, out } = this.#context;
     const devices = this.#devices;
-    const { plan, role, hasIntent } = this.#tacticsFor(peer);
+    const { plan, races, hasIntent } = this.#tacticsFor(peer);
     const heldMs = liveness.drillTimer.leftMs(this.#logEnd.state.drills.current, peer, nowMs);
     if (heldMs > 0) {
       this.#suspect = { ...liveness.of(peer)!, leftMs: heldMs };
@@ -221,10 +227,10 @@ export class PeerFailover {
     if (hasIntent && this.#failure === null) liveness.setEvidence(peer, "it was being fenced");
     const record = liveness.of(peer)!;
     devices.follow(record, plan, this.#logEnd.state);
-    const yields = role.yields && record.endedBy === null;
+    const yields = mustYield(races) && record.endedBy === null;
     const hasStalled = devices.takeStall();
     if (yields && (hasStalled || !devices.isAnswering)) delay.postpone(liveness.nowMs);
-    const delayMs = raceDelayMs(role, devices.setback, {
+    const delayMs = turnDelayMs(races, devices.setback, {
       isOrderly: record.symptom === "silent" && record.hold === null && this.#failure === null,
       deadTimeMs: config.deadTimeMs,
       queryMs: devices.slowestRoundMs,
@@ -236,7 +242,7 @@ export class PeerFailover {
     this.#noteOutage(peer, isRacing ? devices.failure : null);
     const isDue = leftMs === 0 && (!yields || devices.isCurrent(nowMs));
     if (isDue && liveness.isCondemned(peer) && this.#order.isOrderedFor(this.#logEnd.state.cib))
-      return this.#fence(suspect, role.yields ? devices.usableLevels : plan, time);
+      return this.#fence(suspect, mustYield(races) ? devices.usableLevels : plan, time);
     if (record.symptom !== "silent" && !isRacing) return;
     const round = { suspect, yields, replica: this.#logEnd.state, authority: this.#authority };
     const request = devices.nextQuery(round, nowMs);
@@ -396,14 +402,15 @@ export class PeerFailover {
   #tacticsFor(peer: NodeName): Tactics {
     const { state, position } = this.#logEnd;
     const known = this.#tactics;
-    if (known?.position.index === position.index && known.position.term === position.term)
-      return known;
+    const { fromIndex } = this.#races;
+    const isSameEnd =
+      known?.position.index === position.index && known.position.term === position.term;
+    if (isSameEnd && known.fromIndex === fromIndex) return known;
     const boot = { node: peer, bootId: state.nodes.get(peer)?.bootId ?? "" };
-    const { node } = this.#context.config;
-    // There is no race with a peer that may not take over
-    const role = isCaughtUpMember(state, boot) ? raceRole(state, { node, peer }) : FIRST;
+    const races = this.#races.against(peer);
+    const hasIntent = races.length === 0 && hasFenceIntent(state, boot);
     const plan = peerFencePlan(state, peer, this.#distrusted.of(boot.bootId));
-    this.#tactics = { position, plan, role, hasIntent: hasFenceIntent(state, boot) };
+    this.#tactics = { fromIndex, position, plan, races, hasIntent };
     return this.#tactics;
   }
 }

@@ -1,14 +1,20 @@
 /** The properties that must hold in every state of the model. */
 import { NODES, type NodeId, only, peerOf } from "./log.ts";
+import type { ModelMutation } from "./mutations.ts";
+import { fenceApart, isMixedPairNoWorse } from "./race-times.ts";
 import { type State, committedLog } from "./state.ts";
 
 export type Invariant =
   | "at most one sole voter"
   | "no acknowledged write is lost"
   | "committed logs never diverge"
-  | "no fencing in a boot without the peer";
+  | "no fencing in a boot without the peer"
+  | "the nodes fence a race delay apart"
+  | "upgrading one node makes no race closer";
 
-export const INVARIANTS: Readonly<Record<Invariant, (state: State) => boolean>> = {
+type Check = (state: State, mutation: ModelMutation | null) => boolean;
+
+export const INVARIANTS: Readonly<Record<Invariant, Check>> = {
   // This holds whether or not their logs differ yet
   "at most one sole voter": (state) => !(mayActAlone(state, 0) && mayActAlone(state, 1)),
 
@@ -31,6 +37,10 @@ export const INVARIANTS: Readonly<Record<Invariant, (state: State) => boolean>> 
 
   "no fencing in a boot without the peer": ({ nodes }) =>
     nodes.every(({ engine, hasMetPeer }) => engine.fencing === "none" || hasMetPeer),
+
+  "the nodes fence a race delay apart": fenceApart,
+
+  "upgrading one node makes no race closer": isMixedPairNoWorse,
 };
 
 /**

@@ -15,6 +15,8 @@ const SOLE: Invariant = "at most one sole voter";
 const LOST: Invariant = "no acknowledged write is lost";
 const DIVERGED: Invariant = "committed logs never diverge";
 const ALONE: Invariant = "no fencing in a boot without the peer";
+const APART: Invariant = "the nodes fence a race delay apart";
+const MIXED: Invariant = "upgrading one node makes no race closer";
 
 export const MODEL_MUTATIONS: Readonly<Record<ModelMutation, MutationCase>> = {
   "mark-survives-reboot": drops(1, ALONE, { entries: 1, fencings: 2 }),
@@ -23,6 +25,12 @@ export const MODEL_MUTATIONS: Readonly<Record<ModelMutation, MutationCase>> = {
   "learner-keeps-mark": drops(1, LOST, { entries: 4, writes: 1, fencings: 1 }, "demotion"),
   "only-applied-state-counts": drops(2, SOLE, { entries: 2, fencings: 1 }, "demotion"),
   "stale-store-takes-over": drops(2, SOLE, { entries: 1, fencings: 1 }, "demotion", "restore"),
+  "race-by-log-end": drops(3, APART, { entries: 1, writes: 1 }),
+  "race-by-commit": drops(3, MIXED, { entries: 1, writes: 1 }),
+  "race-by-both-ends": drops(3, APART, { entries: 2, writes: 2 }),
+  "disputed-race-only-yields": drops(3, APART, { entries: 1, writes: 1 }),
+  "unshared-entry-ends-race": drops(3, APART, { entries: 1 }, "demotion"),
+  "voter-stays-last-leader": drops(3, APART, { entries: 2, writes: 1 }, "election"),
   "storage-fencing-counts": drops(4, SOLE, { entries: 1, fencings: 2 }),
   "command-believed": drops(4, SOLE, { entries: 1, fencings: 2 }),
   "failure-is-success": drops(4, SOLE, { entries: 1, fencings: 2 }),

@@ -1,6 +1,6 @@
 /**
  * Deliberate bugs in the model. Each drops one rule of docs/adr/0029-two-nodes.md, and a search
- * must then find a violation. Rule 3 only sets timers, and so has none.
+ * must then find a violation.
  */
 export type ModelMutation =
   | "mark-survives-reboot"
@@ -9,6 +9,12 @@ export type ModelMutation =
   | "learner-keeps-mark"
   | "only-applied-state-counts"
   | "stale-store-takes-over"
+  | "race-by-log-end"
+  | "race-by-commit"
+  | "race-by-both-ends"
+  | "disputed-race-only-yields"
+  | "unshared-entry-ends-race"
+  | "voter-stays-last-leader"
   | "storage-fencing-counts"
   | "command-believed"
   | "failure-is-success"

@@ -1,7 +1,7 @@
 /**
  * The model's steps of a peer failover: the fence command, the status read, the result and the
  * shrink. The power cut itself is in machine-steps.ts. A node may suspect its peer at any time, so
- * the waits of rule 3 play no part.
+ * the waits of rule 3 play no part here: race-times.ts judges them.
  */
 import { BOTH, type Log, type NodeId, includes, only, peerOf } from "./log.ts";
 import { withRestartedEngine } from "./machine-steps.ts";
@@ -39,7 +39,7 @@ export function peerFailoverSteps(model: Model, state: State, id: NodeId): void 
 }
 
 /** Rules 1 and 2: the node has applied its mark, and still has it after its last entry. */
-function mayContinueAlone(
+export function mayContinueAlone(
   { store, boot }: Node,
   id: NodeId,
   mutation: ModelMutation | null,
@@ -88,6 +88,15 @@ function shrink(model: Model, state: State, id: NodeId): void {
   const kept = mutation === "shrink-drops-uncommitted" ? committedLog(before) : before.log;
   const log = kept.append({ kind: "shrink", term, node: id, value: 0 });
   const commit = log.length;
-  const store = { log, term, votedFor: null, commit, applied: commit, voters, staleId: 0 };
+  const store = {
+    log,
+    term,
+    votedFor: null,
+    commit,
+    applied: commit,
+    voters,
+    staleId: 0,
+    wasLastLeader: false,
+  };
   model.step(withNode(state, id, { ...node, engine: STARTED_ENGINE, store }), id, "shrinks");
 }

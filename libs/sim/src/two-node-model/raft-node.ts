@@ -54,7 +54,8 @@ export function win(node: Node, id: NodeId, peerStaleId: number): Node {
   const isSettled = peerStaleId !== 0;
   const barrier = isSettled ? node.store.log.length + 1 : 0;
   const engine = { ...node.engine, role: "leader" as const, peerStaleId, barrier, isSettled };
-  return propose({ ...node, engine, store: { ...node.store, staleId: 0 } }, id, EMPTY);
+  const store = { ...node.store, staleId: 0, wasLastLeader: true };
+  return propose({ ...node, engine, store }, id, EMPTY);
 }
 
 const EMPTY: Omit<Entry, "term"> = { kind: "empty", node: 0, value: 0 };
@@ -88,7 +89,8 @@ function receiveVote(node: Node, request: Message, mutation: ModelMutation | nul
   const skipsLog = mutation === "stale-log-gets-vote" && request.staleId !== 0;
   if (!isFree || !(skipsLog || store.log.isCoveredBy(request.log)))
     return { node, reply: replyTo(request, "refused", store) };
-  const voted = { ...node, store: { ...store, votedFor: candidate } };
+  const wasLastLeader = store.wasLastLeader && mutation === "voter-stays-last-leader";
+  const voted = { ...node, store: { ...store, votedFor: candidate, wasLastLeader } };
   return { node: voted, reply: replyTo(request, "granted", store) };
 }
 
@@ -99,7 +101,8 @@ function receiveAppend(node: Node, append: Message): Received {
   if (!log.startsWith(before.log.upTo(before.commit))) return { node, reply: null };
   const staleId = append.staleId === before.staleId ? 0 : before.staleId;
   const isSame = log === before.log && staleId === before.staleId;
-  const accepted = isSame ? before : { ...before, log, staleId };
+  const wasLastLeader = before.wasLastLeader && log === before.log;
+  const accepted = isSame ? before : { ...before, log, staleId, wasLastLeader };
   const store = commitTo(accepted, Math.min(append.commit, append.log.length));
   const { role, fencing } = node.engine;
   const engine = role === "follower" ? node.engine : { ...STARTED_ENGINE, fencing };

@@ -8,6 +8,13 @@ import { type Bounds, MODEL_FAULTS } from "./state.ts";
 
 const TWO_PEER_FAILOVERS: Bounds = { entries: 6, writes: 1, fencings: 2, faults: 0, kinds: [] };
 const ANY_FAULT: Bounds = { entries: 4, writes: 1, fencings: 1, faults: 1, kinds: MODEL_FAULTS };
+const TWO_CHANGES_OF_STAKE: Bounds = {
+  ...ANY_FAULT,
+  entries: 3,
+  writes: 2,
+  fencings: 0,
+  faults: 2,
+};
 
 const results = new Map<string, SearchResult>();
 
@@ -27,8 +34,9 @@ function violationWithin(bounds: Bounds): string | null {
 describe("the model of two-node mode", () => {
   // The exact numbers show a change that makes the search skip states.
   test.each([
-    { name: "two peer failovers", bounds: TWO_PEER_FAILOVERS, states: 94_021 },
-    { name: "a peer failover and any fault", bounds: ANY_FAULT, states: 119_598 },
+    { name: "two peer failovers", bounds: TWO_PEER_FAILOVERS, states: 95_406 },
+    { name: "a peer failover and any fault", bounds: ANY_FAULT, states: 120_030 },
+    { name: "two changes of stake and two faults", bounds: TWO_CHANGES_OF_STAKE, states: 101_807 },
   ])("a complete search of $name finds no violation", ({ bounds, states }) => {
     expect(violationWithin(bounds)).toBeNull();
     expect(searched(bounds)).toMatchObject({ isComplete: true, states });
@@ -66,9 +74,9 @@ describe("a mutation of the model", () => {
     expect(violationWithin(bounds)).toBeNull();
   });
 
-  test("exists for every rule except rule 3, which only sets timers", () => {
+  test("exists for every rule", () => {
     const rules = new Set(Object.values(MODEL_MUTATIONS).map(({ rule }) => rule));
-    expect([...rules].toSorted((a, b) => a - b)).toEqual([1, 2, 4, 5, 6, 7]);
+    expect([...rules].toSorted((a, b) => a - b)).toEqual([1, 2, 3, 4, 5, 6, 7]);
   });
 
   test("is shown as a shortest sequence of steps", () => {

@@ -85,7 +85,7 @@ export function searchModel(options: SearchOptions): SearchResult {
     found = [];
     for (current of level) {
       const { state, path } = current;
-      const invariant = invariants.find((name) => !INVARIANTS[name](state));
+      const invariant = invariants.find((name) => !INVARIANTS[name](state, mutation));
       if (invariant !== undefined)
         return result(false, { invariant, trace: replay(model, start, path) });
       if (seen.size > statesMax) return result(false, null);

@@ -94,9 +94,10 @@ function packNode(node: Node, words: Int32Array, at: number): void {
     (Number(node.hasMetPeer) << 20);
 }
 
-function storeBits({ term, votedFor, commit, applied, voters, staleId }: Store): number {
+function storeBits(store: Store): number {
+  const { term, votedFor, commit, applied, voters, staleId, wasLastLeader } = store;
   assert(term <= TERM_MAX, "the bounds do not limit the term");
-  const vote = votedFor ?? 2;
+  const vote = (votedFor ?? 2) | (Number(wasLastLeader) << 2);
   return term | (commit << 8) | (applied << 12) | (staleId << 16) | (voters << 20) | (vote << 22);
 }
 

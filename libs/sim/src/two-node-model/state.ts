@@ -40,6 +40,8 @@ export interface Store {
   readonly voters: Voters;
   /** The id of the period in which this store is stale, or 0 if the store is current. */
   readonly staleId: number;
+  /** True if the node appended its last entry as the leader, and has not voted for its peer since. */
+  readonly wasLastLeader: boolean;
 }
 
 /** The state of a policy-engine that is lost when it restarts. */
@@ -115,7 +117,16 @@ export function initialState(mutation: ModelMutation | null): State {
     isOn: true,
     boot: 0,
     engine: { ...STARTED_ENGINE, role },
-    store: { log, term: 1, votedFor: 0, commit: 0, applied: 0, voters: BOTH, staleId: 0 },
+    store: {
+      log,
+      term: 1,
+      votedFor: 0,
+      commit: 0,
+      applied: 0,
+      voters: BOTH,
+      staleId: 0,
+      wasLastLeader: role === "leader",
+    },
     backup: null,
     isCutPending: false,
     hasOldResult: false,

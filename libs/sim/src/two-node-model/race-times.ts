@@ -1,0 +1,82 @@
+/**
+ * Rule 3: when each node would fence if the link were cut in a given state. Any client write may
+ * change who yields and for how long, so the checks try every assignment of races to writes.
+ */
+import { type Log, NODES, type NodeId, peerOf } from "./log.ts";
+import type { ModelMutation } from "./mutations.ts";
+import { mayContinueAlone } from "./peer-failover-steps.ts";
+import type { State } from "./state.ts";
+
+interface Race {
+  readonly yielder: NodeId;
+  readonly delay: number;
+}
+
+/** The race in force after each write. Position 0 is for a log without writes. */
+type Races = readonly Race[];
+
+const RACES: Races = NODES.flatMap((yielder) => [1, 2].map((delay) => ({ yielder, delay })));
+/** Release 0.5.0 behaves like this mutation. */
+const OLD_RELEASE: ModelMutation = "race-by-log-end";
+
+export function fenceApart(state: State, mutation: ModelMutation | null): boolean {
+  return inEveryRace(state, (races) => areApart(state, races, [mutation, mutation]));
+}
+
+/** A race that two nodes of release 0.5.0 survive is also survived if either one is upgraded. */
+export function isMixedPairNoWorse(state: State, mutation: ModelMutation | null): boolean {
+  return inEveryRace(
+    state,
+    (races) =>
+      !areApart(state, races, [OLD_RELEASE, OLD_RELEASE]) ||
+      (areApart(state, races, [mutation, OLD_RELEASE]) &&
+        areApart(state, races, [OLD_RELEASE, mutation])),
+  );
+}
+
+function inEveryRace({ nodes, writes }: State, holds: (races: Races) => boolean): boolean {
+  if (!NODES.every((id) => nodes[id].isOn && mayContinueAlone(nodes[id], id, null))) return true;
+  const holdsAfter = (races: Races): boolean =>
+    races.length > writes ? holds(races) : RACES.every((race) => holdsAfter([...races, race]));
+  return holdsAfter([]);
+}
+
+/** The delay that counts is that of the shorter log, which both nodes hold. */
+function areApart(state: State, races: Races, rules: readonly (ModelMutation | null)[]): boolean {
+  const timeOf = (id: NodeId): number => fencingTime(state, id, races, rules[id] ?? null);
+  const [one, other] = [state.nodes[0].store.log, state.nodes[1].store.log];
+  const shared = one.length <= other.length ? one : other;
+  return Math.abs(timeOf(0) - timeOf(1)) >= raceAfter(shared, races).delay;
+}
+
+function fencingTime(
+  state: State,
+  id: NodeId,
+  races: Races,
+  mutation: ModelMutation | null,
+): number {
+  const peer = peerOf(id);
+  const mayPeerRace = ({ marks }: Log): boolean => marks[peer] === state.nodes[peer].boot;
+  if (mutation === "unshared-entry-ends-race" && !mayPeerRace(state.nodes[id].store.log)) return 0;
+  const possible = consideredLogs(state, id, mutation)
+    .filter(mayPeerRace)
+    .map((log) => raceAfter(log, races));
+  const delayOf = (node: NodeId): number =>
+    Math.max(0, ...possible.map(({ yielder, delay }) => (yielder === node ? delay : 0)));
+  const [own, peers] = [delayOf(id), delayOf(peer)];
+  if (own === 0 || peers === 0 || mutation === "disputed-race-only-yields") return own;
+  return peers + Math.max(own, peers);
+}
+
+function consideredLogs(state: State, id: NodeId, mutation: ModelMutation | null): readonly Log[] {
+  const { log, applied, wasLastLeader } = state.nodes[id].store;
+  if (mutation === "race-by-commit") return [log.upTo(applied)];
+  if (!wasLastLeader || mutation === "race-by-log-end") return [log];
+  if (mutation === "race-by-both-ends") return [log.upTo(applied), log];
+  return Array.from({ length: log.length - applied + 1 }, (_, more) => log.upTo(applied + more));
+}
+
+/** The highest bit of `writes` stands for the log's last write. */
+function raceAfter({ writes }: Log, races: Races): Race {
+  return races[32 - Math.clz32(writes)]!;
+}
