@@ -1,11 +1,14 @@
 // `record.mjs RELEASE_DIR OUTPUT`: records one Raft log for each fault profile of that release's
-// simulator, in the release's wire format. Each log is saved with the replicated state that the
-// release's own applyCommand produces from it.
+// simulator, and those of scripted-log.mjs, in the release's wire format. Each log is saved with
+// the replicated state that the release's own applyCommand produces from it.
 import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { plainState } from "./plain-state.mjs";
+import { SCRIPTED_NODES, scriptedSteps } from "./scripted-log.mjs";
 
+/** The script uses the commands of release 0.5.0. */
+const SCRIPT_LEVEL_MIN = 6;
 const EMPTY_CIB =
   '<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.9"><configuration>' +
   "<crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>";
@@ -24,6 +27,7 @@ const { applyCommand, createReplica } = await load(
   "libs/{controller,policy-engine}/src/index.ts",
 );
 const { decodeCommand, encodeCommand } = await load("libs/wire/src/index.ts");
+const { FEATURE_LEVEL = 1 } = await load("libs/core/src/index.ts");
 const { parseCib } = await load("libs/cib/src/index.ts");
 
 /** Returns the bootstrap nodes and the committed commands of one simulator run. */
@@ -41,8 +45,16 @@ function simulate(seed, profile) {
   return { nodes, commands: [...commands].sort(([a], [b]) => a - b) };
 }
 
-const logs = [...new Set([...PROFILES, ...NAMED_PROFILES])].map((profile, position) => {
-  const { nodes, commands } = simulate(1 + position, profile);
+/** Returns one log up to the end of each step, because a later step may hide a difference. */
+function recordScript() {
+  const commands = [];
+  return Object.entries(scriptedSteps(FEATURE_LEVEL)).map(([step, added]) => {
+    for (const command of added) commands.push([commands.length + 1, command]);
+    return record(`script, ${step}`, { nodes: SCRIPTED_NODES, commands });
+  });
+}
+
+function record(profile, { nodes, commands }) {
   const replica = createReplica(nodes, parseCib(EMPTY_CIB).value.cib);
   const entries = commands.map(([index, command]) => {
     const data = encodeCommand(command);
@@ -50,6 +62,11 @@ const logs = [...new Set([...PROFILES, ...NAMED_PROFILES])].map((profile, positi
     return [index, Buffer.from(data).toString("hex")];
   });
   return { profile, nodes, emptyCib: EMPTY_CIB, entries, state: plainState(replica) };
-});
+}
+
+const logs = [...new Set([...PROFILES, ...NAMED_PROFILES])].map((profile, position) =>
+  record(profile, simulate(1 + position, profile)),
+);
+if (FEATURE_LEVEL >= SCRIPT_LEVEL_MIN) logs.push(...recordScript());
 writeFileSync(output, gzipSync(JSON.stringify(logs), { level: 9 }));
 process.stdout.write(`${output}: ${logs.length} logs\n`);

@@ -20,27 +20,35 @@ function replay({ nodes, emptyCib, entries }) {
   const replica = createReplica(nodes, parseCib(emptyCib).value.cib);
   for (const [index, hex] of entries)
     applyCommand(replica, index, decodeCommand(Buffer.from(hex, "hex")));
-  const { drills, ...state } = plainState(replica);
+  return plainState(replica);
+}
+
+function replayWithoutDrills(log) {
+  const { drills, ...state } = replay(log);
   expect(drills).toEqual({ current: null, fencings: [], starts: [], quarantine: [] });
   return state;
 }
 
+test.each(logsOf("0.5.0"))("a log of 0.5.0 replays to exactly its state: $profile", (log) => {
+  expect(replay(log)).toEqual(log.state);
+});
+
 test.each(logsOf("0.4.0"))("a log of 0.4.0 replays to exactly its state: $profile", (log) => {
-  expect(replay(log)).toEqual({ ...log.state, run: null });
+  expect(replayWithoutDrills(log)).toEqual({ ...log.state, run: null });
 });
 
 test.each(logsOf("0.3.0"))("a log of 0.3.0 replays to exactly its state: $profile", (log) => {
-  expect(replay(log)).toEqual({ ...log.state, cibHistory: [], run: null });
+  expect(replayWithoutDrills(log)).toEqual({ ...log.state, cibHistory: [], run: null });
 });
 
 // Releases up to 0.3.0 added fields to the state without a new feature level, so extra fields
 // are allowed
 test.each(logsOf("0.2.0"))("a log of 0.2.0 replays to all of its state: $profile", (log) => {
-  expect(replay(log)).toMatchObject(log.state);
+  expect(replayWithoutDrills(log)).toMatchObject(log.state);
 });
 
 test.each(logsOf("0.1.0"))("a log of 0.1.0 replays to all of its state: $profile", (log) => {
-  const state = replay(log);
+  const state = replayWithoutDrills(log);
   // Since 0.2.0, each entry of `fencedBootIds` has the node name after the boot id, so strip the
   // name
   const fencedBootIds = state.fencedBootIds.map((entry) => entry.split(" ")[0]);
