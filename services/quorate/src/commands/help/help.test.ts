@@ -1,4 +1,4 @@
-/** Tests the help's layout, its examples, and that release 0.4.0's command lines still parse. */
+/** Tests the help's layout, its examples, and that released command lines still parse. */
 import { readFileSync } from "node:fs";
 import type { QuorateClient } from "@quorate/client";
 import type { Command } from "commander";
@@ -112,14 +112,16 @@ describe("help", () => {
   });
 });
 
-function released(name: string): readonly string[] {
-  return readFileSync(new URL(`testdata/${name}-0.4.0.txt`, import.meta.url), "utf8")
+function released(name: string, version: string): readonly string[] {
+  return readFileSync(new URL(`testdata/${name}-${version}.txt`, import.meta.url), "utf8")
     .split("\n")
     .filter((line) => line !== "" && !line.startsWith("#"));
 }
 
-describe("release 0.4.0", () => {
-  const lines = released("commands").map((line) => line.split(/ \| ?/) as [string, string]);
+describe.each(["0.4.0", "0.5.0"])("release %s", (version) => {
+  const lines = released("commands", version).map(
+    (line) => line.split(/ \| ?/) as [string, string],
+  );
 
   test.each([...Map.groupBy(lines, ([path]) => path)])("%s", async (path, own) => {
     for (const [, rest] of own) {
@@ -134,7 +136,7 @@ describe("release 0.4.0", () => {
   });
 
   test("the flags of Pacemaker's tools", () => {
-    const refused = released("tool-flags").filter((line) => {
+    const refused = released("tool-flags", version).filter((line) => {
       const [name = "", ...words] = line.split(" ");
       const { flags } = toolNamed(name)!;
       const { all } = parseFlags(flags, words).given;
@@ -144,7 +146,7 @@ describe("release 0.4.0", () => {
   });
 
   test("the commands of pcs, with their options", () => {
-    const refused = released("pcs-commands")
+    const refused = released("pcs-commands", version)
       .flatMap((line) => {
         const [words = "", options = ""] = line.split(" |");
         return options.split(" ").map((option) => `${words} ${option}`.trimEnd());
@@ -153,7 +155,7 @@ describe("release 0.4.0", () => {
     expect(refused).toEqual([]);
   });
 
-  test.each(released("crm-commands"))("crm %s", async (line) => {
+  test.each(released("crm-commands", version))("crm %s", async (line) => {
     const meant = translate(line.split(" "));
     expect(meant?.kind).toBe("calls");
     for (const call of meant?.kind === "calls" ? meant.calls : [])
@@ -174,6 +176,9 @@ async function expectAccepted(call: readonly string[]): Promise<void> {
   await parse(`quorate ${call.join(" ")}`);
   if (command !== "configure") return;
   // `configure` reads its words itself, after it has connected
-  const [isInput, isForm] = [name === "" || name === "load", /^(?:show|verify)$/.test(name)];
+  const [isInput, isForm] = [
+    name === "" || name === "load",
+    /^(?:show|verify|rename|get[_-]property)$/.test(name),
+  ];
   if (!isInput && !isForm) expect(readArguments(call.slice(1)).issues).toEqual([]);
 }
