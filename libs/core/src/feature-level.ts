@@ -22,6 +22,7 @@
  *    shutdown locks. The ledger records how long a device took to switch a running machine off.
  *    The state has the rolling run.
  * 7. A cleanup or a rejoin marks the history as unverified, and keeps the last known state.
+ *    A degraded primary has not failed. A failure that arrives in an executor's history is counted.
  */
 
 /**
@@ -93,3 +94,7 @@ export const CLUSTER_STOP_LEVEL = 6;
 export const UNVERIFIED_LEVEL = 7;
 /** From this feature level on, every node carries out rolling runs (ADR 0040). */
 export const ROLLING_LEVEL = 6;
+/** From this feature level on, exit code 191 of a promoted instance's monitor is no failure. */
+export const DEGRADED_PRIMARY_LEVEL = 7;
+/** From this feature level on, a failure counts even if only an executor's history has it. */
+export const UNREPORTED_FAILURES_LEVEL = 7;

@@ -11,7 +11,7 @@ export type {
   WatchListener,
   WatchPort,
 } from "./executor-loop.ts";
-export { isDefinite, isFailure } from "./failure.ts";
+export { isDefinite, isDegradedPrimary, isFailure, isFailureAtLevel } from "./failure.ts";
 export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
 export { CANCELLED_BY_DC, changesState, isReload } from "./history.ts";
 export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";

@@ -12,7 +12,7 @@ import {
   type ResourceId,
   type WallMs,
 } from "@quorate/core";
-import { type OperationResult, isFailure } from "@quorate/executor";
+import { type OperationResult, isFailure, isFailureAtLevel } from "@quorate/executor";
 import { activeOn, hasFailedStart } from "../state/resource-activity.ts";
 import { attributeEvents } from "../events/attribute-events.ts";
 import { forgetClearedFailure } from "../state/cleared-failures.ts";
@@ -40,6 +40,7 @@ import {
   withTransientAttributes,
 } from "../state/status-section.ts";
 import { recordStoppedBoot } from "../state/stopped-boot.ts";
+import { isCounted } from "./unreported-failures.ts";
 
 export function applyResults(
   replica: Replica,
@@ -100,8 +101,10 @@ function applyResult(
       ),
     ),
   );
-  noteResult(replica, result, { node, atMs, failed: isFailure(result) });
-  if (isFailure(result)) return [countFailure(replica, node, result, atMs)];
+  const failed = isFailureAtLevel(result, replica.featureLevel);
+  if (failed && isCounted(replica, node, result)) return [];
+  noteResult(replica, result, { node, atMs, failed });
+  if (failed) return [countFailure(replica, node, result, atMs)];
   forgetClearedFailure(replica, node, resource);
   const events: EventDraft[] = [];
   const past: Readonly<

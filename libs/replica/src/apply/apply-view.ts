@@ -23,6 +23,9 @@ import {
 } from "@quorate/core";
 import { activeOn, isActive } from "../state/resource-activity.ts";
 import { withoutCleanedResults } from "../state/cleaned-history.ts";
+import { noteResult } from "../state/failure-streaks.ts";
+import { countFailure } from "./apply-results.ts";
+import { takeUnreportedFailures } from "./unreported-failures.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import {
@@ -129,6 +132,10 @@ export function applyJoined(
     session,
     reportSequence: rejoined ? record.reportSequence : 0,
   });
+  const failures = takeUnreportedFailures(replica, node, current.history).map((failure) => {
+    noteResult(replica, failure, { node, atMs, failed: true });
+    return countFailure(replica, node, failure, atMs);
+  });
   const crmdBefore = attribute(
     nodeState(replica.cib, node) ?? { name: "", attributes: {}, children: [], place: null },
     "crmd",
@@ -155,13 +162,14 @@ export function applyJoined(
       : joined;
   });
   if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
-  if (crmdBefore === "online") return { events: [], error: null };
+  if (crmdBefore === "online") return { events: failures, error: null };
   return {
     events: [
       draft("node.joined", "info", atMs, `${node} joined and is ready to run resources`, {
         node,
         data: { bootId },
       }),
+      ...failures,
     ],
     error: null,
   };
@@ -188,11 +196,12 @@ function admitNode(
   // view removes it (decision "Recovery").
   if (hasFenceIntent(replica, { node, bootId })) return [];
   const newLife = record.bootId !== bootId;
-  const { session, reportSequence, order, cleaned } = newLife ? newNodeRecord() : record;
+  const { session, reportSequence, order, counted, cleaned } = newLife ? newNodeRecord() : record;
   const kept = {
     session,
     reportSequence,
     ...(order === undefined ? {} : { order }),
+    ...(counted === undefined ? {} : { counted }),
     ...(cleaned === undefined ? {} : { cleaned }),
   };
   replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });

@@ -33,7 +33,8 @@ export function attributeEvents(
 
 /** Reports the fail counts that a command has changed on the side. `before` is the earlier CIB. */
 export function failCountEvents(replica: Replica, before: Cib, command: Command): EventDraft[] {
-  if (command.kind !== "results" && command.kind !== "cleanup" && command.kind !== "attribute")
+  const { kind } = command;
+  if (kind !== "results" && kind !== "joined" && kind !== "cleanup" && kind !== "attribute")
     return [];
   if (replica.featureLevel < FAILURE_COUNTING_LEVEL || alertsOf(before).length === 0) return [];
   const reported = command.kind === "attribute" ? command.name : null;

@@ -5,7 +5,13 @@
  */
 import { type XmlElement, attribute, children, makeElement } from "@quorate/cib";
 import { FEATURE_LEVEL, RELOAD_LEVEL, UNVERIFIED_LEVEL } from "@quorate/core";
-import { type OperationResult, isDefinite, isFailure, isReload } from "@quorate/executor";
+import {
+  type OperationResult,
+  isDefinite,
+  isFailure,
+  isFailureAtLevel,
+  isReload,
+} from "@quorate/executor";
 import { operationDigest } from "@quorate/ocf";
 import { leavesPromoted, verifiedBy } from "./unverified-history.ts";
 
@@ -59,10 +65,11 @@ export function recordResult(
     });
   if (result.status === "cancelled" || isStateless(result)) return base;
   const { reload: _reload, ...plain } = result;
-  if (featureLevel < RELOAD_LEVEL) return withEntry(base, plain);
+  const failed = isFailureAtLevel(result, featureLevel);
+  if (featureLevel < RELOAD_LEVEL) return withEntry(base, plain, failed);
   if (isReload(operation.task)) return withReload(base, result);
-  if (featureLevel < UNVERIFIED_LEVEL) return withEntry(base, result);
-  if (!leavesPromoted(base, result)) return withEntry(verifiedBy(base, result), result);
+  if (featureLevel < UNVERIFIED_LEVEL) return withEntry(base, result, failed);
+  if (!leavesPromoted(base, result)) return withEntry(verifiedBy(base, result), result, failed);
   const failure = operationElement(result, `${operation.resource}_last_failure_0`);
   return { ...base, children: [...base.children.filter((op) => !isLastFailure(op)), failure] };
 }
@@ -84,14 +91,18 @@ function withReload(base: XmlElement, result: OperationResult): XmlElement {
     (op) => attribute(op, "interval") === "0" || isLastFailure(op),
   );
   const repeated = { ...operation, task: isPromoted ? "promote" : "start" };
-  return withEntry({ ...base, children: oneOff }, { ...result, operation: repeated });
+  return withEntry(
+    { ...base, children: oneOff },
+    { ...result, operation: repeated },
+    isFailure(result),
+  );
 }
 
 function isLastFailure(entry: XmlElement): boolean {
   return attribute(entry, "id")?.endsWith("_last_failure_0") === true;
 }
 
-function withEntry(base: XmlElement, result: OperationResult): XmlElement {
+function withEntry(base: XmlElement, result: OperationResult, failed: boolean): XmlElement {
   const { operation } = result;
   const entries = new Map(children(base).map((op) => [attribute(op, "id") ?? "", op]));
   const id =
@@ -99,7 +110,6 @@ function withEntry(base: XmlElement, result: OperationResult): XmlElement {
       ? `${operation.resource}_${operation.task}_${operation.intervalMs}`
       : `${operation.resource}_last_0`;
   const failureId = `${operation.resource}_last_failure_0`;
-  const failed = isFailure(result);
   if (!failed || !isMigration(result)) entries.set(id, operationElement(result, id));
   if (failed) {
     entries.set(failureId, operationElement(result, failureId));

@@ -66,6 +66,8 @@ export interface NodeRecord {
   readonly isCutOff?: true;
   /** Set while the node is `fenced`, if the fencing left this boot running. */
   readonly isIsolated?: true;
+  /** This boot's failures that were counted ahead of their reports (unreported-failures.ts). */
+  readonly counted?: readonly string[];
   /**
    * For each resource cleaned up during this boot, the newest result that the cleanup removed
    * (cleaned-history.ts).

@@ -15,6 +15,7 @@ import type { NodeCondition, Replica, ViewMember } from "@quorate/replica";
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
+import { resultsForLevel } from "./degraded-primary.ts";
 import { type CommandBody, ExecutorLink, type LinkEvent } from "./executor-link.ts";
 import type { TransitionController } from "./transition-controller.ts";
 import { withoutStaleAbsences } from "./unverified-states.ts";
@@ -188,7 +189,8 @@ export class Executors {
     if (sequence <= highest || report.results.length === 0) return;
     this.#reportsProposed.set(node, { session, sequence });
     // Earlier results are already committed or proposed
-    const results = report.results.slice(-Math.min(report.results.length, sequence - highest));
+    const fresh = report.results.slice(-Math.min(report.results.length, sequence - highest));
+    const results = resultsForLevel(fresh, replica.featureLevel);
     const command = { atMs: time.wallMs, node, session, reportSequence: sequence, results };
     ports.emit({ kind: "propose", command: { kind: "results", ...command } });
   }
@@ -290,7 +292,11 @@ export class Executors {
     ports.transitions.onFound(node, reply.inFlight);
     this.#joined.delete(node);
     this.#joining.add(node);
-    const history = withoutStaleAbsences(reply.history, replica, node);
+    const history = withoutStaleAbsences(
+      resultsForLevel(reply.history, replica.featureLevel),
+      replica,
+      node,
+    );
     const command = { kind: "joined", atMs: time.wallMs, node, bootId, session, history } as const;
     ports.emit({ kind: "propose", command });
   }
