@@ -4,12 +4,14 @@
  * to perform in order (effect.ts).
  *
  * See also command-admission.ts (command admission), restart-permits.ts (restarts without quorum),
- * resource-queues.ts (scheduling), resource-watches.ts (early monitors) and store-records.ts
- * (persistent state). Source: decision "Authority".
+ * resource-queues.ts (scheduling), resource-watches.ts (early monitors), early-recoveries.ts
+ * (repeated attempts) and store-records.ts (persistent state). Source: decision "Authority".
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
+import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isFailure } from "./failure.ts";
+import { isLastingFailure } from "./lasting-failure.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isTask } from "./history.ts";
 import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
@@ -89,6 +91,7 @@ class Core implements ExecutorCore {
   readonly #queues: ResourceQueues;
   readonly #recurring = new RecurringMonitors();
   readonly #watches = new ResourceWatches();
+  readonly #recoveries = new EarlyRecoveries();
   readonly #reports = new ReportWindow();
   /**
    * Agent runs that were started before an executor restart and whose processes may still be alive,
@@ -127,6 +130,7 @@ class Core implements ExecutorCore {
   step(input: ExecutorInput, time: Time): ExecutorEffect[] {
     if (this.#gate.hasQuorum(time.nowMs)) this.#revokePermits();
     this.#handle(input, time);
+    this.#resumePaused(time);
     this.#startRunnable(time);
     this.#report(time);
     this.#answerClosers();
@@ -462,6 +466,7 @@ class Core implements ExecutorCore {
 
   #forget(resource: string, time: Time): void {
     this.#watches.forget(resource);
+    this.#recoveries.forget(resource);
     this.#cancel((operation) => operation.resource === resource, time);
     this.#persist(this.#history.forget((operation) => operation.resource === resource));
   }
@@ -514,6 +519,29 @@ class Core implements ExecutorCore {
   ): void {
     const run = this.#queues.run(callId);
     if (run === null) return;
+    const next = this.#recoveries.afterAgent(run, outcome, lingering, time.nowMs);
+    this.#advance(run, next, lingering, time);
+  }
+
+  #resumePaused(time: Time): void {
+    for (const run of this.#queues.runs()) {
+      const mustYield = this.#gate.record.closed || this.#queues.hasWaiting(run.operation.resource);
+      this.#advance(run, this.#recoveries.resume(run, mustYield, time.nowMs), false, time);
+    }
+  }
+
+  #advance(run: Run, next: NextStep, lingering: boolean, time: Time): void {
+    if (next.kind === "wait") return;
+    if (next.kind === "spawn") {
+      this.#persist([flightRecord(this.#flight(run))]);
+      // The history does not show the failed start that a stop may have to undo
+      return this.#spawn(run, next.operation, next.operation.task !== "start", time);
+    }
+    if (next.kind === "cancel") run.cancelled = true;
+    this.#finish(run, next.outcome, lingering, time);
+  }
+
+  #finish(run: Run, outcome: RunOutcome, lingering: boolean, time: Time): void {
     this.#queues.end(run, lingering);
     const result = this.#resultOf(run, outcome, time);
     if (run.repeat) return this.#repeated(run, result, time);
@@ -533,6 +561,12 @@ class Core implements ExecutorCore {
   /** Handles a repeat run of a monitor. The result is stored and reported only if it changed. */
   #repeated(run: Run, result: OperationResult, time: Time): void {
     const wanted = this.#recurring.has(run.operation);
+    const regularAtMs = this.#watches.regularAfter(run.operation, run.startedNowMs);
+    if (wanted && regularAtMs !== null && isFailure(result)) {
+      if (isLastingFailure(run.operation, result.rc))
+        return this.#recurring.reschedule(run.operation, regularAtMs);
+      this.#recoveries.open(run.operation, regularAtMs);
+    }
     this.#recurring.reschedule(run.operation, this.#nextRunMs(result, time));
     if (!wanted || run.cancelled) return;
     const last = this.#history.last(run.operation);
@@ -659,6 +693,11 @@ class Core implements ExecutorCore {
       this.#endRecurring((other) => other.resource === operation.resource);
     this.#queues.begin(run);
     this.#persist([flightRecord(this.#flight(run)), ...ended]);
+    if (operation.task === "stop") this.#recoveries.onStop(operation, time.nowMs);
+    this.#spawn(run, operation, active, time);
+  }
+
+  #spawn({ callId }: Run, operation: Operation, active: boolean, time: Time): void {
     const watch = operation.intervalMs > 0 ? this.#watchBefore(operation, time) : [];
     this.#effects.push({
       kind: "spawn",

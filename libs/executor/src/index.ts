@@ -30,3 +30,5 @@ export { OperationLog, newestRecords, recordSize } from "./operation-log.ts";
 export type { OperationQuery, OperationRecord } from "./operation-log.ts";
 export { type ListedProcess, chooseDaemons } from "./daemon-search.ts";
 export type { DaemonTarget, WatchTarget } from "./watch-target.ts";
+export { watchesKernelObject } from "./watch-target.ts";
+export { AT_THRESHOLD_META } from "./lasting-failure.ts";

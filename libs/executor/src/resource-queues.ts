@@ -84,6 +84,10 @@ export class ResourceQueues {
     return !repeat || runs.filter((run) => run.repeat).length < Math.ceil(this.#parallelMax / 2);
   }
 
+  hasWaiting(resource: ResourceId): boolean {
+    return (this.#queues.get(resource)?.waiting.length ?? 0) > 0;
+  }
+
   add(job: Job): void {
     this.#ordinal += 1;
     this.#queueOf(job.operation.resource).waiting.push({ ordinal: this.#ordinal, job });

@@ -29,6 +29,8 @@ interface Watch {
   isOutdated: boolean;
   /** True if the monitor's last run failed. There is then nothing to find. */
   hasFailed: boolean;
+  /** When the monitor is due without an event. A run that begins before then is early. */
+  regularAtMs: MonotonicMs;
 }
 
 interface Backoff {
@@ -61,7 +63,13 @@ export class ResourceWatches {
       return targetsOf();
     }
     const targets = targetsOf();
-    const fresh = { event: null, cause: null, isOutdated: false, hasFailed: false };
+    const fresh = {
+      event: null,
+      cause: null,
+      isOutdated: false,
+      hasFailed: false,
+      regularAtMs: nowMs,
+    };
     if (targets.length > 0) this.#watches.set(operation.resource, { monitor: operation, ...fresh });
     return targets;
   }
@@ -85,12 +93,19 @@ export class ResourceWatches {
     const regularMs = nowMs + operation.intervalMs;
     const watch = this.#watchOf(operation);
     if (watch === null) return regularMs;
+    watch.regularAtMs = regularMs;
     watch.hasFailed = hasFailed;
     watch.isOutdated ||= hasFailed;
     const needsSetUp = watch.isOutdated && !hasFailed;
     if (!needsSetUp) watch.cause = null;
     if (!needsSetUp && watch.event === null) return regularMs;
     return Math.min(regularMs, this.#earliestMs(operation.resource, nowMs));
+  }
+
+  /** Returns when the regular monitor is due, or null unless a run that began then is early. */
+  regularAfter(operation: Operation, startedMs: MonotonicMs): MonotonicMs | null {
+    const regularAtMs = this.#watchOf(operation)?.regularAtMs ?? startedMs;
+    return regularAtMs > startedMs ? regularAtMs : null;
   }
 
   /** Ends the watches of the matching monitors, and returns their resources. */

@@ -50,6 +50,11 @@ export function watchTargets(monitor: Operation, launches: readonly Period[]): W
   return [{ kind: "pidFile", file: setting }, ...usual.filter(({ kind }) => kind !== "daemons")];
 }
 
+/** True for the recurring monitor of a watched address or mount. */
+export function watchesKernelObject(monitor: Operation): boolean {
+  return watchTargets(monitor, []).some(({ kind }) => kind === "address" || kind === "mount");
+}
+
 function usualTargets(monitor: Operation, launches: readonly Period[]): WatchTarget[] {
   const { resource, agent, parameters } = monitor;
   const daemons: DaemonTarget = {

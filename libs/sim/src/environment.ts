@@ -58,7 +58,7 @@ export interface Environment {
   /** If true, the policy-engines run their background tasks and send proxy heartbeats. */
   readonly backgroundTasks: boolean;
   readonly idleMode: boolean;
-  readonly watches: boolean;
+  readonly watches: boolean | "true-events";
   /** How all resource agents reload, if they can. */
   readonly reload: OperationResult["reload"];
   /** The problems that nodes find on their own machines. */

@@ -96,7 +96,7 @@ export interface WorldOptions {
   /** Whether the nodes allow idle mode. Default: no. */
   readonly idleMode?: boolean;
   /** Whether executors get watch events, true and false. Default: no. */
-  readonly watches?: boolean;
+  readonly watches?: boolean | "true-events";
   /** How all resource agents reload. Default: they cannot. */
   readonly reload?: OperationResult["reload"];
   /** Sets the property `two-node`. Default: no. */
@@ -160,7 +160,7 @@ export class World implements Environment {
   readonly monitoredDevices: boolean;
   readonly backgroundTasks: boolean;
   readonly idleMode: boolean;
-  readonly watches: boolean;
+  readonly watches: boolean | "true-events";
   readonly ownProblems: Map<NodeName, readonly Finding[]> = new Map();
   /**
    * The trace of the run. Lines are formatted lazily, because most runs pass and never print the

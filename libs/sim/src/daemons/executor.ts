@@ -75,7 +75,9 @@ export function startExecutor({
       },
     },
     agents: agentsOf({ node, world, process, losesInput }),
-    ...(world.watches ? { watches: simulateWatches(node.agents, process, prng) } : {}),
+    ...(world.watches === false
+      ? {}
+      : { watches: simulateWatches(node.agents, process, prng, world.watches === true) }),
     report: (to, report) => world.sendReport(name, to, report),
     result: (found) => process.after(0.2, () => result(found)),
     progress,

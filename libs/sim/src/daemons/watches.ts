@@ -8,7 +8,12 @@ const DELAY_MS_MAX = 20;
 /** The longest time between two false events of one executor. */
 const FALSE_EVENT_MS_MAX = 8_000;
 
-export function simulateWatches(agents: Agents, process: Process, prng: Prng): WatchPort {
+export function simulateWatches(
+  agents: Agents,
+  process: Process,
+  prng: Prng,
+  hasFalseEvents: boolean,
+): WatchPort {
   const listeners = new Map<string, WatchListener>();
   /** Keeps ended watches too, because an event can still be on its way. */
   const known = new Map<string, WatchListener>();
@@ -20,7 +25,7 @@ export function simulateWatches(agents: Agents, process: Process, prng: Prng): W
     if (known.size > 0) [...known.values()][prng.below(known.size)]?.onEvent("process 1 exited");
     process.after(prng.below(FALSE_EVENT_MS_MAX), raiseFalseEvent);
   };
-  raiseFalseEvent();
+  if (hasFalseEvents) raiseFalseEvent();
   return {
     watch(resource, _targets, listener) {
       listeners.delete(resource);

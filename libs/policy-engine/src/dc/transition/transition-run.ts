@@ -11,6 +11,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { CommandBody } from "./executor-link.ts";
 import { actionIdOf, operationOf } from "../../io/action-to-operation.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
+import { withThresholdMark } from "./threshold-mark.ts";
 
 /** The effects that a transition needs, implemented by the DC. */
 export interface RunPorts {
@@ -225,7 +226,11 @@ export class TransitionRun {
         transition: this.transition,
         session: this.#session,
       });
-      command({ kind: "execute", budgetMs: Math.max(action.timeoutMs, 1_000), operation });
+      command({
+        kind: "execute",
+        budgetMs: Math.max(action.timeoutMs, 1_000),
+        operation: withThresholdMark(operation, this.#replica.cib, node),
+      });
     }
   }
 
