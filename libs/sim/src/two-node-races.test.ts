@@ -1,7 +1,7 @@
 /** Failures of one of two nodes at the moment when their logs or their votes change. */
 import { RACE_DELAY_MS, RaftDriver } from "@quorate/policy-engine";
 import { expect, onTestFinished, test } from "vitest";
-import { clone, prefer, primitive } from "./directed/scripted-cib.ts";
+import { clone, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite, type ScriptedSiteOptions } from "./directed/scripted-site.ts";
 import { crashKernel } from "./faults/kernel-crashes.ts";
 import { replace } from "./faults/patch-methods.ts";
@@ -64,6 +64,18 @@ test("one node survives if the DC loses its link and its address together", () =
   loseInterface(site);
   site.run(60_000);
   expect([site.offs, site.on("vip")]).toEqual([["n2"], ["n1"]]);
+});
+
+test("a degraded primary wins a split against its replica", () => {
+  const constraints = prefer("db-clone", "n2", 500).replace("/>", ' role="Promoted"/>');
+  const site = new ScriptedSite({ nodes: 2, resources: promotable("db"), constraints });
+  site.need("the primary", () => site.on("db", "promoted").join() === "n2");
+  site.exitCode = ({ node, resource, task }) =>
+    node === "n2" && resource === "db" && task === "monitor" ? 191 : null;
+  site.run(25_000);
+  site.split(site.node("n2"));
+  site.run(30_000);
+  expect(site.offs).toEqual(["n1"]);
 });
 
 test("one node survives if a start raises the DC's stake in its own log only", () => {

@@ -11,7 +11,7 @@ import {
   parseScore,
   readNvpairs,
 } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
+import { DEGRADED_PRIMARY_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
 import { hasRaceDelays, observationMs, raceDelayRangeMs } from "@quorate/fencing-gateway";
 import {
   type Replica,
@@ -30,6 +30,7 @@ import { type RaceConditions, headStartMs } from "../state-queries/race-head-sta
  */
 export const RETRY_PAUSES_MS: readonly number[] = [500, 1_000, 2_000, 4_000, 5_000];
 const RC_PROMOTED = "8";
+const RC_PROMOTED_DEGRADED = "191";
 
 export interface RaceRole {
   /** True for the node that must lose a split. */
@@ -121,20 +122,25 @@ export function raceDelayMs(role: RaceRole, setback: Setback, race: RaceConditio
   );
 }
 
-function activeResources({ cib }: Replica, node: NodeName): readonly ActiveResource[] {
+function activeResources(
+  { cib, featureLevel }: Replica,
+  node: NodeName,
+): readonly ActiveResource[] {
   const state = nodeState(cib, node);
   return (state === null ? [] : historyOf(state))
     .filter((history) => attribute(history, "class") !== "stonith" && isActive(history))
     .map((history) => ({
       id: configuredId(attribute(history, "id") ?? ""),
-      isPromoted: isPromotedIn(history),
+      isPromoted: isPromotedIn(history, featureLevel),
     }));
 }
 
-function isPromotedIn({ children: operations }: XmlElement): boolean {
+function isPromotedIn({ children: operations }: XmlElement, featureLevel: number): boolean {
   const callId = (operation: XmlElement): number => Number(attribute(operation, "call-id"));
   const newest = operations.toSorted((a, b) => callId(b) - callId(a))[0]!;
   const rc = attribute(newest, "rc-code");
+  // An older peer must reach the same result
+  if (rc === RC_PROMOTED_DEGRADED) return featureLevel >= DEGRADED_PRIMARY_LEVEL;
   return rc === RC_PROMOTED || (rc === "0" && attribute(newest, "operation") === "promote");
 }
 
