@@ -13,7 +13,7 @@ import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isFailure } from "./failure.ts";
 import { isLastingFailure } from "./lasting-failure.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
-import { CANCELLED_BY_DC, History, changesState, isTask } from "./history.ts";
+import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
 import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { ResourceWatches } from "./resource-watches.ts";
@@ -303,8 +303,16 @@ class Core implements ExecutorCore {
         message: `${operation.task} requires quorum`,
       });
     if (this.#queues.isFull(operation.resource)) return this.#refused(overload(operation));
+    if (changesState(operation.task)) this.#cancelProbes(time);
     this.#submit(operation, null, time);
     return this.#accepted();
+  }
+
+  /** A probe may hang, and must not delay the stops of a node without quorum. */
+  #cancelProbes(time: Time): void {
+    for (const job of this.#queues.remove(({ operation }) => isProbe(operation)))
+      this.#drop(job, QUORUM_LOST, time);
+    for (const run of this.#queues.runs()) if (isProbe(run.operation)) this.#kill(run);
   }
 
   #restartLocal(operation: Operation, time: Time): ExecutorReply {

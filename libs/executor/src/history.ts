@@ -29,6 +29,10 @@ export function changesState(task: string): boolean {
   return STATE_CHANGES.has(task);
 }
 
+export function isProbe({ task, intervalMs }: Pick<Operation, "task" | "intervalMs">): boolean {
+  return task === "monitor" && intervalMs === 0;
+}
+
 export function isReload(task: string): boolean {
   return task === "reload" || task === "reload-agent";
 }

@@ -36,7 +36,7 @@ export { NO_QUORUM_SESSION_PREFIX } from "./state/no-quorum-operations.ts";
 export { votersOf } from "./state/member-list.ts";
 export type { MemberList, Roster } from "./state/member-list.ts";
 export { cleanupRefusal } from "./apply/apply-cleanup.ts";
-export { lastKnownCib } from "./state/erased-history.ts";
+export { lastKnownCib } from "./state/local-marks.ts";
 export { historiesOf } from "./state/reported-history.ts";
 export { isUnverified, mayBeActive } from "./state/unverified-history.ts";
 export { recordResult } from "./state/operation-history.ts";

@@ -5,6 +5,7 @@ import {
   clone,
   group,
   order,
+  pairs,
   prefer,
   primitive,
   promotable,
@@ -39,6 +40,15 @@ function settled(featureLevel, options) {
   return site;
 }
 
+function inTurn(site, steps) {
+  for (const step of steps) {
+    step();
+    site.run(2_000);
+  }
+}
+
+const resize = (site) =>
+  site.modify("resources", pairs("instance_attributes", "app-p", { size: 1 }));
 const isProbe = ({ task, intervalMs }) => task === "monitor" && intervalMs === 0;
 const probed = (site, id) =>
   [
@@ -156,14 +166,106 @@ describe.each([6, 7])("at feature level %i", (level) => {
 
   test("a node without quorum stops a resource whose probe is due", () => {
     const site = settled(level, { ...APP, properties: { "stonith-enabled": false } });
-    site.node("n1").crash();
-    site.node("n1").start();
-    site.run(5_000);
-    site.takesMs = slowProbesOn("n1", 3_000);
+    site.takesMs = slowProbesOn("n1", 19_000);
     site.cleanup("app");
     site.run(500);
     site.split(site.node("n1"));
     expect(site.within(15_000, () => !site.on("app").includes("n1"))).toBe(true);
+  });
+
+  test.each([
+    {
+      change: "a switchover",
+      byHand(site) {
+        site.node("n1").agents.promoted.delete("app");
+        site.node("n2").agents.promoted.add("app");
+        site.attribute("n2", "master-app", "1000");
+      },
+    },
+    {
+      change: "another agent",
+      byHand: (site) => site.modify("resources", '<primitive id="app" type="Other"/>'),
+    },
+    { change: "new parameters", byHand: resize },
+  ])("a cleanup in maintenance adopts $change", ({ byHand }) => {
+    const site = settled(level, { nodes: 2, resources: promotable("app") });
+    inTurn(site, [
+      () => site.meta("app-clone", { maintenance: true }),
+      () => byHand(site),
+      () => site.cleanup("app"),
+      () => site.meta("app-clone", { maintenance: false }),
+    ]);
+    expect(site.changes(0)).toEqual([]);
+  });
+
+  test("a cleanup does not cancel the restart for new parameters", () => {
+    const site = settled(level, { resources: group("g", "app", "web") });
+    site.takesMs = ({ task }) => (task === "stop" ? 3_000 : 30);
+    inTurn(site, [() => resize(site), () => site.cleanup("g"), () => site.run(3_000)]);
+    const start = site.calls.find(({ task, resource }) => task === "start" && resource === "app");
+    expect(start.parameters.size).toBe("1");
+  });
+
+  test("a cleanup does not turn a failed probe into a copy", () => {
+    const site = settled(level, APP);
+    site.exitCode = ({ node, resource }) => (node === "n3" && resource === "app" ? 1 : null);
+    inTurn(site, [
+      () => site.meta("app", { "is-managed": false }),
+      () => site.cleanup("app"),
+      () =>
+        site.modify("constraints", prefer("app", "n3", "-INFINITY", 'resource-discovery="never"')),
+      () => site.cleanup("app"),
+      () => site.meta("app", { "is-managed": true }),
+    ]);
+    expect(site.changes(0)).toEqual([]);
+  });
+
+  test("the probes end after a unique clone has become anonymous", () => {
+    const site = settled(level, {
+      resources: primitive("app") + clone("web", { "globally-unique": true }),
+    });
+    inTurn(site, [
+      () => site.meta("web-clone", { "globally-unique": false }),
+      () => site.cleanup("web"),
+    ]);
+    site.calls.length = 0;
+    site.run(2_000);
+    expect(site.calls.filter(isProbe)).toEqual([]);
+  });
+
+  test("a rejoin probes a resource that kept running", () => {
+    const site = settled(level, APP);
+    inTurn(site, [
+      () => site.meta("app", { maintenance: true }),
+      () => site.attribute("n1", "shutdown", "1"),
+      () => site.run(2_000),
+      () => site.attribute("n1", "shutdown", null),
+    ]);
+    expect(probed(site, "app")).toEqual(["n1"]);
+  });
+
+  test.each(["migrate_to", "migrate_from"])("cleanups clear a failed %s for good", (failing) => {
+    const operations =
+      '<op id="m" name="monitor" interval="2s"/>' +
+      `<op id="f" name="${failing}" interval="0" on-fail="block"/>`;
+    const site = settled(level, {
+      ...APP,
+      resources: primitive("app", { "allow-migrate": true }, operations),
+    });
+    site.exitCode = ({ task }) => (task === failing ? 1 : null);
+    inTurn(site, [
+      () => site.modify("constraints", prefer("app", "n2", 5_000)),
+      () => site.modify("constraints", prefer("app", "n2", 500)),
+    ]);
+    for (const step of [
+      () => [1, 2].forEach(() => site.cleanup("app")),
+      () => site.dc.onInput({ kind: "resign" }),
+    ]) {
+      const since = site.now;
+      inTurn(site, [step, () => site.run(1_000)]);
+      expect(site.changes(since)).toEqual([]);
+      expect(site.calls.at(-1).atMs).toBeGreaterThan(site.now - 2_500);
+    }
   });
 
   test("the first probes of a running database promote no second primary", () => {
@@ -191,10 +293,10 @@ test("a cleanup lets a migration finish", () => {
   expect(site.changes(0)).toEqual(["migrate_to app@n1", "migrate_from app@n2", "stop app@n1"]);
 });
 
-test("a primary whose probe fails still counts as promoted", () => {
+test.each([1, 2, 5])("a primary whose probe exits with %i still counts as promoted", (rc) => {
   const site = settled(7, { nodes: 2, ...DATABASE });
   site.attribute("n1", "maintenance", "true");
-  site.exitCode = (call) => (isProbe(call) && call.node === "n1" ? 1 : null);
+  site.exitCode = (call) => (isProbe(call) && call.node === "n1" ? rc : null);
   site.cleanup("db-clone");
   site.run(3_000);
   site.dc.onInput({ kind: "resign" });

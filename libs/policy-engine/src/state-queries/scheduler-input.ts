@@ -11,7 +11,7 @@ import { withoutPrivateAttributes } from "./private-attributes.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
 
 export function schedulerInput(
-  replica: Pick<Replica, "cib" | "nodes" | "featureLevel" | "erased">,
+  replica: Pick<Replica, "cib" | "nodes" | "featureLevel" | "localMarks">,
 ): Cib {
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   return withTimeZoneInForce(known, replica.featureLevel);

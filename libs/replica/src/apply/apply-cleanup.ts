@@ -12,6 +12,7 @@ import { withoutFailedStarts } from "../state/drill-state.ts";
 import { draft } from "../state/event-draft.ts";
 import { failedResource } from "../state/failed-monitors.ts";
 import { forgetFailures } from "../state/failure-streaks.ts";
+import { markLocally } from "../state/local-marks.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
 import { withoutLock } from "../state/shutdown-locks.ts";
@@ -77,18 +78,17 @@ function cleanUpNode(replica: Replica, node: NodeName, command: Cleanup): void {
   const covered = new Set(coveredOn(replica, node, command));
   const kept = keepsState(replica, command) ? [...covered].filter(hasEntries) : [];
   const replicated = new Set(featureLevel >= UNVERIFIED_LEVEL ? kept : []);
-  if (featureLevel < UNVERIFIED_LEVEL) {
-    const histories = kept.filter(mayBeActive).map(lastKnown).map(withoutRecurring);
-    const erased = histories.map((history) => ({ node, bootId: record.bootId, history }));
-    replica.erased = [...replica.erased, ...erased];
-  }
+  const erased = kept.filter((one) => !replicated.has(one)).map(lastKnown);
+  const isForgotten = (one: XmlElement): boolean =>
+    !keepsState(replica, command) && covers(replica, command, idOf(one));
+  markLocally(replica, node, erased.map(withoutRecurring), isForgotten);
   // The executor may have an old failure that the CIB has dropped. Once a probe has replaced the
   // start that followed it, that failure would look unrecovered
   const marked = [...covered].filter(
     (one) => lastFailureOf(one) !== null || (replicated.has(one) && mayBeActive(one)),
   );
   if (featureLevel >= CLEANED_HISTORY_LEVEL)
-    replica.nodes.set(node, withCleanupMarks(record, marked));
+    replica.nodes.set(node, withCleanupMarks(record, marked, featureLevel));
   replica.cib = changeNodeState(replica.cib, node, (state) => {
     const histories = historyOf(state)
       .filter((one) => !covered.has(one) || replicated.has(one))

@@ -17,7 +17,6 @@ import {
   type NodeName,
   MONITOR_FAILURE_LEVEL,
   OUTAGE_EVENTS_LEVEL,
-  UNVERIFIED_LEVEL,
   VIEW_VOTES_LEVEL,
   type WallMs,
 } from "@quorate/core";
@@ -212,8 +211,7 @@ function admitNode(
       "joining",
     ),
   );
-  if (!newLife && record.condition === "left" && replica.featureLevel >= UNVERIFIED_LEVEL)
-    markRejoined(replica, node);
+  if (!newLife && record.condition === "left") markRejoined(replica, node);
   // A request to leave may have recorded this boot before its first admission
   const hasNeverJoined = record.condition === "left" && record.session === null;
   const hasRebooted = newLife || (hasNeverJoined && replica.featureLevel >= CLUSTER_STOP_LEVEL);

@@ -23,7 +23,7 @@ import { applyFailureRequest, isFailureRequest } from "./apply-failure-request.t
 import { applyFeatureLevel } from "./apply-feature-level.ts";
 import { withIncident } from "../events/incidents.ts";
 import { noteReach } from "../state/unreachable-nodes.ts";
-import { pruneErasedHistory } from "../state/erased-history.ts";
+import { pruneLocalMarks } from "../state/local-marks.ts";
 import { trimOutbox } from "../events/outbox-trim.ts";
 import { type Applied, REQUESTS_REMEMBERED_MAX, type Replica } from "../state/replica.ts";
 
@@ -37,7 +37,7 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
     return { index, error: replica.requests.get(requestId)!, events: [] };
   const { cib, lastChange } = replica;
   const { events: drafts, error } = dispatch(replica, index, command);
-  pruneErasedHistory(replica);
+  if (replica.cib !== cib) pruneLocalMarks(replica);
   // The history begins after the initial CIB
   if (lastChange.atMs !== 0 && replica.cib !== cib && "atMs" in command) {
     const by = "by" in command ? command.by : "the cluster";

@@ -16,8 +16,15 @@ import type { CleanupMark, NodeRecord } from "./replica.ts";
 const MARKS_MAX = 4_096;
 
 /** Records in the node's record that the `lrm_resource` elements in `removed` were cleaned up. */
-export function withCleanupMarks(record: NodeRecord, removed: readonly XmlElement[]): NodeRecord {
-  const added = removed.map(markOf);
+export function withCleanupMarks(
+  record: NodeRecord,
+  removed: readonly XmlElement[],
+  featureLevel: number,
+): NodeRecord {
+  // A history that an earlier cleanup has kept may end before the failure that it removed
+  const earlier = featureLevel >= UNVERIFIED_LEVEL ? (record.cleaned ?? []) : [];
+  const floors = new Map(earlier.map((mark) => [mark.resource, mark]));
+  const added = removed.map((history) => markOf(history, floors.get(resourceOf(history))));
   if (added.length === 0) return record;
   const resources = new Set(added.map(({ resource }) => resource));
   const others = (record.cleaned ?? []).filter(({ resource }) => !resources.has(resource));
@@ -59,13 +66,13 @@ function covers(mark: CleanupMark | undefined, result: OperationResult): boolean
   return result.callId <= mark.callId && Math.floor(result.rcChangedAtMs / 1_000) <= mark.atSeconds;
 }
 
-function markOf(history: XmlElement): CleanupMark {
+function markOf(history: XmlElement, floor: CleanupMark | undefined): CleanupMark {
   const highest = (name: string): number =>
     Math.max(...history.children.map((entry) => Number(attribute(entry, name) ?? 0)));
   return {
     resource: resourceOf(history),
-    callId: highest("call-id"),
-    atSeconds: highest("last-rc-change"),
+    callId: Math.max(highest("call-id"), floor?.callId ?? -Infinity),
+    atSeconds: Math.max(highest("last-rc-change"), floor?.atSeconds ?? -Infinity),
   };
 }
 

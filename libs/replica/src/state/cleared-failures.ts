@@ -37,7 +37,10 @@ export function forgetClearedFailure(replica: Replica, node: NodeName, resource:
   const isOver = isAbsent || isRecovered(history, failure);
   if (!CLEARABLE.has(key) || !isOver || hasFailCount(state, resource)) return;
   // The executor still has the failure, and reports it whenever it is claimed
-  replica.nodes.set(node, withCleanupMarks(record, [{ ...history, children: [failure] }]));
+  replica.nodes.set(
+    node,
+    withCleanupMarks(record, [{ ...history, children: [failure] }], replica.featureLevel),
+  );
   const children = history.children.filter((entry) => entry !== failure);
   replica.cib = changeNodeState(replica.cib, node, (before) =>
     changeResourceHistory(before, resource, () => ({ ...history, children })),

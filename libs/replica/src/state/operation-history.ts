@@ -13,7 +13,7 @@ import {
   isReload,
 } from "@quorate/executor";
 import { operationDigest } from "@quorate/ocf";
-import { leavesPromoted, verifiedBy } from "./unverified-history.ts";
+import { inconclusiveProbe, verifiedBy } from "./unverified-history.ts";
 
 export const FEATURE_SET = "3.19.0";
 
@@ -69,8 +69,9 @@ export function recordResult(
   if (featureLevel < RELOAD_LEVEL) return withEntry(base, plain, failed);
   if (isReload(operation.task)) return withReload(base, result);
   if (featureLevel < UNVERIFIED_LEVEL) return withEntry(base, result, failed);
-  if (!leavesPromoted(base, result)) return withEntry(verifiedBy(base, result), result, failed);
-  const failure = operationElement(result, `${operation.resource}_last_failure_0`);
+  const probe = inconclusiveProbe(base, result);
+  if (probe === null) return withEntry(verifiedBy(base, result), result, failed);
+  const failure = operationElement(probe, `${operation.resource}_last_failure_0`);
   return { ...base, children: [...base.children.filter((op) => !isLastFailure(op)), failure] };
 }
 

@@ -83,11 +83,10 @@ export interface CleanupMark {
   readonly atSeconds: number;
 }
 
-/** The last known state of an active resource whose history a cleanup has erased. */
-export interface ErasedHistory {
-  readonly node: NodeName;
+/** The unverified histories of one boot of a node. */
+interface LocalMarks {
   readonly bootId: BootId | null;
-  readonly history: XmlElement;
+  readonly histories: readonly XmlElement[];
 }
 
 export interface FenceRecord {
@@ -227,8 +226,8 @@ export interface Replica {
   readonly requests: Map<string, CommandOutcome["error"]>;
   /** A cached index of the configured resources, rebuilt when the configuration changes. */
   index: ResourceIndex | null;
-  /** Not replicated: see erased-history.ts. */
-  erased: readonly ErasedHistory[];
+  /** Not replicated: see local-marks.ts. */
+  localMarks: ReadonlyMap<NodeName, LocalMarks>;
 }
 
 /**
@@ -262,7 +261,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     lastChange: { atMs: 0, by: "" },
     requests: new Map(),
     index: null,
-    erased: [],
+    localMarks: new Map(),
   };
   resetNodes(replica, nodes);
   return replica;

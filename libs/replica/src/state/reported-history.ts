@@ -1,11 +1,18 @@
 /** Builds the operation history of a node that rejoins, or whose executor a DC has claimed. */
 import { type XmlElement, attribute } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
+import { type NodeName, type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import { withCleanupMarks } from "./cleaned-history.ts";
+import { markLocally } from "./local-marks.ts";
 import { recordResult } from "./operation-history.ts";
 import type { Replica } from "./replica.ts";
-import { changeNodeState, historyOf, withHistory } from "./status-section.ts";
+import {
+  changeNodeState,
+  historyOf,
+  lastFailureOf,
+  nodeState,
+  withHistory,
+} from "./status-section.ts";
 import {
   asUnverified,
   isAfterMark,
@@ -42,13 +49,14 @@ export function historiesOf(
  * replaces the start that shows the recovery.
  */
 export function markRejoined(replica: Replica, node: NodeName): void {
-  replica.cib = changeNodeState(replica.cib, node, (state) => {
-    const histories = historyOf(state);
-    const active = new Set(histories.filter(mayBeActive));
-    replica.nodes.set(node, withCleanupMarks(replica.nodes.get(node)!, [...active]));
-    return withHistory(
-      state,
-      histories.map((one) => asUnverified(active.has(one) ? withoutFailures(one) : one)),
-    );
-  });
+  const { featureLevel, nodes } = replica;
+  const histories = historyOf(nodeState(replica.cib, node)!);
+  const active = new Set(histories.filter(mayBeActive));
+  if (featureLevel < UNVERIFIED_LEVEL) {
+    const due = histories.filter((one) => !active.has(one) || lastFailureOf(one) === null);
+    return markLocally(replica, node, due.map(asUnverified));
+  }
+  nodes.set(node, withCleanupMarks(nodes.get(node)!, [...active], featureLevel));
+  const marked = histories.map((one) => asUnverified(active.has(one) ? withoutFailures(one) : one));
+  replica.cib = changeNodeState(replica.cib, node, (state) => withHistory(state, marked));
 }

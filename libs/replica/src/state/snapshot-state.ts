@@ -101,7 +101,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
     transition,
     lastChange,
     index: null,
-    erased: [],
+    localMarks: new Map(),
   });
   replica.drills = state.drills ?? NO_DRILLS;
   replica.fences.splice(0, Infinity, ...state.fences);

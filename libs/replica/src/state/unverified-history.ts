@@ -4,7 +4,7 @@
  * Source: docs/adr/0044-unverified-states.md.
  */
 import { UNVERIFIED_ATTRIBUTE, type XmlElement, attribute, withAttribute } from "@quorate/cib";
-import { type OperationResult, isFailure } from "@quorate/executor";
+import { type OperationResult, changesState, isFailure } from "@quorate/executor";
 import { isActive } from "./resource-activity.ts";
 import { lastFailureOf } from "./status-section.ts";
 
@@ -19,9 +19,7 @@ export function isUnverified(history: XmlElement): boolean {
 }
 
 export function asUnverified(history: XmlElement): XmlElement {
-  const last = lastOperationOf(history)?.attributes;
-  const mark = `${last?.["call-id"] ?? 0}:${last?.["last-rc-change"] ?? 0}`;
-  return withAttribute(history, UNVERIFIED_ATTRIBUTE, mark);
+  return withAttribute(history, UNVERIFIED_ATTRIBUTE, markOf(history));
 }
 
 /**
@@ -44,19 +42,33 @@ export function verifiedBy(history: XmlElement, result: OperationResult): XmlEle
   const children = history.children.filter(
     (entry) => found === undefined || !isMonitorEntry(history, entry) || stateOf(entry) === found,
   );
-  const isVerified = isUnverified(history) && isAfterMark(history, result);
-  const after = { ...history, children };
-  return isVerified ? withAttribute(after, UNVERIFIED_ATTRIBUTE, null) : after;
+  if (!isUnverified(history) || !isAfterMark(history, result)) return { ...history, children };
+  const after = withAttribute({ ...history, children }, UNVERIFIED_ATTRIBUTE, null);
+  if (task !== "monitor") return after;
+  // The agent may have been replaced while the resource was unmanaged
+  const { provider, class: kind, type } = result.operation.agent;
+  const attributes = { ...after.attributes, class: kind, type };
+  return withAttribute({ ...after, attributes }, "provider", provider);
 }
 
 /**
- * True for a failed probe of an instance that was last known as promoted. It must not replace that
- * state: the scheduler would read it as unpromoted, and could promote another instance.
+ * Returns the failure to record if a probe could not verify an active copy, or else null. It must
+ * not replace the last known state, which says whether the copy is promoted. For a promoted copy,
+ * "not installed" and "invalid parameter" prove nothing either.
  */
-export function leavesPromoted(history: XmlElement, result: OperationResult): boolean {
+export function inconclusiveProbe(
+  history: XmlElement,
+  result: OperationResult,
+): OperationResult | null {
   const { task, intervalMs } = result.operation;
-  const isFailedProbe = task === "monitor" && intervalMs === 0 && isFailure(result);
-  return isFailedProbe && isUnverified(history) && wasPromoted(history);
+  if (task !== "monitor" || intervalMs > 0 || !isUnverified(history)) return null;
+  if (CANNOT_RUN.has(String(result.rc))) return wasPromoted(history) ? { ...result, rc: 1 } : null;
+  return isFailure(result) && mayBeActive(history) ? result : null;
+}
+
+/** True if both histories end with the same one-off operation. */
+export function hasSameState(a: XmlElement, b: XmlElement): boolean {
+  return markOf(a) === markOf(b);
 }
 
 /**
@@ -68,7 +80,8 @@ export function withoutFailures(history: XmlElement): XmlElement {
   const last = lastOperationOf(history);
   const entries = history.children.toSorted((a, b) => callIdOf(a) - callIdOf(b));
   // A state change ends the recurring operations, but their entries may remain
-  const changedAt = last === undefined || isProbe(last) ? 0 : callIdOf(last);
+  const changes = entries.filter((entry) => changesState(attribute(entry, "operation") ?? ""));
+  const changedAt = Math.max(0, ...changes.map(callIdOf));
   const monitors = entries.filter(
     (entry) => isMonitorEntry(history, entry) && !hasFailed(entry) && callIdOf(entry) > changedAt,
   );
@@ -95,7 +108,8 @@ function stateAfter(failure: XmlElement, history: XmlElement): XmlElement {
   const id = attribute(history, "id");
   const last = lastOperationOf(history);
   const { "op-digest": digest, ...attributes } = (last ?? failure).attributes;
-  const isTrusted = isRecurring(failure) && last !== undefined && !hasFailed(last);
+  const isTrusted =
+    (isRecurring(failure) || isProbe(failure)) && last !== undefined && !hasFailed(last);
   const rc = exitCodeAfter(failure, history);
   const key = `0:0:${rc}:00000000-0000-0000-0000-000000000000`;
   const { "op-restart-digest": _restart, ...untrusted } = attributes;
@@ -118,7 +132,10 @@ function stateAfter(failure: XmlElement, history: XmlElement): XmlElement {
 
 function exitCodeAfter(failure: XmlElement, history: XmlElement): string {
   const { operation: task, "rc-code": rc = "" } = failure.attributes;
-  if (isProbe(failure) && CANNOT_RUN.has(rc)) return NOT_RUNNING;
+  // A failed probe replaces only the state "stopped", or none
+  const last = lastOperationOf(history) ?? failure;
+  if (isProbe(failure) && callIdOf(last) === callIdOf(failure) && rc !== FAILED_PROMOTED)
+    return NOT_RUNNING;
   const reported = task === "monitor" ? stateOf(failure) : undefined;
   if (reported !== undefined) return reported;
   return rc === FAILED_PROMOTED || task === "demote" || wasPromoted(history) ? PROMOTED : RUNNING;
@@ -126,7 +143,12 @@ function exitCodeAfter(failure: XmlElement, history: XmlElement): string {
 
 /** True if the resource may be active, even if a failed start or stop has said otherwise. */
 export function mayBeActive(history: XmlElement): boolean {
-  return isActive(withoutFailures(history));
+  return isActive(history) || isActive(withoutFailures(history));
+}
+
+function markOf(history: XmlElement): string {
+  const last = lastOperationOf(history)?.attributes;
+  return `${last?.["call-id"] ?? 0}:${last?.["last-rc-change"] ?? 0}`;
 }
 
 function wasPromoted(history: XmlElement): boolean {

@@ -19,6 +19,7 @@ import type { RecordedHistory } from "../read/history/recorded-history.ts";
 import { requestAction } from "./find-or-create-action.ts";
 import { noteDeviceChange } from "./unfencing.ts";
 
+export const DEFINITION_CHANGE = "resource definition change";
 /** Action reason used if the history does not record the parameters of an operation. */
 export const UNKNOWN_PARAMETERS = "resource definition unknown";
 
@@ -88,7 +89,7 @@ function compareHistory(
     if (active) {
       resource.startPending = true;
       const stop = requestAction(cluster, { resource, task: "stop", node, optional: false });
-      stop.reason = "resource definition change";
+      stop.reason = DEFINITION_CHANGE;
     }
     noteDeviceChange(cluster, resource, node, "definition");
     planCleanup(cluster, resource, node);
@@ -188,16 +189,12 @@ function compareParameters(
       node,
       optional: verdict !== "restart",
     });
-    if (verdict === "restart") monitor.reason = "resource definition change";
+    if (verdict === "restart") monitor.reason = DEFINITION_CHANGE;
     else monitor.reschedule = true;
   } else if (verdict !== "restart" && entry.element.attributes["op-restart-digest"] !== undefined) {
     planReload(cluster, resource, node);
   } else {
-    planRestart(
-      cluster,
-      resource,
-      verdict === "unknown" ? UNKNOWN_PARAMETERS : "resource definition change",
-    );
+    planRestart(cluster, resource, verdict === "unknown" ? UNKNOWN_PARAMETERS : DEFINITION_CHANGE);
   }
   noteDeviceChange(cluster, resource, node, "parameters");
   noteChange(cluster, resource, node);
@@ -221,12 +218,12 @@ function planReload(cluster: Cluster, resource: Resource, node: Node): void {
   if (!resource.managed || resource.failed) return;
   if (resource.startPending) {
     requestAction(cluster, { resource, task: "stop", node, optional: false }).reason =
-      "resource definition change";
+      DEFINITION_CHANGE;
     return;
   }
   resource.reload = true;
   const reload = requestAction(cluster, { resource, task: "reload-agent", node, optional: false });
-  reload.reason = "resource definition change";
+  reload.reason = DEFINITION_CHANGE;
   for (const task of ["stop", "demote"]) {
     storeOrdering(cluster, reload, [resource, task], ORDER.optional | ORDER.cancelsFirst);
   }

@@ -13,6 +13,8 @@ import { DISCOVERY } from "../model/score-table.ts";
 import { connectionState } from "../order/remote-orderings.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import type { NodeHistory } from "../read/history/history.ts";
+import { RC } from "../read/history/history-entry.ts";
+import { DEFINITION_CHANGE, UNKNOWN_PARAMETERS } from "./definition-changes.ts";
 import { requestAction } from "./find-or-create-action.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
 
@@ -26,17 +28,27 @@ export function planProbes(cluster: Cluster, histories: readonly NodeHistory[]):
   for (const history of histories) probeUnverified(cluster, history);
 }
 
-/**
- * Plans the probes of histories that give only the last known state. A migration that is half done
- * is completed instead, because a probe would replace its record.
- */
+/** Plans the probes of histories that give only the last known state. */
 function probeUnverified(cluster: Cluster, { node, unverified }: NodeHistory): void {
   if (unverified.length === 0 || !isProbed(node)) return;
   for (const resource of unverified) {
-    const { partialMigration: migration, danglingSources } = resource;
-    const isMigrating = [migration?.source, migration?.target, ...danglingSources].includes(node);
-    if (!isMigrating && !topOf(resource).orphan) planProbe(cluster, resource, node);
+    if (topOf(resource).orphan || hasChangeToComplete(resource, node)) continue;
+    const probe = planProbe(cluster, resource, node);
+    // A probe that expects "promoted" would fail on an instance that was demoted by hand
+    if (probe?.targetRc === RC.runningPromoted) probe.targetRc = RC.ok;
   }
+}
+
+/**
+ * True if a migration is half done, or a new definition has yet to take effect. A probe would
+ * replace the record of that, and the remaining operations verify the state as well.
+ */
+function hasChangeToComplete(resource: Resource, node: Node): boolean {
+  const { partialMigration: migration, danglingSources, actions, runningOn } = resource;
+  const reasons = actions.filter(({ intervalMs }) => intervalMs === 0).map(({ reason }) => reason);
+  if (!resource.managed || reasons.includes(UNKNOWN_PARAMETERS)) return false;
+  if (reasons.includes(DEFINITION_CHANGE) && runningOn.includes(node)) return true;
+  return [migration?.source, migration?.target, ...danglingSources].includes(node);
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   type StoredRecord,
   createExecutorCore,
   recordedAuthority,
+  isProbe,
 } from "@quorate/executor";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
@@ -133,8 +134,13 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
           if (!losesInput()) onEnded({ status: "done", rc, exitReason: "", ...support }, false);
         });
       });
-      // The agent finishes within its timeout, so killing is a no-op
-      return { kill: () => {}, mayBeLeft: () => false };
+      // Only a probe may be slow. Other agents end by themselves
+      const kill = (): void => {
+        if (!isProbe(operation)) return;
+        agents.kill(operation.resource, key);
+        process.after(0, () => onEnded(TIMED_OUT, false));
+      };
+      return { kill, mayBeLeft: () => false };
     },
     /** Kills an agent that a previous executor process left running. */
     reap({ operation, session, callId }, onGone) {

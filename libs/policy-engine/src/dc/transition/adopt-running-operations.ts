@@ -8,12 +8,11 @@
  * - All other actions proceed at once.
  */
 import type { ResourceId } from "@quorate/core";
-import { type Operation, changesState } from "@quorate/executor";
+import { type Operation, changesState, isProbe } from "@quorate/executor";
 import { type Action, type ActionId, type Graph, withoutActions } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import type { Replica } from "@quorate/replica";
 import { tiedTo, topOf } from "./related-resources.ts";
-import { isProbe } from "./unverified-states.ts";
 
 export interface Reconciled {
   readonly graph: Graph;

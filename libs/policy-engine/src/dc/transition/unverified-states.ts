@@ -5,17 +5,13 @@
  * docs/adr/0044-unverified-states.md.
  */
 import { attribute } from "@quorate/cib";
-import { type NodeName, type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
-import type { Operation, OperationResult } from "@quorate/executor";
+import type { NodeName, ResourceId } from "@quorate/core";
+import { type OperationResult, isProbe } from "@quorate/executor";
 import { type Replica, historiesOf, historyOf, mayBeActive, nodeState } from "@quorate/replica";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { tiedSets, topOf } from "./related-resources.ts";
 
 const NOT_RUNNING = 7;
-
-export function isProbe({ task, intervalMs }: Pick<Operation, "task" | "intervalMs">): boolean {
-  return task === "monitor" && intervalMs === 0;
-}
 
 /**
  * True for a probe after which the DC must decide again. Only an expected absence leaves the plan
@@ -64,8 +60,7 @@ export function withProbesFirst(graph: Graph, replica: Replica): Graph {
 
 /**
  * Returns the part of an executor's history that the DC may commit. An old "stopped" must not take
- * the place of a probe that is due: because the CIB has no history, or because the node rejoins
- * and the cluster's feature level cannot mark its history as unverified.
+ * the place of a probe that is due because the CIB has no history.
  */
 export function withoutStaleAbsences(
   results: readonly OperationResult[],
@@ -75,8 +70,7 @@ export function withoutStaleAbsences(
   const { cib, featureLevel } = replica;
   const state = nodeState(cib, node);
   if (state === null) return results;
-  const isAllDue = featureLevel < UNVERIFIED_LEVEL && attribute(state, "crmd") !== "online";
-  const recorded = isAllDue ? [] : historyOf(state).filter(({ children }) => children.length > 0);
+  const recorded = historyOf(state).filter(({ children }) => children.length > 0);
   const known = new Set(recorded.map((history) => attribute(history, "id")));
   const unknown = results.filter(({ operation }) => !known.has(operation.resource));
   const absent = historiesOf(unknown, featureLevel).filter((history) => !mayBeActive(history));

@@ -13,7 +13,7 @@ import type { Node, Resource } from "../../model/working-types.ts";
 import { rank } from "../../model/role.ts";
 import { addActive } from "./active-resources.ts";
 import { STATUS } from "./history-entry.ts";
-import { resourceOfHistory } from "./match-history-to-resource.ts";
+import { hasObsoleteId, resourceOfHistory } from "./match-history-to-resource.ts";
 import { addNodePriority } from "../node-priorities.ts";
 import { applyOperation } from "./operation-result.ts";
 import { recordOf } from "./recorded-history.ts";
@@ -109,7 +109,11 @@ function readNodeHistory(
     recorded = record.histories;
   const absences = resourceList === null ? null : absencesIn(cluster, record, resourceList);
   const orphans: number[] = [];
+  const obsolete = new Set(
+    record.unverified.filter((at) => hasObsoleteId(cluster, recorded[at]!.element)),
+  );
   const resources = recorded.map((history, at) => {
+    if (obsolete.size > 0 && obsolete.has(at) && node.online) return null;
     const absent = absences === null ? -1 : absences[at]!;
     const found = absent === -1 ? null : cluster.allResources[absent]!;
     if (found !== null && fastPath.has(absent)) {

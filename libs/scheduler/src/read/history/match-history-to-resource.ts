@@ -37,6 +37,15 @@ export function resourceOfHistory(
   return instance;
 }
 
+/**
+ * True for a numbered history of a clone that is no longer unique. New results have no number, so
+ * a probe cannot verify this history, and supersedes it instead.
+ */
+export function hasObsoleteId(cluster: Cluster, { attributes }: XmlElement): boolean {
+  const found = findByHistoryId(cluster, attributes["id"] ?? "");
+  return found !== null && !found.unique && found.configId !== attributes["id"];
+}
+
 /** Returns the configured primitive. For an anonymous clone, returns any of its instances. */
 function findByHistoryId(cluster: Cluster, id: string): Resource | null {
   const exact = cluster.byId.get(id);
