@@ -100,6 +100,8 @@ export class ExecutorLoop {
   readonly #diskWait: DiskWait;
   readonly #runs = new Map<number, RunningAgent>();
   readonly #answers = new Map<number, (reply: ExecutorReply) => void>();
+  /** The authority of the last claim that was answered, and so is on disk. */
+  #claimed: SpawnRequest["authority"] | null = null;
   #lastToken = 0;
   #isStopped = false;
   #isIdleMode = false;
@@ -212,6 +214,7 @@ export class ExecutorLoop {
   #perform(effect: Exclude<ExecutorEffect, { readonly kind: "persist" }>): void {
     switch (effect.kind) {
       case "reply": {
+        if (effect.reply.kind === "claimed") this.#claimed = effect.reply.authority;
         const answer = this.#answers.get(effect.token);
         this.#answers.delete(effect.token);
         return answer?.(effect.reply);
@@ -253,7 +256,8 @@ export class ExecutorLoop {
       onReady: () => {
         if (this.#isStopped || this.#runs.get(callId) !== waiting) return;
         this.#runs.delete(callId);
-        this.#spawn(request);
+        // Another DC may have claimed the executor meanwhile
+        this.#spawn({ ...request, authority: this.#claimed ?? request.authority });
       },
       onEvent: (event) => this.#noticed(resource, event),
     });

@@ -36,3 +36,7 @@ test("false events run monitors, and nothing else", () => {
 test.each([1, 2, 3])("the invariants hold with watches and slow agents, seed %i", (seed) => {
   expect(runScenario({ seed, profile: "slow", watches: true }).violation).toBeNull();
 });
+
+test("a monitor that waits for its watch during a claim runs under the new authority", () => {
+  expect(runScenario({ seed: 86_004, profile: "mixed", watches: true }).violation).toBeNull();
+});
