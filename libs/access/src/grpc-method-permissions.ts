@@ -75,6 +75,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     ListAgents: "readCib",
     DescribeAgent: "readCib",
     ResourceLog: "readAll",
+    DcWork: "readAll",
   },
   "policy.v1.UserService": {
     WhoAmI: "readCib",

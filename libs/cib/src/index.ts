@@ -209,3 +209,5 @@ export {
   withClusterStop,
 } from "./cluster-stop.ts";
 export { UNVERIFIED_ATTRIBUTE } from "./unverified-attribute.ts";
+export { UNREPORTED_WORK } from "./dc-work.ts";
+export type { DcWork } from "./dc-work.ts";

@@ -1,5 +1,5 @@
 /** Changes of the cluster, with or without a preview. action_service.proto describes each field. */
-import type { NodeName, ResourceId } from "@quorate/core";
+import { type NodeName, type ResourceId, stopWaitSeconds } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type ActionProto,
@@ -95,10 +95,18 @@ export function actionCalls(client: ActionServiceClient, limits: CallLimits): Ac
     async perform({ intents, dryRun = false, ...rest }) {
       const request = { ...rest, intents: intentsText(intents), dryRun };
       const ownLimitMs = rest.refuses === "unchecked" && !dryRun ? limits.change : limitMs;
-      const { version, ...result } = await unaryCall(client, "perform", request, ownLimitMs);
+      const totalMs = ownLimitMs + Math.max(0, ...intents.map(stopWaitMs));
+      const { version, ...result } = await unaryCall(client, "perform", request, totalMs);
       return { ...result, version: version ? cibVersionFromProto(version) : null };
     },
   };
+}
+
+/** A deletion is answered when its resources have stopped. */
+function stopWaitMs(intent: IntentData): number {
+  if (intent?.kind !== "delete") return 0;
+  const seconds = "waitSeconds" in intent ? intent["waitSeconds"] : null;
+  return 1_000 * stopWaitSeconds(typeof seconds === "number" ? seconds : undefined);
 }
 
 function actionToProto(action: Action): ActionProto {

@@ -3,11 +3,13 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import type { AgentMetaData } from "@quorate/ocf";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
+  type DcWork,
   type InspectServiceClient,
   type OperationRecord,
   type Readiness,
   cibOperationToProto,
   cibVersionFromProto,
+  dcWorkFromProto,
   operationRecordFromProto,
   readinessFromProto,
 } from "@quorate/wire";
@@ -35,6 +37,8 @@ export interface InspectCalls {
   describeAgent(agent: string): Promise<AgentMetaData | null>;
   /** Collects a resource's recent operations from all nodes, with the agents' output. */
   resourceLog(request: ResourceLogRequest): Promise<ResourceLog>;
+  /** Returns the DC's unfinished actions, or null while no DC answers or it is still deciding. */
+  dcWork(): Promise<DcWork | null>;
 }
 
 export interface ResourceLogRequest {
@@ -81,6 +85,7 @@ export function inspectCalls(client: InspectServiceClient, limits: CallLimits): 
       const { metadata } = await unaryCall(client, "describeAgent", { agent }, limits.change);
       return metadata as AgentMetaData | null;
     },
+    dcWork: async () => dcWorkFromProto(await unaryCall(client, "dcWork", {}, limits.change)),
     async resourceLog({ resource, node = null, limit = 0, failuresOnly = false }) {
       const request = { resource, node, limit, failuresOnly };
       const { records, silentNodes } = await unaryCall(

@@ -145,3 +145,4 @@ export {
 } from "./expected-pause.ts";
 export { CRASH_REPORTS_ATTRIBUTE, parseCrashReportStatus } from "./crash-report-status.ts";
 export type { CrashReportStatus } from "./crash-report-status.ts";
+export { stopWaitSeconds } from "./stop-wait.ts";

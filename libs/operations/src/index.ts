@@ -33,11 +33,15 @@ export type {
 export { readIntents } from "./intent-json.ts";
 export { knownNode, nodeOf } from "./node-attributes.ts";
 export { ChangeRefused, FORCE_ADVICE, warningOf } from "./change-refused.ts";
-export { ATTEMPTS_MAX, detailsOf, enablesTwoNode, performChange } from "./perform.ts";
+export { ATTEMPTS_MAX, detailsOf, enablesTwoNode } from "./perform.ts";
+export { awaitMaintenance, isFailedWait, performChange } from "./perform-in-order.ts";
+export { deletionOf, deletionStep, stopsBefore, stopsFirst } from "./ordered-deletion.ts";
+export type { Deletion, DeletionStep } from "./ordered-deletion.ts";
+export type { LiveCluster } from "./live-cluster.ts";
 export type { ChangeDetails, ChangeHost, ChangeRequest, Finding, Performed } from "./perform.ts";
 export { applyIntents, edit, plan, replacementBy } from "./plan.ts";
 export type { Plan } from "./plan.ts";
-export type { Facts, Instance, Outcome } from "./planning.ts";
+export type { Facts, Instance, InstanceState, NodeFacts, Outcome } from "./planning.ts";
 export { promotedMonitorWarnings } from "./promoted-monitor.ts";
 export {
   constraintsAround,

@@ -13,6 +13,7 @@ type SentKind = Exclude<Intent["kind"], "define">;
 
 const text = plain("a string", (value) => typeof value === "string");
 const time = plain("ms since the Unix epoch, before the year 9999", isTime);
+const seconds = plain("a number of seconds", isTime);
 const flag = optional(plain("true or false", (value) => typeof value === "boolean"));
 const ids = list(text);
 const pairs = map(text);
@@ -72,7 +73,13 @@ const SHAPES: { readonly [Kind in SentKind]: Fields<Intent & { readonly kind: Ki
     style,
   },
   clone: { resource: text, clone, style },
-  delete: { ids, only: optional(oneOf("constraints")), style },
+  delete: {
+    ids,
+    only: optional(oneOf("constraints")),
+    style,
+    stops: flag,
+    waitSeconds: optional(seconds),
+  },
   group: { group: text, members: ids, position, style },
   ungroup: { group: text, members: ids, style },
   "add-operation": { resource: text, name: text, options: pairs, replaces: optional(text), style },

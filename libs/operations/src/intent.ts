@@ -137,6 +137,10 @@ export interface DeleteIntent {
   readonly ids: readonly string[];
   /** Refuses an id of anything else. */
   readonly only?: "constraints";
+  /** If false, running resources are deleted at once. They then stop in any order. */
+  readonly stops?: boolean;
+  /** How long to wait for running resources to stop. */
+  readonly waitSeconds?: number;
   /** As in pcs, members are deleted with their group or clone, and devices leave their levels. */
   readonly style?: "pcs";
 }

@@ -27,6 +27,7 @@ import { changedDefinitions } from "./advised-operations.ts";
 import { ChangeRefused, warningOf } from "./change-refused.ts";
 import { changesBetween } from "./describe-changes.ts";
 import type { Intent } from "./intent.ts";
+import type { LiveCluster } from "./live-cluster.ts";
 import { type Plan, edit, plan, replacementBy } from "./plan.ts";
 import type { Facts } from "./planning.ts";
 
@@ -58,10 +59,14 @@ export interface Prepared extends Plan {
 export interface Performed extends Prepared {
   /** The version after the change, or null if nothing was stored. */
   readonly version: CibVersion | null;
+  /** In a dry run, the operations that would stop resources before they are deleted. */
+  readonly stops?: readonly CibOperation[];
 }
 
 export interface ChangeHost {
-  /** Returns the CIB as the user may read it. `attempt` counts from 1. */
+  /** Absent for a CIB file, where nothing runs. */
+  readonly live?: LiveCluster | undefined;
+  /** Returns the CIB as the user may read it. After attempt 1, it must be the latest. */
   read(attempt: number): Promise<Cib>;
   factsOf(cib: Cib): Facts;
   /**
@@ -85,8 +90,15 @@ export interface ChangeDetails extends Pick<Plan, "pairs" | "moves" | "cleared">
 /** An attempt fails if another client modifies the CIB between the read and the write. */
 export const ATTEMPTS_MAX = 10;
 
-/** @throws Refusal, ChangeRefused, or the host's errors */
-export async function performChange(request: ChangeRequest, host: ChangeHost): Promise<Performed> {
+/**
+ * `beforeStoring` sees each attempt's plan, and may throw to prevent it.
+ * @throws Refusal, ChangeRefused, or the host's errors
+ */
+export async function performAtOnce(
+  request: ChangeRequest,
+  host: ChangeHost,
+  beforeStoring?: (prepared: Prepared) => Promise<void>,
+): Promise<Performed> {
   let last: Prepared | null = null;
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
     const before = await host.read(attempt);
@@ -95,6 +107,7 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
         request.refuses === "unchecked"
           ? prepareUnchecked(before, request, host)
           : (carriedOver(last, before) ?? (await prepareChecked(before, request, host)));
+      await beforeStoring?.(last);
       const version = request.dryRun ? null : await host.store(last.changes, last.transient);
       return { ...last, version };
     } catch (error) {

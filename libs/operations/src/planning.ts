@@ -10,15 +10,30 @@ export interface Instance {
   readonly runningOn: readonly string[];
 }
 
+/** The state of an instance, as the scheduler reads it. */
+export interface InstanceState extends Instance {
+  readonly agent: { readonly class: string };
+  readonly managed: boolean;
+  readonly blocked: boolean;
+  readonly disabled: boolean;
+  readonly maintenance?: true;
+}
+
+export interface NodeFacts {
+  readonly name: string;
+  readonly online: boolean;
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
 /** The inputs of a plan other than the configuration. */
 export interface Facts {
   readonly nowMs: number;
   /** Bounds the work of the plan, as the number of elements that its searches may visit. */
   readonly visitsMax?: number;
-  /** Reads the status section. Called only for moves, because it is costly. */
+  /** Reads the status section. Called only where needed, because it is costly. */
   state(): {
-    readonly resources: readonly Instance[];
-    readonly nodes: readonly { readonly name: string }[];
+    readonly resources: readonly InstanceState[];
+    readonly nodes: readonly NodeFacts[];
   };
 }
 

@@ -328,6 +328,10 @@ export class Engine {
     return names.filter((name) => this.#foreignContacts.isRecent(name, tickedAtMs));
   }
 
+  get dcWork(): Dc["work"] {
+    return this.#dc.work;
+  }
+
   /** True if the DC is executing a transition, according to the entries applied here. */
   get isInTransition(): boolean {
     return this.#isInTransition;

@@ -14,7 +14,13 @@ import { ROLES, TIME, oneOfAnyCase } from "./words.ts";
 
 export type Plan =
   /** Store the draft. Then wait for the cluster and run the next step, if there is one. */
-  | { readonly kind: "edit"; readonly next?: Step; readonly validatesAgents?: boolean }
+  | {
+      readonly kind: "edit";
+      readonly next?: Step;
+      readonly validatesAgents?: boolean;
+      /** The CIB that a later step will store. The user must have the right to do so. */
+      readonly goal?: XmlElement;
+    }
   /** Run one `quorate` command line. */
   | { readonly kind: "run"; readonly args: readonly string[]; readonly next?: Step }
   | { readonly kind: "print"; readonly lines: readonly string[]; readonly exit?: number }

@@ -1,7 +1,7 @@
 /** The facts that a pcs command needs besides the CIB. The caller supplies them. */
 import type { Result } from "@quorate/core";
 import type { XmlElement } from "@quorate/cib";
-import { type Instance } from "@quorate/operations";
+import type { InstanceState, NodeFacts } from "@quorate/operations";
 
 export interface PcsAgentParameter {
   readonly name: string;
@@ -30,13 +30,13 @@ export type PcsAgent =
   /** This machine has no agents of that kind at all, so it cannot judge the name. */
   | { readonly kind: "unchecked" };
 
-export interface PcsInstance extends Instance {
+export interface PcsInstance extends InstanceState {
   readonly id: string;
 }
 
 export interface PcsState {
   readonly resources: readonly PcsInstance[];
-  readonly nodes: readonly { readonly name: string }[];
+  readonly nodes: readonly NodeFacts[];
   readonly failCounts: readonly {
     readonly resource: string;
     readonly node: string;

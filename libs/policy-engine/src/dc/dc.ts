@@ -8,7 +8,7 @@
  * entry is applied. `#advance` runs after every input and calls the parts in view/, transition/ and
  * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
-import { CLUSTER_STOP_DOCUMENT, type Cib } from "@quorate/cib";
+import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork } from "@quorate/cib";
 import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
@@ -203,6 +203,15 @@ export class Dc {
     const { schedulerTrigger, executors, viewProposedAtMs } = this.#leading;
     const isDecided = schedulerTrigger.wanted === null || isClusterStopped(this.#replica);
     return isDecided && viewProposedAtMs === null && executors.isSettled;
+  }
+
+  /** Null unless this node is the DC, and has decided on every change that it has applied. */
+  get work(): DcWork | null {
+    if (this.#leading === null) return null;
+    if (!this.#leading.schedulerTrigger.isIdle && !isClusterStopped(this.#replica)) return null;
+    const resources = this.#transitions.busyResources;
+    const isIdle = resources.length === 0 && this.#activity(this.#leading) === "idle";
+    return { version: this.#replica.cib.version, resources, isIdle };
   }
 
   tick(time: Time, isInIdleMode: boolean): void {

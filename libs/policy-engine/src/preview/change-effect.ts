@@ -17,6 +17,8 @@ export interface ChangeEffect {
 }
 
 export interface PlannedChange {
+  /** The operations that stop resources before `changes` delete them. */
+  readonly stops?: readonly CibOperation[];
   readonly changes: readonly CibOperation[];
   /** The transient attributes that are removed. */
   readonly transient: readonly { readonly node: string; readonly name: string }[];
@@ -25,7 +27,7 @@ export interface PlannedChange {
 /** Returns null if no node is online, as in a CIB file that no cluster has used yet. */
 export function predictEffect(cib: Cib, nowMs: number, change: PlannedChange): ChangeEffect | null {
   if (!readState(cib, nowMs).nodes.some(({ online }) => online)) return null;
-  const simulated = simulatedReplica(cib, nowMs);
+  const simulated = simulatedReplica(cib, nowMs, change.stops);
   for (const operation of change.changes)
     simulated.apply((header) => ({ kind: "cib", ...header, by: "preview", operation }));
   for (const setting of change.transient)

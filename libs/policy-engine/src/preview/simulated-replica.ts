@@ -1,5 +1,12 @@
 /** Applies commands to a copy of the state machine, and simulates their transitions. Pure. */
-import { type Cib, makeCib, withAttribute } from "@quorate/cib";
+import {
+  type Cib,
+  type CibOperation,
+  child,
+  makeCib,
+  withAttribute,
+  withSection,
+} from "@quorate/cib";
 import { QuorateError, type QuorateErrorCode } from "@quorate/core";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
 import {
@@ -34,7 +41,12 @@ interface CommandHeader {
   readonly requestId: string;
 }
 
-export function simulatedReplica(start: Cib, nowMs: number): SimulatedReplica {
+/** `stops` disable resources that are about to be deleted. They take effect before any command. */
+export function simulatedReplica(
+  start: Cib,
+  nowMs: number,
+  stops: readonly CibOperation[] = [],
+): SimulatedReplica {
   const replica = replicaOf(start, nowMs);
   const decisions: Decision[] = [];
   let index = 0;
@@ -56,6 +68,20 @@ export function simulatedReplica(start: Cib, nowMs: number): SimulatedReplica {
     decisions.push({ ...decision, fencing });
     replica.cib = simulateGraph(replica.cib, decision, nowMs).after;
   };
+  if (stops.length > 0) {
+    const { root } = replica.cib;
+    for (const operation of stops)
+      apply((header) => ({ kind: "cib", ...header, by: "preview", operation }));
+    settle();
+    // Dependents are blocked only until the deletion
+    const stop = decisions.pop()!;
+    decisions.push({
+      ...stop,
+      actions: stop.actions.filter(({ task, blocked }) => !blocked || task === "Stop"),
+    });
+    // The deletion was planned for the original version
+    replica.cib = makeCib(withSection(root, child(replica.cib.root, "status")!));
+  }
   return { replica, decisions, apply, settle };
 }
 

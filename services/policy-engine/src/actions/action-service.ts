@@ -1,7 +1,7 @@
 /**
  * ActionService: previews an action, and performs it only if a new preview gives the same result.
  * The configuration is submitted as a whole with its version, so that the log itself rejects it
- * after a concurrent change.
+ * after a concurrent change. Only a deletion is planned again, when its resources have stopped.
  */
 import { isRestricted } from "@quorate/access";
 import {
@@ -13,7 +13,14 @@ import {
   epochText,
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
-import { performChange, replacementBy } from "@quorate/operations";
+import {
+  type ChangeRequest,
+  awaitMaintenance,
+  performChange,
+  replacementBy,
+  stopsBefore,
+  stopsFirst,
+} from "@quorate/operations";
 import { type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type ActionProto,
@@ -52,6 +59,7 @@ interface Preview extends Prediction {
   readonly changes: readonly ConfigChange[];
   readonly operation: CibOperation | null;
   readonly statuses: readonly StatusChange[];
+  readonly request: ChangeRequest | undefined;
 }
 
 interface Plan {
@@ -59,6 +67,7 @@ interface Plan {
   readonly document: XmlElement;
   readonly statuses?: readonly StatusChange[];
   readonly warnings?: readonly string[];
+  readonly request?: ChangeRequest;
 }
 
 const PROBE_WARNING =
@@ -86,7 +95,12 @@ export function createActionService(parts: ActionParts): RpcService {
     const request = { ...requestOf(action, clock.wallMs()), dryRun: true };
     const planned = await performChange(request, { ...host, read: async () => cib });
     const warnings = planned.issues.map(({ message }) => message);
-    return { document: planned.root, statuses: transientRemovals(planned.transient), warnings };
+    return {
+      document: planned.root,
+      statuses: transientRemovals(planned.transient),
+      warnings,
+      request,
+    };
   }
 
   async function preview(
@@ -97,7 +111,7 @@ export function createActionService(parts: ActionParts): RpcService {
     const { caller } = host;
     const real = await host.latest();
     const cib = isRestricted(real, caller) ? await host.readable(real) : real;
-    const { document, statuses = [], warnings = [] } = await planAction(action, cib, host);
+    const { document, statuses = [], warnings = [], request } = await planAction(action, cib, host);
     const [from, to] = [child(cib.root, "configuration")!, child(document, "configuration")!];
     const { changes } = await compareConfigurations({ from, to }, agentSecrets);
     const operation = changes.length === 0 ? null : replacementBy(document);
@@ -109,7 +123,12 @@ export function createActionService(parts: ActionParts): RpcService {
     // If the caller replaces a secret that they may not read, a prediction from the real CIB would
     // reveal whether they have guessed it
     const isGuess = cib !== real && changes.some(({ isMasked }) => isMasked);
-    const job = { operation: isGuess ? operation : admitted, statuses, checksReadiness };
+    const stops = stopsBefore(
+      request?.intents ?? [],
+      { before: cib.root, after: document },
+      host.factsOf(cib),
+    );
+    const job = { stops, operation: isGuess ? operation : admitted, statuses, checksReadiness };
     const predicted = await analyst.run("predict", isGuess ? cib : real, job);
     const [status] = statuses;
     // A confirmation applies to one loss of the node, not to a later one
@@ -125,6 +144,7 @@ export function createActionService(parts: ActionParts): RpcService {
       ],
       changes,
       operation,
+      request,
       statuses,
       steps: predicted.steps,
       warnings: [...warnings, ...caveats, ...predicted.warnings],
@@ -142,12 +162,22 @@ export function createActionService(parts: ActionParts): RpcService {
       const { action, by } = request;
       const host = nodeHost(parts, call, by);
       const options = { host, checksReadiness: false };
-      const { basis, operation, statuses } = await inTurn(() => preview(action, options));
+      const {
+        basis,
+        operation,
+        statuses,
+        request: change,
+      } = await inTurn(() => preview(action, options));
       requireFresh(request.fingerprint, basis, clock.wallMs());
+      if (change?.intents.some(stopsFirst) === true) {
+        await performChange({ ...change, dryRun: false }, host);
+        return { version: cibVersionToProto(replica.cib.version) };
+      }
       if (operation !== null) await host.store([operation], []);
       const atMs = clock.wallMs();
       for (const status of statuses)
         await requests.submit((requestId) => statusCommand(status, { atMs, requestId, by }));
+      await awaitMaintenance(change?.intents ?? [], host);
       return { version: cibVersionToProto(replica.cib.version) };
     }, log),
     perform: rpcHandler(

@@ -1,4 +1,5 @@
 /** Lets `performChange` read, validate and store on this node, with the rights of one caller. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Caller, isRestricted, readableCib, seesSecrets } from "@quorate/access";
 import {
   type Advice,
@@ -14,7 +15,7 @@ import {
   serializeXml,
 } from "@quorate/cib";
 import { QuorateError, SECRET_MASK } from "@quorate/core";
-import type { ChangeHost } from "@quorate/operations";
+import type { ChangeHost, LiveCluster } from "@quorate/operations";
 import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
 import type { QuorateConfig } from "@quorate/runtime";
 import { type ClusterState, readState } from "@quorate/scheduler";
@@ -31,6 +32,7 @@ import { authorizeStatusChange, statusCommand, transientRemovals } from "./statu
 export interface HostParts extends CibChangerParts {
   readonly config: Pick<QuorateConfig, "node" | "paths">;
   readonly reviewer: Pick<Analyst, "run">;
+  readonly dcWork: LiveCluster["work"];
   /** Identifies the caller. If absent, every caller may change everything. */
   readonly callerOf?: CallerOf;
 }
@@ -85,6 +87,16 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
 
   const host: NodeHost = {
     caller,
+    live: {
+      work: parts.dcWork,
+      authorize,
+      nowMs: () => clock.nowMs(),
+      async pause(ms) {
+        await sleep(ms, undefined, { ref: false });
+        if ("cancelled" in call && call.cancelled === true)
+          throw new QuorateError("QUORATE_DISCONNECTED", "the caller has stopped waiting");
+      },
+    },
     async latest() {
       await requests.ask((requestId) => ({ kind: "read", requestId }));
       return withoutPrivateAttributes(replica.cib);

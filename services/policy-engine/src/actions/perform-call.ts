@@ -55,9 +55,9 @@ export async function perform(
 async function predict(
   { analyst }: PerformParts,
   host: NodeHost,
-  { before, changes, transient }: Performed,
+  { before, changes, transient, stops = [] }: Performed,
 ): Promise<ChangeEffect | null> {
   if (changes.length + transient.length === 0) return null;
   await host.check({ changes, transient });
-  return analyst.run("effect", before, { changes, transient });
+  return analyst.run("effect", before, { changes, transient, stops });
 }

@@ -9,12 +9,14 @@ import {
   InspectServiceService,
   PreflightServiceService,
   type ResourceLogRequestProto,
+  dcWorkToProto,
   readinessToProto,
 } from "@quorate/wire";
 import { type CheckReadiness, createObserverLimit } from "../analysis/check-readiness.ts";
 import type { NodeQueries } from "../bus/node-queries.ts";
 import { statusFor } from "../status/redact-status-secrets.ts";
 import { agentCalls } from "./agent-calls.ts";
+import { askDcWork } from "./dc-work.ts";
 import { resourceLog } from "./resource-log.ts";
 import { createStatusWatch } from "./watch-status.ts";
 import { type WhatIfParts, whatIfCalls } from "./what-if-calls.ts";
@@ -58,6 +60,7 @@ export function createInspectService(parts: InspectServiceParts): RpcService {
         readinessToProto(await checkReadiness({ thorough: !quick && mayCheckAnew(call) })),
       log,
     ),
+    dcWork: rpcHandler(async () => dcWorkToProto(await askDcWork(parts)), log),
     resourceLog: rpcHandler(
       (request: ResourceLogRequestProto) => resourceLog({ replica, queries }, request),
       log,

@@ -41,6 +41,7 @@ import { type Analyst, createReviewer } from "../analysis/analyst.ts";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createUserService } from "../calls/user-service.ts";
 import { createActionService } from "../actions/action-service.ts";
+import { askDcWork } from "../inspect/dc-work.ts";
 import { createDrillService } from "../rolling/drill-service.ts";
 import { createRollingService } from "../rolling/rolling-service.ts";
 import { createLoginStore } from "../sessions/login-store.ts";
@@ -74,6 +75,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const agentSecrets = createAgentSecrets(config, runProcess);
   const reviewer = createReviewer(clock);
   shutdown.on("validation", () => reviewer.close());
+  const dcWork = (): ReturnType<typeof askDcWork> => askDcWork({ engine, queries });
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
     const changing = { config, engine, requests, disk, clock, agentSecrets, log, ...who };
@@ -88,8 +90,8 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     return [
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
-      createOperateService({ ...changing, reviewer }),
-      createActionService({ ...changing, analyst, reviewer }),
+      createOperateService({ ...changing, reviewer, dcWork }),
+      createActionService({ ...changing, analyst, reviewer, dcWork }),
       createHistoryService(changing),
       createDrillService({ ...changing, analyst }),
       createRollingService({ ...changing, queries, analyst, checkReadiness }),

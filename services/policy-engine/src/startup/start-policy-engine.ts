@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { EngineInput, Engine } from "@quorate/policy-engine";
 import { busSubjects } from "@quorate/core";
 import { type Bus, createReadiness, every } from "@quorate/runtime";
+import { dcWorkToProto } from "@quorate/wire";
 import { createAnalyst } from "../analysis/analyst.ts";
 import { createReadinessCheck } from "../analysis/check-readiness.ts";
 import { openDecisionStore } from "../store/decision-store.ts";
@@ -109,6 +110,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     answerLocally: async ({ $case, value }) => {
       if ($case === "operations")
         return { $case, value: await localServices.listOperations(value) };
+      if ($case === "dcWork") return { $case, value: dcWorkToProto(engine.dcWork) };
       if ($case === "rebootCheck") return { $case, value: await machineTasks.whyUnfit(value) };
       const facts = await nodeChecks.facts({ isFresh: value.thorough });
       return { $case, value: missingPartsOf(facts, value.needs) };

@@ -217,7 +217,7 @@ const INTENTS: readonly ((prng: Prng) => Forms)[] = [
     const resource = pick(prng, PRIMITIVES);
     return {
       native: `resource delete ${resource}`,
-      foreign: [`pcs resource delete ${resource} --no-stop`, `crm configure delete ${resource}`],
+      foreign: [`pcs resource delete ${resource}`, `crm configure delete ${resource}`],
       ...sent({ kind: "delete", ids: [resource] }),
     };
   },

@@ -1,8 +1,11 @@
 /** Lets the command plan and validate a change itself, and store it with the basic CIB calls. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { askAgents, reviewChange } from "@quorate/agent-discovery";
 import {
   type Cib,
   type CibVersion,
+  type DcWork,
+  UNREPORTED_WORK,
   type XmlElement,
   attribute,
   configuredNodes,
@@ -14,6 +17,7 @@ import {
   type ChangeHost,
   type Facts,
   type Intent,
+  type LiveCluster,
   type Plan,
   edit,
   orRefusal,
@@ -23,6 +27,7 @@ import {
 import { readState } from "@quorate/scheduler";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { Target } from "./cib-target.ts";
+import { hasNode } from "./planned-by-command.ts";
 
 /** With `validates`, the agents of a running cluster validate the parameters that have changed. */
 export function localHost(
@@ -33,6 +38,7 @@ export function localHost(
   const { environment } = cli;
   const isLive = file === null;
   return {
+    live: hasNode(client) ? liveCluster(client) : undefined,
     read: (attempt) => fetchCib(client, { latest: attempt > 1 && isLive }),
     factsOf: (cib) => factsOf(cli, cib),
     advise: async (definitions) => (await askAgents(environment, definitions)).advice,
@@ -98,6 +104,24 @@ export async function refuseIfForbidden(client: QuorateClient, root: XmlElement)
 
 export function failureOf({ code, message }: QuorateError): CommandFailure {
   return new CommandFailure(exitOfCode(code), message, code);
+}
+
+/** An older node has no answer, and a user who may read only a part of the CIB gets none. */
+export function dcWorkOf(client: QuorateClient): Promise<DcWork | null> {
+  return client.dcWork().catch((error: unknown) => {
+    const isForbidden = isQuorateError(error) && error.code === "QUORATE_FORBIDDEN";
+    if (isUnknownCall(error) || isForbidden) return UNREPORTED_WORK;
+    throw error;
+  });
+}
+
+function liveCluster(client: QuorateClient): LiveCluster {
+  return {
+    work: () => dcWorkOf(client),
+    authorize: ({ changes }) => checkChanges(client, { operations: changes, calls: [] }),
+    nowMs: () => performance.now(),
+    pause: (ms) => sleep(ms),
+  };
 }
 
 function factsOf({ environment }: Cli, cib: Cib): Facts {

@@ -13,6 +13,7 @@ import {
   type Intent,
   Refusal,
   detailsOf,
+  isFailedWait,
   performChange,
   warningOf,
 } from "@quorate/operations";
@@ -64,7 +65,8 @@ export async function perform(
     const onNode = hasText ? null : await askNode(cli, target, request);
     return onNode ?? (await performHere(cli, target, { ...request, validates: !hasText }));
   } catch (error) {
-    if (error instanceof Refusal) throw failureOf(error);
+    if (error instanceof Refusal || (isQuorateError(error) && isFailedWait(error)))
+      throw failureOf(error);
     if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;
     throw new CommandFailure(EXIT.error, error.message);
   }

@@ -5,3 +5,8 @@ import { BEYOND_THIS_NODE } from "@quorate/operations";
 export function plannedByCommand(): Promise<never> {
   return Promise.reject(new QuorateError("QUORATE_USAGE", `${BEYOND_THIS_NODE} anything`));
 }
+
+/** False for a CIB file and for a dry run, where no agent runs and waiting changes nothing. */
+export function hasNode(client: { readonly perform: unknown }): boolean {
+  return client.perform !== plannedByCommand;
+}

@@ -1,8 +1,8 @@
 /** `pcs resource delete` and `pcs stonith delete`. */
-import { metaIntent, pairsIn, refuse } from "@quorate/operations";
+import { edit, metaIntent, pairsIn, refuse } from "@quorate/operations";
 import { agentNameOf } from "../agents.ts";
 import type { Call, Commands, Plan } from "../call.ts";
-import { expectStopped, runningOn, subjectOf } from "../resources.ts";
+import { expectStopped, subjectOf } from "../resources.ts";
 import { refuseRepeated } from "../words.ts";
 
 export const DELETE_COMMANDS: Commands = {
@@ -26,10 +26,12 @@ function stopAndDelete(call: Call): Plan {
       refuse("unsafe", `${primitive.id} is a remote node; use \`quorate configure delete\``);
   }
   const mustStop = call.world.isLive && !call.has("--force") && !call.has("--no-stop");
-  if (!mustStop || call.words.every((id) => runningOn(call, id).length === 0)) return remove(call);
+  if (!mustStop) return remove(call);
+  // A resource that seems stopped may be starting
   call.apply(metaIntent(call.words, ["target-role", "Stopped"]));
   return {
     kind: "edit",
+    goal: edit(call.root, [{ kind: "delete", ids: call.words, style: "pcs" }], call.facts).root,
     next(later) {
       expectStopped(later, later.words);
       return remove(later);

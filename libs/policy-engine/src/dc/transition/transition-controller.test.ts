@@ -80,14 +80,17 @@ test("a cancellation that is committed after its transition causes a new decisio
 test.each([
   { maintenance: true, decisions: 1 },
   { maintenance: false, decisions: 0 },
+  { maintenance: false, ofNode: true, decisions: 1 },
 ])(
   "a leftover monitor causes $decisions decisions if maintenance-mode is $maintenance",
-  ({ maintenance, decisions }) => {
+  ({ maintenance, ofNode = false, decisions }) => {
     const option = `<nvpair id="m" name="maintenance-mode" value="${maintenance}"/>`;
     const parsed = parseCib(
       `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
       <crm_config><cluster_property_set id="o">${option}</cluster_property_set></crm_config>
-      <nodes/><resources/><constraints/></configuration><status/></cib>`,
+      <nodes><node id="a" uname="a"><instance_attributes id="n">
+      <nvpair id="nm" name="maintenance" value="${ofNode}"/></instance_attributes></node></nodes>
+      <resources/><constraints/></configuration><status/></cib>`,
     );
     if (!parsed.ok) throw new Error("the test CIB is invalid");
     const wanted: string[] = [];
@@ -102,7 +105,9 @@ test.each([
     const operation = { resource: "r", task: "monitor", intervalMs: 1_000, targetRc: 0, meta: {} };
     const result = { operation, status: "done", rc: 0, exitReason: "" } as OperationResult;
     transitions.onFound("a", [result.operation]);
+    expect(transitions.busyResources).toEqual(["r"]);
     transitions.onResult("a", result, TIME);
+    expect(transitions.busyResources).toEqual([]);
     expect(wanted).toHaveLength(decisions);
   },
 );

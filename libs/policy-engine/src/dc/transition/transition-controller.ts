@@ -2,7 +2,7 @@
  * Owns the current transition, the operations still running from earlier transitions, and the
  * fencings. A new transition does not wait for those earlier operations: see adopt-running-operations.ts.
  */
-import { type Cib, clusterValue } from "@quorate/cib";
+import type { Cib } from "@quorate/cib";
 import type { Authority, NodeName, SessionId, Time } from "@quorate/core";
 import {
   CANCELLED_BY_DC,
@@ -13,7 +13,7 @@ import {
 } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { Action, Graph } from "@quorate/transition";
-import type { Command, Replica } from "@quorate/replica";
+import { type Command, type Replica, configuredId, resourceIndex } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import { clearedFailure } from "./cleared-failure.ts";
 import type { CommandBody } from "./executor-link.ts";
@@ -21,6 +21,7 @@ import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { schedulerInput } from "../../state-queries/scheduler-input.ts";
+import { mayBeInMaintenance } from "../../state-queries/maintenance.ts";
 import { devicesBefore } from "../fencing/implied-unfencing.ts";
 import { ReadingWait } from "../fencing/reading-wait.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
@@ -98,6 +99,8 @@ export class TransitionController {
   /** The CIB from which the last decision was made. */
   #planned: Cib;
   #transition = 0;
+  /** The top-level resources whose actions in the last decision were held back. */
+  #held: Reconciled["held"] = new Set();
 
   constructor(options: TransitionControllerOptions) {
     this.#options = options;
@@ -147,6 +150,16 @@ export class TransitionController {
     return !isRunning && this.#leftover.length === 0 && this.#fencing.idle;
   }
 
+  /** The configured ids of the resources that have a running, planned or postponed action. */
+  get busyResources(): readonly string[] {
+    const open = this.#leftover.map(({ operation }) => operation.resource);
+    const planned = (this.#run?.unfinished ?? []).flatMap(({ resource }) => resource ?? []);
+    const held = [...resourceIndex(this.#options.replica).topOf].flatMap(([id, top]) =>
+      this.#held.has(top) ? [id] : [],
+    );
+    return [...new Set([...open, ...planned, ...held].map(configuredId))];
+  }
+
   /** Call when this node stops being the DC. */
   abandon(): void {
     this.#run = null;
@@ -154,6 +167,7 @@ export class TransitionController {
     this.#ended = [];
     this.#asked = false;
     this.#transition = 0;
+    this.#held = new Set();
     this.#fencing.abandon();
     this.#unfencing.abandon();
     this.#fenceDelays.forget();
@@ -196,6 +210,7 @@ export class TransitionController {
     });
     if ("outdatedBy" in plan) return ports.want(`${textOf(plan.outdatedBy.operation)} ended`);
     const { graph } = plan;
+    this.#held = plan.held;
     if (!graph.actions.some(({ kind }) => kind !== "pseudo")) return;
     this.#leftover = plan.left;
     this.#transition = this.nextTransition;
@@ -287,7 +302,7 @@ export class TransitionController {
     }
     if (one === null) return want(`${what} returned a late result`);
     // The scheduler cancels monitors in maintenance mode, but only those that have a result
-    if (one.operation.intervalMs > 0 && clusterValue(replica.cib, "maintenance-mode"))
+    if (one.operation.intervalMs > 0 && mayBeInMaintenance(replica.cib, node))
       return want(`${what} began in maintenance mode`);
     if (!decidesState(one.operation)) return;
     if (this.#asked && result.status !== "cancelled") this.#ended.push(one);

@@ -82,6 +82,11 @@ export class TransitionRun {
     return this.#walk.hasBegun(id);
   }
 
+  /** The actions that are in flight, or still to come. */
+  get unfinished(): readonly Action[] {
+    return [...this.#walk.inFlight(), ...this.graph.actions.filter(({ id }) => !this.hasBegun(id))];
+  }
+
   /** Operations that were sent to executors and have no result yet. */
   get open(): readonly OpenOperation[] {
     return this.#walk.inFlight().flatMap((action) => {

@@ -3,7 +3,7 @@
  * XML.
  */
 import type { AgentClass } from "@quorate/agent-discovery";
-import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, parseSeconds } from "@quorate/cli";
 import { type CreateIntent, updateIntents } from "@quorate/operations";
 import type { Command } from "commander";
 import { addTypedChange } from "./typed-change.ts";
@@ -109,8 +109,22 @@ export function addUpdateCommands(resource: Command, cli: Cli): void {
   });
   const remove = resource
     .command("delete <resource...>")
-    .description("delete resources, groups or clones, and their constraints");
-  addTypedChange(cli, remove, (ids: readonly string[]) => [{ kind: "delete", ids }]);
+    .description("stop resources in order, then delete them and their constraints")
+    .option(
+      "--wait <seconds>",
+      "how long to wait for the stop; after that, or if interrupted, they stay disabled",
+      parseSeconds,
+      600,
+    )
+    .option("--no-stop", "delete at once; running resources then stop in any order");
+  // An older node refuses these fields, and the command then stops the resources by itself
+  addTypedChange(
+    cli,
+    remove,
+    (ids: readonly string[], options: { stop: boolean; wait: number }) => [
+      { kind: "delete", ids, stops: options.stop, waitSeconds: options.wait },
+    ],
+  );
 }
 
 /** Adds the `clone` or `promotable` subcommand. `clone` is also a top-level command. */

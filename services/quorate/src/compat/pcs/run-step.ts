@@ -58,6 +58,7 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
       cli.print("No changes needed");
       return plan;
     }
+    if (plan.goal !== undefined) await refuseIfForbidden(target.client, plan.goal);
     // The checks are slow. Repeating them would lose the race against a busy cluster every time
     if (checked === null || !equalElements(checked, configurationOf(root))) {
       const severity = input.line.options.has("--force") ? "warning" : "error";

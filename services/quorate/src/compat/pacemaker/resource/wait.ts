@@ -5,10 +5,11 @@ import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import type { ResourceStatus } from "@quorate/client";
 import { schedule } from "@quorate/scheduler";
 import type { ResourceGiven } from "./parsed-flags.ts";
+import { dcWorkOf } from "../../../targets/local-host.ts";
 import type { ToolContext } from "../tool.ts";
 
 const TIMEOUT_MS = 60 * 60_000;
-const PAUSE_MS = 2_000;
+const PAUSE_MS = 1_000;
 
 export async function waitUntilSettled(
   given: ResourceGiven,
@@ -37,12 +38,15 @@ const LISTED_MAX = 5;
 /** Lists the actions that are in progress or that the scheduler would run next. */
 async function tasksLeft({ cli, cibFile }: ToolContext): Promise<string[]> {
   const client = await cli.client();
+  const work = cibFile === null ? await dcWorkOf(client) : null;
   const { graph } = schedule(await fetchCib(client), cli.environment.wallMs(), "acted");
   const planned = graph.actions.filter(({ kind }) => kind !== "pseudo").map(({ key }) => key);
   if (cibFile !== null) return planned;
   const { pendingFencing, resources } = await client.status();
   const fencing = pendingFencing.map(({ action, target }) => `${action} of ${target}`);
-  return [...fencing, ...resources.flatMap(pendingOf), ...planned];
+  const shown = [...fencing, ...resources.flatMap(pendingOf), ...planned];
+  // Only the DC knows of an operation that has just begun
+  return shown.length > 0 ? shown : [...(work?.resources ?? ["the DC's decision"])];
 }
 
 function pendingOf({ id, pendingTask, children }: ResourceStatus): string[] {

@@ -1,0 +1,181 @@
+/** Adds the waits of a running cluster to a change: before a deletion, and after maintenance begins. */
+import type { Cib } from "@quorate/cib";
+import { type Issue, QuorateError, isQuorateError, stopWaitSeconds } from "@quorate/core";
+import { warningOf } from "./change-refused.ts";
+import type { Intent } from "./intent.ts";
+import { type LiveCluster, type Observation, pollLive } from "./live-cluster.ts";
+import { asksForMaintenance, maintenanceProgress } from "./maintenance.ts";
+import {
+  type Deletion,
+  deletionOf,
+  deletionStep,
+  stopsBefore,
+  stopsFirst,
+} from "./ordered-deletion.ts";
+import {
+  type ChangeHost,
+  type ChangeRequest,
+  type Performed,
+  type Prepared,
+  performAtOnce,
+} from "./perform.ts";
+import type { WrittenPair } from "./planning.ts";
+import { undoIntents } from "./set-attributes.ts";
+
+type LiveHost = ChangeHost & { readonly live: LiveCluster };
+
+/** Clients of every version wait 15 s for the answer to a routine change. */
+const MAINTENANCE_SECONDS = 10;
+/** Only the command performs statements, so no call's timeout limits their wait. */
+const STATEMENT_SECONDS = 600;
+/** The attempt for which a host reads the latest CIB. */
+const LATEST = 2;
+
+const NOT_DELETED = "nothing was deleted";
+const MAINTENANCE_SET = "maintenance is set";
+
+/** Cancels an attempt to delete resources that may be active. */
+class NotStopped extends Error {
+  readonly deletion: Deletion;
+
+  constructor(deletion: Deletion) {
+    super("resources must stop first");
+    this.deletion = deletion;
+  }
+}
+
+/** @throws Refusal, ChangeRefused, QUORATE_TIMEOUT, QUORATE_UNSAFE, or the host's errors */
+export async function performChange(request: ChangeRequest, host: ChangeHost): Promise<Performed> {
+  const { live } = host;
+  if (live === undefined) return performAtOnce(request, host);
+  if (request.dryRun) {
+    const tried = await performAtOnce(request, host);
+    const change = { before: tried.before.root, after: tried.root };
+    return { ...tried, stops: stopsBefore(request.intents, change, host.factsOf(tried.before)) };
+  }
+  const done = await (request.intents.some(stopsFirst)
+    ? stopAndDelete(request, { ...host, live })
+    : performAtOnce(request, host));
+  return { ...done, issues: [...done.issues, ...(await awaitMaintenance(request.intents, host))] };
+}
+
+/** True if the error reports a wait of this file. Its message has the outcome and the advice. */
+export function isFailedWait({ message }: QuorateError): boolean {
+  return message.startsWith(NOT_DELETED) || message.startsWith(MAINTENANCE_SET);
+}
+
+/**
+ * If the stored intents begin maintenance, waits until the monitors are cancelled. Returns warnings.
+ * @throws QuorateError QUORATE_TIMEOUT
+ */
+export async function awaitMaintenance(
+  intents: readonly Intent[],
+  host: ChangeHost,
+): Promise<readonly Issue[]> {
+  const { live } = host;
+  if (live === undefined || !intents.some(asksForMaintenance)) return [];
+  let monitored: readonly string[] = ["resources"];
+  const isDone = await pollLive(live, live.nowMs() + MAINTENANCE_SECONDS * 1_000, async () => {
+    const progress = maintenanceProgress(await observe({ ...host, live }));
+    ({ monitored } = progress);
+    return monitored.length === 0 && progress.isQuiet;
+  });
+  if (isDone) return [];
+  const late = `${MAINTENANCE_SET}, but after ${MAINTENANCE_SECONDS} s`;
+  const advice = "Repeat the request before you touch the resources";
+  if (monitored.length === 0)
+    return [warningOf(`${late} an action may still be running. ${advice}`)];
+  const more = monitored.length > 1 ? ` and ${monitored.length - 1} more` : "";
+  throw new QuorateError(
+    "QUORATE_TIMEOUT",
+    `${late} ${monitored[0]}${more} may still be monitored. ${advice}`,
+  );
+}
+
+async function stopAndDelete(request: ChangeRequest, host: LiveHost): Promise<Performed> {
+  // The first attempt validates the change, so that a mistake leaves nothing disabled
+  const first = await deleteIfStopped(request, host, null);
+  if (!(first instanceof NotStopped)) return first;
+  const { deletion } = first;
+  const seconds = Math.max(...request.intents.filter(stopsFirst).map(secondsOf));
+  const written: WrittenPair[] = [];
+  let hasDisabled = false;
+  let why = "the cluster does not answer";
+  const hasStopped = async (): Promise<boolean> => {
+    const step = deletionStep(deletion, { ...(await observe(host)), hasDisabled });
+    if (step.kind === "delete") return true;
+    if (step.kind === "refuse") throw notDeleted("QUORATE_UNSAFE", step.why, deletion);
+    if (step.kind === "disable") {
+      const routine = { intents: step.intents, refuses: "unchecked", dryRun: false } as const;
+      written.push(...(await performAtOnce(routine, host)).pairs);
+      hasDisabled = true;
+      return hasStopped();
+    }
+    // A resource that was disabled from the start must not be disabled again after an enable
+    hasDisabled = true;
+    ({ why } = step);
+    return false;
+  };
+  const endMs = host.live.nowMs() + seconds * 1_000;
+  while (await pollLive(host.live, endMs, hasStopped)) {
+    // The members of a deleted clone remain, and start again
+    const intents = [...undoIntents(written), ...request.intents];
+    const done = await deleteIfStopped({ ...request, intents }, host, {
+      deletion,
+      hasDisabled,
+    }).catch((error: unknown) => {
+      if (isQuorateError(error) && error.code === "QUORATE_CIB_STALE") return first;
+      throw error;
+    });
+    if (!(done instanceof NotStopped)) return done;
+    if ([...done.deletion.keys()].some((id) => !deletion.has(id)))
+      throw notDeleted("QUORATE_UNSAFE", "more resources would have to stop now", deletion);
+    why = "other clients keep modifying the CIB";
+    if (host.live.nowMs() >= endMs) break;
+  }
+  throw notDeleted("QUORATE_TIMEOUT", `after ${seconds} s, ${why}`, deletion);
+}
+
+/** Judges the very CIB that the change replaces, so a concurrent enable or cleanup is never missed. */
+async function deleteIfStopped(
+  request: ChangeRequest,
+  host: LiveHost,
+  earlier: { readonly deletion: Deletion; readonly hasDisabled: boolean } | null,
+): Promise<Performed | NotStopped> {
+  const requireStopped = async (prepared: Prepared): Promise<void> => {
+    const { before, root } = prepared;
+    const found = deletionOf(before.root, root, host.factsOf(before));
+    const deletion = new Map([...(found ?? []), ...(earlier?.deletion ?? [])]);
+    if (deletion.size === 0) return;
+    const seen = { ...(await observe(host, before)), hasDisabled: earlier?.hasDisabled ?? false };
+    if (deletionStep(deletion, seen).kind === "delete") return;
+    await host.live.authorize(prepared);
+    throw new NotStopped(deletion);
+  };
+  return performAtOnce(request, host, requireStopped).catch((error: unknown) => {
+    if (error instanceof NotStopped) return error;
+    throw error;
+  });
+}
+
+async function observe(host: LiveHost, given?: Cib): Promise<Observation> {
+  const cib = given ?? (await host.read(LATEST));
+  return { cib, facts: host.factsOf(cib), work: await host.live.work() };
+}
+
+function secondsOf(intent: Intent): number {
+  return stopWaitSeconds(intent.kind === "delete" ? intent.waitSeconds : STATEMENT_SECONDS);
+}
+
+function notDeleted(
+  code: "QUORATE_UNSAFE" | "QUORATE_TIMEOUT",
+  why: string,
+  deletion: Deletion,
+): QuorateError {
+  return new QuorateError(
+    code,
+    `${NOT_DELETED}: ${why}. Disabled for the deletion: ${[...deletion.keys()].join(", ")}. ` +
+      "Delete again to continue, or undo that with `quorate resource enable`. " +
+      "`quorate resource delete --no-stop` does not wait",
+  );
+}

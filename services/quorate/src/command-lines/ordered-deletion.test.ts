@@ -1,0 +1,114 @@
+import { findResource, serializeCib } from "@quorate/cib";
+import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
+import { metaIntent } from "@quorate/operations";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+
+const by = "test";
+const SITE = `primitive disk ocf:test:Service
+  primitive db ocf:test:Service op monitor interval=10s
+  order first Mandatory: disk db
+  location a disk 100: oak
+  location b db 100: oak`;
+const intents = [{ kind: "delete", ids: ["disk"] }];
+const IN_ORDER = [/stop disk/, /stop db/, /start db/].map((one) => expect.stringMatching(one));
+let cluster: SimulatedCluster;
+
+beforeAll(async () => void (cluster = await startSimulatedCluster()));
+afterAll(() => cluster.stop());
+beforeEach(() => {
+  Object.assign(cluster, { isOld: false, role: "administrator", busyWith: () => [] });
+  cluster.load(SITE);
+});
+
+const exists = (id: string): boolean => findResource(cluster.cib().root, id) !== null;
+const isAnyDisabled = (): boolean => serializeCib(cluster.cib()).includes('value="Stopped"');
+
+async function done(line: string): Promise<string> {
+  const { code, text } = await cluster.run(line);
+  expect({ code, text }).toMatchObject({ code: 0 });
+  return text;
+}
+
+async function throughConsole(): Promise<void> {
+  const action = { kind: "intents", intents } as const;
+  const { fingerprint, steps } = await cluster.client.previewAction(action);
+  expect(steps.map(({ text }) => text)).toEqual(IN_ORDER);
+  await cluster.client.applyAction({ action, fingerprint, by });
+}
+
+test.each([
+  { name: "the command", act: () => done("resource delete disk") },
+  { name: "the command on an older node", act: () => done("resource delete disk"), isOld: true },
+  { name: "crmsh", act: () => done("crm configure delete disk") },
+  { name: "the API", act: () => cluster.client.perform({ intents, by }) },
+  { name: "the console", act: throughConsole },
+])(
+  "$name stops a dependent for the deletion, and lets it return",
+  async ({ act, isOld = false }) => {
+    cluster.isOld = isOld;
+    await act();
+    expect(cluster.steps().filter((step) => !step.includes("blocked"))).toEqual(IN_ORDER);
+    expect(exists("disk")).toBe(false);
+  },
+);
+
+test("a dry run shows the dependent's outage", async () => {
+  expect(await done("resource delete disk --dry-run")).toMatch(/stop db[^]*start db/);
+  expect(isAnyDisabled()).toBe(false);
+});
+
+test("a start or probe that only the DC knows of holds the deletion, within the bound", async () => {
+  await done("resource disable disk");
+  cluster.busyWith = () => ["disk"];
+  const { code, text } = await cluster.run("resource delete disk --wait 0");
+  expect(text).toMatch(/nothing was deleted: after 0 s, disk has an unfinished action/);
+  expect([code, exists("disk")]).toEqual([124, true]);
+  cluster.busyWith = () => ["db"];
+  await done("resource delete disk");
+});
+
+test("an enable during the wait cancels the deletion", async () => {
+  cluster.busyWith = () => ["disk"];
+  const deleting = cluster.run("resource delete disk");
+  await expect.poll(isAnyDisabled, { timeout: 30_000 }).toBe(true);
+  await cluster.client.perform({
+    intents: [metaIntent(["disk"], ["target-role", "Started"])],
+    refuses: "unchecked",
+    by,
+  });
+  expect(await deleting).toEqual({ code: 107, text: expect.stringContaining("enabled again") });
+  expect(cluster.nodesOf("disk")).toEqual(["oak"]);
+});
+
+test("a resource under an unmanaged dependent is kept, unless --no-stop is given", async () => {
+  cluster.load(SITE.replace("order first Mandatory:", "group both"));
+  await done("resource set-meta db is-managed false");
+  expect((await cluster.run("resource delete disk")).text).toContain("cannot stop disk on oak");
+  await done("resource delete disk --no-stop");
+});
+
+test.each(["resource set-meta disk is-managed false", "property set stop-orphan-resources=false"])(
+  "after %s, the deletion does not wait",
+  async (line) => {
+    await done(line);
+    cluster.busyWith = () => ["disk"];
+    await done("resource delete disk");
+  },
+);
+
+test("a deletion that is refused disables nothing", async () => {
+  expect((await cluster.run("resource delete disk typo")).code).toBe(105);
+  cluster.role = "operator";
+  const request = { intents, refuses: "unchecked", by } as const;
+  await expect(cluster.client.perform(request)).rejects.toMatchObject({
+    code: "QUORATE_FORBIDDEN",
+  });
+  expect(isAnyDisabled()).toBe(false);
+});
+
+test("the member of a deleted clone stops everywhere, and then runs once", async () => {
+  cluster.load("primitive web ocf:test:Service\nclone webs web");
+  await done("resource delete webs");
+  expect(cluster.steps().at(-1)).toMatch(/^start web/);
+  expect(cluster.nodesOf("web")).toHaveLength(1);
+});
