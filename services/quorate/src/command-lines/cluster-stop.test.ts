@@ -46,7 +46,9 @@ let requests: string[];
 let out: string;
 let errors: string;
 let lastRun: object | null;
+let xml: string;
 beforeEach(() => {
+  xml = CIB;
   lastRun = { kind: "reboot", state: "completed" };
   [answers, document, isRaced, requests, out, errors] = [[], "", false, [], "", ""];
 });
@@ -61,7 +63,7 @@ const client = {
   },
   getRun: async () => lastRun,
   setAttribute: async () => void requests.push("attribute"),
-  cibQuery: async () => ({ xml: CIB, dc: "node1", haveQuorum: true }),
+  cibQuery: async () => ({ xml, dc: "node1", haveQuorum: true }),
   close() {},
 } as object as QuorateClient;
 
@@ -198,4 +200,24 @@ test("cluster start names the way out if every node was stopped", async () => {
   [answers, document] = [[stopped(NAMES.map(() => ({ ...OUT, shutdown: true })))], "stop"];
   expect(await run("cluster start --wait 1")).toBe(1);
   expect(out).toContain("node1 stays out until you run: quorate node start node1");
+});
+
+const LEFT = { ...OUT, shutdown: true };
+test.each([
+  { line: "node stop node2", statuses: [status(), status([{}, LEFT])] },
+  { line: "node stop node2", statuses: [status([{}, LEFT])] },
+  { line: "cluster stop", statuses: [status([{}, LEFT]), status([{}, LEFT]), stopped()] },
+])("$line names the resources that keep running (%#)", async ({ line, statuses }) => {
+  const history = (id: string, task: string): string =>
+    `<lrm_resource id="${id}" class="ocf" provider="t" type="Svc"><lrm_rsc_op id="${id}_last_0"
+      operation="${task}" call-id="1" rc-code="0" op-status="0" interval="0"/></lrm_resource>`;
+  xml = CIB.replace(
+    "<status/>",
+    `<status><node_state id="node2" uname="node2"><lrm id="node2"><lrm_resources>
+    ${history("db", "start")}${history("web", "stop")}</lrm_resources></lrm></node_state></status>`,
+  );
+  answers = statuses;
+  expect(await run(line)).toBe(0);
+  expect(out + errors).toContain("Left running on node2: db.");
+  expect(out).not.toContain("runs no resources");
 });

@@ -17,6 +17,7 @@ import { type ClusterStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { awaitDisarmed } from "./await-watchdog-disarmed.ts";
 import { isReachable, isStopped, offText, stopObstacles } from "./cluster-state.ts";
+import { leftRunningText } from "./left-running.ts";
 
 const WAIT_SECONDS = 600;
 /** Covers an election, and services that were started a moment ago. */
@@ -75,6 +76,11 @@ async function stop(cli: Cli, { wait }: Options): Promise<number> {
   const stopped = await awaitStopped(cli, wait);
   for (const { name } of stopped.nodes) await awaitDisarmed(cli, stopped, { name, seconds: wait });
   cli.printText(STOPPED);
+  // A node that was stopped earlier may have kept unmanaged resources
+  for (const { name } of before.nodes.filter((node) => !node.online && !isWitness(node))) {
+    const running = await leftRunningText(cli, name);
+    if (running !== null) cli.environment.writeError(`warning: ${running}\n`);
+  }
   return EXIT.ok;
 }
 

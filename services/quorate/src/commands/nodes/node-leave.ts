@@ -16,6 +16,7 @@ import { awaitPeerFailover, awaitVoteHandover } from "./await-two-nodes.ts";
 import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
 import { isRequested } from "./cluster.ts";
 import { isReachable, isStopped, offText, quorumWarning } from "./cluster-state.ts";
+import { leftRunningText } from "./left-running.ts";
 
 /**
  * The name of the node attribute that requests a shutdown, as in Pacemaker. The attribute's value
@@ -73,7 +74,9 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     // If the start came first, the DC may be admitting the node right now
     if (!now.haveQuorum || (await isRequested(cli))) {
       if (now.haveQuorum) await awaitDisarmed(cli, now, { name, seconds: wait });
-      cli.printText(outText(name) + (now.haveQuorum ? STAYS_OUT : armedWarning(target)));
+      cli.printText(
+        (await outText(cli, name)) + (now.haveQuorum ? STAYS_OUT : armedWarning(target)),
+      );
       return EXIT.ok;
     }
   }
@@ -88,7 +91,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     // still needs a shutdown request
     if ((name !== before.node && !isStopped(before)) || !before.haveQuorum) {
       if (before.haveQuorum) await awaitSafeToStop(cli, before, { name, seconds: wait });
-      cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
+      cli.printText((await outText(cli, name)) + (before.haveQuorum ? "" : armedWarning(target)));
       return EXIT.ok;
     }
   }
@@ -102,22 +105,22 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   let latest = before;
   const outcome = await until(cli, leftSeconds, (status) => {
     latest = status;
-    if (isStopped(status) && !wasOut) return outText(name);
+    if (isStopped(status) && !wasOut) return outText;
     const node = nodeOf(status, name);
     const isOut = !node.online && !node.pending;
     wasOut &&= isOut;
     if (wasOut && !node.unclean) {
       offlinePolls += 1;
-      return offlinePolls < OFFLINE_POLLS ? null : outText(name);
+      return offlinePolls < OFFLINE_POLLS ? null : outText;
     }
     // If the node is offline and its `shutdown` attribute is gone, the node was fenced: fencing
     // clears all transient attributes
     if (node.unclean || (isOut && !node.shutdown)) {
       throw new CommandFailure(EXIT.error, lostText(name));
     }
-    if (isOut) return leftText(name);
+    if (isOut) return leftText;
     if (node.resourceCount === 0 && isLast(status, name))
-      return lastText(name) + armedWarning(node);
+      return async () => lastText(name) + armedWarning(node);
     if (node.resourceCount !== printedCount && node.resourceCount > 0) {
       const resources =
         node.resourceCount === 1 ? "1 resource is" : `${node.resourceCount} resources are`;
@@ -135,7 +138,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     throw new CommandFailure(EXIT.timeout, message);
   }
   await awaitSafeToStop(cli, latest, { name, seconds: wait });
-  cli.printText(outcome);
+  cli.printText(await outcome(cli, name));
   return EXIT.ok;
 }
 
@@ -263,11 +266,16 @@ function nodeOf({ nodes, node: own }: ClusterStatus, wanted: string = own): Node
   throw new CommandFailure(EXIT.notFound, message);
 }
 
-function outText(name: string): string {
+async function outText(cli: Cli, name: string): Promise<string> {
+  const running = await leftRunningText(cli, name);
+  if (running !== null) return `${name} is already offline. ${running}`;
   return `${name} is already offline and runs no resources`;
 }
 
-function leftText(name: string): string {
+async function leftText(cli: Cli, name: string): Promise<string> {
+  const running = await leftRunningText(cli, name);
+  if (running !== null)
+    return `${name} has left the cluster. ${running}. To let it rejoin: quorate node start ${name}`;
   return (
     `${name} has left the cluster and runs no resources. You can power it off or stop its ` +
     "services. It rejoins after a reboot, after `systemctl start quorate.target` if its services " +
