@@ -34,4 +34,5 @@ export { explainError } from "./failure/explain-error.ts";
 export type { Failed } from "./failure/explain-error.ts";
 export { collectValues, parseNumber, parseSeconds } from "./option-values.ts";
 export { pollUntil } from "./poll-until.ts";
+export type { PollOptions } from "./poll-until.ts";
 export { withTimeout } from "./with-timeout.ts";

@@ -13,7 +13,9 @@ export interface OperateCalls {
    * constraint expires after `lifetimeMs` (default: an hour); if `lifetimeMs` is null, it remains
    * until `clearMoves` is called. The returned `endMs` is the expiry time.
    */
-  moveResource(request: MoveRequest): Promise<{ version: CibVersion; endMs: number | null }>;
+  moveResource(
+    request: MoveRequest,
+  ): Promise<{ version: CibVersion; endMs: number | null; warnings: readonly string[] }>;
   /** Removes the location constraints that `moveResource` created for the resource. */
   clearMoves(request: { resource: ResourceId; by: string }): Promise<{ version: CibVersion }>;
   /** Enables a resource, or stops it until it is enabled again. */
@@ -21,7 +23,9 @@ export interface OperateCalls {
   /** Turns standby on or off. A standby node runs no resources, but keeps its vote. */
   standbyNode(request: StandbyRequest): Promise<{ version: CibVersion }>;
   /** Turns maintenance on or off: for a node, for a resource, or with neither for the cluster. */
-  setMaintenance(request: MaintenanceRequest): Promise<{ version: CibVersion }>;
+  setMaintenance(
+    request: MaintenanceRequest,
+  ): Promise<{ version: CibVersion; warnings: readonly string[] }>;
   /** Creates a primitive, with the operations that its agent recommends. */
   createResource(request: CreateResourceRequest): Promise<ResourceChanged>;
   /** Sets parameters and meta-attributes. An empty value removes one. */
@@ -82,8 +86,13 @@ export function operateCalls(client: OperateServiceClient, limits: CallLimits): 
     async moveResource({ resource, node = null, lifetimeMs, by }) {
       const lifetime = lifetimeMs === undefined ? null : (lifetimeMs ?? 0);
       const request = { resource, node, lifetimeMs: lifetime, by };
-      const { version, endMs } = await unaryCall(client, "moveResource", request, limits.change);
-      return { version: cibVersionFromProto(version), endMs: endMs ?? null };
+      const { version, endMs, warnings } = await unaryCall(
+        client,
+        "moveResource",
+        request,
+        limits.change,
+      );
+      return { version: cibVersionFromProto(version), endMs: endMs ?? null, warnings };
     },
     async clearMoves(request) {
       const { version } = await unaryCall(client, "clearMoves", request, limits.change);
@@ -94,8 +103,13 @@ export function operateCalls(client: OperateServiceClient, limits: CallLimits): 
       return { version: cibVersionFromProto(version) };
     },
     async setMaintenance(request) {
-      const { version } = await unaryCall(client, "setMaintenance", request, limits.change);
-      return { version: cibVersionFromProto(version) };
+      const { version, warnings } = await unaryCall(
+        client,
+        "setMaintenance",
+        request,
+        limits.change,
+      );
+      return { version: cibVersionFromProto(version), warnings };
     },
     async createResource({ parameters, meta, operations = [], ...rest }) {
       const request = {

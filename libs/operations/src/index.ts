@@ -71,3 +71,5 @@ export {
 } from "./resources.ts";
 export { undoIntents } from "./set-attributes.ts";
 export { propertyNames } from "./set-properties.ts";
+export { promotionScores, promotionVeto } from "./promotion-scores.ts";
+export type { PromotionScores } from "./promotion-scores.ts";

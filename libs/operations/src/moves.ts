@@ -13,6 +13,7 @@ import { type DraftElement, draftOf, elementOf } from "./draft.ts";
 import type { ClearIntent, MoveIntent } from "./intent.ts";
 import { knownNode } from "./node-attributes.ts";
 import type { Facts, Planning } from "./planning.ts";
+import { promotionVeto } from "./promotion-scores.ts";
 import { refuse } from "./refusal.ts";
 import { cloneAround, nodesOf, resourceOf } from "./resources.ts";
 
@@ -34,6 +35,8 @@ export function moveResource(planning: Planning, intent: MoveIntent): void {
     refuse("exists", `${id} is already on ${node}`);
   const move: MoveSpec = { resource: id, node, kind, role, endMs };
   put(planning, move);
+  const veto = promotionVeto(draft, move, facts);
+  if (veto !== null) planning.warnings.push(veto);
   if (kind === "prefer" && intent.bansCurrent === true && current.length === 1)
     for (const left of current.filter((one) => one !== node))
       put(planning, { ...move, kind: "ban", node: left });

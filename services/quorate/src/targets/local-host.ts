@@ -24,7 +24,7 @@ import {
   plan,
   replacementBy,
 } from "@quorate/operations";
-import { readState } from "@quorate/scheduler";
+import { type ClusterState, readState } from "@quorate/scheduler";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { Target } from "./cib-target.ts";
 import { hasNode } from "./planned-by-command.ts";
@@ -124,9 +124,10 @@ function liveCluster(client: QuorateClient): LiveCluster {
   };
 }
 
-function factsOf({ environment }: Cli, cib: Cib): Facts {
+export function factsOf({ environment }: Cli, cib: Cib): Facts {
   const nowMs = environment.wallMs();
-  return { nowMs, state: () => readState(cib, nowMs) };
+  let state: ClusterState | undefined;
+  return { nowMs, state: () => (state ??= readState(cib, nowMs)) };
 }
 
 async function store(

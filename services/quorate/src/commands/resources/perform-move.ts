@@ -12,7 +12,14 @@ import {
   nodeOfMove,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
-import { type Cli, CommandFailure, EXIT, fetchCib, pollUntil } from "@quorate/cli";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type PollOptions,
+  fetchCib,
+  pollUntil,
+} from "@quorate/cli";
 import { localMomentText } from "@quorate/terminal";
 import { placeOfMove } from "@quorate/status-view";
 import { isQuorateError } from "@quorate/core";
@@ -22,9 +29,17 @@ import {
   explanationLines,
   moveOutlook,
 } from "@quorate/scheduler";
-import type { Intent, MoveIntent } from "@quorate/operations";
-import { planIntents } from "../../targets/local-host.ts";
+import {
+  Draft,
+  type Intent,
+  type MoveIntent,
+  promotionScores,
+  promotionVeto,
+} from "@quorate/operations";
+import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
+import { hasNode } from "../../targets/planned-by-command.ts";
+import { ScoreSettling } from "./score-settling.ts";
 
 interface Move {
   readonly cli: Cli;
@@ -50,12 +65,17 @@ export async function moveAndKeep(cli: Cli, intent: MoveIntent): Promise<number>
  * resource cannot move, or if the resource has moved and would stay on the new node without the
  * constraint.
  */
-export async function moveAndWait(cli: Cli, intent: MoveIntent, seconds: number): Promise<number> {
+export async function moveAndWait(
+  cli: Cli,
+  intent: MoveIntent,
+  { seconds, force }: { readonly seconds: number; readonly force: boolean },
+): Promise<number> {
   const { environment } = cli;
   const client = await cli.client();
   const planned = planIntents(cli, await fetchCib(client), [intent]);
   const [request, withConstraint] = [planned.moves[0]!, makeCib(planned.root)];
   const move = { cli, client, request };
+  if (seconds > 0 && !force) refuseIfVetoed(move, withConstraint);
   const { kind } = moveOutlook(withConstraint, environment.wallMs(), request);
   if (kind === "refused") {
     const why = whyNot(withConstraint, move);
@@ -76,8 +96,7 @@ export async function moveAndWait(cli: Cli, intent: MoveIntent, seconds: number)
     isSet = true;
     const isAwaited = seconds > 0 && kind !== "disabled";
     if (!isAwaited) return leave(move, kind);
-    const pollOptions = { seconds, signal: stop.signal };
-    const found = await pollUntil(movePoller(move), pollOptions);
+    const found = await awaitMove(move, { seconds, signal: stop.signal });
     if (found !== null) return await finish(move, found);
     if (stop.signal.aborted) {
       const still = `${request.resource} may still be moving ${directionOf(request)}`;
@@ -95,6 +114,16 @@ export async function moveAndWait(cli: Cli, intent: MoveIntent, seconds: number)
   } finally {
     forget();
   }
+}
+
+/** A preference outweighs the agent's score. A ban does not, so the scheduler refuses that itself. */
+function refuseIfVetoed({ cli, request }: Move, cib: Cib): void {
+  if (request.kind === "ban") return;
+  const veto = promotionVeto(new Draft(cib.root), request, factsOf(cli, cib));
+  if (veto === null) return;
+  const advice =
+    "Nothing was changed. Repair that copy, or use --force to risk an outage or lost data";
+  throw new CommandFailure(EXIT.unsafe, `${veto}. ${advice}`);
 }
 
 async function send({ cli, request: { kind, ...request } }: Move): Promise<void> {
@@ -118,6 +147,32 @@ function leave(move: Move, kind: MoveOutlook["kind"]): number {
 interface Found {
   readonly cib: Cib;
   readonly outlook: MoveOutlook;
+}
+
+/** Waits for the move, and then for a primary's scores. Returns null if interrupted or unfinished. */
+async function awaitMove(move: Move, options: PollOptions): Promise<Found | null> {
+  const { cli, client, request } = move;
+  const poll = movePoller(move);
+  let settling: ScoreSettling | null = null;
+  let found: Found | null = null;
+  const settled = await pollUntil(async () => {
+    found = await poll();
+    if (found?.outlook.kind !== "there" || !hasNode(client)) return found;
+    const { cib, outlook } = found;
+    if (!isOurs(findById(cib.root, moveId(request)), request)) return found;
+    const scores = promotionScores(new Draft(cib.root), request.resource, factsOf(cli, cib));
+    if (scores === null) return found;
+    if (settling === null && cli.environment.isTerminal)
+      cli.printText(
+        `Promoted on ${outlook.places.join(", ")}. Waiting for the promotion scores to settle`,
+      );
+    settling ??= new ScoreSettling();
+    const work = await dcWorkOf(client);
+    const isBusy = scores.primitives.some((id) => work?.resources.includes(id));
+    return settling.isSettled(scores, { nowMs: performance.now(), isBusy }) ? found : null;
+  }, options);
+  // If only the scores have outlasted the wait, the move has succeeded, and the latest ones decide
+  return options.signal?.aborted === true ? settled : found;
 }
 
 /**

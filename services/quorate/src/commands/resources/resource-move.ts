@@ -10,6 +10,7 @@ const LIFETIME = "1h";
 
 interface MoveOptions {
   readonly keep?: boolean;
+  readonly force?: boolean;
   readonly promoted?: boolean;
   readonly lifetime?: string;
   /** Seconds to wait, or false for `--no-wait`. */
@@ -29,6 +30,7 @@ export function addMoveCommands(resource: Command, cli: Cli): void {
     )
     .option("--keep", "keep the constraint until `clear` or the end of --lifetime, and do not wait")
     .option("--promoted", "with --keep: move only the promoted instance of a promotable clone")
+    .option("--force", "promote a copy although its agent has vetoed that")
     .option("--wait <seconds>", "how long to wait; 0 returns at once", parseSeconds, WAIT_SECONDS)
     .option("--no-wait", "do not wait, and succeed even if the node cannot run the resource yet");
   addChange(cli, move, moveResource);
@@ -67,14 +69,16 @@ async function moveResource(
   cli: Cli,
   id: string,
   node: string | undefined,
-  { keep = false, promoted = false, lifetime, wait }: MoveOptions,
+  { keep = false, force = false, promoted = false, lifetime, wait }: MoveOptions,
 ): Promise<number> {
   const endMs = keep && lifetime === undefined ? null : endOf(cli, lifetime ?? LIFETIME);
   // With `--keep` and a node, the constraint uses the Started role by default, as existing scripts
   // expect. Otherwise the planner chooses the promoted instance, if there can be one
   const role = keep && node !== undefined && !promoted ? ({ role: "Started" } as const) : {};
   const intent = { kind: "move", resource: id, node: node ?? null, endMs, ...role } as const;
-  return keep ? moveAndKeep(cli, intent) : moveAndWait(cli, intent, wait === false ? 0 : wait);
+  return keep
+    ? moveAndKeep(cli, intent)
+    : moveAndWait(cli, intent, { seconds: wait === false ? 0 : wait, force });
 }
 
 function endOf({ environment }: Cli, lifetime: string): number {
