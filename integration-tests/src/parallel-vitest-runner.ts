@@ -38,7 +38,8 @@ export interface Lanes {
  */
 const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
 /** Tests whose machines need database and file servers installed. */
-const SERVERS = /^src\/(databases\/|systemd\/watches\/|systemd\/unit-resources\/definitions)/;
+const SERVERS =
+  /^src\/(databases\/|systemd\/(watches|harmless-commands)\/|systemd\/unit-resources\/definitions)/;
 /** Tests whose machines get the Debian package instead of the npm package. */
 const DEBIAN_PACKAGE =
   /^src\/systemd\/(ansible|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;

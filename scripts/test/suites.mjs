@@ -250,6 +250,9 @@ const SYSTEM = [
     },
   },
   machines("databases", "redis, PostgreSQL, MariaDB and NFS", 250, ["databases/*"]),
+  machines("harmless-commands", "200 commands that must not disturb PostgreSQL", 300, [
+    "systemd/harmless-commands/*",
+  ]),
   {
     name: "chaos-notify",
     summary: "event delivery under random faults",
