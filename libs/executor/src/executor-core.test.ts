@@ -12,7 +12,7 @@ import type { ExecutorRequest, Operation } from "./types.ts";
  * - claim(T.V), close(T.V), ack(N), quorum+, quorum-, at(MS), tick, reboot, crash
  * - SEQ:task:resource[:interval[:timeout[:start-delay]]]
  * - SEQ:cancel:resource:interval, SEQ:forget:resource, local:task:resource
- * - restart-N:task:resource (a step of restart number N), repeat
+ * - restart-N:task:resource (a step of restart number N), repeat, isolated (the first boot)
  * - ID=RC (the agent exits), ID=timeout, ID=lingers, ID=gone, ID=withheld
  *
  * Effects: `spawn`, `kill` and `reap` with the call id, `ok(SEQ)`, `no(reason)`, `report(N:
@@ -62,6 +62,7 @@ class Node {
       return this.#restart();
     }
     if (word === "repeat") return this.#request({ kind: "repeatResults" });
+    if (word === "isolated") return this.#request({ kind: "stopIsolated", bootId: "boot1" });
     if (word === "tick") return this.#step({ kind: "tick" });
     if (word.startsWith("quorum")) return this.#quorum(word.endsWith("+"));
     const [, name, argument] = /^(\w+)\((.*)\)$/.exec(word) ?? [];
@@ -190,6 +191,31 @@ class Node {
 }
 
 const READY = "quorum+ claim(1.1)";
+
+describe("an isolated node", () => {
+  const BOTH = "1:start:a 1=0 2:start:b 2=0";
+  const FOUR_FAILURES = "1:start:a 1=0 isolated 2=1 isolated 3=1 crash isolated 4=1 isolated 5=1";
+
+  test.each([
+    { name: "stops all resources at once", before: BOTH, stops: 2 },
+    { name: "needs no quorum and no claim", before: `${BOTH} quorum- crash`, stops: 2 },
+    { name: "stops each resource once", before: `${BOTH} isolated 3=0 4=0`, stops: 0 },
+    { name: "stops a resource that a probe found", before: "1:monitor:a 1=8", stops: 1 },
+    { name: "skips a resource that a probe did not find", before: "1:monitor:a 1=7", stops: 0 },
+    { name: "stops a failed resource", before: "1:start:a 1=0 2:monitor:a:1000 2=7", stops: 1 },
+    { name: "repeats the DC's failed stop", before: "1:stop:a 1=1", stops: 1 },
+    { name: "stops a resource whose start ends later", before: "1:start:a isolated 1=0", stops: 1 },
+    { name: "does not retry during other stops", before: `${BOTH} isolated 3=1`, stops: 0 },
+    { name: "retries after the other stops", before: `${BOTH} isolated 3=1 4=0`, stops: 1 },
+    { name: "tries five times", before: FOUR_FAILURES, stops: 1 },
+    { name: "then gives up", before: `${FOUR_FAILURES} isolated 6=1`, stops: 0 },
+    { name: "stops nothing in its next boot", before: `reboot ${READY} ${BOTH}`, stops: 0 },
+  ])("$name", ({ before, stops }) => {
+    const node = new Node();
+    node.play(`${READY} ${before}`);
+    expect(node.play("isolated").match(/spawn/g) ?? []).toHaveLength(stops);
+  });
+});
 
 describe("restarts in place", () => {
   const STARTED = "1:start:a 1=0 ack(1)";

@@ -14,6 +14,7 @@ import { isFailure } from "./failure.ts";
 import { isLastingFailure } from "./lasting-failure.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
+import { isolationStops } from "./isolation-stops.ts";
 import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { ResourceWatches } from "./resource-watches.ts";
@@ -218,6 +219,7 @@ class Core implements ExecutorCore {
       case "executeLocal":
       case "restartLocal":
       case "repeatResults":
+      case "stopIsolated":
         return this.#answerLocal(request, from, time);
       case "acknowledge":
       case "close": {
@@ -288,6 +290,7 @@ class Core implements ExecutorCore {
         message: "local operations are accepted only on the node's unix socket",
       });
     if (request.kind === "repeatResults") return this.#repeatResults();
+    if (request.kind === "stopIsolated") return this.#stopIsolated(request.bootId, time);
     const { operation } = request;
     if (this.#gate.record.closed)
       return this.#refused({ reason: "closed", message: "this node is leaving the cluster" });
@@ -313,6 +316,17 @@ class Core implements ExecutorCore {
     for (const job of this.#queues.remove(({ operation }) => isProbe(operation)))
       this.#drop(job, QUORUM_LOST, time);
     for (const run of this.#queues.runs()) if (isProbe(run.operation)) this.#kill(run);
+  }
+
+  #stopIsolated(bootId: BootId, time: Time): ExecutorReply {
+    if (bootId !== this.#bootId)
+      return this.#refused({
+        reason: "invalid",
+        message: "another boot of this node was isolated",
+      });
+    for (const stop of isolationStops(this.#history.all(), this.#openOperations()))
+      this.#submit(stop, time.nowMs + stop.timeoutMs, time);
+    return this.#accepted();
   }
 
   #restartLocal(operation: Operation, time: Time): ExecutorReply {

@@ -69,6 +69,8 @@ export type LocalRequest =
    * that can never be allowed is published as cancelled.
    */
   | { readonly kind: "restartLocal"; readonly operation: Operation }
+  /** Stops all resources, because a fencing has isolated this boot: see isolation-stops.ts. */
+  | { readonly kind: "stopIsolated"; readonly bootId: BootId }
   /** Publishes the unacknowledged results, the failures and the steps of restarts again. */
   | { readonly kind: "repeatResults" };
 

@@ -12,6 +12,7 @@
  * - requests/client-requests.ts: client writes and reads
  * - dc/dc.ts: the DC, on the leader only
  * - local/no-quorum-controller.ts: behaviour without quorum
+ * - local/isolation-reaction.ts: stopping resources after a fencing that left this node running
  * - local/restart-controller.ts: restarts in place, on one of two nodes without quorum
  * - two-node/two-node.ts: continuing alone in a cluster of two
  * - fence-drill/fence-drills.ts: switching a node off and on for `quorate drill`
@@ -65,6 +66,7 @@ import { type Outlook, outlookOf } from "./explain/local-status-view.ts";
 import { ReplicaMaintenance } from "./consensus/replica-maintenance.ts";
 import { StepOutput } from "./io/step-output.ts";
 import { schedulerInput } from "./state-queries/scheduler-input.ts";
+import { IsolationReaction } from "./local/isolation-reaction.ts";
 import { NoQuorumController } from "./local/no-quorum-controller.ts";
 import { QuorumOutages } from "./local/quorum-outages.ts";
 import { RestartController } from "./local/restart-controller.ts";
@@ -120,6 +122,7 @@ export class Engine {
   readonly #promotion: UnfinishedPromotion;
   readonly #dc: Dc;
   readonly #noQuorum: NoQuorumController;
+  readonly #isolation: IsolationReaction = new IsolationReaction();
   readonly #outages: QuorumOutages;
   readonly #twoNode: TwoNodeMode;
   readonly #members: MemberChanges = new MemberChanges();
@@ -512,8 +515,10 @@ export class Engine {
       : []) {
       this.#out.log("warn", message);
     }
-    if (this.report !== null && !this.report.connectedQuorum)
-      this.#applyNoQuorumPolicy(this.report, time);
+    const { replica, report } = this;
+    if (report === null) return;
+    for (const effect of this.#isolation.tick(replica, report, nowMs)) this.#out.effect(effect);
+    if (!report.connectedQuorum) this.#applyNoQuorumPolicy(report, time);
   }
 
   #mayCampaign(nowMs: number): boolean {

@@ -313,6 +313,7 @@ export class PolicyLoop {
       case "executeLocal":
       case "restartLocal":
       case "repeatResults":
+      case "stopIsolated":
         return ports.executeLocal(effect);
       case "log":
         return log[effect.level](effect.fields, effect.message);

@@ -357,6 +357,7 @@ const executorRequest: Arbitrary<ExecutorRequest> = fc.oneof(
   record({ kind: fc.constant("executeLocal"), operation }),
   record({ kind: fc.constant("restartLocal"), operation }),
   record({ kind: fc.constant("repeatResults") }),
+  record({ kind: fc.constant("stopIsolated"), bootId: fc.uuid() }),
   record({ kind: fc.constant("close"), ...session }),
 );
 const refusal = fc.constantFrom(

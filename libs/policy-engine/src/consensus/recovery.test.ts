@@ -207,6 +207,7 @@ class TestCluster {
       case "executeLocal":
       case "restartLocal":
       case "repeatResults":
+      case "stopIsolated":
       case "fenceRequest":
       case "log":
       case "raftStatus":

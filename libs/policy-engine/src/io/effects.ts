@@ -41,7 +41,7 @@ export type DcEffect =
       readonly wallMs: WallMs;
       readonly about?: DecisionAbout;
     }
-  /** Sends the request directly to this node's executor. Used only without quorum. */
+  /** Sends the request directly to this node's executor. */
   | LocalRequest
   /** Self-fencing: reboots this machine because its resources could not be stopped. */
   | { readonly kind: "rebootMachine"; readonly why: string }

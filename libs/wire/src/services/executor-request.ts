@@ -89,6 +89,8 @@ function kindToProto(request: ExecutorRequest): Kind {
       return { $case: "restartLocal", value: { operation: operationToProto(request.operation) } };
     case "repeatResults":
       return { $case: "repeatResults", value: {} };
+    case "stopIsolated":
+      return { $case: "stopIsolated", value: { bootId: request.bootId } };
     case "close":
       return { $case: "close", value: { head: headToProto(request) } };
   }
@@ -144,6 +146,8 @@ export function executorRequestFromProto(
       return { kind: known.$case, operation: operationFromProto(known.value.operation) };
     case "repeatResults":
       return { kind: "repeatResults" };
+    case "stopIsolated":
+      return { kind: "stopIsolated", bootId: known.value.bootId };
     case "close":
       return { kind: "close", ...headFromProto(known.value.head) };
   }
