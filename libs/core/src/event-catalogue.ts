@@ -432,7 +432,7 @@ export const EVENT_CATALOGUE = {
   "fencing.unfencing-failed": {
     severity: "error",
     meaning:
-      "No device could unfence the node. Resources that require unfencing cannot start there.",
+      "No device could unfence the node, or it has lost its access since. Resources that require unfencing cannot start there.",
     facts: {},
     example: {
       node: "node2",

@@ -11,11 +11,8 @@ export { listWarning } from "./consensus/voters.ts";
 export { DcFencing } from "./dc/fencing/dc-fencing.ts";
 export { FailureDates } from "./dc/transition/failure-dates.ts";
 export { DeviceRetries } from "./dc/fencing/device-retries.ts";
-export {
-  UNFENCED_DEVICES,
-  UNFENCED_DEVICES_META,
-  withImpliedUnfencing,
-} from "./dc/fencing/implied-unfencing.ts";
+export { UNFENCED_DEVICES_META, withImpliedUnfencing } from "./dc/fencing/implied-unfencing.ts";
+export { UNFENCED_DEVICES } from "./state-queries/unfencing-attributes.ts";
 export { GatewayProbes } from "./dc/fencing/gateway-probes.ts";
 export { PowerChecks } from "./dc/fencing/query-suspect-power-state.ts";
 export { LastHeartbeats } from "./dc/fencing/watchdog-countdown.ts";

@@ -33,7 +33,7 @@ import { withUnfencing } from "./world/cluster-cib.ts";
 import { FIXED_OPTIONS, drawOptions } from "./world/cluster-options.ts";
 import { drawPlan } from "./world/fence-device-wiring.ts";
 import type { FencingOptions } from "./world/fence-devices.ts";
-import { ISOLATIONS, drawStorageFault, isUnlisted } from "./world/isolation-kinds.ts";
+import { ISOLATIONS, drawStorageFault } from "./world/isolation-kinds.ts";
 import { PRODUCTION_TIMING, QUICK_TIMING } from "./world/timing.ts";
 import { QUICK_WATCHDOG, type WatchdogModel, drawWatchdog } from "./world/watchdog-model.ts";
 import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-faults.ts";
@@ -225,8 +225,7 @@ function play({
     ...(hasRandomFaults ? extras : {}),
   };
   // Direct alarms are among the background tasks
-  const needsTasks =
-    profile === "daemons" || lastingFault !== null || (isolation !== null && isUnlisted(isolation));
+  const needsTasks = profile === "daemons" || lastingFault !== null || isolates;
   const backgroundTasks = tasksWanted ?? (needsTasks || (wanted === null && draw < 2));
   const plan = drawPlan(seed, nodes, unfencing || isolates ? "one" : fencing.layout);
   const toleranceMs = pauseToleranceMs ?? chooseTolerance(seed, production);

@@ -1,5 +1,6 @@
 /** The periodic tasks that run beside the policy loop and write to the log as its clients. */
 import type { Finding } from "@quorate/core";
+import { AccessWatch } from "./access-watch.ts";
 import { AgentReader } from "./agent-reader.ts";
 import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
@@ -69,6 +70,7 @@ export class BackgroundTasks {
       this.problems,
       new NearMissReporter(context),
       new DeviceChecker(context, ports.deviceChecks),
+      new AccessWatch(context, ports.deviceChecks),
       new AgentReader(context, this.attributes, ports.deviceChecks),
     ];
     const network = new NetworkSync(context, ports.networkFile);

@@ -26,7 +26,8 @@ import { type Command, type Replica, ownAlarm } from "@quorate/replica";
 import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { devicesInEffect } from "../../state-queries/fence-planning.ts";
-import { UNFENCED_DEVICES, UNFENCED_DEVICES_META, hasUnfenced } from "./implied-unfencing.ts";
+import { NODE_UNFENCED, UNFENCED_DEVICES } from "../../state-queries/unfencing-attributes.ts";
+import { UNFENCED_DEVICES_META, hasUnfenced } from "./implied-unfencing.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 
 const PAUSE_MAX_MS = 10_000;
@@ -205,7 +206,7 @@ export class Unfencing {
    */
   #record(running: RunningOrder, { wallMs: atMs }: Time): Step {
     const { id, target, digests, devices } = running;
-    const since = { "#node-unfenced": String(Math.floor(atMs / 1_000)) };
+    const since = { [NODE_UNFENCED]: String(Math.floor(atMs / 1_000)) };
     const values = isImplied(running) ? digests : { ...digests, ...since };
     const changes = Object.entries(values).map(
       ([attribute, value]): Command & { kind: "attribute" } => {
