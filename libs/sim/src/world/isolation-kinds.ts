@@ -15,11 +15,17 @@ export function isUnlisted(isolation: Isolation): boolean {
   return isolation.startsWith("unlisted");
 }
 
-/**
- * The device faults that the cluster can cope with. No status reveals a wrong key, and nothing
- * reveals a `late` command that takes the storage from a node which has rejoined since.
- */
-const FAULTS = ["login", "unreachable", "hangs", "drops", "idle", "garbage", "slow"] as const;
+/** The device faults that the cluster can cope with. No status reveals a wrong key. */
+const FAULTS = [
+  "login",
+  "unreachable",
+  "hangs",
+  "drops",
+  "idle",
+  "garbage",
+  "slow",
+  "late",
+] as const;
 
 export function drawStorageFault(seed: number): (typeof FAULTS)[number] {
   return FAULTS[new Prng(seed ^ 0x150_1a7e).below(FAULTS.length)]!;
