@@ -149,6 +149,7 @@ export type {
 } from "./explain/readiness-report.ts";
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
+export { failedPeerFencings } from "./state-queries/failed-peer-fencings.ts";
 export { schedulerInput } from "./state-queries/scheduler-input.ts";
 export { type PendingOperation, pendingOperations } from "./state-queries/pending-operations.ts";
 export { readinessWarnings } from "./preview/readiness-warnings.ts";

@@ -17,15 +17,17 @@ import type { FenceRecord } from "@quorate/replica";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import type { DrillResults } from "../state-queries/drill-results.ts";
 import { hasPowerPlug } from "../state-queries/quarantined-plugs.ts";
-import { type FailedFencings, failedPeerFencings } from "../state-queries/failed-peer-fencings.ts";
+import type { FailedFencings } from "../state-queries/failed-peer-fencings.ts";
 import type { FailoverBudget } from "./failover-budget.ts";
 import { type Lack, mergedLacks } from "./machine-faults.ts";
 import type { Blocker, FenceEvidence } from "./readiness-report.ts";
 
-/** The facts about the fence devices that the CIB does not hold. */
+/** The facts about the fence devices that the scheduler's input does not hold. */
 export interface FenceKnowledge {
   /** The fencing ledger, oldest first. */
   readonly fences?: readonly FenceRecord[];
+  /** The failed attempts that one of two nodes made without quorum. */
+  readonly peerFailures?: readonly FailedFencings[];
   /** The fence devices that a node cannot use. */
   readonly fenceFaults?: readonly Lack[];
   readonly drills?: DrillResults;
@@ -38,7 +40,6 @@ export interface FenceReadiness {
 }
 
 interface Question extends FenceKnowledge {
-  /** With its private attributes, which hold the results of the fence device checks. */
   readonly cib: Cib;
   readonly nowMs: WallMs;
   readonly budget: FailoverBudget;
@@ -166,7 +167,7 @@ function statusBlocker(node: NodeName, { cib }: Question): Blocker | null {
 function ledgerBlocker(
   node: NodeName,
   devices: readonly FenceDevice[],
-  { fences = [], drills, nowMs, cib, online }: Question,
+  { fences = [], peerFailures = [], drills, nowMs }: Question,
 ): Blocker | null {
   const ids = devices.map(({ id }) => id);
   if (ids.length === 0) return null;
@@ -184,7 +185,7 @@ function ledgerBlocker(
   const recorded = switchings
     .filter(({ outcome }) => outcome === "failed" || outcome === "unknown")
     .map((record) => ({ ...record, count: 1 }));
-  const failures = [...recorded, ...failedPeerFencings(cib, online)]
+  const failures = [...recorded, ...peerFailures]
     .filter((one) => nowMs - one.startedAtMs < FAILURE_AGE_MS_MAX)
     .filter((one) => ids.every((id) => one.devices.includes(id)) && !isCleared(one))
     .toSorted((a, b) => a.startedAtMs - b.startedAtMs);

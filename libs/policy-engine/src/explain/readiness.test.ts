@@ -4,10 +4,6 @@ import { type FenceRecord, changeNodeState, setNodeStatus } from "@quorate/repli
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import type { DrillResults } from "../state-queries/drill-results.ts";
-import {
-  FAILED_FENCINGS_ATTRIBUTE,
-  failedFencingsText,
-} from "../state-queries/failed-peer-fencings.ts";
 import { budgetOf } from "./configured-budget.ts";
 import { obstaclesToSpare } from "./readiness-report.ts";
 import { type ReadinessInput, evaluateReadiness } from "./readiness.ts";
@@ -188,16 +184,8 @@ test.each<{
   },
   {
     name: "attempts that one of two nodes made without quorum",
-    setup: {
-      attributes: {
-        n2: {
-          [FAILED_FENCINGS_ATTRIBUTE]: failedFencingsText({
-            ...attempt("n1", "failed"),
-            count: 12,
-          }),
-        },
-      },
-    },
+    setup: {},
+    input: { peerFailures: [{ ...attempt("n1", "failed"), count: 12 }] },
     cause: /^pdu failed 12 real attempts, the last to fence n1: access denied$/,
     remedy: /quorate drill/,
   },

@@ -4,7 +4,6 @@
  */
 import { type Cib, effectiveMeta, parseBoolean, parseScore } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import {} from "@quorate/replica";
 import {
   type Loss,
   type LossOutcome,
@@ -43,7 +42,6 @@ import {
 } from "./readiness-report.ts";
 
 export interface ReadinessInput extends FenceKnowledge {
-  /** With its private attributes, which hold the results of the fence device checks. */
   /** From `schedulerInput`. */
   readonly cib: Cib;
   readonly nowMs: number;
@@ -87,8 +85,7 @@ const WARNINGS_MAX = 20;
 const FATAL_ROUNDS_MAX = 3;
 
 export function evaluateReadiness(input: ReadinessInput): Readiness {
-  const { nowMs, settings, votes, unchecked } = input;
-  const { cib } = input;
+  const { cib, nowMs, settings, votes, unchecked } = input;
   const decision = schedule(cib, nowMs, "none");
   const before = placementsOf(decision);
   const online = decision.state.nodes.filter((node) => node.online).map(({ name }) => name);

@@ -39,7 +39,7 @@ import { type Prediction, type PredictionJob, predictAction } from "../actions/p
 
 export interface ReadinessJob extends Pick<
   ReadinessInput,
-  "settings" | "votes" | "fences" | "drills"
+  "settings" | "votes" | "fences" | "peerFailures" | "drills"
 > {
   readonly checks: readonly NodeCheckAnswer[];
 }

@@ -4,6 +4,7 @@ import {
   type Readiness,
   type Votes,
   drillResults,
+  failedPeerFencings,
   nodeRaceDelays,
   schedulerInput,
   workingPeers,
@@ -48,11 +49,13 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
       engine.replica.view.members.map(({ node }) => preflight.nodeCheck(node, { isFresh })),
     );
     const { replica } = engine;
+    const members = replica.view.members.map(({ node }) => node);
     const timers = detectionTimers(config);
     return analyst.run("readiness", withoutNegativeProbes(schedulerInput(replica)), {
       settings: { ...timers, raceDelays: nodeRaceDelays(replica, timers.deadTimeMs) },
       votes: votesOf(parts),
       fences: [...replica.fences],
+      peerFailures: failedPeerFencings(replica.cib, members),
       drills: drillResults(replica),
       checks,
     });
