@@ -138,23 +138,31 @@ test("a node that keeps its power is waited for as long as pause-tolerance says"
 });
 
 test.each([
-  { name: "the default", given: { resources: GROUP + PDU }, want: 10_000 },
+  { name: "the default", given: { resources: GROUP + PDU }, want: 20_000 },
   {
     name: "priority-fencing-delay",
     given: { resources: GROUP + PDU, options: "priority-fencing-delay=25s" },
-    want: 25_000,
+    want: 50_000,
   },
   {
     name: "the longer delay after a slow off",
     given: { resources: GROUP + PDU, raceDelays: [{ maxMs: 10_000 }, { maxMs: 17_000 }] },
-    want: 17_000,
+    want: 34_000,
+  },
+  {
+    name: "priority-fencing-delay, and the delay of the peer's device",
+    given: {
+      resources: GROUP + device("pdu", "pcmk_delay_max=5s"),
+      options: "priority-fencing-delay=25s",
+    },
+    want: 55_000,
   },
   {
     name: "none if the device has a random delay",
     given: { resources: GROUP + device("pdu", "pcmk_delay_max=5s") },
     want: 0,
   },
-])("two nodes: the total includes the race delay: $name", ({ given, want }) => {
+])("two nodes: the total includes both race delays: $name", ({ given, want }) => {
   const [usual, two] = [budget(given), budget({ ...given, isTwoNode: true })];
   expect([usual.raceDelayMs, two.raceDelayMs]).toEqual([undefined, want]);
   expect(two.groups[0]?.maxMs).toBe(usual.groups[0]!.maxMs! + want + two.deviceWaitMs!);

@@ -18,6 +18,7 @@ import {
   allFenceDevices,
   hasRaceDelays,
   observationMs,
+  raceDelayRangeMs,
   requestTimes,
   switchingLevels,
   peerFencingPlan,
@@ -124,7 +125,10 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
   return { ...waits, fencing: fencing.nodes, groups, warnings: fencing.warnings };
 }
 
-/** The upper bound of `raceDelayMs` in two-node/fence-race.ts, or null outside two-node mode. */
+/**
+ * The upper bound of `turnDelayMs` in two-node/race-turn.ts while the configuration stays the same,
+ * or null outside two-node mode. A DC that cannot know its role waits for both nodes' delays.
+ */
 function longestRaceDelayMs(source: BudgetSource): number | null {
   const {
     cib,
@@ -133,13 +137,16 @@ function longestRaceDelayMs(source: BudgetSource): number | null {
     settings,
   } = source;
   if (twoNodes === undefined || one === undefined || other === undefined) return null;
-  // Delays of the devices are part of the fencing time
+  const observesMs = [observationMs(cib, one), observationMs(cib, other)] as const;
+  const priorityMs = clusterValue(cib, "priority-fencing-delay");
+  const hasDelays = hasRaceDelays(cib, [one, other]);
+  // The devices decide alone, and their delays are part of the fencing time
+  if (hasDelays && priorityMs <= 0) return Math.max(...observesMs);
   const measuredMs = (settings.raceDelays ?? []).map(({ maxMs }) => maxMs);
-  const defaultMs = hasRaceDelays(cib, [one, other])
-    ? 0
-    : Math.max(twoNodes.raceDelayMs, ...measuredMs);
-  const peerObservesMs = Math.max(observationMs(cib, one), observationMs(cib, other));
-  return peerObservesMs + Math.max(defaultMs, clusterValue(cib, "priority-fencing-delay"));
+  const ownMs = Math.max(twoNodes.raceDelayMs, ...measuredMs, priorityMs);
+  const deviceMs = Math.max(0, ...[one, other].flatMap((node) => raceDelayRangeMs(cib, node)));
+  const peersTurnMs = (hasDelays ? priorityMs : ownMs) + deviceMs;
+  return observesMs[0] + observesMs[1] + peersTurnMs + ownMs;
 }
 
 function setsRaceDelay({ cib, nodes: [one, other] }: BudgetSource): boolean {

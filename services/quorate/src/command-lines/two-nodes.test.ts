@@ -186,7 +186,7 @@ test.each([
 test("budget shows the race delay and the gaps", async () => {
   answers = [statusIn("ready", { gaps: [GAP] })];
   expect(await run("budget")).toBe(0);
-  expect(out).toMatch(/Until the other node fences it +10s/);
+  expect(out).toMatch(/Until the other node fences it +20s/);
   expect(out).toContain("*** NO FAILOVER: no device fences node2. Add one");
 });
 

@@ -60,7 +60,7 @@ function raceRows(budget: FailoverBudget): readonly Row[] {
   if (waits.length === 0) return [];
   return [
     ...waits.map(({ label, ms }): Row => [label, spanText(ms)]),
-    ["  two nodes: only the node with less at stake waits this long", ""],
+    ["  two nodes: usually only the node with less at stake waits, for its own delay", ""],
     ...raceDelays.map(({ node, timedOffMs, usualMs }): Row => {
       const evidence =
         timedOffMs === null
