@@ -1,7 +1,8 @@
 /** Failures of one of two nodes at the moment when their logs or their votes change. */
+import { EXPECTED_PAUSE_ATTRIBUTE } from "@quorate/core";
 import { RACE_DELAY_MS, RaftDriver } from "@quorate/policy-engine";
 import { expect, onTestFinished, test } from "vitest";
-import { clone, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
+import { clone, pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite, type ScriptedSiteOptions } from "./directed/scripted-site.ts";
 import { crashKernel } from "./faults/kernel-crashes.ts";
 import { replace } from "./faults/patch-methods.ts";
@@ -159,6 +160,65 @@ test.each([
   site.attribute(dc, "load", "1", site.node(dc));
   expect(untilOffMs(site, hung)).toBeLessThan(TOLERANCE_MS + delayMs + SLACK_MS);
 });
+
+const tolerate = (value: string) => (site: ScriptedSite) =>
+  site.modify("crm_config", pairs("cluster_property_set", "opt", { "pause-tolerance": value }));
+const announce = (text: string | null) => (site: ScriptedSite) =>
+  site.attribute("n1", EXPECTED_PAUSE_ATTRIBUTE, text);
+
+const holdFor = (holdMs: number) => (site: ScriptedSite) => {
+  const request = { id: "d", target: "n1", devices: ["bmc-n1"], devicesDigest: "", returnMs: 0 };
+  const boots = site.nodes.map(({ name: node, bootId }) => ({ node, bootId }));
+  const setup = { id: "d", gateways: ["n2"], boots, holdMs };
+  site.send({ kind: "drill", change: { kind: "request", ...request } });
+  site.send({ kind: "drill", change: { kind: "switch", ...setup } });
+};
+
+function endDrill(site: ScriptedSite): void {
+  expect(site.dc!.engine!.replica.drills.current?.phase).toBe("switching");
+  const verdict = { phase: "switching", outcome: "failed", detail: "", quarantine: [] } as const;
+  site.send({ kind: "drill", change: { kind: "end", id: "d", ...verdict } });
+}
+
+/** Each change moves the deadline by one race delay. */
+const DEADLINE_CHANGES = [
+  { name: "a longer tolerance", change: tolerate("20s") },
+  { name: "a shorter tolerance", before: tolerate("20s"), change: tolerate("10s") },
+  { name: "an announced pause", change: announce("20000ms/a") },
+  { name: "a cancelled pause", before: announce("21000ms/a"), change: announce(null) },
+  { name: "a drill's hold", change: holdFor(20_000) },
+  { name: "the end of a drill", before: holdFor(21_000), change: endDrill },
+];
+
+/** Cuts the link when the DC's next entry has got this far. */
+function splitWhen(site: ScriptedSite, stage: string): void {
+  const dc = site.dc!;
+  const { applied } = dc.engine!.replica;
+  const follower = site.nodes.find((node) => node !== dc)!;
+  const index = (): number =>
+    stage === "committed" ? dc.engine!.replica.applied : follower.disk.log.lastIndex;
+  if (stage !== "appended") while (index() === applied) site.world.queue.next(Infinity);
+  site.split(dc);
+}
+
+test.each(
+  DEADLINE_CHANGES.flatMap((row) =>
+    ["appended", "replicated", "committed"].flatMap((stage) =>
+      ["n1", "n2"].map((dc) => ({ ...row, stage, dc })),
+    ),
+  ),
+)(
+  "one node survives a split just after DC $dc has $stage $name",
+  ({ before, change, stage, dc }) => {
+    const site = pair(dc);
+    before?.(site);
+    site.run(1_000);
+    change(site);
+    splitWhen(site, stage);
+    site.run(45_000);
+    expect(site.offs).toHaveLength(1);
+  },
+);
 
 test.each(["n1", "n2"])("a requested fencing of n2 is timed if %s is the DC", (dc) => {
   const site = pair(dc);

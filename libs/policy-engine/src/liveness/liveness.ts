@@ -43,6 +43,19 @@ export interface Suspect {
   readonly isWaitingForDisk: boolean;
 }
 
+/** How long one state of the replica lets a node be silent. */
+export interface SilenceAllowance {
+  readonly pauseToleranceMs: number;
+  /** The end of the announced pauses and of a drill's hold. It has passed if there is none. */
+  readonly untilMs: MonotonicMs;
+}
+
+/** The allowances that the other of two voters may go by, and which of their deadlines counts. */
+interface PeerAllowances {
+  readonly allowances: readonly SilenceAllowance[];
+  readonly takes: "earliest" | "latest";
+}
+
 export interface LivenessOptions {
   readonly node: NodeName;
   readonly replica: Replica;
@@ -66,6 +79,7 @@ export class Liveness {
   readonly #dormant = new Set<NodeName>();
   #report: MembershipReport | null = null;
   #pair: { readonly peer: NodeName; readonly hasLeader: boolean } | null = null;
+  #peerAllowances: PeerAllowances | null = null;
   /** Since when heartbeats between the two voters of two-node mode have not passed both ways. */
   #apartSinceMs = Infinity;
   #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
@@ -112,6 +126,11 @@ export class Liveness {
     this.#apartSinceMs =
       seen !== undefined && isApart(seen) ? Math.min(this.#apartSinceMs, sinceMs) : Infinity;
     this.update();
+  }
+
+  /** Sets the allowances of a fence race. Without any, that of the applied state counts. */
+  setPeerAllowances(possible: PeerAllowances | null): void {
+    this.#peerAllowances = possible;
   }
 
   /** Notes a request to the node's executor. Only the first unanswered one starts the count. */
@@ -210,14 +229,15 @@ export class Liveness {
 
   /** True if a paused node may resume as a member, and then read messages that were buffered. */
   get allowsPauses(): boolean {
-    return this.#toleranceMs > 0 || this.expectedPauses.isAnnounced;
+    return this.#pauseToleranceMs > 0 || this.expectedPauses.isAnnounced;
   }
 
   /** The time left until this node applies `no-quorum-policy`, or 0 if the node has quorum. */
   get quorumWaitLeftMs(): number {
     const { node, replica, rules } = this.#options;
     const announcedMs = this.expectedPauses.leftMs(node, this.clock.nowMs);
-    const limits = { toleranceMs: this.#toleranceMs, announcedMs, deadTimeMs: rules.deadTimeMs };
+    const toleranceMs = this.#asSilenceMs(this.#pauseToleranceMs);
+    const limits = { toleranceMs, announcedMs, deadTimeMs: rules.deadTimeMs };
     return this.#quorumLoss.waitLeftMs(replica, limits);
   }
 
@@ -226,18 +246,29 @@ export class Liveness {
     return this.#report !== null && (this.#report.connectedQuorum || this.#pair !== null);
   }
 
-  /** A measured silence can begin one heartbeat interval before a pause, and end one after it. */
-  get #toleranceMs(): number {
-    const { replica, rules } = this.#options;
-    const { cib } = replica;
+  get #pauseToleranceMs(): number {
+    const { cib } = this.#options.replica;
     if (this.#tolerance?.cib !== cib)
       this.#tolerance = { cib, ms: clusterValue(cib, "pause-tolerance") };
-    return this.#tolerance.ms > 0 ? this.#tolerance.ms + 2 * rules.beatIntervalMs : 0;
+    return this.#tolerance.ms;
   }
 
-  #limits(node: NodeName, { bootId }: LivenessRecord): Limits {
-    const { node: self, replica, rules } = this.#options;
-    const { commandDeadTimeMs, initialDeadTimeMs } = rules;
+  /** A measured silence can begin one heartbeat interval before a pause, and end one after it. */
+  #asSilenceMs(pauseMs: number): number {
+    return pauseMs > 0 ? pauseMs + 2 * this.#options.rules.beatIntervalMs : 0;
+  }
+
+  #limits(node: NodeName, record: LivenessRecord): Limits {
+    const possible = this.#pair?.peer === node ? this.#peerAllowances : null;
+    const chosen = possible?.allowances
+      .map((allowance) => this.#limitsWith(allowance, node, record))
+      .toSorted((a, b) => record.deadline(a).atMs - record.deadline(b).atMs)
+      .at(possible.takes === "earliest" ? 0 : -1);
+    return chosen ?? this.#limitsWith(this.#appliedAllowance(node), node, record);
+  }
+
+  #appliedAllowance(node: NodeName): SilenceAllowance {
+    const { node: self, replica } = this.#options;
     // One of two nodes cannot tell its own pause or lost link from its peer's
     const paused = this.#pair === null ? [node] : [node, self];
     // A drill announces the silence of its target
@@ -246,12 +277,20 @@ export class Liveness {
       drill?.target === node ? this.drillTimer.leftMs(drill, node, this.clock.nowMs) : 0,
       ...paused.map((name) => this.expectedPauses.leftMs(name, this.clock.nowMs)),
     );
+    return { pauseToleranceMs: this.#pauseToleranceMs, untilMs: this.clock.nowMs + announcedMs };
+  }
+
+  #limitsWith(allowance: SilenceAllowance, node: NodeName, { bootId }: LivenessRecord): Limits {
+    const { replica, rules } = this.#options;
+    const { commandDeadTimeMs, initialDeadTimeMs } = rules;
+    const toleranceMs = this.#asSilenceMs(allowance.pauseToleranceMs);
+    const announcedMs = allowance.untilMs - this.clock.nowMs;
     // The resources of a boot that has ended are down, so its successor gets no time for a pause
     const hasRebooted = bootId !== null && bootId !== replica.nodes.get(node)?.bootId;
     const answerMs = this.#asked.get(node) ?? commandDeadTimeMs;
     return {
-      toleranceMs: this.#toleranceMs,
-      roundTripMs: Math.max(hasRebooted ? 0 : this.#toleranceMs, answerMs),
+      toleranceMs,
+      roundTripMs: Math.max(hasRebooted ? 0 : toleranceMs, answerMs),
       announcedUntilMs: announcedMs > 0 && !hasRebooted ? this.#nowMs + announcedMs : -Infinity,
       apartSinceMs: this.#pair?.peer === node ? this.#apartSinceMs : Infinity,
       commandDeadTimeMs,

@@ -59,6 +59,8 @@ export interface Setback {
 export interface Race {
   readonly own: RaceRole;
   readonly peer: RaceRole;
+  /** The drill that holds fencing. Its target's wait ends first, whatever the roles are. */
+  readonly drillId?: string | undefined;
 }
 
 interface Opponents {

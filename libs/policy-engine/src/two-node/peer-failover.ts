@@ -17,11 +17,11 @@ import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { DeviceWatch } from "./device-watch.ts";
 import type { DistrustedDevices } from "./distrusted-devices.ts";
-import { RETRY_PAUSES_MS, type Race } from "./fence-race.ts";
+import { RETRY_PAUSES_MS } from "./fence-race.ts";
 import { FencingOrder } from "./fencing-order.ts";
 import { LogEnd } from "./log-end.ts";
 import { type FenceEnded, PeerFencing, peerFencePlan } from "./peer-fencing.ts";
-import { PossibleRaces } from "./possible-races.ts";
+import { type Possibilities, PossibleRaces } from "./possible-races.ts";
 import { RaceDelay } from "./race-delay.ts";
 import { mustYield, turnDelayMs } from "./race-turn.ts";
 import { type Loss, peerFailoverEntries } from "./peer-failover-entries.ts";
@@ -44,11 +44,11 @@ type Phase =
   | { readonly kind: "fenced"; readonly loss: Loss; readonly proof: readonly Command[] };
 
 /** How the peer would be fenced, according to the log from `fromIndex` to `position`. */
-interface Tactics {
+interface Tactics extends Possibilities {
+  readonly applied: LogIndex;
   readonly fromIndex: LogIndex;
   readonly position: LogPosition;
   readonly plan: readonly FenceLevel[];
-  readonly races: readonly Race[];
   /** True if a DC has already decided to fence the peer, and the peer cannot race. */
   readonly hasIntent: boolean;
 }
@@ -195,6 +195,7 @@ export class PeerFailover {
     const wait = this.#wait;
     if (peer === null || wait === null) {
       this.#failure = null;
+      this.#tactics = null;
       this.#logEnd.forget();
       this.#races.forget();
       this.#order.forget();
@@ -205,6 +206,7 @@ export class PeerFailover {
       if (this.canFence(peer)) return this.#countDown(wait, time);
       wait.delay.postpone(this.#context.liveness.nowMs);
     }
+    this.#context.liveness.setPeerAllowances(null);
     this.#suspect = null;
     this.#outage = null;
     this.#devices.stop();
@@ -218,7 +220,8 @@ export class PeerFailover {
     const { nowMs } = time;
     const { config, liveness, out } = this.#context;
     const devices = this.#devices;
-    const { plan, races, hasIntent } = this.#tacticsFor(peer);
+    const { plan, races, allowances, hasIntent } = this.#tacticsFor(peer);
+    liveness.setPeerAllowances({ allowances, takes: mustYield(races) ? "latest" : "earliest" });
     const heldMs = liveness.drillTimer.leftMs(this.#logEnd.state.drills.current, peer, nowMs);
     if (heldMs > 0) {
       this.#suspect = { ...liveness.of(peer)!, leftMs: heldMs };
@@ -403,14 +406,15 @@ export class PeerFailover {
     const { state, position } = this.#logEnd;
     const known = this.#tactics;
     const { fromIndex } = this.#races;
+    const { applied } = this.#context.replica;
     const isSameEnd =
       known?.position.index === position.index && known.position.term === position.term;
-    if (isSameEnd && known.fromIndex === fromIndex) return known;
+    if (isSameEnd && known.fromIndex === fromIndex && known.applied === applied) return known;
     const boot = { node: peer, bootId: state.nodes.get(peer)?.bootId ?? "" };
-    const races = this.#races.against(peer);
+    const { races, allowances } = this.#races.against(peer);
     const hasIntent = races.length === 0 && hasFenceIntent(state, boot);
     const plan = peerFencePlan(state, peer, this.#distrusted.of(boot.bootId));
-    this.#tactics = { fromIndex, position, plan, races, hasIntent };
+    this.#tactics = { applied, fromIndex, position, plan, races, allowances, hasIntent };
     return this.#tactics;
   }
 }

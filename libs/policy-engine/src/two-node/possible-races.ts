@@ -5,16 +5,25 @@
  * the last leader's can be longer. That node allows for every entry since its last commit. The
  * other node goes by the end of its own log. Source: docs/adr/0029-two-nodes.md, rule 3.
  */
-import type { LogIndex, NodeName } from "@quorate/core";
+import { type LogIndex, type NodeName, RACE_DEADLINE_LEVEL } from "@quorate/core";
+import type { SilenceAllowance } from "../liveness/liveness.ts";
 import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
 import { type Race, raceOf } from "./fence-race.ts";
 import { LogEnd } from "./log-end.ts";
+import { type WaitTerms, allowancesOf, waitTermsOf } from "./wait-terms.ts";
+
+/** Both lists are empty if the peer certainly may not take over. */
+export interface Possibilities {
+  readonly races: readonly Race[];
+  readonly allowances: readonly SilenceAllowance[];
+}
 
 interface RaceAtEntry {
   readonly term: number | null;
   /** Null if the peer may not take over. */
   readonly race: Race | null;
+  readonly terms: WaitTerms;
 }
 
 export class PossibleRaces {
@@ -34,30 +43,46 @@ export class PossibleRaces {
     return store.ledTerm === term ? replica.applied : index;
   }
 
-  /** Returns the distinct races. There is none if the peer certainly may not take over. */
-  against(peer: NodeName): readonly Race[] {
-    const { consensus } = this.#context;
+  against(peer: NodeName): Possibilities {
+    const { consensus, replica } = this.#context;
     const previous = this.#known;
     this.#known = new Map();
-    for (let index = this.fromIndex; index <= consensus.lastIndex; index += 1) {
-      const term = consensus.termAt(index);
+    for (let index = replica.applied; index <= consensus.lastIndex; index += 1) {
       const known = previous.get(index);
-      const race = known?.term === term ? known.race : this.#raceAt(index, peer);
-      this.#known.set(index, { term, race });
+      const isValid = index > replica.applied && known?.term === consensus.termAt(index);
+      this.#known.set(index, isValid ? known : this.#raceAt(index, peer));
     }
-    const races = [...this.#known.values()].flatMap(({ race }) => race ?? []);
-    return [...new Map(races.map((race) => [JSON.stringify(race), race])).values()];
+    const possible = [...this.#known.values()]
+      .slice(this.fromIndex - replica.applied)
+      .flatMap(({ race, terms }) => (race === null ? [] : { race, terms }));
+    const waits = possible.map(({ terms }) => terms);
+    return {
+      races: distinct(possible.map(({ race }) => race)),
+      allowances: distinct(allowancesOf(waits, peer)),
+    };
   }
 
-  /** Releases the copy of the replica. */
+  /** Call when a wait ends. */
   forget(): void {
     this.#log.forget();
+    this.#known.clear();
   }
 
-  #raceAt(index: LogIndex, peer: NodeName): Race | null {
+  #raceAt(index: LogIndex, peer: NodeName): RaceAtEntry {
+    const { config, consensus, liveness } = this.#context;
     const state = this.#log.stateAt(index);
+    const before = this.#known.get(index - 1)?.terms ?? null;
+    // An older peer takes its deadline from the applied state
+    const staysAsApplied = before !== null && state.featureLevel < RACE_DEADLINE_LEVEL;
+    const terms = staysAsApplied ? before : waitTermsOf(state, before, liveness);
     const boot = { node: peer, bootId: state.nodes.get(peer)?.bootId ?? "" };
-    const { node } = this.#context.config;
-    return isCaughtUpMember(state, boot) ? raceOf(state, { node, peer }) : null;
+    const race = isCaughtUpMember(state, boot)
+      ? { ...raceOf(state, { node: config.node, peer }), drillId: terms.drill?.id }
+      : null;
+    return { term: consensus.termAt(index), race, terms };
   }
+}
+
+function distinct<T>(values: readonly T[]): readonly T[] {
+  return [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
 }

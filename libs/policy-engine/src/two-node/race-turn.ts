@@ -37,6 +37,7 @@ function isDisputed(races: readonly Race[]): boolean {
   const varies = (valueOf: (race: Race) => unknown): boolean =>
     new Set(races.map((race) => JSON.stringify(valueOf(race)))).size > 1;
   if (varies(({ own, peer }) => [own.deviceDelaysMs, peer.deviceDelaysMs])) return true;
+  if (varies(({ drillId }) => drillId)) return true;
   const isLeftToDevices = races.every(({ own }) => own.delayMs === 0);
   return !isLeftToDevices && varies(({ own }) => own.yields);
 }

@@ -28,6 +28,8 @@ export const MODEL_MUTATIONS: Readonly<Record<ModelMutation, MutationCase>> = {
   "race-by-log-end": drops(3, APART, { entries: 1, writes: 1 }),
   "race-by-commit": drops(3, MIXED, { entries: 1, writes: 1 }),
   "race-by-both-ends": drops(3, APART, { entries: 2, writes: 2 }),
+  "deadline-by-commit": drops(3, APART, { entries: 1, writes: 1 }),
+  "deadline-by-log-end": drops(3, APART, { entries: 1, writes: 1 }),
   "disputed-race-only-yields": drops(3, APART, { entries: 1, writes: 1 }),
   "unshared-entry-ends-race": drops(3, APART, { entries: 1 }, "demotion"),
   "voter-stays-last-leader": drops(3, APART, { entries: 2, writes: 1 }, "election"),

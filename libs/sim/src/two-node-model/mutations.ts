@@ -12,6 +12,8 @@ export type ModelMutation =
   | "race-by-log-end"
   | "race-by-commit"
   | "race-by-both-ends"
+  | "deadline-by-commit"
+  | "deadline-by-log-end"
   | "disputed-race-only-yields"
   | "unshared-entry-ends-race"
   | "voter-stays-last-leader"

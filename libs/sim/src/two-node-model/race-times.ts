@@ -1,6 +1,7 @@
 /**
  * Rule 3: when each node would fence if the link were cut in a given state. Any client write may
- * change who yields and for how long, so the checks try every assignment of races to writes.
+ * change the deadline, who yields and for how long, so the checks try every assignment of races to
+ * writes.
  */
 import { type Log, NODES, type NodeId, peerOf } from "./log.ts";
 import type { ModelMutation } from "./mutations.ts";
@@ -10,23 +11,33 @@ import type { State } from "./state.ts";
 interface Race {
   readonly yielder: NodeId;
   readonly delay: number;
+  readonly deadline: number;
 }
 
 /** The race in force after each write. Position 0 is for a log without writes. */
 type Races = readonly Race[];
 
-const RACES: Races = NODES.flatMap((yielder) => [1, 2].map((delay) => ({ yielder, delay })));
+const RACES: Races = NODES.flatMap((yielder) =>
+  [1, 2].map((delay) => ({ yielder, delay, deadline: 0 })),
+);
+/** Only a pair at feature level 7 allows for changes of the deadline. */
+const SHIFTED_RACES: Races = NODES.flatMap((yielder) =>
+  [0, 1].map((deadline) => ({ yielder, delay: 1, deadline })),
+);
 /** Release 0.5.0 behaves like this mutation. */
 const OLD_RELEASE: ModelMutation = "race-by-log-end";
 
 export function fenceApart(state: State, mutation: ModelMutation | null): boolean {
-  return inEveryRace(state, (races) => areApart(state, races, [mutation, mutation]));
+  return [RACES, SHIFTED_RACES].every((choices) =>
+    inEveryRace(state, choices, (races) => areApart(state, races, [mutation, mutation])),
+  );
 }
 
 /** A race that two nodes of release 0.5.0 survive is also survived if either one is upgraded. */
 export function isMixedPairNoWorse(state: State, mutation: ModelMutation | null): boolean {
   return inEveryRace(
     state,
+    RACES,
     (races) =>
       !areApart(state, races, [OLD_RELEASE, OLD_RELEASE]) ||
       (areApart(state, races, [mutation, OLD_RELEASE]) &&
@@ -34,10 +45,14 @@ export function isMixedPairNoWorse(state: State, mutation: ModelMutation | null)
   );
 }
 
-function inEveryRace({ nodes, writes }: State, holds: (races: Races) => boolean): boolean {
+function inEveryRace(
+  { nodes, writes }: State,
+  choices: Races,
+  holds: (races: Races) => boolean,
+): boolean {
   if (!NODES.every((id) => nodes[id].isOn && mayContinueAlone(nodes[id], id, null))) return true;
   const holdsAfter = (races: Races): boolean =>
-    races.length > writes ? holds(races) : RACES.every((race) => holdsAfter([...races, race]));
+    races.length > writes ? holds(races) : choices.every((race) => holdsAfter([...races, race]));
   return holdsAfter([]);
 }
 
@@ -64,8 +79,14 @@ function fencingTime(
   const delayOf = (node: NodeId): number =>
     Math.max(0, ...possible.map(({ yielder, delay }) => (yielder === node ? delay : 0)));
   const [own, peers] = [delayOf(id), delayOf(peer)];
-  if (own === 0 || peers === 0 || mutation === "disputed-race-only-yields") return own;
-  return peers + Math.max(own, peers);
+  const isDisputed = own > 0 && peers > 0 && mutation !== "disputed-race-only-yields";
+  const delay = isDisputed ? peers + Math.max(own, peers) : own;
+  const { log: whole, applied } = state.nodes[id].store;
+  if (mutation === "deadline-by-log-end") return raceAfter(whole, races).deadline + delay;
+  if (mutation === "deadline-by-commit" || possible.length === 0)
+    return raceAfter(whole.upTo(applied), races).deadline + delay;
+  const deadlines = possible.map(({ deadline }) => deadline);
+  return (own === 0 ? Math.min(...deadlines) : Math.max(...deadlines)) + delay;
 }
 
 function consideredLogs(state: State, id: NodeId, mutation: ModelMutation | null): readonly Log[] {
