@@ -21,6 +21,7 @@ import {
   stopsBefore,
   stopsFirst,
 } from "@quorate/operations";
+import { schedulerInput } from "@quorate/policy-engine";
 import { type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type ActionProto,
@@ -129,7 +130,12 @@ export function createActionService(parts: ActionParts): RpcService {
       host.factsOf(cib),
     );
     const job = { stops, operation: isGuess ? operation : admitted, statuses, checksReadiness };
-    const predicted = await analyst.run("predict", isGuess ? cib : real, job);
+    const input = schedulerInput({ ...replica, cib: real });
+    const predicted = await analyst.run(
+      "predict",
+      isGuess ? await host.readable(input) : input,
+      job,
+    );
     const [status] = statuses;
     // A confirmation applies to one loss of the node, not to a later one
     const target = status?.kind === "fenceConfirmed" ? replica.nodes.get(status.target) : null;

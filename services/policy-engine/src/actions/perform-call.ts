@@ -7,7 +7,7 @@ import {
   performChange,
   readIntents,
 } from "@quorate/operations";
-import { type ChangeEffect, withoutPrivateAttributes } from "@quorate/policy-engine";
+import { type ChangeEffect, schedulerInput } from "@quorate/policy-engine";
 import {
   type PerformRequestProto,
   type PerformResponseProto,
@@ -34,7 +34,7 @@ export async function perform(
   const intents = readIntents(request.intents);
   const host = nodeHost(parts, call, by);
   // A dry run needs no quorum
-  const local = { read: () => host.readable(withoutPrivateAttributes(parts.engine.replica.cib)) };
+  const local = { read: () => host.readable(schedulerInput(parts.engine.replica)) };
   let done: Performed;
   try {
     done = await performChange({ intents, refuses, dryRun }, dryRun ? { ...host, ...local } : host);
