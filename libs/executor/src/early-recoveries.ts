@@ -12,7 +12,7 @@ import type { MonotonicMs, ResourceId } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunOutcome } from "./effect.ts";
 import { isFailure } from "./failure.ts";
-import { isLastingFailure, onFailOf } from "./lasting-failure.ts";
+import { isLastingFailure, leavesStopped, onFailOf } from "./lasting-failure.ts";
 import type { Run } from "./resource-queues.ts";
 import { isRestartStep } from "./restart-permits.ts";
 import type { Operation } from "./types.ts";
@@ -30,6 +30,8 @@ export type NextStep =
 interface Recovery {
   /** When the regular monitor would have run. */
   readonly regularAtMs: MonotonicMs;
+  /** True if no address or mount has failed. A failover then takes precedence over a repeat. */
+  readonly isOfDaemon: boolean;
   /** Null until the recovery's stop has begun. */
   readonly stop: Operation | null;
 }
@@ -52,17 +54,22 @@ export class EarlyRecoveries {
   open(monitor: Operation, regularAtMs: MonotonicMs): void {
     // A crashed primary often refuses to start, and the next promotion waits for that result
     if (monitor.targetRc !== OCF_EXIT.ok || onFailOf(monitor) === "ignore") return;
-    this.#recoveries.set(monitor.resource, { regularAtMs, stop: null });
+    const isOfDaemon = !watchesKernelObject(monitor);
+    this.#recoveries.set(monitor.resource, { regularAtMs, isOfDaemon, stop: null });
   }
 
   /** Call when a stop begins. A stop that precedes the failed resource's own is a dependent's. */
   onStop(stop: Operation, nowMs: MonotonicMs): void {
-    let regularAtMs = nowMs;
-    for (const [resource, recovery] of this.#recoveries)
-      if (resource === stop.resource || recovery.stop === null)
-        regularAtMs = Math.max(regularAtMs, recovery.regularAtMs);
-    if (regularAtMs > nowMs) this.#recoveries.set(stop.resource, { regularAtMs, stop });
-    else this.forget(stop.resource);
+    const causes = [...this.#recoveries]
+      .filter(([resource, recovery]) => resource === stop.resource || recovery.stop === null)
+      .map(([, recovery]) => recovery)
+      .filter(({ regularAtMs }) => regularAtMs > nowMs);
+    if (causes.length === 0) return this.forget(stop.resource);
+    this.#recoveries.set(stop.resource, {
+      regularAtMs: Math.max(...causes.map(({ regularAtMs }) => regularAtMs)),
+      isOfDaemon: causes.every(({ isOfDaemon }) => isOfDaemon),
+      stop,
+    });
   }
 
   forget(resource: ResourceId): void {
@@ -88,7 +95,8 @@ export class EarlyRecoveries {
       return end;
     }
     const isEarly = (retry?.atMs ?? run.startedNowMs) < regularAtMs;
-    if (!isEarly || stop === null || run.repeat || !isRepeatable(operation, outcome)) return end;
+    if (!isEarly || stop === null || run.repeat || !isRepeatable(operation, outcome, recovery))
+      return end;
     const pauseMs = retry === undefined ? PAUSE.minMs : Math.min(2 * retry.pauseMs, PAUSE.maxMs);
     const atMs = Math.min(nowMs + pauseMs, regularAtMs);
     const phase = operation.task === "start" ? "stopping" : "paused";
@@ -98,8 +106,17 @@ export class EarlyRecoveries {
     return { kind: "spawn", operation: { ...stop, agent, parameters } };
   }
 
-  /** Call for every run at every step. `mustYield` ends a run that is between two attempts. */
-  resume(run: Run, mustYield: boolean, nowMs: MonotonicMs): NextStep {
+  /** True if the run is between two attempts. */
+  isPaused(run: Run): boolean {
+    return this.#retries.get(run)?.phase === "paused";
+  }
+
+  /** Call for every paused run at every step. `mustYield` ends the run. */
+  resume(
+    run: Run,
+    { mustYield, hasSlot }: { mustYield: boolean; hasSlot: boolean },
+    nowMs: MonotonicMs,
+  ): NextStep {
     const { operation } = run;
     const retry = this.#retries.get(run);
     if (retry?.phase !== "paused") return WAIT;
@@ -108,15 +125,21 @@ export class EarlyRecoveries {
       const counts = operation.task === "stop" || isRestartStep(operation);
       return { kind: counts ? "end" : "cancel", outcome: retry.failure };
     }
-    if (nowMs < retry.atMs) return WAIT;
+    if (nowMs < retry.atMs || !hasSlot) return WAIT;
     retry.phase = "running";
     return { kind: "spawn", operation };
   }
 }
 
-function isRepeatable(operation: Operation, { status, rc }: RunOutcome): boolean {
+function isRepeatable(
+  operation: Operation,
+  { status, rc }: RunOutcome,
+  { isOfDaemon }: Recovery,
+): boolean {
   if (status === "error" || onFailOf(operation) === "ignore") return false;
-  if (operation.intervalMs === 0) return operation.task === "start" || operation.task === "stop";
+  if (operation.task === "start")
+    return !isOfDaemon || isRestartStep(operation) || leavesStopped(operation, rc);
+  if (operation.intervalMs === 0) return operation.task === "stop";
   // An address starts on a link that is down, so each further restart would add to its fail count
   return watchesKernelObject(operation) || isLastingFailure(operation, rc);
 }

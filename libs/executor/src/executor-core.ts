@@ -11,7 +11,7 @@ import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/co
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isFailure } from "./failure.ts";
-import { isLastingFailure } from "./lasting-failure.ts";
+import { isLastingFailure, withoutMarks } from "./lasting-failure.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
 import { isolationStops } from "./isolation-stops.ts";
@@ -121,7 +121,7 @@ class Core implements ExecutorCore {
     });
     this.#history = new History(sameBoot ? this.#stored.history : []);
     this.#permits = new RestartPermits(sameBoot ? this.#stored.permits : [], this.#history);
-    this.#queues = new ResourceQueues(config.parallelMax);
+    this.#queues = new ResourceQueues(config.parallelMax, (run) => this.#recoveries.isPaused(run));
     this.#lastCallId = Math.max(
       0,
       ...[...this.#stored.history, ...this.#stored.flights].map(({ callId }) => callId),
@@ -547,8 +547,11 @@ class Core implements ExecutorCore {
 
   #resumePaused(time: Time): void {
     for (const run of this.#queues.runs()) {
+      if (!this.#recoveries.isPaused(run)) continue;
+      const hasSlot = this.#queues.hasFreeSlot(false);
       const mustYield = this.#gate.record.closed || this.#queues.hasWaiting(run.operation.resource);
-      this.#advance(run, this.#recoveries.resume(run, mustYield, time.nowMs), false, time);
+      const next = this.#recoveries.resume(run, { mustYield, hasSlot }, time.nowMs);
+      this.#advance(run, next, false, time);
     }
   }
 
@@ -726,7 +729,7 @@ class Core implements ExecutorCore {
       callId,
       session: this.#incarnation,
       authority: this.#gate.record.authority,
-      operation: this.#history.forAgent(operation),
+      operation: this.#history.forAgent(withoutMarks(operation)),
       active,
       ...(watch.length === 0 ? {} : { watch }),
     });

@@ -4,7 +4,7 @@
  * Invariants:
  * - Each resource has at most one run at a time.
  * - No run starts while processes of the resource's previous run are alive.
- * - At most `parallelMax` runs are active in total.
+ * - At most `parallelMax` runs are active in total. Paused runs do not count.
  */
 import type { MonotonicMs, ResourceId, WallMs } from "@quorate/core";
 import type { Operation } from "./types.ts";
@@ -45,11 +45,13 @@ const WAITING_TOTAL_MAX = 1_024;
 
 export class ResourceQueues {
   readonly #parallelMax: number;
+  readonly #isPaused: (run: Run) => boolean;
   readonly #queues = new Map<ResourceId, ResourceQueue>();
   #ordinal = 0;
 
-  constructor(parallelMax: number) {
+  constructor(parallelMax: number, isPaused: (run: Run) => boolean) {
     this.#parallelMax = parallelMax;
+    this.#isPaused = isPaused;
   }
 
   isFull(resource: ResourceId): boolean {
@@ -79,7 +81,7 @@ export class ResourceQueues {
    * of the limit, so that hung monitors cannot delay a stop.
    */
   hasFreeSlot(repeat: boolean): boolean {
-    const runs = this.runs();
+    const runs = this.runs().filter((run) => !this.#isPaused(run));
     if (runs.length >= this.#parallelMax) return false;
     return !repeat || runs.filter((run) => run.repeat).length < Math.ceil(this.#parallelMax / 2);
   }

@@ -19,14 +19,17 @@ const KINDS = {
 };
 type Kind = keyof typeof KINDS;
 
-/** Returns a site on whose first node the group of `r` and `app` runs. */
-function siteWith(kind: Kind, { meta = {} as Values, monitor = 'interval="15s"' } = {}) {
+function watched(id: string, kind: Kind, { meta = {} as Values, monitor = 'interval="15s"' } = {}) {
   const { agent, parameters } = KINDS[kind];
-  const watched = `<primitive id="r" ${agent}>
-    ${metaOf("r", meta)}${pairs("instance_attributes", "r-p", parameters)}
-    <operations><op id="r-m" name="monitor" ${monitor}/></operations></primitive>`;
+  return `<primitive id="${id}" ${agent}>
+    ${metaOf(id, meta)}${pairs("instance_attributes", `${id}-p`, parameters)}
+    <operations><op id="${id}-m" name="monitor" ${monitor}/></operations></primitive>`;
+}
+
+/** Returns a site on whose first node the group of `r` and `app` runs. */
+function siteWith(kind: Kind, options?: Parameters<typeof watched>[2]) {
   const site = new ScriptedSite({
-    resources: `<group id="g">${watched}${primitive("app")}</group>`,
+    resources: `<group id="g">${watched("r", kind, options)}${primitive("app")}</group>`,
     constraints: prefer("g", "n1", 1_000),
     world: { watches: "true-events" },
   });
@@ -52,8 +55,7 @@ describe("a disturbance that ends before the regular monitor", () => {
   test.each<[Kind, Record<string, number>]>([
     ["address", { "start r": 6 }],
     ["mount", { "start r": 5 }],
-    ["unit", { "start r": 1 }],
-    ["daemon", { "start r": 1 }],
+    ["daemon", { "start r": 6 }],
     ["daemon", { "monitor r": 5, "stop r": 5, "start r": 5 }],
     ["address", { "monitor r": 7 }],
     ["address", { "start app": 1 }],
@@ -81,6 +83,20 @@ describe("a disturbance that ends before the regular monitor", () => {
     expect([site.changes(sinceMs), failCounts(site), site.offs]).toEqual([[], [], []]);
     agents.lose("r");
     site.need("the regular monitor to act", () => !site.on("app").includes("n1"), 16_000);
+  });
+
+  test.each<[Kind, string, (site: ScriptedSite, node: string) => void]>([
+    ["daemon", "in standby", (site, node) => site.attribute(node, "standby", "on")],
+    ["unit", "banned", (site, node) => site.modify("constraints", prefer("g", node, -1_000_000))],
+  ])("costs a %s one restart in place if the other nodes are %s", (kind, _how, exclude) => {
+    const site = siteWith(kind);
+    for (const node of ["n2", "n3"]) exclude(site, node);
+    site.run(1_000);
+    disturb(site, 5_000, { "start r": 1 });
+    site.node("n1").agents.lose("r");
+    site.run(10_000);
+    expect([site.on("app"), failCounts(site)]).toEqual([["n1"], ["r#monitor=1"]]);
+    expect(JSON.stringify(site.calls)).not.toContain("quorate_last_node");
   });
 
   test("may outlast the timeout of the start", () => {
@@ -141,6 +157,23 @@ describe("a lasting fault", () => {
   });
 });
 
+test.each<[string, (site: ScriptedSite) => void]>([
+  ["loses quorum", (site) => site.split(site.node("n1"))],
+  ["leaves", (site) => site.attribute("n1", "shutdown", "1")],
+  ["gets another DC", (site) => site.dc!.onInput({ kind: "resign" })],
+  ["is cleaned up", (site) => site.cleanup("g")],
+])("a repeated start makes no second copy if its node %s", (_name, interrupt) => {
+  const site = siteWith("address", { monitor: 'interval="60s"' });
+  disturb(site, 12_000, { "start r": 6 });
+  site.node("n1").agents.lose("r");
+  site.run(2_000);
+  site.modify("constraints", prefer("g", "n2", 5_000));
+  site.run(500);
+  interrupt(site);
+  expect(site.within(40_000, () => site.on("r").length > 1)).toBe(false);
+  expect([site.on("r"), site.on("app")]).toEqual([["n2"], ["n2"]]);
+});
+
 describe("recovery takes less than a second", () => {
   test.each<[Kind, Values]>([
     ["address", {}],
@@ -151,6 +184,36 @@ describe("recovery takes less than a second", () => {
     const site = siteWith(kind, { meta });
     site.node("n1").agents.lose("r");
     site.need("the recovery", () => site.on("r").length > 0, 1_000);
+  });
+
+  test.each<[Kind, string]>([
+    ["daemon", "start r"],
+    ["unit", "start r"],
+    ["daemon", "start app"],
+  ])("for a killed %s, on another node if '%s' fails", (kind, call) => {
+    const site = siteWith(kind, { monitor: 'interval="60s"' });
+    disturb(site, Infinity, { [call]: 1 });
+    site.node("n1").agents.lose("r");
+    site.need("the failover", () => site.on("app").some((node) => node !== "n1"), 1_000);
+  });
+
+  test("for a killed daemon while many addresses wait for their interface", () => {
+    const ids = Array.from({ length: 16 }, (_, index) => `ip${index}`);
+    const site = new ScriptedSite({
+      resources: ids.map((id) => watched(id, "address")).join("") + watched("r", "daemon"),
+      constraints: [...ids, "r"].map((id) => prefer(id, "n1", 1_000)).join(""),
+      properties: { "node-action-limit": 32 },
+      world: { watches: "true-events" },
+    });
+    const areUp = (): boolean => [...ids, "r"].every((id) => site.on(id).includes("n1"));
+    site.need("the resources", areUp);
+    site.run(1_000);
+    disturb(site, 10_000, Object.fromEntries(ids.map((id) => [`start ${id}`, 6])));
+    for (const id of ids) site.node("n1").agents.lose(id);
+    site.run(2_000);
+    site.node("n1").agents.lose("r");
+    site.need("the recovery", () => site.on("r").length > 0, 1_000);
+    site.need("the addresses", areUp, 15_000);
   });
 
   test("for a killed primary that refuses to start again", () => {

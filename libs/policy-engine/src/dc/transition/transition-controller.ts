@@ -25,6 +25,7 @@ import { mayBeInMaintenance } from "../../state-queries/maintenance.ts";
 import { devicesBefore } from "../fencing/implied-unfencing.ts";
 import { ReadingWait } from "../fencing/reading-wait.ts";
 import { type OpenOperation, withPending } from "./in-flight-operations.ts";
+import { withLastNodeMarks } from "./last-node-marks.ts";
 import { PendingPublisher } from "./publish-pending-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
 import { outdatesPlan } from "./unverified-states.ts";
@@ -221,7 +222,7 @@ export class TransitionController {
     const run = new TransitionRun({
       transition,
       trigger,
-      graph,
+      graph: withLastNodeMarks(graph, decision.assignments),
       adopted: plan.adopted,
       nodeActionLimit,
       session: this.nameOf(term),
