@@ -20,6 +20,8 @@ export type Plan =
       readonly validatesAgents?: boolean;
       /** The CIB that a later step will store. The user must have the right to do so. */
       readonly goal?: XmlElement;
+      /** If set, the wait is only for the actions of these primitives. */
+      readonly awaited?: readonly string[];
     }
   /** Run one `quorate` command line. */
   | { readonly kind: "run"; readonly args: readonly string[]; readonly next?: Step }

@@ -112,3 +112,17 @@ test("the member of a deleted clone stops everywhere, and then runs once", async
   expect(cluster.steps().at(-1)).toMatch(/^start web/);
   expect(cluster.nodesOf("web")).toHaveLength(1);
 });
+
+test("pcs deletes a stopped resource after its own actions, and waits for no others", async () => {
+  await done("resource disable db");
+  const answers = [["db", "disk"], ["db", "disk"], ["disk"]];
+  cluster.busyWith = () => answers.shift() ?? [];
+  await done("pcs resource delete db");
+  expect([exists("db"), answers]).toEqual([false, []]);
+
+  await done("resource disable disk");
+  const others = [["other"], ["other"]];
+  cluster.busyWith = () => others.shift() ?? [];
+  await done("pcs resource delete disk");
+  expect([exists("disk"), others.length]).toEqual([false, 1]);
+});

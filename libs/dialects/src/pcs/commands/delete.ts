@@ -2,7 +2,7 @@
 import { edit, metaIntent, pairsIn, refuse } from "@quorate/operations";
 import { agentNameOf } from "../agents.ts";
 import type { Call, Commands, Plan } from "../call.ts";
-import { expectStopped, subjectOf } from "../resources.ts";
+import { expectStopped, runningOn, subjectOf } from "../resources.ts";
 import { refuseRepeated } from "../words.ts";
 
 export const DELETE_COMMANDS: Commands = {
@@ -20,18 +20,22 @@ export const DELETE_COMMANDS: Commands = {
 function stopAndDelete(call: Call): Plan {
   refuseRepeated(call.words);
   const resources = call.words.map((id) => subjectOf(call, id));
-  for (const primitive of resources.flatMap((one) => one.all("primitive"))) {
+  const primitives = resources.flatMap((one) => one.all("primitive"));
+  for (const primitive of primitives) {
     const isGuest = pairsIn(primitive.named("meta_attributes")).has("remote-node");
     if (isGuest || agentNameOf(call, primitive) === "ocf:pacemaker:remote")
       refuse("unsafe", `${primitive.id} is a remote node; use \`quorate configure delete\``);
   }
   const mustStop = call.world.isLive && !call.has("--force") && !call.has("--no-stop");
   if (!mustStop) return remove(call);
+  const seemsStopped = call.words.every((id) => runningOn(call, id).length === 0);
   // A resource that seems stopped may be starting
   call.apply(metaIntent(call.words, ["target-role", "Stopped"]));
   return {
     kind: "edit",
     goal: edit(call.root, [{ kind: "delete", ids: call.words, style: "pcs" }], call.facts).root,
+    // The cluster may never settle, for example until a broken fence device is replaced
+    ...(seemsStopped ? { awaited: primitives.map(({ id }) => id) } : {}),
     next(later) {
       expectStopped(later, later.words);
       return remove(later);

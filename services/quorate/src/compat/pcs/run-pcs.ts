@@ -8,11 +8,13 @@ import {
   EXIT,
   createCli,
   explainError,
+  pollUntil,
   writeOutputFile,
 } from "@quorate/cli";
 import { type PcsLine, type PcsStep, readPcsLine, waitArguments } from "@quorate/dialects";
 import { visibleText } from "@quorate/terminal";
-import { targetOf } from "../../targets/cib-target.ts";
+import { type Target, targetOf } from "../../targets/cib-target.ts";
+import { dcWorkOf } from "../../targets/local-host.ts";
 import type { ToolCall } from "../detect-crm-or-pcs-call.ts";
 import { machineFacts } from "./machine-facts.ts";
 import { failureOf, runStep } from "./run-step.ts";
@@ -86,8 +88,24 @@ async function perform(
     const exit = plan.kind === "run" ? await run(plan.args, isLive) : EXIT.ok;
     if (exit !== EXIT.ok || plan.next === undefined) return exit;
     step = plan.next;
-    isSettled = (await run(waitArguments(waitSeconds), isLive)) === EXIT.ok;
+    isSettled =
+      plan.kind === "edit" && plan.awaited !== undefined
+        ? await awaitActions(target, plan.awaited, waitSeconds)
+        : (await run(waitArguments(waitSeconds), isLive)) === EXIT.ok;
   }
+}
+
+/** Returns false if the DC may still have an action for one of the primitives after `seconds`. */
+async function awaitActions(
+  { client }: Target,
+  ids: readonly string[],
+  seconds: number,
+): Promise<boolean> {
+  const poll = async (): Promise<true | null> => {
+    const work = await dcWorkOf(client);
+    return work === null || work.resources.some((id) => ids.includes(id)) ? null : true;
+  };
+  return (await pollUntil(poll, { seconds })) ?? false;
 }
 
 /** As in pcs, `-f` may name a new file, which starts as an empty CIB. */
