@@ -152,6 +152,15 @@ describe("a late `off` hits a node that has rejoined", () => {
     expectIsolated(stage, "n1");
   });
 
+  test("no `on`, which could undo the next fencing, is sent under unmanaged resources", () => {
+    const stage = rejoined("provides");
+    stage.setAttribute(stage.node("n1"), "maintenance", "true");
+    stage.run(1_000);
+    stage.world.power.storage!.set("pdu", "n1", false);
+    expect(alarmsDuring(() => stage.run(8_000))[0]).toMatch(/at the device$/);
+    expect(stage.world.power.isBlocked("n1")).toBe(true);
+  });
+
   test("a port that the cluster never opens is reported once", () => {
     const stage = rejoined("unlisted-port");
     stage.world.power.storage!.set("pdu", "n1", false);

@@ -39,9 +39,10 @@ export class AccessWatch {
   #onReply(check: AccessCheck, { outcome, powered }: FenceReply): void {
     const isCurrent = this.#checks().some((one) => isSame(one, check));
     if (!isCurrent || outcome !== "succeeded" || powered !== false) return this.#pause();
-    const changes = lostAccessChanges(check, this.#context.timers.wallMs());
+    const { engine, timers } = this.#context;
+    const changes = lostAccessChanges(engine.replica, check, timers.wallMs());
     submitInOrder(this.#context, changes, (error) => {
-      const { nodes } = this.#context.engine.replica;
+      const { nodes } = engine.replica;
       const kept = this.#reported.filter((one) => nodes.get(one.target)?.bootId === one.bootId);
       this.#reported = error === null ? [...kept, check] : kept;
       this.#pause();

@@ -6,6 +6,7 @@
 import type { BootId, WallMs } from "@quorate/core";
 import { type FenceDevice, canBeChecked, describeDevice } from "@quorate/fencing-gateway";
 import { type Replica, ownAlarm, transientAttribute } from "@quorate/replica";
+import { readState } from "@quorate/scheduler";
 import { NODE_UNFENCED, UNFENCED_DEVICES } from "../state-queries/unfencing-attributes.ts";
 import type { DeviceCheckCommand } from "./check-results.ts";
 import { type FenceTestStep, planFenceTest } from "./fence-test.ts";
@@ -47,16 +48,25 @@ export function accessChecks(replica: Replica, wallMs: WallMs): readonly AccessC
  * repeats it, under the rules that keep an `on` from undoing the node's next fencing.
  */
 export function lostAccessChanges(
+  replica: Replica,
   { target: node, device }: AccessCheck,
   atMs: WallMs,
 ): readonly DeviceCheckCommand[] {
+  const own = unfencingAttribute(device);
+  // The scheduler's `on` is harmless only because the node's resources stop before it
+  const name = own === NODE_UNFENCED && runsUnmanaged(replica, node, atMs) ? null : own;
   const message =
     `${node} has rejoined, but ${device.id} reports its access as off, possibly through a late ` +
-    `command of its last fencing. ${remedyOf(device, node)}`;
+    `command of its last fencing. ${remedyOf(device, node, name)}`;
   const event = { ...ownAlarm("fencing.unfencing-failed", {}), severity: "error" } as const;
   const alarm = { kind: "alarm", atMs, ...event, node, resource: null, message } as const;
-  const name = unfencingAttribute(device);
   return name === null ? [alarm] : [alarm, { kind: "attribute", atMs, node, name, value: null }];
+}
+
+function runsUnmanaged({ cib }: Replica, node: string, atMs: WallMs): boolean {
+  return readState(cib, atMs).resources.some(
+    ({ managed, runningOn }) => !managed && runningOn.includes(node),
+  );
 }
 
 /** Returns null if the cluster never unfences with this device. */
@@ -65,8 +75,7 @@ function unfencingAttribute(device: FenceDevice): string | null {
   return describeDevice(device).needsUnfencing ? UNFENCED_DEVICES : null;
 }
 
-function remedyOf(device: FenceDevice, node: string): string {
-  const name = unfencingAttribute(device);
+function remedyOf(device: FenceDevice, node: string, name: string | null): string {
   if (name === null) return "Restore its access at the device";
   if (name === NODE_UNFENCED || describeDevice(device).unfencesOnTarget)
     return "It will be unfenced again";
