@@ -64,11 +64,12 @@ export class SiteAgents {
    * the dependency. Deleting them does not end it.
    */
   onConfiguration(): void {
-    const { primitives } = this.#judge.rules;
+    const { primitives, nodesInMaintenance } = this.#judge.rules;
     for (const [id, process] of [...this.#processes.values()].flatMap((all) => [...all])) {
       const needed = this.#judge.foundationsOf(id);
       process.uses = process.uses.filter((used) => {
         const both = [primitives.get(primitiveOf(id)), primitives.get(used)];
+        if (nodesInMaintenance.size > 0) return false;
         if (both.some((one) => one?.isManaged === false)) return false;
         return both.includes(undefined) || needed.includes(used);
       });

@@ -92,9 +92,11 @@ export class SiteWorkload implements Workload {
     // A new leader may not have applied its log yet
     if (replica.applied < (this.#leader?.replica.applied ?? 0)) return;
     this.#leader = { term, replica };
-    for (const [name, { order, bootId }] of replica.nodes)
-      if (order !== undefined && bootId === this.#world.nodes.get(name)!.bootId)
-        this.judge.onFenceRequest(name);
+    for (const [name, { order, bootId, condition }] of replica.nodes) {
+      if (bootId !== this.#world.nodes.get(name)!.bootId) continue;
+      if (order !== undefined) this.judge.onFenceRequest(name);
+      if (condition === "left") this.judge.onNodeStopped(name);
+    }
     const configuration = configurationOf(replica.cib.root);
     if (configuration === this.#configuration) return;
     this.#configuration = configuration;

@@ -1,6 +1,7 @@
 /** Decides whether an agent may be called now, under one configuration. */
 import { type Call, describe, primitiveOf } from "./call.ts";
 import { type Copy, ENDS, GAINS } from "./copies.ts";
+import { EARLY_STOPS } from "./pacemaker-exceptions.ts";
 import type { Role, Rules, Tie } from "./rules.ts";
 
 export interface Situation {
@@ -28,6 +29,12 @@ export function isLocal(order: Tie, { ties }: Rules): boolean {
       dependentRole === order.dependentRole &&
       primaryRole === order.primaryRole &&
       primaries.join() === order.primaries.join(),
+  );
+}
+
+export function isManaged({ primitive, node }: Copy, rules: Rules): boolean {
+  return (
+    rules.primitives.get(primitive)?.isManaged !== false && !rules.nodesInMaintenance.has(node)
   );
 }
 
@@ -75,10 +82,21 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
     // A node without quorum cannot stop anything elsewhere
     const isInReach = (node: string): boolean =>
       node === call.node || (!isHere && call.orderedAtMs !== null);
-    const user = known.find(
+    const users = known.filter(
       ({ primitive, node, has }) =>
         primitive === dependent && has[dependentRole] && isInReach(node),
     );
+    const about = {
+      tie,
+      isLocal: isHere,
+      stopped: own,
+      primary: rules.primitives.get(id)!,
+      dependent: rules.primitives.get(dependent)!,
+    };
+    const user = users.find((one) => {
+      const stop = { ...about, user: one, isUserManaged: isManaged(one, rules) };
+      return !Object.values(EARLY_STOPS).some((applies) => applies(stop));
+    });
     if (user !== undefined)
       return `order: ${describe(call)} while ${dependent} is ${dependentRole} on ${user.node}`;
   }

@@ -5,8 +5,8 @@
 import type { XmlElement } from "@quorate/cib";
 import { Violation } from "../../checks/violation.ts";
 import { type Call, RC, describe, primitiveOf } from "./call.ts";
-import { Copies } from "./copies.ts";
-import { isLocal, judgeCall } from "./judge-call.ts";
+import { Copies, type Copy } from "./copies.ts";
+import { isLocal, isManaged, judgeCall } from "./judge-call.ts";
 import { judgeRest } from "./judge-rest.ts";
 import { type Rules, readRules } from "./rules.ts";
 
@@ -107,6 +107,18 @@ export class SiteJudge {
     const copy = this.#copies.of({ node, resource });
     copy.has.started = true;
     copy.visibleFromMs = Infinity;
+  }
+
+  /**
+   * Called when `node stop` is done. If an unmanaged or blocked copy remains, Pacemaker fences the
+   * node once that is managed again: see active-on-stopped-node.xml among its exceptions.
+   */
+  onNodeStopped(node: string): void {
+    const remaining = this.#copies.all.filter((one) => one.node === node);
+    const isLeftBehind = (copy: Copy): boolean =>
+      copy.hasFailed ||
+      (copy.has.started && this.#versions.some(({ rules }) => !isManaged(copy, rules)));
+    if (remaining.some(isLeftBehind)) this.onFenceRequest(node);
   }
 
   /** Allows the fencing of the node's current boot. */
