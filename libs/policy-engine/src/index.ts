@@ -89,6 +89,7 @@ export type { JoinToken, JoinTokens } from "./requests/join-tokens.ts";
 export { RosterPublisher } from "./member-list-publisher.ts";
 export { ExpectedPauses } from "./state-queries/expected-pause.ts";
 export { isAskedToLeave } from "./state-queries/leave-request.ts";
+export { GRAPH_PASSES } from "./dc/transition/graph-passes.ts";
 export { fenceRequest, whyNotFenced } from "./state-queries/manual-fencing.ts";
 export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
 export { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";

@@ -471,7 +471,9 @@ export class World implements Environment {
       this.checker.commanded(node, request, engine.replica);
       this.survivors.commanded(request, engine.replica);
     }
-    const sent = { request, sentAtMs: this.queue.nowMs, isPromised: this.pauseToleranceMs > 0 };
+    // On a slow network, the answer that releases a command may be from long before the pause
+    const isPromised = this.pauseToleranceMs > 0 && this.network.faults.command.slow === 0;
+    const sent = { request, sentAtMs: this.queue.nowMs, isPromised };
     const deliver = (sendReply: Reply): void => {
       this.tolerance.starts.arrived(node, { ...sent, pausedAtMs: target.bufferedSinceMs });
       target.onExecutorRequest(request, (reply) => {

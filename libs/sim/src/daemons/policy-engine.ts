@@ -32,6 +32,7 @@ import { schedule } from "@quorate/scheduler";
 import { checkTicksCoalesced } from "../checks/bounded-queues.ts";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
+import { withSiteMutation } from "../faults/site-mutations.ts";
 import { EMPTY_CIB, EMPTY_CIB_WITH_FAIL_COUNTS } from "../world/cluster-cib.ts";
 import { codec, decode } from "../world/codec.ts";
 import { Process } from "./process.ts";
@@ -339,7 +340,7 @@ export class PolicyEngine {
     const { term } = raftStatus;
     world.checker.applying(node.name, { index, term, command, text, replica });
     world.tolerance.applying(command, text);
-    return command;
+    return withSiteMutation(command, replica, world);
   }
 
   #schedule({ cib, token, wallMs, about }: Parameters<PolicyPorts["schedule"]>[0]): void {

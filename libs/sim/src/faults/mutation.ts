@@ -6,6 +6,7 @@ import type { FencingOptions } from "../world/fence-devices.ts";
 import type { Undo } from "./patch-methods.ts";
 import type { Profile } from "./profile.ts";
 import { SBD_FAULTS, type SbdMutation } from "./sbd-mutations.ts";
+import { SITE_FAULTS, type SiteMutation } from "./site-mutations.ts";
 import { TWO_NODE_FAULTS, type TwoNodeMutation } from "./two-node-mutations.ts";
 
 interface Fault {
@@ -26,6 +27,7 @@ interface Fault {
 export type Mutation =
   | TwoNodeMutation
   | SbdMutation
+  | SiteMutation
   | "vote-not-synced"
   | "stale-term-obeyed"
   | "fence-timeout-is-success"
@@ -356,6 +358,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "cib-change-not-admitted": { fault: "a CIB change skips admission", profile: "daemons" },
   ...SBD_FAULTS,
   ...TWO_NODE_FAULTS,
+  ...SITE_FAULTS,
 };
 
 export const MUTATIONS: readonly Mutation[] = Object.keys(FAULTS) as Mutation[];

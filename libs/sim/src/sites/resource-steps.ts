@@ -156,7 +156,9 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     weight: 1,
     takes: ["two-tops"],
     perform(at, first, second) {
+      // The id is taken if the resource has an order. In Pacemaker, an optional one would win
       const attributes = new Map([
+        ["id", `order-${second}`],
         ["first", first],
         ["then", second],
       ]);

@@ -2,12 +2,18 @@
 import { type CibOperation, type XmlElement, configurationOf } from "@quorate/cib";
 import {
   ATTEMPTS_MAX,
+  type Deletion,
   type Facts,
   type Intent,
+  type Plan,
   Refusal,
   StatementsRefused,
+  deletionOf,
+  deletionStep,
   edit,
   plan,
+  stopsFirst,
+  undoIntents,
 } from "@quorate/operations";
 import { type RequestCommand, admitCibOperation } from "@quorate/policy-engine";
 import type { Replica } from "@quorate/replica";
@@ -20,6 +26,17 @@ import type { Request, Terminal } from "./step.ts";
 
 /** Gets the code of the error, or null after a success. */
 type OnAnswer = (code: string | null) => void;
+
+interface PendingDeletion {
+  readonly intents: readonly Intent[];
+  readonly deletion: Deletion;
+  readonly untilMs: number;
+  /** The settings that have disabled the resources, or null until then. */
+  readonly disabled: Plan["pairs"] | null;
+}
+
+const POLL_MS = 250;
+const DELETION_MS_MAX = 60_000;
 
 export class NodeTerminal implements Terminal {
   readonly world: World;
@@ -59,17 +76,57 @@ export class NodeTerminal implements Terminal {
     return { nowMs, state: () => readState(this.replica.cib, nowMs) };
   }
 
-  #attempt(intents: readonly Intent[], attempt: number): void {
+  /** Returns null if the change is refused. */
+  #plan(intents: readonly Intent[]): Plan | null {
     try {
-      const { changes } = plan(edit(this.replica.cib.root, intents, this.#facts), () => null);
-      this.#store(changes, (code) => {
-        if (code === "QUORATE_CIB_STALE" && attempt < ATTEMPTS_MAX)
-          this.#attempt(intents, attempt + 1);
-      });
+      return plan(edit(this.replica.cib.root, intents, this.#facts), () => null);
     } catch (error) {
       if (!(error instanceof Refusal || error instanceof StatementsRefused)) throw error;
       this.world.note(`refused: ${error.message}`);
+      return null;
     }
+  }
+
+  #attempt(intents: readonly Intent[], attempt: number): void {
+    const planned = this.#plan(intents);
+    if (planned === null) return;
+    const isOrdered = intents.some(stopsFirst) && !this.world.mutated("deletion-unordered");
+    const deletion = isOrdered
+      ? deletionOf(this.replica.cib.root, planned.root, this.#facts)
+      : null;
+    const untilMs = this.world.queue.nowMs + DELETION_MS_MAX;
+    if (deletion !== null) return this.#delete({ intents, deletion, untilMs, disabled: null });
+    this.#store(planned.changes, (code) => {
+      if (code === "QUORATE_CIB_STALE" && attempt < ATTEMPTS_MAX)
+        this.#attempt(intents, attempt + 1);
+    });
+  }
+
+  #delete(pending: PendingDeletion): void {
+    const { intents, deletion, untilMs, disabled } = pending;
+    const { queue, nodes } = this.world;
+    if (queue.nowMs > untilMs || this.#node.engine?.replica !== this.replica) return;
+    const poll = (next = pending): void => queue.after(POLL_MS, () => this.#delete(next));
+    const { cib, view } = this.replica;
+    const work = nodes.get(view.dc ?? "")?.reachableEngine?.engine?.dcWork ?? null;
+    const step = deletionStep(deletion, {
+      cib,
+      facts: this.#facts,
+      work,
+      hasDisabled: disabled !== null,
+    });
+    if (step.kind === "wait") return poll();
+    if (step.kind === "refuse") return this.world.note(`refused: ${step.why}`);
+    const planned = this.#plan(
+      step.kind === "disable" ? step.intents : [...undoIntents(disabled ?? []), ...intents],
+    );
+    if (planned === null) return;
+    this.world.note(`  the deletion's next step: ${step.kind}`);
+    this.#store(planned.changes, (code) => {
+      if (code === "QUORATE_CIB_STALE") poll();
+      else if (code === null && step.kind === "disable")
+        poll({ ...pending, disabled: planned.pairs });
+    });
   }
 
   #store([first, ...rest]: readonly CibOperation[], onAnswer: OnAnswer): void {

@@ -20,9 +20,9 @@ export interface EarlyStop {
 
 export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>> = {
   "unmanaged-dependent": ({ isUserManaged }) => !isUserManaged,
-  // If one promoted instance is demoted anyway, the other is not
-  "second-promoted-dependent": ({ tie, isLocal, dependent }) =>
-    !isLocal && tie.dependentRole === "promoted" && dependent.most.promoted > 1,
+  // If the primary restarts or moves, the dependent is promoted again without a demotion
+  "promoted-dependent": ({ tie, primary }) =>
+    tie.dependentRole === "promoted" && !primary.isHeldDown,
   // The promoted instance moves to a spare node
   "promoted-instance-moves": ({ tie, isLocal, primary }) =>
     !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,

@@ -1,0 +1,69 @@
+/** The deliberate bugs that only the commands of a site expose. Release 0.5.0 had each of them. */
+import { GRAPH_PASSES } from "@quorate/policy-engine";
+import type { Command, Replica } from "@quorate/replica";
+import type { Undo } from "./patch-methods.ts";
+
+export type SiteMutation =
+  | "unprobed-is-stopped"
+  | "stops-before-probes"
+  | "rejoin-not-probed"
+  | "cleanup-erases-state"
+  | "deletion-unordered";
+
+interface SiteFault {
+  readonly fault: string;
+  readonly profile: null;
+  readonly sites: true;
+  readonly patch?: () => Undo;
+}
+
+const OF_SITES = { profile: null, sites: true } as const;
+const ERASING = ["unprobed-is-stopped", "stops-before-probes", "cleanup-erases-state"] as const;
+
+export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
+  "unprobed-is-stopped": {
+    ...OF_SITES,
+    fault: "after a cleanup, starts and promotions do not wait for the probes",
+    patch: () => withoutWaitForProbes(["start", "promote", "cancel", "notify"]),
+  },
+  "stops-before-probes": {
+    ...OF_SITES,
+    fault: "after a cleanup, stops and demotions do not wait for the probes",
+    patch: () => withoutWaitForProbes(["stop", "demote", "cancel", "notify"]),
+  },
+  "rejoin-not-probed": { ...OF_SITES, fault: "a node that had left is not probed when it rejoins" },
+  "cleanup-erases-state": { ...OF_SITES, fault: "a cleanup forgets what runs on a stopped node" },
+  "deletion-unordered": { ...OF_SITES, fault: "resources are deleted without being stopped first" },
+};
+
+/** Call before a replica applies a command. Returns the command to apply. */
+export function withSiteMutation(
+  command: Command,
+  { nodes }: Replica,
+  world: { mutated(mutation: SiteMutation): boolean },
+): Command {
+  if (command.kind === "cleanup" && ERASING.some((name) => world.mutated(name)))
+    return { ...command, deletesHistory: true };
+  if (command.kind !== "view" || !world.mutated("rejoin-not-probed")) return command;
+  for (const { node } of command.members) {
+    const record = nodes.get(node);
+    // A lost node that returns is not probed
+    if (record?.condition === "left") nodes.set(node, { ...record, condition: "lost" });
+  }
+  return command;
+}
+
+function withoutWaitForProbes(tasks: readonly string[]): Undo {
+  const pass = GRAPH_PASSES.find(({ name }) => name === "wait for probes")!;
+  const original = pass.apply;
+  const apply: typeof original = (plan, context) => {
+    const next = original(plan, context);
+    if (!("graph" in next)) return next;
+    const actions = next.graph.actions.map((action) =>
+      tasks.includes(action.task) ? plan.graph.actions[action.id]! : action,
+    );
+    return { ...next, graph: { ...next.graph, actions } };
+  };
+  Object.assign(pass, { apply });
+  return () => void Object.assign(pass, { apply: original });
+}

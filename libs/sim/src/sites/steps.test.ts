@@ -1,0 +1,80 @@
+import { listedCalls } from "@quorate/access";
+import type { Intent } from "@quorate/operations";
+import { expect, test } from "vitest";
+import { calmWorld } from "./calm-run.ts";
+import { drawSite } from "./draw-site.ts";
+import type { Terminal } from "./step.ts";
+import { STEPS } from "./steps.ts";
+
+/** A new kind of intent fails the type check until it is listed, and the test until it is drawn. */
+const INTENTS: Record<Intent["kind"], true> = {
+  set: true,
+  property: true,
+  rename: true,
+  move: true,
+  ban: true,
+  clear: true,
+  create: true,
+  clone: true,
+  delete: true,
+  group: true,
+  ungroup: true,
+  "add-operation": true,
+  "update-operation": true,
+  "remove-operation": true,
+  "add-constraint": true,
+  "update-constraint": true,
+  node: true,
+  define: true,
+};
+
+/** The gRPC methods that no step stands for, by the reason. */
+const EXCUSED: Readonly<Record<string, string>> = {
+  "changes nothing": `Query Check Verify ListVersions GetVersion DiffVersions Follow ListEvents
+    Cursors Status Why FenceHistory ListDecisions GetDecision WatchStatus Readiness Budget Simulate
+    Explain ListAgents DescribeAgent ResourceLog WhoAmI ListUsers PreviewAction PlanRun GetRun
+    GetDrills GetDocument ListRecipients ListDeadLetters Describe Inspect Preflight PlanRecovery
+    ListOperations DcWork`,
+  "concerns only credentials, which neither the scheduler nor the DC reads": `PutUser RemoveUser
+    CreateTicket OpenSession CloseSessions AskOwner ProveOwner Login Invite RotateKeys`,
+  "concerns only events and their delivery": `CommitCursor RaiseAlarm TestRecipient TakeDeadLetters
+    SilenceRecipients EndSilences`,
+  "is made by one service to another, and not by an administrator": `PollAlarms MayLive Watch
+    ReportProgress Seed Leave Submit WatchResults Fence`,
+  "faults/administrator.ts changes the members beside the site":
+    "ChangeNode ConfirmFence Enter Admit",
+  "may lose acknowledged changes, and so has its own profile": "Recover",
+  "only asks devices for their status, as the simulated device checks do": "RehearseFencing",
+};
+
+const LINES = Array.from({ length: 300 }, (_, seed) =>
+  drawSite(seed, { kind: "scripted", nodes: 3 }).script.map((line) => line.split(" ").slice(1)),
+).flat();
+
+test("every step is drawn", () => {
+  expect(new Set(LINES.map(([name]) => name))).toEqual(new Set(Object.keys(STEPS)));
+});
+
+test("every gRPC method is either drawn or excused", () => {
+  const drawn = Object.values(STEPS).flatMap(({ calls = [] }) => calls);
+  const excused = Object.values(EXCUSED).flatMap((names) => names.split(/\s+/));
+  const methods = new Set(listedCalls().map((path) => path.split("/").at(-1)!));
+  expect([...drawn, ...excused].toSorted()).toEqual([...methods].toSorted());
+});
+
+test("every kind of intent is drawn", () => {
+  const world = calmWorld(drawSite(1, { kind: "scripted", nodes: 3 }), 1, null);
+  world.nodes.get("n1")!.powerOn();
+  const kinds = new Set<string>();
+  const terminal: Terminal = {
+    world,
+    replica: world.nodes.get("n1")!.engine!.replica,
+    agents: { spoil() {}, startByHand() {} },
+    parentOf: () => undefined,
+    change: (...intents) => intents.forEach(({ kind }) => kinds.add(kind)),
+    request() {},
+    revert() {},
+  };
+  for (const [name, ...words] of LINES) STEPS[name!]!.perform(terminal, ...words);
+  expect(kinds).toEqual(new Set(Object.keys(INTENTS)));
+});
