@@ -27,7 +27,7 @@ import { calmWorld, runCalmly } from "./sites/calm-run.ts";
 import { drawCalmSite, drawSite } from "./sites/draw-site.ts";
 import { withSite } from "./sites/site-cib.ts";
 import { SiteWorkload } from "./sites/site-workload.ts";
-import type { Site } from "./sites/site.ts";
+import { LOG_SCALE, type Site } from "./sites/site.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 import { FIXED_OPTIONS, drawOptions } from "./world/cluster-options.ts";
@@ -59,7 +59,7 @@ export interface ScenarioOptions {
   readonly seed: number;
   readonly mutation?: Mutation | null;
   /**
-   * The site to run. `random` draws one, and leaves out the random faults in half of the runs;
+   * The site to run. `random` draws one, and leaves out the random faults in two runs of three;
    * `with-faults` never does. Runs that expect a fixed outcome have no site. Default: none.
    */
   readonly site?: Site | "random" | "with-faults" | null;
@@ -243,7 +243,9 @@ function play({
   ];
   const world = new World({
     timing: production ? PRODUCTION_TIMING : QUICK_TIMING,
-    ...(site === null ? {} : { options: FIXED_OPTIONS, foundingLevel: site.featureLevel }),
+    ...(site === null
+      ? {}
+      : { options: FIXED_OPTIONS, foundingLevel: site.featureLevel, logScale: LOG_SCALE }),
     ...(randomOptions ? { options: drawOptions(new Prng(seed ^ 0x0b7_105)) } : {}),
     seed,
     // Agents write their attributes through a background task

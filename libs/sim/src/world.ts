@@ -112,6 +112,8 @@ export interface WorldOptions {
   readonly options?: ClusterOptions;
   /** If false, the checkers of the invariants are left out. Default: true. */
   readonly checksInvariants?: boolean;
+  /** Makes snapshots and comparisons of replicas rarer by this factor. Default: 1. */
+  readonly logScale?: number;
   /** The feature level at which the cluster is created. Default: the newest. */
   readonly foundingLevel?: number | undefined;
 }
@@ -210,11 +212,12 @@ export class World implements Environment {
     this.groups = groups;
     this.initialNodes = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.names = this.initialNodes;
+    const { logScale = 1 } = options;
     this.snapshots =
       new Prng(seed ^ 0x10_9).below(2) === 0
-        ? { entries: 15, bytes: 200_000 }
+        ? { entries: 15 * logScale, bytes: 200_000 * logScale }
         : { entries: 5_000, bytes: 8_388_608 };
-    this.comparedEvery = new Prng(seed ^ 0xc0_3).below(5) === 0 ? 10 : 100;
+    this.comparedEvery = logScale * (new Prng(seed ^ 0xc0_3).below(5) === 0 ? 10 : 100);
     this.recipients = new Recipients(this.prng);
     const { initialNodes } = this;
     const one = { layout: "one", action: "off", initialNodes, prng: new Prng(seed) } as const;
@@ -243,6 +246,7 @@ export class World implements Environment {
           now: () => this.queue.nowMs,
           nodes: () => [...this.nodes.values()],
           health,
+          logScale,
           twoNodes,
           monitorFences: this.options.onFail === "fence",
           liedAbout: (bootId, by) => this.power.liedAbout(bootId, by),

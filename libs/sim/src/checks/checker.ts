@@ -72,6 +72,7 @@ interface Decision {
 export class Checker {
   readonly #now: () => number;
   readonly #health: Health;
+  readonly #comparedEvery: number;
   readonly #nodes: () => readonly Machine[];
   readonly #leaders = new Map<number, NodeName>();
   /**
@@ -130,8 +131,10 @@ export class Checker {
     liedAbout?: LiedAbout;
     isBlocked?: (node: NodeName) => boolean;
     twoNodes?: boolean;
+    logScale?: number;
     monitorFences?: boolean;
   }) {
+    this.#comparedEvery = COMPARE_EVERY * (options.logScale ?? 1);
     this.fatalFailures = new FatalFailures(options.monitorFences === true);
     this.#unwritten = options.twoNodes === true ? new UnwrittenCommits() : null;
     this.#liedAbout = options.liedAbout ?? (() => false);
@@ -307,7 +310,7 @@ export class Checker {
       this.#restarts.committed(command, replica);
     } else if (known !== text)
       throw new Violation(`invariant 1: entry ${index} on ${node} ${difference(text, known)}`);
-    if (index % COMPARE_EVERY === 0) this.#compare(node, replica);
+    if (index % this.#comparedEvery === 0) this.#compare(node, replica);
   }
 
   #undoOf(index: number, term: number): () => void {

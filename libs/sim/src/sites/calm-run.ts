@@ -7,7 +7,7 @@ import { FIXED_OPTIONS } from "../world/cluster-options.ts";
 import { PRODUCTION_TIMING } from "../world/timing.ts";
 import { withSite } from "./site-cib.ts";
 import { SiteWorkload } from "./site-workload.ts";
-import type { Site } from "./site.ts";
+import { LOG_SCALE, type Site } from "./site.ts";
 
 /** By this time the cluster has formed. Slow probes and starts are still running. */
 const SCRIPT_BEGINS_MS = 3_000;
@@ -20,6 +20,7 @@ export function calmWorld(site: Site, seed: number, mutation: Mutation | null): 
     twoNodes: site.nodes === 2,
     foundingLevel: site.featureLevel,
     groups: 0,
+    logScale: LOG_SCALE,
     edit: (cib) => withSite(cib, site),
     timing: { ...PRODUCTION_TIMING, bootMs: { least: 2_000, more: 2_000 } },
     options: { ...FIXED_OPTIONS, properties: {}, stickiness: "100", failureTimeoutMs: 0 },

@@ -46,7 +46,23 @@ export function drawConfiguration(
     ];
   });
   if (hasSet) constraints.push(...drawSets(dice, resources.slice(0, 3)));
-  return { resources, constraints };
+  return { resources: resources.map((one) => drawInterleave(dice, one, constraints)), constraints };
+}
+
+/**
+ * Only a clone with a mandatory colocation is interleaved. Otherwise Pacemaker ignores constraints,
+ * or restarts dependents forever: see testdata/pacemaker/interleave-*.xml.
+ */
+function drawInterleave(
+  dice: Dice,
+  resource: SiteResource,
+  constraints: readonly string[],
+): SiteResource {
+  const isColocated = constraints.some(
+    (xml) => xml.includes(`id='with-${resource.id}'`) && xml.includes("score='INFINITY'"),
+  );
+  if (!isClone(resource) || !isColocated || dice.percent(30)) return resource;
+  return { ...resource, meta: { ...resource.meta, interleave: "true" } };
 }
 
 function drawResource(dice: Dice, number: number, { kind, nodes }: Shape): SiteResource {
@@ -68,7 +84,7 @@ function drawResource(dice: Dice, number: number, { kind, nodes }: Shape): SiteR
     kind: "clone",
     members: [member],
     meta: {
-      ...dice.someOf(50, { interleave: ["true"], notify: ["true"] }),
+      ...dice.someOf(50, { notify: ["true"] }),
       ...dice.someOf(15, { ordered: ["true"] }),
       ...dice.someOf(nodes > 3 ? 60 : 15, { "clone-max": ["2"] }),
       ...meta,

@@ -25,7 +25,7 @@ const PROPERTIES = {
 /** Returns the site of a seed that has no random faults, or null if the seed has them. */
 export function drawCalmSite(seed: number, nodes: number | undefined): Site | null {
   const dice = new Dice(seed ^ 0xca_1b);
-  if (dice.percent(50)) return null;
+  if (dice.percent(33)) return null;
   const kind = dice.percent(30) ? "harmless" : "scripted";
   return drawSite(seed, { kind, nodes: nodes ?? dice.oneOf([2, 2, 3, 3, 3, 4]) });
 }

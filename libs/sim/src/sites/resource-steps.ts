@@ -1,7 +1,7 @@
 /** The administrator's commands for resources and constraints. */
 import { type Intent, constraintIntent, metaIntent } from "@quorate/operations";
 import { PROVIDER } from "./site-cib.ts";
-import type { Step } from "./step.ts";
+import type { Step, Terminal } from "./step.ts";
 
 const STYLES = ["native", "pcs"];
 
@@ -11,13 +11,13 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     takes: ["resource"],
     isHarmless: true,
     calls: ["Cleanup"],
-    perform: (at, resource) => at.request({ kind: "cleanup", resource, node: null }),
+    perform: cleanUp,
   },
   "cleanup-on": {
     weight: 4,
     takes: ["resource", "node"],
     isHarmless: true,
-    perform: (at, resource, node) => at.request({ kind: "cleanup", resource, node }),
+    perform: cleanUp,
   },
   disable: {
     ...setsMeta("target-role", "Stopped"),
@@ -83,7 +83,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     perform(at, resource) {
       const clone = { id: undefined, suffix: "clone", meta: new Map() };
       // A guest cannot migrate to a node that runs it already
-      if (!resource.startsWith("vm")) at.change({ kind: "clone", resource, clone });
+      if (!isGuest(resource)) at.change({ kind: "clone", resource, clone });
     },
   },
   delete: { weight: 2, takes: [STYLES, "resource"], perform: deletes() },
@@ -96,7 +96,10 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
   group: {
     weight: 1,
     takes: ["primitive"],
-    perform: (at, id) => at.change({ kind: "group", group: `${id}-group`, members: [id] }),
+    perform(at, id) {
+      // Pacemaker would ignore the group's orders: see testdata/pacemaker/guest-in-group.xml
+      if (!isGuest(id)) at.change({ kind: "group", group: `${id}-group`, members: [id] });
+    },
   },
   ungroup: {
     weight: 1,
@@ -180,6 +183,15 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     perform: (at, kind, id) => at.change({ kind: "delete", ids: [`${kind}-${id}`] }),
   },
 };
+
+function cleanUp(at: Terminal, resource: string, node: string | null = null): void {
+  // The cleanup of a deleted resource is the request to forget it, even if it runs
+  if (at.parentOf(resource) !== undefined) at.request({ kind: "cleanup", resource, node });
+}
+
+function isGuest(id: string): boolean {
+  return id.startsWith("vm");
+}
 
 function setsMeta(name: string, value: string | null): Step {
   const perform: Step["perform"] = (at, id) => at.change(metaIntent([id], [name, value]));

@@ -94,17 +94,18 @@ export class SiteAgents {
     const spoiling = this.#takeSpoiling(operation);
     if (task === "start") this.#launch(node, resource, this.#judge.foundationsOf(resource));
     if (task === "promote" && node.active.has(resource)) node.agents.promoted.add(resource);
-    const onKill = (): void => this.#judge.onEnd(call, { rc: RC.error, isProvoked: false });
+    const onKill = (): void => this.#judge.onEnd(call, RC.error);
     const end = (): RunOutcome => {
       const isTargetGone =
         task === "migrate_to" && (!target!.powered || target!.bootId !== targetBootId);
-      const isBusy = task === "stop" && this.#isBusy(node, operation);
+      const users = task === "stop" ? this.#usersOf(node, operation) : [];
+      const isBusy = users.length > 0;
       const fails = spoiling !== null || isTargetGone || isBusy;
       const rc = fails ? RC.error : this.#work(node, operation);
       if (fails && task === "start") this.#processesOn(node).get(resource)!.isBroken = true;
       if (!fails) this.#writeAttributes(node, operation);
       if (intervalMs === 0 || rc !== operation.targetRc) this.#world.note(`  < ${text}: ${rc}`);
-      this.#judge.onEnd(call, { rc, isProvoked: isBusy });
+      this.#judge.onEnd(call, rc, users);
       const canReload = operation.agent.type === "Service" && rc === RC.ok && intervalMs === 0;
       return {
         status: spoiling === "hang" ? "timeout" : "done",
@@ -146,10 +147,12 @@ export class SiteAgents {
     node.agents.active.add(resource);
   }
 
-  #isBusy(node: Machine, { agent, resource }: Operation): boolean {
-    if (agent.type !== "Disk" || !node.active.has(resource)) return false;
+  #usersOf(node: Machine, { agent, resource }: Operation): readonly string[] {
+    if (agent.type !== "Disk" || !node.active.has(resource)) return [];
     const processes = [...this.#processesOn(node)];
-    return processes.some(([id, { uses }]) => node.active.has(id) && uses.includes(resource));
+    return processes.flatMap(([id, { uses }]) =>
+      node.active.has(id) && uses.includes(resource) ? id : [],
+    );
   }
 
   #work(node: Machine, { resource, task, meta }: Operation): number {

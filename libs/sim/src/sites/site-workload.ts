@@ -127,7 +127,7 @@ export class SiteWorkload implements Workload {
   #leftovers(): readonly string[] {
     if (this.#leader === null) return [];
     const { replica } = this.#leader;
-    const primitives = new Set(this.judge.isQuiet ? this.judge.everConfigured : []);
+    const primitives = new Set(this.judge.isQuiet ? this.judge.rules.primitives.keys() : []);
     const lines = [...leftoverSettings(replica), ...leftoverFailures(replica, primitives)];
     return lines.filter((line) => this.#ownsNodes || !line.startsWith("node-start"));
   }

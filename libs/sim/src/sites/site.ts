@@ -53,6 +53,8 @@ export interface SiteCollective {
 }
 
 export const QUICK_MS = 50;
+/** A site writes about this many times as much to the log as the plain groups do. */
+export const LOG_SCALE = 4;
 
 /** Returns the resources with everything inside them. */
 export function flatten(resources: readonly SiteResource[]): readonly SiteResource[] {

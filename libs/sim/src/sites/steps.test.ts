@@ -44,7 +44,7 @@ const EXCUSED: Readonly<Record<string, string>> = {
   "faults/administrator.ts changes the members beside the site":
     "ChangeNode ConfirmFence Enter Admit",
   "replaces the whole document, as the drawn intents do that change its structure": "Revert",
-"may lose acknowledged changes, and so has its own profile": "Recover",
+  "may lose acknowledged changes, and so has its own profile": "Recover",
   "only asks devices for their status, as the simulated device checks do": "RehearseFencing",
 };
 
@@ -74,7 +74,6 @@ test("every kind of intent is drawn", () => {
     parentOf: () => undefined,
     change: (...intents) => intents.forEach(({ kind }) => kinds.add(kind)),
     request() {},
-    
   };
   for (const [name, ...words] of LINES) STEPS[name!]!.perform(terminal, ...words);
   expect(kinds).toEqual(new Set(Object.keys(INTENTS)));

@@ -1,7 +1,7 @@
 /** Decides whether an agent may be called now, under one configuration. */
 import { type Call, describe, primitiveOf } from "./call.ts";
 import { type Copy, ENDS, GAINS } from "./copies.ts";
-import { EARLY_STOPS } from "./pacemaker-exceptions.ts";
+import { EARLY_STARTS, EARLY_STOPS } from "./pacemaker-exceptions.ts";
 import type { Role, Rules, Tie } from "./rules.ts";
 
 export interface Situation {
@@ -54,6 +54,12 @@ function tooEarly(call: Call, role: Role, { rules, copies }: Situation): string 
     const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
     if (kind !== "after" || dependent !== primitiveOf(call.resource) || dependentRole !== role)
       continue;
+    const start = {
+      tie,
+      primaries: primaries.map((id) => rules.primitives.get(id)!),
+      dependent: rules.primitives.get(dependent)!,
+    };
+    if (Object.values(EARLY_STARTS).some((applies) => applies(start))) continue;
     const serving = copies.filter(
       ({ primitive, servesUntilMs }) =>
         primaries.includes(primitive) && servesUntilMs[primaryRole] > (call.orderedAtMs ?? 0),

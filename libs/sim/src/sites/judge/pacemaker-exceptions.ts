@@ -18,11 +18,26 @@ export interface EarlyStop {
   readonly isUserManaged: boolean;
 }
 
+/** A dependent is started or promoted before any of these primaries has its role. */
+export interface EarlyStart {
+  readonly tie: Tie;
+  readonly primaries: readonly Primitive[];
+  readonly dependent: Primitive;
+}
+
+export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolean>> = {
+  // `require-all=false` waits only until a group or clone begins to start
+  "any-collective": ({ primaries }) =>
+    primaries.length > 1 && primaries.some(({ path }) => path.length > 1),
+};
+
 export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>> = {
   "unmanaged-dependent": ({ isUserManaged }) => !isUserManaged,
   // If the primary restarts or moves, the dependent is promoted again without a demotion
   "promoted-dependent": ({ tie, primary }) =>
     tie.dependentRole === "promoted" && !primary.isHeldDown,
+  "cloned-group-restarts": ({ primary, dependent }) =>
+    primary.path.length === 3 && !primary.isHeldDown && primary.path[0] !== dependent.path[0],
   // The promoted instance moves to a spare node
   "promoted-instance-moves": ({ tie, isLocal, primary }) =>
     !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,

@@ -37,7 +37,6 @@ const NO_RULES: Rules = {
 };
 
 export class SiteJudge {
-  readonly everConfigured: Set<string> = new Set();
   readonly #ports: JudgePorts;
   readonly #copies: Copies;
   /** Every configuration so far, oldest first. */
@@ -81,7 +80,6 @@ export class SiteJudge {
   onConfiguration(configuration: XmlElement): void {
     const rules = readRules(configuration, this.#ports.provider);
     this.#versions.push({ sinceMs: this.#ports.now(), rules });
-    for (const id of rules.primitives.keys()) this.everConfigured.add(id);
   }
 
   onBegin(call: Call): void {
@@ -91,9 +89,13 @@ export class SiteJudge {
     this.#copies.onBegin(call, this.#ports.now());
   }
 
-  /** `isProvoked` is true if the call failed only because the cluster made it at the wrong time. */
-  onEnd(call: Call, { rc, isProvoked }: { rc: number; isProvoked: boolean }): void {
+  /** `users` are the resources that have made a stop fail, because they still ran. */
+  onEnd(call: Call, rc: number, users: readonly string[] = []): void {
     const { node, resource, task, intervalMs } = call;
+    // The order of configured resources was judged when the call began
+    const isProvoked =
+      users.length > 0 &&
+      [resource, ...users].some((id) => !this.rules.primitives.has(primitiveOf(id)));
     const hasFailed = rc === RC.error || (rc === RC.notRunning && intervalMs > 0);
     const isFatal = ({ rules }: { rules: Rules }): boolean =>
       task === "stop" ||
