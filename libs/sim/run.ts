@@ -162,7 +162,7 @@ function shrink(): number {
 
 function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
   if (stored !== null) return stored.site;
-  const usual = mutation !== null && faultOf(mutation).sites === true ? "sites" : "groups";
+  const usual = mutation === null || faultOf(mutation).sites === true ? "sites" : "groups";
   if ((oneOf("--workload", values.workload, ["sites", "groups"]) ?? usual) === "groups")
     return null;
   const given = Object.entries(values).filter(([, value]) => value !== false);
