@@ -27,8 +27,16 @@ const META = {
   priority: ["1", "10"],
 };
 const SHAPES = [
-  ...["service", "disk", "guest", "group", "group"],
-  ...["database", "database", "clone", "cloned-group", "ping"],
+  "service",
+  "disk",
+  "guest",
+  "group",
+  "group",
+  "database",
+  "database",
+  "clone",
+  "cloned-group",
+  "ping",
 ];
 
 export function drawConfiguration(
