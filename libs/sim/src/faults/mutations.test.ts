@@ -243,6 +243,11 @@ const FOUND = [
   { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "unprobed-is-stopped", seed: 122, want: /^site: one promotion too many/ },
+  { mutation: "stops-before-probes", seed: 98, want: /^site: harmless commands caused/ },
+  { mutation: "rejoin-not-probed", seed: 45, want: /: one too many: app2 is started on/ },
+  { mutation: "cleanup-erases-state", seed: 18, want: /^site: one copy too many/ },
+  { mutation: "deletion-unordered", seed: 37, want: /^site: a healthy node is switched off/ },
 ] as const;
 
 test("every mutation has a seed here", () => {
