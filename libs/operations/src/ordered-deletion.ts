@@ -6,6 +6,7 @@
 import {
   type CibOperation,
   type XmlElement,
+  child,
   clusterValue,
   compareVersions,
   makeCib,
@@ -73,7 +74,9 @@ export function deletionStep(
     runningOn.some((node) => !deletion.get(configId)!.includes(node)),
   );
   const busy = work?.resources.find((id) => deletion.has(id));
-  if (work !== null && busy === undefined && active.length === 0) return { kind: "delete" };
+  // A caller who may not read the history sees nothing running, and has to rely on the DC's work
+  const isStopped = active.length === 0 && (enabled === undefined || hasHistory(seen.cib.root));
+  if (work !== null && busy === undefined && isStopped) return { kind: "delete" };
   if (enabled !== undefined) return { kind: "disable", intents: disabling(deletion) };
   if (active.length === 0) {
     const why =
@@ -95,6 +98,10 @@ export function deletionStep(
  */
 function mustStop({ managed, blocked, agent }: InstanceState): boolean {
   return (managed || blocked) && agent.class !== "stonith";
+}
+
+function hasHistory(root: XmlElement): boolean {
+  return child(root, "status")?.children.some((node) => child(node, "lrm") !== null) ?? false;
 }
 
 function disabling(deletion: Deletion): readonly Intent[] {

@@ -1,5 +1,5 @@
 /** Reads what the agents of a promotable clone say about promoting its copies. Pure. */
-import { type MoveSpec, parseScore, parseTimeMs } from "@quorate/cib";
+import { type MoveSpec, parseBoolean, parseScore, parseTimeMs } from "@quorate/cib";
 import { isPromotable } from "./attribute-value.ts";
 import type { Draft } from "./draft.ts";
 import type { Facts } from "./planning.ts";
@@ -9,7 +9,7 @@ export interface PromotionScores {
   /** Has only the nodes with a score. That of a group is the sum over its members. */
   readonly byNode: ReadonlyMap<string, number>;
   readonly primitives: readonly string[];
-  /** Agents update the scores in their monitors. 0 if there is no monitor. */
+  /** Within this time every role is monitored, which updates the scores. 0 without monitors. */
   readonly monitorIntervalMsMax: number;
 }
 
@@ -33,9 +33,15 @@ export function promotionScores(draft: Draft, id: string, facts: Facts): Promoti
   const templates = draft
     .items("resources")
     .filter((one) => members.some((member) => member.get("template") === one.id));
-  const intervals = [clone, ...templates]
-    .flatMap((one) => one.all("op"))
-    .map((op) => parseTimeMs(op.get("interval") ?? "0") ?? 0);
+  const intervals = [...members, ...templates].flatMap((one) => {
+    const byRole = new Map<string | null, number>();
+    for (const op of one.all("op")) {
+      const [role, intervalMs] = [op.get("role"), parseTimeMs(op.get("interval") ?? "0") ?? 0];
+      if (op.get("name") !== "monitor" || parseBoolean(op.get("enabled")) === false) continue;
+      if (intervalMs > 0) byRole.set(role, Math.min(intervalMs, byRole.get(role) ?? Infinity));
+    }
+    return [...byRole.values()];
+  });
   return { byNode, primitives, monitorIntervalMsMax: Math.max(0, ...intervals) };
 }
 
