@@ -34,10 +34,11 @@ export function promotionScores(draft: Draft, id: string, facts: Facts): Promoti
     .items("resources")
     .filter((one) => members.some((member) => member.get("template") === one.id));
   const intervals = [...members, ...templates].flatMap((one) => {
-    const byRole = new Map<string | null, number>();
+    const byRole = new Map<string | undefined, number>();
     for (const op of one.all("op")) {
       const [role, intervalMs] = [op.get("role"), parseTimeMs(op.get("interval") ?? "0") ?? 0];
-      if (op.get("name") !== "monitor" || parseBoolean(op.get("enabled")) === false) continue;
+      if (op.get("name") !== "monitor" || parseBoolean(op.get("enabled") ?? null) === false)
+        continue;
       if (intervalMs > 0) byRole.set(role, Math.min(intervalMs, byRole.get(role) ?? Infinity));
     }
     return [...byRole.values()];
