@@ -208,7 +208,10 @@ export class Dc {
   /** Null unless this node is the DC, and has decided on every change that it has applied. */
   get work(): DcWork | null {
     if (this.#leading === null) return null;
-    if (!this.#leading.schedulerTrigger.isIdle && !isClusterStopped(this.#replica)) return null;
+    // A new cluster that still waits for its nodes has started nothing, and plans nothing
+    const isNew = this.#transitions.nextTransition === 1 && !this.#mayDecide(this.#leading);
+    const isDormant = isNew || isClusterStopped(this.#replica);
+    if (!this.#leading.schedulerTrigger.isIdle && !isDormant) return null;
     const resources = this.#transitions.busyResources;
     const isIdle = resources.length === 0 && this.#activity(this.#leading) === "idle";
     return { version: this.#replica.cib.version, resources, isIdle };
