@@ -441,7 +441,8 @@ export class World implements Environment {
   }
 
   sendPacket(from: NodeName, to: NodeName, original: Packet): void {
-    const packet = withFoundingLevel(original, this.#foundingLevel);
+    const packet =
+      this.checker.entries === 0 ? withFoundingLevel(original, this.#foundingLevel) : original;
     this.checker.sent(packet);
     const { storeId: _, ...unsigned } = packet;
     const sent = this.mutated("any-store-votes") ? (unsigned as Packet) : packet;

@@ -406,7 +406,9 @@ export class Checker {
       request.operation.agent.class === "stonith"
     )
       return;
-    const { resource } = request.operation;
+    const { resource, meta } = request.operation;
+    // The copy on the lost node is another instance of an anonymous clone. A site's judge counts them
+    if (meta["clone"] !== undefined && !resource.includes(":")) return;
     for (const node of activeOn(replica, resource)) {
       const condition = replica.nodes.get(node)?.condition;
       if (node !== to && (condition === "lost" || condition === "fencing"))

@@ -79,6 +79,11 @@ function drawScript(dice: Dice, site: Configured, names: readonly string[]): rea
   }
   if (site.featureLevel !== undefined && dice.percent(70))
     add(dice.below(atMs + 1), "upgrade-finish");
+  if (!isAmongFaults && dice.percent(40)) {
+    // Soon after a command, so that the DC has to rebuild its knowledge in the middle of the work
+    const daemon = site.kind === "harmless" || dice.percent(50) ? "policy-engine" : "executor";
+    add(dice.oneOf(lines).atMs + pause(), `restart ${daemon} ${drawArgument(dice, site, "node")}`);
+  }
   return lines
     .filter((line) => !isAmongFaults || line.atMs < AMONG_FAULTS_MS)
     .toSorted((a, b) => a.atMs - b.atMs)

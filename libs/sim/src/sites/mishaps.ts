@@ -1,5 +1,6 @@
 /** The failures that a script can contain. Unlike random faults, they can be shrunk one by one. */
 import { FAILURE_REQUEST } from "@quorate/core";
+import { type Daemon, RESPAWN_MS } from "../node-services.ts";
 import type { Step } from "./step.ts";
 
 const TASKS = [
@@ -47,6 +48,17 @@ export const MISHAPS: Readonly<Record<string, Step>> = {
       const node = world.nodes.get(name)!;
       node.powerOff();
       world.queue.after(OFF_MS, () => node.powerOn());
+    },
+  },
+  restart: {
+    weight: 0,
+    takes: [["policy-engine", "executor"], "node"],
+    scope: "machine",
+    perform({ world, agents }, daemon, name) {
+      const { services } = world.nodes.get(name)!;
+      if (daemon === "executor") agents.onExecutorExit(name);
+      services.kill(daemon as Daemon);
+      world.queue.after(RESPAWN_MS, () => services.start(daemon as Daemon));
     },
   },
   "change-dc": {

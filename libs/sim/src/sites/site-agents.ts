@@ -52,6 +52,11 @@ export class SiteAgents {
     this.#spoiled.clear();
   }
 
+  /** An operation whose result is lost with the executor counts as failed, which may be fatal. */
+  onExecutorExit(node: string): void {
+    this.#judge.onFenceRequest(node);
+  }
+
   startByHand(node: Machine, id: string): void {
     if (this.#judge.rules.primitives.get(id)?.isUnique !== false || node.active.has(id)) return;
     this.#world.note(`  ${id} is started by hand on ${node.name}`);

@@ -15,7 +15,7 @@ export type Request = Unsent<RequestCommand>;
 /** The node on which the administrator types a command. */
 export interface Terminal {
   readonly world: World;
-  readonly agents: Pick<SiteAgents, "spoil" | "startByHand">;
+  readonly agents: Pick<SiteAgents, "spoil" | "startByHand" | "onExecutorExit">;
   readonly replica: Replica;
   /** Returns the element of the configuration that contains the one with this id. */
   parentOf(id: string): XmlElement | undefined;

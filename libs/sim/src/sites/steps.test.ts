@@ -70,7 +70,7 @@ test("every kind of intent is drawn", () => {
   const terminal: Terminal = {
     world,
     replica: world.nodes.get("n1")!.engine!.replica,
-    agents: { spoil() {}, startByHand() {} },
+    agents: { spoil() {}, startByHand() {}, onExecutorExit() {} },
     parentOf: () => undefined,
     change: (...intents) => intents.forEach(({ kind }) => kinds.add(kind)),
     request() {},

@@ -1,5 +1,6 @@
 /** Judges the final state of a site, in which all nodes are online and everything is managed. */
 import { type Copy, ROLES } from "./copies.ts";
+import { isPromotionBlocked } from "./pacemaker-exceptions.ts";
 import type { Primitive, Rules, Tie } from "./rules.ts";
 
 /** A monitor may be late by its own duration, and by those of the resource's other monitors. */
@@ -13,7 +14,9 @@ export function judgeRest(rules: Rules, active: readonly Copy[], nowMs: number):
     ...active.flatMap((copy) => surplus(copy, rules, active)),
     ...rules.ties.flatMap((tie) => brokenColocation(tie, active)),
     ...free.flatMap((primitive) => missingRoles(primitive, active)),
-    ...active.flatMap((copy) => missingMonitors(copy, rules, nowMs)),
+    ...active
+      .filter((copy) => !isPromotionBlocked(copy, rules, active))
+      .flatMap((copy) => missingMonitors(copy, rules, nowMs)),
   ];
 }
 

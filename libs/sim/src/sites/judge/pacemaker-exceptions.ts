@@ -4,7 +4,7 @@
  * name in ../../../testdata/pacemaker.
  */
 import type { Copy } from "./copies.ts";
-import type { Primitive, Tie } from "./rules.ts";
+import type { Primitive, Rules, Tie } from "./rules.ts";
 
 /** A primary is stopped or demoted under a dependent that still has its role. */
 export interface EarlyStop {
@@ -42,3 +42,18 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   "promoted-instance-moves": ({ tie, isLocal, primary }) =>
     !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,
 };
+
+/** `blocked-promotion`: an instance whose promotion waits for a stopped primary has no monitor. */
+export function isPromotionBlocked(
+  copy: Copy,
+  { primitives, ties }: Rules,
+  active: readonly Copy[],
+): boolean {
+  if (copy.has.promoted || primitives.get(copy.primitive)?.most.promoted === 0) return false;
+  return ties.some(
+    ({ kind, dependent, primaries }) =>
+      kind === "after" &&
+      dependent === copy.primitive &&
+      !active.some(({ primitive }) => primaries.includes(primitive)),
+  );
+}
