@@ -335,8 +335,10 @@ async function expectIsolationAndFailover(isolation: string): Promise<void> {
   const rehearsal = await cluster.quorate("fence", "rehearse");
   expect(rehearsal.output).toContain(`access off, because ${victim} is fenced`);
   expect(rehearsal.code).toBe(0);
-  // The victim may stop its own copy when it learns that it was fenced
-  const lines = cluster.journal.lines().filter((line) => line !== `stop on ${victim}`);
+  // The failover does not wait for this stop, so their order is open
+  const stop = `stop on ${victim}`;
+  await cluster.waitFor(`${victim} to stop db`, () => cluster.journal.lines().includes(stop));
+  const lines = cluster.journal.lines().filter((line) => line !== stop);
   expect(lines).toEqual([isolation, start]);
 }
 
