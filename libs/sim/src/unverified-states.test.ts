@@ -51,11 +51,9 @@ const resize = (site) =>
   site.modify("resources", pairs("instance_attributes", "app-p", { size: 1 }));
 const isProbe = ({ task, intervalMs }) => task === "monitor" && intervalMs === 0;
 const probed = (site, id) =>
-  [
-    ...new Set(
-      site.calls.filter((call) => isProbe(call) && call.resource === id).map(({ node }) => node),
-    ),
-  ].sort();
+  site.world.names.filter((node) =>
+    site.calls.some((call) => isProbe(call) && call.resource === id && call.node === node),
+  );
 const slowProbesOn =
   (node, slowMs = 800) =>
   (call) =>
@@ -176,7 +174,7 @@ describe.each([6, 7])("at feature level %i", (level) => {
   test.each([
     {
       change: "a switchover",
-      byHand(site) {
+      byHand: (site) => {
         site.node("n1").agents.promoted.delete("app");
         site.node("n2").agents.promoted.add("app");
         site.attribute("n2", "master-app", "1000");

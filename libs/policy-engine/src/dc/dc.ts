@@ -355,6 +355,9 @@ export class Dc {
   #onView(leading: Leading, index: LogIndex, command: CommandOf<"view">, time: Time): void {
     leading.viewProposedAtMs = null;
     if (command.dc !== this.#config.node) return;
+    // The loss fails the node's notifications, which would let the actions behind them begin
+    if (command.gone.some(({ how }) => how === "lost"))
+      this.#transitions.abort(reasonOf(command.gone), time);
     leading.executors.onView(index, command.members, time);
     leading.clusterStop.onView();
     leading.readmission.onView(command.gone, this.#replica);
