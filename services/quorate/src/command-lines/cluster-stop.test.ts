@@ -202,10 +202,15 @@ test("cluster start names the way out if every node was stopped", async () => {
   expect(out).toContain("node1 stays out until you run: quorate node start node1");
 });
 
+const KEPT = { id: "db", kind: "primitive", nodes: ["node2"], unmanaged: true, children: [] };
 const LEFT = { ...OUT, shutdown: true };
 test.each([
   { line: "node stop node2", statuses: [status(), status([{}, LEFT])] },
   { line: "node stop node2", statuses: [status([{}, LEFT])] },
+  {
+    line: "node stop node2",
+    statuses: [{ ...status([LEFT, { resourceCount: 1 }, LEFT]), resources: [KEPT] }],
+  },
   { line: "cluster stop", statuses: [status([{}, LEFT]), status([{}, LEFT]), stopped()] },
 ])("$line names the resources that keep running (%#)", async ({ line, statuses }) => {
   const history = (id: string, task: string): string =>

@@ -16,6 +16,14 @@ export function isReachable({ node: own }: ClusterStatus, { name, links }: NodeS
   return name === own || links.some(({ up }) => up);
 }
 
+/** True if the node still has a resource that its departure must stop. */
+export function hasResourcesToStop({ resources }: ClusterStatus, node: NodeStatus): boolean {
+  const kept = resources
+    .flatMap(primitivesOf)
+    .filter(({ nodes, unmanaged, blocked }) => nodes.includes(node.name) && unmanaged && !blocked);
+  return node.resourceCount > kept.length;
+}
+
 export function offText(name: string): string {
   return `${name} is unreachable: power it on, or run \`systemctl start quorate.target\` there`;
 }

@@ -15,7 +15,13 @@ import { type Command, Option } from "commander";
 import { awaitPeerFailover, awaitVoteHandover } from "./await-two-nodes.ts";
 import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
 import { isRequested } from "./cluster.ts";
-import { isReachable, isStopped, offText, quorumWarning } from "./cluster-state.ts";
+import {
+  hasResourcesToStop,
+  isReachable,
+  isStopped,
+  offText,
+  quorumWarning,
+} from "./cluster-state.ts";
 import { leftRunningText } from "./left-running.ts";
 
 /**
@@ -119,8 +125,8 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       throw new CommandFailure(EXIT.error, lostText(name));
     }
     if (isOut) return leftText;
-    if (node.resourceCount === 0 && isLast(status, name))
-      return async () => lastText(name) + armedWarning(node);
+    if (!hasResourcesToStop(status, node) && isLast(status, name))
+      return async () => (await lastText(cli, name)) + armedWarning(node);
     if (node.resourceCount !== printedCount && node.resourceCount > 0) {
       const resources =
         node.resourceCount === 1 ? "1 resource is" : `${node.resourceCount} resources are`;
@@ -283,7 +289,9 @@ async function leftText(cli: Cli, name: string): Promise<string> {
   );
 }
 
-function lastText(name: string): string {
+async function lastText(cli: Cli, name: string): Promise<string> {
+  const running = await leftRunningText(cli, name);
+  if (running !== null) return `${name} is the last node. ${running}`;
   return `${name} is the last node and has stopped all resources. You can power it off`;
 }
 
