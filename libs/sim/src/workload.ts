@@ -1,16 +1,9 @@
 /** The interface through which a site (sites/) takes part in a simulated cluster. */
 import type { NodeName } from "@quorate/core";
-import type { Operation, RunOutcome } from "@quorate/executor";
+import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
+import type { AgentWork } from "./daemons/agents.ts";
 import type { Machine } from "./machine.ts";
-
-export interface AgentWork {
-  readonly durationMs: number;
-  /** Called after that time, unless the agent was killed. */
-  readonly end: () => RunOutcome;
-/** Called if a restarted executor kills the agent. */
-readonly onKill: () => void;
-}
 
 export interface Workload {
   /** How much longer the cluster may take to converge, and how many more transitions. */

@@ -406,9 +406,7 @@ export class Checker {
       request.operation.agent.class === "stonith"
     )
       return;
-    const { resource, meta } = request.operation;
-    // The copy on the lost node is another instance of an anonymous clone. A site's judge counts them
-    if (meta["clone"] !== undefined && !resource.includes(":")) return;
+    const { resource } = request.operation;
     for (const node of activeOn(replica, resource)) {
       const condition = replica.nodes.get(node)?.condition;
       if (node !== to && (condition === "lost" || condition === "fencing"))

@@ -4,8 +4,16 @@
  */
 import type { Prng } from "@quorate/core";
 import type { Operation, RunOutcome } from "@quorate/executor";
-import type { AgentWork } from "../workload.ts";
 import type { MachineClock } from "../world/machine-clock.ts";
+
+/** One run of an agent of a workload. */
+export interface AgentWork {
+  readonly durationMs: number;
+  /** Called after that time, unless the agent was killed. */
+  readonly end: () => RunOutcome;
+  /** Called if a restarted executor kills the agent. */
+  readonly onKill: () => void;
+}
 
 /** One run of an agent. `key` is unique across executor restarts. */
 export interface AgentRun {

@@ -9,6 +9,7 @@ import {
   type Site,
   type SitePrimitive,
   type SiteResource,
+  isPing,
   nodeNames,
   primitivesOf,
 } from "./site.ts";
@@ -48,8 +49,9 @@ export function drawConfiguration(
   const hasSet = count > 2 && dice.percent(25);
   const constraints = resources.flatMap((resource, at) => {
     const isTied = at > (hasSet ? 2 : 0) && dice.percent(80);
+    const ties = isTied ? drawTies(dice, dice.oneOf(resources.slice(0, at)), resource) : [];
     return [
-      ...(isTied ? drawTies(dice, dice.oneOf(resources.slice(0, at)), resource) : []),
+      ...(isPing(resource.id) ? [] : ties),
       ...(dice.percent(35) ? [drawLocation(dice, resource, shape)] : []),
     ];
   });

@@ -1,6 +1,7 @@
 /** The administrator's commands for resources and constraints. */
 import { type Intent, constraintIntent, metaIntent } from "@quorate/operations";
 import { PROVIDER } from "./site-cib.ts";
+import { isPing } from "./site.ts";
 import type { Step, Terminal } from "./step.ts";
 
 const STYLES = ["native", "pcs"];
@@ -165,7 +166,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
         ["first", first],
         ["then", second],
       ]);
-      at.change({ kind: "add-constraint", type: "order", attributes });
+      if (!isPing(second)) at.change({ kind: "add-constraint", type: "order", attributes });
     },
   },
   colocate: {
@@ -174,7 +175,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     perform(at, primary, rsc) {
       // The id is taken if the resource has a colocation, which this one might contradict
       const attributes = { id: `with-${rsc}`, rsc, "with-rsc": primary, score: "INFINITY" };
-      at.change(constraintIntent("colocation", attributes));
+      if (!isPing(rsc)) at.change(constraintIntent("colocation", attributes));
     },
   },
   untie: {

@@ -11,7 +11,7 @@
 import { type BootId, Prng } from "@quorate/core";
 import type { Operation, RunOutcome } from "@quorate/executor";
 import type { Machine } from "../machine.ts";
-import type { AgentWork } from "../workload.ts";
+import type { AgentWork } from "../daemons/agents.ts";
 import type { World } from "../world.ts";
 import { type Call, RC, primitiveOf } from "./judge/call.ts";
 import type { SiteJudge } from "./judge/site-judge.ts";

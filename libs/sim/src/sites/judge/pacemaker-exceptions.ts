@@ -38,6 +38,8 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
     tie.dependentRole === "promoted" && !primary.isHeldDown,
   "cloned-group-restarts": ({ primary, dependent }) =>
     primary.path.length === 3 && !primary.isHeldDown && primary.path[0] !== dependent.path[0],
+  "interleaved-primary-restarts": ({ primary, dependent }) =>
+    primary.isInterleaved && !dependent.isInterleaved && !primary.isHeldDown,
   // The promoted instance moves to a spare node
   "promoted-instance-moves": ({ tie, isLocal, primary }) =>
     !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,

@@ -8,7 +8,7 @@ export interface Primitive {
   readonly id: string;
   /** The ids of the group and clone around it, and its own. */
   readonly path: readonly string[];
-  readonly isCloned: boolean;
+  readonly isInterleaved: boolean;
   readonly isUnique: boolean;
   readonly isManaged: boolean;
   /** `target-role` keeps it from running, or from being promoted. */
@@ -36,6 +36,7 @@ export interface Rules {
   readonly ties: readonly Tie[];
   /** The primitives that a location constraint bans from some node. */
   readonly banned: ReadonlySet<string>;
+  /** All nodes, in `maintenance-mode`. */
   readonly nodesInMaintenance: ReadonlySet<string>;
 }
 
@@ -46,16 +47,17 @@ export function readRules(configuration: XmlElement, provider: string): Rules {
   const all = descendants(configuration);
   const every = (name: string): readonly XmlElement[] => all.filter((one) => one.name === name);
   const options = pairsOf(every("crm_config")[0]!, "cluster_property_set");
+  const isMaintenanceMode = options["maintenance-mode"] === "true";
   const primitives = pathsIn(every("resources")[0]!)
     .filter((path) => path.at(-1)!.attributes["provider"] === provider)
-    .map((path) => readPrimitive(path, options["maintenance-mode"] === "true"));
+    .map((path) => readPrimitive(path, isMaintenanceMode));
   const inside: Inside = (id = "") =>
     primitives.filter(({ path }) => path.includes(id)).map((one) => one.id);
   const bans = every("rsc_location").filter((location) =>
     descendants(location).some(({ attributes }) => attributes["score"] === "-INFINITY"),
   );
   const maintained = every("node").filter(
-    (node) => pairsOf(node, "instance_attributes")["maintenance"] === "true",
+    (node) => isMaintenanceMode || pairsOf(node, "instance_attributes")["maintenance"] === "true",
   );
   return {
     primitives: new Map(primitives.map((one) => [one.id, one])),
@@ -91,7 +93,7 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
   return {
     id: idOf(path.at(-1)!),
     path: path.map(idOf),
-    isCloned: clone !== null,
+    isInterleaved: has("interleave", "true"),
     isUnique,
     isManaged: !isMaintenanceMode && !has("is-managed", "false") && !has("maintenance", "true"),
     isHeldDown: has("target-role", "Stopped") || has("target-role", "Unpromoted"),

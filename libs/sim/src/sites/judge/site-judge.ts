@@ -120,7 +120,12 @@ export class SiteJudge {
     const isLeftBehind = (copy: Copy): boolean =>
       copy.hasFailed ||
       (copy.has.started && this.#versions.some(({ rules }) => !isManaged(copy, rules)));
-    if (remaining.some(isLeftBehind)) this.onFenceRequest(node);
+    // Maintenance also leaves fence devices behind: see device-on-stopped-node.xml
+    if (
+      this.#versions.some(({ rules }) => rules.nodesInMaintenance.has(node)) ||
+      remaining.some(isLeftBehind)
+    )
+      this.onFenceRequest(node);
   }
 
   /** Allows the fencing of the node's current boot. */
