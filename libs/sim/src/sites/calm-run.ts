@@ -11,6 +11,7 @@ import { LOG_SCALE, type Site } from "./site.ts";
 
 /** By this time the cluster has formed. Slow probes and starts are still running. */
 const SCRIPT_BEGINS_MS = 3_000;
+const SETTLING_ROUNDS = 3;
 
 export function calmWorld(site: Site, seed: number, mutation: Mutation | null): World {
   return new World({
@@ -38,8 +39,13 @@ export function runCalmly(world: World, site: Site): Convergence {
   for (const node of world.nodes.values()) node.powerOn();
   world.run(SCRIPT_BEGINS_MS);
   if (site.kind === "harmless") {
-    const first = settle();
-    if (first.violation !== null) return first;
+    // Any command makes the scheduler run, which may revise its placement even though nothing has
+    // changed: see testdata/pacemaker/second-decision-differs.xml
+    for (let round = 0; round < SETTLING_ROUNDS; round++) {
+      workload.type(`set-attribute n1 round-${round}`);
+      const settled = settle();
+      if (settled.violation !== null) return settled;
+    }
     workload.judge.forbidStops();
   }
   world.run(world.queue.nowMs + workload.play());

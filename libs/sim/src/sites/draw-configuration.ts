@@ -108,7 +108,9 @@ function drawResource(dice: Dice, number: number, { kind, nodes }: Shape): SiteR
     case "group":
       return group();
     case "database": {
-      const meta = { promotable: "true", ...dice.someOf(10, { "promoted-max": ["2"] }) };
+      const second = dice.someOf(10, { "promoted-max": ["2"] });
+      // Maintenance could move dependents: see testdata/pacemaker/unmanaged-dependent-attracts.xml
+      const meta = { promotable: "true", ...(kind === "harmless" ? {} : second) };
       return clone(primitive("db", "Database"), meta);
     }
     case "clone":

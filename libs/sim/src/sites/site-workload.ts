@@ -71,7 +71,7 @@ export class SiteWorkload implements Workload {
       const atMs = Number(time);
       const isAwaited = words[0] === "rolling" && leastMs === 0;
       lastMs = Math.max(lastMs, atMs + (isAwaited ? ROLLING_MS : 0));
-      queue.after(atMs, () => this.#type(words.join(" "), atMs));
+      queue.after(atMs, () => this.type(words.join(" "), atMs));
     }
     queue.after(lastMs + TIDY_MS, () => this.#tidy(0));
     return lastMs;
@@ -121,7 +121,7 @@ export class SiteWorkload implements Workload {
 
   #tidy(round: number): void {
     this.#agents.repair();
-    for (const line of this.#leftovers()) this.#type(line, round);
+    for (const line of this.#leftovers()) this.type(line, round);
     this.#world.queue.after(TIDY_MS, () => this.#tidy(round + 1));
   }
 
@@ -133,8 +133,8 @@ export class SiteWorkload implements Workload {
     return lines.filter((line) => this.#ownsNodes || !line.startsWith("node-start"));
   }
 
-  /** `choice` selects one of the nodes that answer. */
-  #type(line: string, choice: number): void {
+  /** Carries out one line of a script. `choice` selects one of the nodes that answer. */
+  type(line: string, choice = 0): void {
     const world = this.#world;
     const [name = "", ...words] = line.split(" ");
     const step = STEPS[name];

@@ -15,8 +15,10 @@ export interface Copy {
   readonly servesUntilMs: Record<Role, number>;
   /** For a copy that was started by hand, the time from which the cluster could ask about it. */
   visibleFromMs: number;
-  /** True from a failed call until a successful stop. */
-  hasFailed: boolean;
+  /** True if it was started by hand, and no call has found it yet. */
+  isStray: boolean;
+  /** The last task that has failed since the last successful stop. */
+  failedTask: string | null;
   /** The call in progress, unless that is a recurring monitor. */
   busyWith: Call | null;
   /** When each recurring monitor last began, by its interval. */
@@ -50,7 +52,8 @@ export class Copies {
       has: { started: false, promoted: false },
       servesUntilMs: { started: -Infinity, promoted: -Infinity },
       visibleFromMs: -Infinity,
-      hasFailed: false,
+      isStray: false,
+      failedTask: null,
       busyWith: null,
       monitoredAtMs: new Map(),
     };
@@ -78,14 +81,15 @@ export class Copies {
     const { task, intervalMs, resource, target } = call;
     const copy = this.of(call);
     copy.busyWith = null;
-    if (rc === RC.error) copy.hasFailed = true;
+    copy.isStray = false;
+    if (rc === RC.error) copy.failedTask = task;
     else if (rc === RC.notRunning) {
-      copy.hasFailed ||= copy.has.started;
+      if (copy.has.started) copy.failedTask ??= task;
       // With `on-fail=ignore` the cluster continues to rely on the resource
       lose(copy, intervalMs > 0 ? Infinity : nowMs + this.#noticedMs);
     } else if (task === "stop") {
       lose(copy, Infinity);
-      copy.hasFailed = false;
+      copy.failedTask = null;
     } else if (task === "demote") copy.has.promoted = false;
     else if (task === "migrate_to") {
       lose(copy, Infinity);
@@ -100,7 +104,7 @@ export class Copies {
     for (const copy of this.all.filter((one) => one.node === node)) {
       lose(copy, nowMs + this.#noticedMs);
       copy.busyWith = null;
-      copy.hasFailed = false;
+      copy.failedTask = null;
     }
   }
 }

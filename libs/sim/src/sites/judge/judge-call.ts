@@ -95,7 +95,7 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
     const about = {
       tie,
       isLocal: isHere,
-      stopped: own,
+
       primary: rules.primitives.get(id)!,
       dependent: rules.primitives.get(dependent)!,
     };

@@ -22,7 +22,9 @@ export function judgeRest(rules: Rules, active: readonly Copy[], nowMs: number):
 
 function surplus(copy: Copy, rules: Rules, active: readonly Copy[]): readonly string[] {
   const primitive = rules.primitives.get(copy.primitive);
-  if (primitive === undefined) return [`${copy.resource} was deleted, and runs on ${copy.node}`];
+  // Nothing probes a resource that was deleted
+  if (primitive === undefined)
+    return copy.isStray ? [] : [`${copy.resource} was deleted, and runs on ${copy.node}`];
   return ROLES.flatMap((role) => {
     const holders = active.filter(({ resource, has }) => resource === copy.resource && has[role]);
     if (holders.length <= primitive.most[role]) return [];

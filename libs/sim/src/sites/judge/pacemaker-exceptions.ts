@@ -1,6 +1,6 @@
 /**
  * The cases in which Pacemaker's own scheduler breaks a mandatory order. Ours must decide alike, so
- * the judge accepts them. Each was confirmed with `crm_simulate` 2.1.5, on the input of the same
+ * the judge accepts them. Each was confirmed with `crm_simulate` 3.0.0, on the input of the same
  * name in ../../../testdata/pacemaker.
  */
 import type { Copy } from "./copies.ts";
@@ -13,7 +13,7 @@ export interface EarlyStop {
   readonly isLocal: boolean;
   readonly primary: Primitive;
   readonly dependent: Primitive;
-  readonly stopped: Copy;
+
   readonly user: Copy;
   readonly isUserManaged: boolean;
 }
@@ -33,6 +33,8 @@ export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolea
 
 export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>> = {
   "unmanaged-dependent": ({ isUserManaged }) => !isUserManaged,
+  "blocked-dependent": ({ user, dependent }) =>
+    user.failedTask === "stop" || (user.failedTask !== null && dependent.mayBlock),
   // If the primary restarts or moves, the dependent is promoted again without a demotion
   "promoted-dependent": ({ tie, primary }) =>
     tie.dependentRole === "promoted" && !primary.isHeldDown,

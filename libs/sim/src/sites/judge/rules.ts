@@ -18,6 +18,8 @@ export interface Primitive {
   readonly monitors: readonly { readonly role: Role; readonly intervalMs: number }[];
   /** The tasks that have `on-fail=fence`. */
   readonly fatalTasks: readonly string[];
+  /** True if an operation has `on-fail=block`. */
+  readonly mayBlock: boolean;
 }
 
 /** A mandatory constraint between two primitives. */
@@ -107,6 +109,7 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
         role: roleOf(role),
         intervalMs: 1_000 * Number.parseInt(interval, 10),
       })),
+    mayBlock: operations.some((one) => one["on-fail"] === "block"),
     fatalTasks: operations.filter((one) => one["on-fail"] === "fence").map(({ name }) => name!),
   };
 }

@@ -109,6 +109,7 @@ export class SiteJudge {
     const copy = this.#copies.of({ node, resource });
     copy.has.started = true;
     copy.visibleFromMs = Infinity;
+    copy.isStray = true;
   }
 
   /**
@@ -118,7 +119,7 @@ export class SiteJudge {
   onNodeStopped(node: string): void {
     const remaining = this.#copies.all.filter((one) => one.node === node);
     const isLeftBehind = (copy: Copy): boolean =>
-      copy.hasFailed ||
+      copy.failedTask !== null ||
       (copy.has.started && this.#versions.some(({ rules }) => !isManaged(copy, rules)));
     // Maintenance also leaves fence devices behind: see device-on-stopped-node.xml
     if (
