@@ -355,7 +355,7 @@ export class Dc {
   #onView(leading: Leading, index: LogIndex, command: CommandOf<"view">, time: Time): void {
     leading.viewProposedAtMs = null;
     if (command.dc !== this.#config.node) return;
-    // The loss fails the node's notifications, which would let the actions behind them begin
+    // Further view changes may delay the next decision, and no action may precede the fencing
     if (command.gone.some(({ how }) => how === "lost"))
       this.#transitions.abort(reasonOf(command.gone), time);
     leading.executors.onView(index, command.members, time);

@@ -346,6 +346,9 @@ export class TransitionController {
    * then never report a result.
    */
   onNodeGone(node: NodeName, time: Time): void {
+    // The transition would continue past a failed notification, with commands that get lost
+    if (this.#run?.open.some((one) => one.node === node) === true)
+      this.abort(`the operations on ${node} were interrupted`, time);
     this.#leftover = this.#leftover.filter((one) => one.node !== node);
     this.#run?.onNodeGone(node, time);
   }
