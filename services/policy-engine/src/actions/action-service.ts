@@ -130,7 +130,8 @@ export function createActionService(parts: ActionParts): RpcService {
       host.factsOf(cib),
     );
     const job = { stops, operation: isGuess ? operation : admitted, statuses, checksReadiness };
-    const input = schedulerInput({ ...replica, cib: real });
+    const { nodes, featureLevel, localMarks } = replica;
+    const input = schedulerInput({ cib: real, nodes, featureLevel, localMarks });
     const predicted = await analyst.run(
       "predict",
       isGuess ? await host.readable(input) : input,
