@@ -9,7 +9,7 @@ import { MUTATIONS } from "./mutation.ts";
 
 const FOUND = [
   { mutation: "vote-not-synced", seed: 5, want: /^invariant 1: n\d voted for n\d and for n\d in/ },
-  { mutation: "stale-term-obeyed", seed: 2, want: /^invariant 4: .* claimed is term \d+ view/ },
+  { mutation: "stale-term-obeyed", seed: 3, want: /^invariant 4: .* claimed is term \d+ view/ },
   {
     mutation: "fence-timeout-is-success",
     seed: 3,
@@ -26,7 +26,7 @@ const FOUND = [
     seed: 20,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
-  { mutation: "off-already", seed: 20, want: /^invariant 3: .* succeeded, but it still runs/ },
+  { mutation: "off-already", seed: 9, want: /^invariant 3: .* succeeded, but it still runs/ },
   {
     mutation: "one-supply-is-enough",
     seed: 2,
@@ -35,7 +35,7 @@ const FOUND = [
   { mutation: "fenced-is-off", seed: 3, want: /^invariant 3: n\d survived its fencing/ },
   { mutation: "start-before-claim", seed: 1, want: /^invariant 4: .* claimed is term 0 view 0/ },
   { mutation: "view-by-minority", seed: 12, want: /^view by minority: n\d was declared lost on/ },
-  { mutation: "transition-first", seed: 41, want: /^invariant 9: n\d was lost, and not fenced/ },
+  { mutation: "transition-first", seed: 30, want: /^invariant 9: n\d was lost, and not fenced/ },
   { mutation: "voters-from-list", seed: 279, want: /^invariant 1: n\d and n\d both lead term/ },
   { mutation: "any-store-votes", seed: 52, want: /^invariant 7: no convergence: / },
   { mutation: "old-store-votes", seed: 42, want: /^invariant 1: n\d leads term \d+ by/ },
@@ -53,7 +53,7 @@ const FOUND = [
   },
   {
     mutation: "engine-loses-input",
-    seed: 5,
+    seed: 9,
     want: /^invariant 7: no convergence: .* runs on 0 nodes/,
   },
   { mutation: "executor-answers-early", seed: 1, want: /^invariant 4: n\d answers a claim for/ },
@@ -75,7 +75,7 @@ const FOUND = [
   { mutation: "snapshot-incomplete", seed: 1, want: /^invariant 1: .* fencedBootIds of the/ },
   {
     mutation: "watchdog-counted-early",
-    seed: 3,
+    seed: 6,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "bad-config-ends-service", seed: 15, want: /^invariant 7: no convergence: / },
@@ -130,12 +130,12 @@ const FOUND = [
   },
   {
     mutation: "stale-suspicion-counts",
-    seed: 6,
+    seed: 7,
     want: /^invariant 10: .* counts a stale suspicion/,
   },
   {
     mutation: "unclaimed-node-ignored",
-    seed: 9,
+    seed: 28,
     want: /^invariant 2: g\d-ip runs on n\d and on n\d/,
   },
   {
