@@ -6,6 +6,7 @@ import { type Undo, pin, replace } from "../faults/patch-methods.ts";
 import type { DirectedMutation } from "./directed-mutation.ts";
 import {
   beginOutageDuringProxyHeartbeats,
+  endOutagesAtDeadTime,
   hangMembershipOfDc,
   restartMembershipInOutage,
   restartOthersDuringPause,
@@ -18,6 +19,13 @@ export const PAUSE_MUTATIONS: readonly DirectedMutation[] = [
     patch: ignoreGapBeforeFirstHeartbeat,
     scenario: restartMembershipInOutage,
     want: /^invariant 10: n1 was isolated in a total outage, but accuses n3/,
+  },
+  {
+    name: "accuses-during-outage",
+    fault: "an isolated node accuses the peer whose dead time expires first",
+    patch: () => replace(Isolation, "explainsSilence", () => () => false),
+    scenario: endOutagesAtDeadTime,
+    want: /^invariant 10: .* a total outage/,
   },
   {
     name: "proxied-peer-accused",

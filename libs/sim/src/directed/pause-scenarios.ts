@@ -23,6 +23,21 @@ export function restartMembershipInOutage(): void {
   stage.run(outageMs + DEAD_MS);
 }
 
+/** The dead times of the peers expire up to one heartbeat apart, and an outage ends between them. */
+export function endOutagesAtDeadTime(): void {
+  const stage = new Stage({});
+  const { dc, followers, world } = stage;
+  const [early, other] = followers.map(({ name }) => name);
+  const isLost = (): boolean => dc.engine!.replica.view.members.length < 3;
+  stage.run(PROTECTED_MS);
+  for (let outageMs = DEAD_MS - 200; outageMs <= DEAD_MS; outageMs += 7) {
+    world.network.beginOutage(DEAD_MS + 300, new Map([[early!, 0]]));
+    stage.run(70);
+    world.network.beginOutage(outageMs, new Map([dc.name, other!].map((name) => [name, 0])));
+    stage.forbid("invariant 10: a node is lost after a total outage", 1_700, isLost);
+  }
+}
+
 export function beginOutageDuringProxyHeartbeats(): void {
   const stage = new Stage({ backgroundTasks: true });
   const { services } = stage.node("n3");

@@ -75,7 +75,6 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
     ),
   "expiry-erases-renewal": () => replace(RaftDriver, "isAheadOf", () => () => false),
   "successor-not-awaited": () => withoutHold("handover"),
-  "accuses-during-outage": () => replace(Isolation, "explainsSilence", () => () => false),
   "isolated-node-accuses": () => replace(Isolation, "excuses", () => () => false),
   "no-proxy-heartbeats": () => replace(ProxyHeartbeats, "tick", () => () => {}),
   "hang-not-detected": () => replace(ProxyHeartbeats, "onLivenessSignal", () => () => {}),

@@ -82,7 +82,6 @@ export type Mutation =
   | "ticks-pile-up"
   | "expiry-erases-renewal"
   | "successor-not-awaited"
-  | "accuses-during-outage"
   | "isolated-node-accuses"
   | "plan-skips-suspect"
   | "no-proxy-heartbeats"
@@ -317,10 +316,6 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "successor-not-awaited": {
     fault: "the DC gives up an unreachable node before another node can take over",
     profile: null,
-  },
-  "accuses-during-outage": {
-    fault: "an isolated node accuses the peer whose dead time expires first",
-    profile: "outage",
   },
   "isolated-node-accuses": {
     fault: "an isolated node accuses the peers that reconnect last",

@@ -162,7 +162,6 @@ const FOUND = [
     seed: 399433318,
     want: /^invariant 8: n2 is lost: its exec/,
   },
-  { mutation: "accuses-during-outage", seed: 399301988, want: /^invariant 10: .* a total outage/ },
   { mutation: "isolated-node-accuses", seed: 2, want: /^invariant 10: n\d was isolated in a/ },
   { mutation: "plan-skips-suspect", seed: 34, want: /^invariant 2: g\d-ip runs on n\d and on/ },
   { mutation: "no-proxy-heartbeats", seed: 3, want: /^invariant 11: membership .* is killed/ },
