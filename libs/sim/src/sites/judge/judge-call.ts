@@ -100,7 +100,15 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
       dependent: rules.primitives.get(dependent)!,
     };
     const user = users.find((one) => {
-      const stop = { ...about, user: one, isUserManaged: isManaged(one, rules) };
+      const isUserBesidePrimary = copies.some(
+        ({ primitive, node, has }) => primitive === id && node === one.node && has.started,
+      );
+      const stop = {
+        ...about,
+        user: one,
+        isUserBesidePrimary,
+        isUserManaged: isManaged(one, rules),
+      };
       return !Object.values(EARLY_STOPS).some((applies) => applies(stop));
     });
     if (user !== undefined)

@@ -16,6 +16,7 @@ export interface EarlyStop {
 
   readonly user: Copy;
   readonly isUserManaged: boolean;
+  readonly isUserBesidePrimary: boolean;
 }
 
 /** A dependent is started or promoted before any of these primaries has its role. */
@@ -38,8 +39,10 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   // If the primary restarts or moves, the dependent is promoted again without a demotion
   "promoted-dependent": ({ tie, primary }) =>
     tie.dependentRole === "promoted" && !primary.isHeldDown,
-  "cloned-group-restarts": ({ primary, dependent }) =>
-    primary.path.length === 3 && !primary.isHeldDown && primary.path[0] !== dependent.path[0],
+  "promoted-without-colocation": ({ tie, isLocal }) => tie.dependentRole === "promoted" && !isLocal,
+  // The restart of a clone does not reach a dependent on a node without an instance
+  "clone-restarts-elsewhere": ({ primary, isUserBesidePrimary }) =>
+    primary.isCloned && !primary.isHeldDown && !isUserBesidePrimary,
   "interleaved-primary-restarts": ({ primary, dependent }) =>
     primary.isInterleaved && !dependent.isInterleaved && !primary.isHeldDown,
   // The promoted instance moves to a spare node

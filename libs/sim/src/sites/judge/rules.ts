@@ -8,6 +8,7 @@ export interface Primitive {
   readonly id: string;
   /** The ids of the group and clone around it, and its own. */
   readonly path: readonly string[];
+  readonly isCloned: boolean;
   readonly isInterleaved: boolean;
   readonly isUnique: boolean;
   readonly isManaged: boolean;
@@ -95,6 +96,7 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
   return {
     id: idOf(path.at(-1)!),
     path: path.map(idOf),
+    isCloned: clone !== null,
     isInterleaved: has("interleave", "true"),
     isUnique,
     isManaged: !isMaintenanceMode && !has("is-managed", "false") && !has("maintenance", "true"),
