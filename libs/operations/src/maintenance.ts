@@ -1,4 +1,7 @@
-/** Decides when maintenance has taken effect, so that no monitor reports the work as a failure. Pure. */
+/**
+ * Decides when maintenance has taken effect, so that no monitor reports the work as a failure.
+ * Pure.
+ */
 import { type XmlElement, attribute, child, descendants, isTrue } from "@quorate/cib";
 import type { Intent } from "./intent.ts";
 import { type Observation, currentWork } from "./live-cluster.ts";

@@ -1,4 +1,6 @@
-/** Adds the waits of a running cluster to a change: before a deletion, and after maintenance begins. */
+/**
+ * Adds the waits of a running cluster to a change: before a deletion, and after maintenance begins.
+ */
 import type { Cib } from "@quorate/cib";
 import { type Issue, QuorateError, isQuorateError, stopWaitSeconds } from "@quorate/core";
 import { warningOf } from "./change-refused.ts";
@@ -136,7 +138,9 @@ async function stopAndDelete(request: ChangeRequest, host: LiveHost): Promise<Pe
   throw notDeleted("QUORATE_TIMEOUT", `after ${seconds} s, ${why}`, deletion);
 }
 
-/** Judges the very CIB that the change replaces, so a concurrent enable or cleanup is never missed. */
+/**
+ * Judges the very CIB that the change replaces, so a concurrent enable or cleanup is never missed.
+ */
 async function deleteIfStopped(
   request: ChangeRequest,
   host: LiveHost,

@@ -141,7 +141,9 @@ export class LocalStore {
     }
   }
 
-  /** A new leader appends an entry and a voter stores its vote, so this needs no write of its own. */
+  /**
+   * A new leader appends an entry and a voter stores its vote, so this needs no write of its own.
+   */
   #updateLedTerm(isLeader: boolean): Pick<Change, "ledTerm"> {
     const { term, votedFor } = this.#saved;
     const before = this.#ledTerm;

@@ -1,4 +1,6 @@
-/** Lists the resources that the status shows as active only because that is their last known state. */
+/**
+ * Lists the resources that the status shows as active only because that is their last known state.
+ */
 import { type Cib, attribute } from "@quorate/cib";
 import { type Replica, historyOf, isActive, isUnverified, nodeState } from "@quorate/replica";
 import type { PendingOperation } from "../state-queries/pending-operations.ts";

@@ -36,7 +36,10 @@ export class LogEnd {
     return this.stateAt(this.#context.consensus.lastIndex);
   }
 
-  /** Returns the state after an entry, from the last applied one on. It is valid until the next call. */
+  /**
+   * Returns the state after an entry, from the last applied one on. It is valid until the next
+   * call.
+   */
   stateAt(lastIndex: LogIndex): Replica {
     const { codec, consensus, replica } = this.#context;
     if (lastIndex <= replica.applied) return replica;

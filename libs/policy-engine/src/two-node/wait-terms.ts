@@ -53,7 +53,9 @@ export function waitTermsOf(
   return { ...terms, drill: { node, id, endsAtMs } };
 }
 
-/** If a drill holds in only some states, this node also allows for the hold that its peer grants. */
+/**
+ * If a drill holds in only some states, this node also allows for the hold that its peer grants.
+ */
 export function allowancesOf(possible: readonly WaitTerms[], peer: NodeName): SilenceAllowance[] {
   const isDrillCertain = new Set(possible.map(({ drill }) => drill?.id)).size === 1;
   return possible.map(({ pauseToleranceMs, pauses, drill }) => {

@@ -45,8 +45,8 @@ export function historiesOf(
 
 /**
  * Makes every probe due on a node that had left, because nothing has watched its resources. A
- * stopped resource keeps its failure, which explains its fail count. An active one cannot: the probe
- * replaces the start that shows the recovery.
+ * stopped resource keeps its failure, which explains its fail count. An active one cannot: the
+ * probe replaces the start that shows the recovery.
  */
 export function markRejoined(replica: Replica, node: NodeName): void {
   const { featureLevel, nodes } = replica;

@@ -23,7 +23,9 @@ export function restartMembershipInOutage(): void {
   stage.run(outageMs + DEAD_MS);
 }
 
-/** The dead times of the peers expire up to one heartbeat apart, and an outage ends between them. */
+/**
+ * The dead times of the peers expire up to one heartbeat apart, and an outage ends between them.
+ */
 export function endOutagesAtDeadTime(): void {
   const stage = new Stage({});
   const { dc, followers, world } = stage;

@@ -22,7 +22,7 @@ export interface Site {
 
 /** The content of a file that `--shrink` writes and `--site` reads. */
 export interface StoredScenario {
-  /** What went wrong. */
+  /** The violation that the scenario once caused. */
   readonly about: string;
   readonly seed: number;
   readonly site: Site;

@@ -27,7 +27,7 @@ export interface Step {
   /** How often the step is drawn. With 0, it only follows another. */
   readonly weight: number;
   readonly takes: readonly Argument[];
-  /** What the step affects, if that is more than the site's resources. */
+  /** The step's reach, if it affects more than the site's resources. */
   readonly scope?: "cluster" | "machine";
   /** True if the step must not stop, demote or move anything on a healthy site. */
   readonly isHarmless?: true;

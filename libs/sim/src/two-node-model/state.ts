@@ -40,7 +40,9 @@ export interface Store {
   readonly voters: Voters;
   /** The id of the period in which this store is stale, or 0 if the store is current. */
   readonly staleId: number;
-  /** True if the node appended its last entry as the leader, and has not voted for its peer since. */
+  /**
+   * True if the node appended its last entry as the leader, and has not voted for its peer since.
+   */
   readonly wasLastLeader: boolean;
 }
 

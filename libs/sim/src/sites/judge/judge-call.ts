@@ -8,7 +8,7 @@ export interface Situation {
   readonly rules: Rules;
   /** The copies before the call. */
   readonly copies: readonly Copy[];
-  /** Those that the cluster must take into account. */
+  /** The copies that the cluster must take into account. */
   readonly known: readonly Copy[];
 }
 

@@ -116,7 +116,9 @@ export async function moveAndWait(
   }
 }
 
-/** A preference outweighs the agent's score. A ban does not, so the scheduler refuses that itself. */
+/**
+ * A preference outweighs the agent's score. A ban does not, so the scheduler refuses that itself.
+ */
 function refuseIfVetoed({ cli, request }: Move, cib: Cib): void {
   if (request.kind === "ban") return;
   const veto = promotionVeto(new Draft(cib.root), request, factsOf(cli, cib));
@@ -149,7 +151,9 @@ interface Found {
   readonly outlook: MoveOutlook;
 }
 
-/** Waits for the move, and then for a primary's scores. Returns null if interrupted or unfinished. */
+/**
+ * Waits for the move, and then for a primary's scores. Returns null if interrupted or unfinished.
+ */
 async function awaitMove(move: Move, options: PollOptions): Promise<Found | null> {
   const { cli, client, request } = move;
   const poll = movePoller(move);

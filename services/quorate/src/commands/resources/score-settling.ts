@@ -1,6 +1,6 @@
 /**
- * Tells when the promotion scores have settled after a switchover. Until the monitors have run, they
- * still favour the previous primary. Pure.
+ * Tells when the promotion scores have settled after a switchover. Until the monitors have run,
+ * they still favour the previous primary. Pure.
  */
 import type { PromotionScores } from "@quorate/operations";
 
@@ -14,7 +14,9 @@ export class ScoreSettling {
   #changedMs = 0;
   #last = "";
 
-  /** True once no score has changed for a round of all monitors. `isBusy`: actions are unfinished. */
+  /**
+   * True once no score has changed for a round of all monitors. `isBusy`: actions are unfinished.
+   */
   isSettled(
     scores: PromotionScores,
     { nowMs, isBusy }: { readonly nowMs: number; readonly isBusy: boolean },

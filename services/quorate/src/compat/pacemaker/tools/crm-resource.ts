@@ -40,7 +40,7 @@ const RESOURCE_FLAGS = {
   cleanup: works("-C, --cleanup", "clear the failures of one resource, or of all"),
   refresh: works(
     "-R, --refresh",
-    "clear the history and probe the resource again",
+    "clear the failures and probe the resource again",
     "-P, --reprobe",
   ),
   set: differs(
