@@ -95,6 +95,9 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
     const about = {
       tie,
       isLocal: isHere,
+      isPrimaryOrdered: rules.ties.some(
+        (one) => one.kind === "after" && one.dependent === id && one.dependentRole === "started",
+      ),
 
       primary: rules.primitives.get(id)!,
       dependent: rules.primitives.get(dependent)!,

@@ -15,6 +15,8 @@ export interface EarlyStop {
   readonly dependent: Primitive;
 
   readonly user: Copy;
+  /** True if the primary itself starts after another resource. */
+  readonly isPrimaryOrdered: boolean;
   readonly isUserManaged: boolean;
   readonly isUserBesidePrimary: boolean;
 }
@@ -45,18 +47,24 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
     primary.isCloned && !primary.isHeldDown && !isUserBesidePrimary,
   "interleaved-primary-restarts": ({ primary, dependent }) =>
     primary.isInterleaved && !dependent.isInterleaved && !primary.isHeldDown,
+  // A restart that another order causes does not reach the dependents of the promotion
+  "promoted-primary-restarts": ({ tie, primary, isPrimaryOrdered }) =>
+    tie.primaryRole === "promoted" && isPrimaryOrdered && !primary.isHeldDown,
   // The promoted instance moves to a spare node
   "promoted-instance-moves": ({ tie, isLocal, primary }) =>
     !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,
 };
 
-/** `blocked-promotion`: an instance whose promotion waits for a stopped primary has no monitor. */
+/**
+ * `blocked-promotion` and `blocked-promotion-of-promoted`: an instance that would be promoted after
+ * a primary that is stopped gets no monitor.
+ */
 export function isPromotionBlocked(
   copy: Copy,
   { primitives, ties }: Rules,
   active: readonly Copy[],
 ): boolean {
-  if (copy.has.promoted || primitives.get(copy.primitive)?.most.promoted === 0) return false;
+  if (primitives.get(copy.primitive)?.most.promoted === 0) return false;
   return ties.some(
     ({ kind, dependent, primaries }) =>
       kind === "after" &&
