@@ -166,7 +166,8 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
         ["first", first],
         ["then", second],
       ]);
-      if (!isPing(second)) at.change({ kind: "add-constraint", type: "order", attributes });
+      if (mayTie(at, first, second))
+        at.change({ kind: "add-constraint", type: "order", attributes });
     },
   },
   colocate: {
@@ -175,7 +176,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     perform(at, primary, rsc) {
       // The id is taken if the resource has a colocation, which this one might contradict
       const attributes = { id: `with-${rsc}`, rsc, "with-rsc": primary, score: "INFINITY" };
-      if (!isPing(rsc)) at.change(constraintIntent("colocation", attributes));
+      if (mayTie(at, primary, rsc)) at.change(constraintIntent("colocation", attributes));
     },
   },
   untie: {
@@ -188,6 +189,13 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
 function cleanUp(at: Terminal, resource: string, node: string | null = null): void {
   // The cleanup of a deleted resource is the request to forget it, even if it runs
   if (at.parentOf(resource) !== undefined) at.request({ kind: "cleanup", resource, node });
+}
+
+/** Pacemaker ignores a tie inside a clone: see testdata/pacemaker/constraint-inside-clone.xml. */
+function mayTie(at: Terminal, primary: string, dependent: string): boolean {
+  return (
+    !isPing(dependent) && [primary, dependent].every((id) => at.parentOf(id)?.name !== "clone")
+  );
 }
 
 function isGuest(id: string): boolean {
