@@ -37,6 +37,7 @@ export { votersOf } from "./state/member-list.ts";
 export type { MemberList, Roster } from "./state/member-list.ts";
 export { cleanupRefusal } from "./apply/apply-cleanup.ts";
 export { lastKnownCib } from "./state/local-marks.ts";
+export { interruptedMigrations } from "./state/interrupted-migrations.ts";
 export { historiesOf } from "./state/reported-history.ts";
 export { isUnverified, mayBeActive } from "./state/unverified-history.ts";
 export { recordResult } from "./state/operation-history.ts";

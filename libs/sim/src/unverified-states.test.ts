@@ -310,3 +310,28 @@ test("maintenance just after a cleanup cancels the monitors", () => {
   site.run(15_000);
   expect(site.calls.filter(({ intervalMs }) => intervalMs > 0)).toEqual([]);
 });
+
+describe.each([6, 7])("the target of an interrupted migration, at feature level %i", (level) => {
+  test.each([
+    { fault: "loses power", strike: (site) => site.node("n1").powerOff() },
+    {
+      fault: "stops without quorum",
+      strike: (site) =>
+        site.world.network.beginOutage(8_000, new Map(site.world.names.map((name) => [name, 0]))),
+    },
+  ])("is probed if the source $fault", ({ strike }) => {
+    const site = settled(level, {
+      ...APP,
+      resources: primitive("app", { "allow-migrate": true }),
+      properties: { "pause-tolerance": "2s" },
+    });
+    site.takesMs = ({ task }) => (task === "migrate_to" ? 2_000 : 30);
+    site.modify("constraints", prefer("app", "n2", 1_000));
+    site.run(500);
+    site.modify("constraints", prefer("app", "n3", 2_000));
+    site.need("the arrival", () => site.on("app").includes("n2"), 5_000, 0.1);
+    strike(site);
+    expect(site.within(20_000, () => site.on("app").length > 1)).toBe(false);
+    expect(site.on("app")).toEqual(["n3"]);
+  });
+});

@@ -21,6 +21,7 @@ import {
   type LostNode,
   type Replica,
   hasFenceIntent,
+  interruptedMigrations,
 } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import type { Liveness } from "../liveness/liveness.ts";
@@ -296,6 +297,12 @@ export class Dc {
     if (leading === null) return;
     const cibBefore = this.#cibBefore;
     this.#cibBefore = this.#replica.cib;
+    if (interruptedMigrations(this.#replica, command, cibBefore).length > 0) {
+      // The transition would start the resource without the probe that is now due
+      const why = "a migration was interrupted";
+      this.#transitions.abort(why, time);
+      this.#want(why);
+    }
     switch (command.kind) {
       case "view":
         this.#onView(leading, index, command, time);

@@ -23,6 +23,7 @@ import { applyFailureRequest, isFailureRequest } from "./apply-failure-request.t
 import { applyFeatureLevel } from "./apply-feature-level.ts";
 import { withIncident } from "../events/incidents.ts";
 import { noteReach } from "../state/unreachable-nodes.ts";
+import { markInterruptedMigrations } from "../state/interrupted-migrations.ts";
 import { pruneLocalMarks } from "../state/local-marks.ts";
 import { trimOutbox } from "../events/outbox-trim.ts";
 import { type Applied, REQUESTS_REMEMBERED_MAX, type Replica } from "../state/replica.ts";
@@ -37,6 +38,7 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
     return { index, error: replica.requests.get(requestId)!, events: [] };
   const { cib, lastChange } = replica;
   const { events: drafts, error } = dispatch(replica, index, command);
+  markInterruptedMigrations(replica, command, cib);
   if (replica.cib !== cib) pruneLocalMarks(replica);
   // The history begins after the initial CIB
   if (lastChange.atMs !== 0 && replica.cib !== cib && "atMs" in command) {
