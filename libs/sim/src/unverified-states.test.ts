@@ -335,3 +335,31 @@ describe.each([6, 7])("the target of an interrupted migration, at feature level 
     expect(site.on("app")).toEqual(["n3"]);
   });
 });
+
+test("a migration is in the log before it begins, also after an adopted probe", () => {
+  const site = settled(7, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  site.lead(site.node("n1"));
+  const recorded = [];
+  site.takesMs = (call) => {
+    if (call.task === "migrate_to")
+      recorded.push(site.dc.engine.replica.decisions.get("app").at(-1).reason.task);
+    return slowProbesOn("n3", 3_000)(call);
+  };
+  inTurn(site, [
+    () => site.cleanup("app", "n3"),
+    () => site.modify("constraints", prefer("app", "n2", 1_000)),
+  ]);
+  expect(recorded).toEqual(["Migrate"]);
+});
+
+test("a DC that cannot commit its transition begins no migration", () => {
+  const site = settled(7, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  const n1 = site.node("n1");
+  site.lead(n1);
+  const { lastChange } = n1.engine.replica;
+  site.modify("constraints", prefer("app", "n2", 1_000));
+  site.need("the change", () => n1.engine.replica.lastChange !== lastChange, 1_000, 0.1);
+  site.split(n1);
+  site.run(2_000);
+  expect(site.changes(0)).toEqual([]);
+});

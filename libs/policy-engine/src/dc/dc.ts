@@ -297,7 +297,9 @@ export class Dc {
     if (leading === null) return;
     const cibBefore = this.#cibBefore;
     this.#cibBefore = this.#replica.cib;
-    if (interruptedMigrations(this.#replica, command, cibBefore).length > 0) {
+    if (
+      interruptedMigrations(this.#replica, command, cibBefore).some(({ wasKnown }) => !wasKnown)
+    ) {
       // The transition would start the resource without the probe that is now due
       const why = "a migration was interrupted";
       this.#transitions.abort(why, time);

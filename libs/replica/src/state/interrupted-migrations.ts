@@ -23,6 +23,8 @@ const REPLACING: ReadonlySet<Command["kind"]> = new Set([
 interface Target {
   readonly node: NodeName;
   readonly history: XmlElement;
+  /** True if the source's history had `migrate_to`, so that the scheduler knew of the target. */
+  readonly wasKnown: boolean;
 }
 
 /** Call after every command, with the CIB before it. */
@@ -55,8 +57,16 @@ export function interruptedMigrations(
       resourceHistory(document, node, resource) ??
       resourceHistory(document, node, configuredId(resource));
     const history = historyOn(cib, to);
-    const hasVanished = runs(historyOn(before, from)) && !runs(historyOn(cib, from));
-    return hasVanished && history !== null && !runs(history) ? [{ node: to, history }] : [];
+    const source = historyOn(before, from);
+    const wasKnown =
+      source?.children.some(
+        (entry) =>
+          attribute(entry, "operation") === "migrate_to" && attribute(entry, "rc-code") === "0",
+      ) === true;
+    const hasVanished = runs(source) && !runs(historyOn(cib, from));
+    return hasVanished && history !== null && !runs(history)
+      ? [{ node: to, history, wasKnown }]
+      : [];
   });
 }
 

@@ -8,6 +8,7 @@ import {
   CANCELLED_BY_DC,
   type Operation,
   type OperationResult,
+  changesState,
   isFailure,
   hasDelayedFirstRun,
 } from "@quorate/executor";
@@ -421,6 +422,8 @@ export class TransitionController {
     const { replica, ports } = this.#options;
     const context = { replica, time, emit: ports.emit };
     if (action.kind === "fence") return this.#fenceDelays.before(action, context);
+    // Only the transition's entry names the target if the source fails, so poll until it is applied
+    if (action.task === "migrate_to" && replica.transition < this.#transition) return 1;
     const pauseMs = this.#pauses.before(action, context);
     // A reading changes a node attribute, so a new transition then replaces this one
     const devices = devicesBefore(action, replica);
@@ -488,7 +491,8 @@ function newReasons(
   { adopted, held }: Reconciled,
   replica: Replica,
 ): ReturnType<typeof reasonsOf> {
-  const known = new Set(Array.from(adopted.values(), ({ operation }) => operation.resource));
+  const changes = [...adopted.values()].filter(({ operation }) => changesState(operation.task));
+  const known = new Set(changes.map(({ operation }) => operation.resource));
   return reasonsOf(decision).filter(
     ({ resource }) => !known.has(resource) && !held.has(topOf(replica, resource)),
   );
