@@ -12,6 +12,7 @@ const AGENT = { class: "ocf", provider: "x", type: "y" };
 
 const started = (atMs: number): object => ({
   operation: {
+    transitionKey: "1:1:0:dc",
     resource: "web",
     task: "start",
     intervalMs: 0,
