@@ -10,7 +10,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { type Cib, parseCib } from "@quorate/cib";
-import { preflightNeeds } from "@quorate/preflight";
+import { preflightNeeds } from "@quorate/health";
 import { withoutNegativeProbes } from "@quorate/scheduler";
 import type { NodeCheckAnswer } from "../../../services/policy-engine/src/analysis/analysis-jobs.ts";
 import { createAnalyst } from "../../../services/policy-engine/src/analysis/analyst.ts";

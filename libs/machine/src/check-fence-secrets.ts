@@ -1,6 +1,6 @@
 /** Checks that this machine can read the secrets of fence devices. Contacts no device. */
 import { access, constants } from "node:fs/promises";
-import type { FenceSecretFacts } from "@quorate/preflight";
+import type { FenceSecretFacts } from "@quorate/health";
 import { type AgentPlaces, fenceEnvironment } from "./agents.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 

@@ -18,7 +18,7 @@ import type {
   AlertAgentFacts,
   FenceAgentFacts,
   NodeFacts,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import {
   AGENT_FILE,
   type AgentPlaces,

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { NodeFacts, Prerequisite, StartFacts } from "@quorate/preflight";
+import type { NodeFacts, Prerequisite, StartFacts } from "@quorate/health";
 import { type QuorateConfig, runProcess } from "@quorate/runtime";
 import { afterAll, expect, test } from "vitest";
 import { type NodeCheckOptions, checkNode } from "./check-node.ts";

@@ -11,7 +11,7 @@ import {
   type PreflightNeeds,
   type ResourceNeed,
   mayRunOn,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import type { QuorateConfig } from "@quorate/runtime";
 import { type AgentPlaces, agentPlacesOf, findOcfAgent } from "./agents.ts";
 import { type DeviceWithSecrets, fenceSecretFacts } from "./check-fence-secrets.ts";

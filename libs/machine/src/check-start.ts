@@ -19,7 +19,7 @@ import {
   type StartFacts,
   absentPrerequisite,
   pathsIn,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import type { RunResult } from "@quorate/runtime";
 import {
   AGENT_FILE,

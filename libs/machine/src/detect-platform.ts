@@ -1,6 +1,6 @@
 /** Detects the platform of this machine from local sources. It never makes a network request. */
 import { join } from "node:path";
-import { DMI_FIELDS, type DmiData, type Platform, classifyPlatform } from "@quorate/preflight";
+import { DMI_FIELDS, type DmiData, type Platform, classifyPlatform } from "@quorate/health";
 import { readText } from "@quorate/runtime";
 import { type Run, createInspector } from "./read-only-command-runner.ts";
 

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AgentNeed, PreflightNeeds } from "@quorate/preflight";
+import type { AgentNeed, PreflightNeeds } from "@quorate/health";
 import { type QuorateConfig, runProcess } from "@quorate/runtime";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { readNeighbour } from "./inspect-ip-addresses.ts";

@@ -1,10 +1,10 @@
 /**
- * Gathers facts about this machine for `evaluatePreflight` in @quorate/preflight. It changes
+ * Gathers facts about this machine for `evaluatePreflight` in @quorate/health. It changes
  * nothing, needs no running cluster, and finishes within `GATHER_MS` plus a few seconds.
  */
 import { hostname, uptime } from "node:os";
 import { FEATURE_LEVEL } from "@quorate/core";
-import type { Listener, NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/preflight";
+import type { Listener, NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/health";
 import { type QuorateConfig, freeDiskBytes } from "@quorate/runtime";
 import { agentPlacesOf } from "./agents.ts";
 import { addressFacts, interfaceFacts } from "./inspect-ip-addresses.ts";

@@ -5,7 +5,7 @@
  */
 import { readFile, realpath, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { ContentFacts, DefinitionFacts, DeviceFacts } from "@quorate/preflight";
+import type { ContentFacts, DefinitionFacts, DeviceFacts } from "@quorate/health";
 import type { RunResult } from "@quorate/runtime";
 import { type Inspector, failureOf } from "./read-only-command-runner.ts";
 

@@ -8,7 +8,7 @@ import {
   closedPorts,
   isSameAddress,
   parseZones,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import { isExecutable } from "./agents.ts";
 import { type Inspector, failureOf } from "./read-only-command-runner.ts";
 

@@ -12,7 +12,7 @@ import {
   type InterfaceFacts,
   isInNetwork,
   isSameAddress,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import type { Inspector } from "./read-only-command-runner.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** Finds a Pacemaker that runs on this machine, or that systemd will start at the next boot. */
 import { join } from "node:path";
-import type { PacemakerFacts } from "@quorate/preflight";
+import type { PacemakerFacts } from "@quorate/health";
 import { exists } from "@quorate/runtime";
 import { isPacemakerRunning } from "./detect-pacemaker.ts";
 import { enabledUnits } from "./enabled-units.ts";

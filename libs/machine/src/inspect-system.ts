@@ -1,7 +1,7 @@
 /** Inspects this machine's operating system: firewall, SELinux, FIPS mode and Perl. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Listener, SystemFacts } from "@quorate/preflight";
+import type { Listener, SystemFacts } from "@quorate/health";
 import { firewallFacts } from "./inspect-firewall.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 

@@ -4,7 +4,7 @@
  */
 import { readFile, realpath } from "node:fs/promises";
 import { join } from "node:path";
-import type { AgentNeed, WrongToolFacts } from "@quorate/preflight";
+import type { AgentNeed, WrongToolFacts } from "@quorate/health";
 import { type AgentPlaces, findOcfAgent } from "./agents.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 

@@ -2,7 +2,7 @@
  * Runs read-only commands to inspect this machine, a few at a time and each with a timeout. No
  * further work starts after the overall deadline.
  */
-import { type ProblemFacts, TIMED_OUT } from "@quorate/preflight";
+import { type ProblemFacts, TIMED_OUT } from "@quorate/health";
 import type { RunOptions, RunResult, RunningProcess } from "@quorate/runtime";
 
 /**

@@ -1,5 +1,5 @@
 /** Resolves host names as other programs do, through nsswitch.conf (/etc/hosts, DNS and so on). */
-import type { NameFacts } from "@quorate/preflight";
+import type { NameFacts } from "@quorate/health";
 import type { Inspector } from "./read-only-command-runner.ts";
 
 /** getent(1) exit code: name not found. */

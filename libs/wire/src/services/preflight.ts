@@ -2,7 +2,7 @@
  * Converts the report of `quorate preflight`, and the related queries between policy-engines, to
  * and from protobuf.
  */
-import type { PreflightLevel, PreflightRow } from "@quorate/preflight";
+import type { PreflightLevel, PreflightRow } from "@quorate/health";
 import {
   PreflightAnswerProto,
   PreflightLevelProto,

@@ -18,7 +18,7 @@ import {
   evaluateReadiness,
   predictEffect,
 } from "@quorate/policy-engine";
-import { type NodeNeed, failoverFindings, preflightNeeds, readFacts } from "@quorate/preflight";
+import { type NodeNeed, failoverFindings, preflightNeeds, readFacts } from "@quorate/health";
 import {
   type Decision,
   type Injection,

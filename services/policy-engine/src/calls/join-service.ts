@@ -14,7 +14,7 @@ import {
   parseNetwork,
   retryStale,
 } from "@quorate/core";
-import { readFacts } from "@quorate/preflight";
+import { readFacts } from "@quorate/health";
 import {
   type Clock,
   type LiveRing,

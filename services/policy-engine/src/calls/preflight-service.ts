@@ -1,6 +1,6 @@
 /** PreflightService: `quorate preflight`. */
 import { type Obstacle, type Readiness, distinctObstacles } from "@quorate/policy-engine";
-import { type PreflightRow, compareRows } from "@quorate/preflight";
+import { type PreflightRow, compareRows } from "@quorate/health";
 import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type PreflightServiceServer,

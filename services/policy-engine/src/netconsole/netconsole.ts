@@ -7,7 +7,7 @@ import { mkdir, readFile, readdir, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Result, err, ok, reasonOf } from "@quorate/core";
 import type { CrashReportPath, CrashReportTarget, TargetResults } from "@quorate/policy-engine";
-import { isSameAddress } from "@quorate/preflight";
+import { isSameAddress } from "@quorate/health";
 import { exists } from "@quorate/runtime";
 import { type RunCommand, findNextHop } from "./next-hop.ts";
 

@@ -9,7 +9,7 @@ import {
   staleStoreText,
 } from "@quorate/policy-engine";
 import type { Finding, NodeName } from "@quorate/core";
-import type { PacemakerFault } from "@quorate/preflight";
+import type { PacemakerFault } from "@quorate/health";
 import type { ServiceConfigProblems } from "@quorate/runtime";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import type { BusState } from "../status/status-warnings.ts";

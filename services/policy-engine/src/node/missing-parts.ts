@@ -1,5 +1,5 @@
 /** Answers the query with which release 0.4.0 evaluates the readiness. */
-import type { DefinitionFacts, NodeFacts } from "@quorate/preflight";
+import type { DefinitionFacts, NodeFacts } from "@quorate/health";
 
 /** `needs` is the query's JSON. It leaves out the devices that other resources create. */
 export function missingPartsOf(facts: NodeFacts, needs: string): string {

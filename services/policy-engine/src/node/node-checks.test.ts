@@ -1,6 +1,6 @@
 import { type Cib, parseCib } from "@quorate/cib";
 import type { StartNeed } from "@quorate/machine";
-import type { NodeFacts } from "@quorate/preflight";
+import type { NodeFacts } from "@quorate/health";
 import { expect, test } from "vitest";
 import { NODE_CHECK_TICK_MS, createNodeChecks } from "./node-checks.ts";
 

@@ -16,7 +16,7 @@ import {
   mayRunOn,
   preflightNeeds,
   prerequisitesIn,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import type { Clock } from "@quorate/runtime";
 import { startCalls } from "@quorate/scheduler";
 import { sharedRun } from "../analysis/shared-run.ts";

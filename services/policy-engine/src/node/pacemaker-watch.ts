@@ -1,5 +1,5 @@
 /** Keeps track of a Pacemaker on this node, for the list of problems. */
-import { type PacemakerFacts, type PacemakerFault, pacemakerFault } from "@quorate/preflight";
+import { type PacemakerFacts, type PacemakerFault, pacemakerFault } from "@quorate/health";
 import type { Clock, Logger } from "@quorate/runtime";
 
 export interface PacemakerWatchOptions {

@@ -1,6 +1,6 @@
 /** The note in `quorate status` that recommends `pause-tolerance` on a virtualized node. */
 import { type Cib, clusterOption } from "@quorate/cib";
-import { type Platform, pauseAdvice } from "@quorate/preflight";
+import { type Platform, pauseAdvice } from "@quorate/health";
 
 /**
  * Returns a function that gives the `pause-tolerance` advice for a CIB. The function gives no

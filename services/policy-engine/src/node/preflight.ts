@@ -1,6 +1,6 @@
 /**
  * Runs the preflight checks. Each policy-engine gathers facts about its own machine on request, and
- * the requesting node evaluates them all (@quorate/preflight). Changes nothing.
+ * the requesting node evaluates them all (@quorate/health). Changes nothing.
  */
 import { clusterOption } from "@quorate/cib";
 import { type DeviceCheckResult, type Engine, activeResources } from "@quorate/policy-engine";
@@ -19,7 +19,7 @@ import {
   preflightNeeds,
   readFacts,
   twoNodeGaps,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import {
   type Clock,
   type Logger,

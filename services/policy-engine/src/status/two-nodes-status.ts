@@ -1,7 +1,7 @@
 /** The part of the status about a cluster of two nodes. */
 import type { NodeName } from "@quorate/core";
 import type { Engine } from "@quorate/policy-engine";
-import { preventsFailover, twoNodeGapText, twoNodeGaps } from "@quorate/preflight";
+import { preventsFailover, twoNodeGapText, twoNodeGaps } from "@quorate/health";
 import type { TwoNodesStatus } from "@quorate/wire";
 
 export interface TwoNodesSource {

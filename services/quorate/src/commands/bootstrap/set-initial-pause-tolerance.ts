@@ -20,7 +20,7 @@ import {
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
-import { type Platform, platformText, recommendedPauseTolerance } from "@quorate/preflight";
+import { type Platform, platformText, recommendedPauseTolerance } from "@quorate/health";
 import { timeZoneDefault } from "@quorate/machine/agents";
 
 export interface ToleranceChoice {

@@ -1,5 +1,5 @@
 /** Tells the administrator whether the two nodes that a join has produced can fail over. */
-import { twoNodeGapText } from "@quorate/preflight";
+import { twoNodeGapText } from "@quorate/health";
 import type { TwoNodesStatus } from "@quorate/wire";
 
 export function twoNodesAdvice({ phase, gaps }: TwoNodesStatus): readonly string[] {

@@ -5,7 +5,7 @@ import { networkInterfaces } from "node:os";
 import type { CliEnvironment } from "@quorate/cli";
 import { agentsMissingHere, checkText, programsMissingHere } from "@quorate/agent-discovery";
 import { listWarning } from "@quorate/policy-engine";
-import { mayRunOn, preflightNeeds } from "@quorate/preflight";
+import { mayRunOn, preflightNeeds } from "@quorate/health";
 import type { ConfigPath, ConfigProblem, ConfigReading, QuorateConfig } from "@quorate/runtime";
 
 type Found = Parameters<ConfigReading["locate"]>;

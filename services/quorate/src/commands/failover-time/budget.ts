@@ -15,7 +15,7 @@ import {
 import { alarmLine, localTimeText } from "@quorate/terminal";
 import { type FailoverBudget, type NoticeSettings, budgetOf } from "@quorate/policy-engine";
 import type { ClusterEvent } from "@quorate/core";
-import { twoNodeGapText } from "@quorate/preflight";
+import { twoNodeGapText } from "@quorate/health";
 import type { Command } from "commander";
 import { storedEvents } from "../status/stored-events.ts";
 import { type MeasuredFailover, renderBudget } from "../../output/render-budget.ts";

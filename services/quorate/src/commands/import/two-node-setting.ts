@@ -1,6 +1,6 @@
 /** Converts the old cluster's two-node setting to the cluster property `two-node`. */
 import { type Cib, clusterOption, clusterValue } from "@quorate/cib";
-import { twoNodeGapText, twoNodeGaps } from "@quorate/preflight";
+import { twoNodeGapText, twoNodeGaps } from "@quorate/health";
 import { FEATURE_LEVEL } from "@quorate/core";
 import type { ImportNote, NodeSetup, OldCluster } from "@quorate/setup";
 import { cibFile, isAlreadyWritten, withProperty } from "./initial-cib.ts";

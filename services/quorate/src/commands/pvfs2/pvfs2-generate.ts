@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { type Cli, CommandFailure, EXIT, addChangeAction, readInputFile } from "@quorate/cli";
 import { issueLine, visibleLine } from "@quorate/terminal";
-import { platformText, recommendedPauseTolerance } from "@quorate/preflight";
+import { platformText, recommendedPauseTolerance } from "@quorate/health";
 import {
   CONF_PATH,
   type ClusterDescription,

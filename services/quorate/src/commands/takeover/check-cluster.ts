@@ -15,7 +15,7 @@ import {
   takeoverObstacles,
   twoNodeGapText,
   twoNodeGaps,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import type { JournalNode } from "@quorate/setup";
 import { inMachineTimeZone } from "@quorate/machine/agents";
 import { checkText } from "@quorate/agent-discovery";

@@ -15,7 +15,7 @@ import {
   statusRequest,
   withoutUncovered,
 } from "@quorate/policy-engine";
-import type { FenceCheckResult } from "@quorate/preflight";
+import type { FenceCheckResult } from "@quorate/health";
 import { readState } from "@quorate/scheduler";
 import type { Handover } from "./handover.ts";
 

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { type Cli, CommandFailure, EXIT, columnsOf } from "@quorate/cli";
 import type { PreflightFinding } from "@quorate/client";
-import { travellingAttributes } from "@quorate/preflight";
+import { travellingAttributes } from "@quorate/health";
 import { hasColours } from "@quorate/status-view";
 import {
   type Journal,

@@ -6,7 +6,7 @@ import {
   hasSameConfiguration,
   propertyPairs,
   travellingAttributes,
-} from "@quorate/preflight";
+} from "@quorate/health";
 import { readState } from "@quorate/scheduler";
 import { type Journal, type Snapshot, attributesToCopy } from "@quorate/setup";
 import { actionText, activeResources, disruptions } from "./planned-actions.ts";

@@ -1,7 +1,7 @@
 /** The steps from Quorate back to Pacemaker. */
 import { type Cib, type XmlElement, attribute, child, equalElements } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
-import { handBackDocuments, preflightNeeds, undoObstacles } from "@quorate/preflight";
+import { handBackDocuments, preflightNeeds, undoObstacles } from "@quorate/health";
 import { type Journal, type UndoStep, hasReached } from "@quorate/setup";
 import { unitsOf } from "../bootstrap/systemd-units.ts";
 import { pacemakerOf, quorateOf, rootOf } from "./cluster-managers.ts";

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { STONITH_PLUGIN_DIRECTORIES } from "@quorate/core";
 import { localFamily } from "@quorate/machine/agents";
-import type { PreflightNeeds } from "@quorate/preflight";
+import type { PreflightNeeds } from "@quorate/health";
 import { runProgram } from "./run-program.ts";
 
 type Mark = "manual" | "auto";

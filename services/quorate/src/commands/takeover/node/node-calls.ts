@@ -2,7 +2,7 @@
 import { type CibOperation, addPropertyOperation, makeElement, serializeXml } from "@quorate/cib";
 import { type CliEnvironment, fetchCib } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
-import { MAINTENANCE, propertyPairs } from "@quorate/preflight";
+import { MAINTENANCE, propertyPairs } from "@quorate/health";
 import { programVersion, readBootId } from "@quorate/runtime";
 import type { TransientAttribute } from "@quorate/setup";
 import type { ImportReport } from "../../import/import-report.ts";

@@ -2,7 +2,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { readPacemakerCib } from "@quorate/preflight";
+import { readPacemakerCib } from "@quorate/health";
 import { schedule } from "@quorate/scheduler";
 import { documentTimeMs } from "@quorate/cib";
 import { inMachineTimeZone } from "@quorate/machine/agents";

@@ -3,12 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import { gatherFacts } from "@quorate/machine";
-import {
-  type NodeFacts,
-  type Obstacle,
-  type PreflightNeeds,
-  WITH_OUTAGE,
-} from "@quorate/preflight";
+import { type NodeFacts, type Obstacle, type PreflightNeeds, WITH_OUTAGE } from "@quorate/health";
 import { programVersion, runProcess } from "@quorate/runtime";
 import type { JournalNode } from "@quorate/setup";
 import {

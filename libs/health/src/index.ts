@@ -1,0 +1,56 @@
+export { TIMED_OUT, readFacts } from "./preflight/node-facts.ts";
+export type {
+  AddressFacts,
+  AgentFacts,
+  AlertAgentFacts,
+  ContentFacts,
+  DefinitionFacts,
+  DeviceFacts,
+  FenceAgentFacts,
+  FenceSecretFacts,
+  InterfaceFacts,
+  NameFacts,
+  NodeFacts,
+  PacemakerFacts,
+  PeerFacts,
+  ProblemFacts,
+  StartFacts,
+  SystemFacts,
+  WrongToolFacts,
+} from "./preflight/node-facts.ts";
+export { evaluatePreflight } from "./preflight/evaluate-preflight.ts";
+export { closedPorts, closedPortsText, listenersOf, parseZones } from "./preflight/firewalld.ts";
+export type { ClosedPorts, Listener, NodeAddresses } from "./preflight/firewalld.ts";
+export { mayRunOn } from "./preflight/allowed-nodes.ts";
+export { type PacemakerFault, pacemakerFault } from "./preflight/check-pacemaker.ts";
+export { pauseAdvice, recommendedPauseTolerance } from "./preflight/check-pause-tolerance.ts";
+export { DMI_FIELDS, classifyPlatform, platformText } from "./preflight/platform.ts";
+export type { DmiData, Platform } from "./preflight/platform.ts";
+export { preflightNeeds } from "./preflight/resource-needs.ts";
+export type {
+  AgentNeed,
+  NodeNeed,
+  PreflightNeeds,
+  ResourceNeed,
+} from "./preflight/resource-needs.ts";
+export { isInNetwork, isSameAddress } from "./preflight/network.ts";
+export type { Network } from "./preflight/network.ts";
+export type { ClockReading, FenceCheckResult, NodeReport } from "./preflight/preflight-input.ts";
+export { compareRows } from "./preflight/report-row.ts";
+export type { PreflightLevel, PreflightRow } from "./preflight/report-row.ts";
+export { preventsFailover, twoNodeGapText, twoNodeGaps } from "./preflight/two-node-gaps.ts";
+export {
+  MAINTENANCE,
+  handBackDocuments,
+  hasSameConfiguration,
+  propertyPairs,
+  readPacemakerCib,
+  travellingAttributes,
+  withoutMaintenance,
+} from "./takeover/handover-cib.ts";
+export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemaker-differences.ts";
+export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
+export type { Obstacle } from "./takeover/handover-obstacles.ts";
+export { failoverFindings } from "./preflight/failover-findings.ts";
+export { absentPrerequisite, pathsIn, prerequisitesIn } from "./preflight/prerequisites.ts";
+export type { Prerequisite } from "./preflight/prerequisites.ts";
