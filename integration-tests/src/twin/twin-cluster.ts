@@ -43,8 +43,9 @@ const AGENTS: readonly (readonly [source: string, path: string])[] = [
 const COMMAND_MS = 60_000;
 /** A cluster with planned actions needs a new event if no agent was called for this long. */
 const STUCK_MS = 8_000;
-/** The alert about a returning node may be delivered this long after the node is online. */
+/** The alert about a returning node or fence device may be delivered this much later. */
 const LATE_ALERT_MS = 3_000;
+const DEVICE_AT_HOME = "resource power: Started node3";
 const WAIT = { timeoutMs: 120_000, pollMs: 500 };
 
 export class TwinCluster {
@@ -124,12 +125,12 @@ export class TwinCluster {
   async reset(): Promise<void> {
     for (const node of NODES) emptyDirectory(this.#onDisk(node, "var/lib/twin/orders"));
     let isLoaded = false;
-    let hasStartedNodes = false;
+    let expectsAlerts = !(await this.snapshot("node2")).lines.includes(DEVICE_AT_HOME);
     const isClean = async (): Promise<boolean> => {
       isLoaded ||= (await this.#load("node2", this.#base!, "2> /dev/null")) === 0;
       const snapshot = await this.snapshot("node2");
       if (!isLoaded || !areAllOnline(snapshot)) {
-        hasStartedNodes = true;
+        expectsAlerts = true;
         return this.#startAll().then(() => false);
       }
       const isIdle = await this.isIdle("node2", snapshot.cib!);
@@ -142,7 +143,7 @@ export class TwinCluster {
       ...WAIT,
       pollMs: 200,
     });
-    if (hasStartedNodes) await sleep(LATE_ALERT_MS);
+    if (expectsAlerts) await sleep(LATE_ALERT_MS);
     for (const node of NODES) emptyDirectory(join(this.#machine(node).root, "run/twin"));
     this.#bootsBefore = NODES.map((node) => this.#machine(node).boots());
     this.log.clear();
@@ -253,8 +254,8 @@ function repairsOf({ cib, lines }: Snapshot): readonly string[] {
       .map(([name]) => `--node ${attribute(state, "uname")} --name '${name}'`)
       .map((which) => `crm_attribute --lifetime reboot --delete ${which}`),
   );
-  const isFailed = lines.some((line) =>
-    /^(failure |resource (?!power: Started node3$))/.test(line),
+  const isFailed = lines.some(
+    (line) => line !== DEVICE_AT_HOME && /^(failure|resource) /.test(line),
   );
   return isFailed ? [...deletions, "crm_resource --refresh"] : deletions;
 }
