@@ -36,12 +36,18 @@ export { NO_QUORUM_SESSION_PREFIX } from "./state/no-quorum-operations.ts";
 export { votersOf } from "./state/member-list.ts";
 export type { MemberList, Roster } from "./state/member-list.ts";
 export { cleanupRefusal } from "./apply/apply-cleanup.ts";
-export { lastKnownCib } from "./state/local-marks.ts";
-export { interruptedMigrations } from "./state/interrupted-migrations.ts";
+export { type KnownState, lastKnownCib } from "./state/local-marks.ts";
+export { interruptedMigrations, migrationsFromLostNodes } from "./state/interrupted-migrations.ts";
 export { historiesOf } from "./state/reported-history.ts";
 export { isUnverified, mayBeActive } from "./state/unverified-history.ts";
 export { recordResult } from "./state/operation-history.ts";
-export { createReplica, newNodeRecord, replicaDigest, resetNodes } from "./state/replica.ts";
+export {
+  DECISIONS_PER_RESOURCE_MAX,
+  createReplica,
+  newNodeRecord,
+  replicaDigest,
+  resetNodes,
+} from "./state/replica.ts";
 export type {
   DeadLetter,
   DecisionRecord,

@@ -334,6 +334,97 @@ describe.each([6, 7])("the target of an interrupted migration, at feature level 
     expect(site.within(20_000, () => site.on("app").length > 1)).toBe(false);
     expect(site.on("app")).toEqual(["n3"]);
   });
+
+  /** Returns a site in which app is on its way from n1 to n2, and then prefers n3. */
+  function migrating(lastsMs, discovery = "always") {
+    const site = settled(level, {
+      resources: primitive("app", { "allow-migrate": true }),
+      constraints: APP.constraints + prefer("app", "n2", 0, `resource-discovery="${discovery}"`),
+      properties: { "pause-tolerance": "2s", "stonith-max-attempts": 1_000 },
+    });
+    site.lead(site.node("n2"));
+    site.takesMs = ({ task }) => (task === "migrate_to" ? lastsMs : 30);
+    site.modify("constraints", prefer("app", "n2", 1_000));
+    site.run(500);
+    site.modify("constraints", prefer("app", "n3", 2_000));
+    return site;
+  }
+
+  function cutAtArrival(site) {
+    site.need("the arrival", () => site.on("app").includes("n2"), 20_000, 0.1);
+    site.node("n1").powerOff();
+  }
+
+  function expectOneCopy(site) {
+    expect(site.within(40_000, () => site.on("app").length > 1)).toBe(false);
+    expect(site.on("app")).toEqual(["n3"]);
+    expect(site.offs).not.toContain("n2");
+  }
+
+  test("stops the guest if it is never probed", () => {
+    const site = migrating(2_000, "never");
+    cutAtArrival(site);
+    expectOneCopy(site);
+  });
+
+  test("stops the guest if it is never probed, and the plan has changed", () => {
+    expectOneCopy(migrating(2_000, "never"));
+  });
+
+  test("stops the guest if it is never probed, and joins a new DC", () => {
+    const site = migrating(2_000, "never");
+    site.need("the arrival", () => site.on("app").includes("n2"), 5_000, 0.1);
+    site.world.network.beginOutage(8_000, new Map(site.world.names.map((name) => [name, 0])));
+    expectOneCopy(site);
+  });
+
+  test("is left alone once the guest has started on the source again", () => {
+    const site = migrating(2_000, "never");
+    site.modify("constraints", prefer("app", "n3", 0));
+    inTurn(site, [
+      () => site.run(2_000),
+      () => site.meta("app", { "target-role": "Stopped" }),
+      () => site.modify("constraints", prefer("app", "n2", "-INFINITY")),
+      () => site.meta("app", { "target-role": "Started" }),
+    ]);
+    const cutAtMs = site.now;
+    site.node("n1").powerOff();
+    site.run(3_000);
+    expect(site.changes(cutAtMs)).toEqual(["start app@n3"]);
+  });
+
+  test("is probed after a cleanup of the source", () => {
+    const site = migrating(2_000);
+    site.cleanup("app", "n1");
+    cutAtArrival(site);
+    expectOneCopy(site);
+  });
+
+  test("is probed again if a probe began before the fencing", () => {
+    const site = migrating(2_000);
+    site.cleanup("app", "n2");
+    cutAtArrival(site);
+    const isEarly = (call) => isProbe(call) && call.node === "n2" && call.atMs < fencedAtMs;
+    let fencedAtMs = Infinity;
+    site.takesMs = (call) => (isEarly(call) ? 5_000 : 30);
+    site.exitCode = (call) => (isEarly(call) ? 7 : null);
+    const { nodes } = site.dc.engine.replica;
+    site.need("the fencing", () => nodes.get("n1").condition === "fenced", 20_000, 0.1);
+    fencedAtMs = site.now;
+    expect(site.calls.some(isEarly)).toBe(true);
+    expectOneCopy(site);
+  });
+
+  test.each([false, true])(
+    "does not leave before the guest arrives (source lost: %s)",
+    (isLost) => {
+      const site = migrating(4_000);
+      site.attribute("n2", "shutdown", "1");
+      if (isLost) cutAtArrival(site);
+      expectOneCopy(site);
+      expect(site.dc.engine.replica.nodes.get("n2").condition).toBe("left");
+    },
+  );
 });
 
 test("a migration is in the log before it begins, also after an adopted probe", () => {

@@ -8,7 +8,7 @@
  * entry is applied. `#advance` runs after every input and calls the parts in view/, transition/ and
  * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
-import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork } from "@quorate/cib";
+import { CLUSTER_STOP_DOCUMENT, type DcWork } from "@quorate/cib";
 import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
@@ -18,6 +18,7 @@ import type { HeldPlan } from "./transition/unresponsive-nodes.ts";
 import {
   type Command,
   type CommandOutcome,
+  type KnownState,
   type LostNode,
   type Replica,
   hasFenceIntent,
@@ -92,8 +93,8 @@ export class Dc {
   #token = 0;
   #requestToken = 0;
   #awaited: readonly NodeName[] = [];
-  /** The CIB as of the previous applied entry. Updated only while this node is the leader. */
-  #cibBefore: Cib;
+  /** The state as of the previous applied entry. Updated only while this node is the leader. */
+  #stateBefore: KnownState;
 
   constructor(options: {
     config: DcConfig;
@@ -106,7 +107,7 @@ export class Dc {
     this.#replica = options.replica;
     this.#stores = options.stores;
     this.#liveness = options.liveness;
-    this.#cibBefore = options.replica.cib;
+    this.#stateBefore = knownStateOf(options.replica);
     const { node, session, nodeActionLimit } = options.config;
     this.#transitions = new TransitionController({
       node,
@@ -158,7 +159,7 @@ export class Dc {
     const { node, session } = this.#config;
     const replica = this.#replica;
     const emit = this.#emit;
-    this.#cibBefore = replica.cib;
+    this.#stateBefore = knownStateOf(replica);
     const liveness = this.#liveness;
     const rules = this.#config;
     const recentChecks = this.#recentChecks;
@@ -295,12 +296,10 @@ export class Dc {
   onApplied(index: LogIndex, command: Command, outcome: CommandOutcome, time: Time): void {
     const leading = this.#leading;
     if (leading === null) return;
-    const cibBefore = this.#cibBefore;
-    this.#cibBefore = this.#replica.cib;
-    if (
-      interruptedMigrations(this.#replica, command, cibBefore).some(({ wasKnown }) => !wasKnown)
-    ) {
-      // The transition would start the resource without the probe that is now due
+    const before = this.#stateBefore;
+    this.#stateBefore = knownStateOf(this.#replica);
+    if (interruptedMigrations(this.#replica, command, before).some((one) => !one.hasArrived)) {
+      // The transition would start the resource beside the copy on the target
       const why = "a migration was interrupted";
       this.#transitions.abort(why, time);
       this.#want(why);
@@ -338,7 +337,7 @@ export class Dc {
         if (isPrivateNote(command)) break;
         const change = { ...command, dampenMs: command.dampenMs ?? 0 };
         const isStored = outcome.error === null;
-        if (isStored && leading.dampening.note(change, cibBefore, time.nowMs)) break;
+        if (isStored && leading.dampening.note(change, before.cib, time.nowMs)) break;
         this.#onChange(leading, command, outcome, time);
         break;
       }
@@ -347,7 +346,7 @@ export class Dc {
           this.#want(`${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`);
         break;
       case "rolling":
-        if (this.#replica.cib !== cibBefore) this.#want("the rolling run advanced");
+        if (this.#replica.cib !== before.cib) this.#want("the rolling run advanced");
         break;
       case "drill":
       case "transitionStarted":
@@ -518,4 +517,8 @@ function reasonOf(gone: readonly LostNode[]): string {
   const lost = gone.filter(({ how }) => how === "lost").map(({ node }) => node);
   if (lost.length > 0) return `${lost.join(", ")} ${lost.length > 1 ? "were" : "was"} lost`;
   return gone.length > 0 ? `${gone.map(({ node }) => node).join(", ")} left` : "a new view";
+}
+
+function knownStateOf({ cib, localMarks }: Replica): KnownState {
+  return { cib, localMarks };
 }

@@ -2,10 +2,8 @@
  * Records each transition and its outcome, so that `quorate why` can answer from the replicated
  * state.
  */
-import { UNVERIFIED_LEVEL } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
-import { lastMigration } from "../state/interrupted-migrations.ts";
 import { type Applied, DECISIONS_PER_RESOURCE_MAX, type Replica } from "../state/replica.ts";
 
 export function applyTransitionStarted(
@@ -21,11 +19,7 @@ export function applyTransitionStarted(
       trigger: command.trigger,
       reason,
     };
-    const all = [...before, record];
-    // The last migration must outlast any number of attempts to fence its source
-    const keepsFirst = replica.featureLevel >= UNVERIFIED_LEVEL && all[0] === lastMigration(all);
-    all.splice(keepsFirst ? 1 : 0, all.length - DECISIONS_PER_RESOURCE_MAX);
-    replica.decisions.set(reason.resource, all);
+    replica.decisions.set(reason.resource, [...before, record].slice(-DECISIONS_PER_RESOURCE_MAX));
   }
   return { events: [], error: null };
 }

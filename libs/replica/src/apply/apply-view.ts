@@ -34,7 +34,7 @@ import {
 } from "../state/failed-monitors.ts";
 import { withoutFenceRequest } from "../state/fence-request.ts";
 import { historiesOf, markRejoined } from "../state/reported-history.ts";
-import { isUnverified } from "../state/unverified-history.ts";
+import { isPresumed, isUnverified } from "../state/unverified-history.ts";
 import { absentFrom } from "../state/inactive-on-lost-node.ts";
 import {
   type Applied,
@@ -149,7 +149,7 @@ export function applyJoined(
     // An executor that has lost its store counts its calls anew, so the marks would not end
     const reported = new Set<string | null>(command.history.map((one) => one.operation.resource));
     const unverified = historyOf(state).filter(
-      (one) => isUnverified(one) && reported.has(attribute(one, "id")),
+      (one) => isUnverified(one) && (reported.has(attribute(one, "id")) || isPresumed(one)),
     );
     const history = historiesOf(current.history, replica.featureLevel, unverified).map((one) =>
       withFailedMonitor(one, known.get(attribute(one, "id")) ?? null),

@@ -36,10 +36,10 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   const requestId = "requestId" in command ? command.requestId : null;
   if (requestId !== null && replica.requests.has(requestId))
     return { index, error: replica.requests.get(requestId)!, events: [] };
-  const { cib, lastChange } = replica;
+  const { cib, localMarks, lastChange } = replica;
   const { events: drafts, error } = dispatch(replica, index, command);
-  markInterruptedMigrations(replica, command, cib);
   if (replica.cib !== cib) pruneLocalMarks(replica);
+  markInterruptedMigrations(replica, command, { cib, localMarks });
   // The history begins after the initial CIB
   if (lastChange.atMs !== 0 && replica.cib !== cib && "atMs" in command) {
     const by = "by" in command ? command.by : "the cluster";

@@ -7,7 +7,9 @@ import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Replica } from "./replica.ts";
 import { changeNodeState, historyOf, nodeState, withHistory } from "./status-section.ts";
-import { asUnverified, hasSameState, mayBeActive } from "./unverified-history.ts";
+import { asUnverified, isPresumed, mayBeActive, supersedes } from "./unverified-history.ts";
+
+export type KnownState = Pick<Replica, "cib" | "localMarks">;
 
 /** Adds marked histories to a node's, and removes the earlier ones that `isOver` selects. */
 export function markLocally(
@@ -17,7 +19,8 @@ export function markLocally(
   isOver: (history: XmlElement) => boolean = () => false,
 ): void {
   const earlier = replica.localMarks.get(node)?.histories.filter((one) => !isOver(one)) ?? [];
-  const histories = [...byId([...earlier, ...marked]).values()];
+  // The CIB's "stopped" is older than a presumption
+  const histories = [...byId([...earlier, ...marked, ...earlier.filter(isPresumed)]).values()];
   const marks = { bootId: replica.nodes.get(node)!.bootId, histories };
   replica.localMarks = new Map(replica.localMarks).set(node, marks);
 }
@@ -31,7 +34,7 @@ export function pruneLocalMarks(replica: Replica): void {
     const recorded = byId(historyOf(state));
     const histories = marked.filter((one) => {
       const current = recorded.get(attribute(one, "id"));
-      return current === undefined ? mayBeActive(one) : hasSameState(one, current);
+      return current === undefined ? mayBeActive(one) : !supersedes(current, one);
     });
     return histories.length === 0 ? [] : [[node, { bootId, histories }] as const];
   });
@@ -39,13 +42,16 @@ export function pruneLocalMarks(replica: Replica): void {
 }
 
 /** Returns the CIB with the marks, and with the histories that cleanups have erased. */
-export function lastKnownCib({ cib, localMarks }: Pick<Replica, "cib" | "localMarks">): Cib {
+export function lastKnownCib({ cib, localMarks }: KnownState): Cib {
   return [...localMarks].reduce(
     (known, [node, { histories }]) =>
       changeNodeState(known, node, (state) => {
         const all = byId(historyOf(state));
-        for (const [id, marked] of byId(histories))
-          all.set(id, asUnverified(all.get(id) ?? marked));
+        for (const [id, marked] of byId(histories)) {
+          const current = all.get(id);
+          const isStale = current === undefined || (isPresumed(marked) && !mayBeActive(current));
+          all.set(id, asUnverified(isStale ? marked : current));
+        }
         return withHistory(state, [...all.values()]);
       }),
     cib,

@@ -10,10 +10,11 @@ import {
   isDefinite,
   isFailure,
   isFailureAtLevel,
+  isProbe,
   isReload,
 } from "@quorate/executor";
 import { operationDigest } from "@quorate/ocf";
-import { inconclusiveProbe, verifiedBy } from "./unverified-history.ts";
+import { inconclusiveProbe, isPresumedAfter, verifiedBy } from "./unverified-history.ts";
 
 export const FEATURE_SET = "3.19.0";
 
@@ -69,6 +70,7 @@ export function recordResult(
   if (featureLevel < RELOAD_LEVEL) return withEntry(base, plain, failed);
   if (isReload(operation.task)) return withReload(base, result);
   if (featureLevel < UNVERIFIED_LEVEL) return withEntry(base, result, failed);
+  if (isProbe(operation) && isPresumedAfter(base, operation.transitionKey)) return base;
   const probe = inconclusiveProbe(base, result);
   if (probe === null) return withEntry(verifiedBy(base, result), result, failed);
   const failure = operationElement(probe, `${operation.resource}_last_failure_0`);

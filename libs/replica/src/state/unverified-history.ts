@@ -3,7 +3,13 @@
  * due. The mark identifies that state, so that a repeated old result cannot end it.
  * Source: docs/adr/0044-unverified-states.md.
  */
-import { UNVERIFIED_ATTRIBUTE, type XmlElement, attribute, withAttribute } from "@quorate/cib";
+import {
+  UNVERIFIED_ATTRIBUTE,
+  type XmlElement,
+  attribute,
+  makeElement,
+  withAttribute,
+} from "@quorate/cib";
 import { type OperationResult, changesState, isFailure } from "@quorate/executor";
 import { isActive } from "./resource-activity.ts";
 import { lastFailureOf } from "./status-section.ts";
@@ -13,6 +19,8 @@ const STATES: Readonly<Record<string, string>> = { 0: "0", 190: "0", 7: "7", 8: 
 const [RUNNING, NOT_RUNNING, PROMOTED, FAILED_PROMOTED] = ["0", "7", "8", "9"];
 /** "Invalid parameter" and "not installed": after such a probe, a resource counts as stopped. */
 const CANNOT_RUN: ReadonlySet<string> = new Set(["2", "5"]);
+/** The session in the transition key of an entry that no operation has produced. */
+const NO_SESSION = "00000000-0000-0000-0000-000000000000";
 
 export function isUnverified(history: XmlElement): boolean {
   return attribute(history, UNVERIFIED_ATTRIBUTE) !== null;
@@ -66,9 +74,57 @@ export function inconclusiveProbe(
   return isFailure(result) && mayBeActive(history) ? result : null;
 }
 
-/** True if both histories end with the same one-off operation. */
-export function hasSameState(a: XmlElement, b: XmlElement): boolean {
-  return markOf(a) === markOf(b);
+/** True if `current` ends with a one-off operation that verifies the state in `marked`. */
+export function supersedes(current: XmlElement, marked: XmlElement): boolean {
+  const last = lastOperationOf(current);
+  if (last !== undefined && isProbe(last) && isPresumedAfter(marked, keyOf(last))) return false;
+  return markOf(current) !== markOf(marked);
+}
+
+/**
+ * Returns a history in which the resource of `model` is active with unknown parameters, so that it
+ * is stopped if no probe follows. `transition` is the last one whose probes may have missed it.
+ */
+export function presumedActive(
+  model: XmlElement,
+  replaced: XmlElement | null,
+  transition: number,
+): XmlElement {
+  const base = replaced ?? model;
+  const id = attribute(base, "id");
+  const last = replaced === null ? undefined : lastOperationOf(replaced)?.attributes;
+  const key = `0:${transition}:${RUNNING}:${NO_SESSION}`;
+  const entry = makeElement("lrm_rsc_op", {
+    id: `${id}_last_0`,
+    operation_key: `${id}_monitor_0`,
+    operation: "monitor",
+    interval: "0",
+    "transition-key": key,
+    "transition-magic": `0:${RUNNING};${key}`,
+    "call-id": last?.["call-id"] ?? "0",
+    "last-rc-change": last?.["last-rc-change"] ?? "0",
+    "rc-code": RUNNING,
+    "op-status": "0",
+  });
+  return asUnverified({ ...base, children: [entry] });
+}
+
+/** True if the resource was presumed active after the operation with this key had been ordered. */
+export function isPresumedAfter(history: XmlElement, transitionKey: string): boolean {
+  const key = keyOf(lastOperationOf(history));
+  return isPresumed(history) && transitionOf(transitionKey) <= transitionOf(key);
+}
+
+/** True for a result of `presumedActive`. */
+export function isPresumed(history: XmlElement): boolean {
+  const key = keyOf(lastOperationOf(history));
+  return key.endsWith(NO_SESSION) && transitionOf(key) > 0;
+}
+
+/** True if the last one-off operation is this task, ordered by a later transition. */
+export function ranAfter(history: XmlElement, task: string, transition: number): boolean {
+  const last = lastOperationOf(history);
+  return last?.attributes["operation"] === task && transitionOf(keyOf(last)) > transition;
 }
 
 /**
@@ -111,7 +167,7 @@ function stateAfter(failure: XmlElement, history: XmlElement): XmlElement {
   const isTrusted =
     (isRecurring(failure) || isProbe(failure)) && last !== undefined && !hasFailed(last);
   const rc = exitCodeAfter(failure, history);
-  const key = `0:0:${rc}:00000000-0000-0000-0000-000000000000`;
+  const key = `0:0:${rc}:${NO_SESSION}`;
   const { "op-restart-digest": _restart, ...untrusted } = attributes;
   return {
     ...failure,
@@ -184,6 +240,14 @@ function isRecurring(entry: XmlElement): boolean {
 
 function isProbe(entry: XmlElement): boolean {
   return attribute(entry, "operation") === "monitor" && !isRecurring(entry);
+}
+
+function keyOf(entry: XmlElement | undefined): string {
+  return entry?.attributes["transition-key"] ?? "";
+}
+
+function transitionOf(transitionKey: string): number {
+  return Number(transitionKey.split(":")[1]);
 }
 
 function callIdOf(entry: XmlElement): number {

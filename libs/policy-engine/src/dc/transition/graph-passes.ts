@@ -9,6 +9,7 @@ import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
+import { withoutTargetsLeaving } from "./migration-targets.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
 import type { HeldPlan } from "./unresponsive-nodes.ts";
 import { withProbesFirst } from "./unverified-states.ts";
@@ -60,6 +61,16 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
       "The scheduler assumes the result of every probe. A resource, and all that constraints tie " +
       "to it, is left alone until its probes have confirmed that assumption.",
     apply: (plan, { replica }) => ({ ...plan, graph: withProbesFirst(plan.graph, replica) }),
+  },
+  {
+    name: "keep the target of a migration",
+    reason:
+      "A node must not leave while a guest may still arrive there. Its history shows the guest " +
+      "only later.",
+    apply: (plan, { replica, open }) => ({
+      ...plan,
+      graph: withoutTargetsLeaving(plan.graph, open, replica),
+    }),
   },
   {
     name: "hold back actions for unresponsive nodes",

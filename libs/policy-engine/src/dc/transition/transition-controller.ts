@@ -14,7 +14,14 @@ import {
 } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { Action, Graph } from "@quorate/transition";
-import { type Command, type Replica, configuredId, resourceIndex } from "@quorate/replica";
+import {
+  type Command,
+  DECISIONS_PER_RESOURCE_MAX,
+  type Replica,
+  configuredId,
+  migrationsFromLostNodes,
+  resourceIndex,
+} from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import { clearedFailure } from "./cleared-failure.ts";
 import type { CommandBody } from "./executor-link.ts";
@@ -493,6 +500,9 @@ function newReasons(
 ): ReturnType<typeof reasonsOf> {
   const changes = [...adopted.values()].filter(({ operation }) => changesState(operation.task));
   const known = new Set(changes.map(({ operation }) => operation.resource));
+  // The record of a migration must outlast any number of attempts to fence its source
+  for (const { resource, laterDecisions } of migrationsFromLostNodes(replica))
+    if (laterDecisions >= DECISIONS_PER_RESOURCE_MAX / 2) known.add(resource);
   return reasonsOf(decision).filter(
     ({ resource }) => !known.has(resource) && !held.has(topOf(replica, resource)),
   );
