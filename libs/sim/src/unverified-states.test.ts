@@ -393,6 +393,16 @@ describe.each([6, 7])("the target of an interrupted migration, at feature level 
     expect(site.changes(cutAtMs)).toEqual(["start app@n3"]);
   });
 
+  test("stops the guest even if the source has stopped it first", () => {
+    const site = migrating(2_000);
+    site.need("the arrival", () => site.on("app").includes("n2"), 5_000, 0.1);
+    site.node("n2").services.kill("executor");
+    site.run(1_000);
+    expect(site.changes(0)).toContain("stop app@n1");
+    site.node("n2").services.start("executor");
+    expectOneCopy(site);
+  });
+
   test("is probed after a cleanup of the source", () => {
     const site = migrating(2_000);
     site.cleanup("app", "n1");

@@ -298,7 +298,7 @@ export class Dc {
     if (leading === null) return;
     const before = this.#stateBefore;
     this.#stateBefore = knownStateOf(this.#replica);
-    if (interruptedMigrations(this.#replica, command, before).some((one) => !one.hasArrived)) {
+    if (interruptedMigrations(this.#replica, command, before).some((one) => !one.isInPlan)) {
       // The transition would start the resource beside the copy on the target
       const why = "a migration was interrupted";
       this.#transitions.abort(why, time);

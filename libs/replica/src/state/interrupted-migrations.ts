@@ -1,10 +1,11 @@
 /**
- * Until `migrate_from` has run, only the source's history shows a migration. A fencing, a reboot or
- * a stop without quorum replaces that history, although the resource may have reached the target.
+ * Until `migrate_from` has run, only the source's history shows a migration. A fencing, a reboot, a
+ * cleanup or a stop replaces that history, although the resource may have reached the target.
  * It is then presumed active there, until a new probe or a stop.
  */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import { type NodeName, type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
 import { withCleanupMarks } from "./cleaned-history.ts";
 import type { Command } from "./command.ts";
 import { type KnownState, lastKnownCib, markLocally } from "./local-marks.ts";
@@ -12,7 +13,12 @@ import { isOrderedWithoutQuorum } from "./no-quorum-operations.ts";
 import type { DecisionRecord, Replica } from "./replica.ts";
 import { configuredId } from "./resource-index.ts";
 import { changeNodeState, changeResourceHistory, resourceHistory } from "./status-section.ts";
-import { mayBeActive, presumedActive, ranAfter } from "./unverified-history.ts";
+import {
+  lastOperationOf,
+  mayBeActive,
+  presumedActive,
+  transitionOf,
+} from "./unverified-history.ts";
 
 const REPLACING: ReadonlySet<Command["kind"]> = new Set([
   "view",
@@ -28,8 +34,10 @@ export interface OpenMigration {
   readonly to: NodeName;
   /** The source's history. */
   readonly source: XmlElement;
-  /** True if the scheduler reads from the two histories that the guest has reached the target. */
-  readonly hasArrived: boolean;
+  /** True if the source's history has the result of `migrate_to`. */
+  readonly hasDeparted: boolean;
+  /** True if the scheduler reads from the two histories that the guest may be on the target. */
+  readonly isInPlan: boolean;
   /** The number of decisions about the resource since. */
   readonly laterDecisions: number;
 }
@@ -59,62 +67,95 @@ export function markInterruptedMigrations(
   }
 }
 
-/** Returns the open migrations whose source the applied command has declared inactive. */
+/** Returns the open migrations whose last trace in the histories the command has removed. */
 export function interruptedMigrations(
   replica: Replica,
   command: Command,
   before: KnownState,
 ): readonly OpenMigration[] {
-  const replaces =
-    command.kind === "results"
-      ? command.results.some(isOrderedWithoutQuorum)
-      : REPLACING.has(command.kind);
-  if (!replaces) return [];
-  return openMigrations(replica, before).filter(
-    ({ resource, from }) => !runs(historyOn(cibOf(replica, replica), from, resource)),
-  );
+  const results = command.kind === "results" ? command.results : [];
+  const replaces = REPLACING.has(command.kind) || results.some(isOrderedWithoutQuorum);
+  const resources =
+    replaces || command.kind === "cleanup"
+      ? [...replica.decisions.keys()]
+      : resourcesOf(replica, results);
+  return openMigrations(replica, before, resources).filter((migration) => {
+    const { resource, from, hasDeparted, source: earlier } = migration;
+    const source = historyOn(cibOf(replica, replica), from, resource);
+    if (replaces && !runs(source)) return true;
+    return hasDeparted && departuresIn(source) < departuresIn(earlier);
+  });
 }
 
 /** Returns the open migrations that may continue unseen until their source is fenced. */
 export function migrationsFromLostNodes(replica: Replica): readonly OpenMigration[] {
   if (![...replica.nodes.keys()].some((node) => isLost(replica, node))) return [];
-  return openMigrations(replica, replica).filter(({ from }) => isLost(replica, from));
+  const open = openMigrations(replica, replica, [...replica.decisions.keys()]);
+  return open.filter(({ from }) => isLost(replica, from));
 }
 
 /** The scheduler overlooks the target of a `migrate_to` if it has no history. */
 function departuresToUnprobedNodes(replica: Replica, command: Command): readonly OpenMigration[] {
   if (command.kind !== "results") return [];
-  const departed = command.results
-    .filter(({ operation }) => operation.task === "migrate_to")
-    .map(({ operation }) => configuredId(operation.resource));
-  if (departed.length === 0) return [];
-  return openMigrations(replica, replica).filter(
-    ({ resource, to }) =>
-      departed.includes(configuredId(resource)) && historyOn(replica.cib, to, resource) === null,
+  const departures = command.results.filter(({ operation }) => operation.task === "migrate_to");
+  return openMigrations(replica, replica, resourcesOf(replica, departures)).filter(
+    ({ hasDeparted, isInPlan }) => hasDeparted && !isInPlan,
   );
 }
 
-function openMigrations(replica: Replica, state: KnownState): readonly OpenMigration[] {
+function openMigrations(
+  replica: Replica,
+  state: KnownState,
+  resources: readonly ResourceId[],
+): readonly OpenMigration[] {
+  return resources.flatMap((resource) => openMigration(replica, state, resource) ?? []);
+}
+
+function openMigration(
+  replica: Replica,
+  state: KnownState,
+  resource: ResourceId,
+): OpenMigration | null {
+  const records = replica.decisions.get(resource) ?? [];
+  const at = records.findLastIndex(({ reason }) => reason.task === "Migrate");
+  const { from = null, to = null } = records[at]?.reason ?? {};
+  if (from === null || to === null || !mayRunResources(replica, to)) return null;
   const cib = cibOf(replica, state);
-  return [...replica.decisions].flatMap(([resource, records]) => {
-    const at = records.findLastIndex(({ reason }) => reason.task === "Migrate");
-    const { from = null, to = null } = records[at]?.reason ?? {};
-    if (from === null || to === null || !mayRunResources(replica, to)) return [];
-    const [source, target] = [historyOn(cib, from, resource), historyOn(cib, to, resource)];
-    if (source === null || !runs(source) || runs(target)) return [];
-    const later = records.slice(at + 1);
-    const { transition } = records[at]!;
-    if (ranAfter(source, "start", transition) || later.some((one) => bringsTo(one, from)))
-      return [];
-    const hasArrived =
-      target !== null &&
-      source.children.some(
-        ({ attributes }) =>
-          attributes["operation"] === "migrate_to" && attributes["rc-code"] === "0",
-      );
-    if (hasArrived && ranAfter(target, "stop", transition)) return [];
-    return [{ resource, from, to, source, hasArrived, laterDecisions: later.length }];
-  });
+  const [source, target] = [historyOn(cib, from, resource), historyOn(cib, to, resource)];
+  if (source === null || runs(target)) return null;
+  const { transition } = records[at]!;
+  const later = records.slice(at + 1);
+  const last = lastOperationOf(source);
+  // The failure of an earlier migration may remain in the history
+  const departure = source.children.find(
+    (entry) => isDeparture(entry) && (entry === last || transitionOf(entry) >= transition),
+  );
+  const hasDeparted = departure !== undefined;
+  const hasRestarted = last?.attributes["operation"] === "start" && transitionOf(last) > transition;
+  const isOver = hasDeparted
+    ? target !== null && transitionOf(lastOperationOf(target)) > transitionOf(departure)
+    : !runs(source) || later.some((one) => bringsTo(one, from));
+  if (isOver || hasRestarted) return null;
+  const isInPlan = hasDeparted && target !== null;
+  return { resource, from, to, source, hasDeparted, isInPlan, laterDecisions: later.length };
+}
+
+function isDeparture(entry: XmlElement): boolean {
+  return attribute(entry, "operation") === "migrate_to";
+}
+
+function departuresIn(history: XmlElement | null): number {
+  return history?.children.filter(isDeparture).length ?? 0;
+}
+
+/** Decisions name the instances of an anonymous clone, and results do not. */
+function resourcesOf(
+  { decisions }: Replica,
+  results: readonly OperationResult[],
+): readonly ResourceId[] {
+  return [...new Set(results.map(({ operation }) => operation.resource))].flatMap((id) =>
+    decisions.has(id) ? [id] : [...decisions.keys()].filter((key) => configuredId(key) === id),
+  );
 }
 
 /** True if the decision found the resource inactive on the node, and placed it there. */

@@ -112,19 +112,18 @@ export function presumedActive(
 /** True if the resource was presumed active after the operation with this key had been ordered. */
 export function isPresumedAfter(history: XmlElement, transitionKey: string): boolean {
   const key = keyOf(lastOperationOf(history));
-  return isPresumed(history) && transitionOf(transitionKey) <= transitionOf(key);
+  return isPresumed(history) && numberIn(transitionKey) <= numberIn(key);
 }
 
 /** True for a result of `presumedActive`. */
 export function isPresumed(history: XmlElement): boolean {
   const key = keyOf(lastOperationOf(history));
-  return key.endsWith(NO_SESSION) && transitionOf(key) > 0;
+  return key.endsWith(NO_SESSION) && numberIn(key) > 0;
 }
 
-/** True if the last one-off operation is this task, ordered by a later transition. */
-export function ranAfter(history: XmlElement, task: string, transition: number): boolean {
-  const last = lastOperationOf(history);
-  return last?.attributes["operation"] === task && transitionOf(keyOf(last)) > transition;
+/** Returns the number of the transition that ordered the operation, or NaN. */
+export function transitionOf(entry: XmlElement | undefined): number {
+  return numberIn(keyOf(entry));
 }
 
 /**
@@ -224,7 +223,7 @@ function stateOf(entry: XmlElement): string | undefined {
   return STATES[attribute(entry, "rc-code") ?? ""];
 }
 
-function lastOperationOf(history: XmlElement): XmlElement | undefined {
+export function lastOperationOf(history: XmlElement): XmlElement | undefined {
   const id = `${attribute(history, "id")}_last_0`;
   return history.children.find((entry) => attribute(entry, "id") === id);
 }
@@ -246,7 +245,7 @@ function keyOf(entry: XmlElement | undefined): string {
   return entry?.attributes["transition-key"] ?? "";
 }
 
-function transitionOf(transitionKey: string): number {
+function numberIn(transitionKey: string): number {
   return Number(transitionKey.split(":")[1]);
 }
 

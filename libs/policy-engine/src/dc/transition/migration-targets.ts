@@ -16,7 +16,7 @@ export function withoutTargetsLeaving(
   const running = open.filter(({ operation }) => operation.task === "migrate_to");
   const fenced = graph.actions.filter(({ kind }) => kind === "fence").map(({ node }) => node);
   const unseen = migrationsFromLostNodes(replica).filter(
-    ({ from, hasArrived }) => !hasArrived && fenced.includes(from),
+    ({ from, isInPlan }) => !isInPlan && fenced.includes(from),
   );
   const targets = new Set([
     ...running.map(({ operation }) => operation.meta["migrate_target"]),

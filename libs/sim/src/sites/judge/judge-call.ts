@@ -1,7 +1,7 @@
 /** Decides whether an agent may be called now, under one configuration. */
 import { type Call, describe, primitiveOf } from "./call.ts";
 import { type Copy, ENDS, GAINS } from "./copies.ts";
-import { EARLY_STARTS, EARLY_STOPS } from "./pacemaker-exceptions.ts";
+import { EARLY_STARTS, EARLY_STOPS, isBlocked } from "./pacemaker-exceptions.ts";
 import type { Role, Rules, Tie } from "./rules.ts";
 
 export interface Situation {
@@ -98,7 +98,7 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
       isPrimaryOrdered: rules.ties.some(
         (one) => one.kind === "after" && one.dependent === id && one.dependentRole === "started",
       ),
-
+      hasImmovableSibling: copies.some((one) => isImmovableBeside(one, dependent, rules)),
       primary: rules.primitives.get(id)!,
       dependent: rules.primitives.get(dependent)!,
     };
@@ -118,4 +118,11 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
       return `order: ${describe(call)} while ${dependent} is ${dependentRole} on ${user.node}`;
   }
   return null;
+}
+
+/** True if the copy cannot be stopped, and has the same top-level resource as `sibling`. */
+function isImmovableBeside(copy: Copy, sibling: string, rules: Rules): boolean {
+  const own = rules.primitives.get(copy.primitive);
+  if (own === undefined || own.path[0] !== rules.primitives.get(sibling)!.path[0]) return false;
+  return isBlocked(copy, own) || (copy.has.started && !isManaged(copy, rules));
 }

@@ -13,11 +13,12 @@ export interface EarlyStop {
   readonly isLocal: boolean;
   readonly primary: Primitive;
   readonly dependent: Primitive;
-
   readonly user: Copy;
   /** True if the primary itself starts after another resource. */
   readonly isPrimaryOrdered: boolean;
   readonly isUserManaged: boolean;
+  /** True if another copy in the dependent's group or clone is unmanaged or blocked. */
+  readonly hasImmovableSibling: boolean;
   readonly isUserBesidePrimary: boolean;
 }
 
@@ -36,8 +37,10 @@ export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolea
 
 export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>> = {
   "unmanaged-dependent": ({ isUserManaged }) => !isUserManaged,
-  "blocked-dependent": ({ user, dependent }) =>
-    user.failedTask === "stop" || (user.failedTask !== null && dependent.mayBlock),
+  "blocked-dependent": ({ user, dependent }) => isBlocked(user, dependent),
+  // The clone as a whole cannot stop, so nothing waits for the copies that can
+  "partly-unmanaged-dependent": ({ dependent, primary, hasImmovableSibling }) =>
+    dependent.isCloned && dependent.path[0] !== primary.path[0] && hasImmovableSibling,
   // If the primary restarts or moves, the dependent is promoted again without a demotion
   "promoted-dependent": ({ tie, primary }) =>
     tie.dependentRole === "promoted" && !primary.isHeldDown,
@@ -54,6 +57,10 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   "promoted-instance-moves": ({ tie, isLocal, primary }) =>
     !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,
 };
+
+export function isBlocked({ failedTask }: Copy, { mayBlock }: Primitive): boolean {
+  return failedTask === "stop" || (failedTask !== null && mayBlock);
+}
 
 /**
  * `blocked-promotion` and `blocked-promotion-of-promoted`: an instance that would be promoted after
