@@ -12,11 +12,15 @@ export const STONITH_PLUGIN_DIRECTORIES: readonly string[] = [
   "/usr/lib64/stonith/plugins",
 ];
 
+/** A nats-server in this directory is used instead of any other. */
+export const SITE_NATS_DIRECTORY = "/usr/local/lib/quorate";
+
 /**
- * The directories in which nats-server is looked up, in order. The first has the RPM's own copy.
+ * The directories in which nats-server is looked up, in order. The second has the packaged server.
  * quorate-nats-server.service has the same list as its PATH.
  */
 export const NATS_SERVER_DIRECTORIES: readonly string[] = [
+  SITE_NATS_DIRECTORY,
   "/usr/lib/quorate/bin",
   "/usr/sbin",
   "/usr/bin",

@@ -10,11 +10,18 @@ export {
   DISTRIBUTION_FAMILIES,
   type DistributionFamily,
   NATS_SERVER_DIRECTORIES,
+  SITE_NATS_DIRECTORY,
   STONITH_PLUGIN_DIRECTORIES,
   familyOf,
   installCommand,
   installHint,
 } from "./distribution.ts";
+export {
+  NATS_SERVER_REMEDY,
+  NATS_VERSION_MIN,
+  isOutdatedNatsServer,
+  outdatedNatsServerText,
+} from "./nats-version.ts";
 export { DEFAULT_PORTS, checkNetwork, networkText, parseNetwork } from "./cluster-network.ts";
 export type { ClusterNetwork, NetworkLink, NetworkNode, NetworkTimes } from "./cluster-network.ts";
 export {

@@ -39,3 +39,10 @@ test("a remedy uses the package manager of the node that it is for", () => {
   expect(rowsOf({}, { ...more, family: "suse" })[0]).toMatch(/-> zypper install fence-agents$/);
   expect(rowsOf(null, more)[0]).toMatch(/-> apt install fence-agents$/);
 });
+
+test("warns about a nats-server that does not reload safely", () => {
+  expect(rowsOf({}, { natsVersion: "2.10.27" })).toEqual([]);
+  expect(rowsOf({}, { natsVersion: "2.9.10" })).toEqual([
+    expect.stringMatching(/^warning: nats-server 2\.9\.10 can lose .* -> .*2\.10\.12 or later/),
+  ]);
+});

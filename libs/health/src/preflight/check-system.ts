@@ -1,12 +1,18 @@
-/** Checks each machine's operating system: its firewall, SELinux, FIPS mode and Perl. */
-import { type DistributionFamily, installCommand } from "@quorate/core";
+/** Checks each machine's operating system: its firewall, SELinux, FIPS mode, Perl and nats-server. */
+import {
+  type DistributionFamily,
+  NATS_SERVER_REMEDY,
+  installCommand,
+  isOutdatedNatsServer,
+  outdatedNatsServerText,
+} from "@quorate/core";
 import { closedPortsText } from "./firewalld.ts";
 import type { NodeFacts } from "./node-facts.ts";
 import { type PreflightInput, listed, reportedFacts, workers } from "./preflight-input.ts";
 import type { PreflightRow } from "./report-row.ts";
 
 export function checkSystem(input: PreflightInput): readonly PreflightRow[] {
-  return [...firewallRows(input), ...securityRows(input), ...perlRows(input)];
+  return [...firewallRows(input), ...securityRows(input), ...perlRows(input), ...natsRows(input)];
 }
 
 /** Returns null if firewalld runs on no node. */
@@ -76,6 +82,14 @@ function perlRows(input: PreflightInput): readonly PreflightRow[] {
         "need Perl, and so does every agent that calls a tool such as crm_attribute",
       remedy: installCommand(familyOfNode(facts), "perl-base"),
     }));
+}
+
+function natsRows(input: PreflightInput): readonly PreflightRow[] {
+  return reportedFacts(input).flatMap(({ node, facts: { natsVersion = null } }): PreflightRow[] => {
+    if (natsVersion === null || !isOutdatedNatsServer(natsVersion)) return [];
+    const text = outdatedNatsServerText(natsVersion);
+    return [{ check: "programs", node, level: "warning", text, remedy: NATS_SERVER_REMEDY }];
+  });
 }
 
 function nodesWith(input: PreflightInput, has: (facts: NodeFacts) => boolean): string | null {

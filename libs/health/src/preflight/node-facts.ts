@@ -24,6 +24,8 @@ export interface NodeFacts {
   readonly family?: DistributionFamily;
   /** Only `quorate preflight` and `join` gather this, and only since release 0.5.0. */
   readonly system?: SystemFacts | null;
+  /** The version of the running nats-server. Only members since 0.6.0 report this. */
+  readonly natsVersion?: string | null;
   readonly space: SpaceFacts;
   readonly interfaces: readonly InterfaceFacts[];
   readonly names: readonly NameFacts[];
@@ -309,6 +311,7 @@ const nodeFacts = object<NodeFacts>({
   platform,
   family: (value) => DISTRIBUTION_FAMILIES.find((known) => known === value) ?? "debian",
   system: orNull(system),
+  natsVersion: orNull(string),
   space: object<SpaceFacts>({ path: string, freeBytes: orNull(number) }),
   interfaces: list(
     object<InterfaceFacts>({

@@ -41,6 +41,8 @@ export interface BusStatus {
   readonly server: string | null;
   /** True if the server is this node's own, which is the first in the list. */
   readonly isOwn: boolean;
+  /** The server's version, such as "2.10.27". Null while disconnected. */
+  readonly version: string | null;
 }
 
 export interface Bus {
@@ -530,7 +532,8 @@ class NatsBus implements Bus {
   #report(): void {
     const link = this.#active;
     const isOwn = link !== null && this.#isHome(link);
-    const status = { connected: link !== null, server: link?.server ?? null, isOwn };
+    const version = link?.connection.info?.version ?? null;
+    const status = { connected: link !== null, server: link?.server ?? null, isOwn, version };
     for (const handler of this.#statusHandlers) {
       try {
         handler(status);

@@ -8,7 +8,13 @@ import {
   diskStallFinding,
   staleStoreText,
 } from "@quorate/policy-engine";
-import type { Finding, NodeName } from "@quorate/core";
+import {
+  type Finding,
+  NATS_SERVER_REMEDY,
+  type NodeName,
+  isOutdatedNatsServer,
+  outdatedNatsServerText,
+} from "@quorate/core";
 import type { PacemakerFault } from "@quorate/health";
 import type { ServiceConfigProblems } from "@quorate/runtime";
 import type { DiskWatch } from "../store/disk-watch.ts";
@@ -58,7 +64,7 @@ export function ownFindings({
     return { kind, severity, node, resource: null, text: `${node}: ${text}` };
   };
   const full = disk.finding();
-  const { connected, usesOwn, ownServer } = bus();
+  const { connected, usesOwn, ownServer, version } = bus();
   const [busProblem] = busProblems();
   const [unitProblem] = unitProblems?.() ?? [];
   const { inOtherCluster, twoNodes } = engine;
@@ -79,6 +85,9 @@ export function ownFindings({
         ]
       : []),
     ...(busProblem === undefined ? [] : [of("bus-config", "warning", busProblem)]),
+    ...(version !== null && isOutdatedNatsServer(version)
+      ? [of("bus-version", "warning", `${outdatedNatsServerText(version)}: ${NATS_SERVER_REMEDY}`)]
+      : []),
     ...(unitProblem === undefined ? [] : [of("unit-restart", "warning", unitProblem)]),
     ...(isJetStreamOff ? [of("jetstream", "warning", JETSTREAM_OFF)] : []),
     ...(inOtherCluster.length === 0

@@ -72,6 +72,8 @@ export interface PreflightParts {
   readonly fallbackRoutes: Pick<FallbackRoutes, "busTo">;
   readonly subjects: Pick<BusSubjects, "preflight">;
   readonly nodeChecks: Pick<NodeChecks, "facts">;
+  /** Returns the version of the local nats-server, or null if it has never answered. */
+  readonly natsVersion: () => string | null;
   readonly askFenceDevices: () => Promise<readonly DeviceCheckResult[]>;
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly log: Logger;
@@ -147,7 +149,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
         gatherFacts({ node, version, needs: needs(), paths, run, peers: peers(), listeners }),
         parts.nodeChecks.facts({ isFresh: true }),
       ]);
-      return { ...facts, atMs, starts, fenceSecrets };
+      return { ...facts, atMs, starts, fenceSecrets, natsVersion: parts.natsVersion() };
     } finally {
       starter.close();
     }

@@ -54,14 +54,17 @@ export async function connectBus(
   const bus = await connectServiceBus({ service: "policy-engine", config, log });
   shutdown.on("bus connection", () => bus.close());
   let usesOwn = true;
-  bus.onStatus(({ connected, server, isOwn }) => {
+  let ownVersion: string | null = null;
+  bus.onStatus(({ connected, server, isOwn, version }) => {
     readiness.set("bus", connected, server === null ? "no nats-server answers" : "");
     usesOwn = isOwn;
+    if (isOwn) ownVersion = version;
   });
   const busState = (): BusState => ({
     connected: bus.connected(),
     usesOwn,
     ownServer: ownServer(),
+    version: ownVersion,
   });
   // An administrator's own nats-server may run without JetStream on purpose.
   const isManaged = config.secure && config.nats.user === "";

@@ -135,6 +135,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     subjects,
     clock,
     log,
+    natsVersion: () => connection.busState().version,
     askFenceDevices: () =>
       checkAndRecord({ engine, askGateway: ask, newId: randomUUID, requests, clock, log }, null),
     nodeChecks,

@@ -46,6 +46,8 @@ export interface BusState {
   readonly connected: boolean;
   readonly usesOwn: boolean;
   readonly ownServer: string;
+  /** The version of the local nats-server when it last answered. */
+  readonly version: string | null;
 }
 
 const STOPPING =
