@@ -29,7 +29,7 @@ import { agentEnvironment } from "./programs/agent-environment.ts";
 import { createClusterClient } from "./cluster/cluster-client.ts";
 import { DirectAlarms } from "./direct-alarms.ts";
 import { DeliveryHost } from "./run-delivery-loop.ts";
-import { watchDepartedServers } from "./bus/remove-departed-servers.ts";
+import { reconcileJetStream } from "./bus/reconcile-jetstream.ts";
 import { JETSTREAM_SINK, createJetStreamSink } from "./bus/jetstream-sink.ts";
 import { createOutboxClient } from "./cluster/outbox-client.ts";
 import { ProgramRunner } from "./programs/program-runner.ts";
@@ -196,12 +196,13 @@ async function startNotifier({
     async () => void (await Promise.allSettled([activation])),
     () => active.pause(),
   );
-  const departedServers = watchDepartedServers({
+  const reconciler = reconcileJetStream({
+    bus,
     cluster: () => present,
     isActive: () => core.active(),
     log,
   });
-  intake.push(() => departedServers.close());
+  intake.push(() => reconciler.close());
   const status = (): NotifierStatusResponseProto => statusOf(core, registry.all(), deliveries);
   const rpc = await serve(config, status, log);
   closers.push(() => rpc.close(CLOSE_DEADLINE_MS));

@@ -133,6 +133,28 @@ export async function ensureEventStream(options: EventStreamOptions): Promise<Ev
 }
 
 /**
+ * Raises the stream's replica count to the count for `servers`, and returns true if it was lower.
+ * A stream that was opened before all servers had joined JetStream has too few. Rejects like
+ * `ensureEventStream`, also if the stream does not exist or servers are still missing.
+ */
+export async function addMissingReplicas(
+  options: Pick<EventStreamOptions, "bus" | "cluster" | "servers">,
+): Promise<boolean> {
+  const { jetstreamManager } = await import("@nats-io/jetstream");
+  const stream = eventStreamName(options.cluster);
+  const wanted = copiesFor(options.servers);
+  return limited(options.bus, TIMEOUT_MS, "add replicas", async (connection) => {
+    const { streams } = await jetstreamManager(connection, {
+      timeout: TIMEOUT_MS,
+      checkAPI: false,
+    });
+    if ((await streams.info(stream)).config.num_replicas >= wanted) return false;
+    await streams.update(stream, { num_replicas: wanted });
+    return true;
+  });
+}
+
+/**
  * Returns the reason why the message cannot be published, or null if it can. The check is done here
  * because the server would respond to some invalid messages by closing the connection.
  */
@@ -197,7 +219,7 @@ async function createOrUpdate(
   } catch (error) {
     if (hasCode(error, NOT_CLUSTERED)) return void (await save(1));
     if (!hasCode(error, UNPLACED)) throw error;
-    // Some servers are unavailable, so use fewer replicas for now.
+    // Some servers are unavailable, so use fewer replicas until `addMissingReplicas` succeeds.
     await save(present?.config.num_replicas ?? Math.min(3, config.num_replicas ?? 1));
   }
 }
