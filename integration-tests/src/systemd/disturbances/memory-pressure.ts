@@ -76,11 +76,11 @@ export async function makeSmallMachine(
       mknod /dev/slow b ${number.replace(":", " ")}
       mkdir /slow && mount /dev/slow /slow
       cp -a /usr/lib/quorate/. /slow/quorate
-      cp -a /usr/sbin/nats-server /slow
+      cp -a /usr/local/lib/quorate/nats-server /slow
       dd if=/dev/zero of=/slow/large bs=1M count=300 status=none
       umount /slow && mount /dev/slow /slow
       mount --bind /slow/quorate /usr/lib/quorate/
-      mount --bind /slow/nats-server /usr/sbin/nats-server`);
+      mount --bind /slow/nats-server /usr/local/lib/quorate/nats-server`);
     const systemd = basename(dirname(readlinkSync(machine.root)));
     for (const group of [memory, blkio]) writeFileSync(join(group, "cgroup.procs"), systemd);
   } catch (error) {

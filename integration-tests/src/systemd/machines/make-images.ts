@@ -1,7 +1,10 @@
 /** Builds the missing images from the list in `images.ts`. Runs in private namespaces. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { SITE_NATS_DIRECTORY } from "@quorate/core";
 import { selectedDebian } from "@quorate/fixtures/debian-release";
+import { installation } from "@quorate/fixtures/installation";
+import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { installAnsible } from "./ansible-images.ts";
 import { installPackages, makeBare } from "./debian-images.ts";
 import { installFaketime } from "./faketime.ts";
@@ -88,12 +91,16 @@ async function once(
  * Installs the npm package as in docs/operations.md. npm's cache is kept, because the machines have
  * no internet access.
  */
-function installQuorate(archive: string): void {
+async function installQuorate(archive: string): Promise<void> {
   const disk = join(dirname(tarball), "disk");
   mkdirSync(disk);
   run("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", disk]);
   const root = mountWritableRoot(images.debian, disk);
   copyFileSync(tarball, join(root, "root", basename(tarball)));
+  // The npm package contains no nats-server, and that of Debian 12 is too old
+  const site = join(root, SITE_NATS_DIRECTORY);
+  mkdirSync(site, { recursive: true });
+  copyFileSync(await findNatsServer(installation.cacheDir), join(site, "nats-server"));
   typeInto(
     root,
     `npm install --silent -g --prefix /usr/lib/quorate-versions/new /root/${basename(tarball)}

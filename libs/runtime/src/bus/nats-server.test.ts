@@ -41,7 +41,7 @@ const options = (more: Partial<NatsServerOptions> = {}): NatsServerOptions => ({
 });
 
 beforeAll(async () => {
-  binary = await findNatsServer(join(dir, "cache"));
+  binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
   [port = 0] = await freePorts(1);
   server = await startNatsServer({
     ...options({ listen: `127.0.0.1:${port}`, clusterListen: null, users }),
@@ -179,7 +179,7 @@ test("skips an old or broken nats-server binary, and explains when none can be f
     return made;
   };
   const [old, broken, good] = [
-    place("old", "echo nats-server: v2.8.4"),
+    place("old", "echo nats-server: v2.10.11"),
     place("broken", "exit 1"),
     place("good", "echo nats-server: v3.0.0"),
   ];
@@ -192,11 +192,11 @@ test("skips an old or broken nats-server binary, and explains when none can be f
     await expect(findNatsServer(join(dir, "nowhere"), [old, broken])).rejects.toMatchObject({
       code: "QUORATE_NOT_FOUND",
       message: expect.stringMatching(
-        /^nats-server 2\.9 or later is not on PATH .*apt-get ENOENT.*apt install/,
+        /^nats-server 2\.10\.12 or later is not on PATH .*apt-get ENOENT.*apt install/,
       ),
     });
   } finally {
     process.env["PATH"] = path;
   }
-  expect(existsSync(join(dir, "nowhere", "nats-server"))).toBe(false);
+  expect(existsSync(join(dir, "nowhere", "debian/trixie/nats-server"))).toBe(false);
 });
