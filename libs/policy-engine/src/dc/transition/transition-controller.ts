@@ -210,6 +210,7 @@ export class TransitionController {
     const ended = this.#ended;
     this.#ended = [];
     this.#asked = false;
+    if (this.#overlooksOwnFencing(decision.graph)) return;
     const plan = applyGraphPasses(decision.graph, {
       replica,
       open: [...this.#leftover, ...ended],
@@ -246,6 +247,16 @@ export class TransitionController {
     this.#run = run;
     run.begin(time);
     for (const [id, one] of plan.adopted) if (ended.includes(one)) run.actionSucceeded(id, time);
+  }
+
+  /**
+   * A cleanup can remove the reason for which this node is being fenced. Any other node has left the
+   * view by then. If the fencing fails, the DC decides again.
+   */
+  #overlooksOwnFencing({ actions }: Graph): boolean {
+    const own = this.#options.node;
+    const isPlanned = actions.some(({ kind, node }) => kind === "fence" && node === own);
+    return this.isFencing(own) && !isPlanned;
   }
 
   /**
