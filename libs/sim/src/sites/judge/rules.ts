@@ -56,8 +56,9 @@ export function readRules(configuration: XmlElement, provider: string): Rules {
     .map((path) => readPrimitive(path, isMaintenanceMode));
   const inside: Inside = (id = "") =>
     primitives.filter(({ path }) => path.includes(id)).map((one) => one.id);
+  // Any negative total excludes a node: see testdata/pacemaker/negative-score.xml
   const bans = every("rsc_location").filter((location) =>
-    descendants(location).some(({ attributes }) => attributes["score"] === "-INFINITY"),
+    descendants(location).some(({ attributes }) => attributes["score"]?.startsWith("-")),
   );
   const maintained = every("node").filter(
     (node) => isMaintenanceMode || pairsOf(node, "instance_attributes")["maintenance"] === "true",
