@@ -32,6 +32,8 @@ export class SiteWorkload implements Workload {
   readonly #agents: SiteAgents;
   /** When each operation was first sent, by its transition key. */
   readonly #orderedAtMs = new Map<string, number>();
+  /** When the configuration first changed during or after each transition. */
+  readonly #outdatedAtMs = new Map<number, number>();
   /** The newest leader. */
   #leader: { readonly term: number; readonly replica: Replica } | null = null;
   #configuration: XmlElement | null = null;
@@ -84,8 +86,11 @@ export class SiteWorkload implements Workload {
   }
 
   onOrder({ transitionKey }: Operation): void {
-    if (!this.#orderedAtMs.has(transitionKey))
-      this.#orderedAtMs.set(transitionKey, this.#world.queue.nowMs);
+    if (this.#orderedAtMs.has(transitionKey)) return;
+    // If packets get lost, a command can outlast its transition in the queue to the executor
+    const outdatedAtMs = this.#outdatedAtMs.get(Number(transitionKey.split(":")[1]));
+    const queuedByMs = this.#site.kind === "faults" ? outdatedAtMs : undefined;
+    this.#orderedAtMs.set(transitionKey, queuedByMs ?? this.#world.queue.nowMs);
   }
 
   afterEngineStep({ raftStatus: { role, term }, replica }: Engine): void {
@@ -101,6 +106,8 @@ export class SiteWorkload implements Workload {
     const configuration = configurationOf(replica.cib.root);
     if (configuration === this.#configuration) return;
     this.#configuration = configuration;
+    if (!this.#outdatedAtMs.has(replica.transition))
+      this.#outdatedAtMs.set(replica.transition, this.#world.queue.nowMs);
     this.judge.onConfiguration(configuration);
     this.#agents.onConfiguration();
   }

@@ -53,6 +53,9 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   // A restart that another order causes does not reach the dependents of the promotion
   "promoted-primary-restarts": ({ tie, primary, isPrimaryOrdered }) =>
     tie.primaryRole === "promoted" && isPrimaryOrdered && !primary.isHeldDown,
+  // A switchover to an earlier instance does not reach a dependent that may stay where it is
+  "promotion-moves": ({ tie, isLocal, primary }) =>
+    !isLocal && tie.primaryRole === "promoted" && !primary.isHeldDown,
   // The promoted instance moves to a spare node
   "promoted-instance-moves": ({ tie, isLocal, primary }) =>
     !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,
