@@ -5,6 +5,8 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { splitBySpeed, unitDurations } from "./scripts/test/durations.mjs";
+import { FileReporter } from "./scripts/test/file-reporter.mjs";
 import { SlowFirstSequencer } from "./scripts/test/slow-first-sequencer.mjs";
 import { DOCS_TESTS, UNIT_TESTS } from "./scripts/test/test-files.mjs";
 
@@ -20,6 +22,11 @@ const MOCKING = [
   "libs/runtime/src/bus/service-bus.test.ts",
   "libs/scheduler/src/determinism.test.ts",
 ];
+
+/** The suites `unit` and `slow-unit` set this to "quick" and "slow". */
+const speed = process.env["QUORATE_TEST_SPEED"];
+const files = speed === undefined ? null : splitBySpeed(unitDurations())[speed];
+const mocking = MOCKING.filter((file) => files?.includes(file) ?? true);
 
 const common = {
   root,
@@ -39,15 +46,16 @@ export default defineConfig({
   test: {
     // Many tests wait for programs that they have started
     maxWorkers: 2 * availableParallelism(),
+    ...("QUORATE_TEST_REPORT" in process.env && { reporters: ["default", new FileReporter()] }),
     sequence: { sequencer: SlowFirstSequencer },
     globalSetup: [join(root, "libs", "fixtures", "src", "program-file.ts")],
     projects: [
-      { test: { ...native, name: "unit", include: UNIT_TESTS, exclude: MOCKING } },
+      { test: { ...native, name: "unit", include: files ?? UNIT_TESTS, exclude: MOCKING } },
       { test: { ...native, name: "docs", include: DOCS_TESTS } },
       {
         resolve: { conditions: ["@quorate/source"] },
         ssr: { resolve: { conditions: ["@quorate/source", "node", "import"] } },
-        test: { ...common, name: "unit-mocking", include: MOCKING },
+        test: { ...common, name: "unit-mocking", include: mocking },
       },
     ],
   },

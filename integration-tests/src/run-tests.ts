@@ -7,8 +7,9 @@
  * that need more are skipped. No process, mount, loop device or file is left behind, however the
  * run ends. With QUORATE_TEST_KEEP=1, the logs of all nodes are kept and their path is printed.
  */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync } from "node:fs";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { findDebianProgram } from "@quorate/fixtures/debian-programs";
@@ -26,9 +27,8 @@ import {
   needsRpm,
   needsSystemdMachines,
   needsServers,
-  makeLanes,
   testFiles,
-} from "./parallel-vitest-runner.ts";
+} from "./test-files.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
@@ -36,6 +36,7 @@ import { findDrbdFiles } from "./testbed/drbd-programs.ts";
 import { findFirstClusterPrograms } from "./testbed/find-legacy-cib-test-files.ts";
 import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { findPostgres } from "./testbed/postgres-programs.ts";
+import { PRIVATE_NAMESPACES } from "./testbed/private-namespaces.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 
@@ -50,10 +51,10 @@ const NEEDED_FOR_NAMESPACES = [
   "fuser",
 ];
 /**
- * A run that takes longer than this is killed, in case it hangs despite the tests' own timeouts. A
- * normal run takes half an hour on a busy machine.
+ * A run that takes longer than this is killed, in case it hangs despite the tests' own timeouts. The
+ * longest suite takes 50 minutes when it runs alone.
  */
-const LIMIT_MS = Number(process.env["QUORATE_TEST_LIMIT_MS"] ?? 60 * 60_000);
+const LIMIT_MS = Number(process.env["QUORATE_TEST_LIMIT_MS"] ?? 90 * 60_000);
 const GRACE_MS = 20_000;
 
 const packageDir = join(import.meta.dirname, "..");
@@ -112,18 +113,30 @@ async function runTests(): Promise<number> {
   if (kind === "namespaces" && files.some((file) => file.includes("containers/"))) {
     await makeContainerImages(join(dir, "engine"), `${basename(dir)}-engine`);
   }
-  const lanes = makeLanes(files, { kind, packageDir, vitestOptions, dir });
-  const limit = setTimeout(() => lanes.kill("SIGKILL"), LIMIT_MS);
+  const vitest = startVitest(files);
+  const limit = setTimeout(() => vitest.kill("SIGKILL"), LIMIT_MS);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
-      lanes.kill("SIGTERM"); // harmless if the terminal has already signalled the tests
-      setTimeout(() => lanes.kill("SIGKILL"), GRACE_MS).unref();
+      vitest.kill("SIGTERM"); // harmless if the terminal has already signalled the tests
+      setTimeout(() => vitest.kill("SIGKILL"), GRACE_MS).unref();
     });
   }
-  const code = await lanes.done;
+  await once(vitest, "close");
   clearTimeout(limit);
   await cleanUp();
-  return code;
+  return vitest.exitCode ?? 1;
+}
+
+function startVitest(files: readonly string[]): ChildProcess {
+  const vitest = join(packageDir, "..", "node_modules", "vitest", "vitest.mjs");
+  const config = join(packageDir, "vitest.config.ts");
+  const line = [process.execPath, vitest, "run", "--config", config, ...files, ...vitestOptions];
+  const [command = "", ...args] = kind === "namespaces" ? [...PRIVATE_NAMESPACES, ...line] : line;
+  // The name is short, because the path of a Unix socket is limited to 107 bytes
+  const testDir = join(dir, "0");
+  mkdirSync(testDir);
+  const env = { ...process.env, QUORATE_TEST_KIND: kind, QUORATE_TEST_DIR: testDir };
+  return spawn(command, args, { cwd: packageDir, stdio: "inherit", env });
 }
 
 function makeMachineImages(files: readonly string[]): void {

@@ -26,7 +26,7 @@ export function affectedBy(files, project) {
   const unit = new Set();
   for (const file of files) {
     const folder = [...project.uses.keys()].find((one) => file.startsWith(`${one}/`));
-    if (/\.(ts|mjs)$/.test(file)) suites.add("types").add("lint");
+    if (/\.(ts|mjs)$/.test(file)) suites.add("types").add("lint").add("format");
     if (project.isUnitTest(file)) {
       unit.add(file);
     } else if (folder !== undefined && !file.endsWith("/package.json")) {

@@ -10,14 +10,14 @@ test("nothing is selected without a change", () => {
 
 test("a changed unit test selects only itself", () => {
   expect(affectedBy(["libs/raft/src/safety.test.ts"], project)).toEqual({
-    suites: ["docs", "lint", "types"],
+    suites: ["docs", "format", "lint", "types"],
     unit: ["libs/raft/src/safety.test.ts"],
   });
 });
 
 test("a library selects its direct and indirect users, the simulation and the clusters", () => {
   const { suites, unit } = affectedBy(["libs/raft/src/leader.ts"], project);
-  expect(suites).toEqual(["clusters", "docs", "lint", "simulation", "types"]);
+  expect(suites).toEqual(["clusters", "docs", "format", "lint", "simulation", "types"]);
   expect(unit).toEqual(expect.arrayContaining(["libs/raft/", "libs/sim/", "services/node/"]));
   expect(unit).not.toContain("libs/cib/");
 });
@@ -25,7 +25,7 @@ test("a library selects its direct and indirect users, the simulation and the cl
 test("a service does not select the simulation, and the simulator no cluster", () => {
   expect(affectedBy(["services/notifier/src/x.ts"], project).suites).not.toContain("simulation");
   expect(affectedBy(["libs/sim/src/world.ts"], project)).toEqual({
-    suites: ["docs", "lint", "simulation", "types"],
+    suites: ["docs", "format", "lint", "simulation", "types"],
     unit: ["libs/sim/"],
   });
 });

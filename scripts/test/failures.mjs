@@ -16,8 +16,15 @@ export function whyItFailed(output) {
   });
   if (report.length === 0) return lines.slice(-LINES_MAX).join("\n");
   const more = report.length - LINES_MAX;
-  const rest = more > 0 ? [`... ${more} more lines above`] : [];
-  return [...report.slice(0, LINES_MAX), ...rest].join("\n");
+  const rest = more > 0 ? [`... ${more} more lines in the full output`] : [];
+  const isHeading = (at) => at >= LINES_MAX && /^ *FAIL /.test(report[at]);
+  const others = report.filter((_, at) => isHeading(at) || isHeading(at - 1));
+  return [...report.slice(0, LINES_MAX), ...rest, ...others].join("\n");
+}
+
+/** True if the output of an unfinished suite reports a failed test. @param {string} output */
+export function showsFailure(output) {
+  return /^ +× |^-- .*: FAILED /m.test(withoutColours(output));
 }
 
 /** @param {string} text @returns {string} */

@@ -25,3 +25,9 @@ test("any other output is cut to its last lines", () => {
   const lines = Array.from({ length: 200 }, (_, at) => `line ${at}`);
   expect(whyItFailed(lines.join("\n"))).toBe(lines.slice(-80).join("\n"));
 });
+
+test("a long report still names every failed test", () => {
+  const diff = Array.from({ length: 200 }, () => "+ more");
+  const lines = ["⎯ Failed Tests 2 ⎯", " FAIL  a", ...diff, " FAIL  b", "Error: late", ...diff];
+  expect(whyItFailed(lines.join("\n"))).toContain(" FAIL  b\nError: late");
+});

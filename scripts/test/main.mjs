@@ -1,18 +1,21 @@
 // Selects test suites from the command line and runs them. scripts/test.mjs starts this script with
 // the project's own Node.
-import { build, fail, projectDir } from "../setup.mjs";
+import { join } from "node:path";
+import { projectDir } from "../setup.mjs";
 import { affectedBy } from "./changed.mjs";
-import { copyCheckout } from "./checkout-copies.mjs";
-import { duration, runSuites } from "./run-suites.mjs";
-import { GROUPS, SUITES, named, unit } from "./suites.mjs";
+import { saveDurations, secondsOf } from "./durations.mjs";
+import { parseJobs, prepareRun } from "./prepare-run.mjs";
+import { runSuites } from "./run-suites.mjs";
+import { GROUPS, SUITES, suitesCalled, unit } from "./suites.mjs";
+import { duration, summary } from "./summary.mjs";
 import { changedFiles, readProject } from "./working-tree.mjs";
 
 /** @typedef {import("./suites.mjs").Suite} Suite */
 
 const HEADINGS = {
   test: "npm test",
-  ci: "npm run test:system -- ci",
-  system: "npm run test:system (also runs the suites of ci)",
+  ci: ".ci/run adds",
+  system: "npm run release-check adds",
 };
 
 const isSystem = process.argv[2] === "--system";
@@ -21,16 +24,19 @@ const write = (text) => void process.stdout.write(text);
 
 if (words.some((word) => ["list", "--list", "--help", "-h"].includes(word))) {
   write(listing(["test", "ci", "system"]));
+} else if (words.join(" ") === "save-durations") {
+  write(saveDurations(SUITES.map(({ name }) => name)));
 } else {
   const suites = words.length === 0 ? defaultSuites() : [...new Set(words.flatMap(suitesOf))];
   if (isSystem && words.length === 0) write(listing(["ci", "system"]));
   if (suites.length === 0) {
     write("Nothing has changed since the last commit.\n");
   } else {
-    build({ quiet: true });
-    const copies = Math.min(jobs, suites.length) - 1;
-    const checkouts = [projectDir, ...(copies > 0 ? copyCheckout(copies) : [])];
-    process.exitCode = (await runSuites(suites, write, checkouts)) ? 0 : 1;
+    const options = prepareRun(suites, { jobs, logDir: join(projectDir, ".cache", "tests") });
+    const results = await runSuites(suites, write, options);
+    write(summary(suites, results, process.uptime()));
+    const passed = results.filter(({ counts }) => counts.failed === 0);
+    process.exitCode = passed.length === suites.length ? 0 : 1;
   }
 }
 
@@ -39,51 +45,46 @@ function parseArguments(args) {
   const split = args.flatMap((arg) => (arg.startsWith("--jobs=") ? arg.split("=") : [arg]));
   const index = split.indexOf("--jobs");
   if (index < 0) return { words: split, jobs: 1 };
-  const value = split[index + 1] ?? "";
-  if (!/^[1-8]$/.test(value)) fail(`--jobs expects a number from 1 to 8, not "${value}"`);
-  // Without root, all clusters share the loopback addresses of the machine
-  if (value !== "1" && process.getuid?.() !== 0) fail("--jobs needs root; run without it");
-  return { words: split.toSpliced(index, 2), jobs: Number(value) };
+  return { words: split.toSpliced(index, 2), jobs: parseJobs(split[index + 1] ?? "") };
 }
 
 /** @returns {Suite[]} */
 function defaultSuites() {
-  return SUITES.filter(({ tier }) => (tier === "test") !== isSystem);
+  return isSystem ? SUITES.filter(({ tier, partOf }) => tier !== "test" && !partOf) : GROUPS.quick;
 }
 
 /** @param {string} word @returns {Suite[]} */
 function suitesOf(word) {
-  if (word === "changed") return changedSuites();
-  const suites = Object.hasOwn(GROUPS, word) ? GROUPS[word] : named(word);
-  if (suites.length === 0) fail(`there is no test suite "${word}"; see npm test -- list`);
-  return suites;
+  return word === "changed" ? changedSuites() : suitesCalled(word);
 }
 
 /** @returns {Suite[]} */
 function changedSuites() {
   const selection = affectedBy(changedFiles(), readProject());
-  const all = SUITES.filter(({ tier }) => tier === "test");
-  if (selection === "all") return all;
-  return all.flatMap((suite) => {
+  if (selection === "all") return GROUPS.quick;
+  // A slow test runs only if it is affected by name, not as part of a package
+  const files = selection.unit.filter((path) => !path.endsWith("/"));
+  const filtered = (speed, filters) => (filters.length === 0 ? [] : [unit(speed, filters)]);
+  return GROUPS.quick.flatMap((suite) => {
     if (suite.name !== "unit") return selection.suites.includes(suite.name) ? [suite] : [];
-    if (selection.unit.length === 0) return [];
-    return [{ ...unit(selection.unit), summary: selection.unit.join(" ") }];
+    return [...filtered("quick", selection.unit), ...filtered("slow", files)];
   });
 }
 
 /** @param {Suite["tier"][]} tiers @returns {string} */
 function listing(tiers) {
-  const row = ({ name, seconds, needsRoot, summary }) => {
-    const time = seconds === null ? "?" : duration(seconds);
-    return `  ${name.padEnd(17)}${time.padStart(9)} ${needsRoot ? "*" : " "} ${summary}\n`;
+  const row = (suite) => {
+    const time = duration(secondsOf(suite)).padStart(9);
+    return `  ${suite.name.padEnd(18)}${time} ${suite.needsRoot ? "*" : " "} ${suite.summary}\n`;
   };
   const sections = tiers.map((tier) => {
     const suites = SUITES.filter((suite) => suite.tier === tier);
     return `${HEADINGS[tier]}\n${suites.map(row).join("")}\n`;
   });
   return `${sections.join("")}Durations are for two cores. * needs root.
-Name suites to run only these: npm run test:system -- tutorial chaos
-Other names: quick, changed (what uncommitted changes can affect), integration
-Run two suites at a time (needs root): npm run test:system -- --jobs 2
+Name suites to run only these: npm test -- tutorial chaos
+Other names: quick, ci, changed (what uncommitted changes can affect), integration
+Run two suites at a time (needs root): npm test -- --jobs 2 ci
+Sort by the times measured here: npm test -- save-durations
 `;
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { countSeeds, countVitest } from "./counts.mjs";
 import { runSuites } from "./run-suites.mjs";
+import { summary } from "./summary.mjs";
 
 function suite(name, { prints = "", code = 0, count }) {
   const script = `console.log(${JSON.stringify(prints)}); process.exit(${code})`;
@@ -11,11 +12,10 @@ function suite(name, { prints = "", code = 0, count }) {
 }
 
 async function run(...suites) {
-  let output = "";
-  const hasPassed = await runSuites(suites, (text) => (output += text));
+  const results = await runSuites(suites, () => {});
   return {
-    hasPassed,
-    closing: output
+    hasPassed: results.every(({ failure }) => failure === undefined),
+    closing: summary(suites, results, 0)
       .trimEnd()
       .split("\n")
       .at(-1)
@@ -45,6 +45,7 @@ test("the runs of vitest in one suite are added up", async () => {
 test.each([
   { name: "a static check", failing: suite("lint", { code: 1 }) },
   { name: "a crash before any test", failing: suite("unit", { code: 1, count: countVitest }) },
+  { name: "an outdated test name", failing: { ...suite("x", { count: countVitest }), only: "y" } },
   { name: "a missing program", failing: { name: "x", command: () => ["no-such-program"] } },
 ])("$name counts as one failure", async ({ failing }) => {
   expect(await run(failing)).toEqual({
@@ -53,7 +54,7 @@ test.each([
   });
 });
 
-test("a suite can run beside an earlier one, and its output follows in order", async () => {
+test("a suite can run beside an earlier one", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-suites-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "started");
@@ -61,11 +62,12 @@ test("a suite can run beside an earlier one, and its output follows in order", a
   const first = shell("first", `timeout 60 sh -c 'until [ -e ${file} ]; do sleep 0.05; done'`);
   const second = { ...shell("second", `echo early; touch ${file}; exit 1`), startsWith: "first" };
   let output = "";
-  expect(await runSuites([first, second], (text) => (output += text))).toBe(false);
-  expect(output).toMatch(/== first: ok[^]*== second \(2 of 2\): \nearly\n== second: FAILED/);
+  await runSuites([first, second], (text) => (output += text));
+  expect(output).toContain("== first: ok");
+expect(output).toContain("== output of second\nearly\n== second: FAILED");
 });
 
-test("with two checkouts, two suites run at once, and an exclusive suite runs last", async () => {
+test("with two checkouts, two suites run at once, and an exclusive suite runs first", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-suites-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const checkouts = ["a", "b"].map((name) => join(folder, name));
@@ -74,12 +76,12 @@ test("with two checkouts, two suites run at once, and an exclusive suite runs la
   const meet = (other) =>
     `touch started; timeout 60 sh -c 'until [ -e ../${other}/started ]; do sleep 0.05; done'`;
   const suites = [
-    { ...shell("alone", "test -e ../a/ended -a -e ../b/ended"), isExclusive: true },
-    shell("first", `${meet("b")} && touch ended`),
-    shell("second", `${meet("a")} && touch ended; echo reason; exit 1`),
+    { ...shell("alone", "test ! -e ../a/started -a ! -e ../b/started"), isExclusive: true },
+    shell("first", meet("b")),
+    shell("second", `${meet("a")} && echo reason; exit 1`),
   ];
   let output = "";
-  expect(await runSuites(suites, (text) => (output += text), checkouts)).toBe(false);
+  const results = await runSuites(suites, (text) => (output += text), { checkouts });
   expect(output).toContain("== output of second\nreason\n== second: FAILED");
-  expect(output).toMatch(/^alone +ok.*\nfirst +ok.*\nsecond +FAILED/m);
+  expect(summary(suites, results, 0)).toMatch(/^alone +ok.*\nfirst +ok.*\nsecond +FAILED/m);
 });

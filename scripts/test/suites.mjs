@@ -1,6 +1,7 @@
 // The catalogue of test suites. Every test file belongs to a suite, which suites.test.ts checks.
 import { globSync } from "node:fs";
-import { projectDir } from "../setup.mjs";
+import { selectReleases } from "../old-release.mjs";
+import { fail, projectDir } from "../setup.mjs";
 import { countSeeds, countVerdict, countVitest, countCases } from "./counts.mjs";
 import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
 
@@ -9,14 +10,20 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
  * @property {string} name
  * @property {string} summary a description of at most 46 characters
  * @property {"test" | "ci" | "system"} tier which run includes the suite: "test" for `npm test`,
- *   "ci" for CI and `test:system`, "system" for `test:system` only
- * @property {number | null} seconds the duration on two cores, or null if not measured
+ *   "ci" for `.ci/run`, "system" for `release-check`; each run includes the earlier tiers
+ * @property {number} seconds an estimate for two cores, used unless durations.json has the suite
  * @property {() => string[]} command
  * @property {Record<string, string>} [env]
  * @property {string[]} [files] glob patterns of its test files, relative to the project's root
  * @property {string} [startsWith] the name of an earlier suite that mostly waits; both suites run
  *   in parallel
  * @property {boolean} [isExclusive] it overloads the machine, so it runs alone even with `--jobs`
+ * @property {boolean} [isLowPriority] it only computes, and yields the CPU to real clusters
+ * @property {boolean} [isRepetition] it repeats the cases of another suite, more often or on another
+ *   Debian; `release-check` rotates these
+ * @property {string} [partOf] the suite that includes its cases, and replaces it in `release-check`
+ * @property {string} [only] a pattern that selects tests by name; the suite fails if none matches
+ * @property {boolean} [isFiltered] it runs only the files that a change affects
  * @property {boolean} [needsRoot] without root it has no test to run
  * @property {(output: string) => import("./counts.mjs").Counts} [count] absent: it is one check
  */
@@ -28,10 +35,14 @@ const SYSTEM_DIR = "integration-tests/";
  */
 const YEAR_SEED = "950599";
 const SHORT_NOTIFY_RUN = ["--events", "200", "--seconds", "35", "--optional"];
-/** Selects, by name, the tests of node-loss.test.ts that `npm test -- quick` runs. */
+/** The name of the test in node-loss.test.ts that `npm test` runs. */
 const FIRST_FAILOVER = "a crashed node is fenced";
-/** The number of simulation seeds in `npm test`. The suite `more-simulation` runs as many more. */
-const SEEDS = 150;
+/** The last simulation seed of each tier. */
+const SEEDS = { test: 20, ci: 150, system: 300 };
+/** A long dead time keeps a busy machine from getting a healthy node fenced. */
+const ON_LOOPBACK = { QUORATE_TEST_KIND: "loopback", QUORATE_TEST_DEAD_TIME_MS: "3000" };
+/** A first and a later cut of the link, with each of two nodes as the active one. */
+const DISTINCT_SPLITS = { QUORATE_TEST_SPLITS: "4" };
 /** The unit tests that run more seeds or random cases if QUORATE_TEST_ALL_SEEDS is 1. */
 const SEEDED_TESTS = [
   "libs/sim/src/device-sets/device-sets.property.test.ts",
@@ -44,7 +55,8 @@ const SEEDED_TESTS = [
 /** @type {Suite[]} */
 const FAST = [
   check("types", "the type checker, on the source", 7, "npm run --silent typecheck"),
-  check("lint", "lint and format of all code", 10, "npm run --silent lint"),
+  check("lint", "lint of all code", 10, "oxlint --type-aware"),
+  check("format", "the format of all code", 2, "oxfmt --check **/*.{ts,tsx,css} **/*.mjs"),
   check("contracts", "the Protobuf contracts", 1, "buf lint"),
   check("licences", "licences of the dependencies", 1, "node scripts/licences.mjs --check"),
   {
@@ -53,25 +65,46 @@ const FAST = [
     tier: "test",
     seconds: 14,
     files: DOCS_TESTS,
-    command: () => ["vitest", "run", "--project", "docs", "--reporter=dot"],
+    command: () => ["vitest", "run", "--project", "docs"],
+    isExclusive: true,
     count: countVitest,
   },
-  // See libs/fixtures/src/program-file.ts
-  { ...unit([]), env: { QUORATE_TEST_BUNDLED: "1" } },
+  unit("quick"),
   {
-    ...clusters("clusters", "failover, quorum and recovery on loopback", 140, [
-      "node-loss",
-      "quorum",
-    ]),
+    ...clusters("clusters", "a real failover on loopback", 25, ["node-loss"], FIRST_FAILOVER),
     tier: "test",
-    // Use a long dead time, so that a busy machine does not get a healthy node fenced
-    env: { QUORATE_TEST_KIND: "loopback", QUORATE_TEST_DEAD_TIME_MS: "3000" },
+    env: ON_LOOPBACK,
+    partOf: "loopback",
   },
-  { ...simulation(SEEDS), startsWith: "clusters" },
+  { ...simulation("simulation", 1, SEEDS.test), startsWith: "clusters" },
 ];
 
 /** @type {Suite[]} */
 const CI = [
+  unit("slow"),
+  {
+    ...clusters("loopback", "failover, quorum and recovery on loopback", 140, ["node-loss", "quorum"]),
+    env: ON_LOOPBACK,
+  },
+  { ...simulation("ci-simulation", SEEDS.test + 1, SEEDS.ci), startsWith: "loopback" },
+  {
+    ...machines("short-fencing", "fence_ipmilan reboots a hung node", 45, ["fence-agents/fence-agents"], "fence_ipmilan reboots a hung node"),
+    partOf: "fence-agents",
+  },
+  {
+    ...machines("short-two-nodes", "two nodes: a power cut and a cut link", 110, ["systemd/two-nodes/failures"], "node1 loses its power while|a cut link leaves exactly"),
+    env: { QUORATE_TEST_SPLITS: "1" },
+    partOf: "two-nodes",
+  },
+  {
+    ...machines("short-rolling", "a rolling reboot of two machines", 70, ["systemd/rolling/patch"], "2 machines"),
+    partOf: "rolling",
+  },
+  {
+    ...clusters("short-upgrade", "a rolling upgrade from the last release", 120, ["upgrade-events"]),
+    command: () => ["node", "scripts/test-upgrade.mjs", selectReleases([]).at(-1).version],
+    partOf: "upgrade",
+  },
   machines("debian-package", "the Debian package and its page", 190, ["systemd/debian-package"]),
   machines("tutorial", "getting-started.md, word for word", 90, ["systemd/getting-started"]),
   machines("guide", "the npm install guide, word for word", 175, ["systemd/guide"]),
@@ -107,18 +140,16 @@ const SYSTEM = [
     files: SEEDED_TESTS,
     command: () => ["vitest", "run", "--project", "unit", ...SEEDED_TESTS],
     env: { QUORATE_TEST_ALL_SEEDS: "1" },
+    isExclusive: true,
     count: countVitest,
   },
-  {
-    ...simulation(SEEDS, { start: SEEDS + 1 }),
-    name: "more-simulation",
-    summary: `${SEEDS} more seeds of simulated clusters`,
-  },
+  simulation("more-simulation", SEEDS.ci + 1, SEEDS.system),
   {
     name: "matrix",
     summary: "every lasting fault, and 500 pairs",
     seconds: 500,
     command: () => program("libs/sim/run-matrix.ts", "--cells", "--pairs", "500"),
+    isLowPriority: true,
     count: countSeeds,
   },
   clusters("failures", "lost nodes, lost quorum, hung disks", 320, [
@@ -183,6 +214,7 @@ const SYSTEM = [
     ...machines("debian-13", "units, reboots and a witness on Debian 13", 220, [
       "systemd/{power,units,witness}",
     ]),
+    isRepetition: true,
     env: { QUORATE_TEST_DEBIAN: "13" },
   },
   UNITS,
@@ -215,15 +247,25 @@ const SYSTEM = [
     command: () => program("integration-tests/src/twin/main.ts", "--run", "quorate", "--optional"),
     count: countCases,
   },
-  machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
-    "systemd/two-nodes/*",
-  ]),
+  {
+    ...machines("two-nodes", "two nodes: failures, growth and the how-to", 900, ["systemd/two-nodes/*"]),
+    env: DISTINCT_SPLITS,
+  },
+  {
+    ...machines("more-splits", "two nodes: 20 cut links", 450, ["systemd/two-nodes/failures"], "a cut link leaves exactly"),
+    isRepetition: true,
+  },
   machines("drill", "swapped cables and broken standbys, on two and three machines", 900, [
     "systemd/drill",
   ]),
-  machines("fence-races", "two nodes: 80 cut links, with four kinds of device", 1200, [
-    "systemd/fence-races",
-  ]),
+  {
+    ...machines("fence-races", "16 cut links, with four kinds of device", 300, ["systemd/fence-races"]),
+    env: DISTINCT_SPLITS,
+  },
+  {
+    ...machines("more-fence-races", "80 cut links, with four kinds of device", 1200, ["systemd/fence-races"]),
+    isRepetition: true,
+  },
   machines("lasting-faults", "the failure matrix on three machines", 1650, [
     "systemd/lasting-faults/three-nodes",
   ]),
@@ -287,18 +329,15 @@ export const SUITES = [...FAST, ...CI, ...SYSTEM];
 export const GROUPS = {
   ci: CI,
   integration: named("failures", "nodes", "resources", "interfaces", "agents", "containers"),
-  quick: [
-    ...named("types", "lint"),
-    // Leave out the tests of `sim` and `runtime`, which take minutes, and the tests of the
-    // services, which start processes
-    unit(["libs/", "--exclude", "libs/{sim,runtime}/**"]),
-    simulation(40),
-    ...named("clusters").map((suite) => ({
-      ...suite,
-      command: () => [...runOnMachines(["src/node-loss.test.ts"]), "-t", FIRST_FAILOVER],
-    })),
-  ],
+  quick: FAST,
 };
+
+/** Exits if no suite or group has this name. @param {string} word @returns {Suite[]} */
+export function suitesCalled(word) {
+  const suites = Object.hasOwn(GROUPS, word) ? GROUPS[word] : named(word);
+  if (suites.length === 0) fail(`there is no test suite "${word}"; see npm test -- list`);
+  return suites;
+}
 
 /** @param {string[]} names @returns {Suite[]} in the catalogue's order */
 export function named(...names) {
@@ -310,36 +349,46 @@ export function filesOf({ files = [] }) {
   return globSync(files, { cwd: projectDir }).sort();
 }
 
-/** @param {string[]} filters arguments for vitest; none selects all unit tests @returns {Suite} */
-export function unit(filters) {
+/**
+ * @param {"quick" | "slow"} speed see durations.mjs
+ * @param {string[]} [filters] folders and files; none selects all
+ * @returns {Suite}
+ */
+export function unit(speed, filters = []) {
+  const isFiltered = filters.length > 0;
   // A changed package may have no tests, but a full run that finds none must fail
-  const selection = filters.length === 0 ? [] : ["--passWithNoTests", ...filters];
+  const selection = isFiltered ? ["--passWithNoTests", ...filters] : [];
   return {
-    name: "unit",
-    summary: "all unit tests",
+    ...(speed === "quick" ? { name: "unit", seconds: 90 } : { name: "slow-unit", seconds: 450 }),
+    summary: isFiltered ? filters.join(" ") : `the ${speed} unit tests`,
     tier: "test",
-    seconds: 280,
     files: UNIT_TESTS,
     command: () => ["vitest", "run", "--project", "unit*", ...selection],
+    // See libs/fixtures/src/program-file.ts
+    env: { QUORATE_TEST_SPEED: speed, QUORATE_TEST_BUNDLED: isFiltered ? "0" : "1" },
     count: countVitest,
+    isExclusive: true,
+    isFiltered,
   };
 }
 
-/** @param {number} seeds @returns {Suite} */
-function simulation(seeds, { start = 1 } = {}) {
+/** @param {string} name @param {number} first @param {number} last @returns {Suite} */
+function simulation(name, first, last) {
+  const seeds = last - first + 1;
   return {
-    name: "simulation",
-    summary: `${seeds} seeds of simulated clusters`,
+    name,
+    summary: `simulated clusters, seeds ${first} to ${last}`,
     tier: "test",
-    seconds: 80,
-    command: () => program("libs/sim/run.ts", "--seeds", String(seeds), "--start", String(start)),
+    seconds: seeds / 2,
+    command: () => program("libs/sim/run.ts", "--seeds", String(seeds), "--start", String(first)),
     count: countSeeds,
+    isLowPriority: true,
   };
 }
 
 /** A static check. @returns {Suite} */
 function check(name, summary, seconds, line) {
-  return { name, summary, tier: "test", seconds, command: () => line.split(" ") };
+  return { name, summary, tier: "test", seconds, isExclusive: true, command: () => line.split(" ") };
 }
 
 /**
@@ -348,21 +397,22 @@ function check(name, summary, seconds, line) {
  * addresses.
  * @returns {Omit<Suite, "tier">}
  */
-function clusters(name, summary, seconds, stems) {
+function clusters(name, summary, seconds, stems, only) {
   const files = stems.map((stem) => `${SYSTEM_DIR}src/${stem}.test.ts`);
-  const command = () => runOnMachines(filesOf({ files }).map((to) => to.slice(SYSTEM_DIR.length)));
-  return { name, summary, seconds, files, command, count: countVitest };
+  const paths = () => filesOf({ files }).map((path) => path.slice(SYSTEM_DIR.length));
+  const command = () => [...runOnMachines(paths()), ...(only === undefined ? [] : ["-t", only])];
+  return { name, summary, seconds, files, only, command, count: countVitest };
 }
 
 /** Like `clusters`, for tests that need root. @returns {Omit<Suite, "tier">} */
-function machines(name, summary, seconds, stems) {
-  return { ...clusters(name, summary, seconds, stems), needsRoot: true };
+function machines(name, summary, seconds, stems, only) {
+  return { ...clusters(name, summary, seconds, stems, only), needsRoot: true };
 }
 
 /** @param {Omit<Suite, "tier">} suite @returns {Omit<Suite, "tier">} the same on Debian 13 */
 function onDebian13({ name, summary, ...rest }) {
   const env = { QUORATE_TEST_DEBIAN: "13" };
-  return { ...rest, name: `${name}-13`, summary: `${summary} on Debian 13`, env };
+  return { ...rest, name: `${name}-13`, summary: `${summary} on Debian 13`, env, isRepetition: true };
 }
 
 /** @param {string[]} files @returns {string[]} */

@@ -1,8 +1,8 @@
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
 import { projectDir } from "../setup.mjs";
-import { SLOW_TESTS } from "./slow-first-sequencer.mjs";
-import { GROUPS, SUITES, filesOf } from "./suites.mjs";
+import { releaseSuites } from "./release-check.mjs";
+import { GROUPS, SUITES, filesOf, named } from "./suites.mjs";
 
 const NOT_SOURCES = ["**/node_modules", "**/dist", "**/gen"];
 
@@ -19,8 +19,13 @@ test("every pattern of a suite matches a file", () => {
   expect(patterns.filter((pattern) => filesOf({ files: [pattern] }).length === 0)).toEqual([]);
 });
 
-test("every file that is listed as slow exists", () => {
-  expect(filesOf({ files: SLOW_TESTS })).toEqual(SLOW_TESTS.toSorted());
+test.each([0, 1, 2])("a release check runs every file in full: seed %i", (seed) => {
+  const whole = releaseSuites(SUITES, seed).filter(({ only }) => only === undefined);
+  expect(new Set(whole.flatMap(filesOf))).toEqual(new Set(SUITES.flatMap(filesOf)));
+});
+
+test.each(SUITES.filter(({ partOf }) => partOf))("$name is a part of $partOf", (suite) => {
+  expect(named(suite.partOf).flatMap(filesOf)).toEqual(expect.arrayContaining(filesOf(suite)));
 });
 
 test("the step names of version 0.3.0 still select something", () => {

@@ -1,4 +1,4 @@
-// Reads the changed files and the package graph from the checkout, as input for changed.mjs.
+// Reads the changed files and the package graph from the checkout.
 import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, matchesGlob } from "node:path";
@@ -11,6 +11,11 @@ export function changedFiles() {
     ...git("diff", "--name-only", "--no-renames", "-z", "HEAD"),
     ...git("ls-files", "--others", "--exclude-standard", "-z"),
   ];
+}
+
+/** @returns {string} the abbreviated id of the last commit */
+export function headCommit() {
+  return git("rev-parse", "HEAD")[0].slice(0, 10);
 }
 
 /** @returns {import("./changed.mjs").Project} */
@@ -56,6 +61,6 @@ function read(file) {
 function git(...args) {
   const done = spawnSync("git", args, { cwd: projectDir, encoding: "utf8" });
   if (done.status !== 0)
-    fail(`"changed" needs a git checkout: ${done.error?.message ?? done.stderr.trim()}`);
+    fail(`this command needs a git checkout: ${done.error?.message ?? done.stderr.trim()}`);
   return done.stdout.split("\0").filter((file) => file !== "");
 }

@@ -6,6 +6,7 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { buildOnce } from "@quorate/fixtures/build-once";
 import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import { debianCache } from "@quorate/fixtures/minimal-debian";
 import { installation } from "@quorate/fixtures/installation";
@@ -123,7 +124,7 @@ export interface ImageOptions {
 export function makeImages(options: ImageOptions): void {
   const { dir, withNpmPackage, withServers, withDebianPackage, withFaketime } = options;
   mkdirSync(dir);
-  const tarball = withNpmPackage ? (options.tarball ?? packProject(dir)) : "";
+  const tarball = withNpmPackage ? (options.tarball ?? buildOnce("npm pack", dir, packProject)) : "";
   const versions = options.withRpm === true ? [[], ["--version", NEWER_RPM]] : [];
   const rpms = versions.map((version) => makePackage(dir, "--rpm", ...version));
   const made = imagesFor(tarball, withDebianPackage ? makePackage(dir) : "", rpms);
@@ -160,6 +161,10 @@ export function packProject(dir: string, root: string = installation.root): stri
 
 /** Builds a package as `npm run package` does, and returns its path. */
 function makePackage(dir: string, ...args: readonly string[]): string {
+  return buildOnce(`package ${args.join(" ")}`, dir, (target) => buildPackage(target, args));
+}
+
+function buildPackage(dir: string, args: readonly string[]): string {
   const script = join(installation.root, "scripts", "package.mjs");
   const env = withoutNpm(process.env);
   const options = { cwd: installation.root, encoding: "utf8", env } as const;
