@@ -7,7 +7,7 @@ import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/t
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 3, groups: 1, routes: false });
+  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, routes: false });
 });
 afterAll(() => cluster?.close());
 

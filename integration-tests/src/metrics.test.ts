@@ -137,7 +137,7 @@ describe.skipIf(binary === null || exporter === null)("panels have data", () => 
   const pollOptions = { timeout: STEP_TIMEOUT_MS, interval: 200 };
 
   beforeAll(async () => {
-    cluster = await startTestCluster({ nodes: 3, groups: 1, metricsPort: METRICS_PORT });
+    cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, metricsPort: METRICS_PORT });
     const { hostAddress, dir, nodes } = cluster.layout;
     const [port = 0, machinePort = 0] = await freePorts(2, hostAddress);
     const uname = ["--collector.disable-defaults", "--collector.uname"];

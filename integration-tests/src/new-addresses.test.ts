@@ -10,7 +10,7 @@ import {
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 3, groups: 1, secure: true, programs: "services" });
+  cluster = await startTestCluster({ nodes: 3, groups: 1, programs: "services" });
 });
 afterAll(() => cluster?.close());
 

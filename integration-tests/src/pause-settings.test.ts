@@ -13,7 +13,7 @@ const WAIT = { timeout: STEP_TIMEOUT_MS, interval: 200 };
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 3, groups: 1, secure: true, deadTimeMs: 6_000 });
+  cluster = await startTestCluster({ nodes: 3, groups: 1, deadTimeMs: 6_000 });
   await cluster.settled();
 });
 afterAll(() => cluster?.close());

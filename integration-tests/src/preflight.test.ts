@@ -17,7 +17,7 @@ esac
 let cluster: TestCluster;
 beforeAll(async () => {
   // Setting `pause-tolerance` makes the output independent of the platform that runs the test.
-  cluster = await startTestCluster({ nodes: 3, groups: 2, properties: { "pause-tolerance": "0" } });
+  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 2, properties: { "pause-tolerance": "0" } });
 });
 afterAll(() => cluster?.close());
 

@@ -20,7 +20,7 @@ let folder: string;
 const started: ChildProcess[] = [];
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 3, groups: 1, secure: true });
+  cluster = await startTestCluster({ nodes: 3, groups: 1 });
   await cluster.settled();
   folder = join(cluster.layout.dir, "programs");
   mkdirSync(join(folder, "bin"), { recursive: true });

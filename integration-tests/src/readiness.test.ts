@@ -32,7 +32,7 @@ const problems = async () => (await cluster.status("node1")).problems ?? [];
 
 beforeAll(async () => {
   const properties = { "stonith-timeout": "5s" };
-  cluster = await startTestCluster({ nodes: 3, groups: 1, metricsPort: METRICS_PORT, properties });
+  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, metricsPort: METRICS_PORT, properties });
   agent = installScriptedAgent(cluster.layout.dir);
   const db = {
     resource: "db",

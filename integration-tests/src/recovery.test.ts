@@ -24,7 +24,7 @@ const CONFIRMED = "--yes-i-have-checked-that-it-is-off";
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 3, groups: GROUPS.length });
+  cluster = await startTestCluster({ secure: false, nodes: 3, groups: GROUPS.length });
 });
 afterAll(() => cluster?.close());
 afterEach(() => expect(cluster.owners.conflicts()).toEqual([]));

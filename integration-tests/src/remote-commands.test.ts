@@ -172,7 +172,6 @@ beforeAll(async () => {
   cluster = await startTestCluster({
     nodes: 3,
     groups: 1,
-    secure: true,
     sinks: async ({ hostAddress, dir }) => {
       webhook = await startWebhookSink({ address: hostAddress, secret: SECRET });
       const secretFile = join(dir, "webhook.secret");

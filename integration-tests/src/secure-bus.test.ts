@@ -16,7 +16,7 @@ beforeAll(async () => {
   const programs = "services";
   // A long dead time, so that a busy machine does not fail this test by losing a node
   const deadTimeMs = 10_000;
-  cluster = await startTestCluster({ nodes: 3, groups: 1, secure: true, programs, deadTimeMs });
+  cluster = await startTestCluster({ nodes: 3, groups: 1, programs, deadTimeMs });
 });
 afterAll(() => cluster?.close());
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));

@@ -26,7 +26,7 @@ const LIMIT_MS = 3_000;
 let cluster: TestCluster;
 const withNetwork = test.runIf(KIND === "namespaces");
 beforeAll(async () => {
-  if (KIND === "namespaces") cluster = await startTestCluster({ nodes: 3, groups: 1 });
+  if (KIND === "namespaces") cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1 });
 });
 afterAll(() => cluster?.close());
 

@@ -72,7 +72,6 @@ async function benchFiveNodes(cleanups: Cleanups): Promise<void> {
   const cluster = await startTestCluster({
     nodes: 5,
     groups: 4,
-    secure: true,
     logLevel: "info",
     properties: { "pause-tolerance": "10s" },
   });

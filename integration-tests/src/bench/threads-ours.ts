@@ -32,7 +32,7 @@ const values = readToolOptions({
 });
 const nodes = whole("--nodes", values.nodes, 2);
 const seconds = whole("--seconds", values.seconds, 1);
-const cluster = await startTestCluster({ nodes, groups: GROUPS, logLevel: "info", secure: true });
+const cluster = await startTestCluster({ nodes, groups: GROUPS, logLevel: "info" });
 try {
   cluster.owners.stop();
   cluster.events.close();

@@ -28,7 +28,7 @@ const faults: string[] = [];
 
 beforeAll(async () => {
   const properties = { "pause-tolerance": "10s" };
-  cluster = await startTestCluster({ nodes: 5, groups: 3, secure: true, properties });
+  cluster = await startTestCluster({ nodes: 5, groups: 3, properties });
   agent = installScriptedAgent(cluster.layout.dir);
   first = await startConsoleProcess(cluster.machine("node1").place.dir, "127.0.0.1");
   second = await startConsoleProcess(cluster.machine("node5").place.dir, "127.0.0.5");

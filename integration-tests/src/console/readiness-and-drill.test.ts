@@ -26,7 +26,7 @@ let dc: string;
 const faults: string[] = [];
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ nodes: 3, groups: 2, secure: true });
+  cluster = await startTestCluster({ nodes: 3, groups: 2 });
   dc = (await cluster.status()).dc!;
   served = await startConsoleProcess(cluster.machine(dc).place.dir, "127.0.0.1");
   browser = await launchBrowser();

@@ -13,7 +13,7 @@ const GAP_MS_MAX = 1_000;
 describe.runIf(HAS_MACHINES)("a cluster configured in files", { timeout: LIMIT_MS }, () => {
   let cluster: SystemdCluster;
   beforeEach(async () => {
-    cluster = await startSystemdCluster({ machines: 3 });
+    cluster = await startSystemdCluster({ machines: 3, setup: "plain files" });
   }, LIMIT_MS);
   afterEach(() => cluster?.close());
 

@@ -41,7 +41,7 @@ describe.runIf(HAS_MACHINES)("the disk of the event archive", { timeout: LIMIT_M
   }
 
   beforeAll(async () => {
-    cluster = await startSystemdCluster({ machines: 3, programs: "node", secure: true });
+    cluster = await startSystemdCluster({ machines: 3, programs: "node", setup: "secure files" });
     for (const node of NODES) {
       await cluster.machine(node).must(`set -e; systemctl stop ${UNIT}; mv ${STORE} /root/store
         mkdir ${STORE}; mount -t tmpfs -o size=100m none ${STORE}; cp -a /root/store/. ${STORE}

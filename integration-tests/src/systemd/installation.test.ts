@@ -39,7 +39,7 @@ let cluster: SystemdCluster;
 
 describe.runIf(HAS_MACHINES)("installed nodes", { timeout: 4 * UPGRADE_MS }, () => {
   beforeAll(async () => {
-    cluster = await startSystemdCluster({ machines: 3, site: UNITS });
+    cluster = await startSystemdCluster({ machines: 3, site: UNITS, setup: "plain files" });
   }, UPGRADE_MS);
   afterAll(() => cluster?.close());
 

@@ -10,7 +10,7 @@ let cluster: SystemdCluster;
 
 describe.runIf(HAS_MACHINES)("machines under systemd", { timeout: 15 * 60_000 }, () => {
   beforeAll(async () => {
-    cluster = await startSystemdCluster({ machines: 3 });
+    cluster = await startSystemdCluster({ machines: 3, setup: "plain files" });
   }, 15 * 60_000);
   afterAll(() => cluster?.close());
 

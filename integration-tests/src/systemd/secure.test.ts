@@ -10,7 +10,7 @@ const UNIT = "quorate-nats-server";
 describe.runIf(HAS_MACHINES)("a secure cluster under systemd", { timeout: LIMIT_MS }, () => {
   let cluster: SystemdCluster;
   beforeAll(async () => {
-    cluster = await startSystemdCluster({ machines: 3, secure: true });
+    cluster = await startSystemdCluster({ machines: 3, setup: "secure files" });
   }, LIMIT_MS);
   afterAll(() => cluster?.close());
 

@@ -43,7 +43,7 @@ describe.runIf(HAS_MACHINES).each([
 ] as const)("a node with the layout $programs", { timeout: LIMIT_MS }, ({ programs, stops }) => {
   let cluster: SystemdCluster;
   beforeAll(async () => {
-    cluster = await startSystemdCluster({ machines: 3, programs });
+    cluster = await startSystemdCluster({ machines: 3, programs, setup: "plain files" });
   }, LIMIT_MS);
   afterAll(() => cluster?.close());
 

@@ -49,7 +49,7 @@ export interface TestClusterOptions {
    * Quorate's default.
    */
   readonly deadTimeMs?: number;
-  /** If true, all traffic is encrypted, as after `quorate init`. Default: false. */
+  /** If true, all traffic is encrypted, as after `quorate init`. Default: true. */
   readonly secure?: boolean;
   /** The port on which each node serves metrics. Default: none. */
   readonly metricsPort?: number;
@@ -190,7 +190,7 @@ async function bringUp(
       bootstrapNodes: options.bootstrapNodes ?? options.nodes,
       witnesses: options.witnesses ?? [],
       routes: options.routes ?? true,
-      secure: options.secure ?? false,
+      secure: options.secure ?? true,
       ...(deadTimeMs === 0 ? {} : { deadTimeMs }),
       ...(options.metricsPort === undefined ? {} : { metricsPort: options.metricsPort }),
     },

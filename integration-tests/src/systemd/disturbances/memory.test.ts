@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
-import { startDefaultCluster } from "./default-cluster.ts";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { HAS_CONTROLLERS, type SmallMachine, makeSmallMachine } from "./memory-pressure.ts";
 import { moveGroup } from "./find-dc-and-active-node.ts";
 import { LIMIT_MS } from "./shared-cluster.ts";
@@ -29,7 +29,7 @@ describe.runIf(HAS_MACHINES && HAS_CONTROLLERS)("memory pressure", { timeout: LI
   let small: SmallMachine | undefined;
 
   beforeAll(async () => {
-    cluster = await startDefaultCluster();
+    cluster = await startSystemdCluster();
     small = await makeSmallMachine(cluster.machine(NODE), cluster.dir);
     await cluster.machine(NODE).must("systemctl start quorate.target");
     await cluster.settled();

@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeEach } from "vitest";
 import { saveLogs } from "../machines/logs.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
-import { type DefaultClusterOptions, startDefaultCluster } from "./default-cluster.ts";
+import { type InitOptions, startSystemdCluster } from "../machines/cluster.ts";
 
 /** The timeout for one test, and for building the cluster, on a busy machine. */
 export const LIMIT_MS = 10 * 60_000;
@@ -15,14 +15,14 @@ const RECOVERY_MS = 30_000;
  * tests. After a failed test, the logs are saved in the temporary directory. If the failed test
  * broke the cluster, the next test gets a new cluster.
  */
-export function shareCluster(options: DefaultClusterOptions = {}): () => ObservedCluster {
+export function shareCluster(options: InitOptions = {}): () => ObservedCluster {
   let cluster: ObservedCluster | null = null;
   const close = async (): Promise<void> => {
     await cluster?.close();
     cluster = null;
   };
   beforeEach(async () => {
-    cluster ??= await startDefaultCluster(options);
+    cluster ??= await startSystemdCluster(options);
   }, LIMIT_MS);
   afterEach(async ({ task }) => {
     if (cluster === null || task.result?.state !== "fail") return;

@@ -7,9 +7,10 @@ import { type Workstation, makeWorkstation } from "../../databases/client-machin
 import { LIMIT_MS, ROWS, WAIT } from "../../databases/failover.ts";
 import { saveLogs } from "../machines/logs.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { drawCommands } from "./draw-commands.ts";
-import { configureSite, startEmptyCluster } from "./postgresql-site.ts";
+import { configureSite } from "./postgresql-site.ts";
 
 const SEED = Number(process.env["QUORATE_TEST_SEED"] ?? 1);
 const COMMANDS = 200;
@@ -26,7 +27,7 @@ let workstation: Workstation;
 
 describe.runIf(HAS_MACHINES)("PostgreSQL with a dependent group", { timeout: 2 * LIMIT_MS }, () => {
   beforeAll(async () => {
-    cluster = await startEmptyCluster();
+    cluster = await startSystemdCluster({ servers: true, dataDisks: false, commands: [] });
     workstation = makeWorkstation(cluster.dir);
     await configureSite(cluster);
   }, LIMIT_MS);

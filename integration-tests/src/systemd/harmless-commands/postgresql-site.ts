@@ -1,10 +1,5 @@
-/**
- * Three nodes as `quorate init` and `quorate join` leave them, with the PostgreSQL recipe and a
- * group that depends on the primary.
- */
+/** The PostgreSQL recipe, and a group that depends on the primary. */
 import { followSection } from "../../databases/guide.ts";
-import { bootCluster } from "../machines/boot-cluster.ts";
-import { TEST_ADDRESS } from "../machines/network.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 
 const DEPENDENT_GROUP = `
@@ -18,18 +13,6 @@ order web-after-primary Mandatory: postgresql-ha:promote web:start
 order web-after-address Mandatory: postgresql-address web
 monitor power 60s
 `;
-
-/** Resolves when the cluster runs, with only its fence device. */
-export function startEmptyCluster(): Promise<ObservedCluster> {
-  return bootCluster({ machines: 3, servers: true }, async ({ machines }) => {
-    const [first, ...others] = machines.values();
-    const output = await first!.must("quorate init --cluster shop");
-    const [join] = /quorate join \S+ --token \S+/.exec(output) ?? [];
-    if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
-    for (const machine of others) await machine.must(join);
-    await first!.must(`quorate fence create power fence_test_power ip=${TEST_ADDRESS}`);
-  });
-}
 
 export async function configureSite(cluster: ObservedCluster): Promise<void> {
   await followSection("PostgreSQL", cluster.machines);

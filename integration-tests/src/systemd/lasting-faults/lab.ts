@@ -3,7 +3,8 @@ import { DEFAULT_SETTINGS, type Settings } from "@quorate/sim";
 import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { until } from "../../testbed/until.ts";
-import { startDefaultCluster } from "../disturbances/default-cluster.ts";
+import { startSystemdCluster } from "../machines/cluster.ts";
+import { webGroup } from "../machines/init-and-join.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { type Bmc, startBmc } from "./bmc.ts";
@@ -29,7 +30,7 @@ export async function startLab(machines: number): Promise<Lab> {
   const cleanups: Cleanups = [];
   const close = (): Promise<void> => runCleanups(cleanups);
   try {
-    const cluster = await startDefaultCluster({ machines, serverOperations: SERVER_OPERATIONS });
+    const cluster = await startSystemdCluster({ machines, commands: webGroup(SERVER_OPERATIONS) });
     cleanups.push(() => cluster.close());
     const pager = await startWebhookSink({ address: TEST_ADDRESS });
     cleanups.push(() => pager.close());

@@ -1,22 +1,33 @@
 /**
- * A cluster on Debian machines, set up as in docs/operations.md. Its resources are an IP address, a
- * disk and a web server.
+ * Starts a cluster on Debian machines. By default it is what `quorate init` and `quorate join`
+ * install: encrypted, in separate services, with default settings.
  */
-import { bootCluster } from "./boot-cluster.ts";
+import { initAndJoin, webGroup } from "./init-and-join.ts";
+import type { SystemdMachine } from "./machine.ts";
 import { SITE, clusterFiles, secureFiles } from "./node-config-files.ts";
-import type { ObservedCluster } from "./observed-cluster.ts";
-import type { SystemdMachinesOptions } from "./systemd-machines.ts";
+import { type ObservedCluster, observe } from "./observed-cluster.ts";
+import { type SystemdMachinesOptions, makeSystemdMachines } from "./systemd-machines.ts";
 
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];
 const BUS = ["nats-server", "leave"];
 
-export interface SystemdClusterOptions extends SystemdMachinesOptions {
+/** By default there are three machines, each with a data disk that can be stalled. */
+export interface InitOptions extends Partial<SystemdMachinesOptions> {
+  /** The number of machines that form the cluster. The others only boot. Default: all. */
+  readonly members?: number;
+  /** The commands that create the resources. Default: `webGroup()`. */
+  readonly commands?: readonly string[];
+  /** Runs on each machine after its first boot, before Quorate is set up. */
+  readonly prepare?: (machine: SystemdMachine) => Promise<void>;
+}
+
+/** The layouts in which an administrator writes each node's files. */
+export interface FileOptions extends SystemdMachinesOptions {
+  readonly setup: "plain files" | "secure files";
   /** The value "node" runs all services in one process. Default: five separate processes. */
   readonly programs?: "services" | "node";
   /** The resources and properties in crmsh's syntax. Default: the constant `SITE`. */
   readonly site?: string;
-  /** If true, the cluster has `secure: true`. Default: false. */
-  readonly secure?: boolean;
 }
 
 export interface SystemdCluster extends ObservedCluster {
@@ -27,18 +38,43 @@ export interface SystemdCluster extends ObservedCluster {
   setUp(node: string): Promise<void>;
 }
 
-/** Configures the nodes by writing their files. Resolves when all resources run. */
-export async function startSystemdCluster(options: SystemdClusterOptions): Promise<SystemdCluster> {
-  const writeFiles = (options.secure === true ? secureFiles : clusterFiles)(options.site ?? SITE);
+/** Resolves when all resources run. Removes the machines on an error. */
+export function startSystemdCluster(options: FileOptions): Promise<SystemdCluster>;
+export function startSystemdCluster(options?: InitOptions): Promise<ObservedCluster>;
+export async function startSystemdCluster(
+  options: InitOptions | FileOptions = {},
+): Promise<ObservedCluster> {
+  const hardware = "setup" in options ? options : { machines: 3, dataDisks: true, ...options };
+  const cluster = observe(await makeSystemdMachines(hardware));
+  try {
+    await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
+    return await ("setup" in options ? setUpByFiles(cluster, options) : setUpByInit(cluster, options));
+  } catch (error) {
+    await cluster.close();
+    throw error;
+  }
+}
+
+async function setUpByInit(cluster: ObservedCluster, options: InitOptions): Promise<ObservedCluster> {
+  const members = [...cluster.machines.keys()].slice(0, options.members);
+  for (const machine of cluster.machines.values()) await options.prepare?.(machine);
+  await initAndJoin(members.map((name) => cluster.machine(name)));
+  for (const command of options.commands ?? webGroup()) await cluster.machine("node1").must(command);
+  await cluster.settled(undefined, members);
+  return cluster;
+}
+
+async function setUpByFiles(cluster: ObservedCluster, options: FileOptions): Promise<SystemdCluster> {
+  const { setup, site = SITE } = options;
+  const writeFiles = setup === "secure files" ? secureFiles(site) : clusterFiles(site);
   const programs = options.programs === "node" ? ["node"] : SERVICES;
   const names = [...BUS, ...programs].map((name) => `quorate-${name}`);
   const units = ["quorate.target", ...names].join(" ");
-  const setUp = async (cluster: ObservedCluster, node: string): Promise<void> => {
+  const setUp = async (node: string): Promise<void> => {
     await writeFiles(cluster.machine(node), [...cluster.machines.values()]);
     await cluster.machine(node).must(`systemctl enable --now --no-block ${units}`);
   };
-  const cluster = await bootCluster(options, async (booted) => {
-    await Promise.all([...booted.machines.keys()].map((node) => setUp(booted, node)));
-  });
-  return { ...cluster, setUp: (node) => setUp(cluster, node) };
+  await Promise.all([...cluster.machines.keys()].map(setUp));
+  await cluster.settled();
+  return { ...cluster, setUp };
 }

@@ -4,7 +4,7 @@
  */
 import type { NodeReadiness, Readiness } from "@quorate/client";
 import { expect } from "vitest";
-import { startDefaultCluster } from "../disturbances/default-cluster.ts";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 
 export const WAIT = { timeout: 180_000, interval: 500 };
@@ -59,7 +59,7 @@ export interface Site {
 }
 
 export async function startSite(machines: number): Promise<Site> {
-  const cluster = await startDefaultCluster({
+  const cluster = await startSystemdCluster({
     machines,
     prepare: async (machine) => void (await machine.must(PREPARE)),
   });

@@ -67,7 +67,7 @@ export interface WatchedSite {
 
 export async function startWatchedSite(): Promise<WatchedSite> {
   const options = { machines: 3, servers: true, programs: "node", site: SITE } as const;
-  const cluster = await startSystemdCluster(options);
+  const cluster = await startSystemdCluster({ ...options, setup: "plain files" });
   const here = cluster.machine("node1");
   const waitFor = async (what: string, isSo: () => Promise<boolean>): Promise<void> => {
     await until(what, isSo, { timeoutMs: WAIT.timeout });
