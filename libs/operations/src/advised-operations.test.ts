@@ -1,8 +1,15 @@
-import { type AdvisedOperation, type XmlElement, parseCib } from "@quorate/cib";
-import { type ChangeMode, changeConfiguration, withAdvisedOperations } from "@quorate/operations";
+import {
+  type AdvisedOperation,
+  type XmlElement,
+  child,
+  findById,
+  parseCib,
+  parseXml,
+} from "@quorate/cib";
 import { expect, test } from "vitest";
-import { printConfiguration } from "./print/print-configuration.ts";
-import { readStatements } from "./read/read-statements.ts";
+import { withAdvisedOperations } from "./advised-operations.ts";
+import { changeConfiguration } from "./change-configuration.ts";
+import type { ChangeMode } from "./statement.ts";
 
 const action = (name: string, timeoutS: number, more = {}): AdvisedOperation => ({
   name,
@@ -30,52 +37,66 @@ function cib(resources = "", defaults = ""): XmlElement {
 }
 
 function applied(before: XmlElement, text: string, mode: ChangeMode = "create"): XmlElement {
-  const changed = changeConfiguration(before, readStatements(text).statements, mode);
+  const statement = { kind: "define", element: parseXml(text).value, word: { text, place: null } };
+  const changed = changeConfiguration(before, [statement], mode);
   if (!changed.ok) throw new Error(changed.error.issues.map(({ message }) => message).join("\n"));
   return withAdvisedOperations(before, changed.value, () => ADVICE);
 }
 
-const operations = (root: XmlElement): string[] =>
-  printConfiguration(root, ["web"])
-    .text.split(/\s*\\?\n\s*/)
-    .filter((line) => line.startsWith("op "))
-    .map((line) => line.slice(3));
+const nginx = (id: string, content = ""): string =>
+  `<primitive id="${id}" class="ocf" provider="heartbeat" type="nginx">${content}</primitive>`;
+const onPort = (port: number): string =>
+  nginx("web", `<instance_attributes><nvpair name="port" value="${port}"/></instance_attributes>`);
+
+/** The operations of `web`, without their ids and intervals of zero. */
+function operations(root: XmlElement): string[] {
+  return (child(findById(root, "web"), "operations")?.children ?? []).map(({ attributes }) => {
+    const pairs = Object.entries(attributes).map((pair) => pair.join("="));
+    const shown = pairs.filter((pair) => !/^(id=|name=|interval=0s?$)/.test(pair));
+    return [attributes.name, ...shown.toSorted()].join(" ");
+  });
+}
 
 const ALL = ["monitor interval=10s timeout=30s", "start timeout=60s", "stop timeout=40s"];
 
 test.each([
   { text: "", want: ALL },
   {
-    text: "op monitor interval=5s timeout=7s op stop timeout=99",
+    text: `<op name="monitor" interval="5s" timeout="7s"/><op name="stop" interval="0" timeout="99"/>`,
     want: ["monitor interval=5s timeout=7s", "start timeout=60s", "stop timeout=99"],
   },
-  { text: "op monitor interval=5s", want: ["monitor interval=5s timeout=30s", ...ALL.slice(1)] },
+  {
+    text: `<op name="monitor" interval="5s"/>`,
+    want: ["monitor interval=5s timeout=30s", ...ALL.slice(1)],
+  },
 ])(
   "a new resource gets the advised operations that its definition omits: $text",
   ({ text, want }) => {
-    expect(operations(applied(cib(), `primitive web nginx ${text}`)).toSorted()).toEqual(want);
+    expect(
+      operations(
+        applied(cib(), nginx("web", text && `<operations>${text}</operations>`)),
+      ).toSorted(),
+    ).toEqual(want);
   },
 );
 
 test("a longer timeout in op_defaults replaces the agent's advice", () => {
   const defaults = `<op_defaults><meta_attributes id="d"><nvpair id="t" name="timeout" value="10min"/></meta_attributes></op_defaults>`;
-  expect(operations(applied(cib("", defaults), "primitive web nginx"))).toEqual([
-    "monitor interval=10s",
-  ]);
+  expect(operations(applied(cib("", defaults), nginx("web")))).toEqual(["monitor interval=10s"]);
 });
 
 test.each(["update", "replace"] as const)(
   "applying the same text again changes nothing: %s",
   (mode) => {
-    const text = "primitive web nginx params port=1";
+    const text = onPort(1);
     const first = applied(cib(), text, mode);
     expect(applied(first, text, mode)).toEqual(first);
-    expect(operations(applied(first, "primitive web nginx params port=2", mode))).toHaveLength(3);
+    expect(operations(applied(first, onPort(2), mode))).toHaveLength(3);
   },
 );
 
 test("an existing resource gets no advised operations, even if it is redefined", () => {
   const old = cib(`<primitive id="web" class="ocf" provider="heartbeat" type="nginx"/>`);
-  expect(operations(applied(old, "primitive other nginx"))).toEqual([]);
-  expect(operations(applied(old, "primitive web nginx params port=2", "update"))).toEqual([]);
+  expect(operations(applied(old, nginx("other")))).toEqual([]);
+  expect(operations(applied(old, onPort(2), "update"))).toEqual([]);
 });
