@@ -1,13 +1,15 @@
 /** The two sets of regression cases in the conformance kit. */
 // oxlint-disable-next-line no-restricted-imports -- this test tool must run tar
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, readdirSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { ExpectedCase } from "./compare.ts";
 import { CONTRADICTED_CASES } from "./contradicted-cases.ts";
 
-/** The kit's default place, beside the checkout. */
-export const KIT: string = join(import.meta.dirname, "../../../../shared/conformance");
+/** Where `npm run compare -- fetch-cases` puts the set of Pacemaker 3. */
+export const FETCHED_KIT: string = join(import.meta.dirname, "../../../.cache/conformance");
+/** An optional kit beside the checkout, which may have both sets. */
+const OUTER_KIT = join(import.meta.dirname, "../../../../shared/conformance");
 
 export interface CaseSet {
   /** The version of Pacemaker that made the expected decisions. */
@@ -19,12 +21,24 @@ export interface CaseSet {
   readonly contradicted: readonly string[];
 }
 
+export const PACEMAKER_3: CaseSet = {
+  version: "3.0.0",
+  folder: "pacemaker-3",
+  isOfPacemaker3: true,
+  contradicted: [],
+};
 export const CASE_SETS: readonly CaseSet[] = [
-  { version: "3.0.0", folder: "pacemaker-3", isOfPacemaker3: true, contradicted: [] },
+  PACEMAKER_3,
   { version: "2.1.5", folder: ".", isOfPacemaker3: false, contradicted: CONTRADICTED_CASES },
 ];
 
 const UNPACK_TIMEOUT_MS = 120_000;
+
+/** Returns the kit that has the set, or null. Without `named`, the default places are tried. */
+export function findKit({ folder }: CaseSet, named?: string): string | null {
+  const kits = named === undefined ? [FETCHED_KIT, OUTER_KIT] : [named];
+  return kits.find((kit) => existsSync(join(kit, folder, "xml.tar.xz"))) ?? null;
+}
 
 /** Unpacks a set into the folder of `work` that is named after its version, and returns it. */
 export function unpack(kit: string, { version, folder }: CaseSet, work: string): string {

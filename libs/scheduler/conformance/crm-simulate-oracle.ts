@@ -26,9 +26,9 @@ export function oracleIsInstalled(): boolean {
   return whyNoPacemaker() === null;
 }
 
-/** Runs crm_simulate on the CIB, which must have an `execution-date`. */
-export async function askOracle(cibXml: string): Promise<OracleAnswer | null> {
-  const { output: text, graph, cibAfter } = await simulate(cibXml);
+/** Runs crm_simulate on the CIB, which must have an `execution-date` unless `date` is given. */
+export async function askOracle(cibXml: string, date?: string): Promise<OracleAnswer | null> {
+  const { output: text, graph, cibAfter } = await simulate(cibXml, date);
   // Strip the errors: they contain text nodes, which the CIB parser does not accept.
   const output = parse(text.replace(ERRORS, "")),
     graphRoot = parse(graph);

@@ -42,19 +42,25 @@ export function whyNoPacemaker(): string | null {
 }
 
 /** Simulates the CIB's transition. Calls must not overlap. Throws if there is no Pacemaker 3. */
-export async function simulate(cibXml: string): Promise<Simulated> {
+export async function simulate(cibXml: string, date = ""): Promise<Simulated> {
   const cache = process.env["QUORATE_PACEMAKER_CACHE"];
   const folder =
     cache === undefined
       ? mkdtempSync(join(tmpdir(), "quorate-oracle-"))
-      : join(cache, createHash("sha256").update(cibXml).digest("hex").slice(0, 32));
+      : join(
+          cache,
+          createHash("sha256")
+            .update(cibXml + date)
+            .digest("hex")
+            .slice(0, 32),
+        );
   const read = (name: string): string =>
     existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8") : "";
   try {
     if (!existsSync(join(folder, "done"))) {
       mkdirSync(folder, { recursive: true });
       writeFileSync(join(folder, "cib.xml"), cibXml);
-      await runIn(folder);
+      await runIn(folder, date);
     }
     return { output: read("output.xml"), graph: read("graph.xml"), cibAfter: read("after.xml") };
   } finally {
@@ -64,15 +70,20 @@ export async function simulate(cibXml: string): Promise<Simulated> {
 
 let shell: { readonly ask: (line: string) => Promise<string | undefined> } | null = null;
 
-async function runIn(folder: string): Promise<void> {
+async function runIn(folder: string, date: string): Promise<void> {
   shell ??= startShell();
   // Ignore other exit codes: an incomplete graph gives one too, but the output is valid.
   const answer = await shell.ask(
-    `cd '${folder.replaceAll("'", "'\\''")}' && { LC_ALL=C TZ=UTC CIB_shadow_dir=. ` +
+    `cd ${quoted(folder)} && { LC_ALL=C TZ=UTC CIB_shadow_dir=. ` +
       `timeout ${TIMEOUT_S} crm_simulate -x cib.xml -S --output-as=xml -G graph.xml -O after.xml ` +
+      (date === "" ? "" : `-t ${quoted(date)} `) +
       "</dev/null >output.xml 2>errors.txt; [ $? != 124 ] && : >done; }; echo $?",
   );
   if (answer !== "0") throw new Error(`crm_simulate timed out, or cannot use ${folder}`);
+}
+
+function quoted(word: string): string {
+  return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 function startShell(): NonNullable<typeof shell> {

@@ -1,17 +1,17 @@
 /**
  * Runs the scheduler on the conformance kit and counts the cases that match Pacemaker.
  *
- * npm run --silent conformance -- [--kit DIR] [--set 3.0.0|2.1.5] [--out DIR] [--tier N]
+ * npm run compare -- conformance [--kit DIR] [--set 3.0.0|2.1.5] [--out DIR] [--tier N]
  * [--case ID] [--verbose]
  *
  * `--out` receives a folder for each set, with one JSON file per case, for the kit's compare.py.
  * Exits with 0 if exactly the cases in contradicted-cases.ts differ.
  */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { CASE_SETS, KIT, casesIn, unpack } from "./case-sets.ts";
+import { CASE_SETS, casesIn, findKit, unpack } from "./case-sets.ts";
 import type { CaseSet } from "./case-sets.ts";
 import { compareCase, differences, LEVELS } from "./compare.ts";
 import type { ExpectedCase } from "./compare.ts";
@@ -25,15 +25,12 @@ const values = readToolOptions({
   case: { type: "string" },
   verbose: { type: "boolean", default: false },
 });
-const kit = values.kit ?? KIT;
 const onlyTier = values.tier === undefined ? null : whole("--tier", values.tier, 1);
 const sets = CASE_SETS.filter(({ version }) => (values.set ?? version) === version);
 if (sets.length === 0)
   usage(`--set must be ${CASE_SETS.map(({ version }) => version).join(" or ")}`);
-for (const { folder } of sets) {
-  if (!existsSync(join(kit, folder, "xml.tar.xz")))
-    usage(`no xml.tar.xz in ${join(kit, folder)}; name the conformance kit with --kit DIR`);
-}
+if (sets.every((set) => findKit(set, values.kit) === null))
+  usage("found no cases; get those of 3.0.0 with `npm run compare -- fetch-cases`, or use --kit");
 
 const work = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
 const total = { cases: 0, unexpected: 0 };
@@ -42,10 +39,15 @@ try {
 } finally {
   rmSync(work, { recursive: true, force: true });
 }
-if (total.cases === 0) usage(`no matching case in ${kit}`);
+if (total.cases === 0) usage("no case matches");
 process.exitCode = total.unexpected > 0 ? 1 : 0;
 
 function runSet(set: CaseSet): void {
+  const kit = findKit(set, values.kit);
+  if (kit === null) {
+    console.log(`Pacemaker ${set.version}: skipped, because no kit has its cases`);
+    return;
+  }
   const count = { cases: 0, passed: 0, contradicted: 0 };
   for (const { expected, xml } of casesIn(unpack(kit, set, work))) {
     const { id, tier } = expected;

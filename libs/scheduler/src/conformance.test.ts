@@ -1,26 +1,31 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseCib, parseXml } from "@quorate/cib";
 import { Prng } from "@quorate/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { compareCase, LEVELS } from "../conformance/compare.ts";
-import { CASE_SETS, KIT, casesIn, unpack } from "../conformance/case-sets.ts";
+import { CASE_SETS, casesIn, findKit, unpack } from "../conformance/case-sets.ts";
 import { decideCase } from "../conformance/run-one-case.ts";
 import { rearrange, writeLoosely } from "../conformance/shuffle-cib.ts";
 import { schedule } from "./schedule.ts";
 
-describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
+const FOUND = CASE_SETS.filter((set) => findKit(set) !== null);
+
+// Skipped without the cases (for 3.0.0: npm run compare -- fetch-cases)
+describe.runIf(FOUND.length > 0)("conformance kit", () => {
   let work = "";
   beforeAll(() => {
     work = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
-    for (const set of CASE_SETS) unpack(KIT, set, work);
+    for (const set of FOUND) unpack(findKit(set), set, work);
   });
   afterAll(() => rmSync(work, { recursive: true, force: true }));
 
-  test.each(CASE_SETS)(
+  test.for(CASE_SETS)(
     "every case of Pacemaker $version matches, unless a newer version contradicts it",
-    ({ version, isOfPacemaker3, contradicted }) => {
+    (set, { skip }) => {
+      skip(!FOUND.includes(set));
+      const { version, isOfPacemaker3, contradicted } = set;
       const failed: string[] = [];
       for (const { expected, xml } of casesIn(join(work, version))) {
         const same = compareCase(expected, decideCase(xml, { now: expected.now, isOfPacemaker3 }));
@@ -28,7 +33,6 @@ describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
       }
       expect(failed.toSorted()).toEqual(contradicted);
     },
-    120_000,
   );
 
   test("shuffling unordered elements and varying the XML syntax changes no decision", () => {
@@ -36,7 +40,7 @@ describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
       const loaded = parseCib(text);
       return loaded.ok ? JSON.stringify(schedule(loaded.value.cib, 1_700_000_000_000)) : "refused";
     };
-    const folder = join(work, "2.1.5", "xml");
+    const folder = join(work, FOUND.at(-1).version, "xml");
     const files = readdirSync(folder).filter((_, at) => at % 4 === 0);
     const differing = files.filter((file, seed) => {
       const text = readFileSync(join(folder, file), "utf8"),

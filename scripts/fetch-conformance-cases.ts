@@ -1,0 +1,107 @@
+/**
+ * Makes the conformance cases of Pacemaker 3 in `.cache/`, without root. The inputs are from Debian
+ * 13's source package, and the expected decisions from its `crm_simulate`. The inputs are under the
+ * GPL, and must not be committed.
+ */
+import { execFileSync } from "node:child_process";
+import {
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { downloadDebianSource, unpackDebianPackage } from "@quorate/fixtures/debian-package";
+import { FETCHED_KIT, PACEMAKER_3 } from "../libs/scheduler/conformance/case-sets.ts";
+import { askOracle } from "../libs/scheduler/conformance/crm-simulate-oracle.ts";
+import { readToolOptions } from "./parse-dev-script-options.ts";
+
+const SUITE = "trixie";
+/** The time of a case that has none of its own. */
+const DEFAULT_DATE = "2026-01-01 00:00:00Z";
+const TAR_TIMEOUT_MS = 600_000;
+
+readToolOptions({});
+mkdirSync(FETCHED_KIT, { recursive: true });
+const work = mkdtempSync(join(FETCHED_KIT, "unfinished-"));
+try {
+  console.log("Downloading Pacemaker's source and crm_simulate from Debian 13 ...");
+  const dates = await fetchInputs();
+  await provideCrmSimulate();
+  const count = await decideAll(dates);
+  pack();
+  console.log(`${count} cases are ready. To run them: npm run compare -- conformance`);
+} catch (error) {
+  console.error(
+    `Cannot fetch the cases: ${error instanceof Error ? error.message : String(error)}`,
+  );
+  console.error("This needs apt, xz and access to Debian's archive.");
+  process.exitCode = 1;
+} finally {
+  rmSync(work, { recursive: true, force: true });
+}
+
+/** Unpacks the CIBs, and returns the dates that Pacemaker's test driver gives to some cases. */
+async function fetchInputs(): Promise<ReadonlyMap<string, string>> {
+  await downloadDebianSource("pacemaker", { suite: SUITE, dir: work });
+  const archive = find(`pacemaker_${PACEMAKER_3.version}.orig.tar.{gz,xz}`);
+  const members = ["*/cts/scheduler/xml", "*/cts/cts-scheduler.in"];
+  tar("-xf", archive, "--strip-components=2", "--wildcards", ...members);
+  const driver = readFileSync(join(work, "cts-scheduler.in"), "utf8");
+  const dated = driver.matchAll(/"([\w-]+)",\s*"[^"]*",\s*(?:args=)?\[\s*"-t",\s*"([^"]+)"/g);
+  return new Map([...dated].map(([, id = "", date = ""]) => [id, date]));
+}
+
+/** Puts `crm_simulate` into PATH. It runs with Debian 13's loader and libraries on any release. */
+async function provideCrmSimulate(): Promise<void> {
+  const root = join(work, "debian");
+  await unpackDebianPackage("pacemaker-cli-utils", root, { suite: SUITE, withDependencies: true });
+  const loader = find("debian/usr/lib/*/ld-linux*");
+  const script = `#!/bin/sh
+export PCMK_schema_directory="${root}/usr/share/pacemaker"
+exec "${loader}" --library-path "${dirname(loader)}" "${root}/usr/sbin/crm_simulate" "$@"
+`;
+  writeFileSync(join(work, "crm_simulate"), script, { mode: 0o755 });
+  process.env["PATH"] = `${work}:${process.env["PATH"] ?? ""}`;
+  delete process.env["QUORATE_PACEMAKER_SHELL"];
+}
+
+/** Writes the expected decisions, and returns their number. */
+async function decideAll(dates: ReadonlyMap<string, string>): Promise<number> {
+  const files = globSync("scheduler/xml/*.xml", { cwd: work });
+  console.log(`Running crm_simulate on ${files.length} CIBs ...`);
+  mkdirSync(join(work, "expected"));
+  for (const file of files) {
+    const id = basename(file, ".xml");
+    const xml = readFileSync(join(work, file), "utf8");
+    const epoch = /<cib\b[^>]*\sexecution-date="(\d+)"/.exec(xml)?.[1];
+    const date = dates.get(id) ?? (epoch === undefined ? DEFAULT_DATE : undefined);
+    const answer = await askOracle(xml, date);
+    if (answer === null) throw new Error(`crm_simulate gave no decision for ${id}`);
+    const expected = { ...answer.decision, id, now: date ?? `@${epoch}` };
+    writeFileSync(join(work, "expected", `${id}.json`), JSON.stringify(expected));
+  }
+  return files.length;
+}
+
+function pack(): void {
+  mkdirSync(join(work, "set"));
+  tar("-I", "xz -1", "-cf", "set/xml.tar.xz", "-C", "scheduler", "xml");
+  tar("-I", "xz -1", "-cf", "set/expected.tar.xz", "expected");
+  const target = join(FETCHED_KIT, PACEMAKER_3.folder);
+  rmSync(target, { recursive: true, force: true });
+  renameSync(join(work, "set"), target);
+}
+
+function find(pattern: string): string {
+  const [file] = globSync(pattern, { cwd: work });
+  if (file === undefined) throw new Error(`Debian's packages contain no ${pattern}`);
+  return join(work, file);
+}
+
+function tar(...args: readonly string[]): void {
+  execFileSync("tar", args, { cwd: work, timeout: TAR_TIMEOUT_MS });
+}
