@@ -37,6 +37,7 @@ test("a PVFS2 server that is frozen with SIGSTOP is replaced", async () => {
   expect(serversOf(cluster).map(({ pid }) => pid)).not.toContain(before!.pid);
 });
 
+// Skipped without root and private namespaces
 describe.runIf(KIND === "namespaces")("a SAN disk", () => {
   let device: string;
   beforeAll(() => {

@@ -131,6 +131,7 @@ const AS_NOBODY = `
   process.exit(0);
 `;
 
+// Skipped without root
 test.runIf(process.getuid?.() === 0)("access control lists are enforced", async () => {
   await create("acls", `<acl_target id="nobody"><role id="observer"/></acl_target>`);
   await create("crm_config", option("enable-acl", "true"));

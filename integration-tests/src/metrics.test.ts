@@ -133,11 +133,17 @@ async function valueOf(title: string): Promise<number> {
   return Number(sample?.value[1]);
 }
 
+// Skipped without programs from Debian's archive
 describe.skipIf(binary === null || exporter === null)("panels have data", () => {
   const pollOptions = { timeout: STEP_TIMEOUT_MS, interval: 200 };
 
   beforeAll(async () => {
-    cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, metricsPort: METRICS_PORT });
+    cluster = await startTestCluster({
+      secure: false,
+      nodes: 3,
+      groups: 1,
+      metricsPort: METRICS_PORT,
+    });
     const { hostAddress, dir, nodes } = cluster.layout;
     const [port = 0, machinePort = 0] = await freePorts(2, hostAddress);
     const uname = ["--collector.disable-defaults", "--collector.uname"];

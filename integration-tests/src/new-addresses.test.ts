@@ -72,6 +72,7 @@ const onMachine = async (node: string, script: string): Promise<void> => {
   expect(done, done.stderr).toMatchObject({ code: 0 });
 };
 
+// Skipped without root and private namespaces
 test.skipIf(KIND !== "namespaces")(
   "a node with one link needs the new address before the old one is removed",
   async () => {

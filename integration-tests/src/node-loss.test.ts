@@ -181,6 +181,7 @@ test("a fenced node that is switched on again rejoins; its group stays where it 
   expect(cluster.events.find({ type: "resource.stopped", after: mark })).toEqual([]);
 });
 
+// Skipped without root and private namespaces
 test.runIf(KIND === "namespaces")(
   "a node that is cut off is fenced before its group starts elsewhere, and rejoins when it is switched on",
   async () => {

@@ -7,7 +7,7 @@ import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/t
 let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await startTestCluster({
- secure: false,
+    secure: false,
     nodes: 4,
     bootstrapNodes: 3,
     groups: 2,

@@ -112,6 +112,7 @@ test("a hang in a child process is named in the alert, the log, why and status",
   );
 });
 
+// Skipped without root and FUSE
 test.runIf(KIND === "namespaces" && existsSync("/dev/fuse"))(
   "so is a hang on a dead FUSE mount",
   async () => {

@@ -15,7 +15,7 @@ let cluster: TestCluster;
 let webhook: WebhookSink;
 beforeAll(async () => {
   cluster = await startTestCluster({
- secure: false,
+    secure: false,
     nodes: 3,
     groups: 1,
     sinks: async ({ hostAddress, dir }) => {

@@ -17,7 +17,12 @@ esac
 let cluster: TestCluster;
 beforeAll(async () => {
   // Setting `pause-tolerance` makes the output independent of the platform that runs the test.
-  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 2, properties: { "pause-tolerance": "0" } });
+  cluster = await startTestCluster({
+    secure: false,
+    nodes: 3,
+    groups: 2,
+    properties: { "pause-tolerance": "0" },
+  });
 });
 afterAll(() => cluster?.close());
 
@@ -30,6 +35,7 @@ async function findings(): Promise<readonly PreflightFinding[]> {
 }
 
 // This test needs namespaces, because without namespaces all nodes have the same host name
+// Skipped without root and private namespaces
 test.runIf(KIND === "namespaces")("a healthy cluster passes all checks", async () => {
   const { code, stdout, stderr } = await cluster.cli("node2", "preflight");
   expect(code, stdout + stderr).toBe(0);

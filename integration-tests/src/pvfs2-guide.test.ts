@@ -43,6 +43,7 @@ const AGAIN_MS = 500;
 let cluster: Cluster;
 const cleanups: (() => Promise<void> | void)[] = [];
 
+// Skipped without root and private namespaces
 describe.runIf(KIND === "namespaces")("the guide", { timeout: 5 * STEP_TIMEOUT_MS }, () => {
   beforeAll(start, 3 * STEP_TIMEOUT_MS);
   afterAll(async () => {

@@ -32,7 +32,13 @@ const problems = async () => (await cluster.status("node1")).problems ?? [];
 
 beforeAll(async () => {
   const properties = { "stonith-timeout": "5s" };
-  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, metricsPort: METRICS_PORT, properties });
+  cluster = await startTestCluster({
+    secure: false,
+    nodes: 3,
+    groups: 1,
+    metricsPort: METRICS_PORT,
+    properties,
+  });
   agent = installScriptedAgent(cluster.layout.dir);
   const db = {
     resource: "db",
@@ -142,6 +148,7 @@ test("a fail count at its threshold", async () => {
   );
 });
 
+// Skipped without root and private namespaces
 test.runIf(KIND === "namespaces")("a missing agent", { timeout: 8 * STEP_TIMEOUT_MS }, async () => {
   const onOthers = async (command: string): Promise<void> => {
     for (const node of OTHERS) expect((await cluster.machine(node).run(command)).code).toBe(0);

@@ -14,7 +14,7 @@ let cluster: TestCluster;
 beforeAll(async () => {
   // Use Debian's unmodified agents here; the other tests use Quorate's agents
   cluster = await startTestCluster({
- secure: false,
+    secure: false,
     nodes: 3,
     groups: 2,
     serverMonitorSeconds: 1,
@@ -233,6 +233,7 @@ test("a group goes back to the node it prefers when it is not sticky", async () 
   );
 });
 
+// Skipped without root and private namespaces
 const withNetwork = test.runIf(KIND === "namespaces");
 
 withNetwork("clients learn the new MAC address as soon as an address moves", async () => {

@@ -31,7 +31,7 @@ let cluster: TestCluster;
 let beforeKills: EventPosition;
 beforeAll(async () => {
   cluster = await startTestCluster({
- secure: false,
+    secure: false,
     nodes: 3,
     groups: 2,
     programs: "services",

@@ -60,7 +60,7 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
     };
     const present: Release = { program: (name) => installation.program(name), env: LONG_TIMEOUTS };
     cluster = await startTestCluster({
- secure: false,
+      secure: false,
       nodes: NODES.length,
       groups: 0,
       programs: "services",

@@ -64,7 +64,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * STEP_TI
     };
     const present: Release = { program: (name) => installation.program(name), env: LONG_TIMEOUTS };
     cluster = await startTestCluster({
- secure: false,
+      secure: false,
       nodes: NODES.length,
       groups: 2,
       programs: "services",

@@ -24,9 +24,11 @@ const SERVE = `
 const LIMIT_MS = 3_000;
 
 let cluster: TestCluster;
+// Skipped without root and private namespaces
 const withNetwork = test.runIf(KIND === "namespaces");
 beforeAll(async () => {
-  if (KIND === "namespaces") cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1 });
+  if (KIND === "namespaces")
+    cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1 });
 });
 afterAll(() => cluster?.close());
 

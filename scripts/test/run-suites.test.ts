@@ -64,7 +64,7 @@ test("a suite can run beside an earlier one", async () => {
   let output = "";
   await runSuites([first, second], (text) => (output += text));
   expect(output).toContain("== first: ok");
-expect(output).toContain("== output of second\nearly\n== second: FAILED");
+  expect(output).toContain("== output of second\nearly\n== second: FAILED");
 });
 
 test("with two checkouts, two suites run at once, and an exclusive suite runs first", async () => {

@@ -83,25 +83,48 @@ const FAST = [
 const CI = [
   unit("slow"),
   {
-    ...clusters("loopback", "failover, quorum and recovery on loopback", 140, ["node-loss", "quorum"]),
+    ...clusters("loopback", "failover, quorum and recovery on loopback", 140, [
+      "node-loss",
+      "quorum",
+    ]),
     env: ON_LOOPBACK,
   },
   { ...simulation("ci-simulation", SEEDS.test + 1, SEEDS.ci), startsWith: "loopback" },
   {
-    ...machines("short-fencing", "fence_ipmilan reboots a hung node", 45, ["fence-agents/fence-agents"], "fence_ipmilan reboots a hung node"),
+    ...machines(
+      "short-fencing",
+      "fence_ipmilan reboots a hung node",
+      45,
+      ["fence-agents/fence-agents"],
+      "fence_ipmilan reboots a hung node",
+    ),
     partOf: "fence-agents",
   },
   {
-    ...machines("short-two-nodes", "two nodes: a power cut and a cut link", 110, ["systemd/two-nodes/failures"], "node1 loses its power while|a cut link leaves exactly"),
+    ...machines(
+      "short-two-nodes",
+      "two nodes: a power cut and a cut link",
+      110,
+      ["systemd/two-nodes/failures"],
+      "node1 loses its power while|a cut link leaves exactly",
+    ),
     env: { QUORATE_TEST_SPLITS: "1" },
     partOf: "two-nodes",
   },
   {
-    ...machines("short-rolling", "a rolling reboot of two machines", 70, ["systemd/rolling/patch"], "2 machines"),
+    ...machines(
+      "short-rolling",
+      "a rolling reboot of two machines",
+      70,
+      ["systemd/rolling/patch"],
+      "2 machines",
+    ),
     partOf: "rolling",
   },
   {
-    ...clusters("short-upgrade", "a rolling upgrade from the last release", 120, ["upgrade-events"]),
+    ...clusters("short-upgrade", "a rolling upgrade from the last release", 120, [
+      "upgrade-events",
+    ]),
     command: () => ["node", "scripts/test-upgrade.mjs", selectReleases([]).at(-1).version],
     partOf: "upgrade",
   },
@@ -248,22 +271,34 @@ const SYSTEM = [
     count: countCases,
   },
   {
-    ...machines("two-nodes", "two nodes: failures, growth and the how-to", 900, ["systemd/two-nodes/*"]),
+    ...machines("two-nodes", "two nodes: failures, growth and the how-to", 900, [
+      "systemd/two-nodes/*",
+    ]),
     env: DISTINCT_SPLITS,
   },
   {
-    ...machines("more-splits", "two nodes: 20 cut links", 450, ["systemd/two-nodes/failures"], "a cut link leaves exactly"),
+    ...machines(
+      "more-splits",
+      "two nodes: 20 cut links",
+      450,
+      ["systemd/two-nodes/failures"],
+      "a cut link leaves exactly",
+    ),
     isRepetition: true,
   },
   machines("drill", "swapped cables and broken standbys, on two and three machines", 900, [
     "systemd/drill",
   ]),
   {
-    ...machines("fence-races", "16 cut links, with four kinds of device", 300, ["systemd/fence-races"]),
+    ...machines("fence-races", "16 cut links, with four kinds of device", 300, [
+      "systemd/fence-races",
+    ]),
     env: DISTINCT_SPLITS,
   },
   {
-    ...machines("more-fence-races", "80 cut links, with four kinds of device", 1200, ["systemd/fence-races"]),
+    ...machines("more-fence-races", "80 cut links, with four kinds of device", 1200, [
+      "systemd/fence-races",
+    ]),
     isRepetition: true,
   },
   machines("lasting-faults", "the failure matrix on three machines", 1650, [
@@ -388,7 +423,14 @@ function simulation(name, first, last) {
 
 /** A static check. @returns {Suite} */
 function check(name, summary, seconds, line) {
-  return { name, summary, tier: "test", seconds, isExclusive: true, command: () => line.split(" ") };
+  return {
+    name,
+    summary,
+    tier: "test",
+    seconds,
+    isExclusive: true,
+    command: () => line.split(" "),
+  };
 }
 
 /**
@@ -412,7 +454,13 @@ function machines(name, summary, seconds, stems, only) {
 /** @param {Omit<Suite, "tier">} suite @returns {Omit<Suite, "tier">} the same on Debian 13 */
 function onDebian13({ name, summary, ...rest }) {
   const env = { QUORATE_TEST_DEBIAN: "13" };
-  return { ...rest, name: `${name}-13`, summary: `${summary} on Debian 13`, env, isRepetition: true };
+  return {
+    ...rest,
+    name: `${name}-13`,
+    summary: `${summary} on Debian 13`,
+    env,
+    isRepetition: true,
+  };
 }
 
 /** @param {string[]} files @returns {string[]} */

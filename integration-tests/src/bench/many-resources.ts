@@ -25,7 +25,12 @@ const WARM_UP_MS = 20_000;
 const values = readToolOptions({ resources: { type: "string", default: "500" } });
 const resources = whole("--resources", values.resources, 1);
 
-const cluster = await startTestCluster({ secure: false, nodes: NODES, groups: 1, logLevel: "info" });
+const cluster = await startTestCluster({
+  secure: false,
+  nodes: NODES,
+  groups: 1,
+  logLevel: "info",
+});
 try {
   // Stop the testbed's check for resources that run on two nodes, because the check uses more CPU
   // than the cluster does

@@ -43,7 +43,7 @@ const options = JSON.parse(process.argv[2] ?? "") as NotifyChaosOptions;
 const startedMs = performance.now();
 let servers: Servers;
 const cluster = await startTestCluster({
- secure: false,
+  secure: false,
   nodes: NODES.length,
   groups: 0,
   programs: "services",

@@ -83,6 +83,7 @@ test("nothing is shown before the login, and a link works once", async () => {
   await other.close();
 });
 
+// Skipped without root
 test.runIf(process.getuid?.() === 0)("the service gives up root", () => {
   expect(readFileSync(`/proc/${first.pid}/status`, "utf8")).toMatch(/^Uid:(\t65534){4}$/m);
 });

@@ -21,7 +21,12 @@ export interface Site {
 }
 
 export async function startSite(): Promise<Site> {
-  const cluster = await startSystemdCluster({ machines: 3, servers: true, site: FENCING, setup: "plain files" });
+  const cluster = await startSystemdCluster({
+    machines: 3,
+    servers: true,
+    site: FENCING,
+    setup: "plain files",
+  });
   const workstation = makeWorkstation(cluster.dir);
   return {
     cluster,

@@ -58,7 +58,7 @@ export interface FencingCluster extends TestCluster {
 
 export async function startFencingCluster(fencePrograms: FencePrograms): Promise<FencingCluster> {
   const cluster = await startTestCluster({
- secure: false,
+    secure: false,
     nodes: NODES.length,
     groups: 0,
     deadTimeMs: DEAD_TIME_MS,

@@ -35,6 +35,7 @@ function unpack(archive: URL, name: string): [name: string, text: string][] {
     .map((file) => [file.replace(/^.*\//, ""), readFileSync(join(folder, name, file), "utf8")]);
 }
 
+// Skipped without reference documents in ../shared, which are not distributed
 describe.runIf(existsSync(MODERN))("the 799 documents of Pacemaker's regression suite", () => {
   test("all load, and every third is checked to round-trip", () => {
     const documents = unpack(MODERN, "modern");

@@ -129,6 +129,7 @@ alert plain /x select attributes
 
 const SHARED = new URL("../../../../shared/conformance/xml.tar.xz", import.meta.url);
 
+// Skipped without reference documents in ../shared, which are not distributed
 describe.runIf(existsSync(SHARED))("the documents of Pacemaker's regression suite", () => {
   test("all of them round-trip", () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-crmsh-"));

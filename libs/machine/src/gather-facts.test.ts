@@ -143,6 +143,7 @@ test("fence agents are only asked for their metadata", async () => {
   ]);
 });
 
+// Skipped without mkfs.ext4
 test.runIf(spawnSync("mkfs.ext4", ["-V"]).status === 0)(
   "identifies the content of a disk",
   async () => {

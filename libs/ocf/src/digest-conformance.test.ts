@@ -72,6 +72,7 @@ function recorded(root: XmlElement): Recorded[] {
   });
 }
 
+// Skipped without reference documents in ../shared, which are not distributed
 describe.runIf(existsSync(CASES))("digests of real clusters", () => {
   test.each([
     "coloc-clone-stays-active",

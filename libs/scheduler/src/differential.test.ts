@@ -72,6 +72,7 @@ test("shrinking removes elements and attributes that do not affect the differenc
   );
 });
 
+// Skipped without an installed crm_simulate of Pacemaker 3
 describe.runIf(oracleIsInstalled())("comparison with Pacemaker", () => {
   test.each(SEEDS.slice(6, 14))("seed %i matches, also after fault injection", async (seed) => {
     let xml = generateCib(seed, all);

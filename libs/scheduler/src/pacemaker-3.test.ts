@@ -267,6 +267,7 @@ test("a start that waits for a probe names the joining node", () => {
   expect(decide(UNPROBED).actions[0]?.causes.join("; ")).toContain("n3");
 });
 
+// Skipped without an installed crm_simulate of Pacemaker 3
 describe.runIf(oracleIsInstalled())("Pacemaker gives the same result", () => {
   test.each(CASES)("$name", async (one) =>
     expect((await compareWithPacemaker(xmlOf(one)))?.lines).toEqual([]),

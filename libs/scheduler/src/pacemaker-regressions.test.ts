@@ -23,6 +23,7 @@ test.each(NAMES)("%s", async (name) => {
   ).toMatchFileSnapshot(join(FOLDER, `${name}.lines`));
 });
 
+// Skipped without an installed crm_simulate of Pacemaker 3
 describe.runIf(oracleIsInstalled())("Pacemaker gives the same result", () => {
   // Pacemaker 3 breaks the anti-colocation of this case: see "Deliberate differences" in
   // docs/internals/conformance.md.

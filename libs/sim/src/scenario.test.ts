@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { runScenario } from "./scenario.ts";
 import { PROFILES } from "./faults/profile.ts";
 
-/** `npm test` needs only a few of these seeds, because its simulation suite draws every profile. */
+/** CI needs only a few of these seeds, because its simulation suite draws every profile. */
 const SEEDS = process.env["QUORATE_TEST_ALL_SEEDS"] === "1" ? 2 * PROFILES.length : 3;
 
 test.each(

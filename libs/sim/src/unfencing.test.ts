@@ -25,7 +25,7 @@ test("unfences each node once per boot, and starts all resources", () => {
   expect([running(), lettings(world)]).toEqual([6, ["n1", "n2", "n2", "n3"]]);
 });
 
-/** `npm test` runs only the profiles in which nodes boot, join or are fenced most often. */
+/** CI runs only the profiles in which nodes boot, join or are fenced most often. */
 const MAIN_PROFILES = new Set(["power", "fence", "churn", "late", "members", "watchdog"]);
 const RUNS = PROFILES.map((profile, index) => ({ seed: 2_000 + index, profile })).filter(
   ({ profile }) => process.env["QUORATE_TEST_ALL_SEEDS"] === "1" || MAIN_PROFILES.has(profile),

@@ -24,6 +24,7 @@ test("a counter that the kernel does not provide is null", () => {
   expect(new Set(Object.values(readSchedulingCounters(() => "")))).toEqual(new Set([null]));
 });
 
+// Skipped without the kernel's schedstat
 test.runIf(existsSync("/proc/thread-self/schedstat"))("this kernel's files can be read", () => {
   const { runnableMs, stealMs, majorFaults } = readSchedulingCounters();
   expect(runnableMs).toBeGreaterThan(0);

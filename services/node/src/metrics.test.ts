@@ -127,6 +127,7 @@ interface Board {
 const ask = (query: string): Promise<readonly Sample[]> =>
   answers?.ask(query) ?? Promise.resolve([]);
 
+// Skipped without programs from Debian's archive
 describe.skipIf(prometheus === null || promtool === null || exporter === null)("metrics", () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), "quorate-metrics-"));

@@ -48,23 +48,32 @@ export async function startSystemdCluster(
   const cluster = observe(await makeSystemdMachines(hardware));
   try {
     await Promise.all([...cluster.machines.values()].map((machine) => machine.powerOn()));
-    return await ("setup" in options ? setUpByFiles(cluster, options) : setUpByInit(cluster, options));
+    return await ("setup" in options
+      ? setUpByFiles(cluster, options)
+      : setUpByInit(cluster, options));
   } catch (error) {
     await cluster.close();
     throw error;
   }
 }
 
-async function setUpByInit(cluster: ObservedCluster, options: InitOptions): Promise<ObservedCluster> {
+async function setUpByInit(
+  cluster: ObservedCluster,
+  options: InitOptions,
+): Promise<ObservedCluster> {
   const members = [...cluster.machines.keys()].slice(0, options.members);
   for (const machine of cluster.machines.values()) await options.prepare?.(machine);
   await initAndJoin(members.map((name) => cluster.machine(name)));
-  for (const command of options.commands ?? webGroup()) await cluster.machine("node1").must(command);
+  for (const command of options.commands ?? webGroup())
+    await cluster.machine("node1").must(command);
   await cluster.settled(undefined, members);
   return cluster;
 }
 
-async function setUpByFiles(cluster: ObservedCluster, options: FileOptions): Promise<SystemdCluster> {
+async function setUpByFiles(
+  cluster: ObservedCluster,
+  options: FileOptions,
+): Promise<SystemdCluster> {
   const { setup, site = SITE } = options;
   const writeFiles = setup === "secure files" ? secureFiles(site) : clusterFiles(site);
   const programs = options.programs === "node" ? ["node"] : SERVICES;

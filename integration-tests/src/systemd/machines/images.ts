@@ -124,7 +124,9 @@ export interface ImageOptions {
 export function makeImages(options: ImageOptions): void {
   const { dir, withNpmPackage, withServers, withDebianPackage, withFaketime } = options;
   mkdirSync(dir);
-  const tarball = withNpmPackage ? (options.tarball ?? buildOnce("npm pack", dir, packProject)) : "";
+  const tarball = withNpmPackage
+    ? (options.tarball ?? buildOnce("npm pack", dir, packProject))
+    : "";
   const versions = options.withRpm === true ? [[], ["--version", NEWER_RPM]] : [];
   const rpms = versions.map((version) => makePackage(dir, "--rpm", ...version));
   const made = imagesFor(tarball, withDebianPackage ? makePackage(dir) : "", rpms);

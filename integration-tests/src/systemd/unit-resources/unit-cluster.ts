@@ -46,7 +46,12 @@ export interface UnitCluster extends SystemdCluster {
 }
 
 export async function startUnitCluster({ servers = false } = {}): Promise<UnitCluster> {
-  const cluster = await startSystemdCluster({ machines: 3, site: SITE, servers, setup: "plain files" });
+  const cluster = await startSystemdCluster({
+    machines: 3,
+    site: SITE,
+    servers,
+    setup: "plain files",
+  });
   const machines = [...cluster.machines.values()];
   const here = cluster.machine("node1");
   let mark = cluster.events.mark();

@@ -202,6 +202,7 @@ test.each([
 
 const REFERENCE = new URL("../../../../../shared/reference/cib/", import.meta.url);
 
+// Skipped without reference documents in ../shared, which are not distributed
 describe.runIf(existsSync(REFERENCE))("the reference documents", () => {
   const reference = (name: string): string => readFileSync(new URL(name, REFERENCE), "utf8");
 

@@ -111,6 +111,7 @@ test.each(Array.from({ length: 40 }, (_, seed) => seed))(
 );
 
 const DOCUMENTS = join(import.meta.dirname, "../../../../../shared/reference/cib");
+// Skipped without reference documents in ../shared, which are not distributed
 test.runIf(existsSync(DOCUMENTS))(
   "the reference documents give the same tree as the full parser",
   () => {

@@ -87,6 +87,7 @@ function read({ caFile, certFile, keyFile }: TlsFiles): RpcCertificates {
   };
 }
 
+// Skipped without openssl
 describe.runIf(hasOpenssl)("mutual TLS", () => {
   const ours = hasOpenssl ? issue("ours", "node1") : null;
   const theirs = hasOpenssl ? issue("theirs", "stranger") : null;

@@ -70,6 +70,7 @@ test.for([
   });
 });
 
+// Skipped without root and private namespaces
 test.runIf(canMount)("without both Perl and koffi, a child still holds no file", async () => {
   const { direct, helped, lines } = await runService({ perl: "/dev/null", hasKoffi: false });
   for (const { stdout } of [direct, helped, lines]) {

@@ -10,6 +10,7 @@ const program = `
 
 const service = [process.execPath, "--input-type=module", "-e", program];
 
+// Skipped without the kernel's autogroups
 test.runIf(existsSync("/proc/self/autogroup")).each([
   { name: "a service at niceness 0 changes nothing", nice: 0, command: service, want: 0 },
   {

@@ -34,6 +34,7 @@ function runService(prefix: readonly string[]): { warnings: string[]; mappings: 
   return { warnings, mappings: smaps.split(/^(?=[\da-f]+-)/m) };
 }
 
+// Skipped without the right to lock memory
 test.runIf(mayLock)("code is locked on first use, and V8 can still free its heap", () => {
   const { warnings, mappings } = runService([]);
   const code = mappings.filter((mapping) => /^\S+ r-xp .* \//.test(mapping));

@@ -61,6 +61,7 @@ const canMount =
   existsSync("/dev/loop-control") &&
   spawnSync("unshare", [...UNSHARE, "mkfs.ext4", "-V"]).status === 0;
 
+// Skipped without root and private namespaces
 test.runIf(canMount).each([
   { name: "a frozen file system", frozen: "inner" },
   { name: "a device that takes no writes", frozen: "outer" },

@@ -144,6 +144,7 @@ function expectNothingLost([line = "{}"]: readonly string[]): void {
   });
 }
 
+// Skipped without root and private namespaces
 test.runIf(canMount)("a full disk is reported, and acknowledged writes survive", () => {
   const { lines } = onDisk("300k", `${write} "$disk/store"`);
   expectNothingLost(lines);

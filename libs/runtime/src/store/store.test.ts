@@ -187,6 +187,7 @@ const strace = ["/usr/bin/strace"].find((path) => {
 });
 
 // Every vote and acknowledgement relies on write() being durable, so check the system calls.
+// Skipped without strace
 test.runIf(strace !== undefined)(
   "each write is synced before its promise resolves: the pages by fdatasync, then the meta page through O_DSYNC",
   () => {

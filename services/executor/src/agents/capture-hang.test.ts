@@ -51,6 +51,7 @@ test("names the child process that an agent waits for, and lists all its process
   ]);
 });
 
+// Skipped without root and FUSE
 test.runIf(CAN_MOUNT_FUSE)("names a process that is blocked on a hung mount", async () => {
   const options = "fd=3,rootmode=40000,user_id=0,group_id=0";
   const script = `unshare --mount sh -c 'exec 3<>/dev/fuse

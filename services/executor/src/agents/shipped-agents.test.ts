@@ -451,6 +451,7 @@ describe.each([
 
   // ocf-tester calls xmllint, which Debian's resource-agents package does not depend on
   const hasTester = existsSync("/usr/sbin/ocf-tester") && existsSync("/usr/bin/xmllint");
+  // Skipped without root and ocf-tester
   test.runIf(hasTester && process.getuid?.() === 0)("passes ocf-tester", async () => {
     const home = mkdtempSync("/tmp/quorate-ocf-tester-");
     const [port] = await freePorts(1);

@@ -271,6 +271,7 @@ test("without systemctl, reports not installed unless systemd is running, and al
   }
 });
 
+// Skipped without systemctl
 test
   .skipIf(!existsSync("/usr/bin/systemctl"))
   .concurrent(

@@ -98,6 +98,7 @@ test("does not change HA_BIN for an agent that announces no address", async () =
 const canMakeNetworks =
   process.getuid?.() === 0 && spawnSync("unshare", ["--net", "ip", "link"]).status === 0;
 
+// Skipped without root and private namespaces
 describe.runIf(canMakeNetworks)("on a network of two nodes and a client", () => {
   const spaces = new Map<string, ChildProcess>();
   const pidOf = (space: string): string => String(spaces.get(space)?.pid);

@@ -47,6 +47,7 @@ const PID_FILE: WatchTarget = { kind: "pidFile", file: "/run/pid" };
 const EXITED = /^process \d+ exited$/;
 const EVER = [{ fromMs: 0, toMs: Number.MAX_SAFE_INTEGER }];
 
+// Skipped without root and private namespaces
 describe.runIf(CAN_UNSHARE)("a watch reports only its own failure", () => {
   test.for<[string, Trial, RegExp]>([
     ["IPv4", address("10.9.0.1", "ip address flush a0"), /^address 10.9.0.1 was removed$/],

@@ -77,6 +77,7 @@ const releases = await Promise.all(
 describe.for(releases)("$suite", ({ suite, agents }) => {
   const described = [...(agents ?? [])].filter(([agent]) => agent !== WITHOUT_METADATA);
 
+  // Skipped without programs from Debian's archive
   test.skipIf(agents === null)("every agent is in the table", () => {
     expect([...agents!.keys()].filter((agent) => !AGENT_TABLE.has(agent))).toEqual([]);
   });

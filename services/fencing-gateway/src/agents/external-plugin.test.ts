@@ -153,6 +153,7 @@ test.each([
   expect(await ask("officially unknown")).toMatchObject({ kind: "unknown" });
 });
 
+// Skipped without an installed cluster-glue
 test.runIf(existsSync(join(GLUE, "external", "ssh")))(
   "lists the hosts of Debian's unmodified external/ssh",
   async () => {

@@ -264,6 +264,7 @@ test("pcmk_host_argument selects the parameter that carries the plug", async () 
   );
 });
 
+// Skipped without an installed fence_apc_snmp
 test.runIf(existsSync("/usr/sbin/fence_apc_snmp"))(
   "Debian's unmodified fence_apc_snmp switches an SNMPv3 PDU",
   async () => {

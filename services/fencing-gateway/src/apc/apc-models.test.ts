@@ -76,6 +76,7 @@ const WAYS: readonly Record<string, string>[] = [
 
 const program = await findDebianProgram({ package: "snmpd", name: "snmpd" });
 
+// Skipped without programs from Debian's archive
 test.runIf(program).each(MODELS_KNOWN)("$name", async (model) => {
   const [control, status, names] = model.columns;
   const [first, second] = model.rowIndexes;

@@ -25,6 +25,7 @@ function run(command: string, args: readonly string[], stdin = ""): Promise<RunR
     .result;
 }
 
+// Skipped without programs from Debian's archive
 test.skipIf(agent === null)("fence_redfish reboots the machine", TEST, async () => {
   const { bmc, switched } = await startBmc({ offMs: 500, offAnswer: "at-once" });
   const parameters = `ip=127.0.0.1 ipport=${bmc.port} username=admin ssl_insecure=1 action=reboot`;

@@ -226,6 +226,7 @@ const CASES: readonly Case[] = [
 ];
 
 for (const { agent, name, needs, start } of CASES) {
+  // Skipped without programs from Debian's archive
   test.skipIf(needs.includes(null))(
     `${agent}, ${name}: status, off, on, reboot`,
     { timeout: 5 * ORDER_MS },

@@ -24,6 +24,7 @@ const MENU = join(import.meta.dirname, "../../../../libs/fixtures/src/fake-pdu-t
 
 const program = await findDebianProgram({ package: "openssh-server", name: "sshd" });
 
+// Skipped without programs from Debian's archive
 describe.runIf(program)("over SSH", () => {
   const adapters = createAdapters({ agentDirectories: [] });
   let dir: string;

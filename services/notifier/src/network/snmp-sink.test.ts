@@ -100,6 +100,7 @@ const secured = (passwordFile: string): Partial<SnmpSinkConfig> => ({
   privacy: { protocol: "aes", passwordFile: join(directory, "privacy") },
 });
 
+// Skipped without programs from Debian's archive
 test.skipIf(program === null).each([
   { name: "a v2c inform", given: () => ({}) },
   { name: "a v2c trap", given: () => ({ inform: false }) },

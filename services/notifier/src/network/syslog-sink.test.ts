@@ -77,6 +77,7 @@ function deliver(address: string, event = EVENT, timeoutMs = 60_000): Promise<De
 
 const received = (): readonly string[] => readFileSync(join(dir, "all"), "utf8").trim().split("\n");
 
+// Skipped without programs from Debian's archive
 test.skipIf(rsyslogd === null).each(["udp", "tcp"])(
   "rsyslog parses all fields over %s",
   async (protocol) => {

@@ -119,6 +119,7 @@ test("logs the program's output at debug level, without secrets", async () => {
   expect(line).toContain('"level":"debug"');
 });
 
+// Skipped without root
 test.skipIf(process.getuid?.() !== 0)("runs a program as another user", async () => {
   const user = await findSystemUser("nobody");
   chmodSync(dir, 0o777);

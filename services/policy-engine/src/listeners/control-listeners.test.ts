@@ -91,6 +91,7 @@ test("the service's own user connects with full rights", async () => {
   expect((await own.cibQuery()).xml).toContain("geheim");
 });
 
+// Skipped without root
 test.skipIf(process.getuid?.() !== 0)("local users have the rights of their roles", async () => {
   const [operator, observer, other] = await Promise.all([65_534, 1, 2].map(connectAs));
   expect((await observer!.status()).node).toBe("n1");

@@ -36,6 +36,7 @@ test("authenticates the caller as the owner of the directory", async () => {
   expect(readdirSync(place)).toEqual([]);
 });
 
+// Skipped without root
 test.skipIf(process.getuid?.() !== 0)("resolves another user's name and groups", async () => {
   const { folder, proof } = proofs.ask();
   make(folder);

@@ -77,6 +77,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
+// Skipped without root and private namespaces
 test.runIf(canMount)(
   "a node with a full disk warns, survives a failed write, and recovers when space is freed",
   async () => {

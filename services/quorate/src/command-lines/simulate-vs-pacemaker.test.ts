@@ -163,6 +163,7 @@ function sectionOf(text: string, title: string): string[] {
   );
 }
 
+// Skipped without programs from Debian's archive
 describe.runIf(crmSimulate !== null)("matches crm_simulate", () => {
   beforeAll(() => {
     settle("group", []);

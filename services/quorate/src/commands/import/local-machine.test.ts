@@ -15,6 +15,7 @@ test("does not pass an option-like name to getent", async () => {
 const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
 const own = all.find(({ internal, family }) => !internal && family === "IPv4");
 
+// Skipped without a network interface
 test.skipIf(own === undefined)("finds the local address in the subnet of an address", () => {
   const { address, cidr } = own!;
   expect(localMachine().localAddressInSubnet(address)).toBe(address);

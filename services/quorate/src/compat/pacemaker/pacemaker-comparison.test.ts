@@ -197,6 +197,7 @@ crm_diff -u -o old.xml -n new.xml
   .split("\n")
   .filter((line) => !line.includes("nothing-valid"));
 
+// Skipped without programs from Debian's archive
 describe.runIf(crmMon !== null)("output, exit code and resulting file match Pacemaker's", () => {
   test.each(SAME)("%s", { timeout: 3 * PEER_MS }, async (line) => {
     const args = wordsOf(line);

@@ -214,6 +214,7 @@ describe("injection", () => {
     }));
 });
 
+// Skipped without reference documents in ../shared, which are not distributed
 describe.runIf(existsSync(REFERENCE))("the cluster of the 2007 document", () => {
   const file = (name: string): Cib => load(readFileSync(new URL(name, REFERENCE), "utf8"));
 
