@@ -6,7 +6,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { splitBySpeed, unitDurations } from "./scripts/test/durations.mjs";
-import { FileReporter } from "./scripts/test/file-reporter.mjs";
+import FileReporter from "./scripts/test/file-reporter.mjs";
 import { SlowFirstSequencer } from "./scripts/test/slow-first-sequencer.mjs";
 import { DOCS_TESTS, UNIT_TESTS } from "./scripts/test/test-files.mjs";
 

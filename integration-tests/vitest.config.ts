@@ -1,5 +1,4 @@
 import { defineConfig } from "vitest/config";
-import { FileReporter } from "../scripts/test/file-reporter.mjs";
 
 /**
  * The vitest configuration for the tests on real clusters, which run sequentially. Start these
@@ -18,6 +17,6 @@ export default defineConfig({
     hookTimeout: 180_000,
     teardownTimeout: 30_000,
     disableConsoleIntercept: true,
-    reporters: ["verbose", new FileReporter()],
+    reporters: ["verbose", "../scripts/test/file-reporter.mjs"],
   },
 });

@@ -24,7 +24,7 @@ function read(file) {
 }
 
 /** @param {import("./suites.mjs").Suite} suite @returns {number} measured, or else estimated */
-export function secondsOf({ name, seconds = 0 }) {
+export function secondsOf({ name, seconds }) {
   return read(COMMITTED).suites[name] ?? seconds;
 }
 

@@ -14,7 +14,7 @@ import { projectDir } from "../setup.mjs";
  * @property {string} [reason] why tests were skipped
  */
 
-export class FileReporter {
+export default class FileReporter {
   #namePattern;
 
   /** @param {import("vitest/node").Vitest} vitest */

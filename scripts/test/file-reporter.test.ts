@@ -8,7 +8,7 @@ import { summary } from "./summary.mjs";
 
 const FILES = {
   "vitest.config.mjs": `
-    import { FileReporter } from ${JSON.stringify(join(import.meta.dirname, "file-reporter.mjs"))};
+    import FileReporter from ${JSON.stringify(join(import.meta.dirname, "file-reporter.mjs"))};
     export default { test: { globals: true, reporters: ["default", new FileReporter()] } };`,
   "a.test.js": `
     test("wanted", () => {});
