@@ -13,11 +13,14 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { downloadDebianSource, unpackDebianPackage } from "@quorate/fixtures/debian-package";
 import { FETCHED_KIT, PACEMAKER_3 } from "../libs/scheduler/conformance/case-sets.ts";
 import { askOracle } from "../libs/scheduler/conformance/crm-simulate-oracle.ts";
 import { readToolOptions } from "./parse-dev-script-options.ts";
+
+/** The id of each case, and its date if it has one. */
+type Cases = ReadonlyMap<string, string | undefined>;
 
 const SUITE = "trixie";
 /** The time of a case that has none of its own. */
@@ -29,11 +32,11 @@ mkdirSync(FETCHED_KIT, { recursive: true });
 const work = mkdtempSync(join(FETCHED_KIT, "unfinished-"));
 try {
   console.log("Downloading Pacemaker's source and crm_simulate from Debian 13 ...");
-  const dates = await fetchInputs();
+  const cases = await fetchInputs();
   await provideCrmSimulate();
-  const count = await decideAll(dates);
+  await decideAll(cases);
   pack();
-  console.log(`${count} cases are ready. To run them: npm run compare -- conformance`);
+  console.log(`${cases.size} cases are ready. To run them: npm run compare -- conformance`);
 } catch (error) {
   console.error(
     `Cannot fetch the cases: ${error instanceof Error ? error.message : String(error)}`,
@@ -44,15 +47,15 @@ try {
   rmSync(work, { recursive: true, force: true });
 }
 
-/** Unpacks the CIBs, and returns the dates that Pacemaker's test driver gives to some cases. */
-async function fetchInputs(): Promise<ReadonlyMap<string, string>> {
+/** Unpacks the CIBs, and returns the cases that Pacemaker's test driver lists. */
+async function fetchInputs(): Promise<Cases> {
   await downloadDebianSource("pacemaker", { suite: SUITE, dir: work });
   const archive = find(`pacemaker_${PACEMAKER_3.version}.orig.tar.{gz,xz}`);
   const members = ["*/cts/scheduler/xml", "*/cts/cts-scheduler.in"];
   tar("-xf", archive, "--strip-components=2", "--wildcards", ...members);
   const driver = readFileSync(join(work, "cts-scheduler.in"), "utf8");
-  const dated = driver.matchAll(/"([\w-]+)",\s*"[^"]*",\s*(?:args=)?\[\s*"-t",\s*"([^"]+)"/g);
-  return new Map([...dated].map(([, id = "", date = ""]) => [id, date]));
+  const cases = driver.matchAll(/^ *SchedulerTest\("([^"]+)"(?:.*\["-t", "([^"]+)")?/gm);
+  return new Map([...cases].map(([, id = "", date]) => [id, date]));
 }
 
 /** Puts `crm_simulate` into PATH. It runs with Debian 13's loader and libraries on any release. */
@@ -69,22 +72,20 @@ exec "${loader}" --library-path "${dirname(loader)}" "${root}/usr/sbin/crm_simul
   delete process.env["QUORATE_PACEMAKER_SHELL"];
 }
 
-/** Writes the expected decisions, and returns their number. */
-async function decideAll(dates: ReadonlyMap<string, string>): Promise<number> {
-  const files = globSync("scheduler/xml/*.xml", { cwd: work });
-  console.log(`Running crm_simulate on ${files.length} CIBs ...`);
+/** Writes the expected decisions. */
+async function decideAll(cases: Cases): Promise<void> {
+  if (cases.size === 0) throw new Error("cts-scheduler.in of the source package lists no case");
+  console.log(`Running crm_simulate on ${cases.size} CIBs ...`);
   mkdirSync(join(work, "expected"));
-  for (const file of files) {
-    const id = basename(file, ".xml");
-    const xml = readFileSync(join(work, file), "utf8");
+  for (const [id, ownDate] of cases) {
+    const xml = readFileSync(join(work, "scheduler", "xml", `${id}.xml`), "utf8");
     const epoch = /<cib\b[^>]*\sexecution-date="(\d+)"/.exec(xml)?.[1];
-    const date = dates.get(id) ?? (epoch === undefined ? DEFAULT_DATE : undefined);
+    const date = ownDate ?? (epoch === undefined ? DEFAULT_DATE : undefined);
     const answer = await askOracle(xml, date);
     if (answer === null) throw new Error(`crm_simulate gave no decision for ${id}`);
     const expected = { ...answer.decision, id, now: date ?? `@${epoch}` };
     writeFileSync(join(work, "expected", `${id}.json`), JSON.stringify(expected));
   }
-  return files.length;
 }
 
 function pack(): void {
