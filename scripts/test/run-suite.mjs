@@ -39,7 +39,7 @@ export async function runSuite(suite, write, options) {
   const counts = { ...(suite.count?.(output) ?? { ...NO_TESTS, passed: Number(hasPassed) }) };
   for (const { unselected } of files) counts.skipped = Math.max(counts.skipped - unselected, 0);
   if (!hasPassed) counts.failed = Math.max(counts.failed, 1);
-  const notes = [...new Set(output.match(/^Skipp(?:ed|ing tests)\b.*/gm) ?? [])];
+  const notes = [...new Set(output.match(/^Skipp(?:ed[ \d.]*|ing tests):.*/gm) ?? [])];
   let failure = counts.failed > 0 ? whyItFailed(output) : undefined;
   if (suite.only !== undefined && counts.passed + counts.failed + counts.skipped === 0) {
     counts.failed = 1;
