@@ -8,6 +8,7 @@
  * (repeated attempts) and store-records.ts (persistent state). Source: decision "Authority".
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
+import { tiedActivation, withoutTies } from "./activations.ts";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isFailure } from "./failure.ts";
@@ -307,7 +308,11 @@ class Core implements ExecutorCore {
       });
     if (this.#queues.isFull(operation.resource)) return this.#refused(overload(operation));
     if (changesState(operation.task)) this.#cancelProbes(time);
-    this.#submit(operation, null, time);
+    const running = this.#queues.runs().map((run) => run.operation);
+    const awaited = tiedActivation(operation, running);
+    if (awaited !== null)
+      return this.#refused({ reason: "overloaded", message: `${awaited.resource} is busy` });
+    this.#submit(withoutTies(operation), null, time);
     return this.#accepted();
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { prefer, primitive, promotable } from "./directed/scripted-cib.ts";
+import { group, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
 test("a loss that ends a notification starts no promotion before the fencing", () => {
@@ -37,4 +37,22 @@ test("a DC that is being fenced starts nothing after a cleanup of its failure", 
   site.need("the power-off", () => !n1.powered);
   expect(site.changes(sinceMs)).toEqual([]);
   site.need("the recovery", () => site.on("app").length > 0);
+});
+
+test("a node that loses quorum during a start keeps the order, and stops the rest at once", () => {
+  const site = new ScriptedSite({
+    resources: group("g", "fs", "app") + primitive("other"),
+    constraints: prefer("g", "n1", 500) + prefer("other", "n1", 500),
+    properties: { "pause-tolerance": "1s" },
+  });
+  site.takesMs = ({ task, resource }) => (task === "start" && resource === "app" ? 5_000 : 30);
+  site.need("the starts", () => site.on("fs").length > 0 && site.on("other").length > 0);
+  site.run(200);
+  const sinceMs = site.now;
+  for (const name of ["n2", "n3"]) site.node(name).powerOff();
+  site.run(4_000);
+  expect(site.changes(sinceMs)).toEqual(["stop other@n1"]);
+  site.run(3_000);
+  const ofGroup = site.changes(sinceMs).filter((change) => !change.includes("other"));
+  expect(ofGroup).toEqual(["stop app@n1", "stop fs@n1"]);
 });

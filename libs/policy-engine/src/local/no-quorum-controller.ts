@@ -9,12 +9,13 @@
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import type { MonotonicMs, NodeName, ResourceId, SessionId, Time } from "@quorate/core";
-import { type OperationResult, isFailure } from "@quorate/executor";
+import { type OperationResult, isActivation, isFailure, withTies } from "@quorate/executor";
 import { type Action, Walk, type WalkEffect, restrictToNode } from "@quorate/transition";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
+import { tiedPrimitives } from "../state-queries/related-resources.ts";
 import { SelfFencing } from "./self-fencing.ts";
 
 export interface NoQuorumConfig {
@@ -30,8 +31,6 @@ export interface NoQuorumConfig {
  * be lost, and the executor refuses requests until it has noticed the loss of quorum itself.
  */
 const REPEAT_MS = 1_000;
-/** Tasks that may leave a resource active although the committed CIB shows it as stopped. */
-const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
 /**
  * The values of `no-quorum-policy` that leave resources running. `ignore` acts as `freeze`, since
  * no resource can be started without quorum.
@@ -48,8 +47,7 @@ export class NoQuorumController {
   #settled = false;
   #notBeforeMs = 0;
   #askedAtMs = 0;
-  /** True if a resource became active after the scheduler was called. */
-  #needsReplan = false;
+  #tiedTo: (resource: ResourceId) => readonly ResourceId[] = () => [];
   /**
    * The result of each resource's last start, promote or migration, whether or not the result was
    * committed.
@@ -72,11 +70,15 @@ export class NoQuorumController {
   onQuorum(connected: boolean): void {
     if (!connected) return;
     this.#hadQuorum = true;
+    this.#dropPlan();
+    this.#notBeforeMs = 0;
+    this.#selfFencing.end();
+  }
+
+  #dropPlan(): void {
     this.#token = null;
     this.#walk = null;
     this.#settled = false;
-    this.#notBeforeMs = 0;
-    this.#selfFencing.end();
   }
 
   /**
@@ -107,7 +109,7 @@ export class NoQuorumController {
       return false;
     }
     this.#token = token;
-    this.#needsReplan = false;
+    this.#tiedTo = tiedPrimitives({ cib, index: null });
     const known = withResults(cib, this.#config.node, this.#activated.values());
     const root = { ...known.root, attributes: { ...known.root.attributes, "have-quorum": "0" } };
     this.#effects.push({
@@ -149,10 +151,10 @@ export class NoQuorumController {
 
   /** Call for every result from this node's executor, with or without quorum. */
   onResult(result: OperationResult, time: Time): void {
-    if (ACTIVATING.has(result.operation.task) && result.status !== "cancelled") {
+    if (isActivation(result.operation) && result.status !== "cancelled") {
       this.#activated.set(result.operation.resource, result);
-      this.#settled = false;
-      this.#needsReplan = true;
+      // The plan would stop what this resource now depends on
+      this.#dropPlan();
     }
     const walk = this.#walk;
     if (walk === null) return;
@@ -191,12 +193,13 @@ export class NoQuorumController {
 
   #ask(action: Action, time: Time): void {
     this.#askedAtMs = time.nowMs;
-    this.#effects.push({ kind: "executeLocal", operation: operationOf(action, this.#key()) });
+    const operation = withTies(operationOf(action, this.#key()), this.#tiedTo(action.resource!));
+    this.#effects.push({ kind: "executeLocal", operation });
   }
 
   #finish(outcome: "complete" | "failed", time: Time): void {
     this.#walk = null;
-    this.#settled = outcome === "complete" && !this.#needsReplan;
+    this.#settled = outcome === "complete";
     this.#notBeforeMs = time.nowMs + this.#config.retryMs;
   }
 

@@ -12,7 +12,7 @@ import { type Operation, changesState, isProbe } from "@quorate/executor";
 import { type Action, type ActionId, type Graph, withoutActions } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import type { Replica } from "@quorate/replica";
-import { tiedTo, topOf } from "./related-resources.ts";
+import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
 
 export interface Reconciled {
   readonly graph: Graph;

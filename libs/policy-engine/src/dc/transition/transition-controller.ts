@@ -41,7 +41,7 @@ import { type Reconciled, decidesState } from "./adopt-running-operations.ts";
 import { applyGraphPasses } from "./graph-passes.ts";
 import { RestartPauses } from "../../state-queries/restart-pause.ts";
 import { StartDelays } from "./start-delays.ts";
-import { topOf } from "./related-resources.ts";
+import { topOf } from "../../state-queries/related-resources.ts";
 import { unmonitoredPromotion } from "./unmonitored-promotion.ts";
 import { TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";

@@ -21,7 +21,7 @@ import {
   nodeState,
   resourceIndex,
 } from "@quorate/replica";
-import { tiedTo, topOf } from "./related-resources.ts";
+import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
 
 /**
  * The committed state at the moment when this DC first noticed that an executor had not accepted

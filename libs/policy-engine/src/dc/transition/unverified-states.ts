@@ -9,7 +9,7 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import { type OperationResult, isProbe } from "@quorate/executor";
 import { type Replica, historiesOf, historyOf, mayBeActive, nodeState } from "@quorate/replica";
 import type { Action, ActionId, Graph } from "@quorate/transition";
-import { tiedSets, topOf } from "./related-resources.ts";
+import { tiedSets, topOf } from "../../state-queries/related-resources.ts";
 
 const NOT_RUNNING = 7;
 

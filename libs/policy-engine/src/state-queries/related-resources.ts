@@ -3,10 +3,12 @@ import { type XmlElement, attribute, child, readTags } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
 
+type Indexed = Pick<Replica, "cib" | "index">;
+
 const TYING: ReadonlySet<string> = new Set(["rsc_order", "rsc_colocation"]);
 
 /** Returns the top-level resource that contains `id`, or `id` itself for an orphan. */
-export function topOf(replica: Replica, id: ResourceId): ResourceId {
+export function topOf(replica: Indexed, id: ResourceId): ResourceId {
   const configured = configuredId(id);
   return resourceIndex(replica).topOf.get(configured) ?? configured;
 }
@@ -15,7 +17,7 @@ export function topOf(replica: Replica, id: ResourceId): ResourceId {
  * Returns the top-level resources that contain `ids`, and all top-level resources that are tied to
  * those by order or colocation constraints.
  */
-export function tiedTo(replica: Replica, ids: Iterable<ResourceId>): ReadonlySet<ResourceId> {
+export function tiedTo(replica: Indexed, ids: Iterable<ResourceId>): ReadonlySet<ResourceId> {
   const tops = Array.from(ids, (id) => topOf(replica, id));
   if (tops.length === 0) return new Set();
   const setOf = tiedSets(replica);
@@ -28,7 +30,7 @@ export function tiedTo(replica: Replica, ids: Iterable<ResourceId>): ReadonlySet
  * Partitions the top-level resources by their ties. The returned function gives the same resource
  * for all members of one set.
  */
-export function tiedSets(replica: Replica): (top: ResourceId) => ResourceId {
+export function tiedSets(replica: Indexed): (top: ResourceId) => ResourceId {
   const sets = new Map<ResourceId, ResourceId[]>();
   for (const tie of readTies(replica)) {
     const parts = new Set(Array.from(new Set(tie), (id) => sets.get(id) ?? [id]));
@@ -43,7 +45,20 @@ export function tiedSets(replica: Replica): (top: ResourceId) => ResourceId {
   return (top) => sets.get(top)?.[0] ?? top;
 }
 
-function readTies(replica: Replica): readonly (readonly ResourceId[])[] {
+/** The returned function lists the other primitives in a resource's group, or tied to it. */
+export function tiedPrimitives(replica: Indexed): (id: ResourceId) => readonly ResourceId[] {
+  const setOf = tiedSets(replica);
+  const keyOf = (id: ResourceId): ResourceId => setOf(topOf(replica, id));
+  const primitives = [...resourceIndex(replica).elementOf].flatMap(([id, { name }]) =>
+    name === "primitive" ? [{ id, key: keyOf(id) }] : [],
+  );
+  return (resource) => {
+    const [own, set] = [configuredId(resource), keyOf(resource)];
+    return primitives.filter(({ id, key }) => key === set && id !== own).map(({ id }) => id);
+  };
+}
+
+function readTies(replica: Indexed): readonly (readonly ResourceId[])[] {
   const { root } = replica.cib;
   const constraints = child(child(root, "configuration") ?? root, "constraints");
   // A constraint may name a tag or a template instead of the resources that have it
