@@ -4,6 +4,7 @@
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
+ * [--slow-bmcs]
  * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|groups] [--site FILE]
  * [--shrink] [--verbose]`
  * runs one simulation per seed.
@@ -73,6 +74,7 @@ const values = readToolOptions({
   watches: { type: "boolean", default: false },
   nodes: { type: "string" },
   "kernel-crashes": { type: "boolean", default: false },
+  "slow-bmcs": { type: "boolean", default: false },
   rolling: { type: "boolean", default: false },
   planned: { type: "string" },
   production: { type: "boolean", default: false },
@@ -136,6 +138,7 @@ function optionsOf(seed: number): ScenarioOptions {
     ...(hasSbd ? { sbd: true } : {}),
     ...(mutation === null ? {} : NO_EXTRAS),
     ...(values["kernel-crashes"] ? { kernelCrashes: true } : {}),
+    ...(values["slow-bmcs"] ? { slowBmcs: true } : {}),
     ...(values.rolling || planned !== null
       ? { rollingRuns: true, planned, backgroundTasks: true, lastingFault: null }
       : {}),
@@ -226,6 +229,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     timeout === undefined ? "" : ` --watchdog-timeout ${timeout}`,
     nodes === null ? "" : ` --nodes ${nodes}`,
     values["kernel-crashes"] ? " --kernel-crashes" : "",
+    values["slow-bmcs"] ? " --slow-bmcs" : "",
     values.rolling ? " --rolling" : "",
     planned === null ? "" : ` --planned ${planned}`,
     values.production ? " --production" : "",

@@ -9,12 +9,14 @@ import { CONDITIONS } from "./device-fault-cases.ts";
 import { OWN_AGENTS } from "./builtin-devices.ts";
 import { findThirdPartyPrograms } from "./third-party-devices.ts";
 import { AGENTS, type Agent, measure } from "./measure.ts";
+import { SLOW_BMCS, measureSlowReboot } from "./slow-bmcs.ts";
 import {
   ACTIONS,
   type Measurement,
   PAGE,
   readOutcome,
   withMeasurements,
+  withSlowReboots,
 } from "./update-docs-table.ts";
 
 /**
@@ -46,7 +48,12 @@ const kept = cellsOf(AGENTS.filter((agent) => !isWanted(agent))).flatMap((cell) 
 });
 if (results.includes(null)) fail("some cells could not be measured: the table stays as it was");
 const measured = results.filter((one) => one !== null);
-writeFileSync(file, withMeasurements(page, [...measured, ...kept]));
+let text = withMeasurements(page, [...measured, ...kept]);
+if (isWanted("redfish")) {
+  const reboots = SLOW_BMCS.map(async (bmc) => Object.assign(await measureSlowReboot(bmc), bmc));
+  text = withSlowReboots(text, await Promise.all(reboots));
+}
+writeFileSync(file, text);
 process.exit(0);
 
 type Cell = Omit<Measurement, "outcome">;

@@ -5,6 +5,7 @@
 import type { FenceAction } from "@quorate/fencing-gateway";
 import { CONDITIONS, type Setting } from "./device-fault-cases.ts";
 import { AGENTS, type Agent, OUTCOMES, type Outcome } from "./measure.ts";
+import type { SlowBmc, SlowReboot } from "./slow-bmcs.ts";
 
 export const PAGE = "scripts/fencing-matrix/outcomes.md";
 export const ACTIONS: readonly FenceAction[] = ["off", "reboot", "on", "status", "list", "monitor"];
@@ -17,6 +18,14 @@ export interface Measurement extends Setting {
 
 export function withMeasurements(page: string, all: readonly Measurement[]): string {
   return `${page.slice(0, page.indexOf(BEGIN))}${BEGIN}${tableOf(all)}`;
+}
+
+export function withSlowReboots(page: string, all: readonly (SlowBmc & SlowReboot)[]): string {
+  const rows = all.map(({ name, reply: { outcome }, isOnAgain }) => {
+    const off = outcome === "succeeded" ? "done" : outcome;
+    return `| ${name} | ${off} | ${isOnAgain ? "yes" : "no"} |\n`;
+  });
+  return page.replace(/^(\| the BMC .*\n.*\n)(?:\|.*\n)*/m, `$1${rows.join("")}`);
 }
 
 function tableOf(all: readonly Measurement[]): string {

@@ -24,6 +24,7 @@
  * 7. A cleanup or a rejoin marks the history as unverified, and keeps the last known state.
  *    A degraded primary has not failed. A failure that arrives in an executor's history is counted.
  *    Two nodes take the deadlines of a fence race from their logs, not from the applied state.
+ *    The document `power-ons` changes without an event, and lengthens the delay of a fence race.
  */
 
 /**
@@ -82,6 +83,8 @@ export const DRILL_LEVEL = 6;
 export const OFF_TIME_LEVEL = 6;
 /** From this feature level on, the deadlines of a fence race follow the whole log (ADR 0029). */
 export const RACE_DEADLINE_LEVEL = 7;
+/** From this feature level on, every DC records the power-on of a reboot, silently (ADR 0045). */
+export const POWER_ON_LEVEL = 7;
 /** From this feature level on, every node applies the request of `crm_resource --fail`. */
 export const FAILURE_REQUEST_LEVEL = 6;
 /**

@@ -72,7 +72,14 @@ export { deviceTimes, requestTimes, timeProblems } from "./gateway/device-action
 export type { ActionAsked } from "./gateway/device-action-timeouts.ts";
 export { GatewayLoop } from "./gateway/gateway-loop.ts";
 export type { LedgerEntry, StoredFencing } from "./gateway/power-command-ledger.ts";
-export { canBeChecked, canConfirm, mayRestorePower } from "./gateway/power-command.ts";
+export {
+  canBeChecked,
+  canConfirm,
+  mayRestorePower,
+  needsPowerOn,
+  withSingleOn,
+} from "./gateway/power-command.ts";
+export { statusLagMs } from "./gateway/stale-off.ts";
 export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";
 export {
   SBD_DEFAULT_TIMEOUTS,

@@ -57,7 +57,8 @@ export interface FenceRequest {
   /**
    * Marks an optional power status check, which the DC uses only to shorten a wait. The gateway
    * aborts the check with the outcome `refused` if a power command needs the same device or target.
-   * An advisory request with an empty device list aborts all such checks.
+   * An advisory request with an empty device list aborts all such checks. The retry of a reboot's
+   * `on` is advisory too, and gives way likewise.
    */
   readonly isAdvisory?: true;
   /**
@@ -73,6 +74,11 @@ export interface FenceRequest {
   readonly isCondition?: true;
   /** Marks a request without devices that ends all attempts to fence `targetBootId`. */
   readonly isCancellation?: true;
+  /**
+   * By device id: for how much longer an "off" may date from before the cluster's own `on`. See
+   * stale-off.ts.
+   */
+  readonly staleOffMs?: Readonly<Record<string, number>>;
 }
 
 /**
@@ -89,7 +95,7 @@ export interface FenceReply {
   readonly device: string | null;
   /** Human-readable account of the devices tried and their answers. */
   readonly detail: string;
-  /** For a `status` action, true if the target has power. Null for other actions. */
+  /** For a `status` action, true if the target has power. Else null, as for a stale "off". */
   readonly powered: boolean | null;
   /** For `list`: the targets that the device controls. */
   readonly targets: readonly string[];

@@ -71,6 +71,7 @@ import { NoQuorumController } from "./local/no-quorum-controller.ts";
 import { QuorumOutages } from "./local/quorum-outages.ts";
 import { RestartController } from "./local/restart-controller.ts";
 import { Liveness, type Suspect } from "./liveness/liveness.ts";
+import { StaleOffTimer } from "./liveness/stale-off-timer.ts";
 import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
 import { FenceDrills } from "./fence-drill/fence-drills.ts";
 import { LogEnd } from "./two-node/log-end.ts";
@@ -121,6 +122,7 @@ export class Engine {
   readonly #maintenance: ReplicaMaintenance;
   readonly #promotion: UnfinishedPromotion;
   readonly #dc: Dc;
+  readonly #staleOff: StaleOffTimer;
   readonly #noQuorum: NoQuorumController;
   readonly #isolation: IsolationReaction = new IsolationReaction();
   readonly #outages: QuorumOutages;
@@ -169,6 +171,7 @@ export class Engine {
     const stores = this.#stores;
     const liveness = new Liveness({ node: config.node, replica, rules: config, stores });
     this.liveness = liveness;
+    this.#staleOff = new StaleOffTimer(replica);
     liveness.expectedPauses.refresh(time.nowMs);
     const consensus = new RaftDriver({ config, store, stored, seed, out });
     this.#consensus = consensus;
@@ -389,7 +392,13 @@ export class Engine {
         this.#clientRequests.forward(this.#twoNode.dcCommands(time), time);
     }
     this.idleMode.afterStep(time.nowMs);
-    return this.#out.takeEffects(); // the first step also returns the constructor's effects
+    // The first step also returns the constructor's effects
+    return this.#out.takeEffects().map((effect) => this.#withStaleOff(effect, time));
+  }
+
+  #withStaleOff(effect: EngineEffect, { nowMs }: Time): EngineEffect {
+    if (effect.kind !== "fenceRequest") return effect;
+    return { ...effect, request: this.#staleOff.addTo(effect.request, nowMs) };
   }
 
   get #hasWork(): boolean {
@@ -502,6 +511,7 @@ export class Engine {
       this.#clientRequests.add(alarm.requestId, alarm, nowMs);
     this.#reportOutages(time);
     this.fenceDrills.tick(time);
+    this.#staleOff.tick(nowMs);
     this.#consensus.proposeAgain(this.#observations.leads);
     this.#consensus.campaignIfDue(nowMs, () => mayCampaign);
     this.#store.persistPeerCounts(nowMs);

@@ -9,6 +9,8 @@ export type { RecoveryPlan } from "./consensus/recovery.ts";
 export { staleStoreText } from "./consensus/stale-store.ts";
 export { listWarning } from "./consensus/voters.ts";
 export { DcFencing } from "./dc/fencing/dc-fencing.ts";
+export { PowerOnRetries } from "./dc/fencing/power-on-retries.ts";
+export { StaleOffTimer } from "./liveness/stale-off-timer.ts";
 export { FailureDates } from "./dc/transition/failure-dates.ts";
 export { DeviceRetries } from "./dc/fencing/device-retries.ts";
 export { UNFENCED_DEVICES_META, withImpliedUnfencing } from "./dc/fencing/implied-unfencing.ts";

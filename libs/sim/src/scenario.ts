@@ -20,6 +20,7 @@ import { injectTwoNodeRace, withLongFenceTimeout } from "./faults/two-node-races
 import { injectRecovery } from "./faults/recovery.ts";
 import { RollingOperator } from "./faults/rolling-operator.ts";
 import { injectSbdFaults } from "./faults/sbd-faults.ts";
+import { injectSlowBmcs } from "./faults/slow-bmcs.ts";
 import { UnhealedFault } from "./faults/unhealed-fault.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
@@ -104,7 +105,7 @@ export interface ScenarioOptions {
   /** The number of nodes, unless `twoNodes` is set. Default: 3 or 5. */
   readonly nodes?: number;
   /**
-   * Uses the timeouts of a real installation. This and the next four are drawn by default in the
+   * Uses the timeouts of a real installation. This and the next five are drawn by default in the
    * runs whose profile is chosen at random, and are off in the others.
    */
   readonly production?: boolean;
@@ -112,6 +113,8 @@ export interface ScenarioOptions {
   readonly randomOptions?: boolean;
   /** Adds kernel crashes, and forged, late and repeated reports of them. */
   readonly kernelCrashes?: boolean;
+  /** Makes the power switches slow BMCs while the faults last. */
+  readonly slowBmcs?: boolean;
   /** Adds rolling reboots to a run that has background tasks and no lasting fault. */
   readonly rollingRuns?: boolean;
   /** Replaces the rolling reboots by drills, or by stops and starts of the cluster. Default: no. */
@@ -129,6 +132,7 @@ const PERCENT = {
   lastingFault: 30,
   kernelCrashes: 30,
   rollingRuns: 40,
+  slowBmcs: 25,
 };
 /** The values that `quorate init` sets on hardware, on virtual machines and in a cloud. */
 const PRODUCTION_TOLERANCES_MS = [3_000, 3_000, 3_000, 10_000, 10_000, 30_000];
@@ -146,6 +150,7 @@ export const NO_EXTRAS: Extras = {
   lastingFault: null,
   kernelCrashes: false,
   rollingRuns: false,
+  slowBmcs: false,
 };
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
@@ -220,7 +225,7 @@ function play({
   const isolation = isolates ? ISOLATIONS[seed % ISOLATIONS.length]! : null;
   const isCalm = profile === "daemons" && draw < 3;
   const hasRandomFaults = !isDirected && !isCalm && profile !== "recovery";
-  const { production, randomOptions, lastingFault, kernelCrashes, rollingRuns } = {
+  const { production, randomOptions, lastingFault, kernelCrashes, rollingRuns, slowBmcs } = {
     ...drawExtras(seed, { isAllowed: wanted === null && hasRandomFaults, profile }),
     ...(hasRandomFaults ? extras : {}),
   };
@@ -316,6 +321,7 @@ function play({
         const prng = new Prng(seed ^ 0x1a57_1a9);
         unhealed = new UnhealedFault(world, prng, { fault, withinMs: FAULTS_MS });
       }
+      if (slowBmcs && !unfencing && !isolates) injectSlowBmcs(world, seed);
       injectSbdFaults(world, { seed, lastsMs: FAULTS_MS });
       disturb(world, { seed, profile, lastsMs: FAULTS_MS });
       if (kernelCrashes) injectKernelCrashes(world, { seed, lastsMs: FAULTS_MS });
@@ -347,6 +353,8 @@ function drawExtras(
     lastingFault: has(PERCENT.lastingFault) && !needsAdministrator(profile) ? "random" : null,
     kernelCrashes: has(PERCENT.kernelCrashes),
     rollingRuns: has(PERCENT.rollingRuns) && !needsAdministrator(profile),
+    // New draws come last, so that known seeds keep the others
+    slowBmcs: has(PERCENT.slowBmcs),
   };
 }
 

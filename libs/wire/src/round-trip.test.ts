@@ -413,6 +413,7 @@ const fenceFields = {
 const fenceRequest: Arbitrary<FenceRequest> = fc.oneof(
   record(fenceFields),
   record({ ...fenceFields, deviceTimeoutMs: nat }),
+  record({ ...fenceFields, staleOffMs: record({ bmc: nat }) }),
 );
 const fenceReply: Arbitrary<FenceReply> = record({
   fenceId: name,

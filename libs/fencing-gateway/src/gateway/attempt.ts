@@ -1,6 +1,6 @@
 /**
- * State machine for one attempt at a fence request. The attempt tries the devices in order, each a
- * bounded number of times, until a device confirms the result or the time budget runs out. The
+ * State machine for one attempt at a fence request. The attempt tries the devices in order, each
+ * within its timeout, until a device confirms the result or the time budget runs out. The
  * module is pure: the gateway core starts each device call, passes in the result, and advances the
  * time.
  *
@@ -45,18 +45,25 @@ import {
   describeProgress,
   unconfirmedOutcome,
 } from "./device-progress.ts";
+import { isAdvisoryCheck } from "./preempt-power-status-queries.ts";
+import { isSingleOn, isWorthPolling, pollPauseMs, readLimitMs } from "./status-polling.ts";
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "../types.ts";
 
 /**
  * The steps on one device. `identify` is the host check: it queries whether the device covers the
- * target.
+ * target. `precheck` reads the status before an `off`, only while it may be stale (stale-off.ts).
  */
-type Step = "identify" | "command" | "verify";
+type Step = "identify" | "precheck" | "command" | "verify";
 
 export type Phase =
   | { readonly kind: "pausing"; readonly untilMs: MonotonicMs; readonly next: Step }
   | { readonly kind: "ready"; readonly next: Step }
-  | { readonly kind: "running"; readonly question: Step; readonly overdueMs: MonotonicMs }
+  | {
+      readonly kind: "running";
+      readonly question: Step;
+      readonly startedMs: MonotonicMs;
+      readonly overdueMs: MonotonicMs;
+    }
   | { readonly kind: "ended"; readonly reply: FenceReply };
 
 export interface Attempt {
@@ -72,7 +79,9 @@ export interface Attempt {
   readonly phase: Phase;
 }
 
-const POLL_PAUSES_MS: readonly number[] = [50, 100, 250, 500, 1_000];
+type Running = Extract<Phase, { kind: "running" }>;
+
+const STALE_OFF = "off, which may date from before the last power-on";
 /**
  * Grace period after the timeout of a device call. If the device driver has not answered by the end
  * of this period, the result is `unknown`.
@@ -183,7 +192,12 @@ export function startRun(
     attempt: {
       ...attempt,
       progress,
-      phase: { kind: "running", question: phase.next, overdueMs: nowMs + timeoutMs + OVERDUE_MS },
+      phase: {
+        kind: "running",
+        question: phase.next,
+        startedMs: nowMs,
+        overdueMs: nowMs + timeoutMs + OVERDUE_MS,
+      },
     },
     run,
   };
@@ -210,13 +224,14 @@ function withCommandTime(
 /** Returns the deadline of a run, at which the agent is killed. */
 function runEndMs(
   { deadlineMs }: Attempt,
-  { identifyEndMs, endMs, commandTime, times }: DeviceProgress,
+  progress: DeviceProgress,
   {
     question,
     ownMs,
     nowMs,
   }: { readonly question: Step; readonly ownMs: number | null; readonly nowMs: MonotonicMs },
 ): MonotonicMs {
+  const { identifyEndMs, endMs, commandTime, times, acceptedInMs } = progress;
   const lastMs = Math.min(endMs, deadlineMs);
   const ownEndMs = ownMs === null ? lastMs : nowMs + ownMs;
   switch (question) {
@@ -228,8 +243,14 @@ function runEndMs(
       );
     case "command":
       return Math.min(commandTime!.startMs + commandTime!.lengthMs, lastMs);
-    case "verify":
-      return Math.min(ownEndMs, lastMs);
+    case "precheck":
+      return Math.min(nowMs + readLimitMs(progress), ownEndMs, lastMs);
+    case "verify": {
+      const limitMs = readLimitMs(progress);
+      // Giving up a read helps only if its repeat gets more time
+      const isRepeatable = ownMs === null && acceptedInMs !== null && nowMs + 2 * limitMs < lastMs;
+      return isRepeatable ? nowMs + limitMs : Math.min(ownEndMs, lastMs);
+    }
   }
 }
 
@@ -253,10 +274,15 @@ export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: Monoton
   switch (phase.question) {
     case "identify":
       return finishIdentify(attempt, progress, result, nowMs);
+    case "precheck": {
+      const isOn = result.kind === "done" && result.powered === true;
+      const next = isOn ? { ...progress, staleOffUntilMs: null } : progress;
+      return scheduleStep(attempt, next, { next: "command", pauseMs: 0, nowMs });
+    }
     case "command":
-      return finishCommand(attempt, progress, result, nowMs);
+      return finishCommand(attempt, progress, { result, phase }, nowMs);
     case "verify":
-      return finishVerify(attempt, progress, result, nowMs);
+      return finishVerify(attempt, progress, { result, phase }, nowMs);
   }
 }
 
@@ -285,12 +311,7 @@ function finishIdentify(
     isNotCovered: lookup?.kind === "absent" && question === "list",
     hostNote: keepFirstError(before.hostNote, `${action}: ${summary}`, result),
   };
-  if (plug !== null)
-    return scheduleStep(attempt, progress, {
-      next: "command",
-      pauseMs: delayOf(attempt, progress),
-      nowMs,
-    });
+  if (plug !== null) return scheduleCommand(attempt, progress, nowMs);
   const answered = result.kind === "failed" || result.kind === "unverified";
   if (question === "list" && answered && canFallBackToStatus(before.device, target)) {
     const next = { ...progress, asks: 0, hasNoList: true };
@@ -332,15 +353,41 @@ function delayOf({ request, past, chance }: Attempt, { device }: DeviceProgress)
   return delays ? fencingDelayMs(device, request.target, chance) : 0;
 }
 
+/** Schedules the first command on a device. */
+function scheduleCommand(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): Attempt {
+  const pauseMs = delayOf(attempt, progress);
+  const needsPrecheck = progress.command.verified && progress.staleOffUntilMs !== null;
+  const next = needsPrecheck ? "precheck" : "command";
+  return scheduleStep(attempt, progress, { next, pauseMs, nowMs });
+}
+
+interface EndedRun {
+  readonly result: DeviceResult;
+  readonly phase: Running;
+}
+
+function isStaleOff({ staleOffUntilMs }: DeviceProgress, { result, phase }: EndedRun): boolean {
+  const isOff = result.kind === "done" && result.powered === false;
+  return isOff && staleOffUntilMs !== null && phase.startedMs < staleOffUntilMs;
+}
+
+/** Returns the pause that a busy device asks for, or null. */
+function busyPauseMs(result: DeviceResult): number | null {
+  if (result.kind !== "unknown" || result.retryAfterMs === undefined) return null;
+  return Math.max(result.retryAfterMs, RETRY_PAUSE_MS);
+}
+
 function finishCommand(
   attempt: Attempt,
   before: DeviceProgress,
-  result: DeviceResult,
+  run: EndedRun,
   nowMs: MonotonicMs,
 ): Attempt {
+  const { result, phase } = run;
   const asksPower = before.command.action === "status";
   const progress: DeviceProgress = {
     ...before,
+    acceptedInMs: result.kind === "done" ? nowMs - phase.startedMs : before.acceptedInMs,
     tries: before.tries + 1,
     polls: 0,
     isAccepted: result.kind === "done",
@@ -352,6 +399,15 @@ function finishCommand(
     declared: result.kind === "done" ? (result.declared ?? null) : null,
     powered: result.kind === "done" && asksPower ? result.powered : before.powered,
   };
+  const pauseMs = busyPauseMs(result);
+  // The sender of an advisory request repeats it, and must learn that the device is busy
+  const waitsIfBusy = attempt.request.isAdvisory !== true && !isSingleOn(progress);
+  if (pauseMs !== null && waitsIfBusy && isInCommandTime(progress, nowMs + pauseMs)) {
+    const busy = { ...progress, busyTries: progress.busyTries + 1 };
+    return scheduleStep(attempt, busy, { next: "command", pauseMs, nowMs });
+  }
+  if (asksPower && isStaleOff(progress, run))
+    return confirmed(attempt, { ...progress, powered: null, commandNote: STALE_OFF }, nowMs);
   if (progress.command.verified)
     return scheduleStep(attempt, progress, { next: "verify", pauseMs: 0, nowMs });
   const answered = result.kind === "done" && !(asksPower && result.powered === null);
@@ -361,16 +417,27 @@ function finishCommand(
 function finishVerify(
   attempt: Attempt,
   before: DeviceProgress,
-  result: DeviceResult,
+  run: EndedRun,
   nowMs: MonotonicMs,
 ): Attempt {
-  const powered = result.kind === "done" ? result.powered : null;
+  const { result, phase } = run;
+  const showsStaleOff = isStaleOff(before, run);
+  const powered = result.kind === "done" && !showsStaleOff ? result.powered : null;
+  // An adapter's timer may fire a little early
+  const isSlow = result.kind === "unknown" && nowMs - phase.startedMs > readLimitMs(before) / 2;
   const progress: DeviceProgress = {
     ...before,
     powered,
+    showsStaleOff,
     polls: before.polls + 1,
-    statusNote: result.detail,
+    slowReads: before.slowReads + Number(isSlow),
+    statusNote: showsStaleOff ? STALE_OFF : result.detail,
   };
+  if (powered === true && progress.staleOffUntilMs !== null) {
+    // The commands so far may have been skipped, because the machine seemed to be off
+    const again = { ...progress, staleOffUntilMs: null, commandTime: null, tries: 0, busyTries: 0 };
+    return scheduleStep(attempt, again, { next: "command", pauseMs: 0, nowMs });
+  }
   if (powered !== null && powered === wantedPower(attempt.request.action)) {
     if (!mayBeStale(attempt, progress, nowMs)) return confirmed(attempt, progress, nowMs);
     // Retry even if the command's timeout has expired: the retry gets part of the time left for
@@ -378,9 +445,11 @@ function finishVerify(
     const again = { ...progress, commandTime: null };
     return scheduleStep(attempt, again, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
   }
-  const pauseMs =
-    POLL_PAUSES_MS[Math.min(before.polls, POLL_PAUSES_MS.length - 1)] ?? RETRY_PAUSE_MS;
-  if (nowMs + pauseMs >= progress.windowEndMs) return tryAgain(attempt, progress, nowMs);
+  const pauseMs = Math.max(pollPauseMs(before), busyPauseMs(result) ?? 0);
+  const polls =
+    nowMs + pauseMs < progress.windowEndMs ||
+    (!mayRepeat(progress, nowMs) && isWorthPolling(progress, nowMs + pauseMs));
+  if (!polls) return tryAgain(attempt, progress, nowMs);
   return scheduleStep(attempt, progress, { next: "verify", pauseMs, nowMs });
 }
 
@@ -392,13 +461,20 @@ function finishVerify(
  */
 function mayBeStale(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): boolean {
   const isDue = nowMs + RETRY_PAUSE_MS < Math.min(progress.endMs, attempt.deadlineMs);
-  const { powered, isAccepted, tries, command } = progress;
-  return powered === false && !isAccepted && tries < command.tries && isDue;
+  return progress.powered === false && !progress.isAccepted && hasTries(progress) && isDue;
 }
 
-function mayRepeat({ tries, command, commandTime }: DeviceProgress, nowMs: MonotonicMs): boolean {
-  if (tries >= command.tries || commandTime === null) return false;
-  return nowMs + RETRY_PAUSE_MS < commandTime.startMs + commandTime.lengthMs * RETRY_UNTIL_SHARE;
+function hasTries({ tries, busyTries, command }: DeviceProgress): boolean {
+  return tries - busyTries < command.tries;
+}
+
+function mayRepeat(progress: DeviceProgress, nowMs: MonotonicMs): boolean {
+  return hasTries(progress) && isInCommandTime(progress, nowMs + RETRY_PAUSE_MS);
+}
+
+function isInCommandTime({ commandTime }: DeviceProgress, atMs: MonotonicMs): boolean {
+  if (commandTime === null) return false;
+  return atMs < commandTime.startMs + commandTime.lengthMs * RETRY_UNTIL_SHARE;
 }
 
 function tryAgain(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): Attempt {
@@ -448,6 +524,7 @@ function nextDevice(attempt: Attempt, nowMs: MonotonicMs): Attempt {
       target !== null && !describeDevice(device).hasList && canFallBackToStatus(device, target),
     asks: target !== null && hasDynamicHosts(device) ? 0 : null,
     command: deviceCommand(action, device),
+    staleOffUntilMs: staleOffEndMs(attempt, device, nowMs),
     times,
     identifyEndMs: nowMs + (times?.identifyMs ?? Math.ceil(shareMs * IDENTIFY_SHARE)),
     endMs: nowMs + (times === null ? shareMs : totalMs(times)),
@@ -455,11 +532,18 @@ function nextDevice(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   const now = { ...attempt, rest, progress };
   if (progress.asks !== null)
     return scheduleStep(now, progress, { next: "identify", pauseMs: 0, nowMs });
-  return scheduleStep(now, progress, {
-    next: "command",
-    pauseMs: delayOf(attempt, progress),
-    nowMs,
-  });
+  return scheduleCommand(now, progress, nowMs);
+}
+
+/** Only a fencing and the check of a suspect draw a conclusion from "off". */
+function staleOffEndMs(
+  { request, startedMs }: Attempt,
+  { id }: FenceDevice,
+  nowMs: MonotonicMs,
+): MonotonicMs | null {
+  const untilMs = startedMs + (request.staleOffMs?.[id] ?? 0);
+  const reliesOnOff = wantedPower(request.action) === false || isAdvisoryCheck(request);
+  return reliesOnOff && nowMs < untilMs ? untilMs : null;
 }
 
 /** Returns why the device cannot serve a request that has a target, or null if it can. */

@@ -43,7 +43,7 @@ function request(
  * - `ok`: command accepted
  * - `=on`, `=off`: power status; `=?`: no status
  * - `list:1=node1,x`: plugs, with or without a name
- * - `no`: refused; `bad`: unverified; `time`: no answer
+ * - `no`: refused; `bad`: unverified; `time`: no answer; `busy`: retry after 3 s
  * - suffix `@700`: takes 700 ms (default 1)
  */
 function answer(text: string): { result: DeviceResult; tookMs: number } {
@@ -62,6 +62,7 @@ function answer(text: string): { result: DeviceResult; tookMs: number } {
     "=?": done(null),
     no: { kind: "failed", detail: what },
     bad: { kind: "unverified", detail: what },
+    busy: { kind: "unknown", detail: what, retryAfterMs: 3_000 },
     time: { kind: "unknown", detail: what },
   };
   const result = results[what];
@@ -232,7 +233,7 @@ test.each([
     name: "off: unknown if unanswered and still on, as it may yet take effect",
     action: "off",
     answers: "time =on time =on",
-    want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) pdu.off(2) pdu.status(2) save[a:unknown] reply1:unknown",
+    want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) pdu.off(2) pdu.status(2) pdu.status(2) save[a:unknown] reply1:unknown",
   },
   {
     name: "off: agent says failed and no status can be read: unknown",
@@ -255,8 +256,8 @@ test.each([
   {
     name: "reboot: a power-on that fails changes nothing but the ledger",
     action: "reboot",
-    answers: "ok =off no =off no =off",
-    want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) save[a:succeeded] reply1:succeeded pdu.on(2) pdu.status(2) pdu.on(2) pdu.status(2) save[a:on-failed] on:failed",
+    answers: "ok =off no =off",
+    want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) save[a:succeeded] reply1:succeeded pdu.on(2) pdu.status(2) save[a:on-failed] on:failed",
   },
   {
     name: "on: verified by status as well",
@@ -328,8 +329,8 @@ test.each([
   },
   {
     name: "one unknown device result makes the outcome unknown",
-    answers: "time =on time =on no =on no =on",
-    want: "pdu.off pdu.status pdu.off pdu.status ipmi.off ipmi.status ipmi.off ipmi.status",
+    answers: "time =on time =on time no =on no =on",
+    want: "pdu.off pdu.status pdu.off pdu.status pdu.status ipmi.off ipmi.status ipmi.off ipmi.status",
     outcome: "unknown",
   },
   {
@@ -651,7 +652,7 @@ test.each([
         name: `action=${name} never replaces the off`,
         parameters: { action: name },
         action: "reboot",
-        answers: "ok =off ok",
+        answers: "ok =off ok =on",
         want: "pdu.off(2) pdu.status(2) pdu.on(2) pdu.status(2)",
       }) as const,
   ),
@@ -775,8 +776,132 @@ test("repeats an unanswered off before trusting a possibly stale status", () => 
     return world.trace.filter((one) => !one.startsWith("save")).join(" ");
   };
   const twice = "d.off(2) d.status(2) d.off(2) d.status(2)";
-  expect(trace("time@999999 =off ok =on@9000")).toBe(`${twice} d.status(2) reply1:unknown`);
+  expect(trace("time@999999 =off ok =on@9000")).toBe(
+    `${twice} d.status(2) d.status(2) reply1:unknown`,
+  );
   expect(trace("time@999999 =off ok =off")).toBe(`${twice} reply1:succeeded`);
+});
+
+const DEFAULT_TIMES = requestTimes([PDU], {
+  action: "off",
+  target: "node2",
+  deviceTimeoutMs: 60_000,
+});
+const STALE = { staleOffMs: { pdu: 30_000 } };
+
+/** Each list of answers repeats its last one. */
+test.each([
+  {
+    name: "polls a status that never changes until the timeout",
+    off: "ok",
+    status: "=on",
+    want: "failed after 79 s, 2 off",
+  },
+  {
+    name: "polls on after a refused repeat",
+    off: "ok no",
+    status: `${"=on ".repeat(30)}=off`,
+    want: "succeeded after 25 s, 2 off",
+  },
+  {
+    name: "polls after an unanswered command",
+    off: "time",
+    status: `${"=on ".repeat(9)}=off`,
+    want: "succeeded after 5 s, 2 off",
+  },
+  {
+    name: "waits for a busy device",
+    off: "busy busy busy ok",
+    status: "=off",
+    want: "succeeded after 9 s, 4 off",
+  },
+  {
+    name: "gives up a device that stays busy",
+    off: "busy",
+    status: "busy",
+    want: "unknown after 39 s, 15 off",
+  },
+  {
+    name: "repeats an unanswered read",
+    off: "ok",
+    status: "time@999999 =off",
+    want: "succeeded after 5 s, 1 off",
+  },
+  {
+    name: "gives a slow read more time",
+    off: "ok",
+    status: "=off@30000",
+    want: "succeeded after 55 s, 2 off",
+  },
+  {
+    name: "does not wait after a refused login",
+    off: "no",
+    status: "no",
+    want: "failed after 0 s, 2 off",
+  },
+  {
+    name: "does not wait for an agent that fails",
+    off: "bad",
+    status: "bad",
+    want: "unknown after 0 s, 2 off",
+  },
+  {
+    name: "trusts a stale off only after its time",
+    ...STALE,
+    off: "ok",
+    status: "=off",
+    want: "succeeded after 31 s, 2 off",
+  },
+  {
+    name: "trusts off at once after on",
+    ...STALE,
+    off: "ok",
+    status: "=on =off",
+    want: "succeeded after 0 s, 1 off",
+  },
+  {
+    name: "repeats the command when on shows",
+    ...STALE,
+    off: "ok",
+    status: "=off =off =on =off",
+    want: "succeeded after 0 s, 2 off",
+  },
+])("a slow device: $name", ({ name: _name, off, status, want, ...given }) => {
+  const left = { off: off.split(" "), status: status.split(" ") };
+  const { trace, nowMs } = play(fresh(), {
+    inputs: [asked(1, request("a", "off", { ...DEFAULT_TIMES, ...given }))],
+    answers: ({ action }) => {
+      const answers = action === "off" ? left.off : left.status;
+      return answers.length > 1 ? answers.shift()! : answers[0]!;
+    },
+  });
+  const offs = trace.filter((one) => one === "pdu.off(2)").length;
+  expect(`${trace.at(-1)} after ${Math.round(nowMs / 1_000)} s, ${offs} off`).toBe(
+    `reply1:${want}`,
+  );
+  // `quorate budget` and the race of two nodes rely on this limit
+  expect(nowMs).toBeLessThanOrEqual(DEFAULT_TIMES.timeoutMs);
+});
+
+test("an off aborts the on of a reboot, and does not trust the status that preceded it", () => {
+  const { trace, nowMs } = play(fresh(), {
+    inputs: [asked(1, request("a", "reboot")), asked(2, request("b", "off", DEFAULT_TIMES), 100)],
+    answers: ({ action }) => ({ on: "ok@20000", off: "ok" })[action as string] ?? "=off",
+  });
+  const steps = trace.filter((one) => !one.startsWith("save")).slice(3, 8);
+  expect(steps.join(" ")).toBe("pdu.on(2) abort on:unknown pdu.status(2) pdu.off(2)");
+  expect(nowMs).toBeGreaterThan(70_000);
+});
+
+test("the retry of an on gives way to the fencing of another node on its device", () => {
+  const { trace, nowMs } = play(fresh(), {
+    inputs: [
+      asked(1, request("a", "on", { isAdvisory: true })),
+      asked(2, request("b", "off", { target: "node3" }), 100),
+    ],
+    answers: scripted("ok@5000 ok =off"),
+  });
+  expect([trace.at(-1), nowMs]).toEqual(["reply2:succeeded", 122]);
 });
 
 test("the power-on after a reboot uses pcmk_on_timeout", () => {
@@ -1118,7 +1243,7 @@ test("a probe is answered at once, and aborts the power checks", () => {
   const probe = request("probe", "monitor", { target: null, devices: [], isAdvisory: true });
   const inputs = [asked(1, powerCheck("node3")), asked(2, probe, 100)];
   const { trace } = play(fresh(), { inputs, answers: scripted("=on@9000"), untilMs: 100 });
-  expect(trace.join(" ")).toBe("pdu.status(3) reply1:refused abort reply2:succeeded");
+  expect(trace.join(" ")).toBe("pdu.status(3) abort reply1:refused reply2:succeeded");
 });
 
 test("aborts a power check whose adapter never answers", () => {

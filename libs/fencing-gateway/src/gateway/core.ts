@@ -6,7 +6,7 @@
  *
  * Invariants:
  * - No power is switched for a DC whose authority (term and view) is older than the stored one.
- * - Each target has one attempt at a time, in arrival order.
+ * - Each target has one attempt at a time, in arrival order. An `off` ends an earlier power-on.
  * - A power command reaches a device only after its ledger entry is durable.
  * - Every request is answered once per token.
  * - `succeeded` is reported only if a device confirmed it.
@@ -14,7 +14,8 @@
 import { type Authority, type MonotonicMs, type NodeName, compareAuthority } from "@quorate/core";
 import {
   ABORT_WAIT_MS,
-  isAdvisoryCheck,
+  givesWay,
+  restoresPower,
   blocksPowerCommand,
   isProbe,
   probeReply,
@@ -36,7 +37,8 @@ import {
   expiredEntries,
   interrupted,
 } from "./power-command-ledger.ts";
-import { needsPowerOn, wantedPower } from "./power-command.ts";
+import { needsPowerOn, wantedPower, withSingleOn } from "./power-command.ts";
+import { UnconfirmedOns } from "./stale-off.ts";
 import type { FenceReply, FenceRequest } from "../types.ts";
 
 /** Identifies a requester that is waiting for a reply. The gateway loop assigns the token. */
@@ -121,6 +123,8 @@ interface Job {
   /** Null while the job is queued behind an earlier job for the same target. */
   attempt: Attempt | null;
   runId: number | null;
+  /** The latest device run. */
+  run?: DeviceRun;
   /** If this job is the power-on after a reboot, the fence id of that reboot. Otherwise null. */
   readonly rebootId: string | null;
 }
@@ -141,6 +145,7 @@ class Core {
   readonly #node: NodeName;
   readonly #ledger: Map<string, LedgerEntry>;
   readonly #slots = new DeviceSlots();
+  readonly #unconfirmedOns = new UnconfirmedOns();
   #authority: Authority | null;
   #sequence: number;
   #lastRun = 0;
@@ -208,7 +213,7 @@ class Core {
       return this.#reply([token], probeReply(request));
     }
     if (isProbe(request)) {
-      this.#abortChecks(isAdvisoryCheck, nowMs);
+      this.#preempt((job) => givesWay(job.request), nowMs);
       return this.#reply([token], probeReply(request));
     }
     const known = this.#ledger.get(request.fenceId)?.reply ?? null;
@@ -320,8 +325,13 @@ class Core {
     // concurrency limit.
     if (job === undefined || job.attempt === null) return;
     this.#slots.release(runId);
-    job.runId = null;
+    this.#forgetRun(job, result, nowMs);
     job.attempt = finishRun(job.attempt, result, nowMs);
+  }
+
+  #forgetRun(job: Job, result: DeviceResult | null, nowMs: MonotonicMs): void {
+    this.#unconfirmedOns.onRunEnded({ run: job.run!, request: job.request }, result, nowMs);
+    job.runId = null;
   }
 
   /**
@@ -333,52 +343,69 @@ class Core {
       if (nowMs >= freeAtMs && this.#aborted.delete(runId)) this.#slots.release(runId);
     }
     this.#makeWayForPower(nowMs);
-    for (let job = this.#nextEnded(nowMs); job !== null; job = this.#nextEnded(nowMs))
+    for (let job = this.#nextEnded(nowMs); job !== null; job = this.#nextEnded(nowMs)) {
       this.#end(job, nowMs);
+      this.#makeWayForPower(nowMs);
+    }
     for (const job of this.#jobs) this.#startRun(job, nowMs);
   }
 
   /**
-   * Aborts the optional power status checks that would delay a power command. A check that has not
-   * started yet and concerns a different node is not aborted; `#startRun` makes it wait instead.
+   * Aborts the advisory requests that would delay a power command, and each power-on that an `off`
+   * is waiting for. A check that has not started yet and concerns a different node is not aborted;
+   * `#startRun` makes it wait instead.
    */
   #makeWayForPower(nowMs: MonotonicMs): void {
-    const running = new Set(this.#jobs.flatMap((job) => (job.runId === null ? [] : job.request)));
-    const mustEnd = (request: FenceRequest): boolean =>
+    const isInTheWay = ({ request, runId }: Job): boolean =>
       this.#jobs.some(
         ({ request: other }) =>
           blocksPowerCommand(request, other) &&
-          (running.has(request) || request.target === other.target),
+          (runId !== null || isPower(request) || request.target === other.target),
       );
-    this.#abortChecks(mustEnd, nowMs);
+    const isOverruled = ({ request }: Job, at: number): boolean =>
+      restoresPower(request) &&
+      this.#jobs
+        .slice(at + 1)
+        .some(
+          ({ request: other }) =>
+            other.target === request.target &&
+            wantedPower(other.action) === false &&
+            !this.#isStale(other),
+        );
+    this.#preempt((job, at) => isInTheWay(job) || isOverruled(job, at), nowMs);
   }
 
-  #abortChecks(mustEnd: (request: FenceRequest) => boolean, nowMs: MonotonicMs): void {
-    const ending = this.#jobs.filter(({ request }) => mustEnd(request));
-    if (ending.length === 0) return;
-    this.#jobs = this.#jobs.filter((job) => !ending.includes(job));
-    for (const { request, runId, tokens } of ending) {
-      this.#reply(tokens, refuse(request, "the power check was aborted for a fencing"));
-      if (runId !== null) this.#abortRun(runId, nowMs);
+  #preempt(mustEnd: (job: Job, at: number) => boolean, nowMs: MonotonicMs): void {
+    for (const job of this.#jobs.filter(mustEnd)) {
+      const what = isPower(job.request) ? "power-on" : "power check";
+      this.#abort(job, `the ${what} was aborted for a fencing`, nowMs);
     }
   }
 
   /**
-   * Ends every attempt to switch off the given boot. The machine may be starting again, after an
-   * administrator has confirmed that it was off.
+   * Ends every attempt to switch off or to reboot the given boot. An administrator has confirmed
+   * that the machine is off, and may be repairing or starting it.
    */
   #cancel({ target, targetBootId }: FenceRequest, nowMs: MonotonicMs): void {
     const ending = this.#jobs.filter(
       ({ request }) =>
-        wantedPower(request.action) === false &&
+        (wantedPower(request.action) === false || restoresPower(request)) &&
         request.target === target &&
         request.targetBootId === targetBootId,
     );
-    this.#jobs = this.#jobs.filter((job) => !ending.includes(job));
-    for (const job of ending) {
-      if (job.runId !== null) this.#abortRun(job.runId, nowMs);
-      this.#answer(job, { ...refuse(job.request, "cancelled"), outcome: "unknown" });
+    for (const job of ending) this.#abort(job, "cancelled", nowMs);
+  }
+
+  #abort(job: Job, detail: string, nowMs: MonotonicMs): void {
+    this.#jobs = this.#jobs.filter((one) => one !== job);
+    const outcome = isPower(job.request) ? "unknown" : "refused";
+    const reply: FenceReply = { ...refuse(job.request, detail), outcome };
+    if (job.runId !== null) {
+      this.#abortRun(job.runId, nowMs);
+      this.#forgetRun(job, null, nowMs);
     }
+    if (job.rebootId === null) this.#answer(job, reply);
+    else this.#endPowerOn(job, job.rebootId, reply);
   }
 
   #abortRun(runId: number, nowMs: MonotonicMs): void {
@@ -406,9 +433,9 @@ class Core {
       if (job.runId !== null && job.attempt.phase.kind !== "running") {
         // Abort an optional status check that timed out: it may still occupy the device's only
         // login session, and nothing else would abort it.
-        if (isAdvisoryCheck(job.request)) this.#abortRun(job.runId, nowMs);
+        if (givesWay(job.request)) this.#abortRun(job.runId, nowMs);
         else this.#slots.release(job.runId);
-        job.runId = null;
+        this.#forgetRun(job, null, nowMs);
       }
       if (job.attempt.phase.kind === "ended") return job;
     }
@@ -416,8 +443,9 @@ class Core {
   }
 
   #begin(job: Job, nowMs: MonotonicMs): void {
-    const { request, rebootId } = job;
-    job.attempt = beginAttempt(request, { receivedMs: job.receivedMs, nowMs, chance: job.chance });
+    const { request, rebootId, receivedMs, chance } = job;
+    const informed = this.#unconfirmedOns.addTo(request, receivedMs);
+    job.attempt = beginAttempt(informed, { receivedMs, nowMs, chance });
     if (rebootId !== null || request.target === null || !isPower(request)) return;
     this.#record([this.#entryOf(request, null)]);
   }
@@ -478,7 +506,7 @@ class Core {
     const follow: FenceRequest = {
       ...request,
       action: "on",
-      devices: [device],
+      devices: [withSingleOn(device)],
       ...requestTimes([device], asked),
     };
     this.#jobs = [
@@ -517,6 +545,7 @@ class Core {
     this.#lastRun += 1;
     job.attempt = started.attempt;
     job.runId = this.#lastRun;
+    job.run = started.run;
     this.#effects.push({ kind: "runDevice", runId: this.#lastRun, run: started.run });
   }
 

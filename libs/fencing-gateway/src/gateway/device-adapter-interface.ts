@@ -51,4 +51,9 @@ export type DeviceResult =
    */
   | { readonly kind: "unverified"; readonly detail: string }
   /** The answer timed out or was unreadable. The action may still take effect. */
-  | { readonly kind: "unknown"; readonly detail: string };
+  | {
+      readonly kind: "unknown";
+      readonly detail: string;
+      /** Set if the device is busy, and asks for this pause before the next request. */
+      readonly retryAfterMs?: number;
+    };

@@ -37,13 +37,20 @@ export interface DeviceProgress {
   readonly tries: number;
   /** Number of status polls since the last command. */
   readonly polls: number;
-  /**
-   * The power status is polled until this time. If the status has not confirmed the command by
-   * then, the command is repeated.
-   */
+  /** If the status has not confirmed the command by this time, the command may be repeated. */
   readonly windowEndMs: MonotonicMs;
   /** True if the device accepted the last command. */
   readonly isAccepted: boolean;
+  /** How long the device took to accept a command; null if it has accepted none. */
+  readonly acceptedInMs: number | null;
+  /** Number of commands that met a busy device. They do not count against the retries. */
+  readonly busyTries: number;
+  /** Number of status reads that timed out. */
+  readonly slowReads: number;
+  /** Until this time an "off" may be stale (stale-off.ts). Null once the device has shown "on". */
+  readonly staleOffUntilMs: MonotonicMs | null;
+  /** True if the last status was such an "off". */
+  readonly showsStaleOff: boolean;
   /** True if a command got no answer, so it may still take effect. */
   readonly hasUnansweredCommand: boolean;
   /** True if every command so far definitely had no effect. */
@@ -68,6 +75,7 @@ type Start =
   | "hasNoList"
   | "command"
   | "times"
+  | "staleOffUntilMs"
   | "identifyEndMs"
   | "endMs";
 
@@ -80,6 +88,10 @@ export function beginDevice(start: Pick<DeviceProgress, Start>): DeviceProgress 
     polls: 0,
     windowEndMs: 0,
     isAccepted: false,
+    acceptedInMs: null,
+    busyTries: 0,
+    slowReads: 0,
+    showsStaleOff: false,
     hasUnansweredCommand: false,
     refused: true,
     powered: null,

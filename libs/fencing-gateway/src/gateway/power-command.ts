@@ -86,6 +86,15 @@ export function needsPowerOn(device: FenceDevice): boolean {
   return mayRestorePower(device) && deviceCommand("reboot", device).action === "off";
 }
 
+/**
+ * Returns the device for the `on` of a reboot. A gateway sends that command once, because only the
+ * DC can tell whether a retry is still wanted.
+ */
+export function withSingleOn(device: FenceDevice): FenceDevice {
+  if (!canConfirm(device)) return device;
+  return { ...device, parameters: { ...device.parameters, pcmk_on_retries: "1" } };
+}
+
 /** Returns the power state that the action should produce, or null for a read-only action. */
 export function wantedPower(action: FenceAction): boolean | null {
   switch (action) {

@@ -3,18 +3,26 @@
  * make way for a fencing. Some devices allow only one login at a time.
  */
 import type { FenceReply, FenceRequest } from "../types.ts";
-import { wantedPower } from "./power-command.ts";
+import { mayRestorePower, wantedPower } from "./power-command.ts";
 
 /** Maximum time for which a fencing waits for an aborted status query to release the device. */
 export const ABORT_WAIT_MS = 500;
 
-/**
- * True if `request` is an optional power status check that would delay the power command `other`.
- */
+/** True if `request` is advisory, and would delay the power command `other`. */
 export function blocksPowerCommand(request: FenceRequest, other: FenceRequest): boolean {
-  if (!isAdvisoryCheck(request) || wantedPower(other.action) === null) return false;
+  if (!givesWay(request) || givesWay(other) || wantedPower(other.action) === null) return false;
   const isShared = (id: string): boolean => other.devices.some((device) => device.id === id);
   return request.target === other.target || request.devices.some(({ id }) => isShared(id));
+}
+
+/** True for an advisory check, and for the retry of a reboot's `on`. */
+export function givesWay({ isAdvisory, action }: FenceRequest): boolean {
+  return isAdvisory === true && wantedPower(action) !== false;
+}
+
+/** True if the request gives a machine its power back, rather than its storage. */
+export function restoresPower({ action, devices }: FenceRequest): boolean {
+  return action === "on" && devices.every(mayRestorePower);
 }
 
 export function isAdvisoryCheck({ isAdvisory, action }: FenceRequest): boolean {

@@ -30,6 +30,7 @@ import { DeviceRetries } from "./fencing/device-retries.ts";
 import { FailureDates } from "./transition/failure-dates.ts";
 import type { LocalDistrust } from "./fencing/fence-operation.ts";
 import { GatewayProbes } from "./fencing/gateway-probes.ts";
+import { type PowerOnContext, PowerOnRetries } from "./fencing/power-on-retries.ts";
 import type { RecentChecks } from "./fencing/query-suspect-power-state.ts";
 import { SuspectMembers } from "./view/suspect-members.ts";
 import { AttributeDampening } from "./attribute-dampening.ts";
@@ -72,6 +73,7 @@ interface Leading {
   readonly suspectMembers: SuspectMembers;
   readonly probes: GatewayProbes;
   readonly deviceRetries: DeviceRetries;
+  readonly powerOns: PowerOnRetries;
   readonly failureDates: FailureDates;
   viewProposedAtMs: number | null;
 }
@@ -176,6 +178,7 @@ export class Dc {
       suspectMembers: new SuspectMembers({ node, name, replica, liveness, recentChecks, emit }),
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
+      powerOns: new PowerOnRetries({ node, name, replica, emit }),
       failureDates: new FailureDates(),
       schedulerTrigger: new SchedulerTrigger({ session, emit, nextToken: () => ++this.#token }),
       transfer: new LeadershipTransfer({ session, replica, liveness, rules, emit }),
@@ -225,6 +228,7 @@ export class Dc {
     leading.executors.tick(time, isInIdleMode);
     for (const command of leading.deviceRetries.tick(time))
       this.#emit({ kind: "propose", command });
+    leading.powerOns.tick(this.#powerOnContext(leading), time);
     leading.schedulerTrigger.tick(time);
     if (leading.failureDates.isClockSetBack(time))
       leading.schedulerTrigger.want("the clock was set back");
@@ -251,6 +255,7 @@ export class Dc {
   onFenceReply(reply: FenceReply, time: Time): void {
     const leading = this.#leading;
     if (leading === null) return;
+    leading.powerOns.onReply(reply, time);
     const probe = leading.probes.onReply(reply);
     if (probe?.kind === "answered") {
       if (this.#transitions.awaitsFenceReply(probe.order.request.fenceId)) this.#emit(probe.order);
@@ -296,6 +301,7 @@ export class Dc {
   onApplied(index: LogIndex, command: Command, outcome: CommandOutcome, time: Time): void {
     const leading = this.#leading;
     if (leading === null) return;
+    leading.powerOns.onApplied(command, outcome, this.#powerOnContext(leading), time);
     const before = this.#stateBefore;
     this.#stateBefore = knownStateOf(this.#replica);
     if (interruptedMigrations(this.#replica, command, before).some((one) => !one.isInPlan)) {
@@ -501,6 +507,10 @@ export class Dc {
       heartbeats: this.#lastHeartbeats,
       gateways: suspectMembers.responsive,
     };
+  }
+
+  #powerOnContext({ term, suspectMembers }: Leading): PowerOnContext {
+    return { authority: { term, view: this.#replica.view.id }, members: suspectMembers.responsive };
   }
 
   readonly #emit = (effect: DcEffect): void => {

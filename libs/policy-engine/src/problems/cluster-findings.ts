@@ -13,17 +13,20 @@ import type { Replica } from "@quorate/replica";
 import { planQuery } from "../state-queries/fence-planning.ts";
 import { isIsolated } from "../state-queries/isolated-nodes.ts";
 import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
+import { powerOnFindings } from "./power-on-findings.ts";
 
 export function clusterFindings(replica: Replica): readonly Finding[] {
   if (!isFencingEnabled(replica.cib.root)) return [];
   const gaps = configurationGaps(replica);
-  return [...replica.nodes.keys()].flatMap((node) => {
+  const nodes = [...replica.nodes.keys()];
+  const fencing = nodes.flatMap((node): readonly Finding[] => {
     if (isIsolated(replica, node)) return [isolationFinding(node)];
     const miswired = quarantineGap(replica, node);
     if (miswired !== null) return [miswiredFinding(replica, node, miswired)];
     const text = unfencedText(replica, node) ?? gaps.get(node) ?? unprovenText(replica, node);
     return text === null ? [] : [{ kind: "fencing", node, resource: null, ...text }];
   });
+  return [...fencing, ...nodes.flatMap((node) => powerOnFindings(replica, node))];
 }
 
 /** The gaps of the last CIB that was checked. The DC asks every second, also while it is idle. */

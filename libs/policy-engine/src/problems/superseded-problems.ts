@@ -13,7 +13,12 @@ const LOST: ReadonlySet<NodeCondition | undefined> = new Set(["lost", "fencing",
  * Problems of these kinds are about the lost node itself, so the node's loss does not mask (hide)
  * them.
  */
-const OF_LOST_NODES: ReadonlySet<string> = new Set(["fencing", "node-isolated", "old-store"]);
+const OF_LOST_NODES: ReadonlySet<string> = new Set([
+  "fencing",
+  "node-isolated",
+  "old-store",
+  "power-on-failed",
+]);
 
 /**
  * Returns a predicate that is true for a problem that is missing from `found` but may not be over.

@@ -8,8 +8,8 @@ import { type MeasuredOff, measuredOff } from "./off-times.ts";
 
 /** The head start without measurements. Power switches and BMCs act within seconds. */
 export const RACE_DELAY_MS = 10_000;
-/** One very slow fencing must not delay later failovers by minutes. */
-const RACE_DELAY_MS_MAX = 30_000;
+/** Beyond this delay, the margin over a slow `off` is only `RACE_DELAY_MS`. */
+const FULL_MARGIN_MS_MAX = 30_000;
 /** Covers the difference between the deadlines of the two nodes, and a busy winner. */
 const FLOOR_MS = 1_500;
 /** If a link fails in one direction first, the deadlines differ by one dead time. */
@@ -31,7 +31,8 @@ export function headStartMs(off: MeasuredOff, race: RaceConditions): number {
   if (off.slowestMs === null) return RACE_DELAY_MS;
   const floorMs = Math.max(FLOOR_MS, FLOOR_DEAD_TIMES * race.deadTimeMs);
   const coverMs = (offMs: number): number => Math.ceil(floorMs + MARGIN_FACTOR * offMs);
-  const measuredMs = Math.min(coverMs(off.slowestMs), RACE_DELAY_MS_MAX);
+  const mostMs = Math.max(FULL_MARGIN_MS_MAX, off.slowestMs + RACE_DELAY_MS);
+  const measuredMs = Math.min(coverMs(off.slowestMs), mostMs);
   const leastMs =
     off.isComplete && race.isOrderly
       ? Math.min(coverMs(QUERIES_PER_OFF * race.queryMs), RACE_DELAY_MS)

@@ -11,7 +11,12 @@ import {
   parseScore,
   readNvpairs,
 } from "@quorate/cib";
-import { DEGRADED_PRIMARY_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
+import {
+  DEGRADED_PRIMARY_LEVEL,
+  type NodeName,
+  POWER_ON_LEVEL,
+  type ResourceId,
+} from "@quorate/core";
 import { hasRaceDelays, observationMs, raceDelayRangeMs } from "@quorate/fencing-gateway";
 import {
   type Replica,
@@ -22,6 +27,7 @@ import {
   resourceIndex,
 } from "@quorate/replica";
 import { type MeasuredOff, measuredOff } from "../state-queries/off-times.ts";
+import { lagMsOf, powerOnsBeforeBoot } from "../state-queries/power-ons.ts";
 import { type RaceConditions, headStartMs } from "../state-queries/race-head-start.ts";
 
 /**
@@ -41,7 +47,7 @@ export interface RaceRole {
    */
   readonly delayMs: number | null;
   readonly peerOff: MeasuredOff;
-  /** How long the peer may wait for a crash or test conditions before it switches this node. */
+  /** How long the peer may wait for a crash, a condition or a current status before it switches. */
   readonly peerObservesMs: number;
   /** The shortest and longest wait of the device with which this node switches its peer. */
   readonly deviceDelaysMs: readonly number[];
@@ -89,7 +95,7 @@ export function raceRole(replica: Replica, { node, peer }: Opponents): RaceRole 
   };
   const times = {
     peerOff: measuredOff(replica, { gateway: peer, target: node }),
-    peerObservesMs: observationMs(replica.cib, node),
+    peerObservesMs: observationMs(replica.cib, node) + staleOffMs(replica, node),
     deviceDelaysMs: raceDelayRangeMs(replica.cib, peer),
   };
   const priorityDelayMs = clusterValue(replica.cib, "priority-fencing-delay");
@@ -122,6 +128,14 @@ export function raceDelayMs(role: RaceRole, setback: Setback, race: RaceConditio
   return (
     heldUpMs + RETRY_PAUSES_MS.at(-1)! + (delayMs === 0 || delayMs === null ? derivedMs : delayMs)
   );
+}
+
+/** The peer's `off` may be skipped while this node's device shows the "off" of its last reboot. */
+function staleOffMs(replica: Replica, node: NodeName): number {
+  // An older DC does not record that a device has shown "on"
+  if (replica.featureLevel < POWER_ON_LEVEL) return 0;
+  const lagging = powerOnsBeforeBoot(replica, node).filter(({ state }) => state !== "overdue");
+  return Math.max(0, ...lagging.map(({ device }) => lagMsOf(replica, device)));
 }
 
 function activeResources(

@@ -10,6 +10,7 @@ import {
   CLUSTER_STOP_LEVEL,
   DOCUMENTS_LEVEL,
   type LogIndex,
+  POWER_ON_LEVEL,
 } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
@@ -60,6 +61,7 @@ function eventsOf({ featureLevel }: Replica, command: ChangeDocument): readonly 
   const { name, by, atMs } = command;
   // no event, because notifiers update this document automatically
   if (name === "recipients") return [];
+  if (name === "power-ons" && featureLevel >= POWER_ON_LEVEL) return [];
   const changes = featureLevel < CHANGE_DETAILS_LEVEL ? undefined : command.changes;
   const [details, suffix] = changes === undefined ? [{}, ""] : [{ changes }, `: ${changes}`];
   if (name === "silences") {

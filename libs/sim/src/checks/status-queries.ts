@@ -23,9 +23,12 @@ export class StatusQueries {
     const { isAdvisory, target, devices, fenceId } = request;
     // Do not count a status query that only confirms the result of a fencing
     if (isAdvisory !== true || target === null) return;
-    this.#lastAtMs.set(target, nowMs);
+    if (request.action === "on") return;
+    // The reads that follow a reboot have a limit of their own
+    const purpose = fenceId.startsWith("power-on/") ? "reboot" : "suspect";
+    if (purpose === "suspect") this.#lastAtMs.set(target, nowMs);
     for (const { id } of devices) {
-      const key = `${dc}/${target}/${id}`;
+      const key = `${dc}/${target}/${id}/${purpose}`;
       const sent = this.#sent.get(key) ?? new Map<string, number>();
       this.#sent.set(key, sent);
       for (const [query, atMs] of sent) if (nowMs - atMs >= QUERY_WINDOW_MS) sent.delete(query);

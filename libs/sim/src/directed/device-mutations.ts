@@ -1,10 +1,11 @@
-/** The directed mutations of the rules for isolating devices, and for a confirmed fencing. */
+/** The directed mutations of the rules for isolating and slow devices, and for confirmations. */
 import { AGENT_TABLE, GatewayLoop } from "@quorate/fencing-gateway";
-import { DcFencing, PeerFencing } from "@quorate/policy-engine";
+import { DcFencing, PeerFencing, PowerOnRetries, StaleOffTimer } from "@quorate/policy-engine";
 import { type Undo, replace } from "../faults/patch-methods.ts";
 import { confirmDuringAttempt } from "./confirmation-scenarios.ts";
 import { type DirectedMutation, STILL_RUNS } from "./directed-mutation.ts";
 import { isolateHungNode } from "./isolation-scenarios.ts";
+import { confirmDuringRetries, hangAfterReboot, pauseAfterReboot } from "./slow-bmc-scenarios.ts";
 
 const REPAIRED = /^a command reaches the repaired n1/;
 
@@ -53,7 +54,32 @@ export const DEVICE_MUTATIONS: readonly DirectedMutation[] = [
     scenario: () => confirmDuringAttempt("retries", { nodes: 2, twoNodes: true }),
     want: REPAIRED,
   },
+  {
+    name: "late-on",
+    fault: "a DC repeats the `on` of a reboot whatever has happened to the node since",
+    patch: () => replace(PowerOnRetries, "isWanted", () => () => true),
+    scenario: confirmDuringRetries,
+    want: /^a late on starts n1/,
+  },
+  {
+    name: "stale-off-confirms",
+    fault: 'the "off" from before a reboot confirms the next fencing',
+    patch: trustStaleOff,
+    scenario: hangAfterReboot,
+    want: STILL_RUNS,
+  },
+  {
+    name: "stale-off-ends-wait",
+    fault: 'the "off" from before a reboot ends the wait for a suspect',
+    patch: trustStaleOff,
+    scenario: pauseAfterReboot,
+    want: /^a stale status ends the wait|^invariant 3: .* but it still runs/,
+  },
 ];
+
+function trustStaleOff(): Undo {
+  return replace(StaleOffTimer, "addTo", () => (request) => request);
+}
 
 /** The gateway takes an unlisted agent for a power switch, unless the DC has renamed its reboot. */
 function rebootLikePowerSwitch(): Undo {

@@ -8,6 +8,7 @@ import type { DevicePlan, Layout } from "./fence-device-wiring.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { Logins } from "./fence-device-logins.ts";
 import { type CableSwap, Outlets, type PowerSwitch } from "./outlets.ts";
+import type { SlowBmc } from "./slow-bmc.ts";
 import { StorageAccess } from "./storage-access.ts";
 
 /**
@@ -110,6 +111,7 @@ export class FenceDevices {
   /** Null if the devices allow concurrent logins. */
   #logins: Logins | null = null;
   #hasEverFailed = false;
+  #slowBmc: SlowBmc | null = null;
   /** The calls that wait for the network to return, or null if it works. */
   #stalled: (() => void)[] | null = null;
   readonly #shownOffAtMs = new Map<NodeName, number>();
@@ -194,8 +196,16 @@ export class FenceDevices {
   fail(device: string, fault: DeviceFault): void {
     this.#hasEverFailed = true;
     this.#faults.set(device, fault);
+    // A lag that resumed after a current answer would show an older state than that answer
+    if (!FAILS_MONITOR.has(fault)) this.#slowBmc = null;
     const { least, most } = STALE_MS;
     if (fault === "stale") this.#staleMs.set(device, least + this.#prng.below(most - least));
+  }
+
+  /** Gives all devices this habit until `healAll`, or until a fault changes their answers. */
+  slowDown(bmc: SlowBmc): void {
+    this.#hasEverFailed = true;
+    this.#slowBmc = bmc;
   }
 
   /** Makes every device that feeds the machine unreachable, for good. */
@@ -239,6 +249,7 @@ export class FenceDevices {
     for (const resume of this.#stalled ?? []) this.#queue.after(0, resume);
     this.#stalled = null;
     this.#faults.clear();
+    this.#slowBmc = null;
     this.statusFaults.clear();
   }
 
@@ -299,6 +310,7 @@ export class FenceDevices {
 
   #distorted({ timeoutMs }: DeviceRun, fault: StatusFault, answer: Answer): Answer {
     this.#hasEverFailed = true;
+    if (fault === "false-on") this.#slowBmc = null;
     return (result) => {
       if (result.kind !== "done") return answer(result);
       if (fault !== "slow-status") return answer(done(fault === "false-on"));
@@ -324,7 +336,7 @@ export class FenceDevices {
       case undefined: {
         const extraMs = this.slowness({ action, target, isOn });
         if (action === "status" && extraMs > run.timeoutMs) return silent();
-        return after(soonMs + extraMs, () => answer(done(this.#act(run))));
+        return after(soonMs + extraMs, () => this.#work(run, answer));
       }
       case "slow":
       case "stale":
@@ -350,6 +362,15 @@ export class FenceDevices {
         if (isDone()) after(soonMs, () => this.#act(run));
         return after(soonMs, () => answer(isDone() ? done(null) : unknown("%$&#")));
     }
+  }
+
+  #work(run: DeviceRun, answer: Answer): void {
+    const act = (): DeviceResult => done(this.#act(run));
+    if (this.#slowBmc === null) return answer(act());
+    const { nowMs } = this.#queue;
+    const result = this.#slowBmc.serve(run, { outlets: this.#outlets, nowMs, act });
+    if (result !== null) return answer(result);
+    this.#queue.after(run.timeoutMs, () => answer(unknown("no answer")));
   }
 
   #stall(

@@ -41,6 +41,7 @@ export class Outlets {
    * on.
    */
   readonly #changes = new Map<string, readonly Change[]>();
+  readonly #pluggedInAtMs = new Map<string, number>();
 
   constructor(options: { plan: DevicePlan; now: () => number; machines: PowerSwitch }) {
     this.#plan = options.plan;
@@ -52,6 +53,17 @@ export class Outlets {
   isOn(device: string, node: NodeName, agoMs = 0): boolean {
     const changes = this.#changes.get(`${device}/${node}`) ?? [];
     const thenMs = this.#now() - agoMs;
+    return changes.findLast(({ atMs }) => atMs <= thenMs)?.isOn ?? true;
+  }
+
+  /**
+   * Returns the state that a lagging BMC shows. A power-on by hand shows at once, because the
+   * cluster can allow only for its own.
+   */
+  showsOn(device: string, node: NodeName, lagMs: number): boolean {
+    const byHandAtMs = this.#pluggedInAtMs.get(`${device}/${node}`) ?? -Infinity;
+    const thenMs = Math.max(this.#now() - lagMs, byHandAtMs);
+    const changes = this.#changes.get(`${device}/${node}`) ?? [];
     return changes.findLast(({ atMs }) => atMs <= thenMs)?.isOn ?? true;
   }
 
@@ -70,8 +82,11 @@ export class Outlets {
 
   /** Switches on all of the machine's outlets by hand. */
   plugIn(node: NodeName): void {
-    for (const { id, feeds } of this.#plan.devices)
-      if (feeds.includes(node) && !this.isOn(id, node)) this.#note(id, node, true);
+    for (const { id, feeds } of this.#plan.devices) {
+      if (!feeds.includes(node) || this.isOn(id, node)) continue;
+      this.#note(id, node, true);
+      this.#pluggedInAtMs.set(`${id}/${node}`, this.#now());
+    }
   }
 
   /** Switches off all of the machine's outlets. The caller powers off the machine. */

@@ -4,7 +4,7 @@ import { type SecureContext, createSecureContext, getCACertificates } from "node
 import { reasonOf } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
-import { RedfishError } from "./redfish-answer.ts";
+import { RedfishError, ServiceBusy } from "./redfish-answer.ts";
 import { RedfishConnection } from "./redfish-connection.ts";
 import { type RedfishTarget, readRedfishParameters } from "./redfish-parameters.ts";
 import { IDLE_MS, RedfishSession } from "./redfish-session.ts";
@@ -82,6 +82,8 @@ export function createRedfish(options: RedfishOptions): DeviceAdapter {
       return result;
     };
     const result = await act().catch((error: unknown): DeviceResult => {
+      if (error instanceof ServiceBusy)
+        return { kind: "unknown", detail: error.message, retryAfterMs: error.retryAfterMs };
       const isCertain = error instanceof RedfishError && error.kind !== "lost" && !isResetSent;
       return { kind: isCertain ? "failed" : "unknown", detail: reasonOf(error) };
     });
@@ -98,7 +100,9 @@ export function createRedfish(options: RedfishOptions): DeviceAdapter {
           signal?.removeEventListener("abort", abort);
           running.delete(end);
           resolve(result);
-          requests.abort();
+          requests.abort(
+            result === late ? new DOMException(late.detail, "TimeoutError") : undefined,
+          );
         };
         const abort = (): void => end(ABORTED);
         const late = { kind: "unknown", detail: `no answer within ${run.timeoutMs} ms` } as const;

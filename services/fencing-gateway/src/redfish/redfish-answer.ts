@@ -6,6 +6,8 @@ export interface Answer {
   readonly location: string | null;
   /** The header `X-Auth-Token`. */
   readonly token: string | null;
+  /** The header `Retry-After`. */
+  readonly retryAfterMs: number | null;
   /** The parsed body; undefined if it is empty or not JSON. */
   readonly json: unknown;
 }
@@ -21,6 +23,16 @@ export class RedfishError extends Error {
   constructor(kind: RedfishError["kind"], message: string) {
     super(message);
     this.kind = kind;
+  }
+}
+
+/** The service is busy, and has said when to try again. */
+export class ServiceBusy extends RedfishError {
+  readonly retryAfterMs: number;
+
+  constructor(answer: Answer, retryAfterMs: number) {
+    super("lost", `the service is busy (${describeAnswer(answer)})`);
+    this.retryAfterMs = retryAfterMs;
   }
 }
 

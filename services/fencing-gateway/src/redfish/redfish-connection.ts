@@ -7,7 +7,7 @@ import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { type SecureContext, type TLSSocket, connect } from "node:tls";
 import { reasonOf } from "@quorate/core";
-import { type Answer, RedfishError, UNAUTHORIZED } from "./redfish-answer.ts";
+import { type Answer, RedfishError, ServiceBusy, UNAUTHORIZED } from "./redfish-answer.ts";
 import type { Endpoint, Trust } from "./redfish-parameters.ts";
 
 // An import of node:http would also load the WebSocket client, which takes 2 MB
@@ -33,6 +33,7 @@ const REDIRECTS_MAX = 3;
 const REDIRECTS: readonly number[] = [307, 308];
 /** These redirects allow the method to change, so only `GET` follows them. */
 const GET_REDIRECTS: readonly number[] = [...REDIRECTS, 301, 302];
+const BUSY: readonly number[] = [429, 503];
 const HEADERS = { Accept: "application/json", "OData-Version": "4.0", "Cache-Control": "no-cache" };
 
 /** The service closed a kept connection instead of answering. */
@@ -66,6 +67,8 @@ export class RedfishConnection {
         if (error instanceof StaleConnection) return this.#exchange(url, request);
         throw error;
       });
+      if (BUSY.includes(answer.status) && answer.retryAfterMs !== null)
+        throw new ServiceBusy(answer, answer.retryAfterMs);
       if (answer.location === null || !redirects.includes(answer.status)) return answer;
       url = this.#resolve(answer.location, url.href);
     }
@@ -131,7 +134,12 @@ export class RedfishConnection {
         request.destroy();
       };
       // A request that still waits for its connection reports its own abort only afterwards
-      const abort = (): void => fail(signal.reason);
+      const abort = (): void => {
+        fail(signal.reason);
+        // An idle connection may be just as dead, so the next request gets a new one
+        if ((signal.reason as Error).name !== "TimeoutError") return;
+        for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
+      };
       signal.addEventListener("abort", abort);
       request.once("close", () => signal.removeEventListener("abort", abort));
       request.once("socket", () => onSent?.());
@@ -162,10 +170,19 @@ function certificateProblem(socket: TLSSocket, trust: Trust): string | null {
   }
 }
 
+/** The header has seconds or a date, which is by the BMC's clock. Source: RFC 9110, 10.2.3. */
+function readRetryAfter({ headers }: IncomingMessage): number | null {
+  const { "retry-after": text = "", date } = headers;
+  if (/^\d+$/.test(text)) return Number(text) * 1_000;
+  const pauseMs = Date.parse(text) - (date === undefined ? Date.now() : Date.parse(date));
+  return pauseMs >= 0 ? pauseMs : null;
+}
+
 async function readAnswer(response: IncomingMessage): Promise<Answer> {
   const { location = null, "x-auth-token": token } = response.headers;
   const status = response.statusCode ?? 0;
-  const head = { status, location, token: typeof token === "string" ? token : null };
+  const retryAfterMs = readRetryAfter(response);
+  const head = { status, location, retryAfterMs, token: typeof token === "string" ? token : null };
   const chunks: Buffer[] = [];
   let bytes = 0;
   try {

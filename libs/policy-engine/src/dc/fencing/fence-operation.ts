@@ -34,6 +34,7 @@ import {
   mayRestorePower,
   provesBootEnded,
   requestTimes,
+  withSingleOn,
 } from "@quorate/fencing-gateway";
 import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
@@ -342,7 +343,7 @@ export class FenceOperation {
 
   /**
    * Switches the power back on, to complete a reboot through several devices. The replies are not
-   * awaited.
+   * awaited: power-on-retries.ts follows up.
    */
   #powerOn(committed: Committed): readonly DcEffect[] {
     const { level, intent } = this;
@@ -353,7 +354,11 @@ export class FenceOperation {
       .filter(({ devices }) => devices.every(mayRestorePower))
       .map(({ devices, gateway }, part) => {
         const fenceId = `${intent.fenceId}/on/${part}`;
-        return this.#request(committed, gateway, { action: "on", fenceId, devices });
+        return this.#request(committed, gateway, {
+          action: "on",
+          fenceId,
+          devices: devices.map(withSingleOn),
+        });
       });
   }
 
