@@ -15,9 +15,15 @@ sub block_device {
     my $folder = "/sys/dev/block/$mount->{device}";
     return $folder if -d $folder;
     my $number = (stat $mount->{source})[6] // return $folder;
+    return '/sys/dev/block/' . major_minor($number);
+}
+
+# Formats a device number from `stat` as MAJOR:MINOR.
+sub major_minor {
+    my ($number) = @_;
     my $major = ($number >> 8 & 0xfff) | ($number >> 32 & ~0xfff);
     my $minor = ($number & 0xff) | ($number >> 12 & ~0xff);
-    return "/sys/dev/block/$major:$minor";
+    return "$major:$minor";
 }
 
 # Returns the /sys directories of the multipath devices underlying a device, partition or volume.

@@ -10,26 +10,26 @@ our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $O
 
 BEGIN {
     my $folder = __FILE__ =~ s{[^/]*\z}{}r;
-    require "$folder$_.pl" for qw(agent mounts mount-users disk-paths);
+    require "$folder$_.pl" for qw(agent mounts mount-owner mount-users disk-paths);
 }
 
 # File systems that several nodes may mount at once.
 my %FOR_ALL_NODES = map { $_ => 1 } qw(
-    ceph cifs cvfs efs gfs2 glusterfs lustre nfs nfs4 none ocfs2 overlay overlayfs smbfs tmpfs
+    aznfs ceph cifs cvfs efs gfs2 glusterfs lustre nfs nfs4 none ocfs2 overlay overlayfs smbfs tmpfs
 );
 # File systems that write to the disk even when mounted read-only.
 my %REPLAYS_JOURNAL = map { $_ => 1 } qw(ext3 ext4 ext4dev jfs reiser4 reiserfs xfs);
 my %HAS_NO_DISK = map { $_ => 1 } qw(
-    ceph cifs cvfs efs glusterfs lustre nfs nfs4 none overlay overlayfs rozofs smbfs tmpfs zfs
+    aznfs ceph cifs cvfs efs glusterfs lustre nfs nfs4 none overlay overlayfs rozofs smbfs tmpfs zfs
 );
 # File systems that recover on mount, or that several nodes share, and so need no fsck.
 my %NEEDS_NO_FSCK = map { $_ => 1 } keys %HAS_NO_DISK, keys %REPLAYS_JOURNAL,
     qw(fat gfs2 nss ocfs2 vfat);
-my %IS_REMOTE = map { $_ => 1 } qw(cifs efs nfs nfs4 smbfs);
+my %IS_REMOTE = map { $_ => 1 } qw(aznfs cifs efs nfs nfs4 smbfs);
 my %TURNS_READ_ONLY = map { $_ => 1 } qw(btrfs ext2 ext3 ext4 f2fs jfs nilfs2 vfat);
-my %KERNEL_NAME = (efs => 'nfs4', glusterfs => 'fuse', rozofs => 'fuse');
-my %KILLS_USERS = map { $_ => 1 } qw(true yes on 1 ja safe);
+my %KERNEL_NAME = (aznfs => 'nfs', efs => 'nfs4', glusterfs => 'fuse', rozofs => 'fuse');
 
+my $BLOCK_BYTES = 4_096;
 my $FAST_STOP_MS = 6_000;
 my $FIND_USERS_MS = 2_000;
 my $NOTICE_MS = 5_000;
@@ -118,7 +118,9 @@ sub parameters {
             type => 'string',
             default => 'true',
             short => 'end the processes that use the file system',
-            long => 'false: a stop fails while there are any. true and safe are the same here.',
+            long => 'false: a stop fails while there are any. true and safe are the same here. '
+                . 'The modifiers [no]move, [no]xargs and [no]ps may follow after commas, and mean '
+                . 'true by themselves. They have no other effect: the mount is never moved.',
         },
         {
             name => 'term_signals',
@@ -179,29 +181,49 @@ sub start {
     validate();
     refuse_clone();
     wait_for_unfinished(uptime_ms() + left_ms());
-    my $directory = mount_point();
-    my ($mount) = reverse mounted_at($directory);
-    return examine($mount) if defined $mount;
+    my $directory = mount_point() // finish($OCF_ERR_CONFIGURED, 'directory leads to /');
+    my @mounts = mounted_at($directory);
+    return adopt($mounts[-1]) if @mounts;
+    # Without a record, the stop after a failed start has no reason to touch the disk.
+    forget_mount();
     my ($below) = grep { is_within($_->{directory}, $directory) } read_mounts();
     finish($OCF_ERR_GENERIC, "a mount on $directory would hide the one on $below->{directory}")
         if defined $below;
 
     my $device = find_device();
-    check_disk($device) if is_disk($device) && needs_fsck();
+    if (is_disk($device)) {
+        prepare_disk($device);
+        check_disk($device) if needs_fsck();
+    }
     mount_device($device, $directory);
+    record_mount($_) for mounted_at($directory);
     return $OCF_SUCCESS;
+}
+
+# Starts on an existing mount, but only if it is certain to be ours.
+sub adopt {
+    my ($mount) = @_;
+    my ($owner, $device) = (owner_of($mount), parameter('device'));
+    my $found = "$mount->{directory} has $mount->{source} ($mount->{fstype}) mounted";
+    finish($OCF_ERR_GENERIC, "$found instead of $device: unmount it") if $owner eq 'foreign';
+    finish($OCF_ERR_GENERIC, "$found, which cannot be identified as $device") if $owner ne 'ours';
+    record_mount($mount);
+    return examine($mount);
 }
 
 sub stop {
     my $limit_ms = left_ms();
     $limit_ms = least($limit_ms, $FAST_STOP_MS) if is_true(parameter('fast_stop'));
     my $until_ms = uptime_ms() + $limit_ms;
-    return $OCF_SUCCESS if !has_place();
-    my $directory = mount_point();
-    remove_status_file() if check_level() == 20 && mounted_at($directory);
-    do {
-        unmount_all($directory, $until_ms);
-    } while (wait_for_unfinished($until_ms));
+    my $directory = mount_point() // return $OCF_SUCCESS;
+    my @mounts = own_mounts($directory);
+    remove_status_file() if check_level() == 20 && @mounts;
+    unmount_all($directory, $until_ms, @mounts);
+    unmount_all($directory, $until_ms, own_mounts($directory)) while wait_for_unfinished($until_ms);
+    # The disk can outlive its mount point: after `umount -l`, `mount --move` or a failed stop.
+    my @lost = @mounts ? () : grep { holds_disk($_) && owner_of($_) eq 'ours' } recorded_mount();
+    unmount_all($directory, $until_ms, @lost);
+    forget_mount();
     return $OCF_SUCCESS;
 }
 
@@ -226,9 +248,15 @@ sub wanted_checks {
 }
 
 sub status {
-    return $OCF_NOT_RUNNING if !has_place();
-    my ($mount) = reverse mounted_at(mount_point());
-    return examine($mount) if defined $mount;
+    my $directory = mount_point() // return $OCF_NOT_RUNNING;
+    if (my ($mount) = reverse own_mounts($directory)) {
+        # The mount may have been made by hand, or by an older version.
+        record_mount($mount) if !is_recorded($mount) && owner_of($mount) eq 'ours';
+        my ($cover) = grep { $_->{parent} == $mount->{id} } mounted_at($directory);
+        finish($OCF_ERR_GENERIC, "$cover->{source} is mounted over $mount->{source} on $directory")
+            if defined $cover;
+        return examine($mount);
+    }
     my ($work) = unfinished_work(own_variable());
     return $OCF_NOT_RUNNING if !defined $work;
     finish($OCF_ERR_GENERIC, "$work has not ended yet: its device does not answer");
@@ -250,6 +278,23 @@ sub validate {
 # True if `directory` is set and is not /, which the cluster must never manage.
 sub has_place {
     return parameter('directory') =~ m{[^/]};
+}
+
+# True if a stop may signal the processes that use the mount. The last explicit value wins.
+sub kills_users {
+    my ($explicit, $has_modifier);
+    for my $word (lc(parameter('force_unmount')) =~ /[^,\s]+/g) {
+        if (is_true($word) || $word eq 'safe') {
+            $explicit = 1;
+        } elsif ($word =~ /^(?:false|no|off|0)\z/) {
+            $explicit = 0;
+        } elsif ($word =~ /^(?:no)?(?:move|xargs|ps)\z/) {
+            $has_modifier = 1;
+        } else {
+            log_line("force_unmount: $word is ignored; expected true, safe or false");
+        }
+    }
+    return $explicit // $has_modifier;
 }
 
 sub check_level {
@@ -274,13 +319,16 @@ sub refuse_clone {
     finish($OCF_ERR_CONFIGURED, "no clone of $what: it is destroyed when several nodes mount it");
 }
 
-# Returns the directory with symlinks resolved, as it appears in the mount table.
+# Returns the directory with symlinks resolved, as it appears in the mount table. Returns undef if
+# it is unset or leads to /.
 sub mount_point {
+    return undef if !has_place();
     my $path = parameter('directory') =~ s{/+\z}{}r;
     # A path in the mount table is already resolved. Resolving it again could block on the disk.
     return $path if mounted_at($path);
     my ($code, $text) = in_time("the path $path", 'readlink', '-m', '--', $path);
-    return $code == 0 ? $text =~ s/\n\z//r : $path;
+    return $path if $code != 0;
+    return $text eq "/\n" ? undef : $text =~ s/\n\z//r;
 }
 
 # Returns the mounts on a directory, with the topmost last.
@@ -337,29 +385,42 @@ sub is_broken {
     return $TURNS_READ_ONLY{$mount->{fstype}} && $now{ro} && $mount->{options} !~ /^ro\b/;
 }
 
-# Resolves the `device` parameter to the form that mount and fsck accept.
 sub find_device {
-    my $device = parameter('device');
-    return $device if $HAS_NO_DISK{parameter('fstype')};
-    $device =~ s/^(?:-L|--label[=\s])\s*/LABEL=/ or $device =~ s/^(?:-U|--uuid[=\s])\s*/UUID=/;
-    my ($tag, $value) = $device =~ /^(LABEL|UUID|PARTLABEL|PARTUUID)="?(.*?)"?\z/s
-        or return $device;
-    my $link = '/dev/disk/by-' . lc($tag) . "/$value";
-    return $link if -b $link;
-    my ($code, $text) = in_time('a disk of this node', 'findfs', "$tag=$value");
-    return $text =~ s/\n\z//r if $code == 0;
-    finish($OCF_ERR_GENERIC, "no disk of this node has $tag=$value");
+    my $device = resolve_device(left_ms());
+    return $device if defined $device;
+    finish($OCF_ERR_GENERIC, 'no disk that answers on this node has ' . join('=', device_tag()));
 }
 
-# True if the device is a block device. Also flushes its buffers, since another node may have
-# written to it.
+# Resolves the `device` parameter to the form that mount and fsck accept. Returns undef if no disk
+# with its label or UUID is found in time.
+sub resolve_device {
+    my ($limit_ms) = @_;
+    return parameter('device') if $HAS_NO_DISK{parameter('fstype')};
+    my ($tag, $value) = device_tag() or return parameter('device');
+    my $link = '/dev/disk/by-' . lc($tag) . "/$value";
+    return $link if -b $link;
+    my ($code, $text) = run_program($limit_ms, 'findfs', "$tag=$value");
+    return ($code // 1) == 0 ? $text =~ s/\n\z//r : undef;
+}
+
+# Returns the tag and value in `device`, such as (LABEL, data), or an empty list.
+sub device_tag {
+    my $device = parameter('device');
+    $device =~ s/^(?:-L|--label[=\s])\s*/LABEL=/ or $device =~ s/^(?:-U|--uuid[=\s])\s*/UUID=/;
+    return $device =~ /^(LABEL|UUID|PARTLABEL|PARTUUID)="?(.*?)"?\z/s;
+}
+
+sub has_disk_type {
+    my $fstype = parameter('fstype');
+    return !$HAS_NO_DISK{$fstype} && $fstype !~ /^fuse(?:\.|\z)/;
+}
+
+# True if the device is a block device.
 sub is_disk {
     my ($device) = @_;
-    my $fstype = parameter('fstype');
-    return 0 if $HAS_NO_DISK{$fstype} || $fstype =~ /^fuse(?:\.|\z)/;
-    return 0 if $device !~ m{^/} || is_bind_mount() || has_option('loop');
+    return 0 if !has_disk_type() || $device !~ m{^/} || is_bind_mount() || has_option('loop');
     my $look = sub {
-        return become('blockdev', '--flushbufs', $device) if -b $device;
+        return 0 if -b $device;
         return -d _ ? $IS_DIRECTORY : $IS_MISSING;
     };
     my ($code) = in_time("device $device", $look);
@@ -371,6 +432,17 @@ sub is_disk {
     }
     finish($OCF_ERR_INSTALLED, "there is no block device $device") if $code == $IS_MISSING;
     return $code != $IS_DIRECTORY;
+}
+
+# Fails the start if the disk is dead. A mount or fsck that hangs could still write later, so the
+# next stop would have to fail, and every node that tried would be fenced. A hung read is harmless.
+sub prepare_disk {
+    my ($device) = @_;
+    my $disk = { source => $device, device => identity_of($device) // 'unknown' };
+    check_paths($disk) if is_true(parameter('san_check'));
+    read_block($device);
+    # Drop cached blocks, since another node may have written to the disk.
+    in_time("device $device", 'blockdev', '--flushbufs', $device);
 }
 
 sub needs_fsck {
@@ -427,11 +499,12 @@ sub is_supported {
     return (read_file('/proc/filesystems') // '') =~ /^\w*\t\Q$name\E$/m;
 }
 
-# Unmounts the directory and everything mounted below it. Also unmounts other mounts of the same
-# file system, because the disk must be free for another node.
+# Unmounts the given mounts of a directory, and everything mounted on them. Also unmounts other
+# mounts of the same file system, because the disk must be free for another node.
 sub unmount_all {
-    my ($directory, $until_ms) = @_;
-    my @mounts = mounted_at($directory) or return;
+    my ($directory, $until_ms, @mounts) = @_;
+    return if !@mounts;
+    my $kills_users = kills_users();
     my $kill_at_ms = (uptime_ms() + $until_ms) / 2;
     my ($signal_at_ms, $pause_ms) = (0, $PAUSE_MS_FIRST);
     while (defined(my $next = next_to_unmount($directory, @mounts))) {
@@ -440,7 +513,7 @@ sub unmount_all {
             ($signal_at_ms, $pause_ms) = (0, $PAUSE_MS_FIRST);
             next;
         }
-        if ($KILLS_USERS{lc parameter('force_unmount')} && uptime_ms() >= $signal_at_ms) {
+        if ($kills_users && uptime_ms() >= $signal_at_ms) {
             signal_users($next, parameter($killing ? 'kill_signals' : 'term_signals'));
             $signal_at_ms = uptime_ms() + 1_000 * parameter('signal_delay');
             $pause_ms = $PAUSE_MS_FIRST;
@@ -456,7 +529,8 @@ sub unmount_all {
 sub next_to_unmount {
     my ($directory, @mounts) = @_;
     my @all = read_mounts();
-    my @wanted = grep { $_->{directory} eq $directory } @all;
+    my %is_own = map { $_->{id} => 1 } own_mounts($directory);
+    my @wanted = grep { $is_own{$_->{id}} } @all;
     for my $mount (grep { holds_disk($_) } @mounts) {
         push @wanted, grep { is_copy($_, $mount) && $_->{directory} ne '/' } @all;
     }
@@ -469,6 +543,8 @@ sub next_to_unmount {
 # True if $mount exposes all or part of the files of the mount $of.
 sub is_copy {
     my ($mount, $of) = @_;
+    # A virtual device number, as of btrfs, is reused as soon as its file system is unmounted.
+    return 0 if $of->{device} =~ /^0:/ && $mount->{source} ne $of->{source};
     return $mount->{device} eq $of->{device} && is_within($mount->{root}, $of->{root});
 }
 
@@ -547,6 +623,12 @@ sub in_use {
 sub check_san {
     my ($mount) = @_;
     return if $mount->{source} !~ m{^/dev/};
+    read_disk($mount) if !check_paths($mount);
+}
+
+# Fails the action if dm-multipath has no working path. Returns true if a path is known to work.
+sub check_paths {
+    my ($mount) = @_;
     my $is_known = 1;
     my @disks = multipath_disks(block_device($mount));
     for my $disk (@disks) {
@@ -559,16 +641,22 @@ sub check_san {
             finish($OCF_ERR_GENERIC, "no path to $mount->{source} works: $states");
         }
     }
-    read_disk($mount) if !@disks || !$is_known;
+    return @disks && $is_known;
 }
 
 sub read_disk {
     my ($mount) = @_;
-    my $disk = $mount->{source};
-    return if $disk !~ m{^/dev/};
-    my @words = ("if=$disk", 'of=/dev/null', 'iflag=direct', 'bs=4k', 'count=1', 'status=none');
+    read_block($mount->{source}) if $mount->{source} =~ m{^/dev/};
+}
+
+sub read_block {
+    my ($disk) = @_;
+    my @words = ("if=$disk", 'iflag=direct', "bs=$BLOCK_BYTES", 'count=1', 'status=none');
     my ($code, $text) = in_time("device $disk", 'dd', @words);
     finish($OCF_ERR_GENERIC, "device $disk cannot be read: $text") if $code != 0;
+    # A disk that has lost its capacity returns end-of-file instead of an error.
+    finish($OCF_ERR_GENERIC, "device $disk cannot be read: it ends after " . length($text) . ' bytes')
+        if length $text < $BLOCK_BYTES;
 }
 
 sub status_file {

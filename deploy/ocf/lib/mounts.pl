@@ -22,6 +22,7 @@ sub read_mounts {
         ($before, $text) = ($text, read_file($file));
         last if defined $text && $text eq $before;
     }
+    die "$file cannot be read: $!\n" if !defined $text && !defined $pid;
     return map { read_mount($_) } split /\n/, $text // '';
 }
 

@@ -376,6 +376,7 @@ const CASES: readonly AgentCase[] = [
         echo $! >pid
         sleep 0.3`,
       "stop 1",
+      { action: "stop", code: 1, parameters: { CRM_meta_timeout: "2000" } },
       "$ kill $(cat pid)",
       "stop 0",
     ],
@@ -419,6 +420,148 @@ const CASES: readonly AgentCase[] = [
   },
 ];
 
+/** Mounts a second disk. Its loop device is detached when it is unmounted. */
+const otherDisk = (directory: string): string =>
+  `$ mkdir -p ${directory}; truncate -s 8M other; mkfs.ext4 -q other; mount -o loop other ${directory}`;
+const IS_MOUNTED = "$ mountpoint mnt";
+const IS_FREE = '$ test -z "$(findmnt -n -S "$(readlink disk)")"';
+const LEAVES_FOREIGN = ["monitor 7", "start 1", "stop 0", IS_MOUNTED];
+const BY_PATH = { ...DISK, device: "/run/path" };
+const BIND = { device: "/run/data/a", directory: "/run/mnt", fstype: "none", options: "bind" };
+
+const OWNERSHIP: readonly AgentCase[] = [
+  {
+    name: "a tmpfs is foreign even if our disk is missing",
+    parameters: BY_PATH,
+    steps: ["$ mount -t tmpfs x mnt", ...LEAVES_FOREIGN],
+    says: /\/run\/mnt has x \(tmpfs\) mounted instead of \/run\/path/,
+  },
+  ...[DISK, { ...DISK, device: "LABEL=shared" }, { ...DISK, device: "x", fstype: "tmpfs" }].map(
+    (parameters) => ({
+      name: `another disk is foreign to ${parameters.device}`,
+      parameters,
+      steps: [otherDisk("mnt"), UDEV, ...LEAVES_FOREIGN],
+    }),
+  ),
+  {
+    name: "another image is foreign, and our image is adopted",
+    parameters: { ...DISK, device: "/run/image", options: "loop" },
+    steps: [
+      "$ truncate -s 8M image; mkfs.ext4 -q image",
+      otherDisk("mnt"),
+      ...LEAVES_FOREIGN,
+      "$ umount mnt; mount -o loop image mnt",
+      "start 0",
+      "stop 0",
+    ],
+  },
+  {
+    name: "a bind mount of another directory is foreign, and ours is adopted",
+    parameters: BIND,
+    steps: [
+      "$ mkdir data; mount disk data; mkdir data/a data/b; mount --bind data/b mnt",
+      ...LEAVES_FOREIGN,
+      "$ umount mnt; mount --bind data/a mnt",
+      "start 0",
+      "stop 0",
+      "monitor 7",
+    ],
+  },
+  {
+    name: "if the path of our disk has vanished, only the start doubts the mount",
+    parameters: BY_PATH,
+    steps: ["$ mount disk mnt", "start 1", "monitor 0", "stop 0", IS_FREE],
+    says: /cannot be identified as \/run\/path/,
+  },
+  ...["start 0", "$ mount disk mnt"].map((mounting) => ({
+    name: `our mount stays ours when its path leads to another disk, after ${mounting}`,
+    parameters: BY_PATH,
+    steps: [
+      "$ ln -s disk path",
+      mounting,
+      "monitor 0",
+      otherDisk("second"),
+      '$ ln -sfn "$(findmnt -n -o SOURCE /run/second)" path',
+      "monitor 0",
+      "start 1",
+      "stop 0",
+      IS_FREE,
+      "$ mountpoint second",
+    ],
+  })),
+  {
+    name: "a second path to our disk is not foreign",
+    parameters: DISK,
+    steps: [
+      "$ cat disk >twin; mount -o loop twin mnt",
+      "start 1",
+      "monitor 0",
+      "stop 0",
+      "monitor 7",
+    ],
+  },
+  {
+    name: "a stop removes our mount from between two foreign ones, and keeps the lower one",
+    parameters: DISK,
+    steps: [
+      "$ mount -t tmpfs lower mnt; touch mnt/lower; mount disk mnt; mount -t tmpfs upper mnt",
+      "monitor 1",
+      "start 1",
+      "stop 0",
+      IS_FREE,
+      "$ test -e mnt/lower",
+    ],
+    says: /upper is mounted over/,
+  },
+  {
+    name: "a stop finds our mount after it was moved, or lazily unmounted",
+    parameters: DISK,
+    steps: [
+      "start 0",
+      "$ mkdir moved; mount --move mnt moved",
+      "stop 0",
+      IS_FREE,
+      "start 0",
+      "$ exec 3>mnt/file; sleep 2001 >/dev/null 2>&1 & echo $! >pid; umount -l mnt",
+      { action: "stop", code: 1, parameters: { CRM_meta_timeout: "2000" } },
+      "$ kill $(cat pid)",
+      "stop 0",
+    ],
+  },
+  {
+    name: "a directory that leads to / is never managed",
+    parameters: { ...DISK, directory: "/run/root" },
+    steps: ["$ ln -s / root", "start 6", "monitor 7"],
+  },
+  {
+    name: "force_unmount takes modifiers, which mean true by themselves",
+    parameters: { ...DISK, force_unmount: "move", fast_stop: "yes" },
+    steps: [
+      "start 0",
+      "$ cd mnt; sleep 2001 >/dev/null 2>&1 &",
+      {
+        action: "stop",
+        code: 1,
+        parameters: { force_unmount: "false,move", CRM_meta_timeout: "1000" },
+      },
+      "stop 0",
+    ],
+  },
+  {
+    name: "a disk that has lost its capacity fails the monitor, and the start before it mounts",
+    parameters: { ...DISK, san_check: "yes" },
+    steps: [
+      "start 0",
+      '$ loop=$(readlink disk); truncate -s 512 "$(losetup -n -O BACK-FILE $loop)"; losetup -c $loop',
+      "monitor 1",
+      "stop 0",
+      "start 1",
+      "stop 0",
+    ],
+    says: /start .*cannot be read: it ends after 512 bytes/,
+  },
+].map((each) => ({ ...each, always: true, oursOnly: "Debian 12's agent lacks this" }));
+
 /** Sets up a fake network disk. After `kill -STOP $(cat server)`, all I/O on it hangs. */
 const FAR_DISK = `$
   touch far
@@ -437,6 +580,24 @@ const fails = (action: string, level = "0"): AgentStep => ({
 });
 
 const HANGING: readonly AgentCase[] = [
+  {
+    name: "a start on a hung disk mounts nothing, so the stop after it succeeds",
+    always: true,
+    oursOnly: HANGS,
+    parameters: DISK,
+    steps: [
+      FAR_DISK,
+      "$ kill -STOP $(cat server)",
+      "monitor 7",
+      fails("start"),
+      { action: "stop", code: 0, parameters: { CRM_meta_timeout: "5000" } },
+      "monitor 7",
+      "$ kill -CONT $(cat server)",
+      "monitor 7",
+      "start 0",
+      "stop 0",
+    ],
+  },
   {
     name: "a hung disk fails each action within its timeout, and works again afterwards",
     always: true,
@@ -521,5 +682,5 @@ const HANGING: readonly AgentCase[] = [
 
 describe.runIf(canCompareAgents)("Filesystem behaves like Debian's agent", () => {
   test.runIf(existsSync("/dev/fuse")).concurrent.each(wantedCases(HANGING))("$name", compare);
-  test.concurrent.each(wantedCases(CASES))("$name", compare);
+  test.concurrent.each(wantedCases([...CASES, ...OWNERSHIP]))("$name", compare);
 });

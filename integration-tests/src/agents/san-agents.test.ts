@@ -112,6 +112,15 @@ const SAN_CHECK: readonly AgentCase[] = [
   ],
 }));
 
+const START_WITHOUT_PATH: AgentCase = {
+  name: "a start without a working path fails before it reads the disk",
+  always: true,
+  oursOnly: NO_DEBIAN_CHECK,
+  parameters: { ...DISK, san_check: "yes" },
+  steps: [multipath([FAILED]), NO_READ, "start 1", "stop 0"],
+  says: /no path to \/run\/disk works: sdb failed/,
+};
+
 /** Returns a step that fakes `powermt display dev=emcpowera`, in PowerPath 5's output format. */
 function powermt(paths: readonly string[], end = "exit 0"): string {
   return `$
@@ -190,7 +199,7 @@ const WITHOUT_POWERMT: AgentCase = {
 
 describe.runIf(canCompareAgents)("Filesystem with san_check", () => {
   const run = agentComparison({ ...machine, type: "Filesystem" });
-  test.concurrent.each(wantedCases(SAN_CHECK))("$name", run);
+  test.concurrent.each(wantedCases([...SAN_CHECK, START_WITHOUT_PATH]))("$name", run);
 });
 
 describe.runIf(canCompareAgents)("Filesystem-qla-monitor", () => {

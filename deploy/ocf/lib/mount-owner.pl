@@ -1,0 +1,136 @@
+# Decides whether a mount belongs to this file system resource. Licence: Apache-2.0.
+#
+# Mistaking our mount for a foreign one would let a second node mount the disk, so "foreign" needs
+# proof. The path in `device` is not enough: it can vanish or lead to another disk while ours is
+# mounted. The agent therefore also records its mount in the state directory. Part of
+# file-system.pl.
+use strict;
+
+my $LOOKUP_MS = 2_000;
+# Types without a block device. Types of one family can name the same mount.
+my %FAMILY = (
+    (map { $_ => 'nfs' } qw(aznfs efs nfs nfs4)),
+    (map { $_ => 'cifs' } qw(cifs smb3 smbfs)),
+    (map { $_ => 'overlay' } qw(overlay overlayfs)),
+    (map { $_ => $_ } qw(ceph ramfs tmpfs zfs)),
+);
+
+my %owners;
+
+# Returns the mounts on a directory that are ours or may be, with the topmost last.
+sub own_mounts {
+    my ($directory) = @_;
+    return grep { is_recorded($_) || owner_of($_) ne 'foreign' } mounted_at($directory);
+}
+
+# Compares a mount with the parameters. Returns 'ours', 'foreign' or 'unknown'.
+sub owner_of {
+    my ($mount) = @_;
+    return $owners{record_of($mount)} //= compare_mount($mount);
+}
+
+sub compare_mount {
+    my ($mount) = @_;
+    my ($device, $fstype) = (parameter('device'), parameter('fstype'));
+    # An automount may mount our disk at any time.
+    return 'unknown' if $device eq '' || $mount->{fstype} eq 'autofs';
+    return compare_bind_mount($mount) if is_bind_mount();
+    my ($wanted, $found) = @FAMILY{$fstype, $mount->{fstype}};
+    return 'foreign' if $wanted && ($found ? $found ne $wanted : $mount->{device} !~ /^0:/);
+    return compare_disk($mount) if has_disk_type() && ($device =~ m{^/[^/]} || device_tag());
+    # A server or an export can have several names, so a different source proves nothing.
+    my $is_same = $mount->{source} =~ s{/+\z}{}r eq $device =~ s{/+\z}{}r;
+    return $is_same || is_recorded($mount) ? 'ours' : 'unknown';
+}
+
+sub compare_disk {
+    my ($mount) = @_;
+    return 'foreign' if $FAMILY{$mount->{fstype}};
+    my $device = resolve_device(least(left_ms(), $LOOKUP_MS)) // return 'unknown';
+    my $wanted = identity_of($device) // return 'unknown';
+    my ($number) = block_device($mount) =~ /(\d+:\d+)\z/;
+    return 'ours' if $number eq $wanted;
+    my ($image) = split /\n/, read_file("/sys/dev/block/$number/loop/backing_file") // '';
+    return 'ours' if defined $image && (identity_of($image) // '') eq $wanted;
+    # Another device can still be our disk: a second path to it, or a path that has died.
+    my $mounted = uuid_of($mount->{source}) // return 'unknown';
+    return $mounted ne '' && $mounted eq (uuid_of($device) // '') ? 'unknown' : 'foreign';
+}
+
+# The mount table shows a bind mount as a subtree of the file system that holds its source.
+sub compare_bind_mount {
+    my ($mount) = @_;
+    my $path = look_up(sub { become('readlink', '-e', '--', parameter('device')) });
+    return 'unknown' if !defined $path || $mount->{root} =~ m{//deleted\z};
+    my @holders = sort { length $a->{directory} <=> length $b->{directory} }
+        grep { is_within($path, $_->{directory}) } read_mounts();
+    my @matches = grep {
+        my $root = "$_->{root}/" . substr($path, length $_->{directory}) . '/';
+        $_->{device} eq $mount->{device} && $root =~ tr{/}{}sr eq "$mount->{root}/" =~ tr{/}{}sr;
+    } @holders;
+    return 'foreign' if !@matches;
+    # The source may have been covered by another mount since.
+    return $matches[-1] == $holders[-1] ? 'ours' : 'unknown';
+}
+
+# Returns MAJOR:MINOR of a block device, the inode of a regular file, or undef.
+sub identity_of {
+    my ($path) = @_;
+    return look_up(sub {
+        my @status = stat $path;
+        return 1 if !@status || !(-b _ || -f _);
+        print -b _ ? major_minor($status[6]) : "inode @status[0, 1]";
+        return 0;
+    });
+}
+
+# Returns the UUID of the file system on a device, '' if it has none, or undef if none can be read.
+sub uuid_of {
+    my ($device) = @_;
+    return look_up(sub { become(qw(blkid -p -s UUID -o value --), $device) });
+}
+
+# Runs a sub in a child process. Returns its output, or undef if it fails or hangs.
+sub look_up {
+    my ($work) = @_;
+    my ($code, $text) = in_child(least(left_ms(), $LOOKUP_MS), $work);
+    return ($code // 1) == 0 ? $text =~ s/\n\z//r : undef;
+}
+
+my @RECORDED = qw(directory device root source fstype);
+
+sub record_of {
+    my ($mount) = @_;
+    return join("\0", @$mount{@RECORDED});
+}
+
+sub record_file {
+    my $resource = ($ENV{OCF_RESOURCE_INSTANCE} // 'default') =~ s{/}{_}gr;
+    return ($ENV{HA_RSCTMP} || '/run/resource-agents') . "/Filesystem-$resource.mount";
+}
+
+sub is_recorded {
+    my ($mount) = @_;
+    return (read_file(record_file()) // '') eq record_of($mount);
+}
+
+# Returns the recorded mount, which may be gone by now, or an empty list.
+sub recorded_mount {
+    my @values = split /\0/, read_file(record_file()) // '';
+    return if @values != @RECORDED;
+    return { map { $_ => shift @values } @RECORDED };
+}
+
+# A failure is only logged: without the record, the devices are compared.
+sub record_mount {
+    my ($mount) = @_;
+    my ($path, $file) = record_file();
+    mkdir $path =~ s{/[^/]*\z}{}r;
+    open($file, '>', $path) && syswrite($file, record_of($mount)) or log_line("$path: $!");
+}
+
+sub forget_mount {
+    unlink record_file();
+}
+
+1;
