@@ -44,6 +44,7 @@ sub note_file {
 # address selection.
 sub label_address {
     my ($address, $is_added) = @_;
+    return if length $address == 4;
     my $label = number('lvs_ipv6_addrlabel_value', 0);
     set_address_label($address, $label, $is_added)
         // log_line(($is_added ? 'no label for ' : 'the label stays for ') . ip() . ": $!");

@@ -6,7 +6,7 @@ use strict;
 
 our $OCF_ERR_CONFIGURED;
 
-my $NAME_LENGTH_MAX = 15;
+my $NAME_LENGTH_MAX = 127; # of an alternative name
 my $SECONDS_MAX = 0xffff_ffff;
 my %ARP_SENDERS = map { $_ => 1 } '', qw(send_arp iputils_arping libnet_arping ipoibarping);
 
@@ -25,6 +25,13 @@ sub parameters {
         ['iflabel', 'string', '', 'label',
             'IPv4: added to the name of the card and a colon. Both together have at most 15 '
             . 'characters.'],
+        ['check_link_status', 'boolean', 'false', 'fail without a link',
+            'A start fails if the card has no carrier, and a monitor if it has none for '
+            . 'link_grace_period. Also set the meta attribute failure-timeout: without it, an '
+            . 'address that failed on all nodes, as when their switch restarts, stays stopped.'],
+        ['link_grace_period', 'integer', 10, 'seconds that the link may be down',
+            'With check_link_status: how long a monitor waits for the carrier, but at most until '
+            . 'its timeout. Choose at least the pause-tolerance of the cluster.'],
         ['noprefixroute', 'boolean', 'false', 'no route for the network of the address'],
         ['preferred_lft', 'string', 'forever', 'how long it is chosen for new connections',
             'IPv6: seconds, or forever. 0: such connections use another address of the card.'],
@@ -156,8 +163,9 @@ sub check_numbers {
     for my $name (qw(arp_interval arp_count)) {
         refuse("$name must be a number above 0: " . parameter($name)) if number($name, 0) == 0;
     }
-    my $label = 'lvs_ipv6_addrlabel_value';
-    refuse("$label must be a number: " . parameter($label)) if number($label, -1) < 0;
+    for my $name (qw(lvs_ipv6_addrlabel_value link_grace_period)) {
+        refuse("$name must be a number: " . parameter($name)) if number($name, -1) < 0;
+    }
     my $sender = parameter('arp_sender');
     refuse("not an arp_sender: $sender") if !$ARP_SENDERS{$sender};
 }
@@ -167,7 +175,6 @@ sub check_family {
     my ($address) = @_;
     my ($broadcast, $seconds) = (parameter('broadcast'), parameter('preferred_lft'));
     if (length $address == 4) {
-        refuse('lvs_ipv6_addrlabel is for IPv6') if is_true(parameter('lvs_ipv6_addrlabel'));
         refuse("neither a broadcast address nor + or -: $broadcast")
             if $broadcast !~ /^[+-]?\z/ && length(parse_address($broadcast) // '') != 4;
         return;

@@ -12,10 +12,12 @@ my ($TABLE_MAIN, $TABLE_LOCAL, $UNICAST, $LOCAL) = (254, 255, 1, 2);
 my $LABEL_LENGTH_MAX = 15;
 
 # Returns the address's entry on each interface that has it. Without `nic`, all interfaces count
-# except loopback, where a server behind a load balancer may also have the address.
+# except loopback, where a server behind a load balancer may also have the address. The same holds
+# if `nic` is not found, because a renamed interface keeps its addresses.
 sub find_held {
     my ($address) = @_;
     my ($name) = wanted_card();
+    my $wanted = $name eq '' ? undef : read_card(name => $name);
     my @held;
     for my $each (grep { $_->{address} eq $address } @{ addresses_like($address) }) {
         my $card = read_card(index => $each->{index});
@@ -23,8 +25,8 @@ sub find_held {
             next if $! == $ENODEV;
             failed('a network card cannot be read');
         }
-        my $counts = $name eq '' ? !$card->{loopback} || leads_to($address, $card)
-            : $card->{name} eq $name;
+        my $counts = $wanted ? $card->{index} == $wanted->{index}
+            : !$card->{loopback} || leads_to($address, $card);
         push @held, { %$each, card => $card } if $counts;
     }
     return @held;

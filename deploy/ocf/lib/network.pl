@@ -19,7 +19,8 @@ my ($NLMSG_ERROR, $NLMSG_DONE) = (2, 3);
 my ($RTM_NEWLINK, $RTM_GETLINK) = (16, 18);
 my ($RTM_NEWADDR, $RTM_DELADDR, $RTM_GETADDR, $RTM_GETROUTE) = (20, 21, 22, 26);
 my ($RTM_NEWADDRLABEL, $RTM_DELADDRLABEL) = (72, 73);
-my ($IFLA_ADDRESS, $IFLA_BROADCAST, $IFLA_IFNAME) = (1, 2, 3);
+my ($IFLA_ADDRESS, $IFLA_BROADCAST, $IFLA_IFNAME, $IFLA_ALT_IFNAME) = (1, 2, 3, 53);
+my $IFNAMSIZ = 16;
 my ($IFA_ADDRESS, $IFA_LOCAL, $IFA_LABEL, $IFA_BROADCAST, $IFA_CACHEINFO, $IFA_FLAGS)
     = (1, 2, 3, 4, 6, 8);
 my ($IFAL_ADDRESS, $IFAL_LABEL) = (1, 2);
@@ -32,12 +33,14 @@ my $ANSWER_BYTES = 65_536;
 
 my ($netlink, $sequence) = (undef, 0);
 
-# Looks up an interface by name or index: read_card(name => 'eth0'), read_card(index => 2).
+# Looks up an interface by name or index: read_card(name => 'eth0'), read_card(index => 2). The
+# name may be an alternative one; the result has the primary name.
 sub read_card {
     my ($by, $card) = @_;
     my $index = $by eq 'index' ? $card : 0;
     my $body = pack('C x3 l L L', 0, $index, 0, 0);
-    $body .= attribute($IFLA_IFNAME, "$card\0") if $by eq 'name';
+    my $kind = length $card < $IFNAMSIZ ? $IFLA_IFNAME : $IFLA_ALT_IFNAME;
+    $body .= attribute($kind, "$card\0") if $by eq 'name';
     my ($answer) = @{ request($RTM_GETLINK, 0, $body) // return undef };
     my ($type, $number, $flags) = unpack('x2 S l L', $answer);
     my $attribute = read_attributes(substr($answer, 16));

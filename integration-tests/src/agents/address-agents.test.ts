@@ -317,6 +317,76 @@ stop 0
   },
 ];
 
+const IS_GONE = `$ test -z "$(ip addr show to ${ip})"`;
+const PULL_CABLE = "$ ip -n client link set eth0 down";
+const PLUG_IN_SOON = "$ (sleep 1; ip -n client link set eth0 up) >/dev/null 2>&1 &";
+
+const LINKS: readonly AgentCase[] = [
+  ...["enp1s0", "enp175s0f1np1v120"].map((nic) => ({
+    name: `nic is the alternative name ${nic}`,
+    parameters: { ip, nic },
+    steps: [
+      `$ ip link property add dev eth0 altname ${nic}`,
+      "start 0",
+      "monitor 0",
+      "stop 0",
+      IS_GONE,
+    ],
+  })),
+  {
+    name: "a stop finds the address on an interface that was renamed",
+    parameters: { ip, nic: "eth0" },
+    steps: [
+      "start 0",
+      "$ ip link set eth0 down; ip link set eth0 name lan",
+      "monitor 1",
+      "stop 0",
+      IS_GONE,
+    ],
+  },
+  {
+    name: "check_link_status: a pulled cable fails the monitor and the start, but not the stop",
+    parameters: { ip, check_link_status: "true", link_grace_period: "1" },
+    steps: [
+      "start 0",
+      PULL_CABLE,
+      "monitor 1",
+      { action: "monitor", code: 0, parameters: { check_link_status: "" } },
+      {
+        action: "monitor",
+        code: 1,
+        parameters: { link_grace_period: "600", CRM_meta_timeout: "1000" },
+      },
+      "stop 0",
+      "monitor 7",
+      "start 1",
+      IS_GONE,
+      "stop 0",
+      "$ ip -n client link set eth0 up",
+      "start 0",
+    ],
+    says: /eth0 has no link/,
+  },
+  {
+    name: "check_link_status: waits for a link that flaps, or that the start has switched on",
+    parameters: { ip, nic: "eth0", cidr_netmask: "24", check_link_status: "true" },
+    steps: [
+      `${PULL_CABLE}; ip link set eth0 down`,
+      PLUG_IN_SOON,
+      "start 0",
+      "$ ip link show eth0 | grep LOWER_UP",
+      PULL_CABLE,
+      PLUG_IN_SOON,
+      "monitor 0",
+    ],
+  },
+  {
+    name: "lvs_ipv6_addrlabel has no effect on IPv4",
+    parameters: { ip, lvs_ipv6_addrlabel: "true" },
+    steps: ["start 0", "stop 0"],
+  },
+].map((each) => ({ ...each, always: true, oursOnly: "Debian 12's agent lacks this" }));
+
 const NEIGHBOURS: readonly AgentCase[] = [
   {
     name: "announces an IPv4 address",
@@ -391,7 +461,7 @@ const WRONG: Readonly<Record<string, readonly Record<string, string>[]>> = {
     { ip, cidr_netmask: "0" },
     { ip, cidr_netmask: "255.0.255.0" },
     { ip: ip6, cidr_netmask: "129" },
-    { ip, nic: "0123456789abcdef" },
+    { ip, nic: "a".repeat(128) },
     { ip, broadcast: "none" },
     { ip, iflabel: "01234567890" },
   ],
@@ -399,7 +469,6 @@ const WRONG: Readonly<Record<string, readonly Record<string, string>[]>> = {
     { ip, arp_count: "0" },
     { ip, arp_interval: "x" },
     { ip, arp_sender: "x" },
-    { ip, lvs_ipv6_addrlabel: "true" },
     { ip: ip6, lvs_support: "true" },
     { ip: ip6, lvs_ipv6_addrlabel: "true", lvs_ipv6_addrlabel_value: "x" },
   ],
@@ -490,7 +559,10 @@ const INPUT: readonly AgentCase[] = [
 ];
 
 describe.runIf(canCompareAgents)("IPaddr2 behaves like Debian's agent", () => {
-  test.concurrent.each(wantedCases([...STATES, ...NEIGHBOURS, ...INPUT]))("$name", compare);
+  test.concurrent.each(wantedCases([...STATES, ...LINKS, ...NEIGHBOURS, ...INPUT]))(
+    "$name",
+    compare,
+  );
 });
 
 describe.runIf(canCompareAgents)("IPaddr2", () => {
@@ -517,7 +589,8 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
     };
     const theirs = parametersOf(join(root, "resource.d/heartbeat/IPaddr2"));
     expect(theirs).toContain("ip");
-    expect(parametersOf(agent)).toEqual(theirs);
+    const newer = ["check_link_status", "link_grace_period"];
+    expect(parametersOf(agent)).toEqual([...new Set([...theirs, ...newer])].sort());
   });
 
   test("announces the address before start returns, and does not hold its output open", async () => {
