@@ -228,6 +228,29 @@ describe("PVFS2", () => {
     await agent.rc("stop");
   });
 
+  test("a failed start quotes the errors of this launch from the server's log", async () => {
+    await newServer();
+    const [conf, log] = [join(home, "fs.conf"), join(home, "server.log")];
+    writeFileSync(log, "[E 01/02/2026 03:04:05] an error of an earlier launch\n");
+    const text = readFileSync(conf, "utf8")
+      .replace("Server server1\n", `$& LogFile "${log}" # comment\n`)
+      .replace(`${home}/space/one`, "/dev/null/space");
+    writeFileSync(
+      conf,
+      `${text}<ServerOptions>\n Server other\n LogFile /nowhere\n</ServerOptions>\n`,
+    );
+    const failed = "the server could not be launched, or ended at once";
+    expect(await agent.run("start")).toMatchObject({
+      rc: 1,
+      exitReason: `${failed}: /dev/null/space: no storage space; create it with -f (${log})`,
+    });
+    // These launches fail before the log is opened
+    const silent = await agent.run("start", { parameters: { daemon: "/bin/false" } });
+    expect(silent.exitReason).toBe(failed);
+    const early = await agent.run("start", { parameters: { alias: "unknown" } });
+    expect(early.exitReason).toBe(`${failed}: no StorageSpace in the configuration`);
+  });
+
   test("reports a program that cannot be run as not installed, and names it", async () => {
     await newServer();
     const noLibrary = join(home, "no-library");
