@@ -19,3 +19,19 @@ export function handleRanges(servers: number): HandleRanges {
   });
   return { meta: ranges.slice(0, servers), data: ranges.slice(servers) };
 }
+
+/** Handles are unsigned 64-bit numbers, so the upper half has room for 127 added servers. */
+const HANDLE_MAX = 2n ** 64n - 2n;
+const ADDED_SHARE = 2n ** 56n;
+
+/**
+ * Returns `count` ranges above all `used` ones, or null if there is no room. A used range cannot
+ * shrink to make room, because a server allocates handles from both of its ends.
+ */
+export function rangesAbove(used: readonly string[], count: number): readonly string[] | null {
+  const bounds = used.flatMap((range) => range.split(/[,-]/).map(BigInt));
+  const highest = bounds.reduce((most, bound) => (bound > most ? bound : most), 0n);
+  const firstOf = (at: number): bigint => (highest / ADDED_SHARE + BigInt(at + 1)) * ADDED_SHARE;
+  if (count > 0 && firstOf(count) - 1n > HANDLE_MAX) return null;
+  return Array.from({ length: count }, (_, at) => `${firstOf(at)}-${firstOf(at + 1) - 1n}`);
+}

@@ -10,3 +10,6 @@ export { EXAMPLE_DESCRIPTION } from "./example-description.ts";
 export type { FieldProblem } from "./field-reader.ts";
 export { CONF_PATH, generateCib } from "./generate-cib.ts";
 export { generateConf } from "./generate-conf.ts";
+export { droppedOptions, keptLayout, newLayout } from "./file-system-layout.ts";
+export type { FileSystemLayout } from "./file-system-layout.ts";
+export type { ConfFile } from "./pvfs2-config.ts";

@@ -8,8 +8,10 @@ import {
   type ClusterDescription,
   EXAMPLE_DESCRIPTION,
   type FieldProblem,
+  type FileSystemLayout,
   generateCib,
   generateConf,
+  newLayout,
   nodesOf,
   readDescription,
 } from "@quorate/pvfs2";
@@ -17,11 +19,14 @@ import type { Command } from "commander";
 import { checkText, schedulerWarnings } from "@quorate/agent-discovery";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { bootstrapMachine } from "../bootstrap/bootstrap-machine.ts";
+import { keepLayout, readExisting, warnOfDroppedOptions } from "./existing-file-system.ts";
 import { writeNewFiles } from "./write-new-files.ts";
 
 interface GenerateOptions {
   readonly outputDir?: string;
   readonly example?: boolean;
+  readonly existing?: string;
+  readonly new?: boolean;
 }
 
 const CIB_NAME = "cib.xml";
@@ -43,6 +48,11 @@ export function addPvfs2GenerateCommand(pvfs2: Command, cli: Cli): void {
         "(- for standard input)",
     )
     .option("--output-dir <dir>", "output directory; existing files are never overwritten")
+    .option(
+      "--existing <fs-conf>",
+      `keep the id and handle ranges of this file system (default: ${CONF_PATH}, if it exists)`,
+    )
+    .option("--new", "generate a new, empty file system even if one is installed")
     .option("--example", "print an example YAML file");
   addChangeAction(cli, command, generate);
 }
@@ -50,7 +60,7 @@ export function addPvfs2GenerateCommand(pvfs2: Command, cli: Cli): void {
 async function generate(
   cli: Cli,
   file: string | undefined,
-  { outputDir, example = false }: GenerateOptions,
+  { outputDir, example = false, existing: existingName, new: isNew = false }: GenerateOptions,
 ): Promise<number> {
   if (example && file === undefined && outputDir === undefined) {
     cli.environment.write(EXAMPLE_DESCRIPTION);
@@ -61,7 +71,13 @@ async function generate(
       "give CLUSTER.yaml and --output-dir DIR, or only --example to print an example file";
     throw new CommandFailure(EXIT.usage, usage);
   }
+  if (isNew && existingName !== undefined) {
+    throw new CommandFailure(EXIT.usage, "give either --existing or --new");
+  }
   const description = await readClusterFile(cli, file);
+  const existing = isNew ? null : await readExisting(cli, existingName);
+  const layout =
+    existing === null ? newLayout(description) : keepLayout(cli, description, existing);
   const tolerance = await chooseTolerance(description);
   const xml = generateCib(description, tolerance.value);
   const { cib, issues } = checkText(xml, true);
@@ -76,14 +92,16 @@ async function generate(
       "no server could fail over with this configuration: nothing was written",
     );
   }
-  const conf = generateConf(description, longest.maxMs);
+  const conf = generateConf(description, layout, longest.maxMs);
   const files = [
     { name: CIB_NAME, content: xml },
     { name: CONF_NAME, content: conf },
   ];
   await writeNewFiles(outputDir, files, cli.environment);
-  cli.printText(nextSteps(description, outputDir, tolerance));
-  cli.note({ pauseTolerance: tolerance.value });
+  if (existing !== null) warnOfDroppedOptions(cli, existing, conf);
+  const keptFrom = existing?.name ?? null;
+  cli.printText(nextSteps(description, { outputDir, tolerance, layout, keptFrom }));
+  cli.note({ pauseTolerance: tolerance.value, fileSystemId: layout.id, keptFrom });
   return EXIT.ok;
 }
 
@@ -133,10 +151,17 @@ async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescripti
   throw refuse(read.error.map(describe));
 }
 
+interface Generated {
+  readonly outputDir: string;
+  readonly tolerance: Tolerance;
+  readonly layout: FileSystemLayout;
+  /** The configuration whose layout was kept, or null for a new file system. */
+  readonly keptFrom: string | null;
+}
+
 function nextSteps(
   description: ClusterDescription,
-  outputDir: string,
-  tolerance: Tolerance,
+  { outputDir, tolerance, layout, keptFrom }: Generated,
 ): string {
   const { servers, spares, port, fileSystem } = description;
   const [cibFile, confFile] = [join(outputDir, CIB_NAME), join(outputDir, CONF_NAME)];
@@ -148,13 +173,27 @@ function nextSteps(
     ...(nodes === 2
       ? ["two-node is true: either node can continue alone (docs/two-nodes.md)"]
       : []),
+    keptFrom === null
+      ? "This is a NEW file system. To change one that has data, use --existing FS-CONF"
+      : `Kept the id and handle ranges of ${keptFrom}`,
+    ...layout.added.map((alias) => `Added ${alias} as a data server`),
     "",
     "Next:",
+    ...(layout.added.length > 0
+      ? ["  * Unmount all clients and stop all servers (docs/recipes/pvfs2.md)"]
+      : []),
     `  * Copy ${confFile} to ${CONF_PATH} on every node`,
     "  * Add these lines to /etc/hosts of every node and client:",
     ...servers.map(({ ip, name }) => `      ${ip} ${name}`),
-    `  * Load the CIB: quorate cib replace ${cibFile}`,
-    "    (or set policyEngine.initialCib in quorate.yaml before the cluster's first start)",
+    ...(keptFrom === null
+      ? [
+          `  * Load the CIB: quorate cib replace ${cibFile}`,
+          "    (or set policyEngine.initialCib in quorate.yaml before the cluster's first start)",
+        ]
+      : [
+          `  * Load the CIB: quorate cib replace --force ${cibFile}`,
+          "    (this discards changes to the running CIB; preview it with --dry-run)",
+        ]),
     `  * Clients mount tcp://${servers[0]?.name}:${port}/${fileSystem}`,
     "",
   ].join("\n");

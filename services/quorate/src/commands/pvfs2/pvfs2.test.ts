@@ -1,13 +1,24 @@
 /** Tests `quorate pvfs2`, and validates the generated files with the other commands. */
-import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
+import { CONF_PATH } from "@quorate/pvfs2";
 import { runCli } from "../../run-cli.ts";
 
 let directory = "";
 let hosts = "";
+/** The file that stands for /etc/pvfs2/pvfs2-fs.conf. */
+const INSTALLED = "installed.conf";
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "quorate-pvfs2-"));
   hosts = "";
@@ -23,7 +34,10 @@ async function run(
     // The generated CIB uses the timeouts that Quorate's own agents recommend
     agentDirectories: [join(import.meta.dirname, "../../../../../deploy/ocf")],
     cwd: directory,
-    readFile: async (path: string) => (path === "/etc/hosts" ? hosts : ordinary.readFile(path)),
+    readFile: async (path: string) => {
+      if (path === "/etc/hosts") return hosts;
+      return ordinary.readFile(path === CONF_PATH ? join(directory, INSTALLED) : path);
+    },
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
   });
@@ -88,6 +102,111 @@ function placesOf(simulation: string): readonly string[] {
   const after = simulation.slice(simulation.indexOf("Revised Cluster Status"));
   return [...after.matchAll(/server\d_daemon\t.*Started (\S+)/g)].map(([, node]) => node ?? "");
 }
+
+test("generated monitors check the disk and the link, and link failures expire", async () => {
+  const { out } = await run("pvfs2", "generate", "--example");
+  write("cluster.yaml", out.replace("pauseTolerance: 3s", "pauseTolerance: 1min"));
+  await generateInto(".");
+  for (const text of [
+    'name="san_check" value="true"',
+    'name="check_link_status" value="true"',
+    'name="link_grace_period" value="60"',
+    'name="monitor" interval="10s" timeout="70s"',
+    'name="failure-timeout" value="30s"',
+  ]) {
+    expect(read("cib.xml").split(text).length - 1, text).toBe(4);
+  }
+});
+
+function generateInto(outputDir: string, ...options: readonly string[]): ReturnType<typeof run> {
+  return run("pvfs2", "generate", "cluster.yaml", "--output-dir", outputDir, ...options);
+}
+
+async function installExample(): Promise<void> {
+  await generateExample();
+  write(INSTALLED, read("new/ha/pvfs2-fs.conf"));
+}
+
+function serverLine(at: number): string {
+  return `  - { node: node1, name: v${at}, address: 192.168.0.${at}/24, device: /dev/v${at}, mount: /v${at} }\n`;
+}
+
+function addServer(at: number): void {
+  write("cluster.yaml", read("cluster.yaml").replace("# Nodes that", `${serverLine(at)}$&`));
+  hosts += `\n192.168.0.${at} v${at}`;
+}
+
+const layoutOf = (name: string): string[] => read(name).match(/\b(?:ID|RootHandle|Range) .*/g)!;
+
+test("added servers change neither the id nor an existing handle range", async () => {
+  await installExample();
+  addServer(5);
+  const { out } = await generateInto("five");
+  expect(layoutOf("five/pvfs2-fs.conf")).toStrictEqual([
+    ...layoutOf(INSTALLED),
+    "Range v5_tcp3334 9223372036854775808-9295429630892703743",
+  ]);
+  expect(out).toContain("Added v5_tcp3334 as a data server");
+  addServer(6);
+  await generateInto("six", "--existing", "five/pvfs2-fs.conf");
+  expect(layoutOf("six/pvfs2-fs.conf")).toStrictEqual([
+    ...layoutOf("five/pvfs2-fs.conf"),
+    "Range v6_tcp3334 9295429630892703744-9367487224930631679",
+  ]);
+  const checked = await run(
+    "pvfs2",
+    "check",
+    "--strict",
+    "six/pvfs2-fs.conf",
+    "--cib",
+    "six/cib.xml",
+  );
+  expect(checked).toMatchObject({ exit: 0 });
+});
+
+test("keeps the id of an edited configuration, and names the settings that it drops", async () => {
+  await installExample();
+  const edited = read(INSTALLED).replace(/\bID \d+/, 'id "42" # ours\nSecretKey hidden');
+  write(INSTALLED, edited.replaceAll("\n", "\r\n"));
+  const { errors } = await generateInto("again");
+  expect(layoutOf("again/pvfs2-fs.conf")[0]).toBe("ID 42");
+  expect(errors).toMatch(/^\S+:\d+: warning: the new file changes or omits SecretKey\n$/);
+});
+
+test.each([
+  [
+    "a removed server",
+    "cluster.yaml",
+    / {2}- node: node4.*spares: \[/s,
+    "spares: [node4, ",
+    "virtualnode4_tcp3334 is not in",
+  ],
+  ["another port", "cluster.yaml", "# port: 3334", "port: 3335", "virtualnode1_tcp3334 is not in"],
+  ["another order", "cluster.yaml", "servers:\n", `$&${serverLine(6)}`, "must remain servers[0]"],
+  ["another mount", "cluster.yaml", "/san/pvfs2-2", "/san/b", "storage in /san/pvfs2-2/data"],
+  ["another name", "cluster.yaml", "fileSystem: pvfs2-fs", "fileSystem: b", "defines pvfs2-fs"],
+  ["a truncated file", INSTALLED, /<DataHandle.*/s, "", "is not closed"],
+  ["a missing id", INSTALLED, /\bID \d+/, "", "expected ID"],
+  ["an unreadable range", INSTALLED, " 3-", " x-", "expected a range"],
+  ["a full handle space", INSTALLED, /-92233\d+/, "-18446744073709551614", "no handles"],
+])("refuses to regenerate with %s, except with --new", async (_name, file, from, to, want) => {
+  await installExample();
+  addServer(5);
+  write(file, read(file).replace(from, to));
+  expect(await generateInto("again")).toMatchObject({
+    exit: 65,
+    errors: expect.stringContaining(want),
+  });
+  expect(readdirSync(directory)).not.toContain("again");
+  expect((await generateInto("again", "--new")).out).toContain("This is a NEW file system");
+});
+
+test("an unreadable configuration is not mistaken for none", async () => {
+  await generateExample();
+  expect(await generateInto("again", "--existing", "missing.conf")).toMatchObject({ exit: 66 });
+  mkdirSync(join(directory, INSTALLED));
+  expect(await generateInto("again")).toMatchObject({ exit: 66 });
+});
 
 test("writes nothing if one of the files exists", async () => {
   await generateExample();

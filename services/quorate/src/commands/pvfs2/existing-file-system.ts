@@ -1,0 +1,55 @@
+/** Finds the file system whose id and handle ranges `quorate pvfs2 generate` must keep. */
+import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
+import {
+  CONF_PATH,
+  type ClusterDescription,
+  type ConfFile,
+  type FileSystemLayout,
+  droppedOptions,
+  keptLayout,
+} from "@quorate/pvfs2";
+import { visibleLine } from "@quorate/terminal";
+
+/**
+ * Reads the given configuration, or else the installed one. Returns null if none is installed.
+ * @throws CommandFailure
+ */
+export async function readExisting(cli: Cli, given: string | undefined): Promise<ConfFile | null> {
+  if (given === undefined && !(await isInstalled(cli))) return null;
+  const name = given ?? CONF_PATH;
+  return { name, text: await readInputFile(name, cli.environment) };
+}
+
+/** A file that cannot be read still counts as installed. */
+function isInstalled({ environment }: Cli): Promise<boolean> {
+  return environment.readFile(CONF_PATH).then(
+    () => true,
+    (error: NodeJS.ErrnoException) => error.code !== "ENOENT",
+  );
+}
+
+/** @throws CommandFailure if the description does not fit the existing file system. */
+export function keepLayout(
+  cli: Cli,
+  description: ClusterDescription,
+  existing: ConfFile,
+): FileSystemLayout {
+  const kept = keptLayout(description, existing);
+  if (kept.ok) return kept.value;
+  for (const problem of kept.error) {
+    cli.environment.writeError(`${visibleLine(`${existing.name}: ${problem}`)}\n`);
+  }
+  throw new CommandFailure(
+    EXIT.badData,
+    "the description does not fit the existing file system: nothing was written. " +
+      "Correct it, or add --new to generate an unrelated, empty file system",
+  );
+}
+
+/** Prints only the names of the options, because a value may be a secret key. */
+export function warnOfDroppedOptions(cli: Cli, existing: ConfFile, generated: string): void {
+  for (const { line, name } of droppedOptions({ existing: existing.text, generated })) {
+    const text = `${existing.name}:${line}: warning: the new file changes or omits ${name}`;
+    cli.environment.writeError(`${visibleLine(text)}\n`);
+  }
+}
