@@ -438,8 +438,7 @@ sub is_disk {
 # next stop would have to fail, and every node that tried would be fenced. A hung read is harmless.
 sub prepare_disk {
     my ($device) = @_;
-    my $disk = { source => $device, device => identity_of($device) // 'unknown' };
-    check_paths($disk) if is_true(parameter('san_check'));
+    check_paths({ source => $device, device => 'unknown' }) if is_true(parameter('san_check'));
     read_block($device);
     # Drop cached blocks, since another node may have written to the disk.
     in_time("device $device", 'blockdev', '--flushbufs', $device);
