@@ -16,3 +16,4 @@ export { agentsMissingHere } from "./missing-agents.ts";
 export { programsMissingHere } from "./required-programs.ts";
 export { refusals } from "./validate-parameters.ts";
 export { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
+export { cloneMetaFor } from "./clone-meta.ts";

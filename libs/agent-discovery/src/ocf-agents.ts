@@ -1,16 +1,12 @@
 /**
- * Runs read-only actions (`meta-data`, `validate-all`) of the locally installed OCF agents. Source:
+ * Runs `meta-data` and `validate-all` of the locally installed OCF agents. Source:
  * OCF Resource Agent API 1.1.
  */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type XmlElement, agentName, attribute, similarName } from "@quorate/cib";
-import {
-  AGENT_FILE,
-  type AgentPlaces,
-  findOcfAgent,
-  ocfEnvironment,
-} from "@quorate/machine/agents";
+import { AGENT_FILE, findOcfAgent, ocfEnvironment } from "@quorate/machine/agents";
+import type { SandboxedValidation } from "@quorate/machine/validation";
 import { type AgentMetaData, type CandidateName, parseMetaData } from "@quorate/ocf";
 import { type RunResult, runProcess } from "@quorate/runtime/agents";
 import { type AgentEnvironment, remoteAgentsOf } from "./remote-agents.ts";
@@ -45,17 +41,14 @@ export async function askOcfAgents(
   const byName = new Map(asked.map((one) => [agentName(one), one]));
   const known = cache.get(environment) ?? new Map<string, Promise<OcfAnswer>>();
   cache.set(environment, known);
-  const [places, remote] = [
-    await agentDirectoriesOf(environment),
-    await remoteAgentsOf(environment),
-  ];
+  const remote = await remoteAgentsOf(environment);
   return new Map(
     await Promise.all(
       [...byName].slice(0, AGENTS_MAX).map(async ([name, definition]) => {
         const answer =
           known.get(name) ??
           remote?.describe(name).then((metaData) => ({ metaData, similar: null })) ??
-          ask(definition, places);
+          ask(environment, definition);
         known.set(name, answer);
         return [name, await answer] as const;
       }),
@@ -63,13 +56,13 @@ export async function askOcfAgents(
   );
 }
 
-async function ask(definition: XmlElement, places: AgentPlaces): Promise<OcfAnswer> {
-  const run = await runAgent(definition, places, {
-    task: "meta-data",
+async function ask(environment: AgentEnvironment, definition: XmlElement): Promise<OcfAnswer> {
+  const run = await runOcfMetaData(environment, definition, {
     timeoutMs: TIMEOUT_MS,
     parameters: {},
   });
   if (run === null) {
+    const places = await agentDirectoriesOf(environment);
     const similar = await similarAgent(nameOf(definition), places.resourceAgents);
     return { metaData: null, similar };
   }
@@ -77,38 +70,64 @@ async function ask(definition: XmlElement, places: AgentPlaces): Promise<OcfAnsw
   return { metaData: read?.ok === true ? read.value : null, similar: null };
 }
 
-interface AgentTask {
-  /** The agent action to run. Only read-only actions are allowed. */
-  readonly task: "meta-data" | "validate-all";
+export interface AgentInput {
   readonly timeoutMs: number;
   readonly parameters: Readonly<Record<string, string>>;
+  readonly meta?: Readonly<Record<string, string>>;
+}
+
+/** Returns null if the agent is not installed. */
+export async function runOcfMetaData(
+  environment: AgentEnvironment,
+  definition: XmlElement,
+  input: AgentInput,
+): Promise<RunResult | null> {
+  const agent = await locate(environment, definition, { ...input, task: "meta-data" });
+  return agent === null ? null : agent.call(agent.path, ["meta-data"]);
 }
 
 /**
- * Runs an OCF agent with the environment variables that the executor would set. Returns null if the
- * agent is not installed.
+ * Runs `validate-all` in a sandbox. With `mayWrite`, it runs on the machine itself if the sandbox
+ * gives no answer. Returns null if the agent is not installed.
  */
-export async function runOcfAgent(
+export async function runOcfValidation(
   environment: AgentEnvironment,
   definition: XmlElement,
-  task: AgentTask,
-): Promise<RunResult | null> {
-  if ((await remoteAgentsOf(environment)) !== null) return null;
-  return runAgent(definition, await agentDirectoriesOf(environment), task);
+  input: AgentInput & { readonly mayWrite: boolean },
+): Promise<SandboxedValidation | null> {
+  const agent = await locate(environment, definition, { ...input, task: "validate-all" });
+  if (agent === null) return null;
+  const { validateInSandbox } = await import("@quorate/machine/validation");
+  const sandboxed = await validateInSandbox(agent.path, agent.env, agent.call);
+  if (sandboxed.obstacle === null || !input.mayWrite) return sandboxed;
+  return { run: await agent.call(agent.path, ["validate-all"]), obstacle: null };
 }
 
-async function runAgent(
+interface LocalAgent {
+  readonly path: string;
+  /** The variables that the executor would set. */
+  readonly env: Record<string, string>;
+  readonly call: (command: string, args: readonly string[]) => Promise<RunResult>;
+}
+
+async function locate(
+  environment: AgentEnvironment,
   definition: XmlElement,
-  places: AgentPlaces,
-  { task, timeoutMs, parameters }: AgentTask,
-): Promise<RunResult | null> {
+  { task, timeoutMs, parameters, meta = {} }: AgentInput & { readonly task: string },
+): Promise<LocalAgent | null> {
+  if ((await remoteAgentsOf(environment)) !== null) return null;
+  const places = await agentDirectoriesOf(environment);
   const agent = nameOf(definition);
-  const command = await findOcfAgent(agent, places.resourceAgents);
-  if (command === null) return null;
+  const path = await findOcfAgent(agent, places.resourceAgents);
+  if (path === null) return null;
   const resource = attribute(definition, "id") ?? "";
-  const call = { resource, agent, task, intervalMs: 0, timeoutMs, parameters, meta: {} };
-  const env = ocfEnvironment(call, places);
-  return runProcess({ command, args: [task], env, cwd: "/", timeoutMs }).result;
+  const operation = { resource, agent, task, intervalMs: 0, timeoutMs, parameters, meta };
+  const env = ocfEnvironment(operation, places);
+  return {
+    path,
+    env,
+    call: (command, args) => runProcess({ command, args, env, cwd: "/", timeoutMs }).result,
+  };
 }
 
 function nameOf(definition: XmlElement): CandidateName {

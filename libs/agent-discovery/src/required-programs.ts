@@ -1,6 +1,6 @@
 /**
  * Finds programs that resource agents need but that are not installed. This machine is checked by
- * running each agent's read-only `validate-all` action. Other nodes are checked by reading their
+ * running each agent's `validate-all` action. Other nodes are checked by reading their
  * operation history in the CIB.
  */
 import {
@@ -17,7 +17,7 @@ import { type Issue, installHint } from "@quorate/core";
 import { localFamily } from "@quorate/machine/agents";
 import { type MissingProgram, OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import { agentDirectoriesOf } from "./agent-directories.ts";
-import { validate } from "./validate-parameters.ts";
+import { type ValidationOptions, validate } from "./validate-parameters.ts";
 import type { AgentEnvironment } from "./remote-agents.ts";
 
 /** The maximum number of distinct agents to query. Normal configurations use far fewer. */
@@ -31,9 +31,10 @@ export async function programWarnings(
   environment: AgentEnvironment,
   root: XmlElement,
   resources: readonly XmlElement[],
+  options: ValidationOptions = {},
 ): Promise<readonly Issue[]> {
   const primitives = resources.filter(({ name }) => name === "primitive");
-  const here = await missingHere(environment, root, primitives);
+  const here = await missingHere(environment, root, primitives, options);
   const { host } = await agentDirectoriesOf(environment);
   const reported = new Set(
     here.map(({ resource, program }) => keyOf(resource, program, host.node)),
@@ -100,6 +101,7 @@ async function missingHere(
   environment: AgentEnvironment,
   root: XmlElement,
   primitives: readonly XmlElement[],
+  options: ValidationOptions = {},
 ): Promise<readonly Missing[]> {
   const byAgent = new Map<string, XmlElement>();
   for (const resource of primitives) {
@@ -109,7 +111,8 @@ async function missingHere(
   }
   const found = await Promise.all(
     [...byAgent].slice(0, AGENTS_MAX).map(async ([agent, resource]) => {
-      const run = (await validate(environment, root, resource))?.run;
+      const answer = await validate(environment, root, resource, options);
+      const run = answer?.obstacle === null ? answer.run : null;
       const lines = run?.code === OCF_EXIT.notInstalled ? run.stderr.split("\n") : [];
       const programs = lines.flatMap((line) => missingProgram(agentErrorText(line)) ?? []);
       return programs.slice(0, 1).map((program) => ({ resource, agent, program }));

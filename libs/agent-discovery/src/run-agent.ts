@@ -1,17 +1,15 @@
-/** Runs a read-only action of a resource or fence agent, and returns its unparsed output. */
+/** Runs the action of an agent that the user has asked for, and returns its unparsed output. */
 import { type XmlElement, attribute } from "@quorate/cib";
 import { AGENT_FILE, fenceEnvironment, findExecutable } from "@quorate/machine/agents";
 import { type RunResult, runProcess } from "@quorate/runtime/agents";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 import { FENCE_AGENT_NAME } from "./fence-agents.ts";
 import { PLUGINS } from "./installed-agents.ts";
-import { runOcfAgent } from "./ocf-agents.ts";
+import { type AgentInput, runOcfMetaData, runOcfValidation } from "./ocf-agents.ts";
 import type { AgentEnvironment } from "./remote-agents.ts";
 
-export interface AgentQuestion {
+export interface AgentQuestion extends AgentInput {
   readonly task: "meta-data" | "validate-all";
-  readonly timeoutMs: number;
-  readonly parameters: Readonly<Record<string, string>>;
 }
 
 /**
@@ -24,7 +22,11 @@ export async function runAgent(
   question: AgentQuestion,
 ): Promise<RunResult | null> {
   const standard = attribute(definition, "class");
-  if (standard === "ocf") return runOcfAgent(environment, definition, question);
+  if (standard === "ocf") {
+    if (question.task === "meta-data") return runOcfMetaData(environment, definition, question);
+    const input = { ...question, mayWrite: true };
+    return (await runOcfValidation(environment, definition, input))?.run ?? null;
+  }
   if (standard !== "stonith") return null;
   const { task, timeoutMs, parameters } = question;
   const type = attribute(definition, "type") ?? "";

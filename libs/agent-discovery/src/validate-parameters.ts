@@ -1,4 +1,4 @@
-/** Validates resource parameters with the local agent's read-only `validate-all` action. */
+/** Validates resource parameters with the local agent's `validate-all` action. */
 import {
   type XmlElement,
   agentName,
@@ -6,28 +6,35 @@ import {
   definitionsOf,
   isMasked,
   isSecretName,
+  makeCib,
   plainParameters,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
+import type { SandboxedValidation } from "@quorate/machine/validation";
 import { OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime/agents";
-import { askOcfAgents, runOcfAgent } from "./ocf-agents.ts";
+import { askOcfAgents, runOcfValidation } from "./ocf-agents.ts";
 import type { AgentEnvironment } from "./remote-agents.ts";
+import { cloneMetaFor } from "./clone-meta.ts";
 
 const TIMEOUT_MS = 5_000;
 /** The maximum number of resources to validate. An interactive change rarely has more. */
 const RESOURCES_MAX = 8;
 
-export interface Validation {
+export interface ValidationOptions {
+  /** True if the agent may run without a sandbox, because the cluster is about to run it anyway. */
+  readonly mayWrite?: boolean | undefined;
+}
+
+export type Validation = SandboxedValidation & {
   readonly agent: string;
-  readonly run: RunResult;
   /** The parameters passed to the agent. Secrets are never passed for validation. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly hasSecrets: boolean;
-}
+};
 
 /** Result cache for the current command, keyed by agent and parameters. */
-const cache = new WeakMap<AgentEnvironment, Map<string, Promise<RunResult | null>>>();
+const cache = new WeakMap<AgentEnvironment, Map<string, Promise<SandboxedValidation | null>>>();
 
 /**
  * Runs `validate-all`. Returns null if the agent is not installed or does not support that action.
@@ -36,6 +43,7 @@ export async function validate(
   environment: AgentEnvironment,
   root: XmlElement,
   resource: XmlElement,
+  { mayWrite = false }: ValidationOptions,
 ): Promise<Validation | null> {
   const [definition = resource] = definitionsOf(root, [resource]);
   const agent = agentName(definition);
@@ -47,19 +55,13 @@ export async function validate(
   const all = Object.entries(plainParameters(root, owners));
   const open = all.filter(([name, value]) => !isSecretName(name) && !isMasked(value));
   const parameters = Object.fromEntries(open);
-  const known = cache.get(environment) ?? new Map<string, Promise<RunResult | null>>();
+  const known = cache.get(environment) ?? new Map<string, Promise<SandboxedValidation | null>>();
   cache.set(environment, known);
-  const key = JSON.stringify([agent, open]);
-  const asked =
-    known.get(key) ??
-    runOcfAgent(environment, definition, {
-      task: "validate-all",
-      timeoutMs: TIMEOUT_MS,
-      parameters,
-    });
-  known.set(key, asked);
-  const run = await asked;
-  return run === null ? null : { agent, run, parameters, hasSecrets: open.length < all.length };
+  const input = { timeoutMs: TIMEOUT_MS, parameters, meta: cloneMetaFor(root, resource), mayWrite };
+  const key = JSON.stringify([agent, input]);
+  if (!known.has(key)) known.set(key, runOcfValidation(environment, definition, input));
+  const answer = await known.get(key)!;
+  return answer && { ...answer, agent, parameters, hasSecrets: open.length < all.length };
 }
 
 export interface Refusals {
@@ -73,6 +75,8 @@ export interface Refusals {
    * mounted here.
    */
   readonly doubtful: readonly Issue[];
+  /** The resources whose agents could not give an answer. */
+  readonly unchecked: readonly Issue[];
 }
 
 /**
@@ -83,28 +87,56 @@ export async function refusals(
   environment: AgentEnvironment,
   root: XmlElement,
   resources: readonly XmlElement[],
+  options: ValidationOptions = {},
 ): Promise<Refusals> {
   const primitives = resources.filter(({ name }) => name === "primitive").slice(0, RESOURCES_MAX);
   const found = await Promise.all(
     primitives.map(async (resource) => {
-      const answer = await validate(environment, root, resource);
-      const text = answer === null || answer.hasSecrets ? "" : complaint(answer);
-      if (answer === null || text === "") return [];
-      const { agent, run, parameters } = answer;
-      const isOfPlace = Object.values(parameters).some(
-        (value) => value.startsWith("/") && text.includes(value),
-      );
-      const isWrong = run.code === OCF_EXIT.notConfigured && !isOfPlace;
-      const verb = isWrong ? "refuses these parameters" : "says on this machine";
-      const message = `${attribute(resource, "id")}: ${agent} ${verb}: ${text}`;
+      const id = attribute(resource, "id") ?? "";
+      const answer = await validate(environment, root, resource, options);
+      const verdict = answer === null ? null : await judge(root, id, answer);
+      if (verdict === null) return [];
+      const message = `${id}: ${verdict.text}`;
       const issue: Issue = { severity: "warning", path: "", place: resource.place, message };
-      return [{ isWrong, issue }];
+      return [{ kind: verdict.kind, issue }];
     }),
   );
-  const all = found.flat();
-  const issuesOf = (isWrong: boolean): readonly Issue[] =>
-    all.filter((one) => one.isWrong === isWrong).map(({ issue }) => issue);
-  return { wrong: issuesOf(true), doubtful: issuesOf(false) };
+  const issuesOf = (kind: keyof Refusals): readonly Issue[] =>
+    found.flat().flatMap((one) => (one.kind === kind ? one.issue : []));
+  return {
+    wrong: issuesOf("wrong"),
+    doubtful: issuesOf("doubtful"),
+    unchecked: issuesOf("unchecked"),
+  };
+}
+
+interface Verdict {
+  readonly kind: keyof Refusals;
+  readonly text: string;
+}
+
+async function judge(
+  root: XmlElement,
+  resource: string,
+  answer: Validation,
+): Promise<Verdict | null> {
+  const { agent, run, obstacle, parameters, hasSecrets } = answer;
+  if (run === null || obstacle !== null)
+    return { kind: "unchecked", text: `parameters not checked: ${obstacle}` };
+  const text = hasSecrets ? "" : complaint(run);
+  if (text === "") return null;
+  const { awaitsInterface } = await import("@quorate/machine/validation");
+  const awaited = await awaitsInterface(makeCib(root), { resource, complaint: run.stderr });
+  if (awaited !== null) {
+    const reason = `the interface ${awaited.name} does not exist, but ${awaited.creator} may create it`;
+    return { kind: "unchecked", text: `parameters not checked: ${reason}` };
+  }
+  const isOfPlace = Object.values(parameters).some(
+    (value) => value.startsWith("/") && text.includes(value),
+  );
+  return run.code === OCF_EXIT.notConfigured && !isOfPlace
+    ? { kind: "wrong", text: `${agent} refuses these parameters: ${text}` }
+    : { kind: "doubtful", text: `${agent} says on this machine: ${text}` };
 }
 
 const COMPLAINTS: ReadonlySet<number | null> = new Set([
@@ -118,7 +150,7 @@ const COMPLAINTS: ReadonlySet<number | null> = new Set([
  * Returns the error message of an agent's `validate-all` run, or "" if there is none. Prefers the
  * last ERROR line that the agent logged, which is often more detailed than the exit reason.
  */
-function complaint({ run }: Validation): string {
+function complaint(run: RunResult): string {
   if (!COMPLAINTS.has(run.code)) return "";
   const lines = run.stderr.split("\n").map((line) => agentErrorText(line));
   if (lines.some((line) => missingProgram(line) !== null)) return "";

@@ -52,5 +52,10 @@ export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemak
 export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
 export type { Obstacle } from "./takeover/handover-obstacles.ts";
 export { failoverFindings } from "./preflight/failover-findings.ts";
-export { absentPrerequisite, pathsIn, prerequisitesIn } from "./preflight/prerequisites.ts";
+export {
+  absentPrerequisite,
+  pathsIn,
+  predecessorsIn,
+  prerequisitesIn,
+} from "./preflight/prerequisites.ts";
 export type { Prerequisite } from "./preflight/prerequisites.ts";

@@ -1,7 +1,6 @@
 /**
  * Checks that agents and the programs they need are installed. Resource agents are run with
- * `validate-all`, which changes nothing, and fence agents with `metadata`, which contacts no
- * device.
+ * `validate-all` in a sandbox, and fence agents with `metadata`, which contacts no device.
  */
 import { existsSync } from "node:fs";
 import { STONITH_PLUGIN_DIRECTORIES } from "@quorate/core";
@@ -30,6 +29,7 @@ import {
 } from "./agents.ts";
 import { inspectUnits } from "./inspect-units.ts";
 import { type Inspector, type Run, failureOf } from "./read-only-command-runner.ts";
+import { validateInSandbox } from "./validation/validate-in-sandbox.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
 /**
@@ -117,24 +117,32 @@ async function missingOfOcf(
   const command = await findOcfAgent({ provider, type }, places.resourceAgents);
   if (command === null) return null;
   const agent = { provider: provider ?? "heartbeat", type };
-  const ask = async (task: string): ReturnType<Inspector["call"]> => {
+  const envOf = (task: string): Record<string, string> => {
     const call = { resource, agent, task, intervalMs: 0, timeoutMs: 5_000, parameters, meta: {} };
-    const env = ocfEnvironment(call, places);
-    const result = await inspector.call(command, [task], { env });
-    if (result.timedOut) {
-      inspector.note("programs", `${need.name} (${resource}) did not finish ${task} in time`);
-    }
+    return ocfEnvironment(call, places);
+  };
+  const ask: Parameters<typeof validateInSandbox>[2] = async (program, args, env) => {
+    const result = await inspector.call(program, args, { env });
+    if (result.timedOut)
+      inspector.note(
+        "programs",
+        `${need.name} (${resource}) did not finish ${args.at(-1)} in time`,
+      );
     return result;
   };
-  const metaData = parseMetaData((await ask("meta-data")).stdout);
+  const metaData = parseMetaData((await ask(command, ["meta-data"], envOf("meta-data"))).stdout);
   // Do not run an action that the agent does not advertise: it could do anything.
   if (!metaData.ok || !metaData.value.actions.some(({ name }) => name === "validate-all"))
     return [];
-  const { code, stderr } = await ask("validate-all");
-  if (code !== OCF_EXIT.notInstalled) return [];
-  return stderr
+  const { run, obstacle } = await validateInSandbox(command, envOf("validate-all"), ask);
+  const text = `the programs that agents need were not checked: ${obstacle}`;
+  if (run === null && !inspector.problems.some((one) => one.text === text))
+    inspector.note("programs", text);
+  if (run?.code !== OCF_EXIT.notInstalled) return [];
+  return run.stderr
     .split("\n")
     .flatMap((line) => missingProgram(agentErrorText(line)) ?? [])
+    .filter(({ name }) => obstacle === null || !name.includes("/"))
     .slice(0, 1);
 }
 

@@ -1,7 +1,8 @@
 /** These tests run on the real machine, with fake agents and a fake systemctl. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { HAS_SANDBOX } from "@quorate/fixtures/sandbox";
 import type { NodeFacts, Prerequisite, StartFacts } from "@quorate/health";
 import { type QuorateConfig, runProcess } from "@quorate/runtime";
 import { afterAll, expect, test } from "vitest";
@@ -64,7 +65,7 @@ function validate(lines: string, before: Prerequisite[], need: Partial<StartNeed
 const fails = (text: string, code = 5): string =>
   `echo "ocf-exit-reason:${text}" >&2; exit ${code}`;
 
-test.each<[string, string, Prerequisite[], string]>([
+test.runIf(HAS_SANDBOX).each<[string, string, Prerequisite[], string]>([
   ["an accepted resource", "exit 0", [DISK], "passed "],
   ["a silent failure", "exit 1", [ADDRESS], "rejected validate-all exits with 1"],
   ["a local file", fails("no /etc/db.conf"), [DISK, ADDRESS], "rejected no /etc/db.conf"],
@@ -80,10 +81,16 @@ test.each<[string, string, Prerequisite[], string]>([
   ["the address", fails("/etc/x: bind() to 10.0.0.5:80 failed"), [ADDRESS], "unchecked"],
   ["another address", fails("/etc/x: bind() to 10.0.0.50:80 failed"), [ADDRESS], "rejected"],
   ["a missing program", fails("Setup problem: couldn't find command: fuser"), [DISK], "failed"],
+  ["a full sandbox", fails("No space left on device"), [], "unchecked validate-all writes more"],
   ["an unimplemented action", "exit 3", [], "unchecked"],
 ])("validation: %s", async (_, lines, before, want) => {
   const { outcome, detail } = await validate(lines, before);
   expect(`${outcome} ${detail}`.slice(0, want.length)).toBe(want);
+});
+
+test("a check leaves no file behind", async () => {
+  await validate(`touch ${dir}/written`, []);
+  expect(existsSync(join(dir, "written"))).toBe(false);
 });
 
 test("a dangling link to the shared disk is not a failure", async () => {
@@ -91,28 +98,34 @@ test("a dangling link to the shared disk is not a failure", async () => {
   expect((await validate(fails(`no ${dir}/etc/db.conf`), [DISK])).outcome).toBe("unchecked");
 });
 
-test("the complaint about a running resource is kept as it is", async () => {
+test.runIf(HAS_SANDBOX)("the complaint about a running resource is kept as it is", async () => {
   expect(await validate(fails("bad URL"), [DISK], { isRunning: true })).toMatchObject({
     outcome: "running",
     detail: "bad URL",
   });
 });
 
-test("only a configuration error is fatal", async () => {
+test.runIf(HAS_SANDBOX)("only a configuration error is fatal", async () => {
   expect(await validate(fails("x", 6), [])).toMatchObject({ outcome: "rejected", isFatal: true });
   expect(await validate(fails("x", 5), [])).toMatchObject({ outcome: "rejected", isFatal: false });
 });
 
-test("the agent gets secrets and meta attributes, and its answer shows no secret", async () => {
-  const need = { parameters: { password: "hunter2", code: "4711-x" }, meta: { clone_max: "2" } };
-  const lines = fails("$OCF_RESKEY_password $OCF_RESKEY_code $OCF_RESKEY_CRM_meta_clone_max");
-  expect((await validate(lines, [], need)).detail).toBe("******** ******** 2");
-});
+test.runIf(HAS_SANDBOX)(
+  "the agent gets secrets and meta attributes, and its answer shows no secret",
+  async () => {
+    const need = { parameters: { password: "hunter2", code: "4711-x" }, meta: { clone_max: "2" } };
+    const lines = fails("$OCF_RESKEY_password $OCF_RESKEY_code $OCF_RESKEY_CRM_meta_clone_max");
+    expect((await validate(lines, [], need)).detail).toBe("******** ******** 2");
+  },
+);
 
-test("a secret that a reference has given another name is masked too", async () => {
-  const need = { parameters: { connect: "S3cret" }, secrets: () => ["S3cret"] };
-  expect((await validate(fails("no $OCF_RESKEY_connect"), [], need)).detail).toBe("no ********");
-});
+test.runIf(HAS_SANDBOX)(
+  "a secret that a reference has given another name is masked too",
+  async () => {
+    const need = { parameters: { connect: "S3cret" }, secrets: () => ["S3cret"] };
+    expect((await validate(fails("no $OCF_RESKEY_connect"), [], need)).detail).toBe("no ********");
+  },
+);
 
 test("an action that the agent does not advertise is not run", async () => {
   const metaData = METADATA.replace("validate-all", "start");

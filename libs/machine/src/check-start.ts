@@ -2,8 +2,6 @@
  * Checks whether this machine could start a resource, without starting it: an OCF agent answers
  * `validate-all`, and systemd describes the unit.
  */
-import { readlink } from "node:fs/promises";
-import { join, resolve } from "node:path";
 import { SECRET_MASK, installCommand, maskValue, parameterSecrets } from "@quorate/core";
 import {
   OCF_EXIT,
@@ -18,7 +16,6 @@ import {
   type Prerequisite,
   type StartFacts,
   absentPrerequisite,
-  pathsIn,
 } from "@quorate/health";
 import type { RunResult } from "@quorate/runtime";
 import {
@@ -31,6 +28,8 @@ import {
 import { unitFault } from "./check-unit-start.ts";
 import { localFamily } from "./local-distribution.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
+import { destinationsIn } from "./validation/link-destinations.ts";
+import { validateInSandbox } from "./validation/validate-in-sandbox.ts";
 
 /** A primitive, with the parameters that a start on this node would get, including secrets. */
 export interface StartNeed extends Pick<
@@ -60,8 +59,6 @@ const METADATA_LENGTH_MAX = 1_048_576;
 const DETAIL_LENGTH_MAX = 300;
 /** Shorter secrets occur in too many ordinary words to be masked. */
 const SECRET_LENGTH_MIN = 3;
-const PATHS_MAX = 64;
-const LINKS_MAX = 16;
 const PASSED: Outcome = { outcome: "passed", detail: "", remedy: null, isFatal: false };
 
 export async function startFacts(
@@ -97,23 +94,28 @@ async function validate(context: Context, need: StartNeed): Promise<Outcome> {
   const { resource, name, provider, type, parameters, meta } = need;
   const command = await findOcfAgent(need, places.resourceAgents);
   if (command === null) return failed(`${name} is not installed`, "install the agent");
-  const ask = (task: string, timeoutMs: number, outputLimit?: number): Promise<RunResult> => {
+  const envOf = (task: string, timeoutMs: number): Record<string, string> => {
     const agent = { provider: provider ?? "heartbeat", type };
     const call = { resource, agent, task, intervalMs: 0, timeoutMs, parameters, meta };
-    const limit = outputLimit === undefined ? {} : { outputLimit };
-    return inspector.call(command, [task], {
-      env: ocfEnvironment(call, places),
-      timeoutMs,
-      ...limit,
-    });
+    return ocfEnvironment(call, places);
   };
-  if (!known.has(command)) known.set(command, ask("meta-data", 5_000, METADATA_LENGTH_MAX));
+  if (!known.has(command)) {
+    const options = { env: envOf("meta-data", 5_000), outputLimit: METADATA_LENGTH_MAX };
+    known.set(command, inspector.call(command, ["meta-data"], options));
+  }
   const metaData = parseMetaData((await known.get(command)!).stdout);
   if (!metaData.ok) return unchecked(`${name} did not print its metadata`);
   // Do not run an action that the agent does not advertise: it could do anything
   if (!metaData.value.actions.some((action) => action.name === "validate-all"))
     return unchecked(`${name} has no validate-all`);
-  return judge(need, metaData.value, await ask("validate-all", VALIDATE_MS_MAX));
+  const { run, obstacle } = await validateInSandbox(
+    command,
+    envOf("validate-all", VALIDATE_MS_MAX),
+    (program, args, env) => inspector.call(program, args, { env, timeoutMs: VALIDATE_MS_MAX }),
+  );
+  if (run === null) return unchecked(obstacle);
+  const judged = await judge(need, metaData.value, run);
+  return obstacle !== null && judged.outcome === "rejected" ? unchecked(obstacle) : judged;
 }
 
 async function judge(need: StartNeed, metaData: MetaData, result: RunResult): Promise<Outcome> {
@@ -153,23 +155,8 @@ async function absentFor(
 ): Promise<Prerequisite | null> {
   const prerequisites = need.prerequisites();
   if (prerequisites.length === 0) return null;
-  const paths = pathsIn([output, ...values].join("\n")).slice(0, PATHS_MAX);
-  const destinations: string[] = [];
-  for (const path of paths) destinations.push(await destinationOf(path));
+  const destinations = await destinationsIn([output, ...values].join("\n"));
   return absentPrerequisite(prerequisites, { values, output, destinations });
-}
-
-/** Follows symbolic links like realpath(3), but also those that lead nowhere. */
-async function destinationOf(path: string, linksLeft = LINKS_MAX): Promise<string> {
-  const names = path.split("/").filter((name) => name !== "");
-  let directory = "/";
-  for (const [at, name] of names.entries()) {
-    const link = linksLeft === 0 ? null : await readlink(join(directory, name)).catch(() => null);
-    if (link !== null)
-      return destinationOf(resolve(directory, link, ...names.slice(at + 1)), linksLeft - 1);
-    directory = join(directory, name);
-  }
-  return directory;
 }
 
 function withoutSecrets(

@@ -77,7 +77,7 @@ export interface ChangeHost {
   /** Finds the nodes that cannot be fenced. This is the only check of a routine change. */
   fencingWarnings(root: XmlElement): readonly Issue[];
   /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
-  review(before: XmlElement, plan: Plan): Promise<readonly Finding[]>;
+  review(before: XmlElement, plan: Plan, dryRun: boolean): Promise<readonly Finding[]>;
   /** @throws QuorateError QUORATE_CIB_STALE if another client has changed the CIB first */
   store(changes: readonly CibOperation[], transient: Plan["transient"]): Promise<CibVersion | null>;
 }
@@ -138,7 +138,7 @@ function prepareUnchecked(before: Cib, { intents }: ChangeRequest, host: ChangeH
 /** The result is stored as a whole, so that exactly what was validated takes effect. */
 async function prepareChecked(
   before: Cib,
-  { intents, refuses }: ChangeRequest,
+  { intents, refuses, dryRun }: ChangeRequest,
   host: ChangeHost,
 ): Promise<Prepared> {
   const old = withoutPlaces(before.root);
@@ -149,7 +149,7 @@ async function prepareChecked(
   const found: Finding[] = [
     ...notes,
     ...planned.warnings.map(warningOf),
-    ...(await host.review(old, planned)),
+    ...(await host.review(old, planned, dryRun)),
   ];
   const issues = found.map(({ mistake, ...issue }): Issue => {
     const isRefused = refuses === "mistakes" ? mistake !== undefined : refuses === mistake;

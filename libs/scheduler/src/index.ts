@@ -38,4 +38,4 @@ export { withoutNegativeProbes } from "./without-probes.ts";
 export { simulateCib } from "./simulation-report.ts";
 export type { Execution, SimulationReport } from "./simulation-report.ts";
 export { withAssumedDigests } from "./masked-digests.ts";
-export { startCalls } from "./start-calls.ts";
+export { cloneMetaOf, startCalls } from "./start-calls.ts";

@@ -38,3 +38,12 @@ export function startCalls(
   }
   return calls;
 }
+
+/** Returns the meta attributes from which each primitive's agent learns that it is in a clone. */
+export function cloneMetaOf(cib: Cib, nowMs: number): ReadonlyMap<ResourceId, StartCall["meta"]> {
+  const root = withSection(cib.root, makeElement("status"));
+  const leaves = readCluster({ ...cib, root }, nowMs).cluster.resources.flatMap(leavesOf);
+  return new Map(
+    leaves.toReversed().map((leaf) => [leaf.configId, Object.fromEntries(cloneMeta(leaf))]),
+  );
+}

@@ -11,6 +11,9 @@ const PACKAGES = [
   "nfs-kernel-server",
   "nfs-ganesha-vfs",
   "libnfs-utils",
+  "nginx",
+  "apache2",
+  "curl",
 ];
 /** Each test starts what it needs. */
 const SERVICES = [
@@ -23,6 +26,8 @@ const SERVICES = [
   "nfs-ganesha",
   "rpcbind.socket",
   "rpcbind",
+  "nginx",
+  "apache2",
 ];
 
 /** Makes a folder with a layer for disks that lies on `debian`. */

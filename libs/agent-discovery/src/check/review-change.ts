@@ -15,10 +15,10 @@ import { type Finding, changedDefinitions, warningOf } from "@quorate/operations
 import { askAgents } from "../agent-metadata.ts";
 import { programWarnings } from "../required-programs.ts";
 import { unitWarnings } from "../unit-warnings.ts";
-import { refusals } from "../validate-parameters.ts";
+import { type ValidationOptions, refusals } from "../validate-parameters.ts";
 import { type CheckEnvironment, checkCib } from "./check-cib.ts";
 
-export interface ReviewedChange {
+export interface ReviewedChange extends ValidationOptions {
   readonly before: XmlElement;
   readonly after: XmlElement;
   /** False for a CIB file, which may be meant for other machines. */
@@ -40,20 +40,22 @@ export async function reviewChange(
     const old = findResource(before, attribute(one, "id") ?? "");
     return old === null || parametersOf(before, old) !== parametersOf(after, one);
   });
-  const { wrong, doubtful } = await refusals(environment, after, validates ? reconfigured : []);
+  const validated = validates ? reconfigured : [];
+  const { wrong, doubtful, unchecked } = await refusals(environment, after, validated, change);
   return [
     ...found,
     ...silent.map((name) => asMistake(noMetadataWarning(name))),
     ...missingMonitorWarnings(before, after),
     ...wrong.map((issue): Finding => ({ ...issue, mistake: "rejected" })),
     ...doubtful,
+    ...unchecked,
   ];
 }
 
 /** Returns the issues of `quorate cib verify` that the change adds. `listsOld` adds the others. */
 export async function introducedIssues(
   environment: CheckEnvironment,
-  { before, after, isLive }: ReviewedChange,
+  { before, after, isLive, mayWrite }: ReviewedChange,
   { listsOld = false }: { readonly listsOld?: boolean } = {},
 ): Promise<readonly Finding[]> {
   const changed = changedResources(before, after);
@@ -69,7 +71,7 @@ export async function introducedIssues(
     ...issues
       .filter((issue) => listsOld || added.has(issue))
       .map((issue) => (mistakes.has(issue) ? asMistake(issue) : issue)),
-    ...(await programWarnings(environment, after, ofMachine)).map(asMistake),
+    ...(await programWarnings(environment, after, ofMachine, { mayWrite })).map(asMistake),
     ...(await unitWarnings(environment, after, ofMachine)),
   ];
 }

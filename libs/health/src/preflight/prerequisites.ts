@@ -94,7 +94,7 @@ function provisionOf({ resource, type, parameters }: AgentNeed): Prerequisite | 
 }
 
 /** Maps each primitive to the primitives that a group or a constraint puts directly before it. */
-function predecessorsIn({ root }: Cib): ReadonlyMap<string, readonly string[]> {
+export function predecessorsIn({ root }: Cib): ReadonlyMap<string, readonly string[]> {
   const configuration = child(root, "configuration") ?? root;
   const section = (name: string): readonly XmlElement[] => {
     const element = child(configuration, name);

@@ -128,7 +128,7 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       return checkChanges({ operations: changes, calls }, { replica, caller, agentSecrets });
     },
     fencingWarnings,
-    async review(before, plan) {
+    async review(before, plan, dryRun) {
       if (plan.changes.length === 0) return [];
       // Agents run with the new parameters, so the caller must be allowed to set them
       await authorize(plan);
@@ -138,7 +138,8 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       const cib = makeCib(before);
       const after = keepMaskedValues(plan.root, before).element;
       const xml = serializeXml(child(after, "configuration")!);
-      const findings = await reviewer.run("review", cib, { xml, agents: agentEnvironment(config) });
+      const job = { xml, agents: agentEnvironment(config), mayWrite: !dryRun };
+      const findings = await reviewer.run("review", cib, job);
       const mask = await withoutSecrets(after);
       return findings.map((finding) => ({ ...finding, message: mask(finding.message) }));
     },

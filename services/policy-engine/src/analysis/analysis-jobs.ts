@@ -57,6 +57,8 @@ export interface SimulateJob extends Pick<Injection, "nodeFail" | "nodeDown" | "
 }
 
 export interface ReviewJob {
+  /** False for a preview, whose agents run only in a sandbox. */
+  readonly mayWrite: boolean;
   /** The new `configuration` element. */
   readonly xml: string;
   readonly agents: AgentEnvironment;
@@ -91,13 +93,13 @@ export interface Jobs {
 export const JOBS: Jobs = {
   survey: surveyCluster,
   planRun,
-  async review({ root: before }, nowMs, { xml, agents }) {
+  async review({ root: before }, nowMs, { xml, agents, mayWrite }) {
     const { reviewChange } = await import("@quorate/agent-discovery");
     const parsed = parseXml(xml);
     if (!parsed.ok) return parsed.error;
     const after = withSection(before, withoutPlaces(parsed.value));
     const environment = { ...agents, wallMs: () => nowMs };
-    return reviewChange(environment, { before, after, isLive: true, validates: true });
+    return reviewChange(environment, { before, after, isLive: true, validates: true, mayWrite });
   },
   effect: (cib, nowMs, change) => predictEffect(withAssumedDigests(cib, nowMs), nowMs, change),
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),

@@ -1,5 +1,6 @@
 /** Tests what the front ends do to a cluster where groups, clones, templates or roles matter. */
 import { clusterValue, findById, movesInForce, serializeXml } from "@quorate/cib";
+import { HAS_SANDBOX } from "@quorate/fixtures/sandbox";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import {
   NODES,
@@ -217,17 +218,20 @@ describe("the API and the console", () => {
   const change = { resource: "vip", parameters: { ip: "10.77.0.1000" } };
   beforeEach(() => cluster.load(primitives("vip", "params ip=10.77.0.100")));
 
-  test("refuse a value that the agent rejects, as the command does", async () => {
-    const message = `vip: ${AGENT} refuses these parameters: 10.77.0.1000 is no address`;
-    const refusal = { code: "QUORATE_CIB_INVALID", message };
-    const { client } = cluster;
-    expect((await cluster.run("resource update vip ip=10.77.0.1000")).text).toContain(message);
-    const action = { kind: "update", ...change } as const;
-    await expect(client.previewAction(action)).rejects.toMatchObject(refusal);
-    await expect(client.updateResource({ ...change, by: "t" })).rejects.toMatchObject(refusal);
-    expect(cluster.steps()).toEqual([]);
-    expect((await client.previewAction({ ...action, force: true })).warnings).toContain(message);
-  });
+  test.runIf(HAS_SANDBOX)(
+    "refuse a value that the agent rejects, as the command does",
+    async () => {
+      const message = `vip: ${AGENT} refuses these parameters: 10.77.0.1000 is no address`;
+      const refusal = { code: "QUORATE_CIB_INVALID", message };
+      const { client } = cluster;
+      expect((await cluster.run("resource update vip ip=10.77.0.1000")).text).toContain(message);
+      const action = { kind: "update", ...change } as const;
+      await expect(client.previewAction(action)).rejects.toMatchObject(refusal);
+      await expect(client.updateResource({ ...change, by: "t" })).rejects.toMatchObject(refusal);
+      expect(cluster.steps()).toEqual([]);
+      expect((await client.previewAction({ ...action, force: true })).warnings).toContain(message);
+    },
+  );
 
   test("can stop a resource whose parameters are wrong already", async () => {
     await done("resource update vip ip=10.77.0.1000 --force");

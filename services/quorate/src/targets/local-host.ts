@@ -43,8 +43,8 @@ export function localHost(
     factsOf: (cib) => factsOf(cli, cib),
     advise: async (definitions) => (await askAgents(environment, definitions)).advice,
     fencingWarnings,
-    async review(before, { root: after }) {
-      const change = { before, after, isLive, validates: validates && isLive };
+    async review(before, { root: after }, dryRun) {
+      const change = { before, after, isLive, validates: validates && isLive, mayWrite: !dryRun };
       const findings = await reviewChange(environment, change);
       if (findings.some((one) => one.severity === "error" || one.mistake !== undefined))
         await refuseIfForbidden(client, after);

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { emptyCib, parseCib, serializeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
+import { HAS_SANDBOX } from "@quorate/fixtures/sandbox";
 import { schedule, simulateGraph } from "@quorate/scheduler";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
@@ -274,25 +275,30 @@ describe("a running cluster", () => {
     });
   });
 
-  test("rejects parameters that the agent refuses, and only warns about host-specific problems", async () => {
-    const client = running();
-    const create = (board: string): Promise<number> =>
-      quorate(`resource create a Shelf board=${board} --dry-run`, client);
-    expect(await create("glass")).toBe(65);
-    expect(errors).toContain(
-      "error: a: ocf:heartbeat:Shelf refuses these parameters: glass breaks\n",
-    );
-    expect(await create("/mnt/board")).toBe(0);
-    expect(errors).toContain(
-      "warning: a: ocf:heartbeat:Shelf says on this machine: /mnt/board does",
-    );
-    expect(await create("wet")).toBe(0);
-    expect(errors).toContain("warning: a: ocf:heartbeat:Shelf says on this machine: it must dry\n");
-    expect(await create("oak")).toBe(0);
-    expect(errors).not.toContain("Shelf");
-    expect(await quorate("configure --dry-run primitive a Shelf board=glass", client)).toBe(0);
-    expect(errors).not.toContain("glass");
-  });
+  test.runIf(HAS_SANDBOX)(
+    "rejects parameters that the agent refuses, and only warns about host-specific problems",
+    async () => {
+      const client = running();
+      const create = (board: string): Promise<number> =>
+        quorate(`resource create a Shelf board=${board} --dry-run`, client);
+      expect(await create("glass")).toBe(65);
+      expect(errors).toContain(
+        "error: a: ocf:heartbeat:Shelf refuses these parameters: glass breaks\n",
+      );
+      expect(await create("/mnt/board")).toBe(0);
+      expect(errors).toContain(
+        "warning: a: ocf:heartbeat:Shelf says on this machine: /mnt/board does",
+      );
+      expect(await create("wet")).toBe(0);
+      expect(errors).toContain(
+        "warning: a: ocf:heartbeat:Shelf says on this machine: it must dry\n",
+      );
+      expect(await create("oak")).toBe(0);
+      expect(errors).not.toContain("Shelf");
+      expect(await quorate("configure --dry-run primitive a Shelf board=glass", client)).toBe(0);
+      expect(errors).not.toContain("glass");
+    },
+  );
 
   test("warns if the daemon's systemd unit is enabled, but accepts the resource", async () => {
     copyFileSync(
@@ -312,7 +318,7 @@ describe("a running cluster", () => {
     );
   });
 
-  test("rejects a resource whose agent needs a missing program", async () => {
+  test.runIf(HAS_SANDBOX)("rejects a resource whose agent needs a missing program", async () => {
     const client = running();
     expect(await quorate("resource create a Shelf board=teak --dry-run", client)).toBe(65);
     expect(errors).toContain("error: a: ocf:heartbeat:Shelf needs the program teak-saw");

@@ -62,11 +62,16 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     // The checks are slow. Repeating them would lose the race against a busy cluster every time
     if (checked === null || !equalElements(checked, configurationOf(root))) {
       const severity = input.line.options.has("--force") ? "warning" : "error";
-      const issues = [
-        ...(await introducedIssues(cli.environment, { before, after: root, isLive })),
-      ];
+      const change = { before, after: root, isLive, mayWrite: isLive };
+      const issues = [...(await introducedIssues(cli.environment, change))];
       const validated = plan.validatesAgents === true ? changedResources(before, root) : [];
-      const { wrong, doubtful } = await refusals(cli.environment, root, validated);
+      const { wrong, doubtful, unchecked } = await refusals(
+        cli.environment,
+        root,
+        validated,
+        change,
+      );
+      issues.push(...unchecked);
       issues.push(...[...wrong, ...doubtful].map((issue): Issue => ({ ...issue, severity })));
       const isInvalid = issues.some((issue) => issue.severity === "error");
       if (isInvalid) await refuseIfForbidden(target.client, root);

@@ -1,5 +1,11 @@
 /** Implements `--validate` of `crm_resource` and `stonith_admin`: an agent checks parameters. */
-import { definitionOf, findAgent, metaDataOf, runAgent } from "@quorate/agent-discovery";
+import {
+  cloneMetaFor,
+  definitionOf,
+  findAgent,
+  metaDataOf,
+  runAgent,
+} from "@quorate/agent-discovery";
 import {
   type XmlElement,
   agentName,
@@ -26,6 +32,7 @@ type Parameters = Readonly<Record<string, string>>;
 interface Subject {
   readonly definition: XmlElement;
   readonly parameters: Parameters;
+  readonly meta?: Parameters;
 }
 
 interface Verdict {
@@ -41,14 +48,15 @@ export async function validateResource(given: GivenFlags, context: ToolContext):
     throw new CommandFailure(EXIT.usage, `--validate=${level}: expected a check level such as 10`);
   }
   const own = { ...optionsOf(given), ...(level === null ? {} : { OCF_CHECK_LEVEL: level }) };
-  const { definition, parameters } = await subjectOf(given, context);
+  const subject = await subjectOf(given, context);
+  const { definition, parameters } = subject;
   const { class: standard = "", provider = "", type = "" } = definition.attributes;
   const name = agentName(definition);
   if (standard !== "ocf") {
     const instead = standard === "stonith" ? ": use stonith_admin --validate" : "";
     throw new CommandFailure(OCF_EXIT.unimplemented, `${name} is not an OCF agent${instead}`);
   }
-  const verdict = await ask({ definition, parameters: { ...parameters, ...own } }, given, context);
+  const verdict = await ask({ ...subject, parameters: { ...parameters, ...own } }, given, context);
   const { code } = verdict;
   const message = ocfExitName(code);
   const xml = [
@@ -139,6 +147,7 @@ async function subjectOf(given: GivenFlags, { cli }: ToolContext): Promise<Subje
   const [definition = resource] = definitionsOf(root, [resource]);
   return {
     definition: withAttribute(definition, "id", attribute(resource, "id")),
+    meta: cloneMetaFor(root, resource),
     parameters: plainParameters(
       root,
       definition === resource ? [resource] : [definition, resource],
@@ -147,7 +156,7 @@ async function subjectOf(given: GivenFlags, { cli }: ToolContext): Promise<Subje
 }
 
 async function ask(
-  { definition, parameters }: Subject,
+  { definition, ...input }: Subject,
   given: GivenFlags,
   { cli }: ToolContext,
 ): Promise<Verdict> {
@@ -168,7 +177,7 @@ async function ask(
   const run = await runAgent(cli.environment, definition, {
     task: "validate-all",
     timeoutMs,
-    parameters,
+    ...input,
   });
   if (run === null) throw notInstalled(name);
   if (run.timedOut)
