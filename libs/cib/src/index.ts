@@ -44,6 +44,7 @@ export { BUILT_IN_ROLES } from "./check/check-references.ts";
 export type { CheckOptions } from "./check/check-cib.ts";
 export { findTag, readTags } from "./tags.ts";
 export { digestCib, digestElement } from "./digest.ts";
+export { misspeltMetaName, wrongMetaValue } from "./check/check-options.ts";
 export { effectiveMeta, ownMeta, pathTo } from "./options/effective-meta.ts";
 export {
   attribute,
@@ -192,6 +193,7 @@ export type { ConfigChange } from "./history/config-changes.ts";
 export { replaceOperation, revertedDocument } from "./history/revert.ts";
 export {
   TIME_ZONE,
+  abbreviatedZoneWarnings,
   isTimeZone,
   isTimeZoneWarning,
   isUtc,

@@ -69,7 +69,7 @@ export {
   resourceOf,
   withTagsExpanded,
 } from "./resources.ts";
-export { undoIntents } from "./set-attributes.ts";
+export { metaMistakes, undoIntents } from "./set-attributes.ts";
 export { propertyNames } from "./set-properties.ts";
 export { promotionScores, promotionVeto } from "./promotion-scores.ts";
 export type { PromotionScores } from "./promotion-scores.ts";

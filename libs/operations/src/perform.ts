@@ -30,6 +30,7 @@ import type { Intent } from "./intent.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import { type Plan, edit, plan, replacementBy } from "./plan.ts";
 import type { Facts } from "./planning.ts";
+import { metaMistakes } from "./set-attributes.ts";
 
 export interface ChangeRequest {
   readonly intents: readonly Intent[];
@@ -74,7 +75,7 @@ export interface ChangeHost {
    * returns the plan without advice, so that a node can check the user's rights before agents run.
    */
   advise(definitions: readonly XmlElement[], unadvised: () => Plan): Promise<Advice>;
-  /** Finds the nodes that cannot be fenced. This is the only check of a routine change. */
+  /** Finds the nodes that cannot be fenced. Routine changes get this check too. */
   fencingWarnings(root: XmlElement): readonly Issue[];
   /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
   review(before: XmlElement, plan: Plan, dryRun: boolean): Promise<readonly Finding[]>;
@@ -131,7 +132,8 @@ function prepareUnchecked(before: Cib, { intents }: ChangeRequest, host: ChangeH
   // Disabling a fence device or its group may leave a node that cannot be fenced
   const known = new Set(host.fencingWarnings(before.root).map(({ message }) => message));
   const ofFencing = host.fencingWarnings(planned.root).filter(({ message }) => !known.has(message));
-  const issues = [...planned.warnings.map(warningOf), ...ofFencing];
+  const warnings = [...metaMistakes(planned.pairs), ...planned.warnings];
+  const issues = [...warnings.map(warningOf), ...ofFencing];
   return { ...planned, before, summary: changesBetween(before.root, planned.root), issues };
 }
 

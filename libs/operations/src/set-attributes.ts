@@ -1,5 +1,5 @@
 /** Sets and removes the parameters, meta attributes and utilization of resources. */
-import { isTrue, parseBoolean } from "@quorate/cib";
+import { isTrue, misspeltMetaName, parseBoolean, wrongMetaValue } from "@quorate/cib";
 import {
   type SettingName,
   attributeValue,
@@ -55,6 +55,15 @@ export function setAttributes(given: Planning, intent: SetIntent): void {
       if (value !== null || reach === "pcs-enable") warnIfOverridden(planning, resource, setting);
     }
   }
+}
+
+/** Warns about mistyped meta attributes, for a change that gets no other validation. */
+export function metaMistakes(pairs: readonly WrittenPair[]): readonly string[] {
+  const mistakes = pairs.flatMap(({ set, name, value }) => {
+    if (set !== "meta_attributes" || value === null) return [];
+    return misspeltMetaName(name) ?? wrongMetaValue(name, value) ?? [];
+  });
+  return [...new Set(mistakes)];
 }
 
 /** Returns the intents that restore the pairs that a plan has written. */

@@ -2,6 +2,7 @@
 import {
   type Cib,
   type XmlElement,
+  abbreviatedZoneWarnings,
   liveErrors,
   liveWarnings,
   loadCib,
@@ -45,5 +46,6 @@ export function checkText(
     : [];
   const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, readings)];
   const ofValues = [...pauseToleranceErrors(cib.root), ...timeZoneErrors(cib.root)];
-  return { cib, issues: [...issues, ...ofValues, ...warnings, ...ofLive], written: issues };
+  const written = [...issues, ...abbreviatedZoneWarnings(cib.root)];
+  return { cib, issues: [...written, ...ofValues, ...warnings, ...ofLive], written };
 }

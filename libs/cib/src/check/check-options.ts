@@ -100,15 +100,8 @@ function checkOption(position: Position, names: Names, check: OptionCheck): void
   }
   const value = attribute(position.element, "value");
   if (value === null || value.toLowerCase() === "#default") return;
-  const expected = expectedOption(kind, value);
-  const instead =
-    names === RESOURCE && COUNTS_AS_ZERO.has(kind) ? "it counts as 0" : "the default is used";
-  if (expected !== null)
-    check.issues.add(
-      "warning",
-      position,
-      `${name}=${JSON.stringify(value.slice(0, 60))}: expected ${expected}; ${instead}`,
-    );
+  const problem = wrongValue(names, kind, [name, value]);
+  if (problem !== null) check.issues.add("warning", position, problem);
   const replacement = names === CLUSTER ? OPTIONS_WITHOUT_EFFECT.get(name) : undefined;
   if (replacement !== undefined)
     check.issues.add(
@@ -116,6 +109,32 @@ function checkOption(position: Position, names: Names, check: OptionCheck): void
       position,
       `cluster option ${name} has no effect${replacement === "" ? "" : `: ${replacement}`}`,
     );
+}
+
+/** Returns a warning about a resource's meta attribute whose name looks misspelt, or null. */
+export function misspeltMetaName(name: string): string | null {
+  const known = Object.keys(RESOURCE.known);
+  const isMisspelt = !known.includes(name) && known.some((one) => isSimilar(one, name));
+  return isMisspelt ? unknownName(name, RESOURCE) : null;
+}
+
+/** Returns why the value of a resource's meta attribute cannot be read, or null. */
+export function wrongMetaValue(name: string, value: string): string | null {
+  const kind = Object.hasOwn(RESOURCE.known, name) ? RESOURCE.known[name]?.kind : undefined;
+  const isDefault = value === "" || value.toLowerCase() === "#default";
+  return kind === undefined || isDefault ? null : wrongValue(RESOURCE, kind, [name, value]);
+}
+
+function wrongValue(
+  names: Names,
+  kind: OptionKind,
+  [name, value]: readonly [string, string],
+): string | null {
+  const expected = expectedOption(kind, value);
+  if (expected === null) return null;
+  const instead =
+    names === RESOURCE && COUNTS_AS_ZERO.has(kind) ? "it counts as 0" : "the default is used";
+  return `${name}=${JSON.stringify(value.slice(0, 60))}: expected ${expected}; ${instead}`;
 }
 
 function unknownName(name: string, names: Names): string {

@@ -13,6 +13,8 @@ export const TIME_ZONE = "time-zone";
 const READ_AS_UTC = "hours and dates in rules are read as UTC";
 const DAY_MS = 86_400_000;
 const UTC_NAMES = /^(?:Etc\/)?(?:UTC|UCT|GMT[-+]?0?|Universal|Zulu|Greenwich)$/i;
+/** Three-letter names that ICU accepts, although the tz database has no such zone. */
+const ABBREVIATION = /^(?![CEMW]ET|[EHM]ST|PRC|RO[CK]|UTC|UCT|GMT)[A-Z]{3}$/i;
 const FORMATS = new Map<string, Intl.DateTimeFormat | null>();
 const FORMATS_MAX = 64;
 
@@ -75,6 +77,17 @@ export function timeZoneErrors(root: XmlElement): Issue[] {
     return [
       liveIssue("error", pair, `${TIME_ZONE}=${JSON.stringify(value.slice(0, 60))}: ${advice}`),
     ];
+  });
+}
+
+/** Warns about a `time-zone` such as BST, which means Bangladesh and not British Summer Time. */
+export function abbreviatedZoneWarnings(root: XmlElement): Issue[] {
+  return zonePairs(root).flatMap((pair) => {
+    const value = attribute(pair, "value") ?? "";
+    const zone = ABBREVIATION.test(value) ? formatOf(value)?.resolvedOptions().timeZone : undefined;
+    if (zone === undefined) return [];
+    const advice = "use the zone's full name, from `timedatectl list-timezones`";
+    return liveIssue("warning", pair, `${TIME_ZONE}=${value} is read as ${zone}; ${advice}`);
   });
 }
 

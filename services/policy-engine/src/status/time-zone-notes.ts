@@ -1,5 +1,12 @@
-/** Notes in the status that rules are read as UTC, where an administrator may expect otherwise. */
-import { TIME_ZONE, clusterValue, isTimeZone, isUtc, timeZoneWarnings } from "@quorate/cib";
+/** Notes in the status that rules are read in a zone that an administrator may not expect. */
+import {
+  TIME_ZONE,
+  abbreviatedZoneWarnings,
+  clusterValue,
+  isTimeZone,
+  isUtc,
+  timeZoneWarnings,
+} from "@quorate/cib";
 import { TIME_ZONE_LEVEL } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 
@@ -9,7 +16,8 @@ export function timeZoneNotes({
 }: Pick<Replica, "cib" | "featureLevel">): string[] {
   if (featureLevel < TIME_ZONE_LEVEL && clusterValue(cib, TIME_ZONE) !== null)
     return [`${TIME_ZONE} has no effect until you run \`quorate upgrade finish\`; rules use UTC`];
-  return timeZoneWarnings(cib.root, machineZone).map(({ message }) => message);
+  const issues = [...timeZoneWarnings(cib.root, machineZone), ...abbreviatedZoneWarnings(cib.root)];
+  return issues.map(({ message }) => message);
 }
 
 function machineZone(): string | null {

@@ -1,5 +1,13 @@
 /** `quorate resource`: lists, enables, disables, cleans up and moves resources. */
-import { type Cli, EXIT, type OutputOption, addQueryAction, failedResources } from "@quorate/cli";
+import { wrongMetaValue } from "@quorate/cib";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  type OutputOption,
+  addQueryAction,
+  failedResources,
+} from "@quorate/cli";
 import { metaIntent } from "@quorate/operations";
 import { renderResources } from "@quorate/status-view";
 import type { ResourceStatus } from "@quorate/wire";
@@ -35,8 +43,9 @@ export function addResourceCommands(program: Command, cli: Cli): void {
   addChange(cli, disable, (on, id: string) => setMeta(on, id, "target-role", "Stopped"));
   const set = resource
     .command("set-meta <resource> <name> <value>")
-    .description("set a meta attribute, for example migration-threshold 3");
-  addChange(cli, set, setMeta);
+    .description("set a meta attribute, for example migration-threshold 3")
+    .option("--force", "store a value that the cluster cannot read");
+  addChange(cli, set, setCheckedMeta);
   const cleanup = resource
     .command("cleanup [resource]")
     .description("clear the failures of a resource, or of all, and probe again")
@@ -70,6 +79,18 @@ async function cleanUp(
     cli.print(`Cleared the failures of ${resource}${node === undefined ? "" : ` on ${node}`}`);
   }
   return EXIT.ok;
+}
+
+async function setCheckedMeta(
+  cli: Cli,
+  resource: string,
+  name: string,
+  value: string,
+  { force = false }: { readonly force?: boolean },
+): Promise<number> {
+  const problem = force ? null : wrongMetaValue(name, value);
+  if (problem === null) return setMeta(cli, resource, name, value);
+  throw new CommandFailure(EXIT.usage, `${problem}. Nothing was changed. To store it, add --force`);
 }
 
 async function setMeta(cli: Cli, resource: string, name: string, value: string): Promise<number> {

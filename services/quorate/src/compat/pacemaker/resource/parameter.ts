@@ -3,8 +3,8 @@
  * utilization.
  */
 import { HEARTBEAT_META_NAMES, makeElement } from "@quorate/cib";
-import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
-import { Draft, type Plan, type SetKind, attributeValue } from "@quorate/operations";
+import { CommandFailure, EXIT, fetchCib, writeWarnings } from "@quorate/cli";
+import { Draft, type Plan, type SetKind, attributeValue, metaMistakes } from "@quorate/operations";
 import { issueLine } from "@quorate/terminal";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { wantsXml, writeAnswer, writeNames, writeResult } from "../output.ts";
@@ -71,6 +71,7 @@ export async function setParameter(given: ResourceGiven, context: ToolContext): 
       cli.environment.writeError(`${line}\n`);
     }
   }
+  writeWarnings(cli, metaMistakes(planned.pairs));
   await storePlan(cli, planned);
   const lines: string[] = [];
   if (named.kind === "meta_attributes" && !given.has("meta"))
