@@ -36,3 +36,4 @@ export { collectValues, parseNumber, parseSeconds } from "./option-values.ts";
 export { pollUntil } from "./poll-until.ts";
 export type { PollOptions } from "./poll-until.ts";
 export { withTimeout } from "./with-timeout.ts";
+export { fetchNodeNames, spelledNode } from "./cib/node-names.ts";

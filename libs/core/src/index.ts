@@ -117,7 +117,7 @@ export type {
   SessionId,
   WallMs,
 } from "./ids.ts";
-export { NODE_NAME, NODE_NAME_TEXT, isSameNode } from "./node-name.ts";
+export { NODE_NAME, NODE_NAME_TEXT, isSameNode, spellNode } from "./node-name.ts";
 export {
   FAILOVER_FAULT,
   NO_FAILOVER,

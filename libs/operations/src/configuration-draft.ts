@@ -13,7 +13,7 @@ import {
   withChildren,
   withSection,
 } from "@quorate/cib";
-import type { Issue, Place } from "@quorate/core";
+import { type Issue, type Place, spellNode } from "@quorate/core";
 import { completeIds, freeId, targetOf, withOldIds } from "./complete-ids.ts";
 import { deleteElements } from "./delete-elements.ts";
 import { Draft } from "./draft.ts";
@@ -330,7 +330,7 @@ export class ConfigurationDraft {
    */
   #setNode(node: XmlElement): void {
     const nodes = this.#entries("nodes");
-    const name = attribute(node, "uname") ?? attribute(node, "id") ?? "";
+    const name = this.#spelled(attribute(node, "uname") ?? attribute(node, "id") ?? "", node);
     const at = nodes.findIndex((one) => (attribute(one, "uname") ?? attribute(one, "id")) === name);
     const old = nodes[at];
     if (old === undefined) {
@@ -354,6 +354,14 @@ export class ConfigurationDraft {
         : [...sets, set];
     }
     this.#sections.set("nodes", nodes.with(at, withChildren(old, sets)));
+  }
+
+  /** Returns the name of a node, which `element` mentions, as the configuration spells it. */
+  #spelled(name: string, element: XmlElement): string {
+    const known = this.#entries("nodes").flatMap((node) => attribute(node, "uname") ?? []);
+    const found = spellNode(name, known);
+    if (!found.ok) this.addError(found.error, element.place);
+    return found.ok ? found.value : name;
   }
 
   /** Replaces the fencing levels of each target that the statement names. */

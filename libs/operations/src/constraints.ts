@@ -4,12 +4,14 @@ import { completeIds } from "./complete-ids.ts";
 import { type Draft, type DraftElement, draftOf, elementOf } from "./draft.ts";
 import type { AddConstraintIntent, UpdateConstraintIntent } from "./intent.ts";
 import { oneWithId, refuse } from "./refusal.ts";
+import { configuredName } from "./node-attributes.ts";
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 
 export function addConstraint(draft: Draft, intent: AddConstraintIntent): void {
   const { type, rules = [], style } = intent;
   const { id: givenId, ...given } = Object.fromEntries(intent.attributes);
+  if (given["node"] !== undefined) given["node"] = configuredName(draft, given["node"]);
   const constraints = draft.section("constraints");
   const attributes = { ...given, ...missingDefaults(intent, given) };
   const wanted = generatedId(intent, attributes);
@@ -18,8 +20,11 @@ export function addConstraint(draft: Draft, intent: AddConstraintIntent): void {
   else if (given["node"] === undefined) id = draft.idFor(wanted, givenId);
   else {
     const own = givenId ?? wanted.replaceAll(/[^\w.-]/g, "");
+    const nodeOf = (old: DraftElement): string => configuredName(draft, old.get("node") ?? "");
     const isReplaced = (old: DraftElement): boolean =>
-      old.id === own || ["rsc", "rsc-pattern", "node"].every((key) => old.get(key) === given[key]);
+      old.id === own ||
+      (["rsc", "rsc-pattern"].every((key) => old.get(key) === given[key]) &&
+        nodeOf(old) === given["node"]);
     for (const old of constraints.named("rsc_location").filter(isReplaced)) old.remove();
     id = draft.newId(own);
   }

@@ -31,7 +31,7 @@ export type {
   SetKind,
 } from "./intent.ts";
 export { readIntents } from "./intent-json.ts";
-export { knownNode, nodeOf } from "./node-attributes.ts";
+export { configuredName, knownNode, nodeOf } from "./node-attributes.ts";
 export { ChangeRefused, FORCE_ADVICE, warningOf } from "./change-refused.ts";
 export { ATTEMPTS_MAX, detailsOf, enablesTwoNode } from "./perform.ts";
 export { awaitMaintenance, isFailedWait, performChange } from "./perform-in-order.ts";

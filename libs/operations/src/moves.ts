@@ -48,9 +48,9 @@ export function moveResource(planning: Planning, intent: MoveIntent): void {
 }
 
 export function clearMoves(planning: Planning, intent: ClearIntent): void {
-  const { resource, node = null, clearsPreference, onlyPromoted, onlyExpired } = intent;
+  const { resource, node: given = null, clearsPreference, onlyPromoted, onlyExpired } = intent;
   if (resource !== null) resourceOf(planning.draft, resource);
-  if (node !== null) knownNode(planning.facts, node);
+  const node = given === null ? null : knownNode(planning.facts, given);
   removeMoves(
     planning,
     (old) =>

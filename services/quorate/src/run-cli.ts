@@ -6,6 +6,7 @@ import { pathOf } from "./commands/help/command-tree.ts";
 import { EXAMPLES } from "./commands/help/examples.ts";
 import { commandsFor } from "./load-commands.ts";
 import { createProgram } from "./program.ts";
+import { spellNodeArguments } from "./node-arguments.ts";
 
 /**
  * Runs one command line and returns its exit code. `args` excludes the program name. Never throws
@@ -57,8 +58,9 @@ export async function runCli(
   const cli = createCli(environment, () => program.opts<{ connect?: string }>().connect);
   (await commandsFor(args))(program, cli);
   let command = "";
-  program.hook("preAction", (_, acting) => {
+  program.hook("preAction", async (_, acting) => {
     command = pathOf(acting);
+    await spellNodeArguments(cli, acting);
   });
   try {
     await program.parseAsync([...args], { from: "user" });

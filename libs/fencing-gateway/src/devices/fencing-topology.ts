@@ -7,7 +7,7 @@ import {
   compilePattern,
   readNvpairs,
 } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
+import { type NodeName, isSameNode } from "@quorate/core";
 
 /**
  * Returns the device ids of each topology level for the target, sorted by level index, or null if
@@ -23,6 +23,7 @@ export function configuredLevels(
   const all = topology === null ? [] : children(topology, "fencing-level");
   const first =
     all.find((level) => attribute(level, "target") === target) ??
+    all.find((level) => isSameNode(attribute(level, "target") ?? "", target)) ??
     all.find((level) => matchesPattern(level, target)) ??
     all.find((level) => matchesAttribute(level, root, target));
   if (first === undefined) return null;

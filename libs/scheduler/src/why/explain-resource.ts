@@ -5,7 +5,7 @@
  * node. Pure: uses only the CIB and the time.
  */
 import type { Cib } from "@quorate/cib";
-import { type Result, err, ok } from "@quorate/core";
+import { type Result, err, ok, spellNode } from "@quorate/core";
 import { schedule } from "../schedule.ts";
 import type {
   Assignment,
@@ -87,12 +87,15 @@ export interface ResourceExplanation {
 export function explainResource(
   cib: Cib,
   nowMs: number,
-  { resource, node, trialsMax, lostNode, silent = [] }: WhyQuestion,
+  { resource, node: given, trialsMax, lostNode, silent = [] }: WhyQuestion,
 ): Result<ResourceExplanation, string> {
   const scheduled = schedule(cib, nowMs);
   const decision = lostNode === undefined ? scheduled : withoutNode(scheduled, lostNode);
   const { state } = decision;
   const nodes = state.nodes.map(({ name }) => name);
+  const spelled = given === null ? ok(null) : spellNode(given, nodes);
+  if (!spelled.ok) return spelled;
+  const node = spelled.value;
   if (node !== null && !nodes.includes(node))
     return err(`the CIB has no node ${node}${didYouMean(node, nodes)}`);
   const relations = relationsOf(cib, resource);

@@ -17,7 +17,7 @@
  */
 import { isMasked } from "@quorate/cib";
 import { privateName } from "@quorate/policy-engine";
-import type { NodeName } from "@quorate/core";
+import { type NodeName, spellNode } from "@quorate/core";
 import type { PermanentAttributes } from "./permanent-attributes.ts";
 import type { AttributeWriter } from "@quorate/policy-engine";
 
@@ -48,7 +48,9 @@ export async function answerAttributeCall(
   if (words === null) return failure(EXIT.usage, "a word is not percent-encoded");
   const [verb = "", lifetime = "", target = "", name = "", ...rest] = words;
   if (verb === "node") return say("ok", parts.node);
-  const node = target === "" ? parts.node : target;
+  const spelled = spellNode(target === "" ? parts.node : target, parts.nodes());
+  if (!spelled.ok) return failure(EXIT.usage, spelled.error);
+  const node = spelled.value;
   if (!parts.nodes().has(node)) return failure(EXIT.notFound, `no node ${node}`);
   if (name === "") return failure(EXIT.usage, "the attribute has no name");
   if (lifetime !== "reboot" && lifetime !== "private" && lifetime !== "forever") {

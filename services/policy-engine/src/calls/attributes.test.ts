@@ -281,3 +281,8 @@ test("reports that the cluster is not running", async () => {
   );
   server = { close: () => Promise.resolve() };
 });
+
+test.each(["forever", "reboot"])("the case of a node's name does not matter: %s", async (span) => {
+  expect(await call(`crm_attribute -l ${span} -N NODE2 -n data -v LATEST`)).toBe("");
+  expect(await call(`crm_attribute -l ${span} -N node2 -n data -G -q`)).toBe("LATEST");
+});

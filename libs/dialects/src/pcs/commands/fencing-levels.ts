@@ -1,5 +1,6 @@
 /** `pcs stonith level ...`. */
-import { type DraftElement, refuse } from "@quorate/operations";
+import { isSameNode } from "@quorate/core";
+import { type DraftElement, configuredName, refuse } from "@quorate/operations";
 import { type Call, type Commands, type Plan, print } from "../call.ts";
 import { nodeNames, subjectOf } from "../resources.ts";
 import { isPair, readKnownPairs, splitClauses } from "../words.ts";
@@ -41,7 +42,7 @@ function add(call: Call): Plan {
   const devices = end < 0 ? words : words.slice(0, end);
   const given = readKnownPairs(words.slice(devices.length), ["id"]).get("id");
   if (devices.length === 0 || devices.some((one) => one.includes(","))) call.usage();
-  const target = readTarget(targetWord);
+  const target = readTarget(call, targetWord);
   const attributes = { ...target, index: checkedLevel(number), devices: devices.join(",") };
   const twin = draft.items(SECTION).find((one) => matches(one, attributes));
   if (twin !== undefined) refuse("exists", `the fencing level ${twin.id} already says that`);
@@ -67,7 +68,11 @@ function remove(call: Call, index: string | undefined, words: readonly string[])
   const [target, devices] = [clauses.once("target"), clauses.once("stonith")];
   if (clauses.head.length > 0 || (target?.length ?? 1) !== 1 || devices?.length === 0) call.usage();
   if (devices?.some((one) => one.includes(",")) === true) call.usage();
-  const wanted = { index, devices: devices?.join(","), ...(target && readTarget(target[0] ?? "")) };
+  const wanted = {
+    index,
+    devices: devices?.join(","),
+    ...(target && readTarget(call, target[0] ?? "")),
+  };
   const levels = call.draft.items(SECTION).filter((level) => matches(level, wanted));
   if (levels.length === 0 && call.words.length > 0)
     refuse("notFound", "no fencing level matches; see `pcs stonith level config`");
@@ -79,8 +84,10 @@ function matches(
   level: DraftElement,
   wanted: Readonly<Record<string, string | undefined>>,
 ): boolean {
-  return Object.entries(wanted).every(
-    ([key, value]) => (value ?? level.get(key)) === level.get(key),
+  return Object.entries(wanted).every(([key, value]) =>
+    key === "target"
+      ? isSameNode(value ?? "", level.get(key) ?? "")
+      : (value ?? level.get(key)) === level.get(key),
   );
 }
 
@@ -90,10 +97,10 @@ function checkedLevel(text: string): string {
     : refuse("usage", `expected a level of 1 to 9, found "${text}"`);
 }
 
-function readTarget(word: string): Readonly<Record<string, string>> {
+function readTarget(call: Call, word: string): Readonly<Record<string, string>> {
   const [, kind = "", value = word] = /^([^%]*)%(.*)$/s.exec(word) ?? [];
   const [, name, wanted] = /^([^=]+)=(.+)$/s.exec(value) ?? [];
-  if (kind === "" || kind === "node") return { target: value };
+  if (kind === "" || kind === "node") return { target: configuredName(call.draft, value) };
   if (kind === "regexp") return { "target-pattern": value };
   if (kind === "attrib" && name !== undefined && wanted !== undefined)
     return { "target-attribute": name, "target-value": wanted };

@@ -5,6 +5,7 @@ import {
   RESOURCES,
   allResources,
   cloneAround,
+  configuredName,
   nodesOf,
   resourceOf,
 } from "@quorate/operations";
@@ -28,7 +29,8 @@ export const QUERY_COMMANDS: Commands = {
 
 function query(call: Call): Plan {
   const [id = "", question, ...rest] = call.words;
-  const [first, second, node] = rest;
+  const [first, second, third] = rest;
+  const node = third && configuredName(call.draft, third);
   const answer = (isTrue: boolean, ...more: readonly string[]): Plan => {
     const lines = call.has("--quiet") ? [] : [isTrue ? "True" : "False", ...more];
     return { kind: "print", lines, exit: isTrue ? 0 : 2 };

@@ -1,4 +1,5 @@
 /** Evaluates the conditions that `quorate wait` waits for. Pure. */
+import { isSameNode } from "@quorate/core";
 import {
   type ClusterStatus,
   type NodeStatus,
@@ -29,7 +30,7 @@ export function unmetCondition(
   if (status.view?.members.length === 0) return lack("the cluster is stopped");
   if (status.dc === null) return lack("there is no DC yet");
   if (goal.kind === "node" || goal.kind === "reboot") {
-    const node = status.nodes.find(({ name }) => name === goal.name);
+    const node = status.nodes.find(({ name }) => isSameNode(name, goal.name));
     if (node === undefined) return { unknown: true, text: `the cluster has no node ${goal.name}` };
     if (!isUp(node)) return lack(awayText(node));
     if (goal.kind === "node") return null;

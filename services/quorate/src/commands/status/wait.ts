@@ -1,6 +1,6 @@
 /** `quorate wait`: blocks until the cluster is healthy, a resource runs or a node is online. */
 import { type Cli, CommandFailure, EXIT, pollUntil, parseDuration } from "@quorate/cli";
-import { isQuorateError, reasonOf } from "@quorate/core";
+import { isQuorateError, isSameNode, reasonOf } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitGoal, unmetCondition } from "./wait-goal.ts";
@@ -64,7 +64,7 @@ export function addWaitCommands(program: Command, cli: Cli): void {
     (name, { nodes }) => ({
       kind: "reboot",
       name,
-      bootId: nodes.find((node) => node.name === name)?.bootId ?? null,
+      bootId: nodes.find((node) => isSameNode(node.name, name))?.bootId ?? null,
     }),
   );
 }

@@ -7,10 +7,11 @@ import {
   configuredNodes,
   readNvpairs,
 } from "@quorate/cib";
-import { CommandFailure, EXIT } from "@quorate/cli";
+import { CommandFailure, EXIT, spelledNode } from "@quorate/cli";
 
-export function nodeLines(root: XmlElement, name: string): readonly string[] {
-  return nodesOf(root, [name]).flatMap((node) => {
+export function nodeLines(root: XmlElement, given: string): readonly string[] {
+  return nodesOf(root, [given]).flatMap((node) => {
+    const name = nameOf(node);
     const id = attribute(node, "id");
     const state = child(root, "status")?.children.find((one) => attribute(one, "uname") === name);
     const isOffline = state !== undefined && /^(?:offline|0)$/.test(attribute(state, "crmd") ?? "");
@@ -27,8 +28,9 @@ export function serverLines(root: XmlElement, names: readonly string[]): readonl
 }
 
 /** Returns the named nodes, or all nodes if none is named. */
-function nodesOf(root: XmlElement, names: readonly string[]): readonly XmlElement[] {
+function nodesOf(root: XmlElement, given: readonly string[]): readonly XmlElement[] {
   const all = configuredNodes(root);
+  const names = given.map((name) => spelledNode(name, all.map(nameOf)));
   const unknown = names.find((name) => !all.some((node) => nameOf(node) === name));
   if (unknown !== undefined) throw new CommandFailure(EXIT.notFound, `there is no node ${unknown}`);
   return all.filter((node) => names.length === 0 || names.includes(nameOf(node)));

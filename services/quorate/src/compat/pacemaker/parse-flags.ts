@@ -44,7 +44,7 @@ export function parseFlags(table: FlagTable, args: readonly string[]): ParsedLin
   return { given: givenFlags(all), words };
 }
 
-function givenFlags(all: readonly GivenFlag[]): GivenFlags {
+export function givenFlags(all: readonly GivenFlag[]): GivenFlags {
   return {
     all,
     has: (name) => all.some((flag) => flag.name === name),

@@ -24,6 +24,7 @@ import { cibFileOf, refuseSources } from "../../targets/cib-file/shadow-file.ts"
 import type { CrmTool, GivenFlags, ToolContext } from "./tool.ts";
 import { helpText } from "./tool-help.ts";
 import { TOOLS, toolNamed } from "./tools.ts";
+import { withSpelledNodes } from "./node-flags.ts";
 
 /**
  * Returns the tool's name if the program was invoked under the name of a Pacemaker tool, such as
@@ -115,7 +116,7 @@ async function runTool(
     // Refuse an unknown format now, and not after a change has been made
     if (tool.flags["outputAs"] === OUTPUT_FLAGS.outputAs) wantsXml(given);
     refuseSources(environment.env);
-    return await tool.run(given, context, selected);
+    return await tool.run(await withSpelledNodes(cli, tool, given), context, selected);
   } catch (error) {
     return explained(error, { program: tool.name, command, cli });
   } finally {

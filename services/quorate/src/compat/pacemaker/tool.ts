@@ -93,6 +93,8 @@ export interface CrmTool<Name extends string = string> {
   readonly usage?: Usage<Name>;
   /** If true, the tool connects to the live cluster even when `CIB_shadow` is set. */
   readonly meansCluster?: true;
+  /** If true, the tool gets node names as they were typed, because it may read another CIB. */
+  readonly findsNodes?: true;
   /** Runs the tool and returns its exit code. `command` is one of `usage.commands`, or "". */
   run(given: GivenFlags<Name>, context: ToolContext, command: string): Promise<number>;
 }

@@ -1,5 +1,6 @@
 /** Filters crm_mon's data to one node or resource, for `--node` and `--resource`. Pure. */
 import { type Cib, findTag } from "@quorate/cib";
+import { spelledNode } from "@quorate/cli";
 import type { ResourceView } from "@quorate/status-view";
 import type { MonView } from "./view.ts";
 
@@ -15,7 +16,10 @@ export interface Selection {
 
 export function selected(view: MonView, { node, resource, keepsIdle }: Selection): MonView {
   const ofResource = resource === null ? view : onlyResources(view, namesOf(view.cib, resource));
-  return node === null ? ofResource : onlyNodes(ofResource, namesOf(view.cib, node), keepsIdle);
+  if (node === null) return ofResource;
+  const known = view.nodes.map(({ name }) => name);
+  const names = [...namesOf(view.cib, node)].map((name) => spelledNode(name, known));
+  return onlyNodes(ofResource, new Set(names), keepsIdle);
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   type Cib,
   attribute,
   checkCib,
+  configuredNodes,
   parseBoolean,
   runtimeWarnings,
   serializeCib,
@@ -21,6 +22,7 @@ import {
   parseNumber,
   printEvaluationTime,
   readCibFile,
+  spelledNode,
   writeOutputFile,
 } from "@quorate/cli";
 import { localTimeText, plural } from "@quorate/terminal";
@@ -159,11 +161,12 @@ export function addSimulateCommand(program: Command, cli: Cli): void {
 
 async function simulate(cli: Cli, given: Options): Promise<number> {
   refuseContradictions(given);
-  const options =
+  const typed =
     given.inPlace === true && given.xmlFile !== undefined
       ? { ...given, saveOutput: given.xmlFile }
       : given;
-  const { cib, atMs } = await readInput(cli, options);
+  const { cib, atMs } = await readInput(cli, typed);
+  const options = withSpelledNodes(typed, cib);
   const nowMs = options.setDatetime ?? atMs ?? cli.environment.wallMs();
   const injected = inject(cib, { ...options, quorum: options.quorum ?? null }, nowMs);
   if (!injected.ok)
@@ -407,4 +410,18 @@ function parseSetting(text: string, all: Injection["setOption"]): Injection["set
   const at = text.indexOf("=");
   if (at < 1) throw new InvalidArgumentError("An option looks like name=value.");
   return [...all, { name: text.slice(0, at), value: text.slice(at + 1) }];
+}
+
+function withSpelledNodes(options: Options, { root }: Cib): Options {
+  const known = configuredNodes(root).flatMap((node) => attribute(node, "uname") ?? []);
+  const spell = (name: string): string => spelledNode(name, known);
+  const onNode = (spec: OperationSpec): OperationSpec => ({ ...spec, node: spell(spec.node) });
+  return {
+    ...options,
+    nodeUp: options.nodeUp.map(spell),
+    nodeDown: options.nodeDown.map(spell),
+    nodeFail: options.nodeFail.map(spell),
+    opInject: options.opInject.map(onNode),
+    opFail: options.opFail.map(onNode),
+  };
 }

@@ -113,6 +113,7 @@ const USAGE: Usage<keyof typeof FLAGS> = {
 
 export const CRM_MON: CrmTool = {
   name: "crm_mon",
+  findsNodes: true,
   about: "Shows the cluster status. On a terminal it keeps updating until Ctrl-C.",
   flags: FLAGS,
   usage: USAGE,

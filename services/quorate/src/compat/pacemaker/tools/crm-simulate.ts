@@ -117,6 +117,7 @@ const USAGE: Usage<keyof typeof FLAGS> = {
 
 export const CRM_SIMULATE: CrmTool = {
   name: "crm_simulate",
+  findsNodes: true,
   about: "Shows what the cluster would do now or after a hypothetical event. Nothing is changed.",
   flags: FLAGS,
   usage: USAGE,
