@@ -19,6 +19,7 @@ import type { OutcomeByMailbox } from "./combined-mail.ts";
 import { AnswerWatch, SMTP_LIMITS, type SmtpLimits } from "./smtp-timeouts.ts";
 import type { SinkContext } from "../recipients/recipient.ts";
 import { smtpOutcome } from "./smtp-outcome.ts";
+import { recipientTrust } from "../network/trusted-authorities.ts";
 
 export interface Mail extends EmailMessage {
   readonly from: string;
@@ -86,8 +87,10 @@ async function converse(
   const requireTLS = mustEncrypt(smtp, password);
   // Verify the server's certificate only if encryption is required. Many mail servers have a
   // certificate that cannot be verified.
+  const verifies = secure || requireTLS;
   const tls = {
-    rejectUnauthorized: secure || requireTLS,
+    rejectUnauthorized: verifies,
+    ...(verifies && caFile === undefined ? { secureContext: recipientTrust() } : {}),
     ...(caFile === undefined ? {} : { ca: await readFile(caFile) }),
   };
   const ownName = smtp.name ?? (await fullName());

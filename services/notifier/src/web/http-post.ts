@@ -3,11 +3,13 @@
  * (`HTTPS_PROXY`, `HTTP_PROXY`, `NO_PROXY`) names one. Redirects are not followed.
  */
 import { lookup } from "node:dns";
-import type { ClientRequest, IncomingMessage } from "node:http";
+import type { Agent, ClientRequest, IncomingMessage } from "node:http";
 import { Agent as HttpsAgent, request as requestHttps } from "node:https";
 import { type LookupFunction, isIP } from "node:net";
 import { RefusedAddressError, guardedLookup, isLinkLocal } from "@quorate/runtime";
 import type { Answer } from "./http-outcome.ts";
+import { isExemptAddress } from "./no-proxy.ts";
+import { recipientTrust } from "../network/trusted-authorities.ts";
 
 // An import of node:http would also load the WebSocket client, which takes 2 MB
 const { Agent: HttpAgent, request: requestHttp } = process.getBuiltinModule("node:http");
@@ -48,8 +50,8 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
   const { env, proxy, allowLinkLocal = false } = given;
   const isRefused = given.isRefused ?? ((address) => !allowLinkLocal && isLinkLocal(address));
   const named = proxy === "none" ? {} : { HTTP_PROXY: proxy, HTTPS_PROXY: proxy };
-  const options = { keepAlive: true, proxyEnv: proxy === undefined ? env : named };
-  const agents = { http: new HttpAgent(options), https: new HttpsAgent(options) };
+  const noProxy = proxy === undefined ? env["no_proxy"] || env["NO_PROXY"] || "" : "";
+  const [usual, direct] = [agentsFor(proxy === undefined ? env : named), agentsFor({})];
   const find = guardedLookup(lookup as LookupFunction, isRefused);
   return {
     async post({ url, headers, body, signal }) {
@@ -57,8 +59,13 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
       const length = Buffer.byteLength(body);
       const sent = { ...headers, "content-length": length };
       const more = { method: "POST", headers: sent, signal, lookup: find };
+      const target = new URL(url);
+      const isSecure = target.protocol === "https:";
+      const port = target.port || (isSecure ? "443" : "80");
+      const agents = isExemptAddress(noProxy, { host: hostOf(target), port }) ? direct : usual;
+      if (isSecure) agents.https.options.secureContext = recipientTrust();
       const send = (): ClientRequest =>
-        url.toLowerCase().startsWith("https:")
+        isSecure
           ? requestHttps(url, { ...more, agent: agents.https })
           : requestHttp(url, { ...more, agent: agents.http });
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -83,10 +90,14 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
       return answer;
     },
     close() {
-      agents.http.destroy();
-      agents.https.destroy();
+      for (const agent of [usual.http, usual.https, direct.http, direct.https]) agent.destroy();
     },
   };
+}
+
+function agentsFor(proxyEnv: PosterOptions["env"]): { http: Agent; https: HttpsAgent } {
+  const options = { keepAlive: true, proxyEnv };
+  return { http: new HttpAgent(options), https: new HttpsAgent(options) };
 }
 
 /**
@@ -104,9 +115,13 @@ function isClosed({ code }: NodeJS.ErrnoException): boolean {
  */
 function refuseAddress(url: string, isRefused: (address: string) => boolean): void {
   if (!URL.canParse(url)) return;
-  const host = new URL(url).hostname.replace(/^\[(.*)\]$/, "$1");
+  const host = hostOf(new URL(url));
   if (isIP(host) !== 0 && isRefused(host))
     throw new RefusedAddressError(`the URL points to ${host}`);
+}
+
+function hostOf({ hostname }: URL): string {
+  return hostname.replace(/^\[(.*)\]$/, "$1");
 }
 
 /**

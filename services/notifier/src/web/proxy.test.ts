@@ -43,6 +43,11 @@ test.each([
     env: (url: string) => ({ http_proxy: url, no_proxy: "example.org,127.0.0.1" }),
     by: "hook",
   },
+  {
+    name: "networks in NO_PROXY",
+    env: (url: string) => ({ HTTP_PROXY: url, NO_PROXY: "fd00::/8, 127.0.0.0/8" }),
+    by: "hook",
+  },
   { name: "a per-sink proxy", env: () => ({}), own: true, by: "proxy" },
   { name: '"none"', env: (url: string) => ({ HTTP_PROXY: url }), own: false, by: "hook" },
   { name: "https", env: (url: string) => ({ HTTPS_PROXY: url }), secure: true, by: "tunnel" },
