@@ -33,7 +33,11 @@ export const REASONS: ReadonlyMap<string, string> = new Map([
     "cluster-infrastructure cluster-name dc-version last-lrm-refresh",
   ),
   ...reasons("cluster", NOT_RUN, "fence-remote-without-quorum"),
-  ...reasons("cluster", OWN, "crash-reports pause-tolerance time-zone two-node"),
+  ...reasons(
+    "cluster",
+    OWN,
+    "crash-reports crash-reports-on-bridge pause-tolerance time-zone two-node",
+  ),
   ...reasons("cluster", "the machines have no watchdog", "have-watchdog stonith-watchdog-timeout"),
   ...reasons("cluster", "it calls no agent; the suite `administration` tests it", "enable-acl"),
   ...reasons("cluster", "Pacemaker 3 has dropped it", "remove-after-stop"),

@@ -1,7 +1,7 @@
 /**
  * The value kinds and defaults of cluster options, meta-attributes, operation options and alert
  * options. Covers Pacemaker 2.1 and 3.0 and Quorate's additions (`pause-tolerance`, `two-node`,
- * `time-zone`, `crash-reports`, `quorate-*`). `read-option.ts` and `check-options.ts` both use
+ * `time-zone`, `crash-reports*`, `quorate-*`). `read-option.ts` and `check-options.ts` both use
  * these tables.
  */
 
@@ -52,6 +52,7 @@ export const CLUSTER = {
   "cluster-recheck-interval": { kind: "time", defaultValue: 900_000 },
   "concurrent-fencing": { kind: "boolean", defaultValue: false },
   "crash-reports": { kind: "boolean", defaultValue: false },
+  "crash-reports-on-bridge": { kind: "boolean", defaultValue: false },
   "dc-deadtime": { kind: "time", defaultValue: 20_000 },
   "dc-version": { kind: "text", defaultValue: null },
   "election-timeout": { kind: "time", defaultValue: 120_000 },

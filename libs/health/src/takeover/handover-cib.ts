@@ -68,7 +68,9 @@ export function handBackDocuments(cib: Cib, original: XmlElement): readonly stri
       name === "concurrent-fencing" &&
       isTrue(attribute(pair, "value")) &&
       attribute(original, "validate-with")?.startsWith("pacemaker-4.") === true;
-    const isOurs = ["crash-reports", "pause-tolerance", "two-node"].includes(name) || isDefault;
+    const isOurs =
+      ["crash-reports", "crash-reports-on-bridge", "pause-tolerance", "two-node"].includes(name) ||
+      isDefault;
     return isOurs && propertyPairs(original, name).length === 0;
   };
   const root = withSection(withoutProperties(cib.root, isAdded), makeElement("status"));

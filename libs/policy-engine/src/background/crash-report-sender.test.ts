@@ -154,3 +154,18 @@ test("sends nothing while older nodes may be in the cluster", () => {
   machine.run(5);
   expect([machine.targets.size, machine.tests]).toEqual([0, 0]);
 });
+
+test("uses a bridge as soon as the administrator allows it", () => {
+  const machine = new Machine();
+  const { setTargets } = machine;
+  machine.setTargets = (targets, onDone) =>
+    targets.every((one) => one.mayUseBridge) ? setTargets(targets, onDone) : onDone(err("bridge"));
+  machine.run(2);
+  expect(machine.status).toMatchObject({ problem: "bridge" });
+  machine.bench.replica.cib = cibWith({
+    "crash-reports": "true",
+    "crash-reports-on-bridge": "true",
+  });
+  machine.run(2);
+  expect(machine.targets.size).toBe(2);
+});

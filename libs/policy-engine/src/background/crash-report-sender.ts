@@ -3,6 +3,7 @@
  * The kernel forgets its targets at a reboot, and disables one whose interface changes.
  * Source: docs/adr/0037-crash-reports.md.
  */
+import { clusterValue } from "@quorate/cib";
 import {
   type BootId,
   CRASH_REPORTS_ATTRIBUTE,
@@ -28,6 +29,8 @@ export interface CrashReportTarget {
   readonly node: NodeName;
   /** In order of preference. Null leaves the target as it is, because the peer is unreachable. */
   readonly paths: readonly CrashReportPath[] | null;
+  /** True if the administrator accepts that containers cannot attach to a bridge on the path. */
+  readonly mayUseBridge: boolean;
 }
 
 /** For each reachable peer: whether its target was changed, or why it cannot be set. */
@@ -134,9 +137,11 @@ export class CrashReportSender {
   }
 
   #targetOf({ node, mutual, links }: PeerReport): CrashReportTarget {
-    if (!mutual) return { node, paths: null };
+    const mayUseBridge = clusterValue(this.#context.engine.replica.cib, "crash-reports-on-bridge");
+    if (!mutual) return { node, paths: null, mayUseBridge };
     const working = links.filter(({ up }) => up);
-    return { node, paths: working.flatMap(({ link }) => this.#ports.pathTo(node, link) ?? []) };
+    const paths = working.flatMap(({ link }) => this.#ports.pathTo(node, link) ?? []);
+    return { node, paths, mayUseBridge };
   }
 
   #beginTest(peers: readonly PeerReport[], results: TargetResults): void {

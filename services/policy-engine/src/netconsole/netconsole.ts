@@ -10,6 +10,7 @@ import type { CrashReportPath, CrashReportTarget, TargetResults } from "@quorate
 import { isSameAddress } from "@quorate/health";
 import { exists } from "@quorate/runtime";
 import { type RunCommand, findNextHop } from "./next-hop.ts";
+import { blockedBridge } from "./blocked-bridge.ts";
 
 const TARGETS = "/sys/kernel/config/netconsole";
 const LEVEL_INFO = 6;
@@ -29,9 +30,10 @@ export async function setTargets(
     targets.map(({ node }) => node),
   );
   const results = new Map<string, Result<"changed" | "same", string>>();
-  for (const { node, paths } of targets) {
+  for (const { node, paths, mayUseBridge } of targets) {
     const directory = join(TARGETS, `${prefixOf(cluster)}${node}`);
-    if (paths !== null) results.set(node, await setTarget(run, directory, paths));
+    if (paths !== null)
+      results.set(node, await setTarget(run, directory, { node, paths, mayUseBridge }));
   }
   return results;
 }
@@ -79,12 +81,21 @@ async function load(run: RunCommand): Promise<void> {
 async function setTarget(
   run: RunCommand,
   directory: string,
-  paths: readonly CrashReportPath[],
+  { paths, mayUseBridge }: CrashReportTarget & { readonly paths: readonly CrashReportPath[] },
 ): Promise<Result<"changed" | "same", string>> {
   let failure: string | null = null;
   for (const path of paths) {
     try {
-      return ok(await writeTarget(directory, await settingsOf(run, path)));
+      const settings = await settingsOf(run, path);
+      const bridge = mayUseBridge ? null : await blockedBridge(settings["dev_name"]!);
+      if (bridge === null) return ok(await writeTarget(directory, settings));
+      if (await exists(directory)) {
+        if (await hasSettings(directory, { dev_name: settings["dev_name"]! }))
+          await rmdir(directory);
+      }
+      failure ??=
+        `netconsole would keep containers from attaching to the bridge ${bridge}. ` +
+        "If none needs to, run `quorate crash-reports enable --on-bridge`";
     } catch (error) {
       failure ??= reasonOf(error);
     }

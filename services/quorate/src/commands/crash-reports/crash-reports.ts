@@ -27,6 +27,7 @@ import {
 import { performRoutine } from "../../targets/perform-intents.ts";
 
 const NAME = "crash-reports";
+const ON_BRIDGE = "crash-reports-on-bridge";
 /** A node reports a failed test after three tries. */
 const TEST_SECONDS = 20;
 const HELP =
@@ -44,6 +45,7 @@ export function addCrashReportsCommands(program: Command, cli: Cli): void {
   const enabling = parent
     .command("enable")
     .description("point every node's netconsole at its peers, and test the paths")
+    .option("--on-bridge", "also use a bridge; from Linux 6.12 on, no container can attach to it")
     .addHelpText("after", EXIT_HELP);
   addChangeAction(cli, enabling, enable);
   const disabling = parent.command("disable").description("stop sending and using crash reports");
@@ -60,17 +62,19 @@ export function addCrashReportsCommands(program: Command, cli: Cli): void {
   });
 }
 
-async function enable(cli: Cli): Promise<number> {
+async function enable(cli: Cli, { onBridge = false }: { onBridge?: boolean }): Promise<number> {
   const client = await cli.client();
   const { featureLevel, node } = await client.status();
   if (featureLevel < CRASH_REPORTS_LEVEL) {
     const remedy = "upgrade all nodes, then run `quorate upgrade finish`";
     throw new CommandFailure(EXIT.unsafe, `older versions cannot receive crash reports: ${remedy}`);
   }
-  await setEnabled(cli, true);
+  const changed = await setProperties(cli, onBridge ? [NAME, ON_BRIDGE] : [NAME], true);
+  // A node shows its earlier refusal of the bridge until it has tested the path again
+  const isFinal = changed.includes(ON_BRIDGE) ? isWorking : isSettled;
   const tested = async (): Promise<CrashReportsState | null> => {
     const state = await readState(client);
-    return isSettled(state) ? state : null;
+    return isFinal(state) ? state : null;
   };
   const state = (await pollUntil(tested, { seconds: TEST_SECONDS })) ?? (await readState(client));
   cli.note({ ...state });
@@ -81,15 +85,23 @@ async function enable(cli: Cli): Promise<number> {
 }
 
 async function disable(cli: Cli): Promise<number> {
-  await setEnabled(cli, false);
+  await setProperties(cli, [NAME, ON_BRIDGE], false);
   cli.note({ enabled: false });
   cli.printText("Crash reports are disabled. A crashed node is fenced after pause-tolerance.");
   return EXIT.ok;
 }
 
-async function setEnabled(cli: Cli, isEnabled: boolean): Promise<void> {
-  if (clusterValue(await fetchCib(await cli.client()), NAME) === isEnabled) return;
-  await performRoutine(cli, [{ kind: "property", settings: new Map([[NAME, String(isEnabled)]]) }]);
+/** Returns the names of the properties that had another value. */
+async function setProperties(
+  cli: Cli,
+  names: readonly (typeof NAME | typeof ON_BRIDGE)[],
+  value: boolean,
+): Promise<readonly string[]> {
+  const cib = await fetchCib(await cli.client());
+  const changed = names.filter((name) => clusterValue(cib, name) !== value);
+  const settings = new Map(changed.map((name) => [name, String(value)]));
+  if (changed.length > 0) await performRoutine(cli, [{ kind: "property", settings }]);
+  return changed;
 }
 
 async function readState(client: QuorateClient): Promise<CrashReportsState> {

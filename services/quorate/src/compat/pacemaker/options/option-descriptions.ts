@@ -11,6 +11,7 @@ export const CLUSTER_DESCRIPTIONS: Descriptions = {
   "cluster-name": "The cluster's name, which rules can test as #cluster-name",
   "concurrent-fencing": "Fence several lost nodes at the same time instead of one by one",
   "crash-reports": "Send kernel crashes to the other nodes, which then fence without waiting",
+  "crash-reports-on-bridge": "Send crash reports over a bridge, even if that blocks containers",
   "dc-version": "The software version of the DC",
   "enable-acl": "Apply the CIB's access control lists to users who are not administrators",
   "enable-startup-probes": "Check on each node whether a resource already runs before starting it",
