@@ -12,8 +12,8 @@ const FIPS = "proc/sys/crypto/fips_enabled";
 test.each([
   [{}, { selinux: "disabled", isFips: false, hasPerl: false, firewall: null }],
   [
-    { [ENFORCE]: "1", [FIPS]: "1\n" },
-    { selinux: "enforcing", isFips: true },
+    { [ENFORCE]: "1", [FIPS]: "1\n", "proc/77/attr/current": "system_u:system_r:cluster_t:s0\0" },
+    { selinux: "enforcing", isFips: true, executorDomain: "cluster_t" },
   ],
   [
     { [ENFORCE]: "0", [FIPS]: "0\n" },
@@ -27,5 +27,11 @@ test.each([
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text, { mode: 0o755 });
   }
-  expect(await systemFacts(createInspector(runProcess, 60_000), [], root)).toMatchObject(facts);
+  const run: typeof runProcess = (options) =>
+    runProcess(
+      options.command === "systemctl"
+        ? { ...options, command: "echo", args: ["0\n\n77"] }
+        : options,
+    );
+  expect(await systemFacts(createInspector(run, 60_000), [], root)).toMatchObject(facts);
 });

@@ -24,10 +24,19 @@ export async function systemFacts(
     read("proc/sys/crypto/fips_enabled"),
     inspector.call(join(root, "usr/bin/perl"), ["-MPOSIX", "-e", "1"]),
   ]);
+  const pid = enforce === "1" ? await executorPid(inspector) : null;
+  const label = pid === null ? "" : await read(`proc/${pid}/attr/current`);
   return {
     firewall,
     selinux: SELINUX_MODES[enforce] ?? "disabled",
+    executorDomain: label.split(":")[2] ?? null,
     isFips: fips === "1",
     hasPerl: perl.code === 0 || perl.timedOut,
   };
+}
+
+async function executorPid({ call }: Inspector): Promise<string | null> {
+  const units = ["quorate-executor.service", "quorate-node.service"];
+  const { stdout } = await call("systemctl", ["show", "--property=MainPID", "--value", ...units]);
+  return /^[1-9]\d*$/m.exec(stdout)?.[0] ?? null;
 }

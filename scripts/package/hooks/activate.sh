@@ -26,6 +26,7 @@ if [ ! -d "$folder" ]; then
   }
   mv -T "$folder.new" "$folder"
 fi
+"$folder/deploy/host/fapolicyd-trust"
 "$folder/bin/quorate" --version >/dev/null # abort before the switch if it cannot run here
 
 before=$(readlink -e $current || :)

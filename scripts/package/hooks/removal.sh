@@ -29,7 +29,7 @@ remove_programs() {
   tools=/usr/lib/quorate/deploy/crm-tools/install.sh
   [ ! -x $tools ] || $tools --remove >/dev/null || :
   rm -rf /usr/lib/quorate /usr/lib/quorate-versions
-  rm -f /usr/share/quorate/ocf
+  rm -f /usr/share/quorate/ocf /etc/fapolicyd/trust.d/quorate
   rmdir --ignore-fail-on-non-empty /usr/share/quorate 2>/dev/null || :
   rm -f /run/systemd/system/quorate*
   [ ! -d /run/systemd/system ] || systemctl --system daemon-reload || :

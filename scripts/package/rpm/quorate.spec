@@ -27,7 +27,7 @@ Provides: bundled(nats-server) = @NATS_VERSION@
 Provides: bundled(nodejs) = @NODE_VERSION@
 Requires: systemd >= 239
 Requires: (iproute or iproute2)
-Requires: psmisc, util-linux, coreutils, diffutils, grep, sed
+Requires: psmisc, util-linux, coreutils, diffutils, findutils, grep, sed
 Requires: /usr/bin/perl, perl(Fcntl), perl(POSIX), perl(strict), perl(warnings)
 Recommends: e2fsprogs, kmod, resource-agents
 
@@ -63,6 +63,11 @@ set -e
 @REMOVAL@
 
 is_running || remove_programs
+
+%triggerin -- fapolicyd
+# A machine may be hardened after Quorate was installed
+trust=/usr/lib/quorate/deploy/host/fapolicyd-trust
+[ ! -x $trust ] || $trust || :
 
 %triggerin -- pacemaker, pacemaker-cli, corosync
 # rpm has no diversions, so these packages overwrite the tools that a takeover has installed

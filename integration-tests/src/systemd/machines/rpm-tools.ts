@@ -5,6 +5,9 @@ const PACKAGES = [
   "rpm",
   "rpmlint",
   "dnf",
+  "dnf-plugins-core",
+  "createrepo-c",
+  "fapolicyd",
   "zypper",
   "firewalld",
   "psmisc",
@@ -20,6 +23,7 @@ export function installRpmTools(bare: string, place: string): void {
     place,
     `apt-get -qq update
 apt-get -qqy -o Dpkg::Use-Pty=0 --no-install-recommends install ${PACKAGES.join(" ")}
-apt-get clean`,
+apt-get clean
+systemctl disable --quiet fapolicyd`,
   );
 }

@@ -13,7 +13,7 @@ const OS_RELEASES = {
 };
 const BASE_PROVIDES = [
   "/bin/sh, /usr/bin/perl, perl(Fcntl), perl(POSIX), perl(strict), perl(warnings)",
-  "systemd = 239, psmisc, util-linux, coreutils, diffutils, grep, sed",
+  "systemd = 239, psmisc, util-linux, coreutils, diffutils, findutils, grep, sed",
 ];
 
 /** Sets os-release(5), and installs a stub package with what a minimal installation provides. */

@@ -28,7 +28,10 @@ test.each([
   [{ firewall: [] }, /^ok: firewalld admits the cluster's ports on a /],
   [{ firewall: [CLOSED] }, /^error: firewalld blocks 4222\/tcp in the zone public.* -> open it$/],
   [{ firewall: [{ ...CLOSED, isOpenNow: true }] }, /^warning: firewalld will block/],
-  [{ selinux: "enforcing" }, /^ok: SELinux is enforcing on a\..*ausearch/],
+  [
+    { selinux: "enforcing", executorDomain: "cluster_t" },
+    /^ok: SELinux is enforcing on a\..*ausearch/,
+  ],
   [{ selinux: "permissive" }, /^ok: SELinux is permissive on a /],
   [{ isFips: true }, /^ok: FIPS mode is on for a\..*not FIPS-validated/],
   [{ hasPerl: false }, /^warning: \/usr\/bin\/perl .* -> dnf install perl$/],
@@ -45,4 +48,9 @@ test("warns about a nats-server that does not reload safely", () => {
   expect(rowsOf({}, { natsVersion: "2.9.10" })).toEqual([
     expect.stringMatching(/^warning: nats-server 2\.9\.10 can lose .* -> .*2\.10\.12 or later/),
   ]);
+});
+
+test("reports that the daemons of an unconfined executor are unconfined too", () => {
+  const rows = rowsOf({ selinux: "enforcing", executorDomain: "unconfined_service_t" });
+  expect(rows[0]).toMatch(/does not confine the daemons .* on a, .* -> use systemd: resources/);
 });

@@ -57,6 +57,12 @@ function securityRows(input: PreflightInput): readonly PreflightRow[] {
       "test a failover, then look for denials: ausearch -m avc -ts recent",
     ),
     ...row(
+      nodesWith(input, (facts) => losesConfinement(input, facts)),
+      "SELinux does not confine the daemons that OCF agents start on NODES, " +
+        "unless the executor runs as cluster_t",
+      "use systemd: resources, or see SELinux in docs/recipes/rhel-and-suse.md",
+    ),
+    ...row(
       nodesWith(input, ({ system }) => system?.selinux === "permissive"),
       "SELinux is permissive on NODES",
       null,
@@ -68,6 +74,12 @@ function securityRows(input: PreflightInput): readonly PreflightRow[] {
       null,
     ),
   ];
+}
+
+/** The policy moves a daemon into its own domain only if init or a cluster manager starts it. */
+function losesConfinement({ needs }: PreflightInput, { node, system }: NodeFacts): boolean {
+  const isWitness = needs.nodes.some((one) => one.name === node && one.isWitness);
+  return system?.selinux === "enforcing" && !isWitness && system.executorDomain !== "cluster_t";
 }
 
 function perlRows(input: PreflightInput): readonly PreflightRow[] {

@@ -73,6 +73,8 @@ export interface SystemFacts {
   readonly firewall: readonly ClosedPorts[] | null;
   /** "enforcing", "permissive" or "disabled". */
   readonly selinux: string;
+  /** The SELinux type of the running executor. Null if it is unknown. */
+  readonly executorDomain: string | null;
   readonly isFips: boolean;
   readonly hasPerl: boolean;
 }
@@ -298,6 +300,7 @@ const system = object<SystemFacts>({
     ),
   ),
   selinux: string,
+  executorDomain: orNull(string),
   isFips: flag,
   hasPerl: flag,
 });
