@@ -18,6 +18,11 @@ import { STEPS } from "./steps.ts";
 import { NodeTerminal } from "./terminal.ts";
 
 const TIDY_MS = 2_000;
+/**
+ * After this many rounds, failures are cleaned up even in a busy site. A blocked instance restarts
+ * its dependents at every decision: see testdata/pacemaker/blocked-primary-restarts.xml.
+ */
+const PATIENT_ROUNDS = 10;
 /** The time that a rolling run gets after the script, before it is aborted. */
 const ROLLING_MS = 8_000;
 /** The calls for one copy after the script: two restarts with a change of role, and a timeout. */
@@ -128,14 +133,16 @@ export class SiteWorkload implements Workload {
 
   #tidy(round: number): void {
     this.#agents.repair();
-    for (const line of this.#leftovers()) this.type(line, round);
+    const isImpatient = round > 0 && round % PATIENT_ROUNDS === 0;
+    for (const line of this.#leftovers(isImpatient)) this.type(line, round);
     this.#world.queue.after(TIDY_MS, () => this.#tidy(round + 1));
   }
 
-  #leftovers(): readonly string[] {
+  #leftovers(isImpatient: boolean = false): readonly string[] {
     if (this.#leader === null) return [];
     const { replica } = this.#leader;
-    const primitives = new Set(this.judge.isQuiet ? this.judge.rules.primitives.keys() : []);
+    const cleansUp = isImpatient || this.judge.isQuiet;
+    const primitives = new Set(cleansUp ? this.judge.rules.primitives.keys() : []);
     const lines = [...leftoverSettings(replica), ...leftoverFailures(replica, primitives)];
     return lines.filter((line) => this.#ownsNodes || !line.startsWith("node-start"));
   }
