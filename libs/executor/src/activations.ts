@@ -28,5 +28,6 @@ export function withoutTies(operation: Operation): Operation {
 export function tiedActivation({ meta }: Operation, open: readonly Operation[]): Operation | null {
   const tied = new Set(meta[TIED_META]?.split(" "));
   const isTied = ({ resource }: Operation): boolean => tied.has(resource.replace(/:\d+$/, ""));
-  return open.find((one) => isActivation(one) && isTied(one)) ?? null;
+  // The plan knows of a guest that is leaving, and its migration may hang in the partition
+  return open.find((one) => isActivation(one) && one.task !== "migrate_to" && isTied(one)) ?? null;
 }

@@ -39,7 +39,8 @@ test("a DC that is being fenced starts nothing after a cleanup of its failure", 
   site.need("the recovery", () => site.on("app").length > 0);
 });
 
-test("a node that loses quorum during a start keeps the order, and stops the rest at once", () => {
+/** Returns a site whose node n1 has just lost its peers, in the middle of a slow start of app. */
+function aloneDuringStart() {
   const site = new ScriptedSite({
     resources: group("g", "fs", "app") + primitive("other"),
     constraints: prefer("g", "n1", 500) + prefer("other", "n1", 500),
@@ -48,11 +49,24 @@ test("a node that loses quorum during a start keeps the order, and stops the res
   site.takesMs = ({ task, resource }) => (task === "start" && resource === "app" ? 5_000 : 30);
   site.need("the starts", () => site.on("fs").length > 0 && site.on("other").length > 0);
   site.run(200);
-  const sinceMs = site.now;
+  site.calls.length = 0;
   for (const name of ["n2", "n3"]) site.node(name).powerOff();
+  return site;
+}
+
+test("a node that loses quorum during a start keeps the order, and stops the rest at once", () => {
+  const site = aloneDuringStart();
   site.run(4_000);
-  expect(site.changes(sinceMs)).toEqual(["stop other@n1"]);
+  expect(site.changes(0)).toEqual(["stop other@n1"]);
   site.run(3_000);
-  const ofGroup = site.changes(sinceMs).filter((change) => !change.includes("other"));
-  expect(ofGroup).toEqual(["stop app@n1", "stop fs@n1"]);
+  expect(site.changes(0)).toEqual(["stop other@n1", "stop app@n1", "stop fs@n1"]);
+});
+
+test("a node without quorum also stops what started while its policy-engine was down", () => {
+  const site = aloneDuringStart();
+  site.node("n1").services.kill("policy-engine");
+  site.run(6_000);
+  site.node("n1").services.start("policy-engine");
+  site.need("the stop", () => site.on("fs").length === 0);
+  expect(site.on("app")).toEqual([]);
 });

@@ -121,7 +121,7 @@ function trace(script: string): string {
 
 /** The node had quorum, lost it, and called the scheduler. */
 const LOST = "quorum tick";
-const ASKED = " | schedule -1 quorum=0";
+const ASKED = " | repeatResults schedule -1 quorum=0";
 
 describe("a node without quorum", () => {
   test.each([
@@ -133,7 +133,7 @@ describe("a node without quorum", () => {
     {
       name: "that never had quorum waits for the grace period",
       script: "tick +1000 tick +1 tick",
-      want: " |  |  |  | schedule -1 quorum=0",
+      want: " |  |  |  | repeatResults schedule -1 quorum=0",
     },
     {
       name: "does not shorten the grace period on a report without quorum",
@@ -185,7 +185,7 @@ describe("a node without quorum", () => {
   test.each(["1", "timeout", "lost", "error", "cancelled"])(
     "retries a stop that ended with %s after a pause, and holds back its successors",
     (outcome) => {
-      const want = `${ASKED} | stop(r 0:1) |  |  |  |  | schedule -2 quorum=0 | stop(r 0:2)`;
+      const want = `${ASKED} | stop(r 0:1) |  |  |  |  | repeatResults schedule -2 quorum=0 | stop(r 0:2)`;
       expect(
         trace(
           `${LOST} plan:-1:stop.r@a,stop.q@a<0 0:1=${outcome} +499 tick +1 tick plan:-2:stop.r@a`,
@@ -223,12 +223,12 @@ describe("regaining quorum", () => {
     {
       name: "and losing it again starts afresh, ignoring earlier results",
       script: `${LOST} plan:-1:stop.r@a quorum tick plan:-2:stop.r@a,stop.q@a<0 0:1=0 0:2=0`,
-      want: `${ASKED} | stop(r 0:1) |  | schedule -2 quorum=0 | stop(r 0:2) |  | stop(q 1:2)`,
+      want: `${ASKED} | stop(r 0:1) |  | repeatResults schedule -2 quorum=0 | stop(r 0:2) |  | stop(q 1:2)`,
     },
     {
       name: "and losing it again after all stops runs the scheduler again",
       script: `${LOST} plan:-1:stop.r@a 0:1=0 quorum +1 tick`,
-      want: `${ASKED} | stop(r 0:1) |  |  |  | schedule -2 quorum=0`,
+      want: `${ASKED} | stop(r 0:1) |  |  |  | repeatResults schedule -2 quorum=0`,
     },
     {
       name: "is not implied by a report without quorum",

@@ -31,6 +31,7 @@ export interface NoQuorumConfig {
  * be lost, and the executor refuses requests until it has noticed the loss of quorum itself.
  */
 const REPEAT_MS = 1_000;
+const DEACTIVATING: ReadonlySet<string> = new Set(["stop", "demote"]);
 /**
  * The values of `no-quorum-policy` that leave resources running. `ignore` acts as `freeze`, since
  * no resource can be started without quorum.
@@ -48,11 +49,8 @@ export class NoQuorumController {
   #notBeforeMs = 0;
   #askedAtMs = 0;
   #tiedTo: (resource: ResourceId) => readonly ResourceId[] = () => [];
-  /**
-   * The result of each resource's last start, promote or migration, whether or not the result was
-   * committed.
-   */
-  readonly #activated = new Map<ResourceId, OperationResult>();
+  /** The result that last changed each resource's state, whether or not it was committed. */
+  readonly #changes = new Map<ResourceId, OperationResult>();
   readonly #selfFencing = new SelfFencing();
   #effects: DcEffect[] = [];
 
@@ -110,7 +108,7 @@ export class NoQuorumController {
     }
     this.#token = token;
     this.#tiedTo = tiedPrimitives({ cib, index: null });
-    const known = withResults(cib, this.#config.node, this.#activated.values());
+    const known = withResults(cib, this.#config.node, this.#changes.values());
     const root = { ...known.root, attributes: { ...known.root.attributes, "have-quorum": "0" } };
     this.#effects.push({
       kind: "log",
@@ -118,6 +116,8 @@ export class NoQuorumController {
       message: "no quorum: applying no-quorum-policy to this node's resources",
       fields: {},
     });
+    // This process may have missed a result
+    this.#effects.push({ kind: "repeatResults" });
     this.#effects.push({ kind: "schedule", token, cib: { ...known, root }, wallMs: time.wallMs });
     return true;
   }
@@ -151,11 +151,7 @@ export class NoQuorumController {
 
   /** Call for every result from this node's executor, with or without quorum. */
   onResult(result: OperationResult, time: Time): void {
-    if (isActivation(result.operation) && result.status !== "cancelled") {
-      this.#activated.set(result.operation.resource, result);
-      // The plan would stop what this resource now depends on
-      this.#dropPlan();
-    }
+    this.#noteChange(result);
     const walk = this.#walk;
     if (walk === null) return;
     const id = actionIdOf(result.operation.transitionKey, this.#key());
@@ -170,6 +166,18 @@ export class NoQuorumController {
         : walk.succeeded(id),
       time,
     );
+  }
+
+  #noteChange(result: OperationResult): void {
+    const { operation, status, callId, startedAtMs } = result;
+    const activates = isActivation(operation);
+    const deactivates = DEACTIVATING.has(operation.task) && !isFailure(result);
+    if (status === "cancelled" || !(activates || deactivates)) return;
+    const known = this.#changes.get(operation.resource);
+    if (known !== undefined && known.callId >= callId && known.startedAtMs >= startedAtMs) return;
+    this.#changes.set(operation.resource, result);
+    // The plan would stop what this resource now depends on
+    if (activates) this.#dropPlan();
   }
 
   /**

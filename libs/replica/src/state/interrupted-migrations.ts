@@ -132,11 +132,11 @@ function openMigration(
   );
   const hasDeparted = departure !== undefined;
   const hasRestarted = last?.attributes["operation"] === "start" && transitionOf(last) > transition;
-  const isOver = hasDeparted
-    ? target !== null && transitionOf(lastOperationOf(target)) > transitionOf(departure)
-    : !runs(source) || later.some((one) => bringsTo(one, from));
-  if (isOver || hasRestarted) return null;
   const isInPlan = hasDeparted && target !== null;
+  const isOver = isInPlan
+    ? transitionOf(lastOperationOf(target)) > transitionOf(departure)
+    : !runs(source) || (!hasDeparted && later.some((one) => bringsTo(one, from)));
+  if (isOver || hasRestarted) return null;
   return { resource, from, to, source, hasDeparted, isInPlan, laterDecisions: later.length };
 }
 
