@@ -33,7 +33,8 @@ groups:
         annotations:
           summary: "{{ $labels.node }} is lost and not fenced: its resources cannot start elsewhere"
 
-      # Each problem also raises an event, and `quorate status` shows its full text.
+      # Fires for every recorded condition that is not accepted, with its severity: an outage, lost
+      # redundancy, missing or disabled fencing, maintenance after 4 h, standby after 24 h.
       - alert: QuorateProblem
         expr: quorate_problems and on (job, instance) quorate_leader == 1
         for: 10s

@@ -24,7 +24,7 @@ test("a fence test reaches the device and switches nothing", async () => {
   expect(proven, proven.stderr).toMatchObject({ code: 0 });
   const lines = proven.stdout.trimEnd().split("\n");
   expect(lines.map((line) => line.replace(/by node\d/, "by X"))).toEqual(
-    ["node1", "node2", "node3"].map((node) => `${node}        proven     pdu by X: power on`),
+    ["node1", "node2", "node3"].map((node) => `${node}        reachable  pdu by X: power on`),
   );
   expect(cluster.switchings).toEqual([]);
 });

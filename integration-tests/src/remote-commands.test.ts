@@ -23,6 +23,9 @@ const TAG = (id: string): string => `<tag id="t"><obj_ref id="${id}"/></tag>`;
 const LINES: readonly (string | readonly string[] | { line: string; refusal: RegExp })[] = [
   "status -1",
   "check",
+  "health",
+  "health accept standby node2 --for 1h",
+  "health revoke standby",
   "node list",
   "resource list",
   "events",
@@ -40,6 +43,8 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   "wait resource a",
   "resource update a config=/b",
   "resource set-meta a priority 1",
+  "resource unmanage a",
+  "resource manage a",
   "resource disable a",
   "resource enable a",
   "wait healthy",

@@ -355,7 +355,7 @@ test("a hang shows its evidence, and markup from users and agents stays text", a
   await follow("Incidents");
   await see("Restarted");
   await follow("Overview");
-  await see("quorate resource cleanup app", region("Problems"));
+  await see("quorate resource cleanup app", region("Notes"));
   await press("Clean up");
   await apply();
   await expect.poll(async () => (await cluster.status()).failCounts, wait).toEqual([]);

@@ -76,7 +76,7 @@ describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () =
     const run = succeed("-vvv", "--diff");
     const commandLines = await commandLinesDuring(run);
     expect(await nodeStates()).toEqual({ node1: "online", node2: "online", node3: "witness" });
-    expect(await must("node2", "quorate fence rehearse")).toMatch(/^node1 +proven/m);
+    expect(await must("node2", "quorate fence rehearse")).toMatch(/^node1 +reachable/m);
     expect(await must("node2", "quorate status -1")).toMatch(/address\s.*Started/);
     expect(await must("node1", "quorate token list")).toContain("There are no join tokens");
     expect(await must("node2", "stat -c %a /etc/quorate/secrets/pdu")).toBe("600\n");

@@ -213,3 +213,4 @@ export {
 export { UNVERIFIED_ATTRIBUTE } from "./unverified-attribute.ts";
 export { UNREPORTED_WORK } from "./dc-work.ts";
 export type { DcWork } from "./dc-work.ts";
+export { orderCycle, orderCycleWarnings } from "./check/order-cycle.ts";

@@ -630,7 +630,8 @@ export const EVENT_CATALOGUE = {
   },
   "transition.aborted": {
     severity: "info",
-    meaning: "A transition was aborted because the cluster changed. The scheduler runs again.",
+    meaning:
+      "A transition was aborted because the cluster changed, or has failed just as the previous one did.",
     facts: { transition: "its number" },
     example: {
       message: "Transition 24 aborted: root changed the CIB",

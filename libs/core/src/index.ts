@@ -78,6 +78,7 @@ export {
   MONITOR_FAILURE_LEVEL,
   OFF_TIME_LEVEL,
   OUTAGE_EVENTS_LEVEL,
+  HEALTH_LEVEL,
   IDLE_MODE_LEVEL,
   PENDING_OPERATIONS_LEVEL,
   RELOAD_LEVEL,
@@ -118,14 +119,8 @@ export type {
   WallMs,
 } from "./ids.ts";
 export { NODE_NAME, NODE_NAME_TEXT, isSameNode, spellNode } from "./node-name.ts";
-export {
-  FAILOVER_FAULT,
-  NO_FAILOVER,
-  PROBLEM_SEVERITIES,
-  compareProblems,
-  problemKey,
-} from "./problem.ts";
-export type { Finding, Problem, ProblemSeverity } from "./problem.ts";
+export { PROBLEM_SEVERITIES } from "./problem.ts";
+export type { Problem, ProblemSeverity } from "./problem.ts";
 export { Prng } from "./prng.ts";
 export { err, ok } from "./result.ts";
 export { retryStale } from "./retry-cib-conflict.ts";

@@ -1,3 +1,46 @@
+export {
+  ACCEPTED_DOCUMENT,
+  acceptanceOf,
+  covers,
+  inheritedAcceptances,
+  parseAcceptances,
+  parseList,
+  weigh,
+} from "./acceptance.ts";
+export type { Acceptance } from "./acceptance.ts";
+export {
+  SEVERITIES,
+  compareRecorded,
+  compareSeverities,
+  conditionKey,
+  conditionTitle,
+} from "./condition.ts";
+export type { Condition, Finding, Recorded, Severity } from "./condition.ts";
+export { CATALOGUE, entriesOfKind, entryName, entryOf, finding, findingNamed } from "./finding.ts";
+export { conditionsOf, fromOlderProblem } from "./older-nodes.ts";
+export {
+  blocksWork,
+  distinct,
+  healthReport,
+  isFault,
+  verdictOf,
+  withoutConsequences,
+} from "./report.ts";
+export type { HealthReport, HealthVerdict } from "./report.ts";
+export { type BusState, busFindings, keyFindings } from "./rules/bus.ts";
+export { configurationFindings } from "./rules/configuration.ts";
+export { fencingSetupFindings, overdueCheckFindings, targetFinding } from "./rules/fencing.ts";
+export type { FenceTarget } from "./rules/fencing.ts";
+export { type MachineFacts, machineFindings } from "./rules/machine.ts";
+export { type MemberFacts, memberFindings, quorumFindings } from "./rules/quorum.ts";
+export {
+  decisionFindings,
+  failCountFindings,
+  rootCauses,
+  shortfallFinding,
+  withFindings,
+} from "./rules/service.ts";
+export { storageFindings } from "./rules/storage.ts";
 export { TIMED_OUT, readFacts } from "./preflight/node-facts.ts";
 export type {
   AddressFacts,
@@ -38,7 +81,12 @@ export type { Network } from "./preflight/network.ts";
 export type { ClockReading, FenceCheckResult, NodeReport } from "./preflight/preflight-input.ts";
 export { compareRows } from "./preflight/report-row.ts";
 export type { PreflightLevel, PreflightRow } from "./preflight/report-row.ts";
-export { preventsFailover, twoNodeGapText, twoNodeGaps } from "./preflight/two-node-gaps.ts";
+export {
+  preventsFailover,
+  twoNodeGapFinding,
+  twoNodeGapText,
+  twoNodeGaps,
+} from "./preflight/two-node-gaps.ts";
 export {
   MAINTENANCE,
   handBackDocuments,

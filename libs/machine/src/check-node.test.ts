@@ -79,6 +79,18 @@ test.runIf(HAS_SANDBOX).each<[string, string, Prerequisite[], string]>([
   ["a silent failure behind a disk", "exit 1", [DISK], "unchecked the check needs disk"],
   ["a default on the disk", fails("bad /etc/x"), [{ ...DISK, name: "/srv/default" }], "unchecked"],
   ["the address", fails("/etc/x: bind() to 10.0.0.5:80 failed"), [ADDRESS], "unchecked"],
+  [
+    "a gateway in its network",
+    fails("Gateway address 10.0.0.6 is unreachable."),
+    [{ ...ADDRESS, prefix: 30 }],
+    "unchecked",
+  ],
+  [
+    "a gateway elsewhere",
+    fails("Gateway address 10.0.0.9 is unreachable."),
+    [{ ...ADDRESS, prefix: 30 }],
+    "rejected",
+  ],
   ["another address", fails("/etc/x: bind() to 10.0.0.50:80 failed"), [ADDRESS], "rejected"],
   ["a missing program", fails("Setup problem: couldn't find command: fuser"), [DISK], "failed"],
   ["a full sandbox", fails("No space left on device"), [], "unchecked validate-all writes more"],

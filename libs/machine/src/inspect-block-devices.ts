@@ -25,7 +25,7 @@ export async function deviceFacts(
   names: readonly string[],
 ): Promise<readonly DeviceFacts[]> {
   const found = await inspector.each(names, async (name): Promise<DeviceFacts> => {
-    const path = await realpath(pathOf(name)).catch(() => null);
+    const path = await realpath(pathOf(name)).catch(() => scanFor(inspector, name));
     const number = path === null ? null : await deviceNumber(path);
     const absent = { name, path: null, bytes: null, disk: null, content: null };
     if (path === null || number === null) return absent;
@@ -40,6 +40,14 @@ export async function deviceFacts(
     };
   });
   return found.filter((one) => one !== null);
+}
+
+/** Without udev's symlink, mount(8) finds a tag by reading the devices. No cache is written. */
+async function scanFor(inspector: Inspector, name: string): Promise<string | null> {
+  if (pathOf(name) === name) return null;
+  const args = ["-c", "/dev/null", "-l", "-o", "device", "-t", name];
+  const { code, stdout } = await inspector.call("blkid", args);
+  return code === 0 ? realpath(stdout.trim()).catch(() => null) : null;
 }
 
 /** Resolves `UUID=...` and similar tags to udev's symlinks, as mount(8) does. */

@@ -41,6 +41,9 @@ const RESOLVES: ReadonlyMap<string, readonly string[]> = new Map([
   ["node.store-current", ["node.store-old"]],
   ["dc.reached", ["dc.unreached"]],
   ["fencing.proven", ["fencing.unproven"]],
+  ["fencing.quarantine-cleared", ["fencing.miswired"]],
+  ["cluster.rolling-resumed", ["cluster.rolling-halted"]],
+  ["cluster.rolling-aborted", ["cluster.rolling-halted"]],
   ["fencing.unfenced", ["fencing.unfencing-failed"]],
   ["resource.started", ["resource.failed"]],
   ["resource.promoted", ["resource.failed"]],
@@ -78,7 +81,11 @@ const RESOLVES_ONLY_IN_INCIDENT: ReadonlySet<string> = new Set([
  * Alerts whose key omits the node, because a resource that fails on one node may recover on
  * another.
  */
-const CLUSTER_WIDE: ReadonlySet<string> = new Set(["resource.failed", "transition.failed"]);
+const CLUSTER_WIDE: ReadonlySet<string> = new Set([
+  "resource.failed",
+  "transition.failed",
+  "cluster.rolling-halted",
+]);
 
 /** The data field that distinguishes several alerts of the same type. */
 const KEY_FIELDS: ReadonlyMap<string, string> = new Map([

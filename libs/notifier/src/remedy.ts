@@ -1,6 +1,6 @@
 /**
- * Adds the fact `remedy` to the events that need an administrator. It is added on delivery, so that
- * events from older versions get it too, and the replicated state does not depend on its wording.
+ * Adds the fact `remedy` to the events that need an administrator, unless they carry their own. It
+ * is added on delivery, so that events from older versions get it too.
  */
 import type { ClusterEvent } from "@quorate/core";
 import { adviceFor } from "./troubleshooting-advice.ts";
@@ -23,13 +23,5 @@ const LASTING: ReadonlySet<string> = new Set([
 
 export function withRemedy(event: ClusterEvent): ClusterEvent {
   if (!LASTING.has(event.type)) return event;
-  return { ...event, data: { remedy: ownRemedy(event) ?? adviceFor(event), ...event.data } };
-}
-
-/** The text of a problem says what is wrong, and most continue with what to type. */
-function ownRemedy({ type, message }: ClusterEvent): string | null {
-  if (type !== "cluster.problem") return null;
-  const [, ...later] = message.split(/(?<=\.) (?=[A-Z])/);
-  const first = later.findIndex((sentence) => /\brun:? `?(quorate|systemctl) /i.test(sentence));
-  return first === -1 ? null : later.slice(first).join(" ");
+  return { ...event, data: { remedy: adviceFor(event), ...event.data } };
 }

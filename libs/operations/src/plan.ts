@@ -27,6 +27,7 @@ import { renameElement } from "./rename-element.ts";
 import { addOperation, operationOf, updateOperation } from "./resource-operations.ts";
 import { setAttributes } from "./set-attributes.ts";
 import { setProperties } from "./set-properties.ts";
+import { lastFenceDeviceWarnings } from "./last-fence-device.ts";
 
 export interface Plan extends Outcome {
   /** The CIB after the change, with its old version. Unchanged elements are the same objects. */
@@ -67,7 +68,11 @@ export function plan({ intents, before, root: edited, ...outcome }: Edit, advice
   // A definition is complete, so applying it again would remove an added monitor
   if (advice !== undefined && intents.every(({ kind }) => kind !== "define"))
     root = withPromotedMonitors(before, root);
-  const warnings = [...outcome.warnings, ...promotedMonitorWarnings(before, root)];
+  const warnings = [
+    ...outcome.warnings,
+    ...promotedMonitorWarnings(before, root),
+    ...lastFenceDeviceWarnings(before, root),
+  ];
   const isNarrow = intents.every(({ kind }) => NARROW.has(kind));
   const changes = isNarrow ? narrowChanges(before, root) : [replacementBy(root)];
   return { ...outcome, warnings, root, changes };

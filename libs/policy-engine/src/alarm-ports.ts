@@ -1,4 +1,4 @@
-/** Connects the watch for direct alarms to a running policy loop. */
+/** Connects the watches for direct alarms and outages to a running policy loop. */
 import type { Timers } from "@quorate/core";
 import type { AlarmPorts } from "./background/alarm-watch.ts";
 import type { PolicyLoop } from "./policy-loop.ts";
@@ -6,14 +6,22 @@ import { diskStalls } from "./problems/disk-stalls.ts";
 
 export function alarmPorts(loop: PolicyLoop, clock: Pick<Timers, "nowMs">): AlarmPorts {
   const { engine } = loop;
+  const pauseLeftMs: AlarmPorts["pauseLeftMs"] = (node) =>
+    Math.max(
+      engine.liveness.expectedPauses.leftMs(node, clock.nowMs()),
+      engine.fenceDrills.excusedMs(node, clock.nowMs()),
+    );
   return {
     twoNodes: () => engine.twoNodes,
-    pauseLeftMs: (node) =>
-      Math.max(
-        engine.liveness.expectedPauses.leftMs(node, clock.nowMs()),
-        engine.fenceDrills.excusedMs(node, clock.nowMs()),
-      ),
-    results: () => engine.lastResults.values(),
+    pauseLeftMs,
+    progress() {
+      const silent = engine.report?.peers.flatMap(({ node, mutual }) => (mutual ? [] : node)) ?? [];
+      const paused = silent.find((node) => pauseLeftMs(node) > 0) ?? null;
+      if (engine.isDcWorking(silent)) return { state: "working", paused };
+      return { state: engine.dcWork?.isIdle === true ? "idle" : "held", paused };
+    },
+    lastFailure: () => engine.ownResults.lastFailure,
+    results: () => engine.ownResults.last.values(),
     latestReport: () => loop.latestReport,
     storeless: () => engine.storeless,
     isTermCommitted: () => engine.isTermCommitted,

@@ -27,7 +27,6 @@ import {
   type Time,
   assert,
 } from "@quorate/core";
-import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
 import { IdleMode } from "./consensus/idle-mode.ts";
@@ -77,6 +76,7 @@ import { FenceDrills } from "./fence-drill/fence-drills.ts";
 import { LogEnd } from "./two-node/log-end.ts";
 import type { TwoNodeStatus } from "./two-node/two-node-status.ts";
 import { TwoNodeMode } from "./two-node/two-node.ts";
+import { OwnResults } from "./local/own-results.ts";
 
 export interface ListedNodes extends Required<Pick<EngineConfig, "voters" | "witnesses">> {
   /** True if the list comes from the cluster rather than from a local file. */
@@ -104,8 +104,7 @@ export class Engine {
   readonly leases: LeaseQuorum;
   readonly idleMode: IdleMode;
   readonly fenceDrills: FenceDrills;
-  /** The last result of each resource on this node, including recurring monitors. */
-  readonly lastResults: Map<string, OperationResult> = new Map();
+  readonly ownResults: OwnResults = new OwnResults();
   /**
    * The configuration. The engine's components share this object, so that they see the changes that
    * the `list` method makes.
@@ -137,8 +136,6 @@ export class Engine {
   #witness: Witness;
   /** Null unless this node is one of two, has no quorum, and keeps its resources. */
   #restarts: RestartController | null = null;
-  /** The last non-recurring result of each resource on this node. */
-  readonly #ownResults = new Map<string, OperationResult>();
   /**
    * The token for the next scheduler run without quorum. These tokens are negative, to distinguish
    * them from the DC's positive tokens.
@@ -268,7 +265,7 @@ export class Engine {
   /** This node's current picture of the cluster, for status output. */
   get outlook(): Outlook {
     const { replica, report } = this;
-    const own = this.#ownResults.values();
+    const own = this.ownResults.lastNonRecurring.values();
     const suspects = this.suspects.flatMap(({ node, symptom }) =>
       symptom === "silent" ? node : [],
     );
@@ -336,6 +333,10 @@ export class Engine {
 
   get dcWork(): Dc["work"] {
     return this.#dc.work;
+  }
+
+  isDcWorking(ignored: readonly NodeName[]): boolean {
+    return this.#dc.isWorking(ignored);
   }
 
   /** True if the DC is executing a transition, according to the entries applied here. */
@@ -431,7 +432,7 @@ export class Engine {
       case "localResult":
         this.#noQuorum.onResult(input.result, time);
         this.#restarts?.onResult(input.result, time);
-        return this.#noteOwn(input.result);
+        return this.ownResults.note(input.result);
       case "scheduled":
         this.#restarts?.onScheduled(input.token, input.decision.graph, time);
         this.#twoNode.peerFailover.onScheduled(input.token, input.decision, time);
@@ -483,12 +484,6 @@ export class Engine {
     this.#isOver = true;
     this.#out.takeRaftInputs();
     this.#out.effect({ kind: "beginAgain" });
-  }
-
-  #noteOwn(result: OperationResult): void {
-    const { resource, intervalMs } = result.operation;
-    if (result.status !== "cancelled") this.lastResults.set(resource, result);
-    if (intervalMs === 0 && result.status !== "cancelled") this.#ownResults.set(resource, result);
   }
 
   // Timers.

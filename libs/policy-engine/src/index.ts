@@ -3,10 +3,9 @@ export { LogStore } from "./consensus/log-store.ts";
 export type { LogStoreOptions, RecordChange } from "./consensus/log-store.ts";
 export { UnfinishedPromotion } from "./consensus/unfinished-promotion.ts";
 export { RaftDriver } from "./consensus/raft-driver.ts";
-export { PeerStores, anotherMachineText } from "./consensus/peer-store-id-tracker.ts";
+export { PeerStores } from "./consensus/peer-store-id-tracker.ts";
 export { LEAP } from "./consensus/recovered-state.ts";
 export type { RecoveryPlan } from "./consensus/recovery.ts";
-export { staleStoreText } from "./consensus/stale-store.ts";
 export { listWarning } from "./consensus/voters.ts";
 export { DcFencing } from "./dc/fencing/dc-fencing.ts";
 export { PowerOnRetries } from "./dc/fencing/power-on-retries.ts";
@@ -20,7 +19,6 @@ export { PowerChecks } from "./dc/fencing/query-suspect-power-state.ts";
 export { LastHeartbeats } from "./dc/fencing/watchdog-countdown.ts";
 export { UnresponsiveNodes } from "./dc/transition/unresponsive-nodes.ts";
 export { lastDeviceCheck } from "./device-checks/check-schedule.ts";
-export { deviceCheckWarnings } from "./device-checks/check-warnings.ts";
 export { fenceTestChanges } from "./device-checks/fence-test-results.ts";
 export { metadataRequest, readingOf } from "./device-checks/metadata-request.ts";
 export { fencingLostByUpgrade } from "./device-checks/upgrade-fencing-check.ts";
@@ -64,13 +62,10 @@ export { QuorumLoss } from "./liveness/quorum-loss.ts";
 export { maskedEvent } from "./mask-event-secrets.ts";
 export { PolicyLoop, unanswered } from "./policy-loop.ts";
 export type { GatewayAnswer, PolicyLoopOptions, PolicyPorts } from "./policy-loop.ts";
-export { currentProblems } from "./problems/current-problems.ts";
-export {
-  diskStallFinding,
-  diskStallText,
-  diskStalls,
-  isDiskStall,
-} from "./problems/disk-stalls.ts";
+export { healthOf, nodeFindings } from "./health-snapshot.ts";
+export { clusterFindings } from "./problems/cluster-findings.ts";
+export { diskStalls } from "./problems/disk-stalls.ts";
+export { type ServiceOutlook, serviceOutlook } from "./problems/service-watch.ts";
 export type { DiskStall } from "./problems/disk-stalls.ts";
 export { ownProblems } from "./problems/store-problems-in-attributes.ts";
 export { INITIAL_CIB_BYTES_MAX } from "./requests/client-requests.ts";
@@ -94,7 +89,6 @@ export { isAskedToLeave } from "./state-queries/leave-request.ts";
 export { GRAPH_PASSES } from "./dc/transition/graph-passes.ts";
 export { fenceRequest, whyNotFenced } from "./state-queries/manual-fencing.ts";
 export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
-export { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
 export { FenceOperation } from "./dc/fencing/fence-operation.ts";
 export { WatchdogCountdown } from "./dc/fencing/watchdog-countdown.ts";
 export { SbdFencing } from "./dc/fencing/sbd-fencing.ts";

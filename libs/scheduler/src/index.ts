@@ -22,6 +22,7 @@ export type {
   ResourceTree,
   Role,
   ScoreTerm,
+  Shortfall,
   SummaryAction,
 } from "./types.ts";
 export { explainResource } from "./why/explain-resource.ts";

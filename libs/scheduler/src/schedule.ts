@@ -27,7 +27,7 @@ import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
 import { readCluster } from "./read/history/read-cluster.ts";
 import { reportAssignments } from "./report/assignments.ts";
-import { reportFindings } from "./report/problems-after-transition.ts";
+import { shortfallsOf } from "./report/shortfalls.ts";
 import { buildGraph } from "./report/graph.ts";
 import { summarizeActions, summarizeFencing } from "./report/summary.ts";
 import { watchUtilization } from "./report/utilization.ts";
@@ -95,7 +95,7 @@ export function schedule(
     graph,
     stuck,
     warnings: collectWarnings(cluster),
-    findings: reportFindings(cluster),
+    shortfalls: [...shortfallsOf(cluster)],
   };
 }
 

@@ -2,7 +2,7 @@
  * The scheduler's result types. `schedule(cib, nowMs)` is pure: the same input gives byte-identical
  * output (decision "Scheduler").
  */
-import type { Finding, NodeName, ResourceId } from "@quorate/core";
+import type { NodeName, ResourceId } from "@quorate/core";
 import type { Action, Graph } from "@quorate/transition";
 
 export type Role = "Unknown" | "Stopped" | "Started" | "Unpromoted" | "Promoted";
@@ -224,6 +224,31 @@ export interface Decision {
   readonly actions: readonly SummaryAction[];
   /** Warnings for administrators, such as ignored constraints or nodes that cannot be fenced. */
   readonly warnings: readonly string[];
-  /** The problems that remain after the decision is carried out. */
-  readonly findings?: readonly Finding[];
+  readonly shortfalls?: readonly Shortfall[];
+}
+
+/** A way in which the cluster falls short of its configuration, and that nobody has asked for. */
+export interface Shortfall {
+  /** Its entry in the catalogue of libs/health. */
+  readonly name:
+    | `resource-stopped/${"unplaced" | "waiting" | "on-fail"}`
+    | `resource-blocked/${"failure" | "multiple-active"}`
+    | `resource-${"unpromoted" | "failed" | "multiple-active" | "banned"}`
+    | `redundancy/${"unpromotable" | "instance"}`
+    | `node-${"standby" | "health"}`;
+  readonly node: NodeName | null;
+  readonly resource: ResourceId | null;
+  /** The affected part of `resource`. */
+  readonly id: string;
+  readonly cause: string;
+  /** Set for an outage: the top-level resources that it depends on, and that do not serve either. */
+  readonly needs?: readonly ResourceId[];
+  /** Set if operations may still end the outage. It is over once each primitive has its role. */
+  readonly awaits?: {
+    readonly roles: readonly { readonly id: ResourceId; readonly isPromoted: boolean }[];
+    /** True if the decision itself ends it. */
+    readonly isPlanned: boolean;
+  };
+  /** The time that a starting agent gets to set its promotion score. */
+  readonly extraMs?: number | undefined;
 }

@@ -1,9 +1,10 @@
 /**
  * The interface through which a simulated machine and its services use the rest of the simulation.
  */
-import type { Finding, LogFields, NodeName, Prng, Time } from "@quorate/core";
+import type { LogFields, NodeName, Prng, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, Operation, OperationResult } from "@quorate/executor";
 import type { FenceRequest } from "@quorate/fencing-gateway";
+import type { MachineFacts } from "@quorate/health";
 import type { MembershipEffect } from "@quorate/membership";
 import type {
   GatewayAnswer,
@@ -61,8 +62,8 @@ export interface Environment {
   readonly watches: boolean | "true-events";
   /** How all resource agents reload, if they can. */
   readonly reload: OperationResult["reload"];
-  /** The problems that nodes find on their own machines. */
-  readonly ownProblems: ReadonlyMap<NodeName, readonly Finding[]>;
+  /** The faults that nodes find on their own machines. */
+  readonly machineFacts: ReadonlyMap<NodeName, MachineFacts>;
 
   // Checkers
   readonly checker: Checker;

@@ -5,7 +5,7 @@ import type {
   Packet,
   SnapshotLimits,
 } from "@quorate/policy-engine";
-import { type Finding, type LogFields, type NodeName, Prng, type Time } from "@quorate/core";
+import { type LogFields, type NodeName, Prng, type Time } from "@quorate/core";
 import type {
   ExecutorReply,
   ExecutorReport,
@@ -14,6 +14,7 @@ import type {
   OperationResult,
 } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
+import type { MachineFacts } from "@quorate/health";
 import type { MembershipEffect } from "@quorate/membership";
 import {
   encodeExecutorReply,
@@ -163,7 +164,7 @@ export class World implements Environment {
   readonly backgroundTasks: boolean;
   readonly idleMode: boolean;
   readonly watches: boolean | "true-events";
-  readonly ownProblems: Map<NodeName, readonly Finding[]> = new Map();
+  readonly machineFacts: Map<NodeName, MachineFacts> = new Map();
   /**
    * The trace of the run. Lines are formatted lazily, because most runs pass and never print the
    * trace.

@@ -3,6 +3,7 @@ export { printStatus } from "./print-status.ts";
 export type { StatusOptions } from "./print-status.ts";
 export { renderDeviceChecks, withDeviceChecks } from "./render-device-checks.ts";
 export { renderFailCounts, renderFailedOperations, renderFenceRecords } from "./render-history.ts";
+export { renderHealth } from "./render-health.ts";
 export { renderMoves } from "./render-moves.ts";
 export { renderNodes } from "./render-nodes.ts";
 export type { NodeView } from "./render-nodes.ts";

@@ -1,6 +1,7 @@
 /** Renders the full status as text, with the section order and wording of crm_mon. Pure. */
 import type { MoveInForce } from "@quorate/cib";
 import { WATCHDOG_ATTRIBUTE, parseNotice } from "@quorate/cib";
+import { conditionsOf, entryName, entryOf, finding, isFault } from "@quorate/health";
 import type { ClusterStatus } from "@quorate/wire";
 import {
   type MomentText,
@@ -17,6 +18,7 @@ import { renderDeviceChecks } from "./render-device-checks.ts";
 import { countResources, renderResources } from "./render-resources.ts";
 import { renderMoves } from "./render-moves.ts";
 import { renderVersions } from "./render-versions.ts";
+import { verdictLine } from "./render-health.ts";
 
 export interface StatusOptions {
   /** If true, inactive resources are shown too. */
@@ -27,6 +29,8 @@ export interface StatusOptions {
   /** Formats the expiry time of a move constraint. Defaults to the `time` formatter. */
   readonly moment?: MomentText;
 }
+
+const MAINTENANCE = "maintenance/cluster";
 
 /** Returns the status text, ending with a newline. */
 export function renderStatus(
@@ -39,6 +43,8 @@ export function renderStatus(
   );
   const ended = fencingHistory.filter((record) => !failed.includes(record));
   const lines = [
+    verdictLine(conditionsOf(status)),
+    "",
     "Cluster Summary:",
     ...summaryLines(status, time),
     ...warningLines(status),
@@ -111,10 +117,10 @@ function summaryLines(status: ClusterStatus, time: TimeText): string[] {
 }
 
 /** Shows the phase of two-node mode, and its message unless that is among the warnings. */
-function twoNodesLine({ twoNodes, warnings }: ClusterStatus): string[] {
+function twoNodesLine({ twoNodes }: ClusterStatus): string[] {
   if (twoNodes === undefined) return [];
   const { phase, message } = twoNodes;
-  const isRepeated = phase === "off" || warnings.some((warning) => warning.includes(message));
+  const isRepeated = phase !== "ready" && phase !== "joining";
   return bullet(1, `Two-node mode: ${phase}${isRepeated ? "" : ` - ${message}`}`);
 }
 
@@ -134,10 +140,14 @@ function watchdogLine({ nodes }: ClusterStatus): string[] {
  * Renders the cluster's warnings, and the message that maintenance mode is on, as lines that start
  * with `***`.
  */
-function warningLines({ warnings, options }: ClusterStatus): string[] {
-  const maintenance =
-    "Resource management is DISABLED (maintenance-mode): nothing is started, stopped or recovered";
-  const all = options.maintenanceMode ? [...warnings, maintenance] : warnings;
+function warningLines({ warnings, options, conditions = [] }: ClusterStatus): string[] {
+  // The node list shows the other faults that `warnings` lacks
+  const others = conditions.filter((one) => {
+    const { scope, legacy } = entryOf(one);
+    return isFault(one) && scope !== "view" && legacy === "none" && entryName(one) !== MAINTENANCE;
+  });
+  const maintenance = options.maintenanceMode ? [finding(MAINTENANCE, {}).summary] : [];
+  const all = [...warnings, ...others.map(({ text }) => text), ...maintenance];
   if (all.length === 0) return [];
   return ["", ...all.map((text) => alarmLine(1, text))];
 }

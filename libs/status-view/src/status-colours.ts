@@ -38,6 +38,9 @@ interface Rule {
 }
 
 const RULES: readonly Rule[] = [
+  { pattern: /^(Health: )(OK)/, colour: "green" },
+  { pattern: /^(Health: )(WARNING)/, colour: "yellow" },
+  { pattern: /^(Health: )(CRITICAL)/, colour: "red" },
   { pattern: /^()( *\*\*\* .+)$/, colour: "red" },
   { pattern: /^()(Failed .+ Actions:)$/, colour: "red" },
   { pattern: /^()(Pending .+ Actions:)$/, colour: "yellow" },

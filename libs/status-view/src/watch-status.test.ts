@@ -147,9 +147,9 @@ describe("a lost connection", () => {
     interrupt();
     await done;
     expect(drawn.map((text) => text.split("\n")[0]?.slice(0, 15))).toStrictEqual([
-      "Cluster Summary",
+      "Health: OK",
       "*** No answer f",
-      "Cluster Summary",
+      "Health: OK",
     ]);
   });
 });

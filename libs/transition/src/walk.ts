@@ -19,7 +19,13 @@ export type WalkOutcome = "complete" | "failed";
 
 export type WalkEffect =
   | { readonly kind: "start"; readonly action: Action }
-  | { readonly kind: "ended"; readonly outcome: WalkOutcome; readonly detail: string };
+  | {
+      readonly kind: "ended";
+      readonly outcome: WalkOutcome;
+      readonly detail: string;
+      /** Set if the remaining actions wait for each other. */
+      readonly hasCycle?: true;
+    };
 
 /** Maximum number of actions in flight if the graph sets no limit. */
 const BATCH_LIMIT_DEFAULT = 32;
@@ -217,6 +223,7 @@ export class Walk {
           kind: "ended",
           outcome: "failed",
           detail: `the graph has a cycle: ${left} actions can never start`,
+          hasCycle: true,
         },
       ];
     return [

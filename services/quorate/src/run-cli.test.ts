@@ -324,7 +324,7 @@ describe("choosing the policy-engine address", () => {
   ])("$name", async ({ args, env, want }) => {
     expect(await run(["status", ...args], { env })).toBe(0);
     expect(calls).toStrictEqual([`connect ${want}`, "status", "query constraints", "close"]);
-    expect(out).toMatch(/^Cluster Summary:\n/);
+    expect(out).toMatch(/^Health: .*\n\nCluster Summary:\n/);
   });
 
   test("uses paths.run from QUORATE_CONFIG, and reports errors in that file", async () => {
@@ -890,11 +890,11 @@ describe("fencing", () => {
   test("rehearse prints each result, and exits with 1 if a device check fails", async () => {
     expect([await run(["fence", "rehearse", "--device", "pdu"]), errors]).toStrictEqual([0, ""]);
     expect(changes()).toStrictEqual([`rehearse {"device":"pdu"}`]);
-    expect(out).toBe("node1        proven     pdu by node2: power on\n");
+    expect(out).toBe("node1        reachable  pdu by node2: power on\n");
     const detail = "no fence device can switch it";
     proofs = [{ node: "node2", device: null, gateway: null, isProven: false, detail }];
     expect(await run(["fence", "rehearse"])).toBe(1);
-    expect(out).toContain("node2        NOT proven no fence device can switch it\n");
+    expect(out).toContain("node2        FAILED     no fence device can switch it\n");
     expect(errors).toContain("the fence test failed for node2");
   });
 

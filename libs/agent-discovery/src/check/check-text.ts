@@ -6,6 +6,7 @@ import {
   liveErrors,
   liveWarnings,
   loadCib,
+  orderCycleWarnings,
   parseCib,
   pauseToleranceErrors,
   runtimeWarnings,
@@ -37,7 +38,8 @@ export function checkText(
 ): Checked {
   const parsed = typeof source === "string" ? parseCib(source) : loadCib(source);
   if (!parsed.ok) return { cib: null, issues: parsed.error.issues, written: [] };
-  const { cib, issues } = parsed.value;
+  const { cib } = parsed.value;
+  const issues = [...parsed.value.issues, ...orderCycleWarnings(cib.root)];
   const errors = live
     ? [...liveErrors(cib.root), ...watchdogErrors(cib.root), ...fencingErrors(cib.root)]
     : [];

@@ -33,11 +33,19 @@ function agentRows(input: PreflightInput): readonly CheckRow[] {
         const remedy = packageOf(familyOfNode(facts), user);
         return [{ ...row(node, "error", text, remedy), prevents }];
       }
-      return missing.map(({ name, package: debian }) => {
+      // A program with a path may be on a shared disk. The check of each start knows that
+      const isExcused = (id: string): boolean =>
+        facts.starts?.some(
+          ({ resource, outcome }) =>
+            resource === id && outcome !== "failed" && outcome !== "rejected",
+        ) === true;
+      return missing.flatMap(({ name, package: debian }) => {
+        const affected = prevents.filter((id) => !name.includes("/") || !isExcused(id));
+        if (affected.length === 0) return [];
         const text = `${agent} needs the program ${name}, which is not installed`;
         const remedy =
           debian === null ? `install ${name}` : installCommand(familyOfNode(facts), debian);
-        return { ...row(node, "error", text, remedy), prevents };
+        return { ...row(node, "error", text, remedy), prevents: affected };
       });
     }),
   );

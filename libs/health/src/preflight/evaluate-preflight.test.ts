@@ -536,3 +536,11 @@ test.each([
   expect(failoverFindings(input, 1).lacks.map(({ node }) => node)).toEqual(lacking);
   expect(evaluatePreflight(input).find(({ check }) => check === "starts")?.level).toBe(level);
 });
+
+test("a program on the shared disk is not missing on a standby", () => {
+  const missing = [{ name: "/srv/shared/bin/app", package: null }];
+  const agents = [{ agent: "ocf:heartbeat:Filesystem", isThere: true, missing }];
+  const start = { resource: "web_fs", detail: "", remedy: null, isFatal: false, atMs: 1 };
+  expect(evaluate({ b: { agents, starts: [{ ...start, outcome: "unchecked" }] } })).toEqual([]);
+  expect(evaluate({ b: { agents, starts: [{ ...start, outcome: "rejected" }] } })).toHaveLength(1);
+});

@@ -4,6 +4,7 @@
  */
 import { type Cib, type XmlElement, attribute, child, children, descendants } from "@quorate/cib";
 import type { AgentNeed } from "./resource-needs.ts";
+import { isInNetwork } from "./network.ts";
 
 /** Something that exists on a node only while `resource` runs there. */
 export interface Prerequisite {
@@ -12,6 +13,8 @@ export interface Prerequisite {
   readonly kind: "directory" | "address" | "device" | "storage";
   /** The directory or the address, otherwise "". */
   readonly name: string;
+  /** The length of the prefix of the network that the address makes reachable. */
+  readonly prefix?: number;
 }
 
 export interface FailedCheck {
@@ -51,12 +54,16 @@ export function absentPrerequisite(
 ): Prerequisite | null {
   const paths = [...pathsIn([...values, output].join("\n")), ...destinations];
   const words = new Set(output.split(/[\s,"'[\]()]+/).flatMap(withoutPort));
-  const isMentioned = ({ kind, name }: Prerequisite): boolean => {
+  const isMentioned = ({ kind, name, prefix }: Prerequisite): boolean => {
     switch (kind) {
       case "directory":
         return paths.some((path) => `${path}/`.startsWith(`${name}/`));
       case "address":
-        return words.has(name);
+        return (
+          words.has(name) ||
+          (prefix !== undefined &&
+            [...words].some((word) => isInNetwork(word, { address: name, prefix })))
+        );
       case "device":
         return paths.some((path) => path.startsWith("/dev/") && path !== "/dev/null");
       case "storage":
@@ -83,14 +90,26 @@ function withoutPort(word: string): readonly string[] {
 }
 
 function provisionOf({ resource, type, parameters }: AgentNeed): Prerequisite | null {
-  const { directory, mountpoint, ip } = parameters;
+  const { directory, mountpoint, ip, cidr_netmask: mask = "" } = parameters;
   const place = directory ?? mountpoint;
   if (STORAGE_AGENT.test(type)) {
     if (place?.startsWith("/") !== true) return { resource, kind: "storage", name: "" };
     return { resource, kind: "directory", name: place.replace(/\/+$/, "") };
   }
   if (DEVICE_AGENT.test(type)) return { resource, kind: "device", name: "" };
-  return ip === undefined ? null : { resource, kind: "address", name: ip };
+  if (ip === undefined) return null;
+  return {
+    resource,
+    kind: "address",
+    name: ip,
+    ...(/^[\d.]+$/.test(mask) && { prefix: prefixOf(mask) }),
+  };
+}
+
+/** `mask` is, for example, `24` or `255.255.255.0`. */
+function prefixOf(mask: string): number {
+  const bits = mask.split(".").map((part) => Number(part).toString(2));
+  return bits.length === 1 ? Number(mask) : bits.join("").replaceAll("0", "").length;
 }
 
 /** Maps each primitive to the primitives that a group or a constraint puts directly before it. */

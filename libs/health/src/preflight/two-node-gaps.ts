@@ -13,6 +13,8 @@ import {
   switchingLevels,
   peerFencingPlan,
 } from "@quorate/fencing-gateway";
+import type { Finding } from "../condition.ts";
+import { finding } from "../finding.ts";
 
 /** With `bmc-only`, failover fails only if a node loses its power. The other kinds rule it out. */
 export type TwoNodeGapKind = "mode-off" | "fencing-disabled" | DeviceGapKind;
@@ -67,10 +69,15 @@ export function preventsFailover({ kind }: { readonly kind: string }): boolean {
   return kind !== "bmc-only";
 }
 
-/** Formats a gap as one warning. */
-export function twoNodeGapText(gap: { kind: string; text: string; remedy: string }): string {
-  const headline = preventsFailover(gap) ? "NO FAILOVER" : "NO FAILOVER AFTER A POWER LOSS";
-  return `${headline}: ${gap.text}. ${gap.remedy}`;
+type ReportedGap = Readonly<Record<keyof TwoNodeGap, string>>;
+
+export function twoNodeGapFinding(gap: ReportedGap): Finding {
+  const effect = preventsFailover(gap) ? "NO FAILOVER" : "NO FAILOVER AFTER A POWER LOSS";
+  return finding("two-node-gap", { effect, cause: gap.text, advice: gap.remedy });
+}
+
+export function twoNodeGapText(gap: ReportedGap): string {
+  return twoNodeGapFinding(gap).text;
 }
 
 function modeGaps({ cib, featureLevel }: TwoNodeCluster): readonly TwoNodeGap[] {

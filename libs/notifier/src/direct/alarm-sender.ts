@@ -100,7 +100,8 @@ export class AlarmSender {
     if (known !== undefined && timers.nowMs() - known.atMs < known.reminderMs) return known.event;
     const firstMs = alarm.type === "cluster.problem" ? FIRST_REMINDER_MS : REMINDER_MS;
     const reminderMs = known === undefined ? firstMs : Math.min(2 * known.reminderMs, REMINDER_MS);
-    const advice = /\brun: /.test(alarm.message) ? "" : `. ${remedy}`;
+    // The message of a failed fencing ends with its remedy
+    const advice = alarm.type === "fencing.failed" ? "" : `. ${remedy}`;
     const message = `As seen by ${this.#node}: ${alarm.message}${advice}`;
     const event = this.#event({ ...alarm, message, data: { ...alarm.data, remedy } });
     log.error({ type: event.type, event: eventId(event) }, message);

@@ -6,12 +6,12 @@ import { clusterValue } from "@quorate/cib";
 import {
   type AlarmStatus,
   DIRECT_ALARMS_LEVEL,
-  type Finding,
   type MonotonicMs,
   type NodeName,
   STABLE_UPTIME_MS,
 } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
+import { type Finding, finding } from "@quorate/health";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import { type Outage, directAlarms } from "../problems/direct-alarms.ts";
@@ -21,6 +21,7 @@ import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import { RECIPIENTS_PROBLEM } from "./recipient-coverage.ts";
 import type { TaskContext } from "./task-context.ts";
+import type { DcProgress } from "../problems/service-watch.ts";
 
 /** This node's observations that are not in the log. */
 export interface AlarmPorts {
@@ -29,6 +30,9 @@ export interface AlarmPorts {
   readonly pauseLeftMs: (node: NodeName) => number;
   /** The last result of each resource on this node. */
   readonly results: () => Iterable<OperationResult>;
+  /** The last failure of a resource on this node, even if it has been restarted since. */
+  readonly lastFailure: () => OperationResult | null;
+  readonly progress: () => DcProgress;
   /** Unlike the report that the engine has processed, this one does not wait for the disk. */
   readonly latestReport: () => MembershipReport | null;
   /** The reachable nodes that have an empty store. */
@@ -83,6 +87,11 @@ export class AlarmWatch {
   #membershipUptimeMs = 0;
   /** The results from before the outage. Ordinary events report those. */
   #earlierResults: ReadonlySet<OperationResult> = new Set();
+  /** The last failure, and how long the node has been able to commit since. */
+  #failure: { readonly result: OperationResult | null; handledMs: number } = {
+    result: null,
+    handledMs: 0,
+  };
 
   constructor(context: TaskContext, ports: AlarmPorts) {
     this.#context = context;
@@ -96,10 +105,7 @@ export class AlarmWatch {
     if (this.#notifierSilentMs < NOTIFIER_SILENCE_MS) return [];
     const { node, engine } = this.#context;
     if (engine.replica.featureLevel < DIRECT_ALARMS_LEVEL) return [];
-    const text =
-      `${node}: its notifier does not work, so it cannot send alerts. ` +
-      "Run `systemctl restart quorate-notifier` there";
-    return [{ kind: NOTIFIER_PROBLEM, severity: "warning", node, resource: null, text }];
+    return [finding(NOTIFIER_PROBLEM, { node })];
   }
 
   tick(): void {
@@ -114,7 +120,10 @@ export class AlarmWatch {
       [this.#hadQuorum, this.#outageMs] = [true, null];
     this.#recoveredMs = this.#canCommit() ? this.#recoveredMs + elapsedMs : 0;
     if (this.#recoveredMs >= STABLE_UPTIME_MS) this.#noDcMs = 0;
+    const result = this.#ports.lastFailure();
+    if (result !== this.#failure.result) this.#failure = { result, handledMs: 0 };
     if (this.#canCommit()) {
+      this.#failure.handledMs += elapsedMs;
       this.#settleLeftMs = Math.max(this.#settleLeftMs - elapsedMs, 0);
       [this.#outageMs, this.#noQuorumMs, this.#isAlarmed] = [null, null, false];
       this.#earlierResults = new Set(this.#ports.results());
@@ -125,8 +134,11 @@ export class AlarmWatch {
     if (engine.connectedQuorum && this.#outageMs !== null) this.#noDcMs += elapsedMs;
     this.#outageMs = extended(this.#outageMs);
     this.#noQuorumMs = engine.connectedQuorum ? null : extended(this.#noQuorumMs);
-    if (this.#isPlanned()) [this.#outageMs, this.#noDcMs] = [0, 0];
-    else this.#isAlarmed ||= this.#isOverdue();
+    const isPaused = this.#isPaused();
+    // A pause explains why the node cannot commit, but nobody has planned a failure meanwhile
+    if (this.#isInactive() || (isPaused && this.#openFailure === null))
+      [this.#outageMs, this.#noDcMs] = [0, 0];
+    else this.#isAlarmed ||= isPaused ? this.#outageMs >= MARGIN_MS : this.#isOverdue();
     if (this.#isAlarmed || this.#settleLeftMs > 0) this.#settleLeftMs = SETTLE_MS;
   }
 
@@ -185,13 +197,23 @@ export class AlarmWatch {
     return exceeds(this.#noQuorumMs, NO_QUORUM_MS_MIN) || exceeds(unableMs, noDcMs);
   }
 
-  /** True if the node is not in a running cluster, or if announced pauses explain all. */
-  #isPlanned(): boolean {
+  /** True if the node is not in a running cluster. */
+  #isInactive(): boolean {
     const { node, engine } = this.#context;
     if (engine.replica.view.id === 0 || this.#ports.isOutside()) return true;
     // A node that was powered on again, and finds too few others, does raise the alarm
     const isStoppedBoot = engine.replica.nodes.get(node)?.bootId === this.#report?.bootId;
-    if (isClusterStopped(engine.replica) && (this.#hadQuorum || isStoppedBoot)) return true;
+    return isClusterStopped(engine.replica) && (this.#hadQuorum || isStoppedBoot);
+  }
+
+  /** A failure that no DC has had the time to handle. */
+  get #openFailure(): OperationResult | null {
+    return this.#failure.handledMs < STABLE_UPTIME_MS ? this.#failure.result : null;
+  }
+
+  /** True if announced pauses or a drill explain the outage. */
+  #isPaused(): boolean {
+    const { node } = this.#context;
     const isPausing = (name: NodeName): boolean => this.#ports.pauseLeftMs(name) > 0;
     const silent = this.#silentPeers();
     return isPausing(node) || (silent.length > 0 && silent.every(isPausing));
@@ -216,6 +238,7 @@ export class AlarmWatch {
       cause: this.#isMembershipDown ? "membership" : cause,
       silent: this.#isMembershipDown ? [] : this.#silentPeers(),
       stalled,
+      failedInPause: this.#isPaused() ? (this.#openFailure?.operation.resource ?? null) : null,
       twoNodes: this.#ports.twoNodes(),
       results: [...this.#ports.results()].filter((result) => !this.#earlierResults.has(result)),
     };

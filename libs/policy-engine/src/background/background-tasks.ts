@@ -1,5 +1,5 @@
 /** The periodic tasks that run beside the policy loop and write to the log as its clients. */
-import type { Finding } from "@quorate/core";
+import type { Finding } from "@quorate/health";
 import { AccessWatch } from "./access-watch.ts";
 import { AgentReader } from "./agent-reader.ts";
 import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
@@ -15,11 +15,10 @@ import { RecipientCoverage } from "./recipient-coverage.ts";
 import { type PerformTask, NodeTasks } from "./node-tasks.ts";
 import { RollingDriver, type RollingPorts } from "./rolling-driver.ts";
 import type { TaskContext } from "./task-context.ts";
-import { VoteWatch } from "./vote-watch.ts";
 
 export interface BackgroundPorts {
   /** Returns this node's current findings, such as a full disk. */
-  readonly findOwnProblems: () => readonly Finding[];
+  readonly findOwnProblems: () => Iterable<Finding>;
   readonly alarms: AlarmPorts;
   readonly deviceChecks: DeviceCheckPorts;
   readonly networkFile: NetworkFilePorts;
@@ -47,7 +46,6 @@ export class BackgroundTasks {
     this.attributes = new AttributeWriter(context);
     this.readiness = new ReadinessWatch(context, ports.evaluateReadiness ?? (() => {}));
     this.recipients = new RecipientCoverage(context, this.attributes);
-    const votes = new VoteWatch(context, ports.alarms.storeless);
     const executor = new ExecutorRestartWatch(context);
     const crashReports =
       ports.crashReports === undefined
@@ -56,16 +54,14 @@ export class BackgroundTasks {
     const watches = [this.alarms, this.recipients, executor, ...crashReports];
     const rolling = new RollingDriver(context, ports.rolling);
     const nodeTasks = new NodeTasks(context, ports.rolling.perform);
-    this.problems = new ProblemReporter(
-      context,
-      this.attributes,
-      () => [...ports.findOwnProblems(), ...watches.flatMap(({ findings }) => findings)],
-      () => this.readiness.findings,
-      () => [...votes.findings, ...rolling.findings],
-    );
+    this.problems = new ProblemReporter(context, this.attributes, {
+      own: () => [...ports.findOwnProblems(), ...watches.flatMap(({ findings }) => findings)],
+      unready: () => this.readiness.findings,
+      storeless: ports.alarms.storeless,
+      progress: ports.alarms.progress,
+    });
     const tasks = [
       ...watches,
-      votes,
       this.readiness,
       this.problems,
       new NearMissReporter(context),

@@ -8,11 +8,11 @@ import {
   type BootId,
   CRASH_REPORTS_ATTRIBUTE,
   type CrashReportStatus,
-  type Finding,
   type MonotonicMs,
   type NodeName,
   type Result,
 } from "@quorate/core";
+import { type Finding, finding } from "@quorate/health";
 import { type PeerReport, testLine } from "@quorate/membership";
 import { usesCrashReports } from "../state-queries/crash-reports-enabled.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
@@ -90,9 +90,7 @@ export class CrashReportSender {
   get findings(): readonly Finding[] {
     const { node } = this.#context;
     const problem = this.#status?.problem ?? null;
-    if (problem === null) return [];
-    const text = `${node} cannot report a kernel crash: ${problem}`;
-    return [{ kind: "crash-reports", severity: "warning", node, resource: null, text }];
+    return problem === null ? [] : [finding("crash-reports", { node, cause: problem })];
   }
 
   tick(): void {

@@ -2,7 +2,8 @@
  * Reports an executor in a crash loop. Each new process answers the DC, so the node is not lost,
  * but the DC may never get an operation through between two restarts.
  */
-import type { Finding, MonotonicMs, SessionId } from "@quorate/core";
+import type { MonotonicMs, SessionId } from "@quorate/core";
+import { type Finding, finding } from "@quorate/health";
 import type { TaskContext } from "./task-context.ts";
 
 /**
@@ -24,11 +25,7 @@ export class ExecutorRestartWatch {
 
   get findings(): readonly Finding[] {
     if (this.#restarts < RESTARTS_MIN) return [];
-    const { node } = this.#context;
-    const text =
-      `${node}: its executor keeps restarting, so resources there may not be recovered. ` +
-      `Run \`quorate node standby ${node}\`, and read \`journalctl -u quorate-executor\` there`;
-    return [{ kind: "executor", severity: "critical", node, resource: null, text }];
+    return [finding("executor", { node: this.#context.node })];
   }
 
   tick(): void {

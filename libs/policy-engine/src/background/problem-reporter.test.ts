@@ -2,33 +2,38 @@
  * Three nodes share one log. Every node sees each problem, and the DC announces the problem once.
  */
 import { parseCib } from "@quorate/cib";
+import { FEATURE_LEVEL } from "@quorate/core";
 import { type Command, type CommandOutcome, applyCommand, createReplica } from "@quorate/replica";
-import type { Finding } from "@quorate/core";
+import { type Finding, finding, shortfallFinding, ACCEPTED_DOCUMENT } from "@quorate/health";
+import type { Shortfall } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
+import {
+  ownProblems,
+  problemsNote,
+  readProblems,
+} from "../problems/store-problems-in-attributes.ts";
 
 const NAMES = ["a", "b", "c"];
-const FULL: Finding = {
-  kind: "disk",
-  severity: "critical",
-  node: "b",
-  resource: null,
-  text: "b: THE DISK IS FULL",
-};
-const STOPPED: Finding = {
-  kind: "resource-stopped",
-  severity: "critical",
-  node: null,
-  resource: "web",
-  text: "web is stopped though it should run",
-};
+const FULL = finding("disk/full", { node: "b", path: "/data", free: "1", limit: "16" });
+
+/** A shortfall, with the text that it is announced with. */
+function lack(name: Shortfall["name"], resource: string | null, node: string | null = null) {
+  const shortfall = { name, resource, node, id: resource ?? "", cause: "a cause" };
+  return { ...shortfall, text: shortfallFinding(shortfall).text };
+}
+const banned = (resource: string) => lack("resource-banned", resource, "b");
+const stopped = (resource: string) => lack("resource-stopped/unplaced", resource);
+const STOPPED = stopped("web");
 
 function cluster() {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0"><configuration>
     <crm_config/><nodes/><resources><primitive id="db" class="ocf" provider="x" type="y"/>
-    <group id="site"><primitive id="app" class="ocf" provider="x" type="y"/></group></resources>
+    <group id="site"><primitive id="app" class="ocf" provider="x" type="y"/></group>
+    <primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">
+    <nvpair id="i1" name="pcmk_host_list" value="a b c"/></instance_attributes></primitive></resources>
     <constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(NAMES, parsed.value.cib);
@@ -52,16 +57,20 @@ function cluster() {
     NAMES.map((node) => {
       const context = fakeTaskContext({ node, replica, clock, onApplied });
       const own = (): readonly Finding[] => found.get(node) ?? [];
-      return [node, new ProblemReporter(context, new AttributeWriter(context), own)];
+      const progress = () => ({ state: "idle", paused: null }) as const;
+      const sources = { own, unready: () => [], storeless: () => [], progress };
+      return [node, new ProblemReporter(context, new AttributeWriter(context), sources)];
     }),
   );
   return {
+    replica,
+    clock,
     events,
     lead,
     apply,
     find: (node: string, findings: readonly Finding[]): void => void found.set(node, findings),
-    decide: (node: string, findings: readonly Finding[]): void =>
-      reporters.get(node)!.onDecision(findings),
+    decide: (node: string, shortfalls: readonly Shortfall[]): void =>
+      reporters.get(node)!.onDecision({ shortfalls, workMs: 0 }),
     /** Advances time, then returns the problems that each node knows of. */
     pass: (seconds: number) => {
       for (let second = 0; second < seconds; second += 1) {
@@ -100,22 +109,10 @@ test("a new DC does not repeat announcements, and announces the end of a problem
   decide("c", []);
   expect(pass(30)).toEqual(NAMES.map(() => [FULL.text]));
   expect(events.slice(2)).toEqual([
-    expect.stringContaining("Resolved after 77 s. The problem was: web is stopped"),
+    expect.stringContaining("Resolved after 77 s. The problem was: web should be running"),
   ]);
 });
 
-const banned = (resource: string): Finding => ({
-  kind: "resource-banned",
-  severity: "warning",
-  node: "b",
-  resource,
-  text: `${resource} may not run on b any more`,
-});
-const stopped = (resource: string): Finding => ({
-  ...STOPPED,
-  resource,
-  text: `${resource} is stopped`,
-});
 const ended = (events: readonly string[]): string[] =>
   events.flatMap((event) => /Resolved after .*?: (.*)/.exec(event)?.[1] ?? []);
 
@@ -125,17 +122,17 @@ test.each([
   {
     name: "a stopped resource becomes blocked",
     first: stopped("db"),
-    worse: { ...stopped("db"), kind: "resource-blocked", text: "db is blocked" },
+    worse: lack("resource-blocked/failure", "db"),
   },
   {
     name: "an unpromoted resource stops",
-    first: { ...stopped("db"), kind: "resource-unpromoted", text: "db is not promoted" },
+    first: lack("resource-unpromoted", "db"),
     worse: stopped("db"),
   },
   {
     name: "a node without the new key gets a foreign one",
-    first: { ...FULL, kind: "key-former", text: "b does not have the new cluster key" },
-    worse: { ...FULL, kind: "key", text: "b uses another cluster key" },
+    first: lack("key-former" as never, null, "b"),
+    worse: lack("key/peer" as never, null, "b"),
   },
   {
     name: "the resource that it depends on stops too",
@@ -160,18 +157,18 @@ test.each([
 
 test("a ban that outlasts the outage is one problem, and is shown again", () => {
   const { events, decide, pass } = cluster();
-  for (const finding of [banned("db"), stopped("db")]) {
-    decide("a", [finding]);
+  for (const shortfall of [banned("db"), stopped("db")]) {
+    decide("a", [shortfall]);
     pass(30);
   }
   decide("a", [banned("db")]);
   expect(pass(30)).toEqual(NAMES.map(() => [banned("db").text]));
-  expect([events.length, ended(events)]).toEqual([3, ["db is stopped"]]);
+  expect([events.length, ended(events)]).toEqual([3, [stopped("db").text]]);
 });
 
 test("losing a node does not resolve its problems", () => {
   const { events, apply, lead, decide, pass } = cluster();
-  const health = { ...FULL, kind: "node-health", text: "The health of b is red" };
+  const health = lack("node-health", null, "b");
   decide("a", [health]);
   pass(5);
   const members = ["a", "c"].map((node) => ({ node, bootId: `${node}1` }));
@@ -187,8 +184,8 @@ test("losing a node does not resolve its problems", () => {
 
 test("a resource that was active on several nodes is reported, however soon it is recovered", () => {
   const { events, decide, pass } = cluster();
-  const text = "db is active on several nodes";
-  decide("a", [{ ...stopped("db"), kind: "resource-multiple-active", text }]);
+  const { text, ...twice } = lack("resource-multiple-active", "db");
+  decide("a", [twice]);
   decide("a", []);
   pass(30);
   expect([events[0], ended(events)]).toEqual([`cluster.problem: ${text}`, [text]]);
@@ -196,9 +193,9 @@ test("a resource that was active on several nodes is reported, however soon it i
 
 test("a finding with a grace period is announced only if it outlasts that period", () => {
   const { events, decide, pass } = cluster();
-  const unpromoted = { ...STOPPED, kind: "resource-unpromoted", resource: "db" };
+  const unpromoted = lack("resource-unpromoted", "db");
   const start = (): void => {
-    decide("a", [{ ...unpromoted, graceMs: 60_000 }]);
+    decide("a", [{ ...unpromoted, extraMs: 60_000 }]);
     // The instances run before the next tick
     decide("a", [unpromoted]);
   };
@@ -212,4 +209,78 @@ test("a finding with a grace period is announced only if it outlasts that period
   start();
   pass(15);
   expect(events).toEqual([`cluster.problem: ${unpromoted.text}`]);
+});
+
+const DAY_MS = 86_400_000;
+
+function standbyCluster(featureLevel: number) {
+  const made = cluster();
+  const { replica, apply, decide, pass, clock, events } = made;
+  const head = () => ({ atMs: 1, requestId: `t${replica.applied}`, by: "root" });
+  const standby = (value: string | null) =>
+    apply({ kind: "attribute", ...head(), node: "b", name: "standby", value });
+  replica.featureLevel = featureLevel;
+  decide("a", []);
+  standby("on");
+  return {
+    ...made,
+    standby,
+    accept: (terms: object): void => {
+      const text = JSON.stringify([
+        { kind: "standby", subject: "b", by: "root", untilMs: null, ...terms },
+      ]);
+      apply({ kind: "document", ...head(), name: ACCEPTED_DOCUMENT, expected: 0, text });
+    },
+    /** Returns the events about problems during this time. */
+    skip: (ms: number): string[] => {
+      pass(70);
+      clock.nowMs += ms;
+      pass(1);
+      return events.splice(0).filter((event) => event.startsWith("cluster.problem"));
+    },
+  };
+}
+const IN_STANDBY = [expect.stringMatching(/^cluster.problem: b is in standby.*node online b$/)];
+
+test("standby becomes a warning after a day, also if the DC has changed meanwhile", () => {
+  const { skip, lead, decide } = standbyCluster(FEATURE_LEVEL);
+  expect(skip(0.9 * DAY_MS)).toEqual([]);
+  lead("c");
+  decide("c", []);
+  expect(skip(0.1 * DAY_MS)).toEqual(IN_STANDBY);
+});
+
+test("an acceptance closes the alert, and its expiry opens it again", () => {
+  const { skip, accept } = standbyCluster(FEATURE_LEVEL);
+  skip(DAY_MS);
+  accept({ untilMs: 2 * DAY_MS });
+  expect(skip(0)).toEqual([expect.stringContaining("Accepted after 24 h")]);
+  expect(skip(DAY_MS)).toEqual(IN_STANDBY);
+});
+
+test("a state from before the upgrade stays accepted, but not once it is set anew", () => {
+  const { skip, accept, standby, replica } = standbyCluster(6);
+  expect(skip(2 * DAY_MS)).toEqual([]);
+  accept({ isInherited: true });
+  replica.featureLevel = FEATURE_LEVEL;
+  expect(skip(2 * DAY_MS)).toEqual([]);
+  standby(null);
+  expect(skip(DAY_MS)).toEqual([]);
+  standby("on");
+  expect(skip(DAY_MS)).toEqual(IN_STANDBY);
+});
+
+test("the problem of an older node keeps its words when the DC records it", () => {
+  const { replica, apply } = cluster();
+  const old = {
+    kind: "bus",
+    severity: "warning",
+    node: "b",
+    resource: null,
+    text: "old words",
+    sinceMs: 5,
+  };
+  const value = JSON.stringify([old, null, { kind: 1 }]);
+  apply({ kind: "attribute", atMs: 1, requestId: "old", node: "b", name: "#problems", value });
+  expect(readProblems(problemsNote(ownProblems(replica)))).toMatchObject([old]);
 });

@@ -2,17 +2,20 @@
  * Maintains the list of problems (store-problems-in-attributes.ts). Each node records its own problems, and
  * the DC raises an event when any problem of the cluster begins or ends.
  */
+import type { MonotonicMs, NodeName, Time, WallMs } from "@quorate/core";
 import {
-  FAILOVER_FAULT,
+  ACCEPTED_DOCUMENT,
   type Finding,
-  type MonotonicMs,
-  NO_FAILOVER,
-  type Problem,
-  problemKey,
-} from "@quorate/core";
+  type Recorded,
+  covers,
+  entryOf,
+  parseAcceptances,
+  weigh,
+  withoutConsequences,
+  conditionKey,
+} from "@quorate/health";
 import { transientAttribute } from "@quorate/replica";
-import { clusterFindings } from "../problems/cluster-findings.ts";
-import { GracePeriods } from "../problems/grace-periods.ts";
+import { clusterFindings, voteFindings } from "../problems/cluster-findings.ts";
 import { maskedProblems } from "../problems/superseded-problems.ts";
 import {
   OWN_PROBLEMS,
@@ -23,11 +26,12 @@ import {
   problemsNote,
   announcedProblems,
 } from "../problems/store-problems-in-attributes.ts";
-import { ProblemDebounce, isMomentary } from "../problems/problem-debounce.ts";
+import { ProblemDebounce } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
+import { type DcProgress, type ServiceOutlook, ServiceWatch } from "../problems/service-watch.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
 /**
@@ -40,124 +44,143 @@ const CLUSTER_TIMES = { beginMs: 3_000, endMs: 10_000 };
  * list.
  */
 const HANDOVER_MS = 30_000;
+const OF_READINESS: ReadonlySet<string> = new Set(["no-failover", "failover-fault"]);
 
-/** The state that exists only while this node is the DC. */
+export interface ProblemSources {
+  /** The findings of this node. */
+  readonly own: () => Iterable<Finding>;
+  /** Null until this DC has evaluated the readiness. */
+  readonly unready: () => readonly Finding[] | null;
+  /** The reachable nodes that have an empty store. */
+  readonly storeless: () => readonly NodeName[];
+  readonly progress: () => DcProgress;
+}
+
+/** The state that exists only while this node is the DC, from its first decision on. */
 interface DcState {
-  readonly debounce: ProblemDebounce;
-  announced: readonly Problem[];
+  readonly services: ServiceWatch;
+  /** Made at the first tick, which must see the inherited problems without a gap. */
+  debounce?: ProblemDebounce;
+  announced: readonly Recorded[];
 }
 
 export class ProblemReporter {
   readonly #context: TaskContext;
   readonly #attributes: AttributeWriter;
-  readonly #findOwn: () => readonly Finding[];
-  /** Returns null until this DC has evaluated the readiness. */
-  readonly #findUnready: () => readonly Finding[] | null;
-  readonly #findOthers: () => readonly Finding[];
+  readonly #sources: ProblemSources;
   readonly #ownDebounce: ProblemDebounce;
-  #own: readonly Problem[] = [];
-  /**
-   * The findings of this DC's last scheduler run. Null before the first run, when the resources'
-   * state is unknown.
-   */
-  #schedulerFindings: readonly Finding[] | null = null;
-  /**
-   * Short-lived problems found since the last tick, by problem key. They are kept here because the
-   * next scheduler run may no longer report them.
-   */
-  readonly #momentary = new Map<string, Finding>();
-  readonly #grace = new GracePeriods();
+  #own: readonly Recorded[] = [];
   #dc: DcState | null = null;
   #wasDcAtMs: MonotonicMs;
   #isSubmitting = false;
 
-  constructor(
-    context: TaskContext,
-    attributes: AttributeWriter,
-    findOwn: () => readonly Finding[],
-    findUnready: () => readonly Finding[] | null = () => [],
-    findOthers: () => readonly Finding[] = () => [],
-  ) {
+  constructor(context: TaskContext, attributes: AttributeWriter, sources: ProblemSources) {
     this.#context = context;
     this.#attributes = attributes;
-    this.#findOwn = findOwn;
-    this.#findUnready = findUnready;
-    this.#findOthers = findOthers;
+    this.#sources = sources;
     this.#wasDcAtMs = context.timers.nowMs();
     this.#ownDebounce = new ProblemDebounce(OWN_TIMES, [], this.#wasDcAtMs);
   }
 
-  /** All problems that this node knows of, worst first. */
-  get problems(): readonly Problem[] {
+  /** All recorded conditions that this node knows of, worst first. */
+  get problems(): readonly Recorded[] {
     return mergeProblems([knownProblems(this.#context.engine.replica), this.#own]);
   }
 
-  onDecision(findings: readonly Finding[]): void {
-    this.#schedulerFindings = findings;
-    this.#grace.onDecision(findings, this.#context.timers.nowMs());
-    for (const one of findings.filter(isMomentary)) this.#momentary.set(problemKey(one), one);
+  onDecision(outlook: ServiceOutlook): void {
+    const nowMs = this.#context.timers.nowMs();
+    this.#dc ??= {
+      services: new ServiceWatch(),
+      announced: announcedProblems(this.#context.engine.replica),
+    };
+    this.#dc.services.onDecision(outlook, nowMs);
   }
 
   tick(): void {
     const { engine, node } = this.#context;
     if (this.#isSubmitting || isClusterStopped(engine.replica)) return;
     const time = timeOf(this.#context);
-    this.#own = this.#ownDebounce.update(this.#findOwn(), time);
+    const own = [...this.#sources.own()].filter((one) => entryOf(one).scope === "node");
+    this.#own = this.#ownDebounce.update(own.map(withoutDetail), time);
     this.#record(OWN_PROBLEMS, this.#own);
     if (isDc(this.#context)) {
       this.#wasDcAtMs = time.nowMs;
-      if (this.#schedulerFindings !== null) this.#announce(this.#schedulerFindings);
+      if (this.#dc !== null) this.#announce(this.#dc, time);
       return;
     }
-    this.#schedulerFindings = null;
-    this.#momentary.clear();
-    this.#dc = null;
+    // A leader that has lost its quorum for a moment continues without a new decision
+    if (engine.raftStatus.role !== "leader") this.#dc = null;
     if (time.nowMs - this.#wasDcAtMs <= HANDOVER_MS || engine.raftStatus.leader === null) return;
     if (transientAttribute(engine.replica.cib, node, ANNOUNCED_PROBLEMS) !== null)
       this.#record(ANNOUNCED_PROBLEMS, []);
   }
 
-  #announce(schedulerFindings: readonly Finding[]): void {
+  #announce(dc: DcState, time: Time): void {
     const { engine, log } = this.#context;
     const { replica } = engine;
-    const time = timeOf(this.#context);
-    const dc = (this.#dc ??= this.#beginAsDc(time.nowMs));
+    const { unready, storeless, progress } = this.#sources;
+    const { announced } = dc;
+    const { wallMs } = time;
     const found = [
       ...ownProblems(replica),
       ...this.#own,
-      ...this.#momentary.values(),
-      ...schedulerFindings.filter((one) => this.#grace.isOver(one, time.nowMs)),
-      ...clusterFindings(replica),
-      ...this.#findOthers(),
-      ...(this.#findUnready() ??
-        dc.announced.filter(({ kind }) => kind === NO_FAILOVER || kind === FAILOVER_FAULT)),
+      ...dc.services.findings(replica, time, { progress, announced }),
+      ...clusterFindings(replica, wallMs),
+      ...voteFindings(replica, storeless()),
+      ...(unready() ?? announced.filter(({ kind }) => OF_READINESS.has(kind))),
     ];
-    this.#momentary.clear();
-    const problems = dc.debounce.update(found, time, maskedProblems(replica, found, time.wallMs));
+    const present = new Set(found.map(conditionKey));
+    // A record outlasts its cause. The end of a grace period or acceptance then raises no alert
+    const asBefore = (one: Recorded): Recorded => {
+      const before = announced.find((old) => conditionKey(old) === conditionKey(one));
+      return { ...one, severity: before?.severity ?? one.severity };
+    };
+    dc.debounce ??= new ProblemDebounce(CLUSTER_TIMES, announced, time.nowMs);
+    const problems = dc.debounce
+      .update(withoutConsequences(found, announced), time, maskedProblems(replica, found, wallMs))
+      .map((one) => (present.has(conditionKey(one)) ? weigh(one, replica, wallMs) : asBefore(one)));
     this.#isSubmitting = true;
-    submitInOrder(this.#context, problemEvents(dc.announced, problems, time.wallMs), (error) => {
+    submitInOrder(this.#context, problemEvents(announced, problems, wallMs), (error) => {
       this.#isSubmitting = false;
       if (error !== null)
         return log.warn({ why: error.message }, "cannot announce a problem; retrying");
       dc.announced = problems;
       this.#record(ANNOUNCED_PROBLEMS, problems);
+      this.#dropEndedAcceptances(found, wallMs);
     });
   }
 
-  #beginAsDc(nowMs: MonotonicMs): DcState {
-    const announced = announcedProblems(this.#context.engine.replica);
-    return { debounce: new ProblemDebounce(CLUSTER_TIMES, announced, nowMs), announced };
+  /** A state that the upgrade accepted counts again if it ends and is set anew. */
+  #dropEndedAcceptances(found: readonly Finding[], atMs: WallMs): void {
+    const { version: expected = 0, text } =
+      this.#context.engine.replica.documents.get(ACCEPTED_DOCUMENT) ?? {};
+    const all = parseAcceptances(text, atMs);
+    const kept = all.filter(
+      (one) => one.isInherited !== true || found.some((it) => covers(one, it)),
+    );
+    if (kept.length === all.length) return;
+    const change = { name: ACCEPTED_DOCUMENT, expected, text: JSON.stringify(kept) };
+    this.#isSubmitting = true;
+    this.#context.submit({ kind: "document", atMs, by: "the cluster", ...change }, () => {
+      this.#isSubmitting = false;
+    });
   }
 
   /**
    * Stores the problems in a transient attribute. Does nothing unless this node is a member,
    * because only members have transient attributes.
    */
-  #record(name: string, problems: readonly Problem[]): void {
+  #record(name: string, problems: readonly Recorded[]): void {
     const { engine, node } = this.#context;
     if (engine.replica.nodes.get(node)?.condition !== "member") return;
     const value = problemsNote(problems);
     if (this.#attributes.get(node, name) !== value)
       this.#attributes.set({ node, name, value, dampenMs: 0 });
   }
+}
+
+/** The detail may change every second, so it is not replicated. */
+function withoutDetail(found: Finding): Finding {
+  const { detail, ...rest } = found;
+  return detail === undefined ? found : rest;
 }

@@ -107,5 +107,5 @@ test("a drift that a node reports is evaluated within seconds, and is a fault", 
   applyCommand(replica, 2, { kind: "attribute", requestId: "r", atMs: 2, ...digest });
   run(3);
   expect(watch.findings?.map(({ kind }) => kind)).toEqual(["failover-fault", "no-failover"]);
-  expect(JSON.stringify(watch.findings).match(/a ban/g)).toHaveLength(1);
+  expect(JSON.stringify(watch.findings?.map(({ text }) => text)).match(/a ban/g)).toHaveLength(1);
 });

@@ -3,7 +3,8 @@
  * turns a "no" into problems. While nothing changes, a tick only compares a few references.
  */
 import { type Cib, clusterValue, isClusterStopRequested } from "@quorate/cib";
-import { FAILOVER_FAULT, type Finding, type MonotonicMs, NO_FAILOVER } from "@quorate/core";
+import type { MonotonicMs } from "@quorate/core";
+import { type Finding, finding } from "@quorate/health";
 import { type Replica, transientAttribute } from "@quorate/replica";
 import {
   type Obstacle,
@@ -116,7 +117,6 @@ function nodeChecksOf({ cib, view }: Replica): string {
 
 /** The sources of obstacles that are faults, and that raise no problem of their own. */
 const FAULTS: ReadonlySet<Obstacle["source"]> = new Set(["machine", "wiring", "ledger", "drill"]);
-const ADVICE = "For the remedy, run `quorate readiness`";
 
 function findingsOf(readiness: Readiness): readonly Finding[] {
   return [...faultFindings(readiness), ...placementFindings(readiness)];
@@ -127,8 +127,7 @@ function faultFindings(readiness: Readiness): readonly Finding[] {
   const [first, ...more] = distinctObstacles(readiness).filter(({ source }) => FAULTS.has(source));
   if (first === undefined) return [];
   const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
-  const text = `A failover would fail: ${shortened(first.cause)}${others}. ${ADVICE}`;
-  return [{ kind: FAILOVER_FAULT, severity: "warning", node: null, resource: null, text }];
+  return [finding("failover-fault", { cause: shortened(first.cause) + others })];
 }
 
 function placementFindings({ nodes }: Readiness): readonly Finding[] {
@@ -138,8 +137,7 @@ function placementFindings({ nodes }: Readiness): readonly Finding[] {
     const resources = namesText([...new Set(own.flatMap((one) => one.resources))]);
     const cause = own.find(({ source }) => !FAULTS.has(source))?.cause;
     const reason = cause === undefined ? "its start would fail" : shortened(cause);
-    const text = `If ${node} fails, ${resources} would stay down: ${reason}. ${ADVICE}`;
-    return { kind: NO_FAILOVER, severity: "warning", node, resource: null, text };
+    return finding("no-failover", { node, resources, cause: reason });
   });
 }
 

@@ -2,7 +2,8 @@
  * Compares the recipients in the nodes' quorate.yaml. A node that lacks one could not alert it, as
  * the DC or in a direct alarm. Each node records the names of its own in a transient attribute.
  */
-import { type Finding, type NodeName, SINKS_DOCUMENT, parseSharedSinks } from "@quorate/core";
+import { type NodeName, SINKS_DOCUMENT, parseSharedSinks } from "@quorate/core";
+import { type Finding, finding } from "@quorate/health";
 import { transientAttribute } from "@quorate/replica";
 import { OWN_SINKS, ownProblems } from "../problems/store-problems-in-attributes.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
@@ -55,10 +56,7 @@ export class RecipientCoverage {
     const source = missing[0]?.presentOn[0];
     if (source === undefined) return [];
     const names = missing.map(({ name }) => name).join(", ");
-    const text =
-      `${node} cannot alert ${names}, which its quorate.yaml lacks. Run \`quorate notify add ` +
-      `/etc/quorate/quorate.yaml\` on ${source}, or copy notifier.sinks from there`;
-    return [{ kind: RECIPIENTS_PROBLEM, severity: "warning", node, resource: null, text }];
+    return [finding(RECIPIENTS_PROBLEM, { node, names, peer: source })];
   }
 
   /** A node of an older version records nothing, so only nodes that report the problem count. */

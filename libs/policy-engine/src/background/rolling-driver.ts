@@ -3,8 +3,8 @@
  * tick reads one field.
  */
 import type { Cib } from "@quorate/cib";
-import type { Finding, MonotonicMs, NodeName } from "@quorate/core";
-import { type RollingRun, isOpenRun, runCommand, runTitle } from "@quorate/replica";
+import type { MonotonicMs, NodeName } from "@quorate/core";
+import { type RollingRun, isOpenRun } from "@quorate/replica";
 import { advanceRun, isAtRest } from "../rolling/advance-run.ts";
 import type { ClusterSurvey } from "../rolling/cluster-survey.ts";
 import { SPARE_STEP } from "../rolling/common-phases.ts";
@@ -46,16 +46,6 @@ export class RollingDriver {
   constructor(context: TaskContext, ports: RollingPorts) {
     this.#context = context;
     this.#ports = ports;
-  }
-
-  /** A halted run stays a problem until somebody resumes or aborts it. */
-  get findings(): readonly Finding[] {
-    const { run } = this.#context.engine.replica;
-    if (run?.state !== "halted") return [];
-    const command = runCommand(run);
-    const drain = run.turn?.isDrained === true ? ` ${run.turn.node} stays drained.` : "";
-    const text = `The ${runTitle(run)} has halted: ${run.reason}.${drain} Run \`${command} resume\` or \`${command} abort\``;
-    return [{ kind: "rolling-halted", severity: "warning", node: null, resource: null, text }];
   }
 
   tick(): void {

@@ -210,6 +210,12 @@ export class Dc {
     return isDecided && viewProposedAtMs === null && executors.isSettled;
   }
 
+  /** True if a fencing is in progress, or an operation on a node other than these. */
+  isWorking(ignored: readonly NodeName[]): boolean {
+    const { fencingIdle, busyNodes } = this.#transitions;
+    return !fencingIdle || busyNodes.some((node) => !ignored.includes(node));
+  }
+
   /** Null unless this node is the DC, and has decided on every change that it has applied. */
   get work(): DcWork | null {
     if (this.#leading === null) return null;

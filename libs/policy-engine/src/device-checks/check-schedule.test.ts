@@ -1,8 +1,9 @@
 import { parseCib } from "@quorate/cib";
+import { overdueCheckFindings, targetFinding } from "@quorate/health";
 import { expect, test } from "vitest";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
 import { DeviceCheckSchedule, lastDeviceCheck } from "./check-schedule.ts";
-import { deviceCheckWarnings } from "./check-warnings.ts";
+import { fenceTargets } from "../problems/cluster-findings.ts";
 
 const MINUTE = 60_000;
 const INTERVAL = 60 * MINUTE;
@@ -71,7 +72,12 @@ class Harness {
   }
 
   warnings(atMs = this.nowMs): readonly string[] {
-    return deviceCheckWarnings(this.replica, { intervalMs: INTERVAL, wallMs: WALL + atMs });
+    const [{ replica }, wallMs] = [this, WALL + atMs];
+    const targets = fenceTargets(replica);
+    return [
+      ...targets.flatMap((one) => targetFinding(one, replica, wallMs) ?? []),
+      ...overdueCheckFindings(targets, replica, { intervalMs: INTERVAL, wallMs }),
+    ].map(({ detail, text }) => detail ?? text);
   }
 }
 

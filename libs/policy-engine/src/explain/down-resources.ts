@@ -1,18 +1,10 @@
-/** Finds the resources that should run, but are down before any node is lost. Pure. */
-import type { Cib } from "@quorate/cib";
+/** Finds what is down before any node is lost, and the moves that could never end. Pure. */
+import { type Cib, isClusterStopRequested, orderCycle } from "@quorate/cib";
 import type { ResourceId, WallMs } from "@quorate/core";
+import { type Finding, decisionFindings, finding } from "@quorate/health";
 import { type Candidate, type Decision, type Placements, schedule } from "@quorate/scheduler";
 import { familyOf } from "../problems/affected-primitives.ts";
 import type { Obstacle } from "./readiness-report.ts";
-
-const DOWN: ReadonlySet<string> = new Set([
-  "resource-stopped",
-  "resource-blocked",
-  "resource-failed",
-  "resource-unpromoted",
-]);
-/** The text of such a finding ends with a sentence that holds the remedy. */
-const CAUSE_AND_REMEDY = /^(.*)\. ([^.]*run: quorate .*)$/s;
 
 interface Present {
   readonly cib: Cib;
@@ -23,25 +15,30 @@ interface Present {
 }
 
 export function downObstacles(present: Present): readonly Obstacle[] {
-  const { decision, nowMs, isExpected } = present;
+  const { cib, nowMs: atMs, decision, isExpected } = present;
+  const { state, shortfalls = [] } = decision;
   const isService = (id: ResourceId): boolean =>
-    familyOf(decision.state, id)?.leaves.some(({ agent }) => agent.class !== "stonith") === true;
-  const found = (decision.findings ?? []).flatMap(({ kind, resource, text }) => {
-    if (resource === null || !DOWN.has(kind) || !isService(resource)) return [];
-    const [, cause = text, remedy = whyText(resource)] = CAUSE_AND_REMEDY.exec(text) ?? [];
-    return [{ resources: [resource], cause, remedy }];
-  });
-  const known = new Set(found.flatMap(({ resources }) => resources));
-  const banned = bannedEverywhere(present, (id) => !known.has(id) && isService(id));
-  const evidence = { level: "checked", atMs: nowMs } as const;
-  const head = { kind: "down", source: "status", evidence } as const;
-  return [...found, ...banned.filter(({ resources }) => resources.every(isExpected))].map(
-    (obstacle) => ({ ...head, ...obstacle }),
+    familyOf(state, id)?.leaves.some(({ agent }) => agent.class !== "stonith") === true;
+  const head = { kind: "down", source: "status", evidence: { level: "checked", atMs } } as const;
+  if (isClusterStopRequested(cib)) {
+    const resources = state.tree.map(({ id }) => id).filter(isService);
+    return [{ ...head, resources, ...wordsOf(finding("cluster-stop/stopped", {})) }];
+  }
+  const outages = shortfalls.filter(
+    ({ needs, resource }) => needs !== undefined && isService(resource!),
   );
+  const known = new Set(outages.map(({ resource }) => resource));
+  return [
+    ...decisionFindings({ shortfalls: outages }).map((one) => ({
+      resources: [one.resource!],
+      ...wordsOf(one),
+    })),
+    ...bannedEverywhere(present, (id) => !known.has(id) && isService(id) && isExpected(id)),
+  ].map((obstacle) => ({ ...head, ...obstacle }));
 }
 
 /**
- * Location constraints that leave no node are no problem for the status, because an administrator
+ * Plain bans that leave no node raise no condition, because an administrator
  * made them. But `target-role` is the way to say that a resource should not run.
  */
 function bannedEverywhere(
@@ -70,10 +67,29 @@ function bannedEverywhere(
         usable.every((node) => candidates.some((one) => one.node === node && isBanned(one))),
     );
     if (stuck === undefined) return [];
-    return [{ resources: [id], cause: `${id} is stopped: ${stuck.reason}`, remedy: whyText(id) }];
+    return [
+      {
+        resources: [id],
+        cause: `${id} is stopped: ${stuck.reason}`,
+        remedy: `For a fix, run: quorate why ${id}`,
+      },
+    ];
   });
 }
 
-function whyText(resource: ResourceId): string {
-  return `For a fix, run: quorate why ${resource}`;
+export function cycleObstacles(
+  cib: Cib,
+  moved: readonly ResourceId[],
+  atMs: WallMs,
+): readonly Obstacle[] {
+  const cycle = orderCycle(cib.root);
+  const resources = moved.filter((id) => cycle?.resources.includes(id));
+  if (cycle === null || resources.length === 0) return [];
+  const evidence = { level: "simulated", atMs } as const;
+  const words = wordsOf(finding("order-cycle", { cause: cycle.text }));
+  return [{ kind: "placement", source: "configuration", resources, evidence, ...words }];
+}
+
+function wordsOf({ summary: cause, remedy }: Finding): Pick<Obstacle, "cause" | "remedy"> {
+  return { cause, remedy };
 }

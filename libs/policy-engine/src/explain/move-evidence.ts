@@ -44,9 +44,11 @@ export class MoveEvidence {
   of({ resource, to, isPromotion }: Move, after: Placements): Evidence {
     const primitives = [...after.get(resource)!.primitives];
     const parts = to.flatMap((node): readonly Evidence[] => {
+      // A drill records that an instance has started, but not whether it was promoted
+      if (isPromotion)
+        return [this.#skip(node, resource, "only a switchover can test a promotion")];
       const drilled = this.#drilled.get(keyOf(node, resource));
       if (drilled !== undefined) return [{ level: "drilled", atMs: drilled.atMs }];
-      if (isPromotion) return [this.#skip(node, resource, "only a drill can test a promotion")];
       return primitives.flatMap(([id, on]) => (on.includes(node) ? this.#ofStart(node, id) : []));
     });
     return weakest(parts, this.#nowMs);

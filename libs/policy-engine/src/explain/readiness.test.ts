@@ -1,4 +1,4 @@
-import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
+import { type Cib, applyOperation, parseCib, serializeCib, withClusterStop } from "@quorate/cib";
 import { DEVICE_CHECK_ATTRIBUTE, formatDeviceCheck } from "@quorate/fencing-gateway";
 import { type FenceRecord, changeNodeState, setNodeStatus } from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
@@ -497,4 +497,32 @@ test("nodes in standby and offline are named, and a witness only if it does not 
   expect(named({})).toEqual(["n2 in standby", "n3 offline"]);
   expect(named({ witnesses: ["n3"] })).toEqual(["n2 in standby"]);
   expect(named({ witnesses: ["n3"], present: ["n1", "n2"] })).toContain("n3 offline");
+});
+
+test("a drill that started an instance says nothing of its promotion", () => {
+  const setup = { resources: PROMOTABLE, attributes: { n1: SCORE, n3: { "master-db": "5" } } };
+  const { moves } = lossOfN1(
+    setup,
+    drilled({ starts: [{ node: "n3", resource: "web", atMs: 7 }] }),
+  );
+  expect(moves).toMatchObject([{ isPromotion: true, evidence: { level: "simulated" } }]);
+});
+
+test("a stopped cluster is not ready", () => {
+  const { verdict, obstacles } = lossOfN1({}, { cib: withClusterStop(running({}), ["boot"]) });
+  expect([verdict, obstacles[0]?.cause]).toEqual(["no", "The cluster is STOPPED"]);
+});
+
+test("a group whose order is contradicted would not fail over", () => {
+  const before = running({
+    resources: `<group id="web">${primitive("a")}${primitive("b")}</group>`,
+  });
+  const parsed = parseCib(
+    serializeCib(before).replace("</constraints>", '<rsc_order id="back" first="b" then="a"/>$&'),
+  );
+  if (!parsed.ok) throw new Error("the document is valid");
+  expect(lossOfN1({}, { cib: parsed.value.cib })).toMatchObject({
+    verdict: "no",
+    staysDown: ["web"],
+  });
 });

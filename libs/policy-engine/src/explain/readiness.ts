@@ -16,7 +16,7 @@ import {
 } from "@quorate/scheduler";
 import { assumingLost } from "../state-queries/scheduler-input.ts";
 import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
-import { downObstacles } from "./down-resources.ts";
+import { cycleObstacles, downObstacles } from "./down-resources.ts";
 import {
   type FailoverBudget,
   type NoticeSettings,
@@ -120,7 +120,14 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
         evidence: moveEvidence.of(move, outcome.placements),
         isNeedless: !move.isPromotion && !wasThere(move.resource) && isLoose(move.resource),
       })),
-      obstacles: explainer.explain({ lost: node, cib: outcome.cib, outages }),
+      obstacles: [
+        ...cycleObstacles(
+          cib,
+          outcome.moves.map(({ resource }) => resource),
+          nowMs,
+        ),
+        ...explainer.explain({ lost: node, cib: outcome.cib, outages }),
+      ],
       waiting: outcome.moves.map(({ resource }) => resource).filter(wasThere),
       startsMs: longestPathMs(outcome.graph),
     };

@@ -27,19 +27,19 @@ export function isNamed(leaf: ResourceState, id: ResourceId): boolean {
   return leaf.id === id || leaf.configId === id;
 }
 
-/**
- * True if an enabled primitive is not running. A clone counts as running if any of its instances is
- * running.
- */
-export function isDown(state: ClusterState, { top, leaves }: ResourceFamily): boolean {
-  const online = new Set(
-    state.nodes.flatMap(({ name, online: isOnline, unclean }) =>
-      isOnline && !unclean ? name : [],
-    ),
+/** True if an enabled primitive has no instance that serves. */
+export function isDown(state: ClusterState, { leaves }: ResourceFamily): boolean {
+  return leaves.some(
+    ({ disabled, orphan, configId }) =>
+      !disabled && !orphan && servingInstances(state, configId).length === 0,
   );
-  const runs = ({ failed, runningOn }: ResourceState): boolean =>
-    !failed && runningOn.some((node) => online.has(node));
-  const enabled = leaves.filter(({ disabled, orphan }) => !disabled && !orphan);
-  if (top.kind === "clone" && enabled.some(runs)) return false;
-  return !enabled.every(runs);
+}
+
+export function servingInstances(
+  { nodes, resources }: ClusterState,
+  id: ResourceId,
+): readonly ResourceState[] {
+  const isUp = (node: string): boolean =>
+    nodes.some(({ name, online, unclean }) => name === node && online && !unclean);
+  return resources.filter((one) => one.configId === id && !one.failed && one.runningOn.some(isUp));
 }

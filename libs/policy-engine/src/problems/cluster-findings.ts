@@ -1,86 +1,123 @@
-/** Finds fencing problems in the replicated state. Runs on the DC. */
-import type { Cib } from "@quorate/cib";
-import type { Finding, NodeName } from "@quorate/core";
+/** Gathers facts from the replicated state, and applies the health rules to them. */
+import { type Cib, noticeOf } from "@quorate/cib";
+import type { NodeName, WallMs } from "@quorate/core";
 import {
   type FencingGap,
   allFenceDevices,
   fencingGap,
-  fencingGapText,
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
+import {
+  type FenceTarget,
+  type Finding,
+  configurationFindings,
+  fencingSetupFindings,
+  finding,
+  targetFinding,
+  twoNodeGapFinding,
+  twoNodeGaps,
+} from "@quorate/health";
+import { type Replica, runTitle } from "@quorate/replica";
+import { leaseBounds } from "@quorate/watchdog";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
-import type { Replica } from "@quorate/replica";
+import { activeResources } from "../state-queries/active-resources.ts";
 import { planQuery } from "../state-queries/fence-planning.ts";
 import { isIsolated } from "../state-queries/isolated-nodes.ts";
+import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import { isLatestEvent, unsettledPowerOns } from "../state-queries/power-ons.ts";
 import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
-import { powerOnFindings } from "./power-on-findings.ts";
 
-export function clusterFindings(replica: Replica): readonly Finding[] {
-  if (!isFencingEnabled(replica.cib.root)) return [];
-  const gaps = configurationGaps(replica);
-  const nodes = [...replica.nodes.keys()];
-  const fencing = nodes.flatMap((node): readonly Finding[] => {
-    if (isIsolated(replica, node)) return [isolationFinding(node)];
-    const miswired = quarantineGap(replica, node);
-    if (miswired !== null) return [miswiredFinding(replica, node, miswired)];
-    const text = unfencedText(replica, node) ?? gaps.get(node) ?? unprovenText(replica, node);
-    return text === null ? [] : [{ kind: "fencing", node, resource: null, ...text }];
-  });
-  return [...fencing, ...nodes.flatMap((node) => powerOnFindings(replica, node))];
+/** The DC asks every second, also while it is idle. `basis` has the inputs beside the CIB. */
+const known = new WeakMap<Cib, { readonly basis: string; readonly found: readonly Finding[] }>();
+
+export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Finding[] {
+  const { cib, featureLevel, nodes } = replica;
+  const basis = `${featureLevel} ${nodes.size}`;
+  if (known.get(cib)?.basis !== basis) known.set(cib, { basis, found: setupFindings(replica) });
+  const ofTargets = fenceTargets(replica)
+    .flatMap((one) => [targetFinding(one, replica, wallMs), powerOnFinding(replica, one.node)])
+    .filter((one) => one !== null);
+  return [...known.get(cib)!.found, ...ofTargets, ...haltFindings(replica)];
 }
 
-/** The gaps of the last CIB that was checked. The DC asks every second, also while it is idle. */
-const knownGaps = new WeakMap<Cib, ReadonlyMap<NodeName, Judgement>>();
+export function fenceTargets(replica: Replica): readonly FenceTarget[] {
+  const { cib, nodes, view } = replica;
+  const names = isFencingEnabled(cib.root) ? [...nodes.keys()] : [];
+  const first = names.find((node) => quarantineGap(replica, node) !== null);
+  return names.map((node) => ({
+    node,
+    isIsolated: isIsolated(replica, node),
+    quarantine: quarantineGap(replica, node),
+    isLaterInQuarantine: node !== first,
+    check: view.members.some((one) => one.node === node) ? lastDeviceCheck(replica, node) : null,
+  }));
+}
 
-/** Finds the members that no device can fence. A cluster without any device has its own warning. */
-function configurationGaps(replica: Replica): ReadonlyMap<NodeName, Judgement> {
-  const { cib, view, nodes } = replica;
-  const known = knownGaps.get(cib);
-  if (known !== undefined) return known;
-  const gaps = new Map<NodeName, Judgement>();
-  // The cache is keyed by the CIB, and a quarantine has its own finding
-  const configured = { ...replica, drills: { ...replica.drills, quarantine: [] } };
-  const isChecked = nodes.size > 1 && allFenceDevices(cib.root).length > 0;
-  for (const { node: target } of isChecked ? view.members : []) {
-    const gap = fencingGap(planQuery(configured, target));
-    if (gap !== null) gaps.set(target, { severity: "warning", text: fencingGapText(target, gap) });
+/**
+ * Finds the members without a vote. `storeless` are the nodes with an empty store. A store from
+ * before `quorate recover` never gets its vote back by itself (ADR 0023).
+ */
+export function* voteFindings(
+  { view, roster, cib }: Replica,
+  storeless: readonly NodeName[],
+): Iterable<Finding> {
+  for (const { node } of view.members) {
+    const isEmpty = storeless.includes(node);
+    if ((isEmpty || roster?.members[node]?.votes === false) && !isAskedToLeave(cib, node))
+      yield finding(isEmpty ? "no-vote/empty" : "no-vote/removed", { node });
   }
-  knownGaps.set(cib, gaps);
-  return gaps;
 }
 
-function miswiredFinding(replica: Replica, node: NodeName, { cause, remedy }: FencingGap): Finding {
-  const condition = replica.nodes.get(node)?.condition;
-  const waiting =
-    condition === "lost" || condition === "fencing"
-      ? `. ${node} is lost: unless it reboots, power it off and run \`quorate fence confirm ${node}\``
-      : "";
-  const text = `${cause}. ${remedy}${waiting}`;
-  return { kind: "miswired", severity: "critical", node, resource: null, text };
+function setupFindings(replica: Replica): readonly Finding[] {
+  const { cib, view, featureLevel } = replica;
+  const members = view.members.map(({ node }) => node);
+  const nodes = [...replica.nodes].map(([name, { condition, bootId }]) => {
+    return { name, isWitness: condition === "left" && bootId === null };
+  });
+  const ofPair = view.id === 0 ? null : twoNodeGaps({ cib, featureLevel, nodes });
+  const ofFencing = fencingSetupFindings({
+    cib,
+    members,
+    gaps: new Map(nodes.length > 1 ? fencingGaps(replica) : []),
+    shortLeases: shortLeases(replica),
+    isAnyResourceActive: () => activeResources(cib, members).size > 0,
+  });
+  return [...ofFencing, ...(ofPair ?? []).map(twoNodeGapFinding), ...configurationFindings(cib)];
 }
 
-function isolationFinding(node: NodeName): Finding {
-  const text =
-    `${node} was cut off from its storage or network, and may still hold addresses and run ` +
-    "processes. Reboot it, so that it can rejoin";
-  return { kind: "node-isolated", severity: "warning", node, resource: null, text };
+function* fencingGaps(replica: Replica): Iterable<[NodeName, FencingGap]> {
+  if (allFenceDevices(replica.cib.root).length === 0) return;
+  // A quarantine is not in the CIB, and has its own finding
+  const configured = { ...replica, drills: { ...replica.drills, quarantine: [] } };
+  for (const { node } of replica.view.members) {
+    const gap = fencingGap(planQuery(configured, node));
+    if (gap !== null) yield [node, gap];
+  }
 }
 
-type Judgement = Pick<Finding, "severity" | "text"> | null;
-
-/** Reports a lost node whose last fencing failed or has an unknown result. */
-function unfencedText({ nodes, fences }: Replica, node: NodeName): Judgement {
-  const condition = nodes.get(node)?.condition;
-  if (condition !== "lost" && condition !== "fencing") return null;
-  const last = fences.findLast(({ target, outcome }) => target === node && outcome !== "pending");
-  if (last === undefined || (last.outcome !== "failed" && last.outcome !== "unknown")) return null;
-  const text = `${node} is lost and could not be fenced, so its resources stay DOWN. Power it off, then run \`quorate fence confirm ${node}\``;
-  return { severity: "critical", text };
+function shortLeases({ cib: { root }, nodes }: Replica): readonly NodeName[] {
+  const { leastLeaseMs, resetsWithinMsMax } = leaseBounds(root);
+  if (leastLeaseMs === undefined || resetsWithinMsMax === undefined) return [];
+  return [...nodes.keys()].filter(
+    (node) => (noticeOf(root, node)?.resetsWithinMs ?? 0) >= resetsWithinMsMax,
+  );
 }
 
-function unprovenText(replica: Replica, node: NodeName): Judgement {
-  if (!replica.view.members.some((member) => member.node === node)) return null;
-  if ((lastDeviceCheck(replica, node)?.failedSinceMs ?? null) === null) return null;
-  const text = `${node} cannot be fenced: its fence device failed the last check. For details, run \`quorate fence rehearse\``;
-  return { severity: "warning", text };
+/** Reports the reboots whose power-on the DC has given up. */
+function powerOnFinding(replica: Replica, node: NodeName): Finding | null {
+  const isMember = replica.nodes.get(node)?.condition === "member";
+  const devices = unsettledPowerOns(replica, node)
+    .filter(
+      ({ state, fence }) => state === "overdue" && (isMember || isLatestEvent(replica, fence)),
+    )
+    .map(({ device }) => device.id)
+    .join(", ");
+  return devices === "" ? null : finding("power-on-failed", { node, devices });
+}
+
+function haltFindings({ run }: Replica): readonly Finding[] {
+  if (run?.state !== "halted") return [];
+  const drain = run.turn?.isDrained === true ? `. ${run.turn.node} stays drained` : "";
+  const verb = run.kind === "drill" ? "drill" : "rolling";
+  return [finding("rolling-halted", { title: runTitle(run), cause: run.reason + drain, verb })];
 }

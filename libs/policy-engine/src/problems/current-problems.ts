@@ -3,36 +3,49 @@
  * that alerts do not flap. The status must not show such a problem beside a resource state that
  * contradicts the problem.
  */
-import type { Problem } from "@quorate/core";
+import type { Recorded } from "@quorate/health";
 import type { ClusterState } from "@quorate/scheduler";
-import { FLAPPING_SUFFIX } from "./problem-debounce.ts";
-import { type ResourceFamily, familyOf, isDown, isNamed } from "./affected-primitives.ts";
+import {
+  type ResourceFamily,
+  familyOf,
+  isDown,
+  isNamed,
+  servingInstances,
+} from "./affected-primitives.ts";
 
 /** Drops the problems that `state` contradicts. A flapping problem stays, with an adjusted text. */
 export function currentProblems(
-  problems: readonly Problem[],
+  problems: readonly Recorded[],
   state: ClusterState,
-): readonly Problem[] {
+): readonly Recorded[] {
   return problems.flatMap((problem) => {
-    const { resource, text } = problem;
+    const { resource, isFlapping = false } = problem;
     if (resource === null) return [problem];
     const family = familyOf(state, resource);
     if (family === null) return [];
     if (holds(problem, family, state)) return [problem];
-    if (!text.endsWith(FLAPPING_SUFFIX) || isDown(state, family)) return [];
-    const advice = "`quorate events` shows the failures";
-    return [
-      { ...problem, text: `${resource} has recovered for now, but keeps failing. ${advice}` },
-    ];
+    if (!isFlapping || isDown(state, family)) return [];
+    const summary = `${resource} has recovered for now, but keeps failing`;
+    const remedy = "`quorate events` shows the failures";
+    return [{ ...problem, summary, remedy, text: `${summary}. ${remedy}` }];
   });
 }
 
-function holds({ kind, node }: Problem, family: ResourceFamily, state: ClusterState): boolean {
+function holds(
+  { kind, reason, node }: Recorded,
+  family: ResourceFamily,
+  state: ClusterState,
+): boolean {
   const { top, leaves } = family;
-  if (kind === "resource-stopped") return isDown(state, family);
+  const isUnpromoted = !leaves.some(
+    ({ role, configId }) =>
+      role === "Promoted" && servingInstances(state, configId).some((one) => one.role === role),
+  );
+  if (kind === "resource-stopped")
+    return isDown(state, family) || (reason !== "unplaced" && top.promotable && isUnpromoted);
   if (kind === "resource-blocked") return leaves.some(({ blocked }) => blocked);
   if (kind === "resource-failed") return leaves.some(({ failed }) => failed);
-  if (kind === "resource-unpromoted") return !leaves.some(({ role }) => role === "Promoted");
+  if (kind === "resource-unpromoted") return isUnpromoted;
   if (kind === "resource-multiple-active") return leaves.some((leaf) => leaf.runningOn.length > 1);
   // Failures inside a bundle are counted on its guest nodes
   if (kind !== "resource-banned" || top.kind === "bundle") return true;

@@ -9,6 +9,8 @@ export interface Outage {
   readonly silent: readonly NodeName[];
   /** The nodes whose data disk is stalled. */
   readonly stalled: readonly NodeName[];
+  /** A resource that has failed while an announced pause or a drill keeps the quorum away. */
+  readonly failedInPause: string | null;
   readonly twoNodes: {
     readonly peer: NodeName;
     readonly phase: string;
@@ -36,6 +38,14 @@ export function directAlarms(outage: Outage): readonly DirectAlarm[] {
     data: { problem: CANNOT_COMMIT, cause },
     remedy,
   };
+  if (outage.failedInPause !== null && silent.length > 0) {
+    const peers = silent.join(", ");
+    const message =
+      `${outage.failedInPause} has failed on ${node} during the planned absence of ${peers}. ` +
+      "Without quorum, nothing is promoted or moved";
+    const confirm = `, or power it off and run \`quorate fence confirm ${peers}\` on ${node}`;
+    return [{ ...head, message, remedy: `Bring ${peers} back${twoNodes === null ? "" : confirm}` }];
+  }
   const lost = silent.slice(0, DETAILS_MAX).map((peer): DirectAlarm => {
     const data = { reason: `no heartbeats reach ${node}` };
     const message = `${peer} does not respond`;

@@ -1,15 +1,9 @@
-import type { Finding } from "@quorate/core";
+import { type Finding, finding } from "@quorate/health";
 import { expect, test } from "vitest";
 import { ProblemDebounce } from "./problem-debounce.ts";
 import { problemEvents } from "./problem-events.ts";
 
-const DISK: Finding = {
-  kind: "disk",
-  severity: "warning",
-  node: "n1",
-  resource: null,
-  text: "n1: the disk fills up",
-};
+const DISK = finding("disk/low", { node: "n1", path: "/data", free: "99", limit: "128" });
 const FULL: Finding = { ...DISK, severity: "critical", text: "n1: the disk is full" };
 const FINDINGS: Readonly<Record<string, readonly Finding[]>> = { ".": [], w: [DISK], F: [FULL] };
 

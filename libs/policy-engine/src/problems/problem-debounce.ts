@@ -4,38 +4,30 @@
  * the problem ends. Each recurrence lengthens the required absence, so a flapping condition counts
  * as one problem.
  */
-import { type Finding, type MonotonicMs, type Problem, type Time, problemKey } from "@quorate/core";
+import type { MonotonicMs, Time } from "@quorate/core";
+import {
+  type Finding,
+  type Recorded,
+  compareSeverities,
+  conditionKey,
+  entryOf,
+} from "@quorate/health";
 
 /**
  * A detected fault. If another node has already debounced the fault, `sinceMs` holds the start time
  * that the other node recorded.
  */
-type Found = Finding & Partial<Problem>;
+type Found = Finding & Partial<Recorded>;
 
 export interface DebounceTimes {
-  /** How long a fault must be detected without a break before it is reported as a problem. */
+  /** How long a fault must be detected without a break, unless its kind has a delay. */
   readonly beginMs: number;
   /** How long a fault must be absent before the problem ends. */
   readonly endMs: number;
 }
 
-export interface HeldProblem extends Problem {
-  /** Set if the problem is no longer found but may not be over (superseded-problems.ts). */
-  readonly isMasked?: true;
-}
-
-export const FLAPPING_SUFFIX = " (it comes and goes)";
-
-/**
- * True for faults that the cluster repairs within moments, but that deserve an alert however
- * briefly they last.
- */
-export function isMomentary({ kind }: Finding): boolean {
-  return kind === "resource-multiple-active";
-}
-
 interface Entry {
-  problem: HeldProblem;
+  problem: Recorded;
   /** Since when the fault has been detected without a break, or null if the fault is absent now. */
   foundSinceMs: MonotonicMs | null;
   /**
@@ -56,17 +48,22 @@ const FLAPPING_RETURNS = 2;
 /** A fault that comes back after being absent for this long counts as a new problem. */
 const FORGET_MS = 600_000;
 
+export function asFlapping(problem: Recorded): Recorded {
+  if (problem.isFlapping === true) return problem;
+  return { ...problem, isFlapping: true, text: `${problem.text} (it comes and goes)` };
+}
+
 export class ProblemDebounce {
   readonly #times: DebounceTimes;
   readonly #entries = new Map<string, Entry>();
 
   /** `known` lists the problems that are already active, such as those of a previous DC. */
-  constructor(times: DebounceTimes, known: readonly HeldProblem[], nowMs: MonotonicMs) {
+  constructor(times: DebounceTimes, known: readonly Recorded[], nowMs: MonotonicMs) {
     this.#times = times;
     for (const problem of known) {
       const seen = { foundSinceMs: null, foundAtMs: nowMs, worstAtMs: nowMs };
       const entry = { problem, ...seen, counts: true, hasCounted: true, returns: 0 };
-      this.#entries.set(problemKey(problem), entry);
+      this.#entries.set(conditionKey(problem), entry);
     }
   }
 
@@ -77,9 +74,9 @@ export class ProblemDebounce {
   update(
     found: readonly Found[],
     time: Time,
-    isMasked: (problem: Problem) => boolean = () => false,
-  ): readonly HeldProblem[] {
-    const present = new Set(found.map(problemKey));
+    isMasked: (problem: Recorded) => boolean = () => false,
+  ): readonly Recorded[] {
+    const present = new Set(found.map(conditionKey));
     for (const finding of found) this.#find(finding, time);
     for (const [key, entry] of this.#entries) {
       if (present.has(key)) continue;
@@ -91,12 +88,12 @@ export class ProblemDebounce {
     }
     const counting = [...this.#entries.values()].filter(({ counts }) => counts);
     return counting.map(({ problem, returns }) =>
-      returns < FLAPPING_RETURNS ? problem : { ...problem, text: problem.text + FLAPPING_SUFFIX },
+      returns < FLAPPING_RETURNS ? problem : asFlapping(problem),
     );
   }
 
   #find(finding: Found, { nowMs, wallMs }: Time): void {
-    const key = problemKey(finding);
+    const key = conditionKey(finding);
     const known = this.#entries.get(key);
     if (known !== undefined) this.#findAgain(known, finding, { nowMs, wallMs });
     const entry = known ?? {
@@ -109,8 +106,8 @@ export class ProblemDebounce {
       returns: 0,
     };
     this.#entries.set(key, entry);
-    entry.counts ||= isMomentary(finding);
-    entry.counts ||= nowMs - (entry.foundSinceMs ?? nowMs) >= this.#times.beginMs;
+    const delayMs = finding.delayMs ?? entryOf(finding).delayMs ?? this.#times.beginMs;
+    entry.counts ||= nowMs - (entry.foundSinceMs ?? nowMs) >= delayMs;
     entry.hasCounted ||= entry.counts;
   }
 
@@ -125,7 +122,7 @@ export class ProblemDebounce {
       if (!entry.counts) entry.problem = { sinceMs: wallMs, ...finding };
     }
     entry.foundAtMs = nowMs;
-    const isBetter = finding.severity === "warning" && entry.problem.severity === "critical";
+    const isBetter = compareSeverities(finding, entry.problem) > 0;
     if (!isBetter) entry.worstAtMs = nowMs;
     else if (nowMs - entry.worstAtMs < this.#endMs(entry)) return;
     entry.problem = { ...finding, sinceMs: entry.problem.sinceMs };

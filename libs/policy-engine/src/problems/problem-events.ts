@@ -2,44 +2,48 @@
  * Builds the events about problems: an event when a problem begins or gets worse, and an event when
  * the problem is over.
  */
-import { type Finding, type Problem, problemKey } from "@quorate/core";
+import { type Recorded, compareSeverities, conditionKey, entryOf } from "@quorate/health";
 import { type Command, ownAlarm } from "@quorate/replica";
 
 type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
 
-/** Problems of these kinds have dedicated event types. */
-const HAVE_OWN_EVENTS: ReadonlySet<Finding["kind"]> = new Set(["fencing", "old-store"]);
-
 /** Returns the events for the changes between `before` and `now`. */
 export function problemEvents(
-  before: readonly Problem[],
-  now: readonly Problem[],
+  before: readonly Recorded[],
+  now: readonly Recorded[],
   atMs: number,
 ): readonly Alarm[] {
-  const known = new Map(before.map((problem) => [problemKey(problem), problem]));
-  const present = new Set(now.map(problemKey));
-  const begun = now.filter((problem) => {
-    const old = known.get(problemKey(problem));
-    return old === undefined || (old.severity === "warning" && problem.severity === "critical");
-  });
-  const ended = before.filter((problem) => !present.has(problemKey(problem)));
-  const needsEvent = ({ kind }: Problem): boolean => !HAVE_OWN_EVENTS.has(kind);
+  const alerts = (list: readonly Recorded[]): ReadonlyMap<string, Recorded> =>
+    new Map(list.filter(raisesAlert).map((one) => [conditionKey(one), one]));
+  const [known, present] = [alerts(before), alerts(now)];
+  const accepted = new Set(now.filter((one) => one.accepted !== undefined).map(conditionKey));
+  const begun = [...present].filter(
+    ([key, one]) => !known.has(key) || compareSeverities(one, known.get(key)!) < 0,
+  );
+  const ended = [...known].filter(([key]) => !present.has(key));
   return [
-    ...begun.filter(needsEvent).map((problem) => beginning(problem, atMs)),
-    ...ended.filter(needsEvent).map((problem) => end(problem, atMs)),
+    ...begun.map(([, one]) => beginning(one, atMs)),
+    ...ended.map(([key, one]) => end(one, accepted.has(key) ? "Accepted" : "Resolved", atMs)),
   ];
 }
 
-function beginning({ kind, severity, node, resource, text }: Problem, atMs: number): Alarm {
-  const head = { kind: "alarm", severity, atMs } as const;
-  const event = ownAlarm("cluster.problem", { problem: kind });
-  return { ...head, ...event, node, resource, message: text };
+function raisesAlert(condition: Recorded): boolean {
+  return condition.severity !== "info" && entryOf(condition).hasOwnEvents !== true;
 }
 
-function end({ kind, node, resource, text, sinceMs }: Problem, atMs: number): Alarm {
+function beginning(
+  { kind, severity, node, resource, text, remedy }: Recorded,
+  atMs: number,
+): Alarm {
+  const { type, data: facts } = ownAlarm("cluster.problem", { problem: kind });
+  const data = remedy === "" ? facts : { ...facts, remedy };
+  return { kind: "alarm", severity, atMs, type, data, node, resource, message: text };
+}
+
+function end({ kind, node, resource, text, sinceMs }: Recorded, verb: string, atMs: number): Alarm {
   const head = { kind: "alarm", severity: "info", atMs } as const;
   const lastedMs = Math.max(0, atMs - sinceMs);
-  const message = `Resolved after ${durationText(lastedMs)}. The problem was: ${text}`;
+  const message = `${verb} after ${durationText(lastedMs)}. The problem was: ${text}`;
   const facts = { problem: kind, lastedMs: String(lastedMs) };
   return { ...head, ...ownAlarm("cluster.problem-ended", facts), node, resource, message };
 }

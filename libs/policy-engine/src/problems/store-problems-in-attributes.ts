@@ -3,16 +3,20 @@
  * Each node records its own problems, and the DC records the cluster problems for which it has
  * raised events.
  */
+import { CRASH_REPORTS_ATTRIBUTE, type NodeName } from "@quorate/core";
 import {
-  CRASH_REPORTS_ATTRIBUTE,
-  type NodeName,
-  PROBLEM_SEVERITIES,
-  type Problem,
-  compareProblems,
-  problemKey,
-} from "@quorate/core";
+  CATALOGUE,
+  type Recorded,
+  SEVERITIES,
+  compareRecorded,
+  distinct,
+  entryName,
+  findingNamed,
+  fromOlderProblem,
+  parseList,
+} from "@quorate/health";
 import { type Command, type Replica, transientAttribute } from "@quorate/replica";
-import type { HeldProblem } from "./problem-debounce.ts";
+import { asFlapping } from "./problem-debounce.ts";
 
 /** The attribute that lists the node's own problems. */
 export const OWN_PROBLEMS = "#problems";
@@ -25,50 +29,57 @@ const PROBLEMS_MAX = 50;
 const TEXT_MAX = 400;
 
 /** Returns the attribute value, or null if there are no problems. */
-export function problemsNote(problems: readonly HeldProblem[]): string | null {
+export function problemsNote(problems: readonly Recorded[]): string | null {
   if (problems.length === 0) return null;
-  const maskedLast = (a: HeldProblem, b: HeldProblem): number =>
-    Number(a.isMasked === true) - Number(b.isMasked === true) || compareProblems(a, b);
+  const maskedLast = (a: Recorded, b: Recorded): number =>
+    Number(a.isMasked === true) - Number(b.isMasked === true) || compareRecorded(a, b);
   const kept = problems.toSorted(maskedLast).slice(0, PROBLEMS_MAX);
-  const noted = kept.map(({ kind, severity, node, resource, text, sinceMs, isMasked }) => ({
-    kind,
-    severity,
-    node,
-    resource,
-    text: text.slice(0, TEXT_MAX),
-    sinceMs,
-    isMasked,
-  }));
+  const noted = kept.map((problem) => {
+    const { kind, reason, severity, node, resource, sinceMs, isMasked, isFlapping } = problem;
+    const text = problem.text.slice(0, TEXT_MAX);
+    const facts = Object.entries(problem.facts).map(([name, one]) => [
+      name,
+      one.slice(0, TEXT_MAX),
+    ]);
+    const parts = { reason, facts: Object.fromEntries(facts), isFlapping };
+    return { kind, severity, node, resource, text, sinceMs, isMasked, ...parts };
+  });
   return JSON.stringify(noted);
 }
 
-/**
- * Parses a stored list of problems. Skips entries that cannot be parsed, since a newer version may
- * have written them.
- */
-export function readProblems(note: string | null): readonly Problem[] {
-  if (note === null) return [];
-  try {
-    const list: unknown = JSON.parse(note);
-    return Array.isArray(list) ? list.filter(isProblem) : [];
-  } catch {
-    return [];
-  }
+/** Skips entries that cannot be parsed. Older versions thereby skip those of severity `info`. */
+export function readProblems(note: string | null): readonly Recorded[] {
+  return parseList<Recorded>(note)
+    .filter(isWellFormed)
+    .map((stored) => {
+      const { node, resource, severity, sinceMs, facts, isFlapping, isMasked } = stored;
+      const name = entryName(stored);
+      const { detail: _, ...found } = CATALOGUE.has(name)
+        ? findingNamed(name, { ...facts, node, resource })
+        : fromOlderProblem(stored);
+      const problem = { ...found, severity, sinceMs, ...(isMasked && { isMasked }) };
+      return isFlapping === true ? asFlapping(problem) : problem;
+    });
 }
 
-function isProblem(value: unknown): value is Problem {
-  if (typeof value !== "object" || value === null) return false;
-  const { kind, severity, node, resource, text, sinceMs } = value as Record<string, unknown>;
-  const isName = (name: unknown): boolean => name === null || typeof name === "string";
-  const isKnown = PROBLEM_SEVERITIES.some((one) => one === severity);
-  const hasText = typeof kind === "string" && typeof text === "string";
-  return isKnown && hasText && isName(node) && isName(resource) && typeof sinceMs === "number";
+function isWellFormed({ kind, severity, node, resource, text, sinceMs, facts }: Recorded): boolean {
+  const texts = [
+    kind,
+    text,
+    ...[node, resource].filter((name) => name !== null),
+    ...Object.values(facts ?? {}),
+  ];
+  return (
+    SEVERITIES.includes(severity) &&
+    typeof sinceMs === "number" &&
+    texts.every((one) => typeof one === "string")
+  );
 }
 
 type Source = Pick<Replica, "cib" | "nodes" | "view">;
 
 /** Returns the problems that the nodes report about themselves. */
-export function ownProblems({ cib, nodes }: Source): readonly Problem[] {
+export function ownProblems({ cib, nodes }: Source): readonly Recorded[] {
   return [...nodes.keys()].flatMap((node) =>
     readProblems(transientAttribute(cib, node, OWN_PROBLEMS)),
   );
@@ -78,12 +89,12 @@ export function ownProblems({ cib, nodes }: Source): readonly Problem[] {
  * Returns the problems that the current DC or a previous DC has raised events for, so that a new DC
  * does not raise those events again.
  */
-export function announcedProblems({ cib, nodes }: Source): readonly Problem[] {
+export function announcedProblems({ cib, nodes }: Source): readonly Recorded[] {
   return mergeProblems([...nodes.keys()].map((node) => announcedBy(cib, node)));
 }
 
 /** Returns all visible problems of the cluster, worst first. */
-export function knownProblems(replica: Source): readonly Problem[] {
+export function knownProblems(replica: Source): readonly Recorded[] {
   const { dc } = replica.view;
   const announced = dc === null ? [] : announcedBy(replica.cib, dc);
   return mergeProblems([
@@ -92,18 +103,13 @@ export function knownProblems(replica: Source): readonly Problem[] {
   ]);
 }
 
-function announcedBy(cib: Replica["cib"], node: NodeName): readonly HeldProblem[] {
+function announcedBy(cib: Replica["cib"], node: NodeName): readonly Recorded[] {
   return readProblems(transientAttribute(cib, node, ANNOUNCED_PROBLEMS));
 }
 
 /** Merges lists of problems. If two problems have the same key, the first problem is kept. */
-export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly Problem[] {
-  const found = new Map<string, Problem>();
-  for (const problem of lists.flat()) {
-    const key = problemKey(problem);
-    if (!found.has(key)) found.set(key, problem);
-  }
-  return [...found.values()].toSorted(compareProblems);
+export function mergeProblems(lists: readonly (readonly Recorded[])[]): readonly Recorded[] {
+  return distinct(lists.flat()).toSorted(compareRecorded);
 }
 
 /**

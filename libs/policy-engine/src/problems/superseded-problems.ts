@@ -3,7 +3,7 @@
  * affected node is lost. Such a problem is called masked. A masked problem stays open for alerts,
  * but is not displayed.
  */
-import type { Finding, Problem } from "@quorate/core";
+import type { Finding } from "@quorate/health";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import type { NodeCondition, Replica } from "@quorate/replica";
 import { familyOf, isDown } from "./affected-primitives.ts";
@@ -27,7 +27,7 @@ export function maskedProblems(
   replica: Pick<Replica, "cib" | "nodes">,
   found: readonly Finding[],
   wallMs: number,
-): (problem: Problem) => boolean {
+): (problem: Finding) => boolean {
   // The cluster state is computed lazily, because that takes milliseconds and is rarely needed
   let state: ClusterState | null = null;
   return (problem) => {
@@ -56,7 +56,7 @@ export function maskedProblems(
  * True if the failure that caused a ban is still recorded. This check is needed because the
  * scheduler reports no bans on unavailable nodes, such as nodes in standby.
  */
-function isStillBanned({ kind, node, resource }: Problem, { failCounts }: ClusterState): boolean {
+function isStillBanned({ kind, node, resource }: Finding, { failCounts }: ClusterState): boolean {
   if (kind !== "resource-banned") return false;
   const own = failCounts.find((count) => count.node === node && count.resource === resource);
   return own !== undefined && own.migrationThreshold > 0 && own.count >= own.migrationThreshold;

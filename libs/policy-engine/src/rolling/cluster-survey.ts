@@ -1,6 +1,7 @@
 /** The scheduler's view of the cluster, reduced to what a rolling run needs to know. Pure. */
 import { type Cib, clusterValue, effectiveMeta, parseBoolean } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import { type Finding, blocksWork, decisionFindings } from "@quorate/health";
 import { configuredId } from "@quorate/replica";
 import {
   type ClusterState,
@@ -35,6 +36,8 @@ export interface ClusterSurvey {
   readonly failures: readonly OperationFailure[];
   /** The names in `instances` of the resources that are configured, and not disabled. */
   readonly enabled: readonly string[];
+  /** The conditions that rolling work waits for, unless they are accepted. */
+  readonly blockers: readonly Finding[];
   readonly inStandby: readonly NodeName[];
   /** The nodes in maintenance; all of them in `maintenance-mode`. */
   readonly inMaintenance: readonly NodeName[];
@@ -75,6 +78,7 @@ export function surveyOf(cib: Cib, decision: Decision): ClusterSurvey {
     ),
     failures: state.failedOperations.map(failureOf),
     enabled: enabledNames(state),
+    blockers: decisionFindings(decision).filter(blocksWork),
     inStandby: state.nodes.flatMap(({ name, standby }) => (standby ? name : [])),
     inMaintenance: state.nodes.flatMap(({ name, maintenance }) =>
       maintenance || clusterValue(cib, "maintenance-mode") ? name : [],

@@ -1,4 +1,5 @@
 /** The phases of a turn that are the same for every kind of run. */
+import { acceptanceOf } from "@quorate/health";
 import { namesText } from "../explain/readiness-report.ts";
 import { activeOnNode, missingInstances } from "./cluster-survey.ts";
 import { ENDING_BOOT, type TurnContext, type Verdict } from "./run-kind.ts";
@@ -14,7 +15,11 @@ const DONE: Verdict = { kind: "done" };
 export function check(context: TurnContext): Verdict {
   const { turn, cluster, objections } = context;
   if (turn.step === "") return askForHealth(context);
-  const obstacle = healthVerdict(context) ?? membersVerdict(context) ?? calmVerdict(context);
+  const obstacle =
+    healthVerdict(context) ??
+    membersVerdict(context) ??
+    calmVerdict(context) ??
+    redundancyVerdict(context);
   if (obstacle !== null) return obstacle;
   if (cluster?.inMaintenance.includes(turn.node) === true)
     return wait(`the maintenance of ${turn.node} to end`);
@@ -60,7 +65,13 @@ export function settle(context: TurnContext): Verdict {
     const isOver = elapsedMs >= run.options.settleMs;
     return isOver ? askForHealth(context) : { kind: "wait", text: "", timeoutMs: Infinity };
   }
-  return healthVerdict(context) ?? membersVerdict(context) ?? serviceVerdict(context) ?? DONE;
+  return (
+    healthVerdict(context) ??
+    membersVerdict(context) ??
+    serviceVerdict(context) ??
+    redundancyVerdict(context) ??
+    DONE
+  );
 }
 
 function askForHealth({ replica }: TurnContext): Verdict {
@@ -84,6 +95,17 @@ function silentText({ reports }: TurnContext["run"], { task }: TurnContext["turn
 function membersVerdict({ replica, unreachable }: TurnContext): Verdict | null {
   const shortfall = firstShortfall(replica, unreachable);
   return shortfall === null ? null : wait(shortfall);
+}
+
+/** Otherwise the next turn could take the only copy that can be promoted. */
+function redundancyVerdict({ cluster, replica, wallMs }: TurnContext): Verdict | null {
+  const blocker = cluster?.blockers.find((one) => acceptanceOf(one, replica, wallMs) === undefined);
+  if (blocker === undefined) return null;
+  const { kind, node, summary } = blocker;
+  if (node === null) return wait(`a promotion: ${summary}`);
+  return wait(
+    `a promotable standby: ${summary} (if intended: quorate health accept ${kind} ${node})`,
+  );
 }
 
 function calmVerdict({ cluster }: TurnContext): Verdict | null {

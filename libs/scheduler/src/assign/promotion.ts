@@ -33,6 +33,8 @@ interface Contender {
   readonly node: Node | null;
 }
 
+const UNSET = "no agent or constraint has set a promotion score there";
+
 export function chooseRoles(cluster: Cluster, clone: Resource): void {
   if (clone.clone === null) return;
   const locations = cluster.locations.filter((constraint) => constraint.role === "Promoted");
@@ -126,10 +128,7 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
       source: "promotion",
       id: attributeName(instance),
       score: promotion.priority,
-      text:
-        score === null
-          ? "no agent or constraint has set a promotion score there"
-          : `its promotion score there is ${score}`,
+      text: score === null ? UNSET : `its promotion score there is ${score}`,
     });
   } else {
     promotion.priority = -INFINITY;
@@ -210,6 +209,7 @@ function promoteBest(
           ? `promoted-max is ${settings.promotedMax} and other instances outrank ` +
             `its promotion score of ${scoreText(promotion.index)}`
           : obstacleTo(cluster, clone, contender, node === null ? 0 : (perNode.get(node) ?? 0));
+    promotion.obstacle = obstacle;
     if (obstacle === null && node !== null) {
       promoted++;
       perNode.set(node, (perNode.get(node) ?? 0) + 1);
@@ -230,7 +230,10 @@ function promoteBest(
 
 function lowest({ index, terms }: PromotionState): string {
   const worst = terms.toSorted((a, b) => a.score - b.score)[0];
-  return `its promotion score is ${scoreText(index)}${worst === undefined ? "" : `: ${worst.text}`}`;
+  const score = `its promotion score is ${scoreText(index)}`;
+  // An unset score counts as -1. Any other score of the agent needs no explanation
+  const isPlain = worst?.source === "promotion" && worst.score === index && worst.text !== UNSET;
+  return worst === undefined || isPlain ? score : `${score}: ${worst.text}`;
 }
 
 /**

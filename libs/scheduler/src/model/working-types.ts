@@ -107,6 +107,8 @@ export interface PromotionState {
   readonly terms: ScoreTerm[];
   /** Explanation of the chosen role; null until roles are chosen. */
   choice: string | null;
+  /** The reason why the instance is not promoted. */
+  obstacle?: string | null;
 }
 
 /** A colocation constraint. In the XML, `rsc` is the dependent and `with-rsc` the primary. */

@@ -1,6 +1,6 @@
 /**
  * Webhook forms are JSON templates, such as those in deploy/notify/forms, that format an event for
- * the receiving service. docs/alerts.md lists the placeholders, such as `{{message}}`.
+ * the receiving service. docs/reference/recipients.md lists placeholders such as `{{message}}`.
  */
 import { editDistance, reasonOf } from "@quorate/core";
 import { z } from "zod";

@@ -13,6 +13,7 @@ export function unfinishedTasks(world: World, replica: Replica): string {
   const network = replica.documents.get(NETWORK_DOCUMENT)?.text;
   const stale = world.names.find((name) => world.nodes.get(name)!.disk.networkFile !== network);
   if (stale !== undefined) return `the network file of ${stale} differs from the cluster's`;
-  const [problem] = ownProblems(replica);
+  // Only the injected problem has a known end. One that has come and gone is held for minutes
+  const problem = ownProblems(replica).find(({ kind }) => kind === "unit-restart");
   return problem === undefined ? "" : `a problem that is over is still reported: ${problem.text}`;
 }

@@ -11,6 +11,7 @@ import {
   alarmPorts,
   surveyCluster,
   unanswered,
+  nodeFindings,
 } from "@quorate/policy-engine";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
@@ -35,6 +36,7 @@ const LISTED_MIN = 16;
 export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): BackgroundTasks {
   const { node, world, process, timers } = parts;
   const newId = (): string => `task-${node.name}-${world.nextNumber()}`;
+  const alarms = alarmPorts(loop, timers);
   return new BackgroundTasks(
     {
       node: node.name,
@@ -44,8 +46,14 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
       submit: (command, onDone) => loop.submit({ ...command, requestId: newId() }, onDone),
     },
     {
-      findOwnProblems: () => world.ownProblems.get(node.name) ?? [],
-      alarms: alarmPorts(loop, timers),
+      findOwnProblems: () =>
+        nodeFindings({
+          engine: loop.engine,
+          node: node.name,
+          machine: world.machineFacts.get(node.name) ?? {},
+          stalls: alarms.stalls(),
+        }),
+      alarms,
       deviceChecks: {
         intervalMs: world.timing.deviceCheckIntervalMs,
         newId,

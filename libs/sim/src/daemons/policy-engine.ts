@@ -16,6 +16,7 @@ import {
   type RecordChange,
   type RequestCommand,
   RosterPublisher,
+  serviceOutlook,
 } from "@quorate/policy-engine";
 import type { Command, ReplicaState } from "@quorate/replica";
 import {
@@ -348,7 +349,7 @@ export class PolicyEngine {
     const decide = (): void => {
       if (world.mutated("transition-first") && world.busy) return this.process.after(50, decide);
       const decision = schedule(cib, wallMs);
-      if (about !== undefined) this.#tasks?.problems.onDecision(decision.findings ?? []);
+      if (about !== undefined) this.#tasks?.problems.onDecision(serviceOutlook(decision));
       this.post({ kind: "scheduled", token, decision });
     };
     this.process.after(2 + world.prng.below(10), decide);

@@ -1,5 +1,6 @@
 /** Faults of single daemons: one is killed, hangs or is restarted while the others keep running. */
-import type { ClusterEvent, Finding, NodeName, Prng } from "@quorate/core";
+import type { ClusterEvent, NodeName, Prng } from "@quorate/core";
+import { type Finding, finding } from "@quorate/health";
 import { lastDeviceCheck } from "@quorate/policy-engine";
 import { Violation } from "../checks/violation.ts";
 import { DAEMONS, type Daemon } from "../node-services.ts";
@@ -133,12 +134,11 @@ function inject(world: World, fault: DaemonFault): void {
 
 function raiseProblem(world: World, prng: Prng): Finding {
   const node: NodeName = world.names[prng.below(world.names.length)]!;
-  const text = `the disk of ${node} is almost full`;
-  const finding = { kind: "disk", severity: "warning", node, resource: null, text } as const;
-  world.note(text);
-  world.ownProblems.set(node, [finding]);
-  world.queue.after(PROBLEM_MS, () => world.ownProblems.delete(node));
-  return finding;
+  const cause = "systemd restarts a unit";
+  world.note(`${node}: ${cause}`);
+  world.machineFacts.set(node, { unitProblems: [cause] });
+  world.queue.after(PROBLEM_MS, () => world.machineFacts.delete(node));
+  return finding("unit-restart", { node, cause });
 }
 
 function eventsOf(world: World): readonly ClusterEvent[] {

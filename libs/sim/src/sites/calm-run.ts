@@ -5,6 +5,7 @@ import type { Mutation } from "../faults/mutation.ts";
 import { World } from "../world.ts";
 import { FIXED_OPTIONS } from "../world/cluster-options.ts";
 import { PRODUCTION_TIMING } from "../world/timing.ts";
+import { demandAlarm, demandSilence } from "./health-trial.ts";
 import { withSite } from "./site-cib.ts";
 import { SiteWorkload } from "./site-workload.ts";
 import { LOG_SCALE, type Site } from "./site.ts";
@@ -48,6 +49,12 @@ export function runCalmly(world: World, site: Site): Convergence {
     }
     workload.judge.forbidStops();
   }
-  world.run(world.queue.nowMs + workload.play());
-  return settle();
+  const isHealthy = site.kind === "harmless" && workload.judge.missingServices.length === 0;
+  const beganAtMs = world.queue.nowMs;
+  world.run(beganAtMs + workload.play());
+  const convergence = settle();
+  if (convergence.violation !== null) return convergence;
+  if (isHealthy) demandSilence(world, beganAtMs);
+  else demandAlarm(world, workload);
+  return convergence;
 }

@@ -6,7 +6,12 @@ import type { ClusterStatusProto } from "../gen/quorate/policy/v1/status.ts";
 import { cibVersionFromProto, cibVersionToProto } from "../log/cib-operation.ts";
 import { fenceRecordFromProto, fenceRecordToProto } from "../services/fence-record.ts";
 import { nodeStatusFromProto, nodeStatusToProto } from "./status-node.ts";
-import { problemFromProto, problemToProto } from "./status-problem.ts";
+import {
+  conditionFromProto,
+  conditionToProto,
+  problemFromProto,
+  problemToProto,
+} from "./status-problem.ts";
 import {
   failCountFromProto,
   failCountToProto,
@@ -47,6 +52,7 @@ export function clusterStatusToProto(status: ClusterStatus): ClusterStatusProto 
     warnings: status.warnings,
     pendingNodes: status.pendingNodes.map(pendingNodeToProto),
     problems: (status.problems ?? []).map(problemToProto),
+    health: status.conditions ? { conditions: status.conditions.map(conditionToProto) } : null,
     notes: status.notes ?? [],
     featureLevelKnown: count32(status.featureLevelKnown ?? 0, at("feature_level_known")),
     timers: status.timers ?? null,
@@ -92,6 +98,7 @@ export function clusterStatusFromProto(
       secondsLeft,
     })),
     problems: given.problems.map(problemFromProto),
+    ...(given.health && { conditions: given.health.conditions.map(conditionFromProto) }),
     notes: given.notes,
     ...(given.featureLevelKnown === 0 ? {} : { featureLevelKnown: given.featureLevelKnown }),
     ...(given.timers ? { timers: given.timers } : {}),

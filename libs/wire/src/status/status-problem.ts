@@ -1,6 +1,11 @@
-/** Converts the problems in a ClusterStatus to and from protobuf. */
+/** Converts the problems and conditions in a ClusterStatus to and from protobuf. */
 import type { Problem, ProblemSeverity } from "@quorate/core";
-import { type ProblemProto, ProblemSeverityProto } from "../gen/quorate/policy/v1/status.ts";
+import type { Condition } from "@quorate/health";
+import {
+  type ConditionProto,
+  type ProblemProto,
+  ProblemSeverityProto,
+} from "../gen/quorate/policy/v1/status.ts";
 import { enumTable, fieldsOf, milliseconds, text } from "../wire-field.ts";
 
 const at = fieldsOf("Problem");
@@ -28,5 +33,34 @@ export function problemFromProto(proto: ProblemProto): Problem {
     resource: proto.resource ?? null,
     text: proto.text,
     sinceMs: proto.sinceMs,
+  };
+}
+
+export function conditionToProto(condition: Condition): ConditionProto {
+  const { isFlapping: flapping = false, accepted, detail = null, sinceMs, ...same } = condition;
+  const terms = { acceptedBy: accepted?.by ?? null, acceptedUntilMs: accepted?.untilMs ?? null };
+  return {
+    ...same,
+    facts: new Map(Object.entries(same.facts)),
+    sinceMs: sinceMs && milliseconds(sinceMs, at("since_ms")),
+    detail,
+    flapping,
+    ...terms,
+  };
+}
+
+export function conditionFromProto(proto: ConditionProto): Condition {
+  const { kind, reason, severity, evidence, facts, summary, remedy, text: message } = proto;
+  const { node = null, resource = null, sinceMs = null, command = null, detail = null } = proto;
+  const { acceptedBy: by = null, acceptedUntilMs: untilMs = null } = proto;
+  const known = severity === "critical" || severity === "info" ? severity : "warning";
+  const head = { kind, reason, severity: known, node, resource, sinceMs, evidence } as const;
+  const words = { summary, remedy, command, text: message, ...(detail !== null && { detail }) };
+  return {
+    ...head,
+    facts: Object.fromEntries(facts),
+    ...words,
+    ...(proto.flapping && { isFlapping: true }),
+    ...(by !== null && { accepted: { by, untilMs } }),
   };
 }

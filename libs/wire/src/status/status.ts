@@ -7,6 +7,7 @@ import type { BootId, LogIndex, NodeName, Problem, ResourceId, WallMs } from "@q
 import type { CibVersion } from "@quorate/cib";
 import type { AgentName } from "@quorate/executor";
 import type { FenceAction } from "@quorate/fencing-gateway";
+import type { Condition } from "@quorate/health";
 
 export interface ClusterStatus {
   readonly cluster: string;
@@ -45,6 +46,8 @@ export interface ClusterStatus {
    * release before 0.3.0.
    */
   readonly problems?: readonly Problem[];
+  /** Everything that `quorate health` lists, worst first. Absent from nodes before 0.6.0. */
+  readonly conditions?: readonly Condition[];
   /** Suggestions for the operator about conditions that do no harm at present. */
   readonly notes?: readonly string[];
   /**

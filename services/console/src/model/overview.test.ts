@@ -41,7 +41,7 @@ test("only a node with quorum suggests confirming that another is off", () => {
       ({ command }) => command,
     );
   expect(commands(true)).toEqual([expect.stringContaining("quorate fence confirm a")]);
-  expect(commands(false)).toEqual([]);
+  expect(commands(false).join()).not.toContain("confirm");
 });
 
 test("an agent's output cannot supply the suggested command", () => {

@@ -3,6 +3,7 @@ import type { ClusterEvent, Readiness } from "@quorate/client";
 import { compareEvents, eventPosition } from "@quorate/core";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
+import type { ProblemRow } from "../../src/model/problems.ts";
 import { ActionButton } from "../actions/action-button.tsx";
 import { PowerButton } from "../actions/power-button.tsx";
 import { Badge } from "../components/badge.tsx";
@@ -50,38 +51,47 @@ export function OverviewPage(): VNode {
       <Nodes />
       <ResourceList />
       {haveQuorum && <Obstacles readiness={readiness} />}
+      <Notes />
       <LatestEvents />
     </Page>
   );
 }
 
 function Problems(): VNode | null {
-  const {
-    overview: { problems },
-    isDisconnected,
-  } = useCluster();
+  const { overview, isDisconnected } = useCluster();
+  const rows = overview.problems.filter(({ severity }) => severity !== "info");
+  if (rows.length > 0) return <Conditions title="Problems" rows={rows} />;
+  return isDisconnected ? null : <Notice tone="ok" title="No problems" />;
+}
+
+/** Accepted and deliberate states, past failures and advice. */
+function Notes(): VNode | null {
+  const rows = useCluster().overview.problems.filter(({ severity }) => severity === "info");
+  return rows.length === 0 ? null : <Conditions title="Notes" rows={rows} />;
+}
+
+function Conditions({ title, rows }: { title: string; rows: readonly ProblemRow[] }): VNode {
   const [limit, setLimit] = useState(PROBLEMS_SHOWN);
-  if (problems.length === 0)
-    return isDisconnected ? null : <Notice tone="ok" title="No problems" />;
   const showAll = (
     <button type="button" onClick={() => setLimit(Infinity)}>
       Show all
     </button>
   );
   return (
-    <Section title="Problems" aside={problems.length} actions={problems.length > limit && showAll}>
+    <Section title={title} aside={rows.length} actions={rows.length > limit && showAll}>
       <ul class="list problems">
-        {problems.slice(0, limit).map(({ tone, text, advice, command, action }) => (
+        {rows.slice(0, limit).map(({ severity, accepted, text, command, action }) => (
           <li>
-            <Badge {...SEVERITIES[tone]} />
+            <Badge {...SEVERITIES[severity]} {...(accepted && { label: "Accepted" })} />
             <p>
               <Message text={text} />
             </p>
-            <div class="row">
-              <span class="muted">{advice}:</span>
-              <Command line={command} />
-              {action && <ActionButton {...action} />}
-            </div>
+            {command !== null && (
+              <div class="row">
+                <Command line={command} />
+                {action && <ActionButton {...action} />}
+              </div>
+            )}
           </li>
         ))}
       </ul>

@@ -18,7 +18,13 @@ import {
   evaluateReadiness,
   predictEffect,
 } from "@quorate/policy-engine";
-import { type NodeNeed, failoverFindings, preflightNeeds, readFacts } from "@quorate/health";
+import {
+  type NodeNeed,
+  failoverFindings,
+  preflightNeeds,
+  readFacts,
+  withFindings,
+} from "@quorate/health";
 import {
   type Decision,
   type Injection,
@@ -125,7 +131,8 @@ export const JOBS: Jobs = {
       : null;
     const { fencing, actions, assignments, warnings } =
       report?.decision ?? schedule(injected.value.cib, nowMs, "none");
-    return { fencing, actions, assignments, warnings, json: report && JSON.stringify(report) };
+    const json = report && JSON.stringify({ ...report, decision: withFindings(report.decision) });
+    return { fencing, actions, assignments, warnings, json };
   },
   explain(cib, nowMs, question) {
     const explained = explainResource(withAssumedDigests(cib, nowMs), nowMs, question);

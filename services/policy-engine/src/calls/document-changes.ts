@@ -7,6 +7,7 @@ import {
   parseNetwork,
   parseSharedSinks,
 } from "@quorate/core";
+import { ACCEPTED_DOCUMENT, parseAcceptances } from "@quorate/health";
 import { SILENCES_DOCUMENT, inForce, parseSilences } from "@quorate/notifier";
 import type { Engine } from "@quorate/policy-engine";
 import type { Clock } from "@quorate/runtime";
@@ -56,8 +57,18 @@ function entriesOf(document: string, text: string | null, nowMs: number): Entrie
   if (document === SESSIONS_DOCUMENT) return loginEntries(text, nowMs);
   if (document === CONSOLES_DOCUMENT) return parseConsoleUrls(text);
   if (document === SILENCES_DOCUMENT) return silenceEntries(text, nowMs);
+  if (document === ACCEPTED_DOCUMENT) return acceptanceEntries(text, nowMs);
   if (document === SINKS_DOCUMENT) return sinkEntries(text);
   return document === "network" ? networkEntries(text) : new Map();
+}
+
+function acceptanceEntries(text: string, nowMs: number): Entries {
+  return new Map(
+    parseAcceptances(text, nowMs).map(({ kind, subject, untilMs }) => [
+      `${kind} ${subject ?? ""}`.trimEnd(),
+      untilMs === null ? "no time limit" : `for ${Math.ceil((untilMs - nowMs) / 60_000)} min`,
+    ]),
+  );
 }
 
 function sinkEntries(text: string): Entries {

@@ -1,9 +1,27 @@
 /** `quorate upgrade finish`: raises the feature level, unless a node would lose its fencing. */
-import { DEVICE_DESCRIPTION_LEVEL, FEATURE_LEVEL, QuorateError } from "@quorate/core";
+import {
+  DEVICE_DESCRIPTION_LEVEL,
+  FEATURE_LEVEL,
+  QuorateError,
+  DOCUMENTS_LEVEL,
+  HEALTH_LEVEL,
+} from "@quorate/core";
 import { type AgentReadings, agentsToRead, mergeReadings } from "@quorate/fencing-gateway";
-import { fencingLostByUpgrade, metadataRequest, readingOf } from "@quorate/policy-engine";
+import {
+  ACCEPTED_DOCUMENT,
+  distinct,
+  inheritedAcceptances,
+  parseAcceptances,
+} from "@quorate/health";
+import {
+  fencingLostByUpgrade,
+  metadataRequest,
+  readingOf,
+  clusterFindings,
+} from "@quorate/policy-engine";
 import type { FinishUpgradeRequestProto } from "@quorate/wire";
 import type { FenceTestParts, RecordingParts } from "./fence-test-call.ts";
+import { type DocumentWriterParts, submitDocument } from "./document-changes.ts";
 
 export function finishUpgradeCall(
   parts: Omit<RecordingParts, "log">,
@@ -11,6 +29,9 @@ export function finishUpgradeCall(
   const { engine, requests, clock } = parts;
   return async ({ by }) => {
     if (engine.replica.featureLevel < DEVICE_DESCRIPTION_LEVEL) await checkFencing(parts);
+    const before = engine.replica.featureLevel;
+    // Accept them first if documents exist, so that a crash in between turns no check red
+    if (before >= DOCUMENTS_LEVEL && before < HEALTH_LEVEL) await acceptDeliberateStates(parts, by);
     await requests.submit((requestId) => ({
       kind: "featureLevel",
       atMs: clock.wallMs(),
@@ -18,8 +39,19 @@ export function finishUpgradeCall(
       level: FEATURE_LEVEL,
       by,
     }));
+    if (before < DOCUMENTS_LEVEL) await acceptDeliberateStates(parts, by);
     return { featureLevel: engine.replica.featureLevel };
   };
+}
+
+async function acceptDeliberateStates(parts: DocumentWriterParts, by: string): Promise<void> {
+  const [{ replica }, wallMs] = [parts.engine, parts.clock.wallMs()];
+  const inherited = inheritedAcceptances(distinct(clusterFindings(replica, wallMs)));
+  if (inherited.length === 0) return;
+  const { version: expected = 0, text: old } = replica.documents.get(ACCEPTED_DOCUMENT) ?? {};
+  const own = parseAcceptances(old, wallMs).filter(({ isInherited }) => isInherited !== true);
+  const text = JSON.stringify([...own, ...inherited]);
+  await submitDocument(parts, { name: ACCEPTED_DOCUMENT, expected, text, by });
 }
 
 async function checkFencing(parts: FenceTestParts): Promise<void> {

@@ -2,6 +2,7 @@
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import type { RecipientReport } from "@quorate/notifier";
 import type { DeviceCheckRecord } from "@quorate/fencing-gateway";
+import { conditionsOf, distinct, verdictOf } from "@quorate/health";
 import type { PeerReport } from "@quorate/membership";
 import { configuredId } from "@quorate/replica";
 import type { ClusterStatus, Readiness, ResourceStatus } from "@quorate/wire";
@@ -45,6 +46,7 @@ export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
         1,
       ]),
     ),
+    ...healthMetrics(status),
     ...linkMetrics(source),
     ...resourceMetrics(source),
     ...failoverMetrics(source.outbox),
@@ -61,6 +63,27 @@ export function readinessMetrics(readiness: Readiness | null): readonly MetricFa
       "quorate_failover_ready",
       "Whether the cluster would survive the loss of the node; only on the DC",
       (readiness?.nodes ?? []).map(({ node, verdict }) => [{ node }, verdict === "yes"]),
+    ),
+  ];
+}
+
+export function healthMetrics(status: ClusterStatus): readonly MetricFamily[] {
+  const conditions = conditionsOf(status);
+  const level = { ok: 0, warning: 1, critical: 2 }[verdictOf(conditions)];
+  return [
+    gauge("quorate_health", "Verdict of this node: 0 OK, 1 warning, 2 critical", [[{}, level]]),
+    gauge(
+      "quorate_conditions",
+      "Conditions that this node lists, including accepted ones; always 1",
+      distinct(conditions).map(({ kind, severity, node, resource, accepted }) => [
+        {
+          kind,
+          severity: accepted ? "accepted" : severity,
+          node: node ?? "",
+          resource: resource ?? "",
+        },
+        1,
+      ]),
     ),
   ];
 }

@@ -1,6 +1,6 @@
+import { machineFindings } from "@quorate/health";
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { type OwnSource, ownFindings } from "./local-problems.ts";
 import { watchPacemaker } from "./pacemaker-watch.ts";
 
 test("a Pacemaker on the node is a problem until it is masked, and is polled rarely", async () => {
@@ -11,23 +11,14 @@ test("a Pacemaker on the node is a problem until it is masked, and is polled rar
     return facts;
   };
   const pacemaker = watchPacemaker({ inspect, clock: { nowMs: () => nowMs }, log: console });
-  const source = {
-    node: "n1",
-    engine: { inOtherCluster: [], peersWithStaleStore: [] },
-    bus: () => ({ connected: false }),
-    busProblems: () => [],
-    disk: { finding: () => null },
-    stalls: () => [],
-    configTrouble: () => [],
-    pacemaker,
-  } as unknown as OwnSource;
+  const findings = () => [...machineFindings("n1", { pacemaker: pacemaker() })];
   const after = async (seconds: number): Promise<readonly string[]> => {
     for (let tick = 0; tick < seconds; tick += 1) {
       nowMs += 1_000;
-      ownFindings(source);
+      findings();
       await setImmediate();
     }
-    return ownFindings(source).map(({ kind, severity, text }) => `${kind} ${severity} ${text}`);
+    return findings().map(({ kind, severity, text }) => `${kind} ${severity} ${text}`);
   };
   expect(await after(60)).toEqual([]);
   expect(polls).toBe(2);

@@ -3,9 +3,8 @@
  * the thread crashes or hangs. A scheduler failure must not crash the policy-engine, because the
  * next DC would schedule the same CIB and crash too.
  */
-import type { DecisionAbout, EngineInput } from "@quorate/policy-engine";
+import type { DecisionAbout, EngineInput, ServiceOutlook } from "@quorate/policy-engine";
 import { type Cib, type XmlElement, differenceOf } from "@quorate/cib";
-import type { Finding } from "@quorate/core";
 import { type Logger, TimeLimit, type WorkerHandle, startWorker } from "@quorate/runtime";
 import type { DecisionRecord } from "../store/decision-record.ts";
 import type { CibMessage, ScheduleReply, ScheduleRequest } from "./scheduler-thread.ts";
@@ -43,7 +42,7 @@ export interface SchedulerClientOptions {
   /** Receives the record of each decision for the history. */
   readonly keep?: (record: DecisionRecord) => void;
   /** Called after each scheduler run of the DC with the problems that the run could not resolve. */
-  readonly onFindings?: (findings: readonly Finding[]) => void;
+  readonly onOutlook?: (outlook: ServiceOutlook) => void;
 }
 
 export function createSchedulerClient(options: SchedulerClientOptions): SchedulerClient {
@@ -134,7 +133,7 @@ class ThreadClient {
     const { log, post } = this.#options;
     if (reply.decision === null)
       return post({ kind: "scheduleFailed", token: reply.token, why: reply.problem });
-    if (reply.findings !== null) this.#options.onFindings?.(reply.findings);
+    if (reply.outlook !== null) this.#options.onOutlook?.(reply.outlook);
     log.debug(
       { request: reply.token, actions: reply.decision.graph.actions.length },
       "scheduler answered",

@@ -4,8 +4,12 @@
  */
 import { parentPort } from "node:worker_threads";
 import { type Cib, type TreeDifference, type XmlElement, withDifference } from "@quorate/cib";
-import type { DecisionAbout, DecisionInBrief } from "@quorate/policy-engine";
-import type { Finding } from "@quorate/core";
+import {
+  type DecisionAbout,
+  type DecisionInBrief,
+  type ServiceOutlook,
+  serviceOutlook,
+} from "@quorate/policy-engine";
 import { compactHeapWhenIdle } from "@quorate/runtime";
 import { type Decision, schedule } from "@quorate/scheduler";
 import { type DecisionRecord, recordDecision } from "../store/decision-record.ts";
@@ -35,14 +39,11 @@ export type ScheduleRequest =
 export type ScheduleReply =
   /** The record for the history, sent after the decision itself. */
   | { readonly record: DecisionRecord }
-  /**
-   * A successful decision. `findings` lists the problems that the scheduler could not resolve, or
-   * is null if the decision was made without quorum.
-   */
+  /** A successful decision. `outlook` is null if it was made without quorum. */
   | {
       readonly token: number;
       readonly decision: DecisionInBrief;
-      readonly findings: readonly Finding[] | null;
+      readonly outlook: ServiceOutlook | null;
     }
   /** The scheduler failed on this CIB. */
   | { readonly token: number; readonly decision: null; readonly problem: string };
@@ -66,7 +67,7 @@ parentPort?.on("message", (request: ScheduleRequest) => {
       : {
           token,
           decision: forController(decision),
-          findings: about === null ? null : (decision.findings ?? []),
+          outlook: about === null ? null : serviceOutlook(decision),
         },
   );
   // Build the record after the reply, so that it does not delay the decision

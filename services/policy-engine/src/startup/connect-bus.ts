@@ -1,4 +1,5 @@
 /** Startup, step 2: loads the cluster key, configures the local nats-server and connects to it. */
+import type { BusState } from "@quorate/health";
 import {
   type Bus,
   configFileOf,
@@ -10,7 +11,6 @@ import {
 import { type BusConfigSync, createBusConfigSync } from "../bus/bus-config-sync.ts";
 import { watchJetStream } from "../bus/jetstream-watch.ts";
 import { createBusServer } from "../bus/reload-nats-server.ts";
-import type { BusState } from "../status/status-warnings.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { Readiness } from "@quorate/runtime";
 

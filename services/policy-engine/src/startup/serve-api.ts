@@ -1,4 +1,5 @@
 /** Startup, step 5: opens the gRPC listeners and the socket for attribute changes. */
+import { finding } from "@quorate/health";
 import { join } from "node:path";
 import { PolicyLoop } from "@quorate/policy-engine";
 import {
@@ -32,7 +33,6 @@ import { createPreflightService } from "../calls/preflight-service.ts";
 import { createAgentSecrets } from "../node/agent-secrets.ts";
 import { createRecoveryService } from "../calls/recovery-service.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
-import { closedAddressText } from "../status/status-warnings.ts";
 import { createWatchdogService } from "../calls/watchdog-service.ts";
 import { createHistoryService } from "../history/history-service.ts";
 import { createInspectService } from "../inspect/inspect-service.ts";
@@ -122,7 +122,8 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   });
   shutdown.on("attribute listener", () => lines.close());
   const { open, refused, control } = rpcListen(config);
-  if (refused !== null) log.error({ address: refused }, closedAddressText(refused));
+  if (refused !== null)
+    log.error({ address: refused }, finding("control-address", { address: refused }).text);
   const serve = (address: string, offered: readonly unknown[]): Promise<RpcServer> =>
     serveRpc({
       addresses: [address],

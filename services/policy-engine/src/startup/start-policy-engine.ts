@@ -61,7 +61,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
     post,
     log,
     keep: (record) => decisions.keep(record),
-    onFindings: (findings) => started.tasks.problems.onDecision(findings),
+    onOutlook: (outlook) => started.tasks.problems.onDecision(outlook),
     timeoutMs: SCHEDULE_TIMEOUT_MS,
   });
   shutdown.on("scheduler", () => scheduler.close());

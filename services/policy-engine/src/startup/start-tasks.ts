@@ -6,6 +6,7 @@ import {
   PolicyLoop,
   alarmPorts,
   diskStalls,
+  nodeFindings,
 } from "@quorate/policy-engine";
 import {
   readConfigProblems,
@@ -13,15 +14,16 @@ import {
   systemTimers,
   witnessesOf,
   runProcess,
+  rpcListen,
 } from "@quorate/runtime";
 import { detectPlatform, inspectPacemaker } from "@quorate/machine";
 import { reasonOf } from "@quorate/core";
+import type { MachineFacts } from "@quorate/health";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
 import { createDiskWatch } from "../store/disk-watch.ts";
 import { crashReportPorts } from "../netconsole/crash-report-ports.ts";
 import { configNotes } from "../node/config-notices-for-status.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
-import { ownFindings } from "../node/local-problems.ts";
 import { watchPacemaker } from "../node/pacemaker-watch.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { createStatusReader } from "../status/status-reader.ts";
@@ -59,6 +61,18 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
   let sbdProblem: string | null = null;
   const onSbdProblem = (problem: string | null): void => void (sbdProblem = problem);
   const pacemaker = watchPacemaker({ inspect: () => inspectPacemaker(), clock, log });
+  const { refused: closedAddress } = rpcListen(config);
+  const machine = (): MachineFacts => ({
+    disk: disk.facts(),
+    sbdProblem,
+    bus: busState(),
+    busProblems: busConfig?.problems() ?? [],
+    isJetStreamOff: isJetStreamOff(),
+    configErrors: readConfigProblems(config.paths),
+    unitProblems: readUnitProblems(config.paths.run),
+    pacemaker: pacemaker(),
+    closedAddress,
+  });
   const tasks = new BackgroundTasks(
     {
       node,
@@ -68,20 +82,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       submit: (command, onDone) => loop.submit({ ...command, requestId: randomUUID() }, onDone),
     },
     {
-      findOwnProblems: () =>
-        ownFindings({
-          node,
-          engine,
-          disk,
-          stalls,
-          sbdProblem,
-          pacemaker,
-          bus: busState,
-          busProblems: () => busConfig?.problems() ?? [],
-          isJetStreamOff: isJetStreamOff(),
-          configTrouble: () => readConfigProblems(config.paths),
-          unitProblems: () => readUnitProblems(config.paths.run),
-        }),
+      findOwnProblems: () => nodeFindings({ engine, node, machine: machine(), stalls: stalls() }),
       alarms: alarmPorts(loop, clock),
       deviceChecks: {
         intervalMs: config.fencing.rehearsalMinutes * 60_000,
@@ -104,9 +105,8 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     config,
     engine,
     clock,
-    bus: busState,
-    disk,
-    stalls: { path: config.paths.data, now: stalls },
+    machine,
+    stalls,
     diskWaitMs: () => loop.diskWaitMs,
     problems: () => tasks.problems.problems,
     witnesses: () => witnessesOf(live.present),

@@ -1,12 +1,12 @@
 /** Builds the cluster status on request, from this node's knowledge. */
 import type { Clock, QuorateConfig } from "@quorate/runtime";
-import { detectionTimers, readConfigProblems, rpcListen } from "@quorate/runtime";
+import { detectionTimers } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
 import { type StatusSource, briefStatus, clusterStatus } from "./status-view.ts";
 
 export interface StatusReaderParts extends Pick<
   StatusSource,
-  "engine" | "bus" | "disk" | "problems" | "witnesses" | "notes" | "stalls" | "diskWaitMs"
+  "engine" | "machine" | "problems" | "witnesses" | "notes" | "stalls" | "diskWaitMs"
 > {
   readonly config: QuorateConfig;
   readonly clock: Clock;
@@ -19,15 +19,12 @@ export interface StatusReader {
 }
 
 export function createStatusReader({ config, clock, ...parts }: StatusReaderParts): StatusReader {
-  const { refused: closedAddress } = rpcListen(config);
   const source: StatusSource = {
     ...parts,
-    closedAddress,
     cluster: config.cluster,
     node: config.node,
     initialDeadTimeMs: config.policyEngine.initialDeadTimeMs,
     startedAtMs: clock.nowMs(),
-    configTrouble: () => readConfigProblems(config.paths),
     proofIntervalMs: config.fencing.rehearsalMinutes * 60_000,
   };
   const timers = detectionTimers(config);

@@ -4,6 +4,7 @@ import { type Command, applyCommand } from "@quorate/replica";
 import { type DiskStall, Engine, type TwoNodeStatus } from "@quorate/policy-engine";
 import { FEATURE_LEVEL, type Problem } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
+import { type MachineFacts, fromOlderProblem } from "@quorate/health";
 import type { PeerReport } from "@quorate/membership";
 import { expect, test } from "vitest";
 import { logCodec } from "../store/log-codec.ts";
@@ -68,6 +69,7 @@ interface Given {
   readonly history?: readonly OperationResult[];
   readonly own?: readonly OperationResult[];
   readonly bus?: typeof BUS;
+  readonly configErrors?: MachineFacts["configErrors"];
   readonly closedAddress?: string | null;
   /** The node names in quorate.yaml. The actual members are a, b and c. */
   readonly listed?: readonly string[];
@@ -102,6 +104,7 @@ function statusWith({
   own = [],
   bus = BUS,
   closedAddress = null,
+  configErrors = [],
   listed = names,
   problems = [],
   version = "2.0.0",
@@ -209,16 +212,18 @@ function statusWith({
     initialDeadTimeMs: 60_000,
     startedAtMs: 0,
   };
-  const disk = { warning: () => null };
   return clusterStatus(
     {
       engine,
       ...about,
-      bus: () => bus,
-      disk,
-      problems: () => problems,
-      closedAddress,
-      stalls: { path: "/data", now: () => stalls },
+      machine: () => ({
+        bus,
+        closedAddress,
+        configErrors,
+        disk: { path: "/data", freeBytes: null },
+      }),
+      problems: () => problems.map((one) => ({ ...fromOlderProblem(one), ...one })),
+      stalls: () => stalls,
       proofIntervalMs: 0,
     },
     time,
@@ -325,6 +330,16 @@ test.each([
     given: { devices: PDU.replaceAll("pdu", "x").replace(/value="[^"]*"/, `value="nobody"`) },
     want: /^Fence device x is never used/m,
   },
+  {
+    name: "an unusable configuration, once for all services",
+    given: {
+      configErrors: [
+        { service: "executor", problems: ["a typo", "more"] },
+        { service: "membership", problems: ["a typo"] },
+      ],
+    },
+    want: /CANNOT BE USED: executor, membership fell back .* a typo \(and 1 more\)/,
+  },
   { name: "no bus", given: { bus: { ...BUS, connected: false } }, want: /BUS IS DOWN/ },
   {
     name: "an unprotected control address",
@@ -409,7 +424,7 @@ test("a resource that is stopped is reported as stopped", () => {
 });
 
 test("a resource that keeps stopping is reported as unstable while it runs", () => {
-  const problems = [problemOf("resource-stopped", "db is stopped (it comes and goes)")];
+  const problems = [{ ...problemOf("resource-stopped", "db is stopped"), isFlapping: true }];
   const { warnings } = statusWith({ history: STARTED, problems });
   expect(warnings.filter((line) => line.includes("db"))).toEqual([
     "db has recovered for now, but keeps failing. `quorate events` shows the failures",

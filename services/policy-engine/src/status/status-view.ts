@@ -4,13 +4,9 @@ import {
   type DiskStall,
   type Engine,
   type Outlook,
-  currentProblems,
-  diskStallText,
-  pauseText,
-  deviceCheckWarnings,
-  waitingRestarts,
   dueProbes,
   pendingOperations,
+  healthOf,
 } from "@quorate/policy-engine";
 import {
   type FenceRecord as LedgerRecord,
@@ -18,7 +14,8 @@ import {
   hasFailedStart,
   withConfiguredNodes,
 } from "@quorate/replica";
-import { FEATURE_LEVEL, type NodeName, type Problem } from "@quorate/core";
+import { FEATURE_LEVEL, type NodeName } from "@quorate/core";
+import type { MachineFacts, Recorded } from "@quorate/health";
 import type { MembershipReport } from "@quorate/membership";
 import {
   type ClusterState,
@@ -34,12 +31,8 @@ import {
   type ResourceStatus,
   WITNESS_STATES,
 } from "@quorate/wire";
-import type { ServiceConfigProblems } from "@quorate/runtime";
-import { configWarnings } from "../node/config-warning.ts";
-import type { DiskWatch } from "../store/disk-watch.ts";
 import { type PendingStatus, pendingResources } from "./pending-resources.ts";
-import { type BusState, problemLines, statusWarnings } from "./status-warnings.ts";
-import { waitingNotes, waitingWarnings, withWaiting } from "./suspected-node-status.ts";
+import { waitingNotes, withWaiting } from "./suspected-node-status.ts";
 import { twoNodesStatus } from "./two-nodes-status.ts";
 
 const FENCING_SHOWN_MAX = 10;
@@ -56,27 +49,18 @@ export interface StatusSource {
   readonly witnesses: () => readonly NodeName[];
   readonly initialDeadTimeMs: number;
   readonly startedAtMs: number;
-  readonly bus: () => BusState;
-  readonly disk: Pick<DiskWatch, "warning">;
-  /**
-   * `now` returns the nodes that are blocked by a stalled disk write, and `path` is this node's
-   * data directory. If absent, no stalls are shown.
-   */
-  readonly stalls?: { readonly path: string; readonly now: () => readonly DiskStall[] };
+  readonly machine: () => MachineFacts;
+  /** Returns the nodes that are blocked by a stalled disk write. */
+  readonly stalls: () => readonly DiskStall[];
   /**
    * Returns how long a disk write has blocked this policy-engine. If absent, the policy-engine
    * counts as not blocked.
    */
   readonly diskWaitMs?: () => number;
   /** All known problems, worst first. */
-  readonly problems: () => readonly Problem[];
-  readonly closedAddress: string | null;
+  readonly problems: () => readonly Recorded[];
   /** Optional advice that does not indicate a fault. */
   readonly notes?: () => readonly string[];
-  /**
-   * Returns the configuration errors that local services report. If absent, no errors are shown.
-   */
-  readonly configTrouble?: () => readonly ServiceConfigProblems[];
   /** The interval of automatic fence device checks, or 0 if they are disabled. */
   readonly proofIntervalMs: number;
 }
@@ -130,8 +114,8 @@ export function clusterStatus(
   source: StatusSource,
   time: { nowMs: number; wallMs: number },
 ): ClusterStatus {
-  const { engine, node, witnesses, initialDeadTimeMs, bus, disk, stalls } = source;
-  const { problems, closedAddress, configTrouble, proofIntervalMs, notes } = source;
+  const { engine, node, witnesses, initialDeadTimeMs, machine, stalls } = source;
+  const { problems, proofIntervalMs, notes } = source;
   const { replica, report } = engine;
   const { outlook } = engine;
   // Nodes are added to the CIB when the membership view changes. A new witness (vote-only node)
@@ -147,10 +131,6 @@ export function clusterStatus(
   const running = [...probes, ...(haveQuorum ? pendingOperations(replica) : [])];
   const pending = pendingResources(state.resources, running);
   const fences = replica.fences.toReversed().map(fenceRecord);
-  const known = currentProblems(problems(), state);
-  const stalled = stalls?.now().map((one) => diskStallText(one, { node, path: stalls.path })) ?? [];
-  const isStalled = stalled.length > 0;
-  const isActive = state.resources.some(({ runningOn }) => runningOn.length > 0);
   const voters = presentVoters(engine, node).filter((name) =>
     engine.electorate.voters.includes(name),
   );
@@ -158,6 +138,12 @@ export function clusterStatus(
   // The time runs only with quorum
   const secondsLeft = (name: NodeName): number =>
     Math.round((engine.liveness.of(name)?.leftMs ?? initialDeadTimeMs) / 1000);
+  const nodes = [...state.nodes]
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .map((item) =>
+      nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses(), voters }),
+    )
+    .map((status) => withWaiting(status, engine, time.nowMs));
   return {
     ...brief,
     lastChange:
@@ -171,12 +157,7 @@ export function clusterStatus(
       replica.view.id === 0
         ? null
         : { id: replica.view.id, members: replica.view.members.map((member) => member.node) },
-    nodes: [...state.nodes]
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
-      .map((item) =>
-        nodeStatus(item, { replica, report, state, outlook, witnesses: witnesses(), voters }),
-      )
-      .map((status) => withWaiting(status, engine, time.nowMs)),
+    nodes,
     resources: state.tree.map((tree) => resourceStatus(tree, { state, outlook, pending })),
     failedOperations: state.failedOperations,
     failCounts: state.failCounts,
@@ -184,27 +165,21 @@ export function clusterStatus(
       .filter(({ outcome }) => outcome !== "pending")
       .slice(0, FENCING_SHOWN_MAX),
     pendingFencing: fences.filter(({ outcome }) => outcome === "pending"),
-    warnings: [
-      ...stalled,
-      ...[disk.warning()].filter((warning) => warning !== null),
-      ...configWarnings(node, configTrouble?.() ?? []),
-      ...statusWarnings({
-        engine,
-        outlook,
-        haveQuorum,
-        twoNodes,
-        isStalled,
-        isActive,
-        bus: bus(),
-        closedAddress,
-      }),
-      ...waitingWarnings(engine),
-      ...deviceCheckWarnings(replica, { intervalMs: proofIntervalMs, wallMs: time.wallMs }),
-      ...waitingRestarts(replica, time.wallMs).map(pauseText),
-      ...problemLines(known, node),
-    ],
-    problems: known,
-    notes: [...waitingNotes(engine, time.nowMs), ...(notes?.() ?? [])],
+    ...healthOf({
+      engine,
+      node,
+      nodes,
+      dc: brief.dc,
+      haveQuorum,
+      outlook,
+      state,
+      machine: machine(),
+      stalls: stalls(),
+      recorded: problems(),
+      notes: [...waitingNotes(engine, time.nowMs), ...(notes?.() ?? [])],
+      checkIntervalMs: proofIntervalMs,
+      wallMs: time.wallMs,
+    }),
     featureLevelKnown: FEATURE_LEVEL,
     ...(engine.isInTransition ? { isInTransition: true } : {}),
     pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft: secondsLeft(name) })),

@@ -2,18 +2,12 @@
  * The parts of the status about suspected nodes, announced pauses, and nodes that came back after
  * they were declared lost.
  */
-import { clusterValue, noticeOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
-import { leaseBounds } from "@quorate/watchdog";
 import { type Engine, type HoldReason, type Suspect, secondsText } from "@quorate/policy-engine";
 import type { NodeStatus } from "@quorate/wire";
-import { isTakingOver } from "./two-nodes-status.ts";
 
-export type WaitingSource = Pick<
-  Engine,
-  "liveness" | "replica" | "report" | "suspects" | "twoNodes"
->;
+export type WaitingSource = Pick<Engine, "liveness" | "replica" | "report" | "suspects">;
 
 const HOLD_TEXTS: Readonly<Record<HoldReason, string>> = {
   announcement: "a pause is announced",
@@ -57,33 +51,6 @@ export function waitingNotes({ liveness, replica }: WaitingSource, nowMs: number
     if (leftMs === 0) return [];
     return `${node} may pause for another ${secondsText(leftMs)} (quorate node expect-pause)`;
   });
-}
-
-export function waitingWarnings(engine: WaitingSource): string[] {
-  const { liveness, replica } = engine;
-  const leftMs = isTakingOver(engine.twoNodes) ? 0 : liveness.quorumWaitLeftMs;
-  const policy = clusterValue(replica.cib, "no-quorum-policy");
-  const quorum = `This node waits another ${secondsText(leftMs)} for quorum before it applies no-quorum-policy=${policy}`;
-  return [...(leftMs > 0 ? [quorum] : []), ...watchdogWarnings(engine)];
-}
-
-/**
- * Warns if a fixed `stonith-watchdog-timeout` shortens the watchdog lease. With a shorter lease,
- * the watchdog resets the node after a shorter outage.
- */
-function watchdogWarnings({ replica }: WaitingSource): string[] {
-  const { root } = replica.cib;
-  const { leastLeaseMs, resetsWithinMsMax } = leaseBounds(root);
-  if (leastLeaseMs === undefined || resetsWithinMsMax === undefined) return [];
-  const isCapped = (node: NodeName): boolean =>
-    (noticeOf(root, node)?.resetsWithinMs ?? 0) >= resetsWithinMsMax;
-  const capped = [...replica.nodes.keys()].filter(isCapped);
-  if (capped.length === 0) return [];
-  return [
-    `stonith-watchdog-timeout is too short for pause-tolerance: the watchdog of ${capped.join(", ")} ` +
-      "may reset its node during a shorter outage. Raise it, or let the cluster choose: " +
-      "quorate property set stonith-watchdog-timeout=-1",
-  ];
 }
 
 /**

@@ -33,7 +33,7 @@ test.each([
       return (error as { readonly code: string }).code;
     }
   })();
-  expect([watch.warning(), code, logged.length]).toEqual([
+  expect([logged[0] ?? null, code, logged.length]).toEqual([
     warning,
     refused,
     warning === null ? 0 : 1,

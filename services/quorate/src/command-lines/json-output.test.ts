@@ -103,6 +103,7 @@ test.each<JsonCase>([
     exit: 105,
     want: { cib: null, said: [], error: { code: "QUORATE_NOT_FOUND" } },
   },
+  { line: "health revoke standby", exit: 105, want: { error: { code: "QUORATE_NOT_FOUND" } } },
   { line: "notify test", exit: 105, want: { error: { code: "QUORATE_NOT_FOUND" } } },
   {
     line: "keys rotate",

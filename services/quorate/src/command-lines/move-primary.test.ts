@@ -74,6 +74,19 @@ test("a switchover leaves no constraint once the scores have followed it", async
   expect(pins()).toEqual([]);
 });
 
+test("a switchover waits for a promotable standby, and warns if none comes", async () => {
+  const asked = Promise.withResolvers<void>();
+  cluster.busyWith = () => {
+    asked.resolve();
+    return ["db"];
+  };
+  const moving = cluster.run("resource move dbs elm --wait 5");
+  await Promise.race([asked.promise, moving]);
+  await setScores({ ash: "-1", elm: "1001" });
+  cluster.busyWith = () => [];
+  expect(await moving).toEqual({ code: 0, text: expect.stringContaining("no promotable standby") });
+});
+
 test.each([
   { name: "a round after their last change", scoreAt: (at: number) => Math.min(at, 5), want: 17 },
   { name: "after four rounds at the latest", scoreAt: (at: number) => at, want: 48 },

@@ -22,6 +22,7 @@ import { addDemoCommand } from "./demo/demo.ts";
 import { addEventCommands } from "./status/events.ts";
 import { addFenceCommands } from "./nodes/fence.ts";
 import { addUpgradeCommands } from "./install/upgrade.ts";
+import { addHealthCommands } from "./status/health.ts";
 import { addHistoryCommand } from "./status/history.ts";
 import { addImportCommand } from "./import/import.ts";
 import { addInitCommands } from "./bootstrap/init.ts";
@@ -54,6 +55,7 @@ import { addWhyCommand } from "./status/why.ts";
  */
 export function addCommands(program: Command, cli: Cli): void {
   addStatusCommand(program, cli);
+  addHealthCommands(program, cli);
   addCheckCommand(program, cli);
   addCibCommands(program, cli);
   addConfigureCommand(program, cli);

@@ -110,6 +110,8 @@ export class TransitionController {
   #transition = 0;
   /** The top-level resources whose actions in the last decision were held back. */
   #held: Reconciled["held"] = new Set();
+  /** Why the last transition that ran to its end has failed. Null if it succeeded. */
+  #lastFailure: string | null = null;
 
   constructor(options: TransitionControllerOptions) {
     this.#options = options;
@@ -159,6 +161,11 @@ export class TransitionController {
     return !isRunning && this.#leftover.length === 0 && this.#fencing.idle;
   }
 
+  /** The nodes on which an operation is in progress. */
+  get busyNodes(): readonly NodeName[] {
+    return [...this.#leftover, ...(this.#run?.open ?? [])].map(({ node }) => node);
+  }
+
   /** The configured ids of the resources that have a running, planned or postponed action. */
   get busyResources(): readonly string[] {
     const open = this.#leftover.map(({ operation }) => operation.resource);
@@ -171,6 +178,7 @@ export class TransitionController {
 
   /** Call when this node stops being the DC. */
   abandon(): void {
+    this.#lastFailure = null;
     this.#run = null;
     this.#leftover = [];
     this.#ended = [];
@@ -273,8 +281,17 @@ export class TransitionController {
     for (const command of this.#publisher.tick(this.nameOf(context.term), open, time))
       ports.emit({ kind: "propose", command });
     if (run === null || run.end === null) return;
-    this.#close(run.end, time);
-    if (run.end.outcome === "failed") ports.want(run.end.detail);
+    const { outcome, detail, hasCycle = false } = run.end;
+    const isRepeated = outcome === "failed" && detail === this.#lastFailure;
+    this.#lastFailure = outcome === "failed" ? detail : null;
+    // One cause raises one warning, however often the transition is retried
+    this.#close(
+      isRepeated ? { outcome: "aborted", detail: `failed again: ${detail}` } : run.end,
+      time,
+    );
+    // The same input would give the same cycle, at once and without end
+    if (isRepeated && hasCycle) return;
+    if (outcome === "failed") ports.want(detail);
     const cleared = clearedFailure(run.graph, { planned: this.#planned, current: replica.cib });
     const why = cleared ?? unmonitoredPromotion(run.graph);
     if (why !== null) ports.want(why);

@@ -27,6 +27,7 @@ export interface RunPorts {
 export interface RunEnd {
   readonly outcome: "complete" | "aborted" | "failed";
   readonly detail: string;
+  readonly hasCycle?: true;
 }
 
 /** Tasks that produce no result, and complete when the executor accepts them. */
@@ -187,7 +188,7 @@ export class TransitionRun {
 
   #perform(effects: readonly WalkEffect[], time: Time): void {
     for (const effect of effects) {
-      if (effect.kind === "ended") this.#end = { outcome: effect.outcome, detail: effect.detail };
+      if (effect.kind === "ended") this.#end = effect;
       else this.#start(effect.action, time);
     }
   }

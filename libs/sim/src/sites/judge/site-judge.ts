@@ -7,6 +7,7 @@ import { Violation } from "../../checks/violation.ts";
 import { type Call, RC, describe, primitiveOf } from "./call.ts";
 import { Copies, type Copy } from "./copies.ts";
 import { isLocal, isManaged, judgeCall } from "./judge-call.ts";
+import { missingServices } from "./judge-health.ts";
 import { judgeRest } from "./judge-rest.ts";
 import { type Rules, readRules } from "./rules.ts";
 
@@ -59,6 +60,10 @@ export class SiteJudge {
   get isQuiet(): boolean {
     const isBusy = this.#copies.all.some(({ busyWith }) => busyWith !== null);
     return !isBusy && this.#ports.now() - this.#lastWorkAtMs >= QUIET_MS;
+  }
+
+  get missingServices(): readonly string[] {
+    return missingServices(this.rules, this.#copies.all);
   }
 
   /** Declares that the site is healthy, and that the commands to come should change nothing. */

@@ -38,6 +38,8 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
 
   "resource list": { lines: [""], pacemaker: "pcs resource status" },
   "resource disable": { lines: ["web", "web --dry-run"], pacemaker: "pcs resource disable" },
+  "resource manage": { lines: ["web"], pacemaker: "pcs resource manage" },
+  "resource unmanage": { lines: ["web"], pacemaker: "pcs resource unmanage" },
   "resource enable": { lines: ["web"], pacemaker: "pcs resource enable" },
   "resource restart": { lines: ["web"], pacemaker: "pcs resource restart" },
   "resource move": {
@@ -240,6 +242,8 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "wait resource": { lines: ["web --timeout 90s"] },
   "wait node": { lines: ["node2"] },
   "wait reboot": { lines: ["node2 --timeout 10min"] },
+  "health accept": { lines: ["standby node3 --for 7d", "fencing-disabled"] },
+  "health revoke": { lines: ["standby node3"] },
   check: { lines: ["", "--timeout 5"], pacemaker: "crm_mon -s" },
   alarm: { lines: ["--message 'the backup failed' --resource db"] },
   pcs: { lines: ["resource disable web", "--help"], pacemaker: "pcs" },

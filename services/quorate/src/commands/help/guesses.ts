@@ -5,7 +5,6 @@ import { EXAMPLES } from "./examples.ts";
 
 /** The words of other tools. They are not aliases, so that each task keeps one spelling. */
 export const GUESSES: Readonly<Record<string, readonly string[]>> = {
-  health: ["status"],
   log: ["events", "resource log"],
   logs: ["events", "resource log"],
   start: ["resource enable", "node start"],

@@ -11,6 +11,7 @@ export const TASKS: readonly Task[] = [
     title: "Every day",
     commands: {
       status: "is everything all right? Show nodes, resources and problems",
+      health: "what is wrong, and how is it repaired? Accept deliberate states",
       events: "what happened? Show failures, failovers and changes",
       why: "why does a resource run where it does, or not at all?",
       resource: "list, stop, start, move, clean up, create and delete resources",

@@ -117,7 +117,7 @@ async function present(cli: Cli): Promise<StoredNetwork> {
   if (stored !== null) return stored;
   const message =
     "this cluster's addresses are in quorate.yaml on each node: change them there and reload " +
-    "the services, or run `quorate init --adopt` on all nodes first (see docs/operations.md)";
+    "the services, or run `quorate init --adopt` on all nodes first";
   throw new CommandFailure(EXIT.notFound, message);
 }
 

@@ -189,7 +189,7 @@ async function rehearse(cli: Cli, options: OutputOption & { device?: string }): 
 function deviceCheckLine({ node, device, gateway, isProven, detail }: FencingProof): string {
   const way = device === null ? "" : ` ${device}${gateway === null ? "" : ` by ${gateway}`}:`;
   return (
-    `${node.padEnd(12)} ${isProven ? "proven    " : "NOT proven"}${way} ` + `${visibleLine(detail)}`
+    `${node.padEnd(12)} ${isProven ? "reachable " : "FAILED    "}${way} ` + `${visibleLine(detail)}`
   );
 }
 

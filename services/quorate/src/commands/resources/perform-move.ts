@@ -24,10 +24,20 @@ import { localMomentText } from "@quorate/terminal";
 import { placeOfMove } from "@quorate/status-view";
 import { isQuorateError } from "@quorate/core";
 import {
+  ACCEPTED_DOCUMENT,
+  blocksWork,
+  covers,
+  decisionFindings,
+  parseAcceptances,
+} from "@quorate/health";
+import {
   type MoveOutlook,
   explainResource,
   explanationLines,
   moveOutlook,
+  nodesOf,
+  placementsOf,
+  schedule,
 } from "@quorate/scheduler";
 import {
   Draft,
@@ -152,13 +162,15 @@ interface Found {
 }
 
 /**
- * Waits for the move, and then for a primary's scores. Returns null if interrupted or unfinished.
+ * Waits for the move, and then for a primary's scores and a promotable standby. Returns null if
+ * interrupted or unfinished.
  */
 async function awaitMove(move: Move, options: PollOptions): Promise<Found | null> {
   const { cli, client, request } = move;
   const poll = movePoller(move);
   let settling: ScoreSettling | null = null;
-  let found: Found | null = null;
+  let found = null as Found | null;
+  let isWaiting = false;
   const settled = await pollUntil(async () => {
     found = await poll();
     if (found?.outlook.kind !== "there" || !hasNode(client)) return found;
@@ -173,10 +185,35 @@ async function awaitMove(move: Move, options: PollOptions): Promise<Found | null
     settling ??= new ScoreSettling();
     const work = await dcWorkOf(client);
     const isBusy = scores.primitives.some((id) => work?.resources.includes(id));
-    return settling.isSettled(scores, { nowMs: performance.now(), isBusy }) ? found : null;
+    if (!settling.isSettled(scores, { nowMs: performance.now(), isBusy })) return null;
+    const lack = await whyNoStandby(move, cib);
+    if (lack !== null && !isWaiting) cli.printText(`Waiting for a promotable standby: ${lack}`);
+    isWaiting = lack !== null;
+    return isWaiting ? null : found;
   }, options);
+  const { cib, outlook } = found ?? {};
+  const lack =
+    settled === null && outlook?.kind === "there" ? await whyNoStandby(move, cib!) : null;
+  if (lack !== null) cli.printText(`Warning: a failover would find no promotable standby: ${lack}`);
   // If only the scores have outlasted the wait, the move has succeeded, and the latest ones decide
   return options.signal?.aborted === true ? settled : found;
+}
+
+/** Returns null if a standby can be promoted, none is meant to be, or their state is accepted. */
+async function whyNoStandby({ cli, client, request }: Move, cib: Cib): Promise<string | null> {
+  const nowMs = cli.environment.wallMs();
+  const decision = schedule(cib, nowMs, "none");
+  const [top, placement] =
+    [...placementsOf(decision)].find(
+      ([id, { primitives }]) => id === request.resource || primitives.has(request.resource),
+    ) ?? [];
+  const unfit = decisionFindings(decision).filter((one) => one.resource === top && blocksWork(one));
+  if (unfit.length === 0 || unfit.length + placement!.promotedOn.length < nodesOf(placement!).size)
+    return null;
+  // If the acceptances cannot be read, waiting is the safe choice: the move itself has succeeded
+  const document = await client.getDocument(ACCEPTED_DOCUMENT).catch(() => null);
+  const accepted = parseAcceptances(document?.text, nowMs);
+  return unfit.find((found) => !accepted.some((one) => covers(one, found)))?.summary ?? null;
 }
 
 /**

@@ -41,6 +41,14 @@ export function addResourceCommands(program: Command, cli: Cli): void {
     .command("disable <resource>")
     .description("stop a resource and keep it stopped (target-role=Stopped)");
   addChange(cli, disable, (on, id: string) => setMeta(on, id, "target-role", "Stopped"));
+  const manage = resource
+    .command("manage <resource>")
+    .description("let the cluster start, stop and recover a resource (is-managed=true)");
+  addChange(cli, manage, (on, id: string) => setMeta(on, id, "is-managed", "true"));
+  const unmanage = resource
+    .command("unmanage <resource>")
+    .description("leave a resource as it is, and only monitor it (is-managed=false)");
+  addChange(cli, unmanage, (on, id: string) => setMeta(on, id, "is-managed", "false"));
   const set = resource
     .command("set-meta <resource> <name> <value>")
     .description("set a meta attribute, for example migration-threshold 3")

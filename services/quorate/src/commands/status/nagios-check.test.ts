@@ -22,6 +22,7 @@ const WELL = {
   nodes: [node("n1"), node("n2")],
   resources: [{ id: "web", kind: "group", children: [primitive("a", ["n1"]), primitive("b", [])] }],
   failedOperations: [],
+  failCounts: [],
   pendingFencing: [],
 } as unknown as ClusterStatus;
 

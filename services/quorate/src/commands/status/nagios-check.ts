@@ -23,8 +23,7 @@ const UNKNOWN: ReadonlySet<string> = new Set([
 
 const HELP =
   "\nExit codes: 0 OK, 1 WARN, 2 CRIT or no answer, 3 UNKNOWN (usage, configuration\n" +
-  "or permission error). WARN and CRIT follow `crm_mon -s`, and a node without\n" +
-  "quorum is CRIT.";
+  "or permission error). The verdict is that of `quorate health`.";
 
 export function addCheckCommand(program: Command, cli: Cli): void {
   program

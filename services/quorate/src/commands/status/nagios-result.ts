@@ -1,31 +1,26 @@
-/**
- * Computes the `quorate check` result: the `crm_mon -s` verdict plus Nagios performance data. Pure.
- */
-import { NO_FAILOVER } from "@quorate/core";
+/** Computes the `quorate check` result: the verdict, its reasons and performance data. Pure. */
+import { type Condition, conditionsOf, isFault } from "@quorate/health";
 import { countResources, leavesOf } from "@quorate/status-view";
 import {
   type SimpleStatus,
   nagiosText,
-  simpleStatus,
+  statusLine,
 } from "../../compat/pacemaker/mon/simple-status.ts";
 import { type ClusterStatus, isParticipating } from "@quorate/wire";
 
 export function checkStatus(status: ClusterStatus): SimpleStatus {
-  const { nodes, dc, haveQuorum, node, problems = [] } = status;
-  const { phase = "off", message } = status.twoNodes ?? {};
-  const text = `${node} has no quorum: ${phase === "off" ? "it starts nothing" : message}`;
-  const noQuorum = { kind: "quorum", severity: "critical", node, resource: null, text } as const;
-  const verdict = simpleStatus({
-    nodes,
-    dc,
-    counts: countResources(status.resources),
-    live: {
-      nodes,
-      problems: haveQuorum ? problems : [{ ...noQuorum, sinceMs: status.atMs }, ...problems],
-    },
-  });
-  // This may be intended, so it changes no exit code
-  const pinned = problems.flatMap((one) => (one.kind === NO_FAILOVER && one.node) || []);
+  const conditions = conditionsOf(status);
+  const faults = conditions.filter(isFault);
+  const nodesWith = (kind: string, list: readonly Condition[]): readonly string[] =>
+    list.flatMap((one) => (one.kind === kind && one.node) || []);
+  // A node whose absence is accepted is neither reported nor counted as online
+  const nodes = status.nodes.filter(isParticipating);
+  const verdict = statusLine(
+    { nodes, dc: status.dc, counts: countResources(status.resources) },
+    nodesWith("node-offline", faults),
+    faults.filter(({ kind }) => kind !== "node-offline" && kind !== "no-dc"),
+  );
+  const pinned = nodesWith("no-failover", conditions);
   const note = pinned.length === 0 ? "" : `, no failover for ${nagiosText(pinned.join(" "))}`;
   return { ...verdict, line: `${verdict.line}${note} | ${measuredValues(status).join(" ")}` };
 }
@@ -42,7 +37,7 @@ function measuredValues(status: ClusterStatus): readonly string[] {
     of("nodes_online", nodes.filter(isParticipating).length, nodes.length),
     of("votes", votes.present, votes.expected),
     of("resources_running", leaves.filter((leaf) => leaf.nodes.length > 0).length, leaves.length),
-    `problems=${problems.filter(({ kind }) => kind !== NO_FAILOVER).length};;;0`,
+    `problems=${problems.filter(({ kind }) => kind !== "no-failover").length};;;0`,
     `failed_operations=${failedOperations.length};;;0`,
     `fencing_pending=${pendingFencing.length};;;0`,
   ];

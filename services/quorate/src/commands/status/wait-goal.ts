@@ -1,5 +1,6 @@
 /** Evaluates the conditions that `quorate wait` waits for. Pure. */
 import { isSameNode } from "@quorate/core";
+import { blocksWork } from "@quorate/health";
 import {
   type ClusterStatus,
   type NodeStatus,
@@ -47,7 +48,9 @@ export function unmetCondition(
   if (fencing !== undefined) return lack(`${fencing.target} is being fenced`);
   if (phase !== "off" && phase !== "ready") return lack(message);
   const wanted = status.resources.filter((one) => !isDisabled(one));
-  const unmet = wanted.map(unmetResourceCondition).find((text) => text !== null);
+  const unmet =
+    wanted.map(unmetResourceCondition).find((text) => text !== null) ??
+    status.conditions?.find(blocksWork)?.summary;
   // A resource is shown as started until its stop has ended
   return toCondition(unmet ?? (status.isInTransition ? "actions are still in progress" : null));
 }

@@ -44,7 +44,7 @@ export function addWaitCommands(program: Command, cli: Cli): void {
   add(
     "healthy",
     "wait until there is quorum, all nodes are online, all enabled resources run, no " +
-      "action is in progress, and two-node mode, if it is on, is ready",
+      "action is in progress, no standby is known to be unpromotable, and two-node mode, if it is on, is ready",
     () => ({
       kind: "healthy",
     }),

@@ -13,7 +13,7 @@ function statusWith(state: string): ClusterStatus {
     { name: "n2", online: false, unclean: false, state },
   ];
   const votes = { present: 2, expected: 2, needed: 2 };
-  const idle = { resources: [], pendingFencing: [], failedOperations: [] };
+  const idle = { resources: [], pendingFencing: [], failedOperations: [], failCounts: [] };
   return { dc: "n1", haveQuorum: true, votes, nodes, ...idle } as object as ClusterStatus;
 }
 

@@ -73,7 +73,7 @@ const CLUSTER: Subcommand = {
   },
 };
 
-const IN_YAML = "nodes, addresses and keys are in quorate.yaml: see docs/operations.md";
+const OWN_SETUP = "use quorate init, join, node, network and keys: see docs/operations.md";
 
 /** The top-level `crm` commands that have no subcommand table. */
 const TOP_COMMANDS: Readonly<Record<string, Subcommand>> = {
@@ -82,11 +82,11 @@ const TOP_COMMANDS: Readonly<Record<string, Subcommand>> = {
   verify: withoutArguments(["configure", "verify"]),
   ra: AGENTS,
   cluster: CLUSTER,
-  corosync: refused(IN_YAML),
+  corosync: refused(OWN_SETUP),
   options: refused("crmsh options are not supported"),
   site: refused("tickets cannot be granted or revoked in a running cluster; crm_ticket shows them"),
   history: refused("use quorate history and quorate events"),
-  report: refused("use quorate history and quorate events; the logs are in the journal"),
+  report: refused("use quorate report"),
   script: refused("write the statements into a file: quorate configure load update FILE"),
   template: refused("write the statements into a file: quorate configure load update FILE"),
 };

@@ -1,6 +1,7 @@
 /** Implements `crm_mon -s`: a one-line status with a Nagios exit code. Pure. */
 import { visibleLine, plural } from "@quorate/terminal";
-import { NO_FAILOVER, type Problem } from "@quorate/core";
+import type { Problem } from "@quorate/core";
+import { type Finding, entryOf } from "@quorate/health";
 import { type NodeStatus, isParticipating } from "@quorate/wire";
 import type { MonNode, MonView } from "./view.ts";
 
@@ -25,14 +26,27 @@ export interface SimpleSource {
   } | null;
 }
 
+/** Counts only the kinds of problem that it always has. `quorate check` counts all. */
 export function simpleStatus(view: SimpleSource): SimpleStatus {
-  const { nodes, dc, live } = view;
+  const { nodes, live } = view;
   const participating = new Set(live?.nodes?.filter(isParticipating).map(({ name }) => name));
-  const offline = nodes
-    .filter(({ name, online }) => !online && !participating.has(name))
-    .map(({ name }) => `offline node: ${name}`);
-  // A resource may be pinned to one node on purpose, and existing checks must stay green for it
-  const known = (live?.problems ?? []).filter(({ kind }) => kind !== NO_FAILOVER);
+  const offline = nodes.flatMap(({ name, online }) =>
+    online || participating.has(name) ? [] : name,
+  );
+  const known = (live?.problems ?? []).filter(({ kind }) => {
+    const { legacy = "problem", isAdvisory = false } = entryOf({ kind, reason: "" });
+    return legacy === "problem" && !isAdvisory;
+  });
+  return statusLine(view, offline, known);
+}
+
+export function statusLine(
+  view: Omit<SimpleSource, "live">,
+  offlineNodes: readonly string[],
+  known: readonly Pick<Finding, "severity" | "text">[],
+): SimpleStatus {
+  const { dc } = view;
+  const offline = offlineNodes.map((name) => `offline node: ${name}`);
   const critical = known.filter(({ severity }) => severity === "critical");
   const warnings = [
     ...(dc === null ? ["No DC"] : []),
@@ -49,7 +63,7 @@ export function simpleStatus(view: SimpleSource): SimpleStatus {
   return { line: `CLUSTER OK: ${factsOf(view).join(", ")}`, exitCode: NAGIOS.ok };
 }
 
-function factsOf({ nodes, counts }: SimpleSource): readonly string[] {
+function factsOf({ nodes, counts }: Omit<SimpleSource, "live">): readonly string[] {
   const standby = nodes.filter((node) => node.standby).length;
   const maintenance = nodes.filter((node) => node.maintenance && !node.standby).length;
   const idle = [

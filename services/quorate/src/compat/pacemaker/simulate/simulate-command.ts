@@ -27,6 +27,7 @@ import {
 } from "@quorate/cli";
 import { localTimeText, plural } from "@quorate/terminal";
 import { maskValue } from "@quorate/core";
+import { withFindings } from "@quorate/health";
 import {
   type Injection,
   type OperationSpec,
@@ -357,7 +358,10 @@ function show(
     case "json":
       return cli.printJson({
         ...report,
-        decision: { ...report.decision, graph: withoutSecrets(report.decision.graph) },
+        decision: {
+          ...withFindings(report.decision),
+          graph: withoutSecrets(report.decision.graph),
+        },
       });
     case "xml":
       return cli.environment.write(

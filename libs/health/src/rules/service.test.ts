@@ -3,8 +3,9 @@
  * administrator requested is not a problem.
  */
 import { parseCib } from "@quorate/cib";
+import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { schedule } from "../schedule.ts";
+import { decisionFindings } from "./service.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 
@@ -82,10 +83,10 @@ function findings({
     <nodes>${listed.join("")}</nodes><resources>${resources}</resources><constraints>${constraints}</constraints></configuration>
     <status>${states.join("")}</status></cib>`);
   if (!cib.ok) throw new Error(JSON.stringify(cib.error));
-  const found = schedule(cib.value.cib, NOW_MS, "acted").findings ?? [];
+  const found = decisionFindings(schedule(cib.value.cib, NOW_MS, "acted"));
   return found.map(
-    ({ kind, severity, text, graceMs }) =>
-      `${severity} ${kind}${graceMs === undefined ? "" : ` after ${graceMs} ms`}: ${text}`,
+    ({ kind, severity, text, delayMs }) =>
+      `${severity} ${kind}${delayMs === undefined ? "" : ` after ${delayMs} ms`}: ${text}`,
   );
 }
 
@@ -102,6 +103,22 @@ const DEVICE_FOR_N2 = {
 const LEAVING = { shutdown: "1" };
 const promotable = (operations = ""): string =>
   `<clone id="c"><meta_attributes id="cm">${pairs("cm", { promotable: "true" })}</meta_attributes>${primitive("db", {}, operations)}</clone>`;
+
+const STOPPED = expect.stringMatching(/^critical resource-stopped: web /);
+const rule = (test: string, { id = "l", rsc = "web", more = 'score="-INFINITY"' } = {}): string =>
+  `<rsc_location id="${id}" rsc="${rsc}"><rule id="r" ${more}>${test}</rule></rsc_location>`;
+const NO_PING = '<expression id="e" attribute="pingd" operation="not_defined"/>';
+const ELSEWHERE = '<expression id="e" attribute="#uname" operation="ne" value="n9"/>';
+const OF_ROLE = { rsc: "c", more: 'score="-INFINITY" role="Promoted"' };
+const WEB = { resources: primitive("web") };
+const PAIR = {
+  resources: promotable(),
+  history: ["start db n1", "start db n2"],
+  attributes: { "master-db": "10" },
+};
+const option = (name: string, value: string): string => pairs("x", { [name]: value });
+const order = (first: string, next: string): string =>
+  `<rsc_order id="then" first="${first}" then="${next}"/>`;
 
 test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
   {
@@ -183,7 +200,8 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
       resources: `${primitive("web")}<primitive id="pdu" class="stonith" type="t"/>`,
       ...FAILED,
     },
-    want: [expect.stringMatching(/^warning resource-banned/)],
+    // The DC reports the first only if the node does not take it
+    want: [STOPPED, expect.stringMatching(/^warning resource-banned/)],
   },
   {
     name: "intended: target-role",
@@ -298,6 +316,103 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
       attributes: LEAVING,
     },
     want: [expect.stringMatching(/^critical resource-stopped: web /)],
+  },
+  {
+    name: "a ping rule bans it everywhere",
+    given: { ...WEB, constraints: rule(NO_PING) },
+    want: [STOPPED],
+  },
+  {
+    name: "a ping rule admits it nowhere in an opt-in cluster",
+    given: {
+      ...WEB,
+      options: option("symmetric-cluster", "false"),
+      constraints: rule(NO_PING.replace("not_", ""), { more: 'score="1"' }),
+    },
+    want: [STOPPED],
+  },
+  {
+    name: "its only node is unhealthy",
+    given: {
+      ...WEB,
+      nodes: "n1",
+      options: option("node-health-strategy", "migrate-on-red"),
+      attributes: { "#health-disk": "red" },
+    },
+    want: [STOPPED, expect.stringMatching(/^warning node-health/)],
+  },
+  {
+    name: "only the root of an outage is reported",
+    given: {
+      resources: primitive("web") + primitive("proxy"),
+      constraints: rule(NO_PING) + order("web", "proxy"),
+    },
+    want: [STOPPED],
+  },
+  {
+    name: "DRBD's handler bans the promotion",
+    given: {
+      ...PAIR,
+      constraints: rule(ELSEWHERE, { ...OF_ROLE, id: "drbd-fence-by-handler-r0" }),
+    },
+    want: [expect.stringMatching(/^critical resource-unpromoted: .*drbd-fence/)],
+  },
+  {
+    name: "intended: an administrator bans the promotion",
+    given: { ...PAIR, constraints: rule(ELSEWHERE, OF_ROLE) },
+    want: [],
+  },
+  {
+    name: "intended: a date rule",
+    given: {
+      ...WEB,
+      constraints: rule('<date_expression id="e" operation="gt" start="2020-01-01"/>'),
+    },
+    want: [],
+  },
+  {
+    name: "intended: stop-all-resources",
+    given: { ...WEB, options: option("stop-all-resources", "true") },
+    want: [],
+  },
+  {
+    name: "intended: the only node that its rule admits is in standby",
+    given: { ...WEB, nodes: "n1! n2", constraints: rule(NO_PING), attributes: { pingd: "1" } },
+    want: [],
+  },
+  {
+    name: "intended: it is ordered after a disabled resource",
+    given: {
+      resources: primitive("web") + primitive("db", { "target-role": "Stopped" }),
+      constraints: order("db", "web"),
+    },
+    want: [],
+  },
+  {
+    name: "intended: a promotable clone is disabled, and its address follows",
+    given: {
+      ...PAIR,
+      resources:
+        promotable().replace("<nvpair", `${option("target-role", "Stopped")}$&`) + primitive("ip"),
+      constraints:
+        '<rsc_colocation id="at" rsc="ip" with-rsc="c" with-rsc-role="Promoted" score="INFINITY"/>',
+    },
+    want: [],
+  },
+  {
+    name: "a standby has no promotion score",
+    given: PAIR,
+    want: [expect.stringMatching(/^warning redundancy after 60000 ms: c on n2 cannot be promoted/)],
+  },
+  {
+    name: "intended: a standby is banned from the promoted role",
+    given: { ...PAIR, constraints: rule(ELSEWHERE.replace("n9", "n1"), OF_ROLE) },
+    want: [],
+  },
+  {
+    name: "a negative score is named once",
+    given: { ...PAIR, nodes: "n1", attributes: { "master-db": "-1000" } },
+    want: [expect.stringContaining("no instance is promoted: its promotion score is -1000. For")],
   },
 ])("$name", ({ given, want }) => {
   expect(findings(given)).toEqual(want);

@@ -1,0 +1,590 @@
+/**
+ * Every kind of condition, by `kind` or `kind/reason`. A new one needs an entry here and a rule in
+ * rules/. `npm run docs:reference` generates docs/reference/problems.md from this file.
+ */
+import type { Severity } from "./condition.ts";
+
+/** In the texts, `{name}` stands for a fact, the `node`, the `resource` or the `command`. */
+export interface Entry {
+  /** Default: warning. */
+  readonly severity?: Severity;
+  /** Describes the entry in the reference, if the summary does not. */
+  readonly about?: string;
+  /** Its facts are replicated, so they must not change often. */
+  readonly summary: string;
+  readonly remedy?: string;
+  readonly command?: string;
+  /** The message on a node that observes the condition itself. That node shows it without delay. */
+  readonly detail?: string;
+  /** Default: observed. */
+  readonly evidence?: "simulated" | "checked" | "drilled";
+  /** How long it must last until the DC records and announces it. Default: 3 s. */
+  readonly delayMs?: number;
+  /** How long its severity is only `info`. */
+  readonly graceMs?: number;
+  /** Whether it can be accepted. `upgrade finish` accepts the deliberate states that it finds. */
+  readonly accept?: "possible" | "deliberate";
+  /** While one of these entries is found, this one is a consequence, and raises no alert. */
+  readonly causes?: readonly string[];
+  /** `wait healthy` and rolling work wait for its end. */
+  readonly blocksWork?: true;
+  /** It may well be intended, so it does not change the verdict. */
+  readonly isAdvisory?: true;
+  /** Events other than `cluster.problem` report it. */
+  readonly hasOwnEvents?: true;
+  readonly isSeenByPeers?: true;
+  /**
+   * Where release 0.5.0 showed it, and Pacemaker's tools still do. Default: both as a problem and
+   * as a warning. A new entry has `none`.
+   */
+  readonly legacy?: "problem" | "warning" | "note" | "none";
+}
+
+/** Found by the DC, mostly in the scheduler's decisions. */
+export const OF_DC = {
+  "resource-stopped/unplaced": {
+    severity: "critical",
+    summary: "{id} should be running but is stopped: {cause}",
+    remedy: "For a fix, run: {command}",
+    command: "quorate why {id}",
+  },
+  "resource-stopped/waiting": {
+    severity: "critical",
+    summary: "{id} should be running but is not: {cause}",
+    remedy: "For a fix, run: {command}",
+    command: "quorate why {id}",
+    delayMs: 1_000,
+    causes: ["fencing/lost", "miswired/lost"],
+  },
+  "resource-stopped/on-fail": {
+    severity: "critical",
+    summary: "{id} has failed, and stays stopped because on-fail is stop",
+    remedy: "Repair it, then run: {command}",
+    command: "quorate resource cleanup {id}",
+  },
+  "resource-stopped/paused": {
+    severity: "critical",
+    summary: "{id} is down, and is not recovered while the cluster waits for {peer}",
+    remedy: "Bring {peer} back, or power it off and run `{command}`",
+    command: "quorate fence confirm {peer}",
+    delayMs: 500,
+  },
+  "resource-unpromoted": {
+    severity: "critical",
+    summary: "{id} is running, but no instance is promoted: {cause}",
+    remedy: "For a fix, run: {command}",
+    command: "quorate why {id}",
+    causes: ["fencing/lost", "miswired/lost"],
+    blocksWork: true,
+  },
+  "resource-blocked/failure": {
+    severity: "critical",
+    about: "an operation has failed, and the cluster does nothing more with the resource",
+    summary: "{cause}",
+    remedy: "For a fix, run: {command}",
+    command: "quorate why {id}",
+  },
+  "resource-blocked/multiple-active": {
+    severity: "critical",
+    summary: "{id} is active on several nodes ({cause}), and multiple-active is block",
+    remedy: "Stop it manually on all nodes but one, then run: {command}",
+    command: "quorate resource cleanup {id}",
+  },
+  "resource-failed": {
+    severity: "critical",
+    summary: "{id} has failed and is not recovered because it is unmanaged",
+    remedy: "For details, run: {command}",
+    command: "quorate why {id}",
+  },
+  "resource-multiple-active": {
+    severity: "critical",
+    summary: "{id} is active on several nodes ({cause}): it was started outside the cluster",
+    remedy: "Run `{command}` to find systemd units that start it at boot",
+    command: "quorate preflight",
+    delayMs: 0,
+  },
+  "resource-banned": {
+    summary: "{id} is banned from {node}: {cause}",
+    remedy: "After fixing the cause, run: {command}",
+    command: "quorate resource cleanup {id}",
+    accept: "possible",
+  },
+  "redundancy/unpromotable": {
+    summary: "{id} on {node} cannot be promoted: {cause}",
+    remedy: "Repair that copy or its replication. For details, run: {command}",
+    command: "quorate why {id}",
+    accept: "possible",
+    legacy: "none",
+    delayMs: 60_000,
+    causes: ["fencing/lost", "miswired/lost", "resource-stopped/paused"],
+    blocksWork: true,
+  },
+  "redundancy/instance": {
+    summary: "{id} has no instance on {node}: {cause}",
+    remedy: "After fixing the cause, run: {command}",
+    command: "quorate resource cleanup {id}",
+    accept: "possible",
+    legacy: "none",
+    delayMs: 60_000,
+  },
+  "no-failover": {
+    summary: "If {node} fails, {resources} would stay down: {cause}",
+    remedy: "For the remedy, run `{command}`",
+    command: "quorate readiness",
+    evidence: "simulated",
+    accept: "possible",
+    isAdvisory: true,
+    causes: ["order-cycle"],
+  },
+  "failover-fault": {
+    summary: "A failover would fail: {cause}",
+    remedy: "For the remedy, run `{command}`",
+    command: "quorate readiness",
+    evidence: "checked",
+    accept: "possible",
+    causes: ["miswired/plug", "miswired/lost"],
+  },
+  "node-standby": {
+    summary: "{node} is in standby because a resource failed there (on-fail=standby)",
+    remedy: "After fixing the cause, run: {command}",
+    command: "quorate resource cleanup --node {node}",
+    accept: "possible",
+  },
+  "node-health": {
+    summary: "The health of {node} is {cause}",
+    remedy: "Repair what its #health attributes report",
+    accept: "possible",
+  },
+  "no-vote/empty": {
+    summary: "{node} may run resources but has no vote, so it cannot take over from a lost voter",
+    remedy: "Its store is empty: run `{command}` on another node",
+    command: "quorate node replace {node}",
+    delayMs: 18_000,
+  },
+  "no-vote/removed": {
+    summary: "{node} may run resources but has no vote, so it cannot take over from a lost voter",
+    remedy:
+      "If `quorate status` on {node} says that its store was removed, stop its policy-engine, move that service's directory away, start it, and run `{command}` on another node",
+    command: "quorate node replace {node}",
+    delayMs: 18_000,
+  },
+} as const;
+
+/** Found in the replicated state. Every node shows them at once, and the DC announces them. */
+export const OF_CLUSTER = {
+  "fencing/lost": {
+    severity: "critical",
+    summary: "{node} is lost and could not be fenced, so its resources stay DOWN",
+    remedy: "Power it off, then run `{command}`",
+    command: "quorate fence confirm {node}",
+    hasOwnEvents: true,
+    legacy: "problem",
+  },
+  "fencing/gap": {
+    about: "no configured device can fence a node",
+    summary: "{cause}. If {node} is lost, its resources do not start elsewhere",
+    remedy: "{advice}",
+    command: "quorate fence list",
+    hasOwnEvents: true,
+    accept: "possible",
+  },
+  "fencing/check": {
+    summary: "{node} cannot be fenced: its fence device failed the last check",
+    remedy: "For details, run `{command}`",
+    command: "quorate fence rehearse",
+    detail:
+      "{node} CANNOT BE FENCED for {age} now: {error}. If it is lost, its resources will not fail over. Fix the device, then run `{command}`",
+    evidence: "checked",
+    hasOwnEvents: true,
+    accept: "possible",
+  },
+  "no-fencing/device": {
+    summary: "{effect}: fencing is enabled, and no fence device is configured",
+    remedy: "Add one with `{command}`",
+    command: "quorate fence create",
+    delayMs: 60_000,
+    legacy: "warning",
+  },
+  "no-fencing/unused-watchdog": {
+    summary: "{effect}: fencing is enabled, and no fence device is configured",
+    remedy: "To use the watchdogs: {command}",
+    command: "quorate property set stonith-watchdog-timeout=-1",
+    delayMs: 60_000,
+    legacy: "warning",
+  },
+  "no-fencing/watchdogs": {
+    summary: "{effect}: there is no fence device, and no node has an armed watchdog",
+    remedy: "See `{command}`",
+    command: "journalctl -u quorate-watchdog",
+    delayMs: 60_000,
+    legacy: "warning",
+  },
+  "no-fencing/watchdog": {
+    summary:
+      "{node} CANNOT BE FENCED: there is no fence device, and its watchdog is not armed or not used for fencing",
+    remedy: "See `{command}` there",
+    command: "journalctl -u quorate-watchdog",
+    delayMs: 60_000,
+    legacy: "warning",
+  },
+  "fencing-disabled": {
+    summary:
+      "FENCING IS DISABLED: resources of a lost node start elsewhere while it may still run them. Data can be lost",
+    remedy: "To enable it: {command}",
+    command: "quorate property set stonith-enabled=true",
+    accept: "deliberate",
+    delayMs: 60_000,
+    legacy: "warning",
+  },
+  "fence-device": {
+    about: "a fence device is never used, or may switch the wrong machine",
+    summary: "{cause}",
+    command: "quorate cib verify --live",
+    accept: "deliberate",
+    delayMs: 60_000,
+    legacy: "warning",
+    causes: ["failover-fault", "fencing/gap"],
+  },
+  "watchdog-timeout": {
+    summary:
+      "stonith-watchdog-timeout is too short for pause-tolerance: the watchdog of {nodes} may reset its node during a shorter outage",
+    remedy: "Raise it, or let the cluster choose: {command}",
+    command: "quorate property set stonith-watchdog-timeout=-1",
+    accept: "deliberate",
+    delayMs: 60_000,
+    legacy: "warning",
+  },
+  "two-node-gap": {
+    about: "the configuration keeps one of two nodes from continuing alone",
+    summary: "{effect}: {cause}",
+    remedy: "{advice}",
+    command: "quorate readiness",
+    accept: "deliberate",
+    delayMs: 60_000,
+    legacy: "warning",
+    causes: ["fencing-disabled", "no-fencing/device"],
+  },
+  "miswired/plug": {
+    severity: "critical",
+    about: "a drill found that a plug switches another machine, or none",
+    summary: "{cause}",
+    remedy: "{advice}",
+    command: "quorate drill results",
+    evidence: "drilled",
+  },
+  "miswired/other": {
+    severity: "critical",
+    about: "the same, for the other node of a swap",
+    summary: "{cause}",
+    remedy: "{advice}",
+    command: "quorate drill results",
+    evidence: "drilled",
+    causes: ["miswired/plug", "miswired/lost"],
+  },
+  "miswired/lost": {
+    severity: "critical",
+    about: "the same, and the node is lost",
+    summary: "{cause}",
+    remedy: "{advice}. {node} is lost: unless it reboots, power it off and run `{command}`",
+    command: "quorate fence confirm {node}",
+    evidence: "drilled",
+  },
+  "node-isolated": {
+    summary:
+      "{node} was cut off from its storage or network, and may still hold addresses and run processes",
+    remedy: "Reboot it, so that it can rejoin",
+  },
+  "power-on-failed": {
+    summary:
+      "{node} was switched off for a reboot, and {devices} did not confirm that its power is back",
+    remedy: "Switch it on at the device",
+    legacy: "none",
+  },
+  "order-cycle": {
+    about: "order constraints contradict each other or a group",
+    summary: "{cause}",
+    remedy: "Delete or correct one of these constraints: see `{command}`",
+    command: "quorate constraint list",
+    legacy: "none",
+  },
+  "maintenance/cluster": {
+    summary:
+      "Resource management is DISABLED (maintenance-mode): nothing is started, stopped or recovered",
+    remedy: "To end it: {command}",
+    command: "quorate property set maintenance-mode=false",
+    accept: "deliberate",
+    delayMs: 60_000,
+    graceMs: 14_400_000,
+    legacy: "none",
+  },
+  "maintenance/node": {
+    summary: "{node} is in maintenance: its resources are not recovered",
+    remedy: "To end it: {command}",
+    command: "quorate node maintenance {node} --off",
+    accept: "deliberate",
+    delayMs: 60_000,
+    graceMs: 14_400_000,
+    legacy: "none",
+  },
+  "maintenance/resource": {
+    summary: "{resource} is in maintenance: it is not monitored or recovered",
+    remedy: "To end it: {command}",
+    command: "quorate resource set-meta {resource} maintenance false",
+    accept: "deliberate",
+    delayMs: 60_000,
+    graceMs: 14_400_000,
+    legacy: "none",
+  },
+  standby: {
+    summary: "{node} is in standby: it cannot take over resources",
+    remedy: "To end it: {command}",
+    command: "quorate node online {node}",
+    accept: "deliberate",
+    delayMs: 60_000,
+    graceMs: 86_400_000,
+    legacy: "none",
+  },
+  "rolling-halted": {
+    summary: "The {title} has halted: {cause}",
+    remedy: "Run `quorate {verb} resume` or `quorate {verb} abort`",
+    command: "quorate {verb} status",
+    causes: ["miswired/plug", "miswired/lost"],
+  },
+} as const;
+
+/** Found by a node on its own machine, or in its peers' heartbeats, and replicated from there. */
+export const OF_NODE = {
+  "disk/low": {
+    summary: "{node}: the disk with {path} has less than {limit} MiB left",
+    remedy: "Free some space before it is full",
+    detail: "The disk with {path} has {free} MiB left: free some space before it is full",
+    accept: "possible",
+  },
+  "disk/full": {
+    severity: "critical",
+    summary: "{node}: THE DISK IS FULL: the disk with {path} has less than {limit} MiB left",
+    remedy: "Free some space, or the node may soon be unable to vote",
+    detail:
+      "THE DISK IS FULL: the disk with {path} has {free} MiB left. Free some space; until then this node refuses CIB changes, and may soon be unable to vote",
+  },
+  "disk/stalled": {
+    summary: "{node}: the data disk does not complete writes",
+    remedy: "Check its paths and its load",
+    detail: "{node}: the data disk has not completed a write for {age}{effect}",
+    isSeenByPeers: true,
+  },
+  "old-store": {
+    about: "a node's store is stale, as after a restore: it has no vote until it has caught up",
+    summary: "{cause}",
+    detail: "{cause}",
+    isSeenByPeers: true,
+    hasOwnEvents: true,
+  },
+  sbd: {
+    summary:
+      "{node}: SBD device {cause}. With too few SBD devices, the node is reset if it loses quorum",
+    remedy: "Run `{command}` there",
+    command: "quorate sbd list",
+    accept: "possible",
+  },
+  bus: {
+    summary: "{node}: its nats-server ({server}) does not answer",
+    remedy: "Run `{command}` there",
+    command: "systemctl restart quorate-nats-server",
+    detail:
+      "The local nats-server ({server}) does not answer, so another node's is used. Run `{command}`",
+  },
+  "bus-config": {
+    about:
+      "a nats-server has not loaded new keys or certificates, or cannot use nats-server-more.conf",
+    summary: "{node}: {cause}",
+    command: "systemctl reload quorate-nats-server",
+  },
+  "bus-version": {
+    about: "a nats-server is too old to reload safely",
+    summary: "{node}: {cause}",
+    remedy: "To replace it, {advice}",
+    accept: "possible",
+    legacy: "none",
+  },
+  jetstream: {
+    summary:
+      "{node}: its nats-server stores no events: JetStream is off, because the disk with /var/lib/quorate-nats is or was full or read-only",
+    remedy: "Make it writable, with 64 MiB free. If this problem remains, run `{command}` there",
+    command: "systemctl restart quorate-nats-server",
+    accept: "possible",
+  },
+  "key/own": {
+    summary: "{node} uses another cluster key than {peers}",
+    remedy: "Copy cluster.key to it from a healthy node",
+  },
+  "key/peer": {
+    summary: "{node} uses another cluster key",
+    remedy: "Copy cluster.key to it from a healthy node",
+  },
+  "key-former": {
+    summary: "{node} does not have the new cluster key, so the previous one stays valid",
+    remedy: "Run `{command}` to finish the rotation",
+    command: "quorate keys rotate",
+  },
+  "two-clusters/split": {
+    severity: "critical",
+    summary: "{node}: reaches {peers}, now part of a separate cluster",
+    remedy: "Run `{command}` on all nodes of one of the two clusters",
+    command: "systemctl stop 'quorate-*'",
+    detail:
+      "The cluster has split into TWO CLUSTERS: the other one includes {peers}. Choose one to keep, and run `{command}` on all nodes of the other now",
+  },
+  "two-clusters/conflict": {
+    severity: "critical",
+    about: "each of two nodes has continued alone",
+    summary: "{node}: {cause}",
+    detail: "{cause}",
+  },
+  config: {
+    summary: "{node}: its configuration cannot be used, so it runs with the last good one",
+    remedy: "Run `{command}` there",
+    command: "quorate config verify",
+    detail:
+      "The CONFIGURATION of {node} CANNOT BE USED: {services} fell back to the last good one. {error}. Correct it, check it there with `{command}`, and restart these services",
+  },
+  "unit-restart": {
+    about: "systemd restarts the unit of a resource itself, so the cluster sees no crash",
+    summary: "{node}: {cause}",
+    command: "quorate preflight",
+    accept: "possible",
+  },
+  "pacemaker/running": {
+    severity: "critical",
+    about: "Pacemaker runs on a node",
+    summary: "{node}: {cause}",
+    remedy: "Run `{command}` there",
+    command: "systemctl stop pacemaker && systemctl mask pacemaker",
+  },
+  "pacemaker/enabled": {
+    about: "Pacemaker is enabled on a node",
+    summary: "{node}: {cause}",
+    remedy: "Run `{command}` there",
+    command: "systemctl mask pacemaker",
+  },
+  "crash-reports": {
+    summary: "{node} cannot report a kernel crash: {cause}",
+    command: "quorate crash-reports status",
+    accept: "possible",
+  },
+  executor: {
+    severity: "critical",
+    summary: "{node}: its executor keeps restarting, so resources there may not be recovered",
+    remedy: "Run `{command}`, and read `journalctl -u quorate-executor` there",
+    command: "quorate node standby {node}",
+  },
+  notifier: {
+    summary: "{node}: its notifier does not work, so it cannot send alerts",
+    remedy: "Run `{command}` there",
+    command: "systemctl restart quorate-notifier",
+  },
+  recipients: {
+    summary: "{node} cannot alert {names}, which its quorate.yaml lacks",
+    remedy: "Run `{command}` on {peer}, or copy notifier.sinks from there",
+    command: "quorate notify add /etc/quorate/quorate.yaml",
+    accept: "possible",
+  },
+} as const;
+
+/** The view of the node that answers. Not announced: events or direct alarms report the faults. */
+export const OF_VIEW = {
+  "quorum/lost": {
+    severity: "critical",
+    summary: "{node} has no quorum: {cause}",
+    command: "quorate network show",
+    detail: "{effect}",
+  },
+  "quorum/unreachable": {
+    severity: "info",
+    summary: "Cannot reach {peers}: showing the last known state",
+    remedy: "Restore power or network; if the majority is lost for good, see `{command}`",
+    command: "quorate recover --help",
+  },
+  "quorum/waiting": {
+    severity: "info",
+    summary:
+      "This node waits another {time} for quorum before it applies no-quorum-policy={policy}",
+  },
+  "no-dc": {
+    summary: "No DC",
+    remedy: "If this lasts, check the data disks and the bus",
+    command: "quorate preflight",
+    legacy: "none",
+  },
+  "node-offline/down": {
+    summary: "{node} is offline",
+    remedy: "Power it on, or run `{command}`",
+    command: "quorate node start {node}",
+    accept: "possible",
+    legacy: "none",
+  },
+  "node-offline/unclean": {
+    summary: "The resources of {node} cannot start elsewhere until it is known to be off",
+    remedy: "If fencing fails, power {node} off yourself, then run `{command}`",
+    command: "quorate fence confirm {node}",
+    legacy: "none",
+  },
+  "node-offline/unknown": { summary: "{node} cannot be reached from here", legacy: "none" },
+  "two-node": {
+    about: "the two nodes do not both vote, so there is no failover",
+    summary: "{cause}",
+  },
+  membership: {
+    about: "a node's store or node list does not match the cluster's members",
+    summary: "{cause}",
+  },
+  "cold-start": { summary: "Nothing is started yet: waiting for {peers} (cold start)" },
+  "cluster-stop/stopping": {
+    severity: "info",
+    summary:
+      "The cluster is STOPPING. `quorate cluster stop` says when the nodes may be powered off, or why the stop has halted",
+    remedy: "To cancel: {command}",
+    command: "quorate cluster start",
+  },
+  "cluster-stop/stopped": {
+    summary: "The cluster is STOPPED",
+    remedy: "It starts when all nodes have been off and a majority is up again, or with: {command}",
+    command: "quorate cluster start",
+  },
+  "bus-down": {
+    summary:
+      "The BUS IS DOWN: no nats-server answers, so this node cannot vote or receive commands",
+    remedy: "Run `{command}`",
+    command: "systemctl restart quorate-nats-server",
+  },
+  "control-address": {
+    summary:
+      "The control interface is NOT OPEN on {address}: without rpc.tls, anyone who reaches it could change the cluster",
+    remedy: "Set rpc.tls or a loopback address in quorate.yaml",
+    accept: "possible",
+  },
+  "fence-check-overdue": {
+    summary: "The fence devices of {node} {state}",
+    remedy: "To check them now, run `{command}`",
+    command: "quorate fence rehearse",
+    accept: "possible",
+  },
+  "restart-pause": {
+    severity: "info",
+    about: "the start of a resource waits, because it keeps failing",
+    summary: "{cause}",
+  },
+  "fail-count": {
+    severity: "info",
+    summary: "{resource} has failed on {node}, which counts towards its migration-threshold",
+    remedy: "After fixing the cause, run: {command}",
+    command: "quorate resource cleanup {resource} --node {node}",
+    legacy: "none",
+  },
+  note: {
+    severity: "info",
+    about: "advice on the configuration, or planned work in progress",
+    summary: "{advice}",
+    legacy: "note",
+  },
+} as const;

@@ -1,0 +1,55 @@
+/** Does this node's nats-server work, and do all nodes have the same cluster key? */
+import {
+  NATS_SERVER_REMEDY,
+  type NodeName,
+  isOutdatedNatsServer,
+  outdatedNatsServerText,
+} from "@quorate/core";
+import type { MembershipReport } from "@quorate/membership";
+import type { Finding } from "../condition.ts";
+import { finding } from "../finding.ts";
+
+export interface BusState {
+  readonly connected: boolean;
+  /** True if the connection goes to the local nats-server, which is the first configured one. */
+  readonly usesOwn: boolean;
+  readonly ownServer: string;
+  /** The version of the local nats-server when it last answered. */
+  readonly version: string | null;
+}
+
+export interface BusFacts {
+  readonly bus?: BusState;
+  /** Problems with the configuration of the local nats-server. */
+  readonly busProblems?: readonly string[];
+  /** True if the local nats-server should run JetStream, but does not. */
+  readonly isJetStreamOff?: boolean;
+}
+
+/** Nodes switch to a new cluster key one after another, which may take this long. */
+const NEW_KEY_MS = 60_000;
+
+export function* busFindings(node: NodeName, facts: BusFacts): Iterable<Finding> {
+  const { bus, busProblems: [cause] = [], isJetStreamOff = false } = facts;
+  if (bus?.connected === false) yield finding("bus-down", { node });
+  else if (bus?.usesOwn === false) yield finding("bus", { node, server: bus.ownServer });
+  if (cause !== undefined) yield finding("bus-config", { node, cause });
+  if (bus?.version && isOutdatedNatsServer(bus.version)) {
+    const words = { cause: outdatedNatsServerText(bus.version), advice: NATS_SERVER_REMEDY };
+    yield finding("bus-version", { node, ...words });
+  }
+  if (isJetStreamOff) yield finding("jetstream", { node });
+}
+
+/** If most peers have another key, this node has the wrong one. */
+export function* keyFindings(report: MembershipReport | null): Iterable<Finding> {
+  if (report?.key === undefined) return;
+  const { foreign, lacking, formerMs } = report.key;
+  if (foreign.length > report.peers.length / 2) {
+    yield finding("key/own", { node: report.node, peers: foreign.join(", ") });
+    return;
+  }
+  for (const node of foreign) yield finding("key/peer", { node });
+  for (const node of (formerMs ?? 0) >= NEW_KEY_MS ? lacking : [])
+    yield finding("key-former", { node });
+}

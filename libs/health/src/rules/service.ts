@@ -1,0 +1,61 @@
+/**
+ * Judges the outcome first, and the cause second: a service that is wanted and does not serve is
+ * critical, and one with less redundancy than configured gets a warning. The scheduler knows what
+ * is wanted, and supplies the shortfalls.
+ */
+import type { NodeName } from "@quorate/core";
+import type { Decision, FailCount, Shortfall } from "@quorate/scheduler";
+import type { Finding } from "../condition.ts";
+import { entryOf, finding } from "../finding.ts";
+
+export interface FailCountFacts {
+  readonly failCounts: readonly Pick<FailCount, "node" | "resource" | "count">[];
+}
+
+/** `paused` is a silent node whose announced pause or drill holds actions back. */
+export function shortfallFinding(shortfall: Shortfall, paused: NodeName | null = null): Finding {
+  const { name, resource, node, id, cause, extraMs, awaits } = shortfall;
+  if (awaits?.isPlanned === true && paused !== null)
+    return finding("resource-stopped/paused", { resource, id, peer: paused });
+  const found = finding(name, { resource, node: node!, id, cause });
+  if (extraMs === undefined) return found;
+  return { ...found, delayMs: extraMs + (entryOf(found).delayMs ?? 0) };
+}
+
+/** Returns the findings that remain once a decision has been carried out. */
+export function decisionFindings({ shortfalls = [] }: Pick<Decision, "shortfalls">): Finding[] {
+  const lasting = shortfalls.filter(({ awaits }) => awaits?.isPlanned !== true);
+  return rootCauses(lasting).map((one) => shortfallFinding(one));
+}
+
+/** Returns a decision in the form that `quorate simulate` prints. An older node's has it already. */
+export function withFindings<One extends Decision>({
+  shortfalls,
+  ...decision
+}: One): Omit<One, "shortfalls"> {
+  if (shortfalls === undefined) return decision;
+  const findings = decisionFindings({ shortfalls }).map(({ delayMs: graceMs, ...one }) => ({
+    ...one,
+    graceMs,
+  }));
+  return { ...decision, findings };
+}
+
+/** Drops each outage that follows from another one in the list. Outages in a cycle all remain. */
+export function rootCauses(shortfalls: readonly Shortfall[]): readonly Shortfall[] {
+  const outages = shortfalls.filter(({ needs }) => needs !== undefined);
+  const down = new Set(outages.map(({ resource }) => resource));
+  const roots = new Set(outages.filter(({ needs = [] }) => !needs.some((id) => down.has(id))));
+  const explained = new Set(roots);
+  const dependents = outages.filter((one) => !roots.has(one));
+  // The loop also visits the outages that it adds
+  for (const { resource } of explained)
+    for (const one of dependents) if (one.needs!.includes(resource!)) explained.add(one);
+  return shortfalls.filter((one) => roots.has(one) || !explained.has(one));
+}
+
+export function failCountFindings({ failCounts }: FailCountFacts): readonly Finding[] {
+  return failCounts
+    .filter(({ count }) => count > 0)
+    .map(({ node, resource }) => finding("fail-count", { node, resource }));
+}

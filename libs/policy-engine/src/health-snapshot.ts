@@ -1,0 +1,122 @@
+/**
+ * Gathers what a node knows, and applies the health rules to it. The service and the simulator both
+ * get their conditions from here.
+ */
+import { clusterValue, isClusterStopRequested } from "@quorate/cib";
+import type { NodeName, WallMs } from "@quorate/core";
+import {
+  type Finding,
+  type HealthReport,
+  type MachineFacts,
+  type MemberFacts,
+  type Recorded,
+  busFindings,
+  failCountFindings,
+  finding,
+  healthReport,
+  keyFindings,
+  machineFindings,
+  memberFindings,
+  overdueCheckFindings,
+  quorumFindings,
+  storageFindings,
+} from "@quorate/health";
+import type { ClusterState } from "@quorate/scheduler";
+import { anotherMachineText } from "./consensus/peer-store-id-tracker.ts";
+import { staleStoreText } from "./consensus/stale-store.ts";
+import type { Engine } from "./engine.ts";
+import type { Outlook } from "./explain/local-status-view.ts";
+import { secondsText } from "./liveness/format-seconds.ts";
+import { clusterFindings, fenceTargets } from "./problems/cluster-findings.ts";
+import { currentProblems } from "./problems/current-problems.ts";
+import type { DiskStall } from "./problems/disk-stalls.ts";
+import { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
+import { isClusterStopped } from "./state-queries/stopped-cluster.ts";
+
+export interface NodeSnapshot {
+  readonly engine: Engine;
+  readonly node: NodeName;
+  readonly machine: MachineFacts;
+  readonly stalls: readonly DiskStall[];
+}
+
+export interface StatusSnapshot extends NodeSnapshot, MemberFacts {
+  readonly outlook: Outlook;
+  readonly state: ClusterState;
+  readonly recorded: readonly Recorded[];
+  readonly notes: readonly string[];
+  /** The interval of automatic fence device checks, or 0 if they are disabled. */
+  readonly checkIntervalMs: number;
+  readonly wallMs: WallMs;
+}
+
+export function healthOf(snapshot: StatusSnapshot): HealthReport {
+  const { engine, node, state, wallMs } = snapshot;
+  const { replica } = engine;
+  const found = [
+    ...nodeFindings(snapshot),
+    ...(isClusterStopped(replica)
+      ? [finding("cluster-stop/stopped", {})]
+      : runningFindings(snapshot)),
+    ...memberFindings(snapshot),
+    ...failCountFindings(state),
+    ...snapshot.notes.map((advice) => finding("note", { advice })),
+  ];
+  const recorded = currentProblems(snapshot.recorded, state);
+  return healthReport({ node, found, recorded, replica, wallMs });
+}
+
+export function* nodeFindings({ engine, node, machine, stalls }: NodeSnapshot): Iterable<Finding> {
+  const { inOtherCluster, twoNodes } = engine;
+  const ages = stalls.map((stall) => ({ node: stall.node, age: secondsText(stall.waitMs) }));
+  yield* storageFindings(node, machine, ages);
+  yield* machineFindings(node, machine);
+  yield* busFindings(node, machine);
+  yield* keyFindings(engine.report);
+  for (const peer of engine.peersWithStaleStore)
+    yield finding("old-store", { node: peer, cause: staleStoreText(peer) });
+  if (inOtherCluster.length > 0)
+    yield finding("two-clusters/split", { node, peers: inOtherCluster.join(", ") });
+  if (twoNodes?.phase === "conflict")
+    yield finding("two-clusters/conflict", { node, cause: twoNodes.message });
+}
+
+function* runningFindings(snapshot: StatusSnapshot): Iterable<Finding> {
+  const {
+    engine,
+    node,
+    haveQuorum,
+    outlook,
+    stalls,
+    checkIntervalMs: intervalMs,
+    wallMs,
+  } = snapshot;
+  const { replica, twoNodes, bootstrapWhy, staleStoreWhy, electorate, liveness } = engine;
+  if (isClusterStopRequested(replica.cib)) yield finding("cluster-stop/stopping", {});
+  if (staleStoreWhy !== "") yield finding("old-store", { node, cause: staleStoreWhy });
+  for (const cause of [
+    bootstrapWhy,
+    ...engine.possiblyReplaced.map(anotherMachineText),
+    electorate.listWarning,
+  ])
+    if (cause !== "") yield finding("membership", { cause });
+  const leftMs = liveness.quorumWaitLeftMs;
+  const policy = clusterValue(replica.cib, "no-quorum-policy");
+  yield* quorumFindings({
+    node,
+    haveQuorum,
+    twoNodes,
+    waitsForDisks: stalls.length > 0 && engine.connectedQuorum,
+    unreachable: [...outlook.missing.keys()],
+    awaited: outlook.awaited,
+    countdown: leftMs > 0 ? { time: secondsText(leftMs), policy } : null,
+  });
+  yield* clusterFindings(replica, wallMs);
+  yield* overdueCheckFindings(fenceTargets(replica), replica, { intervalMs, wallMs });
+  for (const pause of waitingRestarts(replica, wallMs))
+    yield finding("restart-pause", {
+      node: pause.node,
+      resource: pause.resource,
+      cause: pauseText(pause),
+    });
+}

@@ -1,0 +1,198 @@
+/** Finds the services that are wanted, but do not serve now or after the decision. */
+import { asDependent } from "../constraints/effective-colocations.ts";
+import { ORDER, type StoredOrdering } from "../model/action.ts";
+import type { Cluster } from "../model/cluster.ts";
+import { groupedBy } from "../model/group-by.ts";
+import {
+  cloneOf,
+  displayId,
+  isFenceDevice,
+  leavesOf,
+  leavesOfAll,
+  promotionOf,
+  wholeOf,
+} from "../model/resource.ts";
+import { INFINITY } from "../model/score.ts";
+import type { PlannedAction, Resource } from "../model/working-types.ts";
+import { operationOptions } from "../read/operations.ts";
+import type { Shortfall } from "../types.ts";
+import {
+  isBannedByFault,
+  isDemotionIntended,
+  isStopIntended,
+  lineageOf,
+} from "./intended-stops.ts";
+
+/** A configured primitive in one role. Any one of its instances is enough to provide that. */
+interface Duty {
+  readonly task: "start" | "promote";
+  readonly instances: readonly Resource[];
+  /** `planned`: actions are still needed. `blocked`: it has a node, but the action cannot run. */
+  readonly state: "met" | "planned" | "blocked" | "unassigned";
+}
+
+/** An agent may compare its data with its peers' in several monitors before it sets a score. */
+const MONITORS_UNTIL_PROMOTION = 4;
+const PROMOTION_GRACE_MS_MAX = 300_000;
+const MANDATORY = ORDER.runnableLeft | ORDER.asymmetrical | ORDER.oneOrMore;
+
+/** Returns at most one outage for each top-level resource. */
+export function outagesOf(cluster: Cluster): ReadonlyMap<Resource, Shortfall> {
+  const leaves = leavesOfAll(cluster.resources).filter(({ orphan }) => !orphan);
+  const open = [...groupedBy(leaves, ({ configId }) => configId).values()]
+    .flatMap(dutiesOf)
+    .filter(({ state }) => state !== "met");
+  if (open.length === 0) return new Map();
+  const needs = needsAmong(cluster, open);
+  const unmet = open.filter(({ state }) => state !== "planned");
+  const intended = new Set(unmet.filter((duty) => isIntended(cluster, duty)));
+  for (let size = 0; size < intended.size;) {
+    size = intended.size;
+    for (const duty of unmet)
+      if (needs.get(duty)!.some((one) => intended.has(one))) intended.add(duty);
+  }
+  const outages = new Map<Resource, Shortfall>();
+  for (const [top, duties] of groupedBy(
+    open.filter((duty) => !intended.has(duty)),
+    topOfDuty,
+  )) {
+    const worst = duties.find(({ state }) => state !== "planned") ?? duties[0]!;
+    const others = needs
+      .get(worst)!
+      .map(topOfDuty)
+      .filter((one) => one !== top);
+    const outage = describe(cluster, worst, duties);
+    if (outage.awaits === undefined || !isFenceDevice(worst.instances[0]!))
+      outages.set(top, { ...outage, needs: [...new Set(others.map(({ id }) => id))] });
+  }
+  return outages;
+}
+
+function dutiesOf(instances: readonly Resource[]): readonly Duty[] {
+  const isPromotable = cloneOf(instances[0]!)?.clone?.promotable === true;
+  return (isPromotable ? (["start", "promote"] as const) : (["start"] as const)).map((task) => {
+    const states = instances.map((leaf) => stateOf(leaf, task));
+    const best = (["met", "planned", "blocked"] as const).find((one) => states.includes(one));
+    return { task, instances, state: best ?? "unassigned" };
+  });
+}
+
+function stateOf(leaf: Resource, task: Duty["task"]): Duty["state"] {
+  const hasRole = task === "start" ? leaf.runningOn.length > 0 : leaf.role === "Promoted";
+  if (!leaf.managed) return hasRole ? "met" : "unassigned";
+  if (leaf.assigned === null || (task === "promote" && leaf.nextRole !== "Promoted"))
+    return "unassigned";
+  const isEnding = (one: PlannedAction): boolean =>
+    !one.optional && (one.task === "stop" || (task === "promote" && one.task === "demote"));
+  if (hasRole && !leaf.failed && !leaf.startPending && !leaf.actions.some(isEnding)) return "met";
+  const isBlocked = (one: PlannedAction): boolean =>
+    !one.runnable && [task, "start"].includes(one.task);
+  return leaf.actions.some(isBlocked) ? "blocked" : "planned";
+}
+
+function isIntended(cluster: Cluster, { task, instances }: Duty): boolean {
+  if (task === "start") return instances.every((leaf) => isStopIntended(cluster, leaf));
+  if (cloneOf(instances[0]!)?.clone?.promotedMax === 0) return true;
+  const running = instances.filter(({ assigned }) => assigned !== null);
+  return running.length > 0 && running.every((leaf) => isDemotionIntended(cluster, leaf));
+}
+
+/** Maps each duty to those that a mandatory order or colocation makes it depend on. */
+function needsAmong(cluster: Cluster, duties: readonly Duty[]): ReadonlyMap<Duty, readonly Duty[]> {
+  const byId = groupedBy(duties, ({ instances }) => instances[0]!.configId);
+  const mandatory = cluster.stored.filter(({ flags }) => (flags & MANDATORY) !== 0);
+  const orderings = groupedBy(mandatory, (one) => one.nextResource ?? one.nextAction);
+  const within = (resource: Resource, task: string | null): readonly Duty[] =>
+    leavesOf(resource).flatMap(
+      ({ configId }) => byId.get(configId)?.find((one) => one.task === task) ?? [],
+    );
+  // An ordering without a first resource waits for a number of others, as with `clone-min`
+  const before = ({ firstResource, firstTask, firstAction }: StoredOrdering): readonly Duty[] =>
+    firstResource === null
+      ? (orderings.get(firstAction) ?? []).flatMap(before)
+      : within(firstResource, firstTask);
+  const needsOf = ({ task, instances }: Duty): readonly Duty[] => {
+    const leaf = instances[0]!;
+    const host = leaf.container ?? leaf.assigned?.connection ?? null;
+    return [
+      ...(task === "promote" ? within(leaf, "start") : []),
+      ...(host === null ? [] : within(host, "start")),
+      ...lineageOf(leaf)
+        .flatMap((one) => orderings.get(one) ?? [])
+        .filter(
+          ({ nextTask, firstResource }) =>
+            nextTask === task && !lineageOf(leaf).includes(firstResource!),
+        )
+        .flatMap(before),
+      ...asDependent(leaf)
+        .filter(
+          ({ score, dependentRole }) =>
+            score >= INFINITY && (task === "promote" || dependentRole !== "Promoted"),
+        )
+        .flatMap(({ primary, primaryRole }) =>
+          within(primary, primaryRole === "Promoted" ? "promote" : "start"),
+        ),
+    ];
+  };
+  return new Map(duties.map((duty) => [duty, needsOf(duty)]));
+}
+
+function topOfDuty({ instances }: Duty): Resource {
+  return wholeOf(instances[0]!);
+}
+
+/** `all` has the open duties of the same top-level resource. */
+function describe(cluster: Cluster, duty: Duty, all: readonly Duty[]): Shortfall {
+  const { task, instances, state } = duty;
+  const leaf = instances.find(({ assigned }) => assigned !== null) ?? instances[0]!;
+  const { id: resource } = topOfDuty(duty);
+  const head = { resource, node: null, id: task === "start" ? displayId(leaf) : resource };
+  const roles = all.map((one) => ({
+    id: one.instances[0]!.configId,
+    isPromoted: one.task === "promote",
+  }));
+  const awaits = { roles, isPlanned: state === "planned" };
+  if (state !== "unassigned") {
+    const name = task === "start" ? "resource-stopped/waiting" : "resource-unpromoted";
+    if (state === "planned")
+      return {
+        ...head,
+        id: resource,
+        name,
+        cause: "the planned actions have not completed",
+        awaits,
+      };
+    return { ...head, name, cause: `its ${task} waits for an action that cannot run`, awaits };
+  }
+  if (task === "promote") {
+    const wanted = instances.find(
+      (one) => one.assigned !== null && !isDemotionIntended(cluster, one),
+    );
+    const cause = promotionOf(wanted ?? leaf)?.obstacle ?? "no instance is eligible";
+    return { ...head, name: "resource-unpromoted", cause, ...promotionGrace(cluster, instances) };
+  }
+  // A joining node may take it, or an agent that is starting may set the attribute of a rule
+  const mayChange = cluster.nodes.some(
+    (node) => node.pending || (node.online && isBannedByFault(cluster, leaf, node)),
+  );
+  return {
+    ...head,
+    name: "resource-stopped/unplaced",
+    cause: leaf.choice ?? "",
+    ...(mayChange && { awaits }),
+  };
+}
+
+/** Only a running agent sets a promotion score, so a clone that starts gets time for that. */
+function promotionGrace(cluster: Cluster, leaves: readonly Resource[]): Pick<Shortfall, "extraMs"> {
+  const hasRun = ({ runningOn, failures }: Resource): boolean =>
+    runningOn.length > 0 || failures.some((failure) => failure !== "");
+  if (leaves.some(hasRun)) return {};
+  const timesMs = leavesOf(wholeOf(leaves[0]!)).map(
+    (leaf) =>
+      operationOptions(cluster, leaf, "start", 0).timeoutMs +
+      MONITORS_UNTIL_PROMOTION *
+        Math.max(0, ...leaf.operations.map(({ intervalMs }) => intervalMs)),
+  );
+  return { extraMs: Math.min(Math.max(...timesMs), PROMOTION_GRACE_MS_MAX) };
+}

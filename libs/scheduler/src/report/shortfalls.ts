@@ -1,0 +1,132 @@
+/**
+ * Reports where the cluster falls short of its configuration. These are the facts that the rules
+ * for services and redundancy in libs/health judge.
+ */
+import { thresholdReached } from "../assign/initial-scores.ts";
+import type { Cluster } from "../model/cluster.ts";
+import { isAvailable } from "../model/node.ts";
+import { displayId, isFenceDevice, leavesOf, promotionOf } from "../model/resource.ts";
+import type { Node, Resource } from "../model/working-types.ts";
+import { countsFailures } from "../read/history/fail-counts.ts";
+import { operationOptions } from "../read/operations.ts";
+import type { ScoreTerm, Shortfall } from "../types.ts";
+import { isDrbdFenceConstraint } from "../why/data-safety-constraints.ts";
+import { blockedText } from "../why/obstacles.ts";
+import { bansOn, hasTargetRole, isBannedByRule, locationNamed } from "./intended-stops.ts";
+import { outagesOf } from "./outages.ts";
+
+export function* shortfallsOf(cluster: Cluster): Iterable<Shortfall> {
+  const outages = outagesOf(cluster);
+  for (const top of cluster.resources) {
+    const leaves = leavesOf(top).filter(({ orphan }) => !orphan);
+    const outage = abandoned(cluster, top, leaves) ?? outages.get(top);
+    if (outage !== undefined) yield outage;
+    const mayServe = outage === undefined || outage.awaits !== undefined;
+    if (mayServe && cluster.options.isClusterStopping !== true) {
+      for (const node of cluster.nodes)
+        if (isAvailable(node)) yield* lostRedundancy(cluster, top, leaves, node);
+    }
+    const twice = leavesOf(top).find((one) => one.managed && isActiveOnSeveral(one));
+    if (twice !== undefined) {
+      const cause = activeNodes(twice).join(", ");
+      yield {
+        name: "resource-multiple-active",
+        resource: top.id,
+        node: null,
+        id: displayId(twice),
+        cause,
+      };
+    }
+  }
+  for (const { name: node, online, standbyOnFail, health: cause } of cluster.nodes) {
+    const head = { node, resource: null, id: node, cause };
+    if (online && standbyOnFail) yield { ...head, name: "node-standby" };
+    if (online && cause !== "green") yield { ...head, name: "node-health" };
+  }
+}
+
+/** Reports a resource with which the cluster does nothing more until an administrator acts. */
+function abandoned(cluster: Cluster, top: Resource, leaves: readonly Resource[]): Shortfall | null {
+  const about = (name: Shortfall["name"], { configId: id }: Resource, cause = ""): Shortfall => {
+    return { name, resource: top.id, node: null, id, cause, needs: [] };
+  };
+  const blocked = leaves.find((leaf) => leaf.blocked);
+  if (blocked !== undefined) {
+    return isActiveOnSeveral(blocked)
+      ? about("resource-blocked/multiple-active", blocked, activeNodes(blocked).join(", "))
+      : about(
+          "resource-blocked/failure",
+          blocked,
+          blockedText(blocked.configId, cluster.failedOperations),
+        );
+  }
+  const failed = leaves.find((leaf) => leaf.failed && !leaf.managed);
+  if (failed !== undefined) return about("resource-failed", failed);
+  const givenUp = leaves.find((leaf) => leaf.stoppedOnFail && !hasTargetRole(leaf, "Stopped"));
+  if (givenUp === undefined || cluster.options.isClusterStopping === true) return null;
+  const isDown = top.kind !== "clone" || leaves.every(({ assigned }) => assigned === null);
+  return isDown ? about("resource-stopped/on-fail", givenUp) : null;
+}
+
+/** Reports a node that is configured to run or take over the resource, but could not. */
+function lostRedundancy(
+  cluster: Cluster,
+  top: Resource,
+  leaves: readonly Resource[],
+  node: Node,
+): readonly Shortfall[] {
+  const bans: Shortfall[] = [];
+  for (const leaf of countsFailures(node) ? leaves : []) {
+    const [id, cause] = [displayId(leaf), thresholdReached(cluster, leaf, node)];
+    if (cause !== null && !bans.some((one) => one.id === id))
+      bans.push({ name: "resource-banned", resource: id, node: node.name, id, cause });
+  }
+  if (bans.length > 0 || top.clone === null || !top.managed) return bans;
+  const head = { resource: top.id, node: node.name, id: top.id };
+  const own = leaves.find(({ assigned }) => assigned === node);
+  if (own === undefined) {
+    const cause = leaves.map((leaf) => whyAbsent(leaf, node)).find((one) => one);
+    return cause ? [{ ...head, name: "redundancy/instance", cause }] : [];
+  }
+  const isStandby =
+    own.nextRole !== "Promoted" && leaves.some(({ nextRole }) => nextRole === "Promoted");
+  const mayStart = own.actions.every(({ task, runnable }) => task !== "start" || runnable);
+  const cause = isStandby && own.managed && mayStart ? whyUnpromotable(cluster, own) : undefined;
+  if (cause === undefined) return [];
+  const extraMs = own.runningOn.includes(node)
+    ? 0
+    : operationOptions(cluster, own, "start", 0).timeoutMs;
+  return [{ ...head, name: "redundancy/unpromotable", cause, extraMs }];
+}
+
+function whyAbsent(leaf: Resource, node: Node): string | undefined {
+  if (leaf.assigned !== null || hasTargetRole(leaf, "Stopped")) return undefined;
+  if (isFenceDevice(leaf) || isBannedByRule(leaf, node)) return undefined;
+  if (leaf.stoppedOnFail) return leaf.failures[node.index];
+  return bansOn(leaf, node).find(({ source }) => source === "failcount")?.text;
+}
+
+/** The agent and DRBD's handler judge the copy. Any other ban is part of the configuration. */
+function whyUnpromotable(cluster: Cluster, leaf: Resource): string | undefined {
+  const [ofAgent, ...others] = promotionOf(leaf)?.terms ?? [];
+  const locations = others.filter(({ source }) => source === "location");
+  const isOfDrbd = ({ id }: ScoreTerm): boolean => {
+    const constraint = locationNamed(cluster, id);
+    return constraint !== undefined && isDrbdFenceConstraint(constraint);
+  };
+  const bans = locations.filter(({ score }) => score < 0);
+  if (bans.length > 0) return bans.every(isOfDrbd) ? bans[0]!.text : undefined;
+  if (ofAgent?.source !== "promotion") return undefined;
+  // An unset score counts as -1, and a constraint may take its place
+  return ofAgent.score < (locations.length > 0 ? -1 : 0) ? ofAgent.text : undefined;
+}
+
+/** True if neither a failure nor a migration explains why it is active on several nodes. */
+function isActiveOnSeveral(leaf: Resource): boolean {
+  const isMigrating = leaf.partialMigration !== null || leaf.danglingSources.length > 0;
+  return !leaf.failed && !isMigrating && activeNodes(leaf).length > 1;
+}
+
+function activeNodes({ runningOn }: Resource): readonly string[] {
+  return runningOn.flatMap(({ name, online, unclean }) => (online && !unclean ? name : [])).sort();
+}

@@ -1,0 +1,164 @@
+/** An outage or a loss of redundancy raises one alert, and planned work hides only itself. */
+import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/core";
+import { alertUpdatesOf } from "@quorate/notifier";
+import { DEFAULT_RUN_OPTIONS } from "@quorate/policy-engine";
+import { expect, test } from "vitest";
+import { beside, group, order, primitive, promotable } from "./directed/scripted-cib.ts";
+import { ScriptedSite, type ScriptedSiteOptions } from "./directed/scripted-site.ts";
+
+const PING_RULE = `<rsc_location id="connected" rsc="db-clone"><rule id="r" score="-INFINITY">
+  <expression id="e" attribute="pingd" operation="eq" value="0"/></rule></rsc_location>`;
+
+/** A database, and an address that follows its primary. */
+function database(options: Partial<ScriptedSiteOptions> = {}) {
+  const site = new ScriptedSite({
+    resources: promotable("db", { notify: true }) + primitive("ip"),
+    constraints:
+      PING_RULE + beside("ip", "db-clone", "Promoted") + order("db-clone", "ip", "promote"),
+    ...options,
+  });
+  site.need("the address", () => site.on("ip").length === 1);
+  site.run(20_000);
+  const sinceMs = site.now;
+  const events = () =>
+    site.world.recipients.received.flatMap(({ sink, atMs, event }) =>
+      sink === "everything" && atMs >= sinceMs ? event : [],
+    );
+  const primary = site.node(site.on("ip")[0]!);
+  return {
+    site,
+    primary,
+    standby: site.nodes.findLast((node) => node !== primary)!,
+    events,
+    problems: () =>
+      events().flatMap(({ severity, data: { problem } }) =>
+        problem ? `${severity} ${problem}` : [],
+      ),
+    run: () => site.dc?.engine?.replica.run,
+    start: (runKind: "reboot" | "drill"): void => {
+      const run = { runKind, nodes: site.world.names, options: DEFAULT_RUN_OPTIONS };
+      site.send({ kind: "rolling", change: { kind: "start", ...run } });
+    },
+  };
+}
+
+test("a ping rule that stops a service and its dependents raises one alert, across a change of DC", () => {
+  const { site, problems } = database();
+  for (const { name } of site.nodes) site.attribute(name, "pingd", "0");
+  site.run(15_000);
+  expect(problems()).toEqual(["critical resource-stopped"]);
+  site.lead(site.nodes.find((node) => node !== site.dc)!);
+  site.run(30_000);
+  for (const { name } of site.nodes) site.attribute(name, "pingd", "1");
+  site.run(20_000);
+  expect(problems()).toEqual(["critical resource-stopped", "info resource-stopped"]);
+});
+
+test("a slow start raises no alert", () => {
+  const { site, primary, problems } = database();
+  site.takesMs = ({ task }) => (task === "start" || task === "promote" ? 18_000 : 50);
+  site.attribute(primary.name, "standby", "on");
+  site.run(90_000);
+  expect([site.on("ip").length, problems()]).toEqual([1, []]);
+});
+
+test("the deletion of the last fence device raises a warning", () => {
+  const { site, problems } = database();
+  for (const { name } of site.nodes) {
+    const xml = `<primitive id="bmc-${name}"/>`;
+    site.send({
+      kind: "cib",
+      operation: { kind: "delete", section: "resources", xml },
+    });
+  }
+  site.run(70_000);
+  expect(problems()).toEqual(["warning no-fencing"]);
+});
+
+test("two nodes: a crash during a drill raises an alarm in 15 s, and its remedy works", () => {
+  const { site, start, events } = database({ nodes: 2 });
+  start("drill");
+  site.need("the power cut", () => site.nodes.some(({ powered }) => !powered));
+  const [off, on] = site.nodes.toSorted((a, b) => Number(a.powered) - Number(b.powered));
+  off!.unplugged = true;
+  site.run(20_000);
+  const alarms = () => events().filter(({ severity }) => severity !== "info");
+  expect(alarms()).toEqual([]);
+  on!.kill("db");
+  site.run(15_000);
+  expect(alarms().map(({ data }) => data["remedy"])).toEqual([
+    expect.stringContaining(`quorate fence confirm ${off!.name}`),
+  ]);
+  site.send({ kind: "fenceConfirmed", target: off!.name }, on);
+  site.need("a primary", () => site.on("db", "promoted").length === 1, 20_000);
+});
+
+test.each([2, 3])(
+  "%i nodes: a crash during an announced pause raises an alarm in 15 s",
+  (nodes) => {
+    const { site, primary, standby, events } = database({ nodes });
+    site.attribute(standby.name, EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText(600_000, "test"));
+    site.run(1_000);
+    standby.pause({ lastsMs: 500_000, stopsClock: false, buffered: 2_000, readsFirst: true });
+    site.run(20_000);
+    const alarms = () => events().filter(({ severity }) => severity === "critical");
+    expect(alarms()).toEqual([]);
+    primary.kill("db");
+    site.run(15_000);
+    expect(alarms().map(({ data }) => data["remedy"])).toEqual([
+      expect.stringContaining(`quorate fence confirm ${standby.name}`),
+    ]);
+    standby.unplugged = true;
+    standby.powerOff();
+    site.send({ kind: "fenceConfirmed", target: standby.name }, primary);
+    site.need("a primary", () => site.on("db", "promoted").length === 1, 20_000);
+  },
+);
+
+test("a standby that cannot be promoted warns within 90 s, and holds a reboot until it is accepted", () => {
+  const { site, standby, problems, start, run } = database();
+  site.attribute(standby.name, "master-db", "-1000");
+  start("reboot");
+  site.run(90_000);
+  expect(problems()).toEqual(["warning redundancy"]);
+  expect(run()?.turn).toMatchObject({
+    phase: "check",
+    activity: expect.stringContaining("a promotable standby"),
+  });
+  const text = JSON.stringify([
+    { kind: "redundancy", subject: standby.name, by: "root", untilMs: null },
+  ]);
+  site.send({ kind: "document", name: "accepted-conditions", expected: 0, text });
+  site.need("the drain", () => run()?.turn?.isDrained === true, 10_000);
+});
+
+test("an order that contradicts a group warns, and the failover that hangs is critical", () => {
+  const { site, primary, problems, events } = database({
+    resources: group("web", "app", "ip"),
+    constraints: "",
+  });
+  site.modify("constraints", order("ip", "app"));
+  site.run(5_000);
+  primary.powerOff();
+  site.run(60_000);
+  // One transition with the fencing and one without it. Neither is repeated
+  expect(events().filter(({ type }) => type === "transition.failed")).toHaveLength(2);
+  expect(problems()).toEqual(["warning order-cycle", "critical resource-stopped"]);
+});
+
+test.each([2, 3])("%i nodes: swapped cables raise one problem, and one resolution", (nodes) => {
+  const { site, start, problems, events, run } = database({ nodes });
+  const { power, names } = site.world;
+  power.swapCables({ nodes: ["n1", "n2"], devices: power.plan.devices.map(({ id }) => id) });
+  start("drill");
+  site.need("the halt", () => run()?.state === "halted", 600_000, 500);
+  site.run(40_000);
+  site.send({ kind: "rolling", change: { kind: "control", run: run()!.id, control: "abort" } });
+  site.send({ kind: "drill", change: { kind: "clear", nodes: names } });
+  site.run(30_000);
+  const open = new Set<string>();
+  for (const { key, isOver } of events().flatMap((event) => alertUpdatesOf(event, "sim")))
+    open[isOver ? "delete" : "add"](key);
+  expect([...open]).toEqual([]);
+  expect(problems()).toEqual(["critical miswired", "info miswired"]);
+});
