@@ -23,7 +23,7 @@ const FOUND = [
   { mutation: "command-believed", seed: 3, want: /^invariant 3: .* succeeded, but it still runs/ },
   {
     mutation: "unread-status-is-off",
-    seed: 20,
+    seed: 3,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "off-already", seed: 9, want: /^invariant 3: .* succeeded, but it still runs/ },
