@@ -5,7 +5,8 @@ const PACKAGES = [
   "rpm",
   "rpmlint",
   "dnf",
-  "dnf-plugins-core",
+  "python3-dateutil",
+  "python3-dbus",
   "createrepo-c",
   "fapolicyd",
   "zypper",
@@ -23,6 +24,10 @@ export function installRpmTools(bare: string, place: string): void {
     place,
     `apt-get -qq update
 apt-get -qqy -o Dpkg::Use-Pty=0 --no-install-recommends install ${PACKAGES.join(" ")}
+# This package conflicts with zypper, so only one of its plug-ins is unpacked
+apt-get -qq download dnf-plugins-core
+dpkg --fsys-tarfile dnf-plugins-core_*.deb | tar -x -C / --wildcards '*/needs_restarting.py' '*/dnfpluginscore'
+rm dnf-plugins-core_*.deb
 apt-get clean
 systemctl disable --quiet fapolicyd`,
   );

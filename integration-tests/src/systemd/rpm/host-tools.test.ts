@@ -23,8 +23,10 @@ const LIMIT_MS = 600_000;
 const START_FAPOLICYD = `set -e
   cd /etc/fapolicyd
   sed -i -e 's/^watch_fs.*/watch_fs = overlay/' -e 's/^trust.*/trust = file/' fapolicyd.conf
+  sed -i -E 's/^([ug]id) .*/\\1 = root/' fapolicyd.conf
   grep -x 'allow_filesystem_mark = 0' fapolicyd.conf
-  find /usr /bin /sbin /lib -type f ! -path '* *' -printf '%p %s ${"0".repeat(64)}\\n' >trust.d/system
+  find /usr /bin /sbin /lib -type f ! -path '* *' ! -path '*/python3*' ! -path '*/share/*' \\
+    -printf '%p %s ${"0".repeat(64)}\\n' >trust.d/system
   rm rules.d/*
   cp /usr/share/fapolicyd/sample-rules/{10,20,21,30,40,41,42,70,72,90,95}-* rules.d
   systemctl start fapolicyd`;
