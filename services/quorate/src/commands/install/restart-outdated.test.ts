@@ -16,6 +16,7 @@ const HEALTHY = {
   resources: [],
   pendingFencing: [],
 };
+const BUS_DOWN = {};
 const N2_OFF = { nodes: [{ name: "n2", online: false, unclean: false, state: "OFFLINE" }] };
 
 /** `fault` returns the status fields that differ from a healthy cluster after the given calls. */
@@ -34,6 +35,7 @@ function restart(
       })),
     control: async (verb, unit) => void calls.push(`${verb} ${unit.slice(8, -8)}`),
     status: async () => ({ ...HEALTHY, ...fault(calls) }) as object as ClusterStatus,
+    isBusUp: async () => fault(calls) !== BUS_DOWN,
   };
   const cli = createCli(fakeCliEnvironment({ cwd: "/", write: () => {} }), () => undefined);
   return { calls, done: restartOutdated(cli, services, { seconds: 0.1, ...options }) };
@@ -53,7 +55,7 @@ test.each<{ name: string; states: States; dryRun?: boolean; want: string }>([
   { name: "current services stay", states: { executor: "current", notifier: "current" }, want: "" },
   {
     name: "a stopped node stays stopped",
-    states: { executor: "stopped", notifier: "stopped" },
+    states: { "nats-server": "outdated", executor: "stopped", notifier: "stopped" },
     want: "",
   },
   { name: "a dry run restarts nothing", states: OLD, dryRun: true, want: "" },
@@ -75,4 +77,10 @@ test("a node that goes offline ends the restarts, and the notifier runs again", 
   const { calls, done } = restart(OLD, {}, (made) => (made.length > 1 ? N2_OFF : {}));
   await expect(done).rejects.toThrow("n2 is OFFLINE");
   expect(calls).toEqual(["stop notifier", "restart policy-engine", "restart notifier"]);
+});
+
+test("a nats-server that does not come back ends the restarts", async () => {
+  const { calls, done } = restart({ "nats-server": "outdated", ...OLD }, {}, () => BUS_DOWN);
+  await expect(done).rejects.toThrow("nats-server does not answer");
+  expect(calls).toEqual(["stop notifier", "restart nats-server", "restart notifier"]);
 });

@@ -2,7 +2,7 @@
 import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import { reasonOf } from "@quorate/core";
 import { unmetCondition } from "../status/wait-goal.ts";
-import type { LocalServices, ServiceState } from "./local-services.ts";
+import { BUS_UNIT, type LocalServices, type ServiceState } from "./local-services.ts";
 
 const NOTIFIER = "quorate-notifier.service";
 const ONLINE_SECONDS = 60;
@@ -32,10 +32,11 @@ export async function restartOutdated(
 }
 
 function unitsToRestart(states: readonly ServiceState[]): readonly string[] {
-  const isRunning = states.some(({ state }) => state !== "stopped");
+  const isRunning = states.some(({ unit, state }) => unit !== BUS_UNIT && state !== "stopped");
+  if (!isRunning) return [];
   // An interrupted run may have left the notifier stopped
   const isLeftStopped = ({ unit, state, isEnabled }: ServiceState): boolean =>
-    unit === NOTIFIER && state === "stopped" && isEnabled && isRunning;
+    unit === NOTIFIER && state === "stopped" && isEnabled;
   return states
     .filter((one) => one.state === "outdated" || isLeftStopped(one))
     .map(({ unit }) => unit);
@@ -48,6 +49,7 @@ async function restartInOrder(
 ): Promise<void> {
   const restart = async (unit: string): Promise<void> => {
     await services.control("restart", unit);
+    if (unit === BUS_UNIT) await awaitBus(services, seconds);
     cli.print(`Restarted ${unit}`);
   };
   const hasNotifier = units.includes(NOTIFIER);
@@ -62,6 +64,16 @@ async function restartInOrder(
   } finally {
     if (hasNotifier) await restart(NOTIFIER);
   }
+}
+
+/** A node stays online without its nats-server, so `awaitAllNodes` would miss a broken one. */
+async function awaitBus(services: LocalServices, seconds: number): Promise<void> {
+  const poll = async (): Promise<true | null> => (await services.isBusUp()) || null;
+  if ((await pollUntil(poll, { seconds })) !== null) return;
+  const message =
+    `nats-server does not answer ${seconds} s after its restart. Upgrade no other node yet. ` +
+    `Check \`journalctl -u ${BUS_UNIT} -n 50\`, then run this command again`;
+  throw new CommandFailure(EXIT.timeout, message);
 }
 
 /** Waits until all nodes are online and vote, so that a restart cannot cost the quorum for long. */
