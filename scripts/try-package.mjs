@@ -250,6 +250,7 @@ async function runDemo(wrapper, env) {
   const output = await run(command, rest, { env, limitMs: DEMO_MS });
   process.stdout.write(output.replaceAll(/^(?=.)/gm, "    "));
   expect(/ {2}9\. +\d+ ms/.test(output), "the demo did not reach its ninth step");
+  expect(!output.includes("not encrypted"), "the demo's cluster is not encrypted");
 }
 
 async function runDemoAsNobody() {

@@ -27,6 +27,7 @@ const values = readToolOptions({
   keep: { type: "boolean", default: false },
   console: { type: "boolean", default: false },
   "keep-files": { type: "boolean", default: false },
+  "nats-server": { type: "string" },
   times: { type: "string" },
   verbose: { type: "boolean", default: false },
 });
@@ -76,8 +77,7 @@ async function main(): Promise<void> {
       ? "Nodes are network, process and mount namespaces, with real addresses and mounts."
       : "Nodes are groups of processes on 127.0.0.0/8; address and disk are agents that need no privilege.",
   );
-  const { cacheDir } = installation;
-  const natsServer = await findNatsServer(cacheDir);
+  const natsServer = values["nats-server"] ?? (await findNatsServer(installation.cacheDir));
   const network =
     kind === "namespaces"
       ? "10.77.0"
@@ -122,6 +122,7 @@ async function bringUp({
     kind,
     programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
     settings: {
+      secure: true,
       ocfRoot: OCF_ROOT,
       ocfAgents: [join(installation.root, "deploy", "ocf"), join(OCF_ROOT, "resource.d")],
       fenceAgents: ["/usr/sbin"],

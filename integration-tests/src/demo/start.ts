@@ -6,7 +6,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { findNatsServer } from "@quorate/fixtures/nats-server";
+import { findNatsServer, installedNatsServers } from "@quorate/fixtures/nats-server";
 import { bundlePrograms, installation, isCheckout } from "@quorate/fixtures/installation";
 
 const NEEDED_FOR_NAMESPACES = ["unshare", "nsenter", "ip", "losetup", "mkfs.ext4", "mount"];
@@ -15,7 +15,8 @@ const args = process.argv.slice(2);
 bundlePrograms();
 // A browser could not reach a console inside the private network of the namespaces
 const needsLoopback = args.includes("--no-root") || args.includes("--console");
-const namespaces = await prepare(process.getuid?.() === 0 && !needsLoopback);
+const natsServer = await chooseNatsServer();
+const namespaces = process.getuid?.() === 0 && !needsLoopback && hasNamespaceTools();
 const program = [
   process.execPath,
   ...process.execArgv,
@@ -23,6 +24,8 @@ const program = [
 ];
 const options = [
   ...args.filter((arg) => arg !== "--no-root"),
+  "--nats-server",
+  natsServer,
   "--kind",
   namespaces ? "namespaces" : "loopback",
 ];
@@ -30,18 +33,19 @@ const options = [
 const wrapper = namespaces ? ["unshare", "--net", "--mount", "--propagation", "private", "--"] : [];
 process.execve?.("/usr/bin/env", ["env", ...wrapper, ...program, ...options], process.env);
 
-/**
- * Downloads the prerequisites, which is impossible inside the demo's private network. Returns true
- * if nodes can run as namespaces.
- */
-async function prepare(root: boolean): Promise<boolean> {
+/** Downloads the server if necessary, which is impossible inside the demo's private network. */
+async function chooseNatsServer(): Promise<string> {
   try {
-    await findNatsServer(installation.cacheDir);
+    return await findNatsServer(installation.cacheDir);
   } catch (error) {
-    process.stderr.write(`The demo needs nats-server: ${reasonOf(error)}\n`);
-    process.exit(1);
+    const [older] = installedNatsServers();
+    const outcome = older === undefined ? "needs nats-server" : `uses ${older}`;
+    process.stderr.write(`The demo ${outcome}: ${reasonOf(error)}\n`);
+    return older ?? process.exit(1);
   }
-  if (!root) return false;
+}
+
+function hasNamespaceTools(): boolean {
   const missing = NEEDED_FOR_NAMESPACES.filter(
     (name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0,
   );
