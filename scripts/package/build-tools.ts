@@ -63,7 +63,7 @@ export function cachePath(name: string, inputs: readonly (string | Uint8Array)[]
   const hash = createHash("sha256");
   for (const input of inputs) hash.update(input);
   const home = process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache");
-  return join(home, "quorate", "rpm", `${name}-${hash.digest("hex").slice(0, 12)}`);
+  return join(home, "quorate", `${name}-${hash.digest("hex").slice(0, 12)}`);
 }
 
 /**

@@ -1,15 +1,17 @@
 /** Builds quorate_VERSION_ARCHITECTURE.deb. */
-import { chmodSync, lstatSync } from "node:fs";
+import { chmodSync, copyFileSync, lstatSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { BuildError, output, requireTools } from "./build-tools.ts";
 import { debianCopyright } from "./copyright.ts";
+import { debianNatsServer } from "./debian-nats-server.ts";
 import { toDebianVersion } from "./debian-version.ts";
 import { filesBelow } from "./dependencies.ts";
 import {
   DOCUMENTS,
   MAINTAINER,
   NEEDRESTART,
+  PAYLOAD,
   PROJECT_DIR,
   type PackageBuild,
   checksums,
@@ -22,6 +24,8 @@ import {
 } from "./package-tree.ts";
 
 const TEMPLATES = "scripts/package/debian";
+/** In the payload, because the container images contain nothing else. */
+const NATS_LICENCES = `${PAYLOAD}/dist/LICENCES-nats-server.txt`;
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", arm64: "arm64" };
 
 /** Writes the package into `directory`, and returns its path. */
@@ -31,8 +35,11 @@ export function buildDebianPackage(build: PackageBuild, directory: string): stri
   if (architecture === undefined) {
     throw new BuildError(`No Node.js build is available for ${process.arch}`);
   }
-  requireTools(["dpkg-deb", "strip"]);
+  requireTools(["apt-get", "dpkg-deb", "strip"]);
+  const nats = debianNatsServer();
   writeCommonFiles(build, "usr/share/zsh/vendor-completions");
+  copyFileSync(nats.program, join(root, PAYLOAD, "bin/nats-server"));
+  write(join(root, NATS_LICENCES), nats.licences);
   writeDocuments(build);
   writeControl(build, architecture);
   setModes(root);
@@ -44,7 +51,8 @@ export function buildDebianPackage(build: PackageBuild, directory: string): stri
 
 function writeDocuments({ version, epoch, dependencies, root }: PackageBuild): void {
   const licences = debianCopyright({ projectDir: PROJECT_DIR, dependencies });
-  write(join(root, DOCUMENTS, "copyright"), licences);
+  const nats = `The licences of nats-server and its libraries are in\n/${NATS_LICENCES}.`;
+  write(join(root, DOCUMENTS, "copyright"), `${licences}\n${nats}\n`);
   const date = new Date(Number(epoch) * 1000).toUTCString().replace("GMT", "+0000");
   const entry = `quorate (${toDebianVersion(version)}) unstable; urgency=medium
 

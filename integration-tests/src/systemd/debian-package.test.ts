@@ -78,11 +78,20 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
   });
 
   test("depends on the newest version of the C library that its binaries need", async () => {
-    const binaries = "find /usr/lib/quorate-package -type f -name '*.node' -o -path '*/bin/node'";
+    const binaries =
+      "find /usr/lib/quorate-package -type f -name '*.node' -o -path '*/bin/node' -o -name nats-server";
     const versions = `grep -aoh 'GLIBC_2\\.[0-9]*' $(${binaries}) | cut -d _ -f 2`;
     const needed = (await must("node1", `${versions} | sort -V | tail -n 1`)).trim();
     const depends = await must("node1", "dpkg-query --show --showformat='${Depends}' quorate");
     expect(depends).toContain(`libc6 (>= ${needed})`);
+  });
+
+  test("brings its own nats-server, with the licences of the code in it", async () => {
+    await must("node1", "test ! -e /usr/sbin/nats-server && /usr/lib/quorate/bin/nats-server -v");
+    const licences = await must("node1", "cat /usr/lib/quorate/dist/LICENCES-nats-server.txt");
+    for (const name of [/^nats-server 2/m, /^golang-[\d.]+-src /m, /^golang-\S+-nkeys-dev /m]) {
+      expect(licences).toMatch(name);
+    }
   });
 
   test("is enough for a cluster that survives the loss of a node", async () => {

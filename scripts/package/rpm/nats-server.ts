@@ -4,10 +4,9 @@
  */
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BuildError, buildOnce, cachePath, output, requireTools } from "../build-tools.ts";
+import { buildOnce, cachePath, output, requireTools } from "../build-tools.ts";
+import { filesIn, goBuildPackages, openDebianArchive } from "../debian-archive.ts";
 
-const SUITE = "trixie";
-const KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
 const IMPORT_PATH = "github.com/nats-io/nats-server/v2";
 const RULE = "-".repeat(80);
 
@@ -21,7 +20,7 @@ export interface NatsServer {
 
 /** Returns the cached build. To take up a newer Debian package, delete its directory. */
 export function staticNatsServer(): NatsServer {
-  const place = cachePath("nats-server", [readFileSync(import.meta.filename)]);
+  const place = cachePath("rpm/nats-server", [readFileSync(import.meta.filename)]);
   buildOnce(place, ({ result, work }) => {
     requireTools(["apt-get", "dpkg-deb", "dpkg-source"]);
     const source = download(work);
@@ -35,26 +34,8 @@ export function staticNatsServer(): NatsServer {
 
 /** Unpacks the Go packages into `work`/root, and returns the directory of the server's source. */
 function download(work: string): string {
-  const entry = `[signed-by=${KEYRING}] ${debianMirror()} ${SUITE} main`;
-  writeFileSync(join(work, "sources.list"), `deb ${entry}\ndeb-src ${entry}\n`);
-  writeFileSync(join(work, "status"), "");
-  for (const dir of ["lists/partial", "cache/archives/partial"]) {
-    mkdirSync(join(work, dir), { recursive: true });
-  }
-  const options = [
-    `Dir::Etc::SourceList=${work}/sources.list`,
-    "Dir::Etc::SourceParts=-",
-    `Dir::State::status=${work}/status`,
-    `Dir::State::lists=${work}/lists`,
-    `Dir::Cache=${work}/cache`,
-    "Acquire::Languages=none",
-    "APT::Update::Error-Mode=any",
-  ].flatMap((option) => ["-o", option]);
-  const apt = (...args: readonly string[]): string =>
-    output("apt-get", [...options, ...args], { cwd: work });
-  apt("update");
-  const plan = apt("--simulate", "--no-install-recommends", "build-dep", "nats-server");
-  apt("download", ...[...plan.matchAll(/^Inst (golang-\S+)/gm)].map(([, name = ""]) => name));
+  const apt = openDebianArchive(work);
+  apt("download", ...goBuildPackages(apt, "nats-server"));
   apt("source", "--download-only", "nats-server");
   for (const archive of filesIn(work, ".deb")) {
     output("dpkg-deb", ["--extract", archive, join(work, "root")]);
@@ -63,17 +44,6 @@ function download(work: string): string {
   mkdirSync(join(source, ".."), { recursive: true });
   output("dpkg-source", ["--extract", ...filesIn(work, ".dsc"), source]);
   return source;
-}
-
-/** Returns the address from which this machine gets its own Debian release. */
-function debianMirror(): string {
-  const [, codename] =
-    /^VERSION_CODENAME=(\S+)/m.exec(readFileSync("/etc/os-release", "utf8")) ?? [];
-  const targets = ["indextargets", "--no-release-info", "--format", "$(REPO_URI)"];
-  const filter = [`Release: ${codename}`, "Component: main"];
-  const [mirror = ""] = output("apt-get", [...targets, ...filter]).split("\n");
-  if (mirror !== "") return mirror;
-  throw new BuildError("apt has no source for Debian's main archive: build the package on Debian");
 }
 
 /** Returns the source directories of all Go packages in the program. */
@@ -113,11 +83,4 @@ function licenceTexts(build: { work: string; source: string; linked: readonly st
   const [title] = read(source, "debian/changelog").split(")");
   const server = [`${title})`, read(source, "debian/copyright"), read(source, "LICENSE")];
   return `${[server.join("\n\n"), ...libraries].join(`\n\n${RULE}\n`)}\n`;
-}
-
-function filesIn(dir: string, extension: string): readonly string[] {
-  return readdirSync(dir)
-    .filter((file) => file.endsWith(extension))
-    .toSorted()
-    .map((file) => join(dir, file));
 }

@@ -17,7 +17,7 @@ export interface Toolchain {
 
 /** Returns the toolchain's paths, and installs it in the cache on first use. */
 export function rhel8Toolchain(): Toolchain {
-  const prefix = cachePath("toolchain", PACKAGES);
+  const prefix = cachePath("rpm/toolchain", PACKAGES);
   // A conda environment contains its own path, so it cannot be built elsewhere and renamed
   const complete = join(prefix, "complete");
   if (!existsSync(complete)) {
