@@ -29,6 +29,7 @@ import {
   needsServers,
   testFiles,
 } from "./test-files.ts";
+import { makeOldPackage } from "./systemd/bus/old-package.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
@@ -144,6 +145,7 @@ function makeMachineImages(files: readonly string[]): void {
     process.stdout.write("Skipped: machines under systemd, which need a writable cgroup2.\n");
     return;
   }
+  if (files.includes("src/systemd/bus/upgrade.test.ts")) makeOldPackage(dir);
   makeImages({
     dir: join(dir, "images"),
     withAnsible: files.some(needsAnsible),

@@ -11,7 +11,7 @@ const SERVERS =
   /^src\/(databases\/|systemd\/(watches|harmless-commands)\/|systemd\/unit-resources\/definitions)/;
 /** Tests whose machines get the Debian package instead of the npm package. */
 const DEBIAN_PACKAGE =
-  /^src\/systemd\/(ansible|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
+  /^src\/systemd\/(ansible|bus\/\w+|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
 /** Tests whose machines get the RPM. */
 const RPM = /^src\/systemd\/rpm\//;
 /** Tests that make a machine's wall clock jump. */

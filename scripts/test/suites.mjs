@@ -227,6 +227,15 @@ const SYSTEM = [
   ]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),
+  machines("bus", "simultaneous joins and key rotations", 300, ["systemd/bus/reloads"]),
+  {
+    ...machines("more-bus", "20 times five joins, and 20 key rotations", 2400, [
+      "systemd/bus/reloads",
+    ]),
+    env: { QUORATE_TEST_BUS_ROUNDS: "20" },
+    isRepetition: true,
+  },
+  machines("bus-upgrade", "nats-server from 0.5.0, and back", 400, ["systemd/bus/upgrade"]),
   machines("bus-disk", "the event archive's disk fails, under systemd", 240, ["systemd/bus-disk"]),
   machines("fence-agents", "Debian's fence agents in a running cluster", 330, ["fence-agents/*"]),
   machines("containers", "nodes in containers", 110, ["containers/*"]),

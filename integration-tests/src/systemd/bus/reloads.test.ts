@@ -1,0 +1,91 @@
+/**
+ * Five machines with the Debian package join at once, and rotate their key. Both make all
+ * nats-servers reload at the same time. QUORATE_TEST_BUS_ROUNDS sets how often each is done.
+ */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { SystemdMachine } from "../machines/machine.ts";
+import { type ObservedCluster, observe } from "../machines/observed-cluster.ts";
+import {
+  HAS_MACHINES,
+  type SystemdMachines,
+  makeSystemdMachines,
+} from "../machines/systemd-machines.ts";
+import { foundCluster } from "./found-cluster.ts";
+import { archivedEvents, currentReplicas, lostSubscriptions } from "./inspect-bus.ts";
+
+const LIMIT_MS = 15 * 60_000;
+const POLL = { timeout: 3 * 60_000, interval: 1_000 };
+const COUNT = process.env["QUORATE_TEST_BUS_ROUNDS"] || "2";
+if (!/^[1-9]\d*$/.test(COUNT)) {
+  throw new Error(`QUORATE_TEST_BUS_ROUNDS is "${COUNT}": expected a number of at least 1`);
+}
+const ROUNDS = Array.from({ length: Number(COUNT) }, (_, at) => at + 1);
+
+let rack: SystemdMachines;
+let cluster: ObservedCluster;
+
+describe.runIf(HAS_MACHINES)("the bus of five nodes", { timeout: LIMIT_MS }, () => {
+  beforeAll(async () => {
+    rack = await makeSystemdMachines({ machines: 5, quorate: "Debian package" });
+    await onAll(async (machine) => {
+      await machine.powerOn();
+      await machine.must("apt install -y --no-install-recommends ./quorate_*.deb", LIMIT_MS);
+    });
+  }, LIMIT_MS);
+  afterAll(async () => {
+    await cluster?.close();
+    await rack?.close();
+  });
+
+  test.each(ROUNDS)("is intact after simultaneous joins, round %i", async (round) => {
+    if (round > 1) await eraseCluster();
+    cluster = observe({ ...rack, close: async () => {} });
+    await cluster.pollingClient.stop();
+    await foundCluster(cluster);
+    await expectIntactBus();
+  });
+
+  test.each(ROUNDS)("is intact after key rotation %i", async (round) => {
+    await rack.machine(`node${1 + (round % 5)}`).must("quorate keys rotate", LIMIT_MS);
+    await cluster.settled();
+    await expectIntactBus();
+  });
+
+  test("the check notices subscriptions that do not exist", async () => {
+    expect(await lostSubscriptions(rack.machine("node1"), ["node6"])).toHaveLength(7);
+  });
+});
+
+async function expectIntactBus(): Promise<void> {
+  const first = rack.machine("node1");
+  await expect.poll(() => currentReplicas(first), POLL).toBe(5);
+  await onAll(async (machine) => {
+    // A service may be reconnecting, but a lost subscription stays lost
+    await expect
+      .poll(() => lostSubscriptions(machine, [...rack.machines.keys()]), POLL)
+      .toEqual([]);
+    const log = await machine.must("journalctl --unit quorate-nats-server");
+    expect(log.match(/.*(?:Unknown account|Failed to reload|panic:).*/g)).toBeNull();
+    await expect.poll(async () => (await cluster.status(machine.name)).warnings, POLL).toEqual([]);
+  });
+  const value = `${60_000 + cluster.events.mark().index}ms`;
+  await first.must(`quorate property set stonith-timeout=${value}`);
+  await expect.poll(async () => JSON.stringify(await archivedEvents(first)), POLL).toContain(value);
+  const events = await archivedEvents(first);
+  expect(events.filter(({ data }) => data.severity !== "info")).toEqual([]);
+  expect(cluster.fencings()).toEqual([]);
+}
+
+async function eraseCluster(): Promise<void> {
+  await cluster.close();
+  await onAll((machine) => machine.must("rm -f /etc/systemd/system/*.wants/quorate*"));
+  await onAll((machine) => machine.powerCut());
+  await onAll(async (machine) => {
+    await machine.powerOn();
+    await machine.must("rm -rf /etc/quorate /var/lib/quorate* /var/lib/private/quorate*");
+  });
+}
+
+async function onAll(work: (machine: SystemdMachine) => Promise<unknown>): Promise<void> {
+  await Promise.all([...rack.machines.values()].map(work));
+}
