@@ -1,0 +1,32 @@
+import { parseCib } from "@quorate/cib";
+import { HEALTH_LEVEL, assert } from "@quorate/core";
+import { ACCEPTED_DOCUMENT, parseAcceptances } from "@quorate/health";
+import { type Command, applyCommand, createReplica } from "@quorate/replica";
+import type { FinishUpgradeRequestProto } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { finishUpgradeCall } from "./finish-upgrade-call.ts";
+
+const CIB = `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration>
+  <crm_config><cluster_property_set id="o">
+    <nvpair id="o1" name="stonith-enabled" value="false"/>
+    <nvpair id="o2" name="maintenance-mode" value="true"/>
+  </cluster_property_set></crm_config>
+  <nodes/><resources/><constraints/></configuration><status/></cib>`;
+
+test.each([
+  { level: 1, accepted: ["fencing-disabled", "maintenance"] },
+  { level: HEALTH_LEVEL - 1, accepted: ["fencing-disabled", "maintenance"] },
+  { level: HEALTH_LEVEL, accepted: [] },
+])("finishing an upgrade from level $level accepts $accepted", async ({ level, accepted }) => {
+  const parsed = parseCib(CIB);
+  assert(parsed.ok, "the CIB is valid");
+  const replica = createReplica(["a", "b", "c"], parsed.value.cib);
+  replica.featureLevel = level;
+  const submit = async (make: (requestId: string) => Command) =>
+    applyCommand(replica, replica.applied + 1, make(`r${replica.applied}`));
+  const parts = { engine: { replica }, requests: { submit }, clock: { wallMs: () => 1 } };
+  const finish = finishUpgradeCall(parts as unknown as Parameters<typeof finishUpgradeCall>[0]);
+  await finish({ by: "root" } as FinishUpgradeRequestProto);
+  const acceptances = parseAcceptances(replica.documents.get(ACCEPTED_DOCUMENT)?.text, 1);
+  expect(acceptances.map(({ kind }) => kind).sort()).toEqual(accepted);
+});
