@@ -28,6 +28,7 @@ const LAYERS = [
   "dc",
   "two-node",
   "fence-drill",
+  "routing",
   ".",
   "testbed",
 ];

@@ -1,0 +1,82 @@
+/** What the Raft leader does besides being the DC: promoting learners, and handing over. */
+import { serializeCib } from "@quorate/cib";
+import type { Time } from "@quorate/core";
+import { FIRST_LEVEL_REQUEST, INITIAL_CIB_REQUEST } from "@quorate/replica";
+import type { EngineParts } from "./engine-parts.ts";
+
+export class LeaderDuties {
+  readonly #parts: EngineParts;
+
+  constructor(parts: EngineParts) {
+    this.#parts = parts;
+  }
+
+  /** Does the leader's periodic work, even if the leader is a witness. */
+  lead(time: Time): void {
+    const { maintenance, clientRequests, witness, observations, out } = this.#parts;
+    const alarm = maintenance.repairDivergence(time);
+    if (alarm !== null) clientRequests.forward([alarm], time);
+    const successor = witness.successor(observations.report, time.nowMs);
+    if (successor !== null) out.raft({ kind: "transfer", to: successor });
+    this.#promoteLearners(time);
+  }
+
+  /**
+   * True on the DC once Raft has processed the last membership change. Until then, its replication
+   * progress for a node may refer to the node's previous store.
+   */
+  get isMemberListSettled(): boolean {
+    const { dc, out, members } = this.#parts;
+    return dc.leading && !out.isChangingMembers && !members.isChanging;
+  }
+
+  becomeDc(term: number, time: Time): void {
+    const { dc, replica, config, clientRequests } = this.#parts;
+    dc.lead(term, time);
+    this.#beginWithLevel(time);
+    if (replica.lastChange.atMs > 0) return;
+    const { node, initialCib } = config;
+    const xml = initialCib ?? serializeCib(replica.cib);
+    const operation = { kind: "replace", section: "all", xml, force: true } as const;
+    const by = `the initial CIB of ${node}`;
+    const requestId = INITIAL_CIB_REQUEST;
+    const command = { kind: "cib", atMs: time.wallMs, requestId, by, operation } as const;
+    clientRequests.add(requestId, command, time.nowMs);
+    clientRequests.forwardDue(time);
+  }
+
+  resign(): void {
+    const { observations, config, store, consensus, witness } = this.#parts;
+    if (!observations.leads) return;
+    const { node } = config;
+    const others = store.electorate.voters.filter((name) => name !== node);
+    consensus.transferLeadership(others.filter((name) => !witness.has(name)));
+  }
+
+  /** Promotes a learner once it has caught up, so that a new voter never delays commits. */
+  #promoteLearners(time: Time): void {
+    const { store, consensus, stores, twoNode, replica, clientRequests } = this.#parts;
+    if (!this.isMemberListSettled) return;
+    const node = store.electorate.learners.find(
+      (name) =>
+        consensus.isUpToDate(name) &&
+        !stores.hasSwitchedStores(name) &&
+        twoNode.mayPromote(name, time),
+    );
+    if (node === undefined) return;
+    const requestId = `promote-${node}-${replica.applied}`;
+    const what = { kind: "members", change: "promote", node, by: "the cluster" } as const;
+    clientRequests.forward([{ ...what, atMs: time.wallMs, requestId }], time);
+  }
+
+  /** Raises a new cluster to the highest feature level that all its nodes support. */
+  #beginWithLevel({ wallMs }: Time): void {
+    const { store, replica, codec, out } = this.#parts;
+    const level = store.bootstrap.foundingLevel;
+    if (level <= replica.featureLevel) return;
+    const requestId = FIRST_LEVEL_REQUEST;
+    const what = { kind: "featureLevel", level, by: "a new cluster" } as const;
+    const data = [codec.encode({ ...what, atMs: wallMs, requestId })];
+    out.raft({ kind: "propose", data });
+  }
+}
