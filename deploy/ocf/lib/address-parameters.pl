@@ -125,8 +125,7 @@ sub checked_parameters {
     my ($card, $label) = wanted_card();
     refuse("not a name of a network card: $card")
         if length $card > $NAME_LENGTH_MAX || $card =~ m{[\s/]};
-    refuse('a link-local address needs parameter nic')
-        if $card eq '' && length $address == 16 && is_in_network($address, "\xfe\x80", 10);
+    refuse('a link-local address needs parameter nic') if $card eq '' && is_link_local($address);
     refuse("not a label: $label") if $label =~ /\s/;
     my $bits = wanted_bits();
     refuse('not a prefix length: ' . (parameter('cidr_netmask') || $ENV{OCF_RESKEY_netmask}))
@@ -190,6 +189,11 @@ sub preferred_seconds {
     my $text = parameter('preferred_lft');
     return $SECONDS_MAX if $text =~ /^(?:forever|infinity)\z/;
     return $text =~ /^\d{1,10}\z/ && $text <= $SECONDS_MAX ? 0 + $text : undef;
+}
+
+sub is_link_local {
+    my ($address) = @_;
+    return length $address == 16 && is_in_network($address, "\xfe\x80", 10);
 }
 
 1;

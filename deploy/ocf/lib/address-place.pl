@@ -18,6 +18,8 @@ sub find_held {
     my ($address) = @_;
     my ($name) = wanted_card();
     my $wanted = $name eq '' ? undef : read_card(name => $name);
+    # On another interface, the same link-local address belongs to someone else.
+    return if $name ne '' && !$wanted && $! == $ENODEV && is_link_local($address);
     my @held;
     for my $each (grep { $_->{address} eq $address } @{ addresses_like($address) }) {
         my $card = read_card(index => $each->{index});

@@ -345,6 +345,16 @@ const LINKS: readonly AgentCase[] = [
     ],
   },
   {
+    name: "a missing nic does not claim the link-local address of another interface",
+    parameters: { ip: "fe80::1", nic: "vlan7", cidr_netmask: "64" },
+    steps: [
+      "$ ip addr add fe80::1/64 dev eth0 nodad",
+      "monitor 7",
+      "stop 0",
+      "$ ip addr show eth0 | grep fe80::1/",
+    ],
+  },
+  {
     name: "check_link_status: a pulled cable fails the monitor and the start, but not the stop",
     parameters: { ip, check_link_status: "true", link_grace_period: "1" },
     steps: [
