@@ -221,8 +221,7 @@ sub stop {
     unmount_all($directory, $until_ms, @mounts);
     unmount_all($directory, $until_ms, own_mounts($directory)) while wait_for_unfinished($until_ms);
     # The disk can outlive its mount point: after `umount -l`, `mount --move` or a failed stop.
-    my @lost = @mounts ? () : grep { holds_disk($_) && owner_of($_) eq 'ours' } recorded_mount();
-    unmount_all($directory, $until_ms, @lost);
+    unmount_all($directory, $until_ms, recorded_disk()) if !grep { is_recorded($_) } @mounts;
     forget_mount();
     return $OCF_SUCCESS;
 }
@@ -650,12 +649,16 @@ sub read_disk {
 
 sub read_block {
     my ($disk) = @_;
-    my @words = ("if=$disk", 'iflag=direct', "bs=$BLOCK_BYTES", 'count=1', 'status=none');
-    my ($code, $text) = in_time("device $disk", 'dd', @words);
+    my ($code, $text) = in_time("device $disk", read_command($disk));
     finish($OCF_ERR_GENERIC, "device $disk cannot be read: $text") if $code != 0;
     # A disk that has lost its capacity returns end-of-file instead of an error.
     finish($OCF_ERR_GENERIC, "device $disk cannot be read: it ends after " . length($text) . ' bytes')
         if length $text < $BLOCK_BYTES;
+}
+
+sub read_command {
+    my ($disk) = @_;
+    return ('dd', "if=$disk", 'iflag=direct', "bs=$BLOCK_BYTES", 'count=1', 'status=none');
 }
 
 sub status_file {

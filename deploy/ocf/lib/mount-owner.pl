@@ -7,6 +7,7 @@
 use strict;
 
 my $LOOKUP_MS = 2_000;
+my $BLKID_FOUND_NOTHING = 2;
 # Types without a block device. Types of one family can name the same mount.
 my %FAMILY = (
     (map { $_ => 'nfs' } qw(aznfs efs nfs nfs4)),
@@ -14,6 +15,8 @@ my %FAMILY = (
     (map { $_ => 'overlay' } qw(overlay overlayfs)),
     (map { $_ => $_ } qw(ceph ramfs tmpfs zfs)),
 );
+# Types whose source in the mount table is always the path of a device.
+my %NAMES_DEVICE = map { $_ => 1 } qw(btrfs ext2 ext3 ext4 f2fs gfs2 jfs ocfs2 vfat xfs);
 
 my %owners;
 
@@ -46,6 +49,8 @@ sub compare_mount {
 sub compare_disk {
     my ($mount) = @_;
     return 'foreign' if $FAMILY{$mount->{fstype}};
+    my $has_device = $mount->{device} !~ /^0:/ || $mount->{source} =~ m{^/};
+    return 'foreign' if !$has_device && $NAMES_DEVICE{parameter('fstype')};
     my $device = resolve_device(least(left_ms(), $LOOKUP_MS)) // return 'unknown';
     my $wanted = identity_of($device) // return 'unknown';
     my ($number) = block_device($mount) =~ /(\d+:\d+)\z/;
@@ -54,7 +59,17 @@ sub compare_disk {
     return 'ours' if defined $image && (identity_of($image) // '') eq $wanted;
     # Another device can still be our disk: a second path to it, or a path that has died.
     my $mounted = uuid_of($mount->{source}) // return 'unknown';
-    return $mounted ne '' && $mounted eq (uuid_of($device) // '') ? 'unknown' : 'foreign';
+    return 'ours' if is_btrfs_member($wanted, $mounted);
+    my $configured = uuid_of($device) // return is_blank($device) ? 'foreign' : 'unknown';
+    return $mounted eq $configured ? 'unknown' : 'foreign';
+}
+
+# The mount table names only one of the devices of a btrfs file system.
+sub is_btrfs_member {
+    my ($number, $uuid) = @_;
+    my $folder = "/sys/fs/btrfs/$uuid/devices";
+    opendir(my $members, $folder) or return 0;
+    return scalar grep { device_number("$folder/$_") eq $number } readdir $members;
 }
 
 # The mount table shows a bind mount as a subtree of the file system that holds its source.
@@ -65,12 +80,20 @@ sub compare_bind_mount {
     my @holders = sort { length $a->{directory} <=> length $b->{directory} }
         grep { is_within($path, $_->{directory}) } read_mounts();
     my @matches = grep {
-        my $root = "$_->{root}/" . substr($path, length $_->{directory}) . '/';
-        $_->{device} eq $mount->{device} && $root =~ tr{/}{}sr eq "$mount->{root}/" =~ tr{/}{}sr;
+        my $below = substr($path, length $_->{directory});
+        $_->{device} eq $mount->{device} && subtree($_, $below) eq subtree($mount, '');
     } @holders;
     return 'foreign' if !@matches;
     # The source may have been covered by another mount since.
     return $matches[-1] == $holders[-1] ? 'ours' : 'unknown';
+}
+
+# Returns the place of a path below a mount within its file system. NFS always shows / as the root,
+# and has the subtree in its source.
+sub subtree {
+    my ($mount, $below) = @_;
+    my $root = $mount->{fstype} =~ /^nfs4?\z/ ? $mount->{source} : $mount->{root};
+    return "$root/$below/" =~ tr{/}{}sr;
 }
 
 # Returns MAJOR:MINOR of a block device, the inode of a regular file, or undef.
@@ -88,6 +111,14 @@ sub identity_of {
 sub uuid_of {
     my ($device) = @_;
     return look_up(sub { become(qw(blkid -p -s UUID -o value --), $device) });
+}
+
+# True if a device works but has no file system. blkid also finds nothing on a dead device.
+sub is_blank {
+    my ($device) = @_;
+    return 0 if !length look_up(sub { become(read_command($device)) });
+    my ($code) = run_program(least(left_ms(), $LOOKUP_MS), qw(blkid -p --), $device);
+    return ($code // 0) == $BLKID_FOUND_NOTHING;
 }
 
 # Runs a sub in a child process. Returns its output, or undef if it fails or hangs.
@@ -119,6 +150,17 @@ sub recorded_mount {
     my @values = split /\0/, read_file(record_file()) // '';
     return if @values != @RECORDED;
     return { map { $_ => shift @values } @RECORDED };
+}
+
+# Returns the recorded mount if its disk is ours or may be, or an empty list.
+sub recorded_disk {
+    my ($mount) = grep { holds_disk($_) } recorded_mount() or return;
+    return $mount if owner_of($mount) eq 'ours';
+    # Another image or volume may have inherited the device number.
+    return if owner_of($mount) eq 'foreign' || has_option('loop');
+    my @heirs = grep { $_->{device} eq $mount->{device} && $_->{source} ne $mount->{source} }
+        read_mounts();
+    return @heirs ? () : $mount;
 }
 
 # A failure is only logged: without the record, the devices are compared.

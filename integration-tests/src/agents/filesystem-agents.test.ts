@@ -529,6 +529,94 @@ const OWNERSHIP: readonly AgentCase[] = [
     ],
   },
   {
+    name: "a stop finds our moved or lazily unmounted disk after its path has vanished",
+    parameters: BY_PATH,
+    steps: [
+      "$ ln -s disk path",
+      "start 0",
+      "$ mkdir moved; mount --move mnt moved; rm path",
+      "stop 0",
+      IS_FREE,
+      "$ ln -s disk path",
+      "start 0",
+      "$ exec 3>mnt/file; sleep 2001 >/dev/null 2>&1 & echo $! >pid; umount -l mnt; rm path",
+      { action: "stop", code: 1, parameters: { CRM_meta_timeout: "2000" } },
+      "$ kill $(cat pid)",
+      "stop 0",
+    ],
+  },
+  {
+    name: "a stop finds our moved mount although a doubtful one has taken its place",
+    parameters: DISK,
+    steps: [
+      "$ cat disk >twin",
+      "start 0",
+      "$ mkdir moved; mount --move mnt moved; mount -o loop twin mnt",
+      "stop 0",
+      IS_FREE,
+    ],
+  },
+  {
+    name: "a stop leaves the heir of our device number",
+    parameters: { ...DISK, device: "/dev/ours" },
+    steps: [
+      UDEV,
+      '$ cp -a "$(readlink disk)" /dev/ours',
+      "start 0",
+      "$ umount mnt; mv /dev/ours /dev/theirs; mkdir second; mount /dev/theirs second",
+      "stop 0",
+      "$ mountpoint second",
+    ],
+  },
+  {
+    name: "a mount is not foreign just because our path cannot be read",
+    parameters: DISK,
+    steps: [
+      "$ cat disk >twin; mount -o loop twin mnt",
+      '$ loop=$(readlink disk); truncate -s 0 "$(losetup -n -O BACK-FILE $loop)"; losetup -c $loop',
+      "monitor 0",
+      "stop 0",
+      '$ test -z "$(findmnt -n /run/mnt)"',
+    ],
+  },
+  {
+    name: "a mount is ours if /sys lists our disk as another of its btrfs devices",
+    parameters: DISK,
+    steps: [
+      `$ cat disk >twin; mount -o loop twin mnt
+        members=fs/btrfs/$(blkid -p -s UUID -o value disk)/devices
+        mkdir -p $members
+        ln -s /sys/block/$(basename $(readlink disk)) $members
+        mount --bind fs /sys/fs`,
+      "start 0",
+      "stop 0",
+    ],
+  },
+  {
+    name: "another disk is foreign to a blank one",
+    parameters: DISK,
+    steps: ["$ wipefs -a disk", otherDisk("mnt"), ...LEAVES_FOREIGN],
+  },
+  {
+    name: "any file system without a device is foreign to a disk",
+    parameters: DISK,
+    steps: ["$ mount -t devpts server:volume mnt", ...LEAVES_FOREIGN],
+  },
+  {
+    name: "a bind mount from NFS is recognized, although its root is shown as /",
+    parameters: BIND,
+    steps: [
+      `$ mkdir -p data/a data/b proc/self
+        echo '2 1 0:99 / /run/data rw - nfs4 server:/export rw' >proc/self/mountinfo
+        echo '3 1 0:99 / /run/mnt rw - nfs4 server:/export/a rw' >>proc/self/mountinfo
+        mount --bind proc /proc`,
+      { action: "start", code: 1, parameters: { device: "/run/data/b" } },
+      "monitor 0",
+      "start 0",
+      "$ umount -c /proc",
+    ],
+  },
+  {
     name: "a directory that leads to / is never managed",
     parameters: { ...DISK, directory: "/run/root" },
     steps: ["$ ln -s / root", "start 6", "monitor 7"],
