@@ -12,13 +12,12 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { cleanUpAfter } from "./clean-up.ts";
 import { findChromium } from "./console/find-chromium.ts";
 import { makeContainerImages } from "./containers/make-images.ts";
 import { fetchDebianServers } from "./debian-servers/packages.ts";
-import { findFencePrograms } from "./fence-agents/programs.ts";
+import { downloadPrograms } from "./download-programs.ts";
 import {
   hasClockJumps,
   needsAnsible,
@@ -32,13 +31,8 @@ import {
 import { makeOldPackage } from "./systemd/bus/old-package.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
-import { findAlertSamples } from "./testbed/alert-samples.ts";
-import { findDrbdFiles } from "./testbed/drbd-programs.ts";
-import { findFirstClusterPrograms } from "./testbed/find-legacy-cib-test-files.ts";
 import { bundlePrograms, installation } from "@quorate/fixtures/installation";
-import { findPostgres } from "./testbed/postgres-programs.ts";
 import { PRIVATE_NAMESPACES } from "./testbed/private-namespaces.ts";
-import { findPythonGrpc } from "./testbed/python-grpc.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 
 /** `fuser` is needed by Debian's Filesystem agent. */
@@ -73,20 +67,6 @@ await Promise.all([
   findNatsServer(installation.cacheDir),
   findResourceAgents(installation.cacheDir),
 ]);
-// Download now, because no mirror is reachable inside the namespaces. Without namespaces, each test
-// downloads what it needs.
-if (kind === "namespaces") {
-  await Promise.all([
-    findDrbdFiles(),
-    findAlertSamples(),
-    findPythonGrpc(),
-    findDebianProgram({ package: "protobuf-compiler", name: "protoc" }),
-    findDebianProgram({ package: "prometheus", name: "prometheus" }),
-    findDebianProgram({ package: "prometheus-node-exporter", name: "prometheus-node-exporter" }),
-    findFirstClusterPrograms(),
-    findPostgres(),
-  ]);
-}
 const dir = mkdtempSync(join(tmpdir(), "quorate-test-"));
 const cleanUp = cleanUpAfter(dir);
 process.exit(await runTests());
@@ -104,12 +84,8 @@ async function runTests(): Promise<number> {
   if (kind === "namespaces" && ofMachines.length > 0) makeMachineImages(ofMachines);
   if (files.some((file) => file.includes("console/"))) await findChromium();
   if (files.some((file) => file.includes("debian-servers/"))) await fetchDebianServers();
-  if (kind === "namespaces" && files.some((file) => file.includes("sbd/"))) {
-    await findDebianProgram({ package: "sbd", name: "sbd" });
-  }
-  if (kind === "namespaces" && files.some((file) => file.includes("fence-agents/"))) {
-    await findFencePrograms();
-  }
+  // Without namespaces, each test downloads what it needs
+  if (kind === "namespaces") await downloadPrograms(files);
   if (ofMachines.length < files.length) bundlePrograms();
   if (kind === "namespaces" && files.some((file) => file.includes("containers/"))) {
     await makeContainerImages(join(dir, "engine"), `${basename(dir)}-engine`);
