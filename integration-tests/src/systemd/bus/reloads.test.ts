@@ -66,7 +66,7 @@ async function expectIntactBus(): Promise<void> {
       .toEqual([]);
     const log = await machine.must("journalctl --unit quorate-nats-server");
     expect(log.match(/.*(?:Unknown account|Failed to reload|panic:).*/g)).toBeNull();
-    await expect.poll(async () => (await cluster.status(machine.name)).warnings, POLL).toEqual([]);
+    await expect.poll(() => warningsOn(machine.name), POLL).toEqual([]);
   });
   const value = `${60_000 + cluster.events.mark().index}ms`;
   await first.must(`quorate property set stonith-timeout=${value}`);
@@ -74,6 +74,11 @@ async function expectIntactBus(): Promise<void> {
   const events = await archivedEvents(first);
   expect(events.filter(({ data }) => data.severity !== "info")).toEqual([]);
   expect(cluster.fencings()).toEqual([]);
+}
+
+async function warningsOn(node: string): Promise<readonly unknown[]> {
+  const { warnings, conditions = [] } = await cluster.status(node);
+  return [...warnings, ...conditions.filter(({ severity }) => severity !== "info")];
 }
 
 async function eraseCluster(): Promise<void> {
