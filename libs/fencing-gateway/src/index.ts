@@ -79,7 +79,7 @@ export {
   needsPowerOn,
   withSingleOn,
 } from "./gateway/power-command.ts";
-export { statusLagMs } from "./gateway/stale-off.ts";
+export { showsPower, statusLagMs } from "./gateway/stale-off.ts";
 export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";
 export {
   SBD_DEFAULT_TIMEOUTS,

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { fenceRequest } from "@quorate/policy-engine";
 import {
   BmcStage,
@@ -7,6 +7,8 @@ import {
   hangAfterReboot,
   pauseAfterReboot,
 } from "./directed/slow-bmc-scenarios.ts";
+import { replace } from "./faults/patch-methods.ts";
+import { Outlets } from "./world/outlets.ts";
 
 const PAIR = { nodes: 2, twoNodes: true };
 const BMCS = [
@@ -54,6 +56,24 @@ test("a rebooted node yields for as long as its stale status holds up the peer",
   stage.cutOff(winner);
   stage.forbid("n1 is switched off", 30_000, () => !winner.powered);
   expect(loser.powered).toBe(false);
+});
+
+test("the stale off of a device that did not switch confirms no fencing", () => {
+  const boardSeesSupply = replace(Outlets, "showsOn", (original) => {
+    return function (this: Outlets, device, ...rest) {
+      const seen = device === "board" ? [device, "right"] : [device];
+      return seen.every((id) => original.call(this, id, ...rest));
+    };
+  });
+  onTestFinished(boardSeesSupply);
+  const stage = new BmcStage("lags", 10_000, { layout: "levels" });
+  const { victim, world } = stage;
+  stage.failOver();
+  stage.awaitReturn(10_000);
+  world.power.fail("left", "login");
+  victim.pause({ lastsMs: 200_000, stopsClock: false, buffered: 0, readsFirst: true });
+  stage.await("n1 is not switched off", 30_000, () => !victim.powered);
+  expect(world.power.isOff("board", "n1")).toBe(true);
 });
 
 test("a new DC continues the retries, for both power supplies", () => {

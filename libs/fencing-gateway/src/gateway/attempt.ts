@@ -46,7 +46,13 @@ import {
   unconfirmedOutcome,
 } from "./device-progress.ts";
 import { isAdvisoryCheck } from "./preempt-power-status-queries.ts";
-import { isSingleOn, isWorthPolling, pollPauseMs, readLimitMs } from "./status-polling.ts";
+import {
+  isSingleOn,
+  isWorthPolling,
+  mayHaveSwitched,
+  pollPauseMs,
+  readLimitMs,
+} from "./status-polling.ts";
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "../types.ts";
 
 /**
@@ -244,7 +250,7 @@ function runEndMs(
     case "command":
       return Math.min(commandTime!.startMs + commandTime!.lengthMs, lastMs);
     case "precheck":
-      return Math.min(nowMs + readLimitMs(progress), ownEndMs, lastMs);
+      return Math.min(nowMs + (ownMs ?? readLimitMs(progress)), lastMs);
     case "verify": {
       const limitMs = readLimitMs(progress);
       // Giving up a read helps only if its repeat gets more time
@@ -392,6 +398,7 @@ function finishCommand(
     polls: 0,
     isAccepted: result.kind === "done",
     hasUnansweredCommand: before.hasUnansweredCommand || result.kind === "unknown",
+    mayHaveSwitched: before.mayHaveSwitched || mayHaveSwitched(result, nowMs - phase.startedMs),
     refused: before.refused && result.kind === "failed",
     windowEndMs: result.kind === "done" ? nowMs + VERIFY_WINDOW_MS : nowMs,
     commandNote: keepFirstError(before.commandNote, result.detail, result),

@@ -846,6 +846,26 @@ test.each([
     want: "unknown after 0 s, 2 off",
   },
   {
+    name: "does not wait for an agent that refuses at once",
+    off: "bad",
+    status: "=on",
+    want: "failed after 0 s, 2 off",
+  },
+  {
+    name: "polls after an agent has given up waiting",
+    off: "bad@20000",
+    status: `${"=on ".repeat(9)}=off`,
+    want: "succeeded after 45 s, 2 off",
+  },
+  {
+    name: "gives the first read its pcmk_status_timeout",
+    ...STALE,
+    devices: [device("pdu", { pcmk_status_timeout: "10s" })],
+    off: "ok",
+    status: "=on@6000 =off@6000",
+    want: "succeeded after 12 s, 1 off",
+  },
+  {
     name: "trusts a stale off only after its time",
     ...STALE,
     off: "ok",

@@ -53,6 +53,8 @@ export interface DeviceProgress {
   readonly showsStaleOff: boolean;
   /** True if a command got no answer, so it may still take effect. */
   readonly hasUnansweredCommand: boolean;
+  /** True if a command was not clearly refused (status-polling.ts). */
+  readonly mayHaveSwitched: boolean;
   /** True if every command so far definitely had no effect. */
   readonly refused: boolean;
   /** The power state from the last status query; null if it could not be read. */
@@ -93,6 +95,7 @@ export function beginDevice(start: Pick<DeviceProgress, Start>): DeviceProgress 
     slowReads: 0,
     showsStaleOff: false,
     hasUnansweredCommand: false,
+    mayHaveSwitched: false,
     refused: true,
     powered: null,
     targets: [],

@@ -7,6 +7,7 @@
  * Source: docs/adr/0045-slow-devices.md.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
+import { describeDevice } from "../devices/device-description.ts";
 import type { FenceDevice, FenceRequest } from "../types.ts";
 import { deviceTimes } from "./device-action-timeouts.ts";
 import type { DeviceResult, DeviceRun } from "./device-adapter-interface.ts";
@@ -14,6 +15,11 @@ import { canConfirm, mayRestorePower } from "./power-command.ts";
 
 /** BMCs are known to lag by up to 60 s. */
 const STATUS_LAG_MS = 70_000;
+
+/** True if the device's status shows the machine's power, and confirms a fencing. */
+export function showsPower(device: FenceDevice): boolean {
+  return canConfirm(device) && describeDevice(device).effect === "ends-boot";
+}
 
 /** Returns the longest lag to allow for. A long timeout for `off` shows a slower device. */
 export function statusLagMs(device: FenceDevice, deviceTimeoutMs: number): number {

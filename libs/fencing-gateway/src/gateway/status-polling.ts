@@ -1,5 +1,6 @@
 /** The pace of the status reads that confirm a power command. */
 import type { MonotonicMs } from "@quorate/core";
+import type { DeviceResult } from "./device-adapter-interface.ts";
 import type { DeviceProgress } from "./device-progress.ts";
 import { QUERY_TIMEOUT_MS, VERIFY_WINDOW_MS } from "./fence-timing-constants.ts";
 
@@ -9,6 +10,12 @@ const PAUSE_MS_MAX = 2_000;
 const READ_GROWTH = 4;
 /** A read may take at least this many times as long as the device took for the command. */
 const COMMANDS_PER_READ = 2;
+/** An agent that fails sooner was refused. A later failure may be its own `power_timeout`. */
+const REFUSAL_MS_MAX = 2_000;
+
+export function mayHaveSwitched({ kind }: DeviceResult, tookMs: number): boolean {
+  return kind === "unverified" ? tookMs >= REFUSAL_MS_MAX : kind !== "failed";
+}
 
 export function pollPauseMs({ polls }: DeviceProgress): number {
   return PAUSES_MS[polls] ?? PAUSE_MS_MAX;
@@ -33,10 +40,10 @@ export function isSingleOn({ command }: DeviceProgress): boolean {
  * or answers nothing, so that the next device gets its turn.
  */
 export function isWorthPolling(progress: DeviceProgress, atMs: MonotonicMs): boolean {
-  const { acceptedInMs, hasUnansweredCommand, powered, showsStaleOff, commandTime } = progress;
+  const { acceptedInMs, powered, showsStaleOff, commandTime } = progress;
   if (isSingleOn(progress)) return false;
   if (showsStaleOff) return true;
-  if (acceptedInMs === null && !(hasUnansweredCommand && powered !== null)) return false;
+  if (acceptedInMs === null && !(progress.mayHaveSwitched && powered !== null)) return false;
   const verifyMs = progress.times?.verifyMs ?? VERIFY_WINDOW_MS;
   return atMs < commandTime!.startMs + commandTime!.lengthMs + verifyMs;
 }

@@ -30,6 +30,7 @@ import { DeviceRetries } from "./fencing/device-retries.ts";
 import { FailureDates } from "./transition/failure-dates.ts";
 import type { LocalDistrust } from "./fencing/fence-operation.ts";
 import { GatewayProbes } from "./fencing/gateway-probes.ts";
+import type { UpgradeCheck } from "./fencing/gateway-selection.ts";
 import { type PowerOnContext, PowerOnRetries } from "./fencing/power-on-retries.ts";
 import type { RecentChecks } from "./fencing/query-suspect-power-state.ts";
 import { SuspectMembers } from "./view/suspect-members.ts";
@@ -85,6 +86,7 @@ export class Dc {
   readonly #replica: Replica;
   readonly #stores: PeerStores;
   readonly #liveness: Liveness;
+  readonly #isUpgraded: UpgradeCheck;
   readonly #transitions: TransitionController;
   readonly #fencedNodes: FencedNodeMonitor = new FencedNodeMonitor();
   readonly #lastHeartbeats: LastHeartbeats = new LastHeartbeats();
@@ -104,11 +106,13 @@ export class Dc {
     stores: PeerStores;
     liveness: Liveness;
     distrusted: LocalDistrust;
+    isUpgraded: UpgradeCheck;
   }) {
     this.#config = options.config;
     this.#replica = options.replica;
     this.#stores = options.stores;
     this.#liveness = options.liveness;
+    this.#isUpgraded = options.isUpgraded;
     this.#stateBefore = knownStateOf(options.replica);
     const { node, session, nodeActionLimit } = options.config;
     this.#transitions = new TransitionController({
@@ -175,7 +179,15 @@ export class Dc {
       executors,
       clusterStop: new ClusterStop({ name, replica, executors, rules, emit }),
       readmission: new Readmission(node, nextToken),
-      suspectMembers: new SuspectMembers({ node, name, replica, liveness, recentChecks, emit }),
+      suspectMembers: new SuspectMembers({
+        node,
+        name,
+        replica,
+        liveness,
+        recentChecks,
+        isUpgraded: this.#isUpgraded,
+        emit,
+      }),
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
       powerOns: new PowerOnRetries({ node, name, replica, emit }),
@@ -512,11 +524,16 @@ export class Dc {
       authority,
       heartbeats: this.#lastHeartbeats,
       gateways: suspectMembers.responsive,
+      isUpgraded: this.#isUpgraded,
     };
   }
 
   #powerOnContext({ term, suspectMembers }: Leading): PowerOnContext {
-    return { authority: { term, view: this.#replica.view.id }, members: suspectMembers.responsive };
+    return {
+      authority: { term, view: this.#replica.view.id },
+      members: suspectMembers.responsive,
+      isUpgraded: this.#isUpgraded,
+    };
   }
 
   readonly #emit = (effect: DcEffect): void => {

@@ -185,3 +185,13 @@ test.each([
   expect(budget(given).groups[0]?.maxMs).toBeGreaterThan(0);
   expect(budget({ ...given, isTwoNode: true }).groups[0]?.maxMs).toBeNull();
 });
+
+test.each([
+  { resources: PDU, want: 70_000 + 80_000 + 30_000 },
+  { resources: PDU, isTwoNode: true, want: 3 * 70_000 + 80_000 + 30_000 },
+  { resources: device("bmc", "pcmk_off_timeout=120s"), want: 120_000 + 160_000 + 30_000 },
+  { resources: PDU.replace("fence_x", "fence_brocade"), want: undefined },
+  { resources: PDU, options: "stonith-enabled=false", want: undefined },
+])("a stale status adds its lag, a failed attempt and a pause: %#", ({ want, ...given }) => {
+  expect(budget(given).afterRebootMs).toBe(want);
+});

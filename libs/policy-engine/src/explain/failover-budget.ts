@@ -20,11 +20,14 @@ import {
   observationMs,
   raceDelayRangeMs,
   requestTimes,
+  showsPower,
+  statusLagMs,
   switchingLevels,
   peerFencingPlan,
 } from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { deviceQueryTimeoutMs } from "../state-queries/device-query-timeout.ts";
+import { FENCING_PAUSE_MS_MAX } from "../state-queries/fence-planning.ts";
 import type { NodeRaceDelay } from "../state-queries/race-head-start.ts";
 import { type BudgetWarning, type FenceBudget, fencingBudgets } from "./fence-budget.ts";
 
@@ -78,6 +81,11 @@ export interface FailoverBudget {
   readonly deviceWaitMs?: number;
   /** The fencing time of each node, or null if fencing is disabled. */
   readonly fencing: readonly FenceBudget[] | null;
+  /**
+   * How much longer each failover may take while a device still shows the "off" of the node's last
+   * reboot. Absent if no device's status shows the power.
+   */
+  readonly afterRebootMs?: number;
   readonly groups: readonly GroupBudget[];
   readonly warnings: readonly BudgetWarning[];
 }
@@ -116,9 +124,11 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
     const maxMs = starts.length === 0 || isStuck ? null : untilFencedMs + startMs;
     return { id, kind: element.name === "group" ? "group" : "primitive", starts, maxMs };
   });
+  const afterRebootMs = longestStaleOffMs(cib, ways, isPeerFailover);
   const waits = {
     noticeMs,
     pauseToleranceMs,
+    ...(afterRebootMs > 0 ? { afterRebootMs } : {}),
     ...(isPeerFailover ? { raceDelayMs, deviceWaitMs } : {}),
     ...(isPeerFailover && raceDelays !== undefined && !setsRaceDelay(source) ? { raceDelays } : {}),
   };
@@ -147,6 +157,29 @@ function longestRaceDelayMs(source: BudgetSource): number | null {
   const deviceMs = Math.max(0, ...[one, other].flatMap((node) => raceDelayRangeMs(cib, node)));
   const peersTurnMs = (hasDelays ? priorityMs : ownMs) + deviceMs;
   return observesMs[0] + observesMs[1] + peersTurnMs + ownMs;
+}
+
+/**
+ * Every attempt that begins during the lag may fail, and a pause follows the last one. Each of two
+ * nodes also adds its lag to its race delay. Source: docs/adr/0045-slow-devices.md.
+ */
+function longestStaleOffMs(
+  cib: Cib,
+  ways: readonly FenceBudget[],
+  isPeerFailover: boolean,
+): number {
+  const devices = allFenceDevices(cib.root).filter(showsPower);
+  const lagging = ways.flatMap(({ steps, maxMs }) => {
+    const lagsMs = devices
+      .filter(({ id }) => steps.some((step) => step.devices.includes(id)))
+      .map((device) => statusLagMs(device, clusterValue(cib, "stonith-timeout")));
+    return lagsMs.length === 0 ? [] : { lagMs: Math.max(...lagsMs), maxMs };
+  });
+  const raceMs = isPeerFailover ? lagging.reduce((sum, { lagMs }) => sum + lagMs, 0) : 0;
+  return Math.max(
+    0,
+    ...lagging.map(({ lagMs, maxMs }) => raceMs + lagMs + maxMs + FENCING_PAUSE_MS_MAX),
+  );
 }
 
 function setsRaceDelay({ cib, nodes: [one, other] }: BudgetSource): boolean {

@@ -6,8 +6,8 @@
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { FenceRequest } from "@quorate/fencing-gateway";
-import type { FenceDrillResult, Replica } from "@quorate/replica";
-import { lagMsOf, powerOnsBeforeBoot } from "../state-queries/power-ons.ts";
+import type { Replica } from "@quorate/replica";
+import { failedDrill, lagMsOf, laggingDevices } from "../state-queries/power-ons.ts";
 
 export class StaleOffTimer {
   readonly #replica: Replica;
@@ -26,7 +26,7 @@ export class StaleOffTimer {
     for (const [node, { bootId }] of nodes) {
       // A fencing that the boot has overtaken restores the power when it ends
       const fence = fences.findLast((one) => one.target === node && one.bootId !== bootId);
-      const cause = [bootId, fence?.endedAtMs, this.#failedDrill(node)?.id].join(" ");
+      const cause = [bootId, fence?.endedAtMs, failedDrill(this.#replica, node)?.id].join(" ");
       if (this.#starts.get(node)?.cause !== cause) this.#starts.set(node, { cause, atMs: nowMs });
     }
   }
@@ -37,20 +37,9 @@ export class StaleOffTimer {
     if (target === null) return request;
     this.tick(nowMs);
     const elapsedMs = nowMs - (this.#starts.get(target)?.atMs ?? nowMs);
-    const unconfirmed = new Set([
-      ...powerOnsBeforeBoot(this.#replica, target).map(({ device }) => device.id),
-      ...(this.#failedDrill(target)?.devices ?? []),
-    ]);
-    const left = devices
-      .filter(({ id }) => unconfirmed.has(id))
+    const left = laggingDevices(this.#replica, target, devices)
       .map((device) => [device.id, Math.ceil(lagMsOf(this.#replica, device) - elapsedMs)] as const)
       .filter(([, leftMs]) => leftMs > 0);
     return left.length === 0 ? request : { ...request, staleOffMs: Object.fromEntries(left) };
-  }
-
-  /** Any other drill has seen its devices show "on", or has quarantined them. */
-  #failedDrill(node: NodeName): FenceDrillResult | undefined {
-    const last = this.#replica.drills.fencings.findLast(({ target }) => target === node);
-    return last?.outcome === "failed" ? last : undefined;
   }
 }

@@ -108,7 +108,9 @@ function powerOnFinding(replica: Replica, node: NodeName): Finding | null {
   const isMember = replica.nodes.get(node)?.condition === "member";
   const devices = unsettledPowerOns(replica, node)
     .filter(
-      ({ state, fence }) => state === "overdue" && (isMember || isLatestEvent(replica, fence)),
+      ({ state, fence }) =>
+        (state === "overdue" || state === "stays-off") &&
+        (isMember || isLatestEvent(replica, fence)),
     )
     .map(({ device }) => device.id)
     .join(", ");

@@ -1,6 +1,6 @@
 /** Makes the components of one engine, and connects them. */
 import type { Cib } from "@quorate/cib";
-import type { Time } from "@quorate/core";
+import { POWER_ON_LEVEL, type Time } from "@quorate/core";
 import { IdleMode } from "../consensus/idle-mode.ts";
 import { RaftDriver } from "../consensus/raft-driver.ts";
 import { Dc } from "../dc/dc.ts";
@@ -133,6 +133,8 @@ export class EngineParts {
       stores,
       liveness,
       distrusted: (target) => twoNode.distrusted(target),
+      isUpgraded: (node) =>
+        node === config.node || (this.levels.of(node) ?? replica.featureLevel) >= POWER_ON_LEVEL,
     });
     this.fenceDrills = new FenceDrills({
       ...shared,

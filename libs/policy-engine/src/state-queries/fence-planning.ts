@@ -14,6 +14,9 @@ import {
 import type { Replica } from "@quorate/replica";
 import { isQuarantined, quarantineGap } from "./quarantined-plugs.ts";
 
+/** The longest pause between two attempts to fence a node. */
+export const FENCING_PAUSE_MS_MAX = 30_000;
+
 type State = Pick<Replica, "cib" | "featureLevel">;
 
 /**

@@ -3,16 +3,18 @@
  * have been sent an `on`, and the document `power-ons` what the DC has learnt since.
  * Source: docs/adr/0045-slow-devices.md.
  */
-import { clusterValue } from "@quorate/cib";
+import { type Cib, type XmlElement, child, clusterValue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import {
   type FenceDevice,
-  canConfirm,
+  fenceDevices,
+  fencePlan,
   mayRestorePower,
   needsPowerOn,
+  showsPower,
   statusLagMs,
 } from "@quorate/fencing-gateway";
-import type { FenceRecord, Replica } from "@quorate/replica";
+import type { FenceDrillResult, FenceRecord, Replica } from "@quorate/replica";
 import { planQuery } from "./fence-planning.ts";
 
 /** Has one line for each node and device: `NODE DEVICE FENCE-ID STATE`. */
@@ -22,43 +24,69 @@ export const POWER_ONS_DOCUMENT = "power-ons";
  * - `open`: the `on` may be repeated.
  * - `withdrawn`: a confirmation or another fencing has overruled it.
  * - `overdue`: the DC has given up, and reports a problem.
- * - `settled`: the device has shown "on", or the node has been back for longer than any lag.
+ * - `stays-off`: the same, but the node has been back for longer than any lag, so "off" is true.
+ * - `settled`: the device has shown "on", or gives no status after that time.
  */
-const STATES = ["open", "withdrawn", "overdue", "settled"] as const;
+const STATES = ["open", "withdrawn", "overdue", "stays-off", "settled"] as const;
 export type PowerOnState = (typeof STATES)[number];
 
 export interface PowerOn {
   readonly fence: FenceRecord;
   readonly device: FenceDevice;
   readonly state: PowerOnState;
+  /** False if the reboot sends this device no `on`. Its status may lag all the same. */
+  readonly getsOn: boolean;
 }
 
-/** Returns the power-on of each device's last reboot of the node, unless it is settled. */
+/** Returns the power-on of the node's last reboot, for each device on which it is not settled. */
 export function unsettledPowerOns(
   replica: Replica,
   node: NodeName,
   fences: readonly FenceRecord[] = replica.fences,
 ): readonly PowerOn[] {
-  const reboots = fences.filter(({ target, action }) => target === node && action === "reboot");
-  const last = new Map(reboots.flatMap((fence) => switchedBy(fence).map((id) => [id, fence])));
-  return [...last].flatMap(([id, fence]) => {
-    const lines = linesOf(replica);
+  const fence = fences.findLast(({ target, action }) => target === node && action === "reboot");
+  if (fence === undefined) return [];
+  const lines = linesOf(replica);
+  const switched = switchedBy(fence);
+  return [...new Set([...fence.devices, ...plannedIds(replica.cib, node)])].flatMap((id) => {
     const state =
       STATES.find((one) => lines.includes(`${node} ${id} ${fence.fenceId} ${one}`)) ?? "open";
     if (state === "settled") return [];
     const device = planQuery(replica, node).devices.find((one) => one.id === id);
-    if (device === undefined || !canConfirm(device)) return [];
+    if (device === undefined || !showsPower(device)) return [];
     // A level of several devices is always switched off and on, never cycled
-    const getsOn = switchedBy(fence).length > 1 ? mayRestorePower(device) : needsPowerOn(device);
-    return getsOn ? { fence, device, state } : [];
+    const restores = switched.length > 1 ? mayRestorePower(device) : needsPowerOn(device);
+    return { fence, device, state, getsOn: restores && switched.includes(id) };
   });
 }
 
-/** Returns the unsettled power-ons that may have started the node's current boot. */
+/** Returns the power-ons that may have started the node's current boot, and may not show yet. */
 export function powerOnsBeforeBoot(replica: Replica, node: NodeName): readonly PowerOn[] {
   const bootId = replica.nodes.get(node)?.bootId ?? null;
   const earlier = replica.fences.filter((fence) => fence.bootId !== bootId);
-  return unsettledPowerOns(replica, node, earlier);
+  return unsettledPowerOns(replica, node, earlier).filter(({ state }) => state !== "stays-off");
+}
+
+/** Returns the devices whose "off" may date from before the cluster's own `on`. */
+export function laggingDevices(
+  replica: Replica,
+  node: NodeName,
+  devices: readonly FenceDevice[],
+): readonly FenceDevice[] {
+  if (failedDrill(replica, node) !== undefined) return devices.filter(showsPower);
+  const ids = new Set(powerOnsBeforeBoot(replica, node).map(({ device }) => device.id));
+  return devices.filter(({ id }) => ids.has(id));
+}
+
+/** Any other drill has seen its devices show "on", or has quarantined them. */
+export function failedDrill({ drills }: Replica, node: NodeName): FenceDrillResult | undefined {
+  const last = drills.fencings.findLast(({ target }) => target === node);
+  return last?.outcome === "failed" ? last : undefined;
+}
+
+/** True if a DC has followed up this reboot. One of an earlier release does not. */
+export function isRecorded(replica: Replica, { fenceId }: FenceRecord): boolean {
+  return linesOf(replica).some((line) => line.split(" ")[2] === fenceId);
 }
 
 /** True if nothing has happened to the node since this fencing: no intent, confirmation or join. */
@@ -86,6 +114,22 @@ export function documentWith(replica: Replica, { fence, device, state }: PowerOn
     (line) => !line.startsWith(head) && ids.has(line.split(" ")[2] ?? ""),
   );
   return [...kept, `${head}${fence.fenceId} ${state}`].toSorted().join("\n");
+}
+
+/** By configuration, because the DC asks after every log entry. */
+const plannedIdsCache = new WeakMap<XmlElement, Map<NodeName, readonly string[]>>();
+
+/** The ledger may name fewer devices: one of two nodes leaves out those that have just failed. */
+function plannedIds(cib: Cib, target: NodeName): readonly string[] {
+  const configuration = child(cib.root, "configuration") ?? cib.root;
+  const byNode = plannedIdsCache.get(configuration) ?? new Map<NodeName, readonly string[]>();
+  const ids =
+    byNode.get(target) ??
+    fencePlan({ cib, target, devices: fenceDevices(cib.root) })
+      .flat(2)
+      .map(({ id }) => id);
+  plannedIdsCache.set(configuration, byNode.set(target, ids));
+  return ids;
 }
 
 function linesOf({ documents }: Replica): readonly string[] {

@@ -27,7 +27,7 @@ import {
   resourceIndex,
 } from "@quorate/replica";
 import { type MeasuredOff, measuredOff } from "../state-queries/off-times.ts";
-import { lagMsOf, powerOnsBeforeBoot } from "../state-queries/power-ons.ts";
+import { isRecorded, lagMsOf, powerOnsBeforeBoot } from "../state-queries/power-ons.ts";
 import { type RaceConditions, headStartMs } from "../state-queries/race-head-start.ts";
 
 /**
@@ -133,8 +133,9 @@ export function raceDelayMs(role: RaceRole, setback: Setback, race: RaceConditio
 /** The peer's `off` may be skipped while this node's device shows the "off" of its last reboot. */
 function staleOffMs(replica: Replica, node: NodeName): number {
   // An older DC does not record that a device has shown "on"
-  if (replica.featureLevel < POWER_ON_LEVEL) return 0;
-  const lagging = powerOnsBeforeBoot(replica, node).filter(({ state }) => state !== "overdue");
+  const lagging = powerOnsBeforeBoot(replica, node).filter(
+    ({ fence }) => replica.featureLevel >= POWER_ON_LEVEL || isRecorded(replica, fence),
+  );
   return Math.max(0, ...lagging.map(({ device }) => lagMsOf(replica, device)));
 }
 

@@ -2,10 +2,16 @@
 import { AGENT_TABLE, GatewayLoop } from "@quorate/fencing-gateway";
 import { DcFencing, PeerFencing, PowerOnRetries, StaleOffTimer } from "@quorate/policy-engine";
 import { type Undo, replace } from "../faults/patch-methods.ts";
+import { FenceDevices } from "../world/fence-devices.ts";
 import { confirmDuringAttempt } from "./confirmation-scenarios.ts";
 import { type DirectedMutation, STILL_RUNS } from "./directed-mutation.ts";
 import { isolateHungNode } from "./isolation-scenarios.ts";
-import { confirmDuringRetries, hangAfterReboot, pauseAfterReboot } from "./slow-bmc-scenarios.ts";
+import {
+  confirmDuringRetries,
+  hangAfterReboot,
+  hangAfterStartByHand,
+  pauseAfterReboot,
+} from "./slow-bmc-scenarios.ts";
 
 const REPAIRED = /^a command reaches the repaired n1/;
 
@@ -75,7 +81,26 @@ export const DEVICE_MUTATIONS: readonly DirectedMutation[] = [
     scenario: pauseAfterReboot,
     want: /^a stale status ends the wait|^invariant 3: .* but it still runs/,
   },
+  {
+    name: "off-already",
+    fault: "a node whose status says off is not switched off",
+    patch: skipOffIfShownOff,
+    scenario: hangAfterStartByHand,
+    want: STILL_RUNS,
+  },
 ];
+
+function skipOffIfShownOff(): Undo {
+  return replace(FenceDevices, "run", (original) => {
+    return function (this: FenceDevices, gateway, run, answer) {
+      if (run.action !== "off") return original.call(this, gateway, run, answer);
+      original.call(this, gateway, { ...run, action: "status" }, (result) => {
+        if (result.kind === "done" && result.powered === false) answer(result);
+        else original.call(this, gateway, run, answer);
+      });
+    };
+  });
+}
 
 function trustStaleOff(): Undo {
   return replace(StaleOffTimer, "addTo", () => (request) => request);

@@ -90,6 +90,21 @@ export function fenceDuringRetries(options: Options = {}): void {
   stage.forbid("a late on starts n1", 25_000, () => stage.victim.powered);
 }
 
+/** The cluster cannot allow for a power-on by hand, so only the command itself ends this boot. */
+export function hangAfterStartByHand(): void {
+  const plan = devicePlan({ layout: "one", action: "off", initialNodes: [], prng: new Prng(1) });
+  const stage = new BmcStage("lags", 0, { plan });
+  const { victim, world } = stage;
+  stage.failOver();
+  stage.run(LAG_MS);
+  world.power.fail("pdu", "stale", LAG_MS);
+  world.power.plugIn("n1");
+  victim.powerOn();
+  stage.awaitReturn(10_000);
+  victim.pause({ lastsMs: 200_000, stopsClock: false, buffered: 0, readsFirst: true });
+  stage.await("n1 is not fenced", 10_000, () => stage.condition === "fenced");
+}
+
 function rebootedStage(options: Options): BmcStage {
   const stage = new BmcStage("lags", LAG_MS, options);
   stage.failOver();

@@ -34,7 +34,6 @@ export type Mutation =
   | "failure-is-success"
   | "command-believed"
   | "unread-status-is-off"
-  | "off-already"
   | "one-supply-is-enough"
   | "fenced-is-off"
   | "start-before-claim"
@@ -120,11 +119,6 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     fault: "a status that cannot be read counts as off",
     profile: "fence",
     fencing: { fault: "garbage" },
-  },
-  "off-already": {
-    fault: "a node whose status says off is not switched off",
-    profile: "fence",
-    fencing: { fault: "stale", layout: "one" },
   },
   "one-supply-is-enough": {
     fault: "only one of a node's two power supplies is switched off",

@@ -26,7 +26,6 @@ const FOUND = [
     seed: 3,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
-  { mutation: "off-already", seed: 9, want: /^invariant 3: .* succeeded, but it still runs/ },
   {
     mutation: "one-supply-is-enough",
     seed: 2,

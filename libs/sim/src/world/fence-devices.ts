@@ -193,13 +193,15 @@ export class FenceDevices {
     );
   }
 
-  fail(device: string, fault: DeviceFault): void {
+  /** `staleMs` is the age of a `stale` status. By default it is random. */
+  fail(device: string, fault: DeviceFault, staleMs?: number): void {
     this.#hasEverFailed = true;
     this.#faults.set(device, fault);
     // A lag that resumed after a current answer would show an older state than that answer
     if (!FAILS_MONITOR.has(fault)) this.#slowBmc = null;
     const { least, most } = STALE_MS;
-    if (fault === "stale") this.#staleMs.set(device, least + this.#prng.below(most - least));
+    if (fault === "stale")
+      this.#staleMs.set(device, staleMs ?? least + this.#prng.below(most - least));
   }
 
   /** Gives all devices this habit until `healAll`, or until a fault changes their answers. */

@@ -36,12 +36,6 @@ export class NaiveGateway {
     if (mutated("unread-status-is-off") && run.action === "status") {
       return ask(run, (result) => answer(isRead(result) ? result : isOff("no readable status")));
     }
-    if (mutated("off-already") && run.action === "off") {
-      return ask({ ...run, action: "status" }, (result) => {
-        if (result.kind === "done" && result.powered === false) answer(result);
-        else ask(run, answer);
-      });
-    }
     ask(run, answer);
   }
 

@@ -25,7 +25,7 @@ export function renderBudget(
   const { noticeMs, pauseToleranceMs, fencing, groups, warnings } = budget;
   const blocks: readonly (readonly Row[])[] = [
     [...noticeRows(noticeMs, pauseToleranceMs), ...raceRows(budget)],
-    fencingRows(fencing),
+    [...fencingRows(fencing), ...rebootRows(budget)],
     ...groups.map((group) => groupRows(group, measured.get(group.id) ?? null, timeText)),
   ];
   const labels = blocks.flat().flatMap(([label, text]) => (text === "" ? [] : [label.length]));
@@ -76,6 +76,14 @@ function fencingRows(fencing: FailoverBudget["fencing"]): readonly Row[] {
   return [
     ["Until it is fenced, if the first attempt succeeds:", ""],
     ...fencing.map((budget): Row => [`  ${budget.node}`, fencePathText(budget)]),
+  ];
+}
+
+function rebootRows({ afterRebootMs }: FailoverBudget): readonly Row[] {
+  if (afterRebootMs === undefined) return [];
+  return [
+    ["If it has just been rebooted", `${spanText(afterRebootMs)} more, also for each total`],
+    ['  its fence device may still show the "off" of that reboot', ""],
   ];
 }
 

@@ -17,7 +17,7 @@ import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { disprovedDevices } from "../../state-queries/disproved-devices.ts";
 import { holdsFencing } from "../../state-queries/drill-hold.ts";
-import { planQuery } from "../../state-queries/fence-planning.ts";
+import { FENCING_PAUSE_MS_MAX, planQuery } from "../../state-queries/fence-planning.ts";
 import { orderedAction } from "../../state-queries/manual-fencing.ts";
 import { cancelRequest } from "./cancel-request.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
@@ -27,8 +27,6 @@ import { ReadingWait, isUnread } from "./reading-wait.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 import { sbdGap, withoutUnwatchedSbd } from "./sbd-fencing.ts";
 import { watchdogGap, withWatchdog } from "./watchdog-countdown.ts";
-
-const PAUSE_MAX_MS = 30_000;
 
 interface Fencing {
   readonly operation: FenceOperation;
@@ -64,7 +62,7 @@ export interface FenceCompletion {
 export class DcFencing {
   #fencings: Fencing[] = [];
   #waiting: Waiting[] = [];
-  readonly #backoff = new RetryBackoff(PAUSE_MAX_MS);
+  readonly #backoff = new RetryBackoff(FENCING_PAUSE_MS_MAX);
   readonly #gateways = new GatewaySelection();
   readonly #readingWait = new ReadingWait();
   #counter = 0;

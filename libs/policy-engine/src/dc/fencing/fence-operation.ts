@@ -39,7 +39,7 @@ import {
 import type { Command, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-sequence.ts";
-import type { GatewaySelection } from "./gateway-selection.ts";
+import type { GatewaySelection, UpgradeCheck } from "./gateway-selection.ts";
 import { OffStopwatch } from "./off-stopwatch.ts";
 import { SbdFencing, isSbdReply } from "./sbd-fencing.ts";
 import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countdown.ts";
@@ -62,6 +62,7 @@ export interface DcFencingContext {
   readonly node: NodeName;
   /** The nodes in the view. Each of them can act as a fencing gateway. */
   readonly members: readonly NodeName[];
+  readonly isUpgraded?: UpgradeCheck | undefined;
   /** When each node's last heartbeat arrived. By default, no heartbeats are known. */
   readonly heartbeats?: LastHeartbeats;
   /** By default, only the log disproves devices. */

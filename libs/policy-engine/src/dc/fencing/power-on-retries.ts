@@ -30,12 +30,11 @@ import {
   documentWith,
   isLatestEvent,
   lagMsOf,
-  powerOnsBeforeBoot,
   unsettledPowerOns,
 } from "../../state-queries/power-ons.ts";
 import { cancelRequest } from "./cancel-request.ts";
 import { probeRequest } from "./gateway-probes.ts";
-import { GatewaySelection } from "./gateway-selection.ts";
+import { GatewaySelection, type UpgradeCheck } from "./gateway-selection.ts";
 
 /** The last `on` is sent after this time. BMCs refuse the command for up to a minute. */
 const RETRY_MS = 90_000;
@@ -46,11 +45,14 @@ const PAUSES_MS: readonly number[] = [500, 1_000, 2_000, 4_000, 8_000, 10_000];
 const OVERDUE_PAUSE_MS = 60_000;
 /** After a slower commit, the gateway's answer is too old to send it a command. */
 const COMMIT_MS_MAX = 3_000;
+/** No attempt outlasts this many further reboots of its target. */
+const CANCELLED_BOOTS_MAX = 4;
 
 export interface PowerOnContext {
   readonly authority: Authority;
   /** The members that can act as a gateway. */
   readonly members: readonly NodeName[];
+  readonly isUpgraded: UpgradeCheck;
 }
 
 interface PowerOnOptions {
@@ -120,8 +122,10 @@ export class PowerOnRetries {
     if (command.kind === "fenceConfirmed" && error === null) {
       const last = this.#options.replica.fences.findLast(({ target }) => target === command.target);
       this.#confirmed.set(command.target, last?.fenceId);
+      this.#cancelEarlierReboots(command.target, context);
     }
-    if (command.kind === "fenceStarted") this.#cancelEarlierReboots(command.target, context);
+    if (command.kind === "fenceStarted" && command.action !== "on")
+      this.#cancelEarlierReboots(command.target, context);
     if (this.#watches.size === 0) return;
     this.#update(context, time);
     const watch = command.kind === "document" ? this.#find(command.requestId) : undefined;
@@ -133,12 +137,13 @@ export class PowerOnRetries {
     this.#send(watch, "on", gateway, context);
   }
 
-  onReply({ fenceId, outcome, powered, device }: FenceReply, time: Time): void {
+  onReply({ fenceId, outcome, powered, device, isNotCovered }: FenceReply, time: Time): void {
     const watch = this.#find(fenceId);
     if (watch === undefined || "untilMs" in watch.step) return;
     const { step, powerOn, sinceMs } = watch;
     const isOn = outcome === "succeeded" && (step.kind === "on" || powered === true);
-    if (isOn) return this.#commit(watch, "settled", null, time);
+    const isUnrelated = isNotCovered === true && !powerOn.getsOn;
+    if (isOn || isUnrelated) return this.#commit(watch, "settled", null, time);
     if (step.kind === "on" || outcome === "refused") return pause(watch, time);
     if (outcome !== "succeeded")
       this.#gateways.failed(powerOn.fence.target, [powerOn.device], step.gateway);
@@ -146,7 +151,7 @@ export class PowerOnRetries {
       // The node may run on another power supply. A device that fails has a problem of its own
       const waitMs = Math.max(RETRY_MS, lagMsOf(this.#options.replica, powerOn.device));
       if (time.nowMs - sinceMs < waitMs) return pause(watch, time);
-      return this.#commit(watch, outcome === "succeeded" ? "overdue" : "settled", null, time);
+      return this.#commit(watch, outcome === "succeeded" ? "stays-off" : "settled", null, time);
     }
     if (!this.#mayRetry(watch)) return pause(watch, time);
     if (watch.retriedAtMs - sinceMs >= RETRY_MS || isTooOld(watch, time))
@@ -159,8 +164,12 @@ export class PowerOnRetries {
   /** A gateway that still polls for an earlier reboot would answer the new "off" with its `on`. */
   #cancelEarlierReboots(target: NodeName, { authority, members }: PowerOnContext): void {
     const { replica, emit } = this.#options;
-    const boots = new Set(powerOnsBeforeBoot(replica, target).map(({ fence }) => fence.bootId));
-    for (const bootId of boots) {
+    const reboots = replica.fences.filter(
+      (one) => one.target === target && one.action === "reboot",
+    );
+    const boots = new Set(reboots.map(({ bootId }) => bootId));
+    boots.delete(replica.nodes.get(target)?.bootId ?? null);
+    for (const bootId of [...boots].slice(-CANCELLED_BOOTS_MAX)) {
       const request = cancelRequest({ fenceId: this.#nextId(), target, bootId }, authority);
       for (const gateway of members) emit({ kind: "fenceRequest", gateway, request });
     }
@@ -175,8 +184,8 @@ export class PowerOnRetries {
     this.#watches = new Map();
     for (const [node, { bootId }] of replica.nodes) {
       for (const powerOn of unsettledPowerOns(replica, node)) {
-        const { fence, device, state } = powerOn;
-        const isAwaited = fence.outcome === "succeeded" && state !== "withdrawn";
+        const { fence, device, state, getsOn } = powerOn;
+        const isAwaited = getsOn && fence.outcome === "succeeded" && state !== "withdrawn";
         if (!this.#isBack(powerOn) && !(isAwaited && fence.bootId === bootId)) continue;
         const key = `${fence.fenceId} ${device.id} ${bootId}`;
         const watch = previous.get(key) ?? this.#newWatch(powerOn, time);
@@ -224,7 +233,9 @@ export class PowerOnRetries {
     if (!isBack && state === "open" && time.nowMs - watch.sinceMs > AGE_MS_MAX)
       return this.#commit(watch, "overdue", null, time);
     const query = { replica, node, target: fence.target, devices: [device], busy: [] };
-    const gateway = this.#gateways.choose({ ...query, members: context.members });
+    // An `on` may follow the read, and an older gateway could not be made to abort it
+    const members = isBack ? context.members : context.members.filter(context.isUpgraded);
+    const gateway = this.#gateways.choose({ ...query, members });
     if (gateway === null || this.#isHeld(watch)) return pause(watch, time);
     this.#send(watch, "status", gateway, context);
   }
@@ -288,7 +299,8 @@ export class PowerOnRetries {
 
 function pause(watch: Watch, { nowMs }: Time): void {
   watch.pauses += 1;
-  const lastMs = watch.powerOn.state === "overdue" ? OVERDUE_PAUSE_MS : PAUSES_MS.at(-1)!;
+  const isGivenUp = ["overdue", "stays-off"].includes(watch.powerOn.state);
+  const lastMs = isGivenUp ? OVERDUE_PAUSE_MS : PAUSES_MS.at(-1)!;
   watch.step = { kind: "pause", untilMs: nowMs + (PAUSES_MS[watch.pauses] ?? lastMs) };
 }
 

@@ -19,7 +19,7 @@ import type { Replica } from "@quorate/replica";
 import type { Suspect } from "../../liveness/liveness.ts";
 import { planQuery } from "../../state-queries/fence-planning.ts";
 import { probeRequest } from "./gateway-probes.ts";
-import { GatewaySelection } from "./gateway-selection.ts";
+import { GatewaySelection, type UpgradeCheck } from "./gateway-selection.ts";
 
 /**
  * The pauses between successive checks of one device while a node is silent. The last value
@@ -46,6 +46,7 @@ export interface PowerCheckContext {
   readonly authority: Authority;
   /** The members that can act as a gateway. */
   readonly members: readonly NodeName[];
+  readonly isUpgraded?: UpgradeCheck | undefined;
   /** Ids of the devices that a fencing is using. */
   readonly devicesInUse: ReadonlySet<string>;
 }
@@ -191,7 +192,7 @@ export class PowerChecks {
     context: PowerCheckContext,
     nowMs: MonotonicMs,
   ): readonly DcEffect[] {
-    const { authority, members } = context;
+    const { authority, members, isUpgraded } = context;
     const { devices, key, pending, dueAtMs } = supply;
     // Do not wait for a gateway that has itself become unresponsive
     const isAwaited = pending !== null && members.includes(pending.gateway);
@@ -199,7 +200,7 @@ export class PowerChecks {
     const recent = (this.#checkedAtMs.get(key) ?? []).filter((atMs) => nowMs - atMs <= MINUTE_MS);
     if (recent.length >= CHECKS_PER_MINUTE_MAX || isInUse(supply, context)) return [];
     const replica = this.#replica;
-    const wanted = { replica, target, devices, node: this.#node, members, busy: [] };
+    const wanted = { replica, target, devices, node: this.#node, members, isUpgraded, busy: [] };
     const gateway = this.#gateways.choose(wanted);
     if (gateway === null) return [];
     this.#checkedAtMs.set(key, [...recent, nowMs]);

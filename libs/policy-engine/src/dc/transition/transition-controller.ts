@@ -27,6 +27,7 @@ import { clearedFailure } from "./cleared-failure.ts";
 import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
+import type { UpgradeCheck } from "../fencing/gateway-selection.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { schedulerInput } from "../../state-queries/scheduler-input.ts";
 import { mayBeInMaintenance } from "../../state-queries/maintenance.ts";
@@ -75,6 +76,7 @@ export interface RunContext {
   readonly heartbeats: LastHeartbeats;
   /** The members that can act as a fencing-gateway. Default: all. */
   readonly gateways?: readonly NodeName[];
+  readonly isUpgraded?: UpgradeCheck | undefined;
 }
 
 export interface NewRun {
@@ -498,7 +500,7 @@ export class TransitionController {
     else this.#run?.actionFailed(actionId, detail, time);
   }
 
-  #context({ term, authority, heartbeats, gateways }: RunContext): DcFencingContext {
+  #context({ term, authority, heartbeats, gateways, isUpgraded }: RunContext): DcFencingContext {
     const { replica, node, distrusted } = this.#options;
     const members = gateways ?? replica.view.members.map((member) => member.node);
     return {
@@ -506,6 +508,7 @@ export class TransitionController {
       authority: authority ?? { term, view: 0 },
       node,
       members,
+      isUpgraded,
       heartbeats,
       distrusted,
     };

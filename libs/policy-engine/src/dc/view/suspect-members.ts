@@ -10,6 +10,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness, Suspect } from "../../liveness/liveness.ts";
 import { holdsFencing } from "../../state-queries/drill-hold.ts";
 import { PowerChecks, type RecentChecks } from "../fencing/query-suspect-power-state.ts";
+import type { UpgradeCheck } from "../fencing/gateway-selection.ts";
 import { UnresponsiveNodes } from "../transition/unresponsive-nodes.ts";
 import { SuspectEvents } from "./suspect-events.ts";
 
@@ -20,6 +21,7 @@ export interface SuspectMembersOptions {
   readonly replica: Replica;
   readonly liveness: Liveness;
   readonly recentChecks: RecentChecks;
+  readonly isUpgraded: UpgradeCheck;
   readonly emit: (effect: DcEffect) => void;
 }
 
@@ -61,7 +63,8 @@ export class SuspectMembers {
   checkPower(authority: Authority, devicesInUse: ReadonlySet<string>, time: Time): void {
     const suspects = this.#silent;
     const members = suspects.length === 0 ? [] : this.responsive;
-    const context = { suspects, authority, members, devicesInUse };
+    const { isUpgraded } = this.#options;
+    const context = { suspects, authority, members, isUpgraded, devicesInUse };
     for (const effect of this.#checks.advance(context, time)) this.#options.emit(effect);
   }
 

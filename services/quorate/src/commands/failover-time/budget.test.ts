@@ -83,6 +83,8 @@ test("prints each step's time and any timeout conflicts for a file", async () =>
       n1                           3m20s by pdu
       n2                           3m20s by pdu
       n3                           never: no fence device can fence it
+    If it has just been rebooted   5m0s more, also for each total
+      its fence device may still show the "off" of that reboot
 
     web                            4m2s in total
       start ip                     20s
