@@ -22,6 +22,10 @@ case $1 in
   demote) echo 0 > $state;;
   stop) rm -f $state;;
   monitor) exit $(cat $state || echo 7);;
+  meta-data) echo '<resource-agent name="Database"><version>1.1</version><parameters/><actions>'
+    printf '<action name="%s" timeout="20s"/>' start stop promote demote monitor
+    echo '</actions></resource-agent>';;
+  validate-all) ;;
   *) exit 3;;
 esac
 `;
@@ -84,9 +88,9 @@ test.skipIf(binary === null)(
     expect(await quorate("status -1")).toMatch(/^Health: OK \(1 accepted condition\)/);
 
     expect(await quorate("resource delete pdu")).toContain("no fence device");
+    await expect.poll(firing, wait).toEqual(["warning no-fencing"]);
     await see("Problems", "RESOURCES ARE NOT MANAGED");
     await quorate("check", 1);
-    await expect.poll(firing, wait).toEqual(["warning no-fencing"]);
     expect(faults).toEqual([]);
   },
 );
