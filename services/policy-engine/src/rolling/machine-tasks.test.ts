@@ -5,6 +5,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -21,7 +22,11 @@ beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "hooks with spaces-"));
   mkdirSync(join(dir, "hooks", "health.d"), { recursive: true, mode: 0o755 });
 });
-afterEach(() => rmSync(dir, { recursive: true }));
+afterEach(() => {
+  // The process that keeps a hook's log may still run, and would create the log again
+  renameSync(dir, `${dir}.old`);
+  rmSync(`${dir}.old`, { recursive: true });
+});
 
 function install(name: string, script: string): string {
   const path = join(dir, "hooks", name);
