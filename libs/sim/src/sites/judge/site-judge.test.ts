@@ -19,7 +19,7 @@ const CONFIGURATION = `<configuration><crm_config/><resources>
 const UP = "start db n1, start db n2, promote db n1, start disk n1, start app n1";
 
 /** Each event is `TASK RESOURCE NODE [RC]`, `off NODE` or `harmless`. Returns the first objection. */
-function verdictOf(events: string): string {
+function verdictOf(events: string, constraint = ""): string {
   const objections: string[] = [];
   let nowMs = 0;
   const judge = new SiteJudge({
@@ -30,7 +30,7 @@ function verdictOf(events: string): string {
     onFatalFailure() {},
     onViolation: ({ message }) => objections.push(message),
   });
-  const parsed = parseXml(CONFIGURATION);
+  const parsed = parseXml(CONFIGURATION.replace("<constraints>", `$&${constraint}`));
   assert(parsed.ok, "the configuration is well-formed");
   judge.onConfiguration(parsed.value);
   for (const event of events.split(", ")) {
@@ -59,7 +59,6 @@ test.each([
   [`${UP}, promote db n2`, /one promotion too many/],
   ["start db n1, start disk n1", /order: start of disk on n1 before db is promoted/],
   [`${UP}, stop disk n1`, /order: stop of disk on n1 while app is started/],
-  [`${UP}, demote db n1`, /order: demote of db on n1 while disk is started/],
   [`${UP}, stop app n1, start app n2`, /colocation: start of app on n2/],
   [`${UP}, start ip n2`, /colocation: ip is started on n2 without disk/],
   [`${UP}, off n2`, /a healthy node is switched off: n2/],
@@ -68,6 +67,13 @@ test.each([
   [`${UP}, start ip n1`, /ip on n1 lacks its monitor/],
 ])("%s: %s", (events, want) => {
   expect(verdictOf(events)).toMatch(want);
+});
+
+test("a demotion under a dependent is an offence only with a colocation, as in Pacemaker", () => {
+  const events = `${UP}, demote db n1`;
+  const tie = '<rsc_colocation rsc="g" with-rsc="dbs" with-rsc-role="Promoted" score="INFINITY"/>';
+  expect(verdictOf(events, tie)).toMatch(/order: demote of db on n1 while disk is started/);
+  expect(verdictOf(events)).toBe("db is promoted nowhere");
 });
 
 test("the judge imports no code of the product", () => {
