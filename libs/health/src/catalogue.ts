@@ -478,6 +478,14 @@ export const OF_NODE = {
     remedy: "Run `{command}`, and read `journalctl -u quorate-executor` there",
     command: "quorate node standby {node}",
   },
+  scheduler: {
+    severity: "critical",
+    summary: "{node}: the scheduler fails, so no resource is started, stopped or moved",
+    remedy: "Check the configuration: {command}",
+    command: "quorate cib verify --live",
+    hasOwnEvents: true,
+    legacy: "none",
+  },
   notifier: {
     summary: "{node}: its notifier does not work, so it cannot send alerts",
     remedy: "Run `{command}` there",

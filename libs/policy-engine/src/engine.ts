@@ -189,6 +189,10 @@ export class Engine {
     return this.#parts.dc.work;
   }
 
+  get isDcUndecided(): boolean {
+    return this.#parts.dc.isUndecided;
+  }
+
   isDcWorking(ignored: readonly NodeName[]): boolean {
     return this.#parts.dc.isWorking(ignored);
   }

@@ -73,6 +73,7 @@ export function* nodeFindings({ engine, node, machine, stalls }: NodeSnapshot): 
   yield* machineFindings(node, machine);
   yield* busFindings(node, machine);
   yield* keyFindings(engine.report);
+  if (engine.isDcUndecided) yield finding("scheduler", { node });
   for (const peer of engine.peersWithStaleStore)
     yield finding("old-store", { node: peer, cause: staleStoreText(peer) });
   if (inOtherCluster.length > 0)

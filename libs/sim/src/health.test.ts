@@ -35,8 +35,8 @@ function database(options: Partial<ScriptedSiteOptions> = {}) {
         problem ? `${severity} ${problem}` : [],
       ),
     run: () => site.dc?.engine?.replica.run,
-    start: (runKind: "reboot" | "drill"): void => {
-      const run = { runKind, nodes: site.world.names, options: DEFAULT_RUN_OPTIONS };
+    start: (runKind: "reboot" | "drill", nodes = site.world.names): void => {
+      const run = { runKind, nodes, options: DEFAULT_RUN_OPTIONS };
       site.send({ kind: "rolling", change: { kind: "start", ...run } });
     },
   };
@@ -130,6 +130,13 @@ test("a standby that cannot be promoted warns within 90 s, and holds a reboot un
   ]);
   site.send({ kind: "document", name: "accepted-conditions", expected: 0, text });
   site.need("the drain", () => run()?.turn?.isDrained === true, 10_000);
+});
+
+test("a standby that cannot be promoted may itself be rebooted", () => {
+  const { site, standby, start, run } = database();
+  site.attribute(standby.name, "master-db", "-1000");
+  start("reboot", [standby.name]);
+  site.need("the drain", () => run()?.turn?.isDrained === true, 30_000);
 });
 
 test("an order that contradicts a group warns, and the failover that hangs is critical", () => {

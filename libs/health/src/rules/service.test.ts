@@ -376,9 +376,25 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [],
   },
   {
-    name: "intended: the only node that its rule admits is in standby",
+    name: "one node is in standby, and a ping rule bans the other",
     given: { ...WEB, nodes: "n1! n2", constraints: rule(NO_PING), attributes: { pingd: "1" } },
+    want: [STOPPED],
+  },
+  {
+    name: "intended: the only node with the configured attribute of its rule is in standby",
+    given: { ...WEB, nodes: "n1! n2", constraints: rule(NO_PING.replace("pingd", "standby")) },
     want: [],
+  },
+  {
+    name: "a preference against a standby does not hide its negative score",
+    given: {
+      ...PAIR,
+      attributes: { "master-db": "-1000" },
+      constraints: `
+      <rsc_location id="a" rsc="c" role="Promoted" node="n1" score="-50"/>
+      <rsc_location id="b" rsc="c" role="Promoted" node="n2" score="50"/>`,
+    },
+    want: [expect.stringMatching(/^warning redundancy .* on n1 cannot be promoted/)],
   },
   {
     name: "intended: it is ordered after a disabled resource",

@@ -222,6 +222,11 @@ export class Dc {
     return isDecided && viewProposedAtMs === null && executors.isSettled;
   }
 
+  /** True if this node is the DC, and the last run of its scheduler has failed. */
+  get isUndecided(): boolean {
+    return this.#leading?.schedulerTrigger.hasFailed === true;
+  }
+
   /** True if a fencing is in progress, or an operation on a node other than these. */
   isWorking(ignored: readonly NodeName[]): boolean {
     const { fencingIdle, busyNodes } = this.#transitions;

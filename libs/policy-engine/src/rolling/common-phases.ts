@@ -1,4 +1,5 @@
 /** The phases of a turn that are the same for every kind of run. */
+import type { NodeName } from "@quorate/core";
 import { acceptanceOf } from "@quorate/health";
 import { namesText } from "../explain/readiness-report.ts";
 import { activeOnNode, missingInstances } from "./cluster-survey.ts";
@@ -19,7 +20,7 @@ export function check(context: TurnContext): Verdict {
     healthVerdict(context) ??
     membersVerdict(context) ??
     calmVerdict(context) ??
-    redundancyVerdict(context);
+    redundancyVerdict(context, turn.node);
   if (obstacle !== null) return obstacle;
   if (cluster?.inMaintenance.includes(turn.node) === true)
     return wait(`the maintenance of ${turn.node} to end`);
@@ -98,8 +99,13 @@ function membersVerdict({ replica, unreachable }: TurnContext): Verdict | null {
 }
 
 /** Otherwise the next turn could take the only copy that can be promoted. */
-function redundancyVerdict({ cluster, replica, wallMs }: TurnContext): Verdict | null {
-  const blocker = cluster?.blockers.find((one) => acceptanceOf(one, replica, wallMs) === undefined);
+function redundancyVerdict(
+  { cluster, replica, wallMs }: TurnContext,
+  ignored?: NodeName,
+): Verdict | null {
+  const blocker = cluster?.blockers.find(
+    (one) => one.node !== ignored && acceptanceOf(one, replica, wallMs) === undefined,
+  );
   if (blocker === undefined) return null;
   const { kind, node, summary } = blocker;
   if (node === null) return wait(`a promotion: ${summary}`);

@@ -2,7 +2,14 @@
  * Decides whether an administrator has asked for a resource to be down. Only an explicit request
  * counts. A rule on a node attribute, a node's health and the ban of DRBD's handler react to faults.
  */
-import { PREFER_TAG, type XmlElement, child, configurationOf, readMeta } from "@quorate/cib";
+import {
+  PREFER_TAG,
+  type XmlElement,
+  child,
+  configurationOf,
+  descendants,
+  readMeta,
+} from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { isFenceDevice, leavesOf, promotionOf, wholeOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
@@ -30,11 +37,27 @@ export function isStopIntended(cluster: Cluster, leaf: Resource): boolean {
   const allowed = cluster.nodes.filter(
     (node) => node.kind !== "ping" && !isExcluded(cluster, leaf, node),
   );
-  const eligible = allowed.filter((node) => !isBannedByRule(leaf, node));
   // A fence device serves no client, so it may wait for a node that was shut down on purpose
   const isWithdrawn = ({ standby, standbyOnFail, maintenance, shutdown }: Node): boolean =>
     (standby && !standbyOnFail) || maintenance || (shutdown && isFenceDevice(leaf));
-  return (eligible.length > 0 ? eligible : allowed).every(isWithdrawn);
+  if (allowed.every(isWithdrawn)) return true;
+  const eligible = allowed.filter((node) => !isBannedByRule(leaf, node));
+  return eligible.length > 0 && eligible.every(isWithdrawn) && hasFixedNodes(cluster, leaf);
+}
+
+/** True if its rules read only configured node attributes, such as a site, and no measured ones. */
+function hasFixedNodes(cluster: Cluster, leaf: Resource): boolean {
+  const nodes = child(configurationOf(cluster.root), "nodes")?.children ?? [];
+  const names = nodes
+    .flatMap((node) => [...descendants(node)])
+    .flatMap(({ attributes }) => attributes["name"] ?? []);
+  const fixed = new Set([...IDENTITIES, ...names]);
+  const banning = cluster.nodes
+    .flatMap((node) => bansOn(leaf, node))
+    .flatMap(({ id }) => locationNamed(cluster, id) ?? []);
+  return [...locationsOf(cluster, leaf), ...banning].every(
+    (one) => !isDrbdFenceConstraint(one) && isPlain(cluster, one, fixed),
+  );
 }
 
 /** True if the running instance that contains `leaf` is meant to stay unpromoted. */
@@ -70,10 +93,7 @@ function isExcluded(cluster: Cluster, leaf: Resource, node: Node): boolean {
   const isExclusiveToOthers = bans.some(({ source, id }) => source === "location" && id === "");
   if (leaf.scores.has(node.index) && !isExclusiveToOthers) return false;
   // No constraint admits the node. That is a request, unless a rule has stopped to match
-  const ids = [...lineageOf(leaf), ...leavesOf(wholeOf(leaf))].map(({ configId }) => configId);
-  const own = locationsIn(cluster).filter(({ attributes }) =>
-    ids.includes(attributes["rsc"] ?? ""),
-  );
+  const own = locationsOf(cluster, leaf);
   return own.length === 0
     ? leaf.scores.listed().length > 0
     : own.every((one) => isPlain(cluster, one));
@@ -87,14 +107,19 @@ function isRequestedBan(cluster: Cluster, { source, id, score }: ScoreTerm): boo
   return !isDrbdFenceConstraint(constraint) && isPlain(cluster, constraint);
 }
 
-/** True if the constraint or rule depends only on the names of nodes, or applies only at set times. */
-function isPlain(cluster: Cluster, element: XmlElement): boolean {
+/** True if the constraint or rule reads only the `fixed` attributes, or applies only at set times. */
+function isPlain(cluster: Cluster, element: XmlElement, fixed = IDENTITIES): boolean {
   const { name, attributes, children } = cluster.ids.resolve(element) ?? element;
-  if (name === "expression") return IDENTITIES.has(attributes["attribute"]);
+  if (name === "expression") return fixed.has(attributes["attribute"]);
   if (attributes["score-attribute"] !== undefined) return false;
   const isTimed =
     attributes["boolean-op"] !== "or" && children.some((one) => one.name === "date_expression");
-  return isTimed || children.every((one) => isPlain(cluster, one));
+  return isTimed || children.every((one) => isPlain(cluster, one, fixed));
+}
+
+function locationsOf(cluster: Cluster, leaf: Resource): readonly XmlElement[] {
+  const ids = [...lineageOf(leaf), ...leavesOf(wholeOf(leaf))].map(({ configId }) => configId);
+  return locationsIn(cluster).filter(({ attributes }) => ids.includes(attributes["rsc"] ?? ""));
 }
 
 function locationsIn({ root }: Cluster): readonly XmlElement[] {

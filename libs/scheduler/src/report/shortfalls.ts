@@ -6,6 +6,7 @@ import { thresholdReached } from "../assign/initial-scores.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
 import { displayId, isFenceDevice, leavesOf, promotionOf } from "../model/resource.ts";
+import { INFINITY } from "../model/score.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { countsFailures } from "../read/history/fail-counts.ts";
 import { operationOptions } from "../read/operations.ts";
@@ -114,7 +115,7 @@ function whyUnpromotable(cluster: Cluster, leaf: Resource): string | undefined {
     const constraint = locationNamed(cluster, id);
     return constraint !== undefined && isDrbdFenceConstraint(constraint);
   };
-  const bans = locations.filter(({ score }) => score < 0);
+  const bans = locations.filter(({ score }) => score <= -INFINITY);
   if (bans.length > 0) return bans.every(isOfDrbd) ? bans[0]!.text : undefined;
   if (ofAgent?.source !== "promotion") return undefined;
   // An unset score counts as -1, and a constraint may take its place

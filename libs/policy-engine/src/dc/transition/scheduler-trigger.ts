@@ -43,6 +43,10 @@ export class SchedulerTrigger {
     return this.#wanted;
   }
 
+  get hasFailed(): boolean {
+    return this.#undecidedUntilMs !== null;
+  }
+
   /** True if no scheduler run is wanted, delayed or in progress. */
   get isIdle(): boolean {
     return this.#wanted === null && this.#changed === null && this.#asked === null;

@@ -231,7 +231,10 @@ export class TransitionController {
     if ("outdatedBy" in plan) return ports.want(`${textOf(plan.outdatedBy.operation)} ended`);
     const { graph } = plan;
     this.#held = plan.held;
-    if (!graph.actions.some(({ kind }) => kind !== "pseudo")) return;
+    if (!graph.actions.some(({ kind }) => kind !== "pseudo")) {
+      if (plan.held.size === 0) this.#lastFailure = null;
+      return;
+    }
     this.#leftover = plan.left;
     this.#transition = this.nextTransition;
     const transition = this.#transition;
@@ -292,8 +295,7 @@ export class TransitionController {
       time,
     );
     // The same input would give the same cycle, at once and without end
-    if (isRepeated && hasCycle) return;
-    if (outcome === "failed") ports.want(detail);
+    if (outcome === "failed" && !(isRepeated && hasCycle)) ports.want(detail);
     const cleared = clearedFailure(run.graph, { planned: this.#planned, current: replica.cib });
     const why = cleared ?? unmonitoredPromotion(run.graph);
     if (why !== null) ports.want(why);
