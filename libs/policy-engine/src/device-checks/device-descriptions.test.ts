@@ -117,8 +117,9 @@ test.each([
 
 test("a node that bans leave without a device is a problem, once bans count", () => {
   const given = { resources: device("d", "fence_apc"), constraints: ban("d", "a") + ban("d", "b") };
-  expect(clusterFindings(cluster({ ...given, level: 5 }))).toEqual([]);
-  expect(clusterFindings(cluster(given))).toMatchObject([
+  const gaps = (replica) => clusterFindings(replica, 0).filter(({ kind }) => kind === "fencing");
+  expect(gaps(cluster({ ...given, level: 5 }))).toEqual([]);
+  expect(gaps(cluster(given))).toMatchObject([
     { kind: "fencing", node: "c", text: expect.stringContaining("-INFINITY") },
   ]);
 });

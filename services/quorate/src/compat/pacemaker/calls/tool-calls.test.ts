@@ -76,7 +76,7 @@ test.each([
 
 test("serves the status, coloured and wrapped for a terminal", async () => {
   const plain = await call("quorate -- status");
-  expect(plain).toMatch(/^0 \d+\nCluster Summary:\n/);
+  expect(plain).toMatch(/^0 \d+\nHealth: OK\n\nCluster Summary:\n/);
   expect(await call("quorate COLUMNS=500 NO_COLOR=1 -- status -1")).toBe(plain);
   const painted = await call("quorate COLUMNS=40 TERM=xterm -- status -1r");
   expect(painted).toContain("\u001B[");
