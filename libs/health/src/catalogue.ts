@@ -134,7 +134,7 @@ export const OF_DC = {
     evidence: "simulated",
     accept: "possible",
     isAdvisory: true,
-    causes: ["order-cycle"],
+    causes: ["order-cycle", "no-fencing/device"],
   },
   "failover-fault": {
     summary: "A failover would fail: {cause}",
