@@ -55,6 +55,8 @@ import {
 } from "./status-polling.ts";
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "../types.ts";
 
+const PRECHECK_MS_MAX = 15_000;
+
 /**
  * The steps on one device. `identify` is the host check: it queries whether the device covers the
  * target. `precheck` reads the status before an `off`, only while it may be stale (stale-off.ts).
@@ -250,7 +252,8 @@ function runEndMs(
     case "command":
       return Math.min(commandTime!.startMs + commandTime!.lengthMs, lastMs);
     case "precheck":
-      return Math.min(nowMs + (ownMs ?? readLimitMs(progress)), lastMs);
+      // The command waits for this read
+      return Math.min(nowMs + Math.min(ownMs ?? readLimitMs(progress), PRECHECK_MS_MAX), lastMs);
     case "verify": {
       const limitMs = readLimitMs(progress);
       // Giving up a read helps only if its repeat gets more time

@@ -866,6 +866,14 @@ test.each([
     want: "succeeded after 12 s, 1 off",
   },
   {
+    name: "does not let the first read hold up the command for long",
+    ...STALE,
+    devices: [device("pdu", { pcmk_status_timeout: "60s" })],
+    off: "ok",
+    status: "=on@59000 =on =off",
+    want: "succeeded after 15 s, 2 off",
+  },
+  {
     name: "trusts a stale off only after its time",
     ...STALE,
     off: "ok",

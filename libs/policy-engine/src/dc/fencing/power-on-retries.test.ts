@@ -139,6 +139,13 @@ test("an older gateway gets no retry", () => {
   expect(reboot.ons).toEqual(["bmc by a"]);
 });
 
+test("an older gateway reads the status if no other can", () => {
+  const reboot = new Reboot(POWER_ON_LEVEL - 1);
+  reboot.upgraded = [];
+  reboot.run(30_000);
+  expect([...new Set(reboot.sent.map(({ action }) => action))]).toEqual(["status"]);
+});
+
 test("an older gateway is the last choice while off is distrusted", () => {
   const reboot = new Reboot(POWER_ON_LEVEL - 1);
   const { replica, context } = reboot;

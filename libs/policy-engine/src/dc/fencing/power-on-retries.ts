@@ -134,6 +134,8 @@ export class PowerOnRetries {
     const isInTime = error === null && time.nowMs < untilMs;
     if (gateway === null || !isInTime || !this.#mayRetry(watch)) return pause(watch, time);
     watch.retriedAtMs = time.nowMs;
+    // An older gateway could not be made to abort the command
+    if (!context.isUpgraded(gateway)) return pause(watch, time);
     this.#send(watch, "on", gateway, context);
   }
 
@@ -233,9 +235,11 @@ export class PowerOnRetries {
     if (!isBack && state === "open" && time.nowMs - watch.sinceMs > AGE_MS_MAX)
       return this.#commit(watch, "overdue", null, time);
     const query = { replica, node, target: fence.target, devices: [device], busy: [] };
-    // An `on` may follow the read, and an older gateway could not be made to abort it
+    // Prefer a gateway that may send the `on` after the read
     const members = isBack ? context.members : context.members.filter(context.isUpgraded);
-    const gateway = this.#gateways.choose({ ...query, members });
+    const gateway =
+      this.#gateways.choose({ ...query, members }) ??
+      this.#gateways.choose({ ...query, members: context.members });
     if (gateway === null || this.#isHeld(watch)) return pause(watch, time);
     this.#send(watch, "status", gateway, context);
   }
