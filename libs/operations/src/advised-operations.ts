@@ -12,6 +12,7 @@ import {
   children,
   defaultTimeoutMs,
   descendants,
+  equalElements,
   isRecurring,
   makeElement,
   parseWord,
@@ -66,8 +67,11 @@ export function withAdvisedOperations(
 
 /** Returns the primitives and templates that name an agent and are new or changed in `after`. */
 export function changedDefinitions(before: XmlElement, after: XmlElement): readonly XmlElement[] {
-  const old = new Set(definitionsOf(before));
-  return definitionsOf(after).filter((one) => !old.has(one));
+  const old = new Map(definitionsOf(before).map((one) => [attribute(one, "id"), one]));
+  return definitionsOf(after).filter((one) => {
+    const known = old.get(attribute(one, "id"));
+    return known === undefined || !equalElements(known, one);
+  });
 }
 
 function definitionsOf(root: XmlElement): readonly XmlElement[] {

@@ -96,3 +96,13 @@ test.each(["resource set-meta db owner sales", "property set time-zone=CET"])(
     });
   },
 );
+
+test("an agent without metadata does not block an unrelated change", async () => {
+  writeFileSync(join(cluster.agents, "test/Mute"), "#!/bin/sh\nexit 1", { mode: 0o755 });
+  cluster.load("primitive db ocf:test:Service\nprimitive m ocf:test:Mute\nlocation l db 5: ash");
+  expect(await cluster.run("constraint delete l")).toEqual({
+    code: 0,
+    text: expect.not.stringContaining("metadata"),
+  });
+  expect((await cluster.run("resource create n ocf:test:Mute")).code).not.toBe(0);
+});
