@@ -150,3 +150,4 @@ export {
 export { CRASH_REPORTS_ATTRIBUTE, parseCrashReportStatus } from "./crash-report-status.ts";
 export type { CrashReportStatus } from "./crash-report-status.ts";
 export { stopWaitSeconds } from "./stop-wait.ts";
+export { zoneAbbreviationWarning } from "./zone-abbreviation.ts";

@@ -2,7 +2,7 @@
  * The cluster property `time-zone`, in which rules read hours and dates. Pacemaker uses the local
  * time of the DC; a property gives the same result on every node. Without it, rules use UTC.
  */
-import type { Issue } from "@quorate/core";
+import { type Issue, zoneAbbreviationWarning } from "@quorate/core";
 import { liveIssue } from "../check/issue-for-element.ts";
 import type { Cib, XmlElement } from "../types.ts";
 import { attribute, child, descendants, withSection } from "../xml/element.ts";
@@ -13,8 +13,6 @@ export const TIME_ZONE = "time-zone";
 const READ_AS_UTC = "hours and dates in rules are read as UTC";
 const DAY_MS = 86_400_000;
 const UTC_NAMES = /^(?:Etc\/)?(?:UTC|UCT|GMT[-+]?0?|Universal|Zulu|Greenwich)$/i;
-/** Three-letter names that ICU accepts, although the tz database has no such zone. */
-const ABBREVIATION = /^(?![CEMW]ET|[EHM]ST|PRC|RO[CK]|UTC|UCT|GMT)[A-Z]{3}$/i;
 const FORMATS = new Map<string, Intl.DateTimeFormat | null>();
 const FORMATS_MAX = 64;
 
@@ -84,10 +82,8 @@ export function timeZoneErrors(root: XmlElement): Issue[] {
 export function abbreviatedZoneWarnings(root: XmlElement): Issue[] {
   return zonePairs(root).flatMap((pair) => {
     const value = attribute(pair, "value") ?? "";
-    const zone = ABBREVIATION.test(value) ? formatOf(value)?.resolvedOptions().timeZone : undefined;
-    if (zone === undefined) return [];
-    const advice = "use the zone's full name, from `timedatectl list-timezones`";
-    return liveIssue("warning", pair, `${TIME_ZONE}=${value} is read as ${zone}; ${advice}`);
+    const warning = isTimeZone(value) ? zoneAbbreviationWarning(value) : null;
+    return warning === null ? [] : liveIssue("warning", pair, `${TIME_ZONE}=${warning}`);
   });
 }
 

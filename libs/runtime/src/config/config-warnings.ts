@@ -1,5 +1,6 @@
 /** Checks the files that the configuration names, and warns about valid but suspicious values. */
 import { isIP } from "node:net";
+import { zoneAbbreviationWarning } from "@quorate/core";
 import { parseHostPort } from "@quorate/setup";
 import { rpcListen } from "../rpc/rpc-listen.ts";
 import type { ConfigPath } from "./config-path.ts";
@@ -36,6 +37,7 @@ function configWarnings(config: QuorateConfig, service: ServiceName): ConfigNote
   return [
     ...(uses("membership", "node") ? hostNames(config) : []),
     ...(uses("policy-engine", "node") ? listenWarnings(config) : []),
+    ...(uses("notifier", "node") ? zoneWarnings(config) : []),
     ...config.nats.servers.flatMap(serverWarning),
   ];
 }
@@ -91,6 +93,15 @@ function listenWarnings({ secure, rpc }: QuorateConfig): ConfigNote[] {
     });
   }
   return notes;
+}
+
+function zoneWarnings({ notifier }: QuorateConfig): ConfigNote[] {
+  return notifier.sinks.flatMap((sink, index) => {
+    const message = "quiet" in sink ? zoneAbbreviationWarning(sink.quiet?.timeZone) : null;
+    return message === null
+      ? []
+      : { path: ["notifier", "sinks", index, "quiet", "timeZone"], message };
+  });
 }
 
 function serverWarning(server: string, index: number): ConfigNote[] {

@@ -54,6 +54,14 @@ test("accepts a valid file", async () => {
   expect(await verify(good(), "--quiet", "quorate.yaml")).toEqual({ exit: 0, out: "", errors: [] });
 });
 
+test("warns about an abbreviated zone of quiet hours, which stays valid", async () => {
+  const sink = '{ name: log, kind: syslog, quiet: { hours: ["22:00-07:00"], timeZone: BST } }';
+  expect(await verify(`${good()}notifier: { sinks: [ ${sink} ] }`)).toMatchObject({
+    exit: 0,
+    errors: [expect.stringMatching(/warning: .*quiet.timeZone: BST is read as Asia.Dhaka/)],
+  });
+});
+
 test("mentions unencrypted traffic in a note, not a warning", async () => {
   const text = good().replace("nats://127.0.0.1", "nats://10.77.0.1");
   const { exit, out, errors } = await verify(text, "--strict");

@@ -1,6 +1,6 @@
 /** Reads the input of `quorate notify add`, with the secret files that it names. */
-import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
-import type { SharedSink } from "@quorate/core";
+import { type Cli, CommandFailure, EXIT, readInputFile, writeWarnings } from "@quorate/cli";
+import { type SharedSink, zoneAbbreviationWarning } from "@quorate/core";
 import { parseRecipientFile } from "@quorate/runtime";
 import { secretFilesOf } from "@quorate/setup";
 
@@ -21,6 +21,8 @@ export async function readRecipientFile(
     );
   const shared: SharedSink[] = [];
   for (const config of sinks) {
+    const warning = "quiet" in config ? zoneAbbreviationWarning(config.quiet?.timeZone) : null;
+    if (warning !== null) writeWarnings(cli, [`${config.name}: quiet.timeZone: ${warning}`]);
     const secrets: Record<string, string> = {};
     for (const path of secretFilesOf(config))
       secrets[path] = (await readInputFile(path, cli.environment)).replace(/\r?\n$/, "");
