@@ -14,10 +14,11 @@ export function alarmPorts(loop: PolicyLoop, clock: Pick<Timers, "nowMs">): Alar
   return {
     twoNodes: () => engine.twoNodes,
     pauseLeftMs,
-    progress() {
+    progress(isRelevant = () => true) {
       const silent = engine.report?.peers.flatMap(({ node, mutual }) => (mutual ? [] : node)) ?? [];
       const paused = silent.find((node) => pauseLeftMs(node) > 0) ?? null;
-      if (engine.isDcWorking(silent)) return { state: "working", paused };
+      if (engine.isDcWorking((node, id) => !silent.includes(node) && isRelevant(id)))
+        return { state: "working", paused };
       return { state: engine.dcWork?.isIdle === true ? "idle" : "held", paused };
     },
     lastFailure: () => engine.ownResults.lastFailure,

@@ -193,8 +193,8 @@ export class Engine {
     return this.#parts.dc.isUndecided;
   }
 
-  isDcWorking(ignored: readonly NodeName[]): boolean {
-    return this.#parts.dc.isWorking(ignored);
+  isDcWorking(counts: (node: NodeName, resource: string) => boolean): boolean {
+    return this.#parts.dc.isWorking(counts);
   }
 
   /** True if the DC is executing a transition, according to the entries applied here. */

@@ -1,9 +1,19 @@
 /** An outage or a loss of redundancy raises one alert, and planned work hides only itself. */
 import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/core";
+import { verdictOf } from "@quorate/health";
 import { alertUpdatesOf } from "@quorate/notifier";
 import { DEFAULT_RUN_OPTIONS } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
-import { beside, group, order, primitive, promotable } from "./directed/scripted-cib.ts";
+import { conditionsOn } from "./checks/conditions.ts";
+import {
+  beside,
+  clone,
+  group,
+  order,
+  prefer,
+  primitive,
+  promotable,
+} from "./directed/scripted-cib.ts";
 import { ScriptedSite, type ScriptedSiteOptions } from "./directed/scripted-site.ts";
 
 const PING_RULE = `<rsc_location id="connected" rsc="db-clone"><rule id="r" score="-INFINITY">
@@ -50,6 +60,19 @@ test("a ping rule that stops a service and its dependents raises one alert, acro
   site.lead(site.nodes.find((node) => node !== site.dc)!);
   site.run(30_000);
   for (const { name } of site.nodes) site.attribute(name, "pingd", "1");
+  site.run(20_000);
+  expect(problems()).toEqual(["critical resource-stopped", "info resource-stopped"]);
+});
+
+test("one stopped instance of a unique clone is critical until it is back", () => {
+  const { site, standby, problems } = database({
+    resources: clone("db", { "globally-unique": true }) + primitive("ip"),
+    constraints: PING_RULE,
+  });
+  site.attribute(standby.name, "pingd", "0");
+  site.run(20_000);
+  expect(verdictOf(conditionsOn(standby))).toBe("critical");
+  site.attribute(standby.name, "pingd", "1");
   site.run(20_000);
   expect(problems()).toEqual(["critical resource-stopped", "info resource-stopped"]);
 });
@@ -114,6 +137,27 @@ test.each([2, 3])(
     site.need("a primary", () => site.on("db", "promoted").length === 1, 20_000);
   },
 );
+
+test("during a pause, a slow start excuses only the services that wait for it", () => {
+  const { site, primary, standby, events } = database();
+  const disabled = primitive("slow", { "target-role": "Stopped" });
+  const create = (section: "resources" | "constraints", xml: string): void =>
+    void site.send({ kind: "cib", operation: { kind: "create", section, parentId: null, xml } });
+  for (const xml of [disabled, primitive("next")]) create("resources", xml);
+  site.run(2_000);
+  for (const id of ["slow", "next"]) create("constraints", prefer(id, primary.name, "INFINITY"));
+  create("constraints", order("slow", "next"));
+  site.attribute(standby.name, EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText(600_000, "test"));
+  site.run(5_000);
+  standby.pause({ lastsMs: 500_000, stopsClock: false, buffered: 2_000, readsFirst: true });
+  site.run(20_000);
+  site.takesMs = ({ task }) => (task === "start" ? 18_000 : 50);
+  site.meta("slow", { "target-role": "Started" });
+  primary.kill("db");
+  site.run(15_000);
+  const alarms = events().filter(({ severity }) => severity === "critical");
+  expect(alarms.map(({ resource }) => resource)).toEqual(["db-clone"]);
+});
 
 test("a standby that cannot be promoted warns within 90 s, and holds a reboot until it is accepted", () => {
   const { site, standby, problems, start, run } = database();

@@ -116,6 +116,10 @@ const PAIR = {
   history: ["start db n1", "start db n2"],
   attributes: { "master-db": "10" },
 };
+const UNIQUE = {
+  resources: `<clone id="c"><meta_attributes id="cm">${pairs("cm", { "globally-unique": "true" })}</meta_attributes>${primitive("queue")}</clone>`,
+  history: ["start queue:0 n1"],
+};
 const option = (name: string, value: string): string => pairs("x", { [name]: value });
 const order = (first: string, next: string): string =>
   `<rsc_order id="then" first="${first}" then="${next}"/>`;
@@ -256,6 +260,26 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     name: "a clone instance is missing because its node is offline",
     given: { nodes: "n1 n2-", resources: `<clone id="c">${primitive("web")}</clone>` },
     want: [],
+  },
+  {
+    name: "an instance of a unique clone is missing because its node is offline",
+    given: { ...UNIQUE, nodes: "n1 n2-" },
+    want: [expect.stringMatching(/^critical resource-stopped: queue:1 /)],
+  },
+  {
+    name: "intended: standby and a ban leave no room for instances of a unique clone",
+    given: { ...UNIQUE, nodes: "n1 n2! n3", constraints: ban("a", "c", "n3") },
+    want: [],
+  },
+  {
+    name: "a unique clone that lacks room does not excuse its dependent",
+    given: {
+      ...UNIQUE,
+      nodes: "n1 n2!",
+      resources: UNIQUE.resources + primitive("web"),
+      constraints: rule(NO_PING) + order("c", "web"),
+    },
+    want: [STOPPED],
   },
   {
     name: "no instance is promoted",

@@ -21,7 +21,7 @@ import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import { RECIPIENTS_PROBLEM } from "./recipient-coverage.ts";
 import type { TaskContext } from "./task-context.ts";
-import type { DcProgress } from "../problems/service-watch.ts";
+import type { ProgressQuery } from "../problems/service-watch.ts";
 
 /** This node's observations that are not in the log. */
 export interface AlarmPorts {
@@ -32,7 +32,7 @@ export interface AlarmPorts {
   readonly results: () => Iterable<OperationResult>;
   /** The last failure of a resource on this node, even if it has been restarted since. */
   readonly lastFailure: () => OperationResult | null;
-  readonly progress: () => DcProgress;
+  readonly progress: ProgressQuery;
   /** Unlike the report that the engine has processed, this one does not wait for the disk. */
   readonly latestReport: () => MembershipReport | null;
   /** The reachable nodes that have an empty store. */

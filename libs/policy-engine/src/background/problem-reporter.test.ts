@@ -3,7 +3,13 @@
  */
 import { parseCib } from "@quorate/cib";
 import { FEATURE_LEVEL } from "@quorate/core";
-import { type Command, type CommandOutcome, applyCommand, createReplica } from "@quorate/replica";
+import {
+  type Command,
+  type CommandOutcome,
+  applyCommand,
+  createReplica,
+  transientAttribute,
+} from "@quorate/replica";
 import { type Finding, finding, shortfallFinding, ACCEPTED_DOCUMENT } from "@quorate/health";
 import type { Shortfall } from "@quorate/scheduler";
 import { expect, test } from "vitest";
@@ -11,6 +17,7 @@ import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
 import {
+  ANNOUNCED_PROBLEMS,
   ownProblems,
   problemsNote,
   readProblems,
@@ -111,6 +118,28 @@ test("a new DC does not repeat announcements, and announces the end of a problem
   expect(events.slice(2)).toEqual([
     expect.stringContaining("Resolved after 77 s. The problem was: web should be running"),
   ]);
+});
+
+test("a problem stays visible during a change of DC, and only until its end", () => {
+  const { lead, decide, pass } = cluster();
+  decide("a", [STOPPED]);
+  pass(8);
+  lead("c");
+  expect(pass(2)).toEqual(NAMES.map(() => [STOPPED.text]));
+  decide("c", []);
+  expect(pass(15)).toEqual([[], [], []]);
+});
+
+test("in a mixed cluster, a new kind of warning is stored so that older nodes skip it", () => {
+  const { replica, decide, pass } = cluster();
+  replica.featureLevel = 6;
+  decide("a", [banned("app"), lack("redundancy/instance", "db", "b")]);
+  pass(70);
+  const note = transientAttribute(replica.cib, "a", ANNOUNCED_PROBLEMS)!;
+  const counted = (all: readonly Finding[]): string[] =>
+    all.flatMap(({ kind, severity }) => (severity === "info" ? [] : kind)).sort();
+  expect(counted(JSON.parse(note))).toEqual(["resource-banned"]);
+  expect(counted(readProblems(note))).toEqual(["redundancy", "resource-banned"]);
 });
 
 const ended = (events: readonly string[]): string[] =>

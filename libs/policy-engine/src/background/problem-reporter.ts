@@ -31,7 +31,11 @@ import { problemEvents } from "../problems/problem-events.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
-import { type DcProgress, type ServiceOutlook, ServiceWatch } from "../problems/service-watch.ts";
+import {
+  type ProgressQuery,
+  type ServiceOutlook,
+  ServiceWatch,
+} from "../problems/service-watch.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
 /**
@@ -53,7 +57,7 @@ export interface ProblemSources {
   readonly unready: () => readonly Finding[] | null;
   /** The reachable nodes that have an empty store. */
   readonly storeless: () => readonly NodeName[];
-  readonly progress: () => DcProgress;
+  readonly progress: ProgressQuery;
 }
 
 /** The state that exists only while this node is the DC, from its first decision on. */
@@ -72,6 +76,7 @@ export class ProblemReporter {
   #own: readonly Recorded[] = [];
   #dc: DcState | null = null;
   #wasDcAtMs: MonotonicMs;
+  #lastRecorder: NodeName | null = null;
   #isSubmitting = false;
 
   constructor(context: TaskContext, attributes: AttributeWriter, sources: ProblemSources) {
@@ -84,7 +89,10 @@ export class ProblemReporter {
 
   /** All recorded conditions that this node knows of, worst first. */
   get problems(): readonly Recorded[] {
-    return mergeProblems([knownProblems(this.#context.engine.replica), this.#own]);
+    return mergeProblems([
+      knownProblems(this.#context.engine.replica, this.#lastRecorder),
+      this.#own,
+    ]);
   }
 
   onDecision(outlook: ServiceOutlook): void {
@@ -98,6 +106,9 @@ export class ProblemReporter {
 
   tick(): void {
     const { engine, node } = this.#context;
+    const { cib, view } = engine.replica;
+    if (view.dc !== null && transientAttribute(cib, view.dc, ANNOUNCED_PROBLEMS) !== null)
+      this.#lastRecorder = view.dc;
     if (this.#isSubmitting || isClusterStopped(engine.replica)) return;
     const time = timeOf(this.#context);
     const own = [...this.#sources.own()].filter((one) => entryOf(one).scope === "node");
@@ -173,7 +184,7 @@ export class ProblemReporter {
   #record(name: string, problems: readonly Recorded[]): void {
     const { engine, node } = this.#context;
     if (engine.replica.nodes.get(node)?.condition !== "member") return;
-    const value = problemsNote(problems);
+    const value = problemsNote(problems, engine.replica.featureLevel);
     if (this.#attributes.get(node, name) !== value)
       this.#attributes.set({ node, name, value, dampenMs: 0 });
   }

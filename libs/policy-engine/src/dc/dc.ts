@@ -227,10 +227,10 @@ export class Dc {
     return this.#leading?.schedulerTrigger.hasFailed === true;
   }
 
-  /** True if a fencing is in progress, or an operation on a node other than these. */
-  isWorking(ignored: readonly NodeName[]): boolean {
-    const { fencingIdle, busyNodes } = this.#transitions;
-    return !fencingIdle || busyNodes.some((node) => !ignored.includes(node));
+  /** True if a fencing is in progress, or an operation that `counts`. */
+  isWorking(counts: (node: NodeName, resource: string) => boolean): boolean {
+    const { fencingIdle, runningOperations } = this.#transitions;
+    return !fencingIdle || runningOperations.some(({ node, resource }) => counts(node, resource));
   }
 
   /** Null unless this node is the DC, and has decided on every change that it has applied. */

@@ -27,11 +27,13 @@ export function isNamed(leaf: ResourceState, id: ResourceId): boolean {
   return leaf.id === id || leaf.configId === id;
 }
 
-/** True if an enabled primitive has no instance that serves. */
-export function isDown(state: ClusterState, { leaves }: ResourceFamily): boolean {
+/** True if an enabled primitive has no instance that serves, or one of a unique clone does not. */
+export function isDown(state: ClusterState, { top, leaves }: ResourceFamily): boolean {
   return leaves.some(
-    ({ disabled, orphan, configId }) =>
-      !disabled && !orphan && servingInstances(state, configId).length === 0,
+    ({ disabled, orphan, anonymous, id, configId }) =>
+      !disabled &&
+      !orphan &&
+      servingInstances(state, top.kind === "clone" && !anonymous ? id : configId).length === 0,
   );
 }
 
@@ -41,5 +43,5 @@ export function servingInstances(
 ): readonly ResourceState[] {
   const isUp = (node: string): boolean =>
     nodes.some(({ name, online, unclean }) => name === node && online && !unclean);
-  return resources.filter((one) => one.configId === id && !one.failed && one.runningOn.some(isUp));
+  return resources.filter((one) => isNamed(one, id) && !one.failed && one.runningOn.some(isUp));
 }

@@ -5,7 +5,7 @@
 import type { Cib } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import { type Finding, conditionKey, rootCauses, shortfallFinding } from "@quorate/health";
-import type { Replica } from "@quorate/replica";
+import { type Replica, resourceIndex } from "@quorate/replica";
 import { type ClusterState, type Decision, type Shortfall, readState } from "@quorate/scheduler";
 import { schedulerInput } from "../state-queries/scheduler-input.ts";
 import { servingInstances } from "./affected-primitives.ts";
@@ -16,11 +16,21 @@ export interface ServiceOutlook {
   readonly workMs: number;
 }
 
+/** `isRelevant` selects the primitives whose operations count as work. Default: all. */
+export type ProgressQuery = (isRelevant?: (primitive: string) => boolean) => DcProgress;
+
 export interface DcProgress {
   /** `working`: an operation or a fencing is in progress. `held`: actions wait, and none runs. */
   readonly state: "working" | "held" | "idle";
   /** A silent node whose pause is announced, or which a drill has switched off. */
   readonly paused: NodeName | null;
+}
+
+interface Wait {
+  sinceMs: MonotonicMs;
+  /** When the DC last did something that may end the shortfall. */
+  workedAtMs: MonotonicMs;
+  readonly workMs: number;
 }
 
 /** Longer than the usual damping of an attribute, such as that of a ping resource. */
@@ -39,10 +49,9 @@ export class ServiceWatch {
   /** Those that the cluster repairs within moments, so that the next decision may lack them. */
   #momentary: readonly Shortfall[] = [];
   /** By resource, for the shortfalls that await actions. */
-  #waits = new Map<string | null, { sinceMs: MonotonicMs; readonly workMs: number }>();
+  #waits = new Map<string | null, Wait>();
   /** Only the first decision may know the time that a starting agent needs. */
   #extraMs = new Map<string, number | undefined>();
-  #workedAtMs: MonotonicMs = -Infinity;
   #read: { readonly cib: Cib; readonly state: ClusterState } | null = null;
 
   onDecision({ shortfalls, workMs }: ServiceOutlook, nowMs: MonotonicMs): void {
@@ -58,8 +67,12 @@ export class ServiceWatch {
     const awaited = shortfalls.filter(({ awaits }) => awaits !== undefined);
     this.#waits = new Map(
       awaited.map(({ resource }) => {
-        const { sinceMs = nowMs, workMs: earlierMs = 0 } = this.#waits.get(resource) ?? {};
-        return [resource, { sinceMs, workMs: Math.max(workMs, earlierMs) }];
+        const {
+          sinceMs = nowMs,
+          workedAtMs = nowMs,
+          workMs: earlierMs = 0,
+        } = this.#waits.get(resource) ?? {};
+        return [resource, { sinceMs, workedAtMs, workMs: Math.max(workMs, earlierMs) }];
       }),
     );
   }
@@ -68,10 +81,13 @@ export class ServiceWatch {
   findings(
     replica: Replica,
     { nowMs, wallMs }: Time,
-    dc: { readonly progress: () => DcProgress; readonly announced: readonly Finding[] },
+    dc: { readonly progress: ProgressQuery; readonly announced: readonly Finding[] },
   ): readonly Finding[] {
     const { state = "idle", paused = null } = this.#waits.size === 0 ? {} : dc.progress();
-    if (state === "working") this.#workedAtMs = nowMs;
+    for (const [resource, wait] of state === "working" ? this.#waits : []) {
+      if (paused === null || dc.progress(this.#relatedTo(resource, replica)).state === "working")
+        wait.workedAtMs = nowMs;
+    }
     const standstillMs = paused === null ? STANDSTILL_MS : PAUSED_STANDSTILL_MS;
     const open = new Set(dc.announced.map(conditionKey));
     const current: Shortfall[] = [...this.#momentary];
@@ -81,7 +97,7 @@ export class ServiceWatch {
       if (one.awaits === undefined) current.push(one);
       if (one.awaits === undefined || wait === undefined) continue;
       const isDue =
-        nowMs - Math.max(wait.sinceMs, this.#workedAtMs) >= standstillMs ||
+        nowMs - Math.max(wait.sinceMs, wait.workedAtMs) >= standstillMs ||
         nowMs - wait.sinceMs >= wait.workMs + WORK_MARGIN_MS ||
         (open.size > 0 && open.has(conditionKey(shortfallFinding(one, paused))));
       if ((isDue || state === "idle") && this.#serves(one, replica, wallMs)) {
@@ -95,6 +111,18 @@ export class ServiceWatch {
     return rootCauses(current).flatMap((one) =>
       early.has(one) ? [] : shortfallFinding(one, paused),
     );
+  }
+
+  /** Selects the primitives of an outage, and of those that it needs or that must stop before it. */
+  #relatedTo(resource: string | null, replica: Replica): (primitive: string) => boolean {
+    const related = new Set([resource]);
+    // The loop also visits the resources that it adds
+    for (const id of related)
+      for (const { resource: other, needs = [] } of this.#shortfalls)
+        if (other === id) needs.forEach((one) => related.add(one));
+        else if (needs.includes(id!)) related.add(other);
+    const { topOf } = resourceIndex(replica);
+    return (primitive) => related.has(topOf.get(primitive) ?? primitive);
   }
 
   #serves({ awaits }: Shortfall, replica: Replica, wallMs: number): boolean {

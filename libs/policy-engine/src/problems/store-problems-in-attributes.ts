@@ -3,7 +3,7 @@
  * Each node records its own problems, and the DC records the cluster problems for which it has
  * raised events.
  */
-import { CRASH_REPORTS_ATTRIBUTE, type NodeName } from "@quorate/core";
+import { CRASH_REPORTS_ATTRIBUTE, HEALTH_LEVEL, type NodeName } from "@quorate/core";
 import {
   CATALOGUE,
   type Recorded,
@@ -11,6 +11,7 @@ import {
   compareRecorded,
   distinct,
   entryName,
+  entryOf,
   findingNamed,
   fromOlderProblem,
   parseList,
@@ -28,8 +29,16 @@ export const OWN_SINKS = "#sinks";
 const PROBLEMS_MAX = 50;
 const TEXT_MAX = 400;
 
+interface Stored extends Recorded {
+  /** Set for a warning that is stored as `info`, so that `crm_mon -s` before 0.6.0 skips it. */
+  readonly isNewWarning?: true;
+}
+
 /** Returns the attribute value, or null if there are no problems. */
-export function problemsNote(problems: readonly Recorded[]): string | null {
+export function problemsNote(
+  problems: readonly Recorded[],
+  featureLevel: number = HEALTH_LEVEL,
+): string | null {
   if (problems.length === 0) return null;
   const maskedLast = (a: Recorded, b: Recorded): number =>
     Number(a.isMasked === true) - Number(b.isMasked === true) || compareRecorded(a, b);
@@ -42,17 +51,22 @@ export function problemsNote(problems: readonly Recorded[]): string | null {
       one.slice(0, TEXT_MAX),
     ]);
     const parts = { reason, facts: Object.fromEntries(facts), isFlapping };
-    return { kind, severity, node, resource, text, sinceMs, isMasked, ...parts };
+    const stored = { kind, severity, node, resource, text, sinceMs, isMasked, ...parts };
+    const { legacy = "problem" } = entryOf(problem);
+    const isNewWarning =
+      featureLevel < HEALTH_LEVEL && severity === "warning" && legacy !== "problem";
+    return isNewWarning ? { ...stored, severity: "info", isNewWarning } : stored;
   });
   return JSON.stringify(noted);
 }
 
 /** Skips entries that cannot be parsed. Older versions thereby skip those of severity `info`. */
 export function readProblems(note: string | null): readonly Recorded[] {
-  return parseList<Recorded>(note)
+  return parseList<Stored>(note)
     .filter(isWellFormed)
     .map((stored) => {
-      const { node, resource, severity, sinceMs, facts, isFlapping, isMasked } = stored;
+      const { node, resource, sinceMs, facts, isFlapping, isMasked } = stored;
+      const severity = stored.isNewWarning === true ? "warning" : stored.severity;
       const name = entryName(stored);
       const { detail: _, ...found } = CATALOGUE.has(name)
         ? findingNamed(name, { ...facts, node, resource })
@@ -93,10 +107,15 @@ export function announcedProblems({ cib, nodes }: Source): readonly Recorded[] {
   return mergeProblems([...nodes.keys()].map((node) => announcedBy(cib, node)));
 }
 
-/** Returns all visible problems of the cluster, worst first. */
-export function knownProblems(replica: Source): readonly Recorded[] {
-  const { dc } = replica.view;
-  const announced = dc === null ? [] : announcedBy(replica.cib, dc);
+/**
+ * Returns all visible problems of the cluster, worst first. `lastRecorder` is the last DC that was
+ * seen with a list. Until a new DC has one, the lists of its predecessors apply.
+ */
+export function knownProblems(replica: Source, lastRecorder: NodeName | null): readonly Recorded[] {
+  const { dc, members } = replica.view;
+  const recorders =
+    dc === null ? [] : dc === lastRecorder ? [dc] : [dc, ...members.map(({ node }) => node)];
+  const announced = mergeProblems(recorders.map((node) => announcedBy(replica.cib, node)));
   return mergeProblems([
     announced.filter(({ isMasked }) => isMasked !== true),
     ownProblems(replica),

@@ -35,7 +35,7 @@ export function isStopIntended(cluster: Cluster, leaf: Resource): boolean {
     return true;
   if (lineageOf(leaf).some((one) => hasTargetRole(one, "Stopped"))) return true;
   const allowed = cluster.nodes.filter(
-    (node) => node.kind !== "ping" && !isExcluded(cluster, leaf, node),
+    (node) => node.kind !== "ping" && !isExcluded(cluster, leaf, node) && !isFull(leaf, node),
   );
   // A fence device serves no client, so it may wait for a node that was shut down on purpose
   const isWithdrawn = ({ standby, standbyOnFail, maintenance, shutdown }: Node): boolean =>
@@ -43,6 +43,16 @@ export function isStopIntended(cluster: Cluster, leaf: Resource): boolean {
   if (allowed.every(isWithdrawn)) return true;
   const eligible = allowed.filter((node) => !isBannedByRule(leaf, node));
   return eligible.length > 0 && eligible.every(isWithdrawn) && hasFixedNodes(cluster, leaf);
+}
+
+/** True if `clone-node-max` leaves no room on the node for this instance of a unique clone. */
+function isFull(leaf: Resource, node: Node): boolean {
+  const top = wholeOf(leaf);
+  if (top.clone?.unique !== true || leaf.assigned !== null) return false;
+  const there = leavesOf(top).filter(
+    ({ configId, assigned }) => configId === leaf.configId && assigned === node,
+  );
+  return there.length >= top.clone.nodeMax;
 }
 
 /** True if its rules read only configured node attributes, such as a site, and no measured ones. */

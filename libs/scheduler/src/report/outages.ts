@@ -27,6 +27,8 @@ import {
 interface Duty {
   readonly task: "start" | "promote";
   readonly instances: readonly Resource[];
+  /** Set for the duty of a single instance. Other resources do not depend on it. */
+  readonly instanceId?: string;
   /** `planned`: actions are still needed. `blocked`: it has a node, but the action cannot run. */
   readonly state: "met" | "planned" | "blocked" | "unassigned";
 }
@@ -39,9 +41,10 @@ const MANDATORY = ORDER.runnableLeft | ORDER.asymmetrical | ORDER.oneOrMore;
 /** Returns at most one outage for each top-level resource. */
 export function outagesOf(cluster: Cluster): ReadonlyMap<Resource, Shortfall> {
   const leaves = leavesOfAll(cluster.resources).filter(({ orphan }) => !orphan);
-  const open = [...groupedBy(leaves, ({ configId }) => configId).values()]
-    .flatMap(dutiesOf)
-    .filter(({ state }) => state !== "met");
+  const shared = [...groupedBy(leaves, ({ configId }) => configId).values()].flatMap(dutiesOf);
+  const open = [...shared, ...shared.flatMap(instanceDuties)].filter(
+    ({ state }) => state !== "met",
+  );
   if (open.length === 0) return new Map();
   const needs = needsAmong(cluster, open);
   const unmet = open.filter(({ state }) => state !== "planned");
@@ -77,6 +80,19 @@ function dutiesOf(instances: readonly Resource[]): readonly Duty[] {
   });
 }
 
+/** Each instance of a globally unique clone is a distinct service. A bundle's replicas are not. */
+function instanceDuties({ task, instances, state }: Duty): readonly Duty[] {
+  const first = instances[0]!;
+  if (task !== "start" || state === "unassigned") return [];
+  if (!first.unique || wholeOf(first).kind !== "clone") return [];
+  return instances.map((leaf) => ({
+    task,
+    instances: [leaf],
+    instanceId: leaf.id,
+    state: stateOf(leaf, task),
+  }));
+}
+
 function stateOf(leaf: Resource, task: Duty["task"]): Duty["state"] {
   const hasRole = task === "start" ? leaf.runningOn.length > 0 : leaf.role === "Promoted";
   if (!leaf.managed) return hasRole ? "met" : "unassigned";
@@ -99,7 +115,10 @@ function isIntended(cluster: Cluster, { task, instances }: Duty): boolean {
 
 /** Maps each duty to those that a mandatory order or colocation makes it depend on. */
 function needsAmong(cluster: Cluster, duties: readonly Duty[]): ReadonlyMap<Duty, readonly Duty[]> {
-  const byId = groupedBy(duties, ({ instances }) => instances[0]!.configId);
+  const byId = groupedBy(
+    duties,
+    ({ instances, instanceId }) => instanceId ?? instances[0]!.configId,
+  );
   const mandatory = cluster.stored.filter(({ flags }) => (flags & MANDATORY) !== 0);
   const orderings = groupedBy(mandatory, (one) => one.nextResource ?? one.nextAction);
   const within = (resource: Resource, task: string | null): readonly Duty[] =>
@@ -148,7 +167,7 @@ function describe(cluster: Cluster, duty: Duty, all: readonly Duty[]): Shortfall
   const { id: resource } = topOfDuty(duty);
   const head = { resource, node: null, id: task === "start" ? displayId(leaf) : resource };
   const roles = all.map((one) => ({
-    id: one.instances[0]!.configId,
+    id: one.instanceId ?? one.instances[0]!.configId,
     isPromoted: one.task === "promote",
   }));
   const awaits = { roles, isPlanned: state === "planned" };

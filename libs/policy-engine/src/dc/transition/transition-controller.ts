@@ -163,9 +163,13 @@ export class TransitionController {
     return !isRunning && this.#leftover.length === 0 && this.#fencing.idle;
   }
 
-  /** The nodes on which an operation is in progress. */
-  get busyNodes(): readonly NodeName[] {
-    return [...this.#leftover, ...(this.#run?.open ?? [])].map(({ node }) => node);
+  /** The node and the configured resource id of each operation in progress. */
+  get runningOperations(): readonly { readonly node: NodeName; readonly resource: string }[] {
+    const open = [...this.#leftover, ...(this.#run?.open ?? [])];
+    return open.map(({ node, operation }) => ({
+      node,
+      resource: configuredId(operation.resource),
+    }));
   }
 
   /** The configured ids of the resources that have a running, planned or postponed action. */

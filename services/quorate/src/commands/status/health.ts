@@ -8,8 +8,9 @@ import {
   columnsOf,
   parseDuration,
   withOutputAs,
+  writeWarnings,
 } from "@quorate/cli";
-import { isQuorateError } from "@quorate/core";
+import { HEALTH_LEVEL, isQuorateError } from "@quorate/core";
 import {
   ACCEPTED_DOCUMENT,
   type Acceptance,
@@ -27,6 +28,9 @@ import { NAGIOS } from "../../compat/pacemaker/mon/simple-status.ts";
 
 const ATTEMPTS_MAX = 5;
 const DURATION_MS_MAX = 3_650 * 86_400_000;
+const UNFINISHED_UPGRADE =
+  "the upgrade is unfinished, and nodes before 0.6.0 ignore this: their checks still " +
+  "count the warning, and as the DC they still send its alert";
 
 export function addHealthCommands(program: Command, cli: Cli): void {
   const health = withOutputAs(program.command("health"))
@@ -83,7 +87,9 @@ async function accept(
       EXIT.usage,
       `${kind} cannot be accepted. Expected one of: ${[...kinds].sort().join(", ")}`,
     );
-  const { conditions, node, nodes, resources, atMs } = await (await cli.client()).status();
+  const { conditions, node, nodes, resources, atMs, featureLevel } = await (
+    await cli.client()
+  ).status();
   if (conditions === undefined)
     throw new CommandFailure(EXIT.error, `${node} runs a release before 0.6.0: upgrade it first`);
   if (
@@ -103,6 +109,7 @@ async function accept(
     ? ""
     : ", although there is no such warning now";
   cli.printText(`Accepted ${what}${until}${note}. To undo: quorate health revoke ${what}`);
+  if (featureLevel < HEALTH_LEVEL) writeWarnings(cli, [UNFINISHED_UPGRADE]);
   return EXIT.ok;
 }
 
