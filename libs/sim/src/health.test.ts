@@ -142,7 +142,7 @@ test("during a pause, a slow start excuses only the services that wait for it", 
   const { site, primary, standby, events } = database();
   const disabled = primitive("slow", { "target-role": "Stopped" });
   const create = (section: "resources" | "constraints", xml: string): void =>
-    void site.send({ kind: "cib", operation: { kind: "create", section, parentId: null, xml } });
+    site.send({ kind: "cib", operation: { kind: "create", section, parentId: null, xml } });
   for (const xml of [disabled, primitive("next")]) create("resources", xml);
   site.run(2_000);
   for (const id of ["slow", "next"]) create("constraints", prefer(id, primary.name, "INFINITY"));

@@ -49,12 +49,14 @@ export function runCalmly(world: World, site: Site): Convergence {
     }
     workload.judge.forbidStops();
   }
-  const isHealthy = site.kind === "harmless" && workload.judge.missingServices.length === 0;
+  const isHealthy = site.kind === "harmless" && workload.judge.isComplete(site.nodes);
   const beganAtMs = world.queue.nowMs;
   world.run(beganAtMs + workload.play());
   const convergence = settle();
   if (convergence.violation !== null) return convergence;
   if (isHealthy) demandSilence(world, beganAtMs);
-  else demandAlarm(world, workload);
+  // A harmless run forbids stops, so no outage may be added to it
+  else if (site.kind !== "harmless" || workload.judge.missingServices.length > 0)
+    demandAlarm(world, workload);
   return convergence;
 }

@@ -11,6 +11,7 @@ export interface Primitive {
   readonly isCloned: boolean;
   readonly isInterleaved: boolean;
   readonly isUnique: boolean;
+  readonly cloneMax: number | null;
   readonly isManaged: boolean;
   /** `target-role` keeps it from running, or from being promoted. */
   readonly isHeldDown: boolean;
@@ -100,6 +101,7 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
     isCloned: clone !== null,
     isInterleaved: has("interleave", "true"),
     isUnique,
+    cloneMax: clone?.["clone-max"] === undefined ? null : Number(clone["clone-max"]),
     isManaged: !isMaintenanceMode && !has("is-managed", "false") && !has("maintenance", "true"),
     isHeldDown: has("target-role", "Stopped") || has("target-role", "Unpromoted"),
     most: {

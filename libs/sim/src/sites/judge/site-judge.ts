@@ -66,6 +66,17 @@ export class SiteJudge {
     return missingServices(this.rules, this.#copies.all);
   }
 
+  /** True if every service runs. Each instance of a unique clone is one. */
+  isComplete(nodes: number): boolean {
+    const running = (id: string): number =>
+      this.#copies.all.filter(({ primitive, has }) => primitive === id && has.started).length;
+    const unique = [...this.rules.primitives.values()].filter(({ isUnique }) => isUnique);
+    return (
+      this.missingServices.length === 0 &&
+      unique.every(({ id, cloneMax }) => running(id) >= (cloneMax ?? nodes))
+    );
+  }
+
   /** Declares that the site is healthy, and that the commands to come should change nothing. */
   forbidStops(): void {
     this.#forbidsStops = true;
