@@ -10,7 +10,7 @@ export interface Subject {
   readonly resource: ResourceId | null;
 }
 
-/** What a rule observes now. `finding` makes one from the catalogue. */
+/** A rule's current observation. `finding` makes one from the catalogue. */
 export interface Finding extends Subject {
   /** Such as `disk`. With the subject, it identifies an alert. */
   readonly kind: string;

@@ -21,7 +21,7 @@ export interface HealthReport {
 
 export interface ReportInput {
   readonly node: NodeName;
-  /** What the rules find on this node now. */
+  /** The rules' current findings on this node. */
   readonly found: readonly Finding[];
   readonly recorded: readonly Recorded[];
   readonly replica: Pick<Replica, "documents" | "featureLevel">;

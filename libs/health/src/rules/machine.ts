@@ -6,7 +6,7 @@ import type { PacemakerFault } from "../preflight/check-pacemaker.ts";
 import type { BusFacts } from "./bus.ts";
 import type { StorageFacts } from "./storage.ts";
 
-/** What a node knows of its own machine. A fact that is absent is not judged. */
+/** The facts about a node's own machine. A fact that is absent is not judged. */
 export interface MachineFacts extends StorageFacts, BusFacts {
   /** The services that cannot use quorate.yaml. */
   readonly configErrors?: readonly {

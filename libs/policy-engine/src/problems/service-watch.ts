@@ -46,7 +46,7 @@ export function serviceOutlook({ shortfalls = [], graph }: Decision): ServiceOut
 
 export class ServiceWatch {
   #shortfalls: readonly Shortfall[] = [];
-  /** Those that the cluster repairs within moments, so that the next decision may lack them. */
+  /** Problems that the cluster repairs within moments, so that the next decision may lack them. */
   #momentary: readonly Shortfall[] = [];
   /** By resource, for the shortfalls that await actions. */
   #waits = new Map<string | null, Wait>();

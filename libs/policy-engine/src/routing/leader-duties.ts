@@ -1,4 +1,4 @@
-/** What the Raft leader does besides being the DC: promoting learners, and handing over. */
+/** The Raft leader's duties besides being the DC: promoting learners, and handing over. */
 import { serializeCib } from "@quorate/cib";
 import type { Time } from "@quorate/core";
 import { FIRST_LEVEL_REQUEST, INITIAL_CIB_REQUEST } from "@quorate/replica";

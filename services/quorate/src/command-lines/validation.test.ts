@@ -1,4 +1,4 @@
-/** What the validation of a change sees, refuses and leaves behind. */
+/** Tests the inputs, refusals and side effects of a change's validation. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { serializeCib } from "@quorate/cib";

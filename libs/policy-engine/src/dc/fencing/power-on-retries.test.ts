@@ -1,4 +1,4 @@
-/** What follows from a reboot of the node `c`, which has two devices. */
+/** Tests the power-on after a reboot of the node `c`, which has two devices. */
 import { parseCib } from "@quorate/cib";
 import { POWER_ON_LEVEL } from "@quorate/core";
 import { type FenceRequest, fenceDevices } from "@quorate/fencing-gateway";

@@ -267,8 +267,8 @@ export class TransitionController {
   }
 
   /**
-   * A cleanup can remove the reason for which this node is being fenced. Any other node has left the
-   * view by then. If the fencing fails, the DC decides again.
+   * A cleanup can remove the reason for which this node is being fenced. Any other node has left
+   * the view by then. If the fencing fails, the DC decides again.
    */
   #overlooksOwnFencing({ actions }: Graph): boolean {
     const own = this.#options.node;
