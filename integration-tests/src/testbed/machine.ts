@@ -144,8 +144,11 @@ const HONOUR_NICE = 'nice > /proc/self/autogroup; exec "$0" "$@"';
  */
 function natsServer({ dir }: TestNode, { natsServer: program }: ProgramSettings): string[] {
   const own = `${dir}/data`;
-  if (!existsSync(`${own}/nats-server.conf`)) return [program, "-c", `${dir}/nats.conf`];
-  return ["/usr/bin/env", `--chdir=${own}`, program, "-c", "nats-server.conf"];
+  // As in bin/quorate-bus-server
+  const server = ["GOMAXPROCS=1", program];
+  if (!existsSync(`${own}/nats-server.conf`))
+    return ["/usr/bin/env", ...server, "-c", `${dir}/nats.conf`];
+  return ["/usr/bin/env", `--chdir=${own}`, ...server, "-c", "nats-server.conf"];
 }
 
 export function programsOf(place: TestNode, settings: ProgramSettings): ProgramCommand[] {
