@@ -32,5 +32,5 @@ function packageOf(commit: string, runDir: string): string {
     packProject(unfinished, source);
     renameSync(unfinished, cached);
   }
-  return join(cached, readdirSync(cached)[0] ?? "");
+  return join(cached, readdirSync(cached).find((name) => name.endsWith(".tgz")) ?? "");
 }

@@ -93,7 +93,7 @@ async function once(
  */
 async function installQuorate(archive: string): Promise<void> {
   const disk = join(dirname(tarball), "disk");
-  mkdirSync(disk);
+  mkdirSync(disk, { recursive: true });
   run("mount", ["-t", "tmpfs", "-o", "mode=0755", "tmpfs", disk]);
   const root = mountWritableRoot(images.debian, disk);
   copyFileSync(tarball, join(root, "root", basename(tarball)));
