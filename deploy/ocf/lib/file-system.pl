@@ -10,7 +10,7 @@ our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $O
 
 BEGIN {
     my $folder = __FILE__ =~ s{[^/]*\z}{}r;
-    require "$folder$_.pl" for qw(agent mounts mount-owner mount-users disk-paths);
+    require "$folder$_.pl" for qw(agent mounts mount-owner mount-covers mount-users disk-paths);
 }
 
 # File systems that several nodes may mount at once.
@@ -32,9 +32,11 @@ my %KERNEL_NAME = (aznfs => 'nfs', efs => 'nfs4', glusterfs => 'fuse', rozofs =>
 my $BLOCK_BYTES = 4_096;
 my $FAST_STOP_MS = 6_000;
 my $FIND_USERS_MS = 2_000;
+my $LOW_SHARE = 0.05;
 my $NOTICE_MS = 5_000;
 my $PATHS_MS = 5_000;
 my $RELEASE_MS_MAX = 3_000;
+my $SPACE_MS = 2_000;
 my ($PAUSE_MS_FIRST, $PAUSE_MS_MAX, $LAST_MS) = (5, 250, 200);
 # Linux: errno(3), fsck(8).
 my ($EACCES, $EBUSY, $FSCK_FAILED) = (13, 16, 4);
@@ -217,23 +219,50 @@ sub stop {
     my $until_ms = uptime_ms() + $limit_ms;
     my $directory = mount_point() // return $OCF_SUCCESS;
     my @mounts = own_mounts($directory);
+    set_covers_aside($directory, @mounts);
     remove_status_file() if check_level() == 20 && @mounts;
     unmount_all($directory, $until_ms, @mounts);
     unmount_all($directory, $until_ms, own_mounts($directory)) while wait_for_unfinished($until_ms);
     # The disk can outlive its mount point: after `umount -l`, `mount --move` or a failed stop.
     unmount_all($directory, $until_ms, recorded_disk()) if !grep { is_recorded($_) } @mounts;
     forget_mount();
+    unlink note_file();
+    restore_covers($directory);
     return $OCF_SUCCESS;
 }
 
 sub monitor {
     my $code = status();
-    my @checks = $code == $OCF_SUCCESS ? wanted_checks() : ();
-    return $code if !@checks;
+    unlink note_file() if $code == $OCF_NOT_RUNNING;
+    return $code if $code != $OCF_SUCCESS;
     my ($mount) = reverse mounted_at(mount_point());
     return $OCF_NOT_RUNNING if !defined $mount;
-    $_->($mount) for @checks;
+    $_->($mount) for wanted_checks();
+    note_low_space($mount);
     return $OCF_SUCCESS;
+}
+
+# Leaves a note for `quorate health` while a disk is nearly full. That is no failure, since the disk
+# would be as full on any other node.
+sub note_low_space {
+    my ($mount) = @_;
+    return if !holds_disk($mount) || $mount->{options} =~ /^ro\b/;
+    my @words = ('stat', '-f', '-c', '%a %b %d %c', '--', $mount->{directory});
+    my (undef, $text) = run_program(least(left_ms(), $SPACE_MS), @words);
+    my ($free_blocks, $blocks, $free_inodes, $inodes) = $text =~ /^(\d+) (\d+) (\d+) (\d+)$/
+        or return;
+    my $fault = $free_inodes < $LOW_SHARE * $inodes ? 'inodes' : undef;
+    $fault = 'space' if $free_blocks < $LOW_SHARE * $blocks;
+    my ($path, $file) = note_file();
+    return unlink $path if !defined $fault;
+    my $line = "$fault $mount->{directory}\n";
+    return if (read_file($path) // '') eq $line;
+    mkdir $path =~ s{/[^/]*\z}{}r;
+    open($file, '>', $path) && syswrite($file, $line) or log_line("$path: $!");
+}
+
+sub note_file {
+    return state_directory() . '/storage-notes/' . resource_name();
 }
 
 # Returns the extra monitor checks. Each exits with an error if the file system has failed.

@@ -136,8 +136,15 @@ sub record_of {
 }
 
 sub record_file {
-    my $resource = ($ENV{OCF_RESOURCE_INSTANCE} // 'default') =~ s{/}{_}gr;
-    return ($ENV{HA_RSCTMP} || '/run/resource-agents') . "/Filesystem-$resource.mount";
+    return state_directory() . '/Filesystem-' . resource_name() . '.mount';
+}
+
+sub state_directory {
+    return $ENV{HA_RSCTMP} || '/run/resource-agents';
+}
+
+sub resource_name {
+    return ($ENV{OCF_RESOURCE_INSTANCE} // 'default') =~ s{/}{_}gr;
 }
 
 sub is_recorded {

@@ -350,7 +350,7 @@ const CASES: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a stop also removes nested, stacked and bind mounts",
+    name: "a stop also removes nested and bind mounts, and our mount under another",
     parameters: DISK,
     steps: [
       "start 0",
@@ -362,6 +362,9 @@ const CASES: readonly AgentCase[] = [
       "start 0",
       "$ mount -t tmpfs x mnt",
       "stop 0",
+    ],
+    differences: [
+      { because: "Debian's unmounts the foreign one", debian: "\n- /run/mnt tmpfs rw", ours: "" },
     ],
   },
   {
@@ -501,7 +504,7 @@ const OWNERSHIP: readonly AgentCase[] = [
     ],
   },
   {
-    name: "a stop removes our mount from between two foreign ones, and keeps the lower one",
+    name: "a stop removes our mount from between two foreign ones, and keeps both",
     parameters: DISK,
     steps: [
       "$ mount -t tmpfs lower mnt; touch mnt/lower; mount disk mnt; mount -t tmpfs upper mnt",
@@ -509,9 +512,49 @@ const OWNERSHIP: readonly AgentCase[] = [
       "start 1",
       "stop 0",
       IS_FREE,
-      "$ test -e mnt/lower",
+      "$ umount mnt; test -e mnt/lower",
     ],
     says: /upper is mounted over/,
+  },
+  {
+    name: "foreign mounts on top of ours keep their files, order and processes",
+    parameters: DISK,
+    steps: [
+      "$ mount --make-rshared /run",
+      "start 0",
+      "$ for name in a b; do mount -t tmpfs $name mnt; mkdir mnt/$name; done",
+      "$ mount -t tmpfs c mnt/b; cd mnt/b; sleep 2001 >file 2>&1 & echo $! >/run/pid",
+      "stop 0",
+      IS_FREE,
+      "monitor 7",
+      "$ kill $(cat pid); test -e mnt/b/file; umount -l mnt; test -e mnt/a; ! ls -d *.aside",
+    ],
+  },
+  {
+    name: "a mount on top of ours that is built on our files is unmounted",
+    parameters: DISK,
+    steps: [
+      "start 0",
+      "$ mkfs.ext2 -q mnt/image 1M; mount -o loop mnt/image mnt",
+      "stop 0",
+      IS_FREE,
+    ],
+  },
+  {
+    name: "low space or inodes leave a note, and fail no monitor",
+    parameters: { ...DISK, san_check: "true" },
+    steps: [
+      "start 0",
+      "$ cat /dev/zero >mnt/big || :",
+      "monitor 0",
+      "$ grep -x 'space /run/mnt' resource-agents/storage-notes/r; rm mnt/big; sync -f mnt",
+      "monitor 0",
+      "$ test ! -e resource-agents/storage-notes/r; cd mnt; touch $(seq $(stat -f -c %d .))",
+      "monitor 0",
+      "$ grep -x 'inodes /run/mnt' resource-agents/storage-notes/r",
+      "stop 0",
+      "$ test ! -e resource-agents/storage-notes/r",
+    ],
   },
   {
     name: "a stop finds our mount after it was moved, or lazily unmounted",

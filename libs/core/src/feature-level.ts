@@ -23,6 +23,7 @@
  *    The state has the rolling run.
  * 7. A cleanup or a rejoin marks the history as unverified, and keeps the last known state.
  *    Deliberate states raise warnings unless they are accepted.
+ *    A PVFS2 server without a recorded storage space counts as new.
  *    A degraded primary has not failed. A failure that arrives in an executor's history is counted.
  *    Two nodes take the deadlines of a fence race from their logs, not from the applied state.
  *    The document `power-ons` changes without an event, and lengthens the delay of a fence race.
@@ -101,6 +102,8 @@ export const CLUSTER_STOP_LEVEL = 6;
 export const UNVERIFIED_LEVEL = 7;
 /** Below this feature level, deliberate states such as standby count as accepted. */
 export const HEALTH_LEVEL = 7;
+/** Below this feature level, a PVFS2 server may have a storage space that is not on record. */
+export const STORAGE_RECORDS_LEVEL = 7;
 /** From this feature level on, every node carries out rolling runs (ADR 0040). */
 export const ROLLING_LEVEL = 6;
 /** From this feature level on, exit code 191 of a promoted instance's monitor is no failure. */

@@ -373,6 +373,25 @@ export const OF_NODE = {
     detail: "{node}: the data disk has not completed a write for {age}{effect}",
     isSeenByPeers: true,
   },
+  "storage/space": {
+    summary: "{resource}: {path} on {node} has less than 5 % of its space left",
+    remedy: "Delete files or enlarge the disk: writes fail when it is full",
+    accept: "possible",
+    legacy: "none",
+  },
+  "storage/inodes": {
+    summary: "{resource}: {path} on {node} has less than 5 % of its inodes left",
+    remedy: "Delete files or enlarge the disk: no file can be created without one",
+    accept: "possible",
+    legacy: "none",
+  },
+  "pvfs2-lmdb": {
+    summary:
+      "{resource} keeps {path} in LMDB, so a power cut of {node} can lose acknowledged files",
+    remedy: "Copy the files to a file system whose servers are built for Berkeley DB",
+    accept: "possible",
+    legacy: "none",
+  },
   "old-store": {
     about: "a node's store is stale, as after a restore: it has no vote until it has caught up",
     summary: "{cause}",

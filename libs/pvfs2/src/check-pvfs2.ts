@@ -4,6 +4,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import { checkBinding } from "./check-bind-address.ts";
+import { type ServerProgram, checkDatabase } from "./check-database.ts";
 import { type AddressesOf, checkResources } from "./check-resources.ts";
 import { type FailoverTime, checkRetries } from "./check-retries.ts";
 import { checkSharedPaths, checkSync } from "./check-storage.ts";
@@ -16,6 +17,8 @@ export interface ClusterFacts {
   /** The longest failover time, or null if it is unknown. */
   readonly budget: FailoverTime | null;
   readonly addressesOf?: AddressesOf;
+  /** The server programs to check; null for one that is not installed. */
+  readonly programs?: readonly (ServerProgram | null)[];
 }
 
 export interface Pvfs2Check {
@@ -25,13 +28,14 @@ export interface Pvfs2Check {
 }
 
 export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check {
-  const { cib, budget, addressesOf = () => [] } = facts;
+  const { cib, budget, addressesOf = () => [], programs = [] } = facts;
   // If parsing reported problems and found no server, skip the remaining checks
   if (config.servers.length === 0 && config.findings.length > 0) {
     return { findings: inOrder(config.findings), unchecked: [] };
   }
   const numeric: AddressesOf = (host) => (/^[\d.]+$/.test(host) ? [host] : addressesOf(host));
   const cluster = cib === null ? NO_CLUSTER : checkResources(config, cib, numeric);
+  const databases = programs.map(checkDatabase);
   const findings = [
     ...config.findings,
     ...(config.servers.length === 0 ? [noServers(config)] : []),
@@ -39,6 +43,7 @@ export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check
     ...checkBinding(config),
     ...checkSharedPaths(config),
     ...checkRetries(config, budget),
+    ...databases.flatMap((one) => one.findings),
     ...cluster.findings,
   ];
   const lacking = config.servers.filter(({ lacksFile }) => lacksFile).map(({ alias }) => alias);
@@ -48,6 +53,7 @@ export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check
       ? []
       : [`the storage of ${lacking.join(", ")}: also pass each server's server.conf`]),
     ...cluster.unchecked,
+    ...new Set(databases.flatMap((one) => one.unchecked)),
     ...(cib !== null && budget === null
       ? ["whether clients outlast a failover: quorate budget finds no failover time in this CIB"]
       : []),

@@ -13,3 +13,13 @@ export { generateConf } from "./generate-conf.ts";
 export { droppedOptions, keptLayout, newLayout } from "./file-system-layout.ts";
 export type { FileSystemLayout } from "./file-system-layout.ts";
 export type { ConfFile } from "./pvfs2-config.ts";
+export type { ServerProgram } from "./check-database.ts";
+export {
+  STORAGE_DOCUMENT,
+  UNIDENTIFIED,
+  judgeStorage,
+  parseStorageRecords,
+  storageRecords,
+  storageText,
+} from "./storage-records.ts";
+export type { FoundStorage, StorageRecords, StorageVerdict } from "./storage-records.ts";

@@ -1,4 +1,4 @@
-/** Can each node write to its data disk, and read its SBD devices? */
+/** Can each node use its data disk and its SBD devices? Is its resources' data safe? */
 import type { NodeName } from "@quorate/core";
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
@@ -8,6 +8,12 @@ export interface StorageFacts {
   readonly disk?: { readonly path: string; readonly freeBytes: number | null };
   /** The watchdog service's last report on the SBD devices that it cannot use. */
   readonly sbdProblem?: string | null;
+  /** The faults that agents have noticed in the storage of their resources. */
+  readonly storageNotes?: readonly {
+    readonly resource: string;
+    readonly fault: string;
+    readonly path: string;
+  }[];
 }
 
 const MIB = 1_048_576;
@@ -18,7 +24,7 @@ const FULL_MIB = 16;
 /** A node with a stalled disk cannot write to the log, so its peers report that too. */
 export function* storageFindings(
   node: NodeName,
-  { disk, sbdProblem = null }: StorageFacts,
+  { disk, sbdProblem = null, storageNotes = [] }: StorageFacts,
   stalls: readonly { readonly node: NodeName; readonly age: string }[] = [],
 ): Iterable<Finding> {
   const { path = "", freeBytes = null } = disk ?? {};
@@ -34,4 +40,9 @@ export function* storageFindings(
   if (freeMib < FULL_MIB) yield finding("disk/full", { ...space, limit: String(FULL_MIB) });
   else if (freeMib < LOW_MIB) yield finding("disk/low", { ...space, limit: String(LOW_MIB) });
   if (sbdProblem !== null) yield finding("sbd", { node, cause: sbdProblem });
+  for (const { fault, ...note } of storageNotes) {
+    if (fault === "space" || fault === "inodes")
+      yield finding(`storage/${fault}`, { node, ...note });
+    if (fault === "lmdb") yield finding("pvfs2-lmdb", { node, ...note });
+  }
 }

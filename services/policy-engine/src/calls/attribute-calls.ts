@@ -7,6 +7,7 @@
  * - `all LIFETIME NODE NAME` -> `ok NODE VALUE NODE VALUE ...`, for every node that has it
  * - `set LIFETIME NODE NAME VALUE DELAY` -> `ok`
  * - `delete LIFETIME NODE NAME DELAY` -> `ok`
+ * - `storage check|record NODE RESOURCE META_ID DATA_ID` -> `ok VERDICT`, for the PVFS2 agent
  *
  * LIFETIME is `reboot`, `private` or `forever`. DELAY is in milliseconds. An empty NODE means the
  * local node. `private` is like `reboot`, but only agents see the attribute. As in Pacemaker,
@@ -17,8 +18,9 @@
  */
 import { isMasked } from "@quorate/cib";
 import { privateName } from "@quorate/policy-engine";
-import { type NodeName, spellNode } from "@quorate/core";
+import { type NodeName, reasonOf, spellNode } from "@quorate/core";
 import type { PermanentAttributes } from "./permanent-attributes.ts";
+import type { StorageCalls } from "./storage-calls.ts";
 import type { AttributeWriter } from "@quorate/policy-engine";
 
 /** Pacemaker's INFINITY. */
@@ -29,7 +31,7 @@ const SCORE_MAX = 1_000_000;
  */
 const DAMPEN_MS_MAX = 3_600_000;
 const VALUE_MAX = 131_072;
-const EXIT = { usage: 64, unavailable: 69, notFound: 105 } as const;
+const EXIT = { usage: 64, badData: 65, unavailable: 69, notFound: 105 } as const;
 
 export interface AttributeCallParts {
   readonly node: NodeName;
@@ -38,6 +40,7 @@ export interface AttributeCallParts {
   readonly transient: Pick<AttributeWriter, "get" | "set">;
   /** Attributes stored in the configuration section of the CIB. */
   readonly permanent: PermanentAttributes;
+  readonly storage: StorageCalls;
 }
 
 export async function answerAttributeCall(
@@ -48,6 +51,7 @@ export async function answerAttributeCall(
   if (words === null) return failure(EXIT.usage, "a word is not percent-encoded");
   const [verb = "", lifetime = "", target = "", name = "", ...rest] = words;
   if (verb === "node") return say("ok", parts.node);
+  if (verb === "storage") return answerStorageCall(words, parts.storage);
   const spelled = spellNode(target === "" ? parts.node : target, parts.nodes());
   if (!spelled.ok) return failure(EXIT.usage, spelled.error);
   const node = spelled.value;
@@ -82,6 +86,18 @@ export async function answerAttributeCall(
   if (isMasked(value ?? "")) return failure(EXIT.usage, "the value is masked: give the real one");
   const why = await attributes.set({ node, name: stored, value, dampenMs });
   return why === null ? "ok" : failure(EXIT.unavailable, why);
+}
+
+async function answerStorageCall(words: readonly string[], calls: StorageCalls): Promise<string> {
+  const [, task, , resource = "", metaId = "", dataId = ""] = words;
+  if ((task !== "check" && task !== "record") || resource === "" || /\s/.test(words.join("")))
+    return failure(EXIT.usage, "expected: storage check|record NODE RESOURCE META_ID DATA_ID");
+  try {
+    const answer = await calls[task]({ resource, metaId, dataId });
+    return answer.ok ? say("ok", answer.value) : failure(EXIT.badData, answer.error);
+  } catch (error) {
+    return failure(EXIT.unavailable, reasonOf(error));
+  }
 }
 
 function storedName(

@@ -10,6 +10,7 @@ import {
 import { ACCEPTED_DOCUMENT, parseAcceptances } from "@quorate/health";
 import { SILENCES_DOCUMENT, inForce, parseSilences } from "@quorate/notifier";
 import type { Engine } from "@quorate/policy-engine";
+import { STORAGE_DOCUMENT, parseStorageRecords } from "@quorate/pvfs2";
 import type { Clock } from "@quorate/runtime";
 import type { Requests } from "./submit-to-log.ts";
 
@@ -59,6 +60,7 @@ function entriesOf(document: string, text: string | null, nowMs: number): Entrie
   if (document === SILENCES_DOCUMENT) return silenceEntries(text, nowMs);
   if (document === ACCEPTED_DOCUMENT) return acceptanceEntries(text, nowMs);
   if (document === SINKS_DOCUMENT) return sinkEntries(text);
+  if (document === STORAGE_DOCUMENT) return parseStorageRecords(text);
   return document === "network" ? networkEntries(text) : new Map();
 }
 

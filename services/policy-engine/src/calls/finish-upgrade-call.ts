@@ -22,6 +22,7 @@ import {
 import type { FinishUpgradeRequestProto } from "@quorate/wire";
 import type { FenceTestParts, RecordingParts } from "./fence-test-call.ts";
 import { type DocumentWriterParts, submitDocument } from "./document-changes.ts";
+import { recordExistingServers } from "./storage-calls.ts";
 
 export function finishUpgradeCall(
   parts: Omit<RecordingParts, "log">,
@@ -30,8 +31,12 @@ export function finishUpgradeCall(
   return async ({ by }) => {
     if (engine.replica.featureLevel < DEVICE_DESCRIPTION_LEVEL) await checkFencing(parts);
     const before = engine.replica.featureLevel;
-    // Accept them first if documents exist, so that a crash in between turns no check red
-    if (before >= DOCUMENTS_LEVEL && before < HEALTH_LEVEL) await acceptDeliberateStates(parts, by);
+    const inherit = async (): Promise<void> => {
+      await recordExistingServers(parts, before, by);
+      await acceptDeliberateStates(parts, by);
+    };
+    // Write the documents first if they exist, so that a crash in between loses neither
+    if (before >= DOCUMENTS_LEVEL && before < HEALTH_LEVEL) await inherit();
     await requests.submit((requestId) => ({
       kind: "featureLevel",
       atMs: clock.wallMs(),
@@ -39,7 +44,7 @@ export function finishUpgradeCall(
       level: FEATURE_LEVEL,
       by,
     }));
-    if (before < DOCUMENTS_LEVEL) await acceptDeliberateStates(parts, by);
+    if (before < DOCUMENTS_LEVEL) await inherit();
     return { featureLevel: engine.replica.featureLevel };
   };
 }

@@ -27,6 +27,7 @@ import { createJoinService } from "../calls/join-service.ts";
 import { createKeyService } from "../calls/key-service.ts";
 import { createLoginService } from "../calls/login-service.ts";
 import { createPermanentAttributes } from "../calls/permanent-attributes.ts";
+import { createStorageCalls } from "../calls/storage-calls.ts";
 import { createPolicyService } from "../calls/policy-service.ts";
 import type { Preflight } from "../node/preflight.ts";
 import { createPreflightService } from "../calls/preflight-service.ts";
@@ -114,6 +115,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     nodes: () => new Set(engine.replica.nodes.keys()),
     transient: tasks.attributes,
     permanent,
+    storage: createStorageCalls(parts),
   };
   const lines = await serveLines({
     path: join(config.paths.run, "attributes.sock"),

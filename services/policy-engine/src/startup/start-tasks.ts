@@ -10,6 +10,7 @@ import {
 } from "@quorate/policy-engine";
 import {
   readConfigProblems,
+  readStorageNotes,
   readUnitProblems,
   systemTimers,
   witnessesOf,
@@ -17,6 +18,7 @@ import {
   rpcListen,
 } from "@quorate/runtime";
 import { detectPlatform, inspectPacemaker } from "@quorate/machine";
+import { configurationOf, findById } from "@quorate/cib";
 import { reasonOf } from "@quorate/core";
 import type { MachineFacts } from "@quorate/health";
 import type { CheckReadiness } from "../analysis/check-readiness.ts";
@@ -65,6 +67,10 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
   const machine = (): MachineFacts => ({
     disk: disk.facts(),
     sbdProblem,
+    // A resource that was deleted while unmanaged leaves its note behind
+    storageNotes: readStorageNotes(config.paths.run).filter(
+      ({ resource }) => findById(configurationOf(engine.replica.cib.root), resource) !== null,
+    ),
     bus: busState(),
     busProblems: busConfig?.problems() ?? [],
     isJetStreamOff: isJetStreamOff(),

@@ -22,6 +22,7 @@ const INSTALLED = "installed.conf";
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "quorate-pvfs2-"));
   hosts = "";
+  write("pvfs2-server", "\0TROVE:DBPF:Berkeley DB %s failed to open\n\0");
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -34,6 +35,7 @@ async function run(
     // The generated CIB uses the timeouts that Quorate's own agents recommend
     agentDirectories: [join(import.meta.dirname, "../../../../../deploy/ocf")],
     cwd: directory,
+    env: { PATH: directory },
     readFile: async (path: string) => {
       if (path === "/etc/hosts") return hosts;
       return ordinary.readFile(path === CONF_PATH ? join(directory, INSTALLED) : path);
@@ -277,7 +279,7 @@ test.each([
   const { exit, errors } = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new");
   expect([exit, errors]).toStrictEqual([65, expect.stringMatching(want)]);
   expect(errors).toMatch(/^quorate: cluster\.yaml has \d errors?: nothing was written$/m);
-  expect(readdirSync(directory)).toStrictEqual(["cluster.yaml"]);
+  expect(readdirSync(directory)).toStrictEqual(["cluster.yaml", "pvfs2-server"]);
 });
 
 test.each([3, 120])(
@@ -342,6 +344,21 @@ test("check prints findings with line numbers, skipped checks and a summary", as
     findings: expect.arrayContaining([
       expect.objectContaining({ file: "fs.conf", line: 10, instead: ["TroveSyncData yes"] }),
     ]),
+  });
+});
+
+test("check rejects a server that uses LMDB, and does not vouch for an unknown one", async () => {
+  await generateExample();
+  const check = () => run("pvfs2", "check", "new/ha/pvfs2-fs.conf", "--cib", "new/ha/cib.xml");
+  write("pvfs2-server", "\0%s:Error creating environment\n\0");
+  expect(await check()).toMatchObject({
+    exit: 65,
+    out: expect.stringMatching(/pvfs2-server: error: .*LMDB.*Berkeley DB/),
+  });
+  write("pvfs2-server", "#!/bin/sh\n");
+  expect(await check()).toMatchObject({
+    exit: 0,
+    out: expect.stringMatching(/Not checked:\n.*Berkeley DB.*\n.*no errors in the checks that ran/),
   });
 });
 

@@ -14,6 +14,8 @@ import { readHosts } from "./hosts-file.ts";
 import { longestFailover } from "../failover-time/longest-failover.ts";
 import { countFindings, renderPvfs2Check } from "../../output/render-pvfs2-check.ts";
 import { addPvfs2GenerateCommand } from "./pvfs2-generate.ts";
+import { addReplaceStorageCommand } from "./replace-storage.ts";
+import { readServerPrograms } from "./server-programs.ts";
 
 interface CheckOptions {
   readonly cib?: string;
@@ -35,6 +37,7 @@ export function addPvfs2Commands(program: Command, cli: Cli): void {
     .option("--strict", "exit 78 if there are warnings");
   addQueryAction(cli, command, check);
   addPvfs2GenerateCommand(pvfs2, cli);
+  addReplaceStorageCommand(pvfs2, cli);
 }
 
 async function check(
@@ -58,6 +61,7 @@ async function check(
     cib,
     budget: cib === null ? null : await longestFailover(cli, cib),
     addressesOf: await readHosts(cli.environment),
+    programs: await readServerPrograms(cib, cli.environment),
   });
   const cibFile = nameOf(cibName ?? "");
   if (outputAs === "json") cli.printJson(asJson(found, cibFile));

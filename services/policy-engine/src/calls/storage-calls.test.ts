@@ -1,0 +1,53 @@
+import { parseCib } from "@quorate/cib";
+import { applyCommand, createReplica } from "@quorate/replica";
+import { expect, test } from "vitest";
+import { finishUpgradeCall } from "./finish-upgrade-call.ts";
+import { createStorageCalls } from "./storage-calls.ts";
+import { createRequests } from "./submit-to-log.ts";
+
+const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
+  <configuration><crm_config/><nodes/><resources>
+    <primitive id="old" class="ocf" provider="quorate" type="PVFS2"/>
+  </resources><constraints/></configuration><status/></cib>`;
+
+function clusterAt(featureLevel: number) {
+  const replica = Object.assign(createReplica(["n1"], parseCib(CIB).value.cib), { featureLevel });
+  let index = 0;
+  const requests = createRequests({
+    ask: ({ command }, onDone) =>
+      queueMicrotask(() =>
+        onDone(command === undefined ? { error: null } : applyCommand(replica, ++index, command)),
+      ),
+  });
+  const parts = { engine: { replica }, requests, clock: { wallMs: () => 0 } };
+  return { ...createStorageCalls(parts), finish: finishUpgradeCall(parts), requests };
+}
+
+const found = (resource: string, id = "") => ({ resource, metaId: id, dataId: id });
+
+test.each([2, 6])(
+  "a server that is stopped during an upgrade from level %i is not new",
+  async (level) => {
+    const { check, finish } = clusterAt(level);
+    expect(await check(found("old"))).toMatchObject({ value: "existing" });
+    await finish({ by: "test" });
+    expect(await check(found("old"))).toMatchObject({ value: "existing" });
+    expect(await check(found("added"))).toMatchObject({ value: "new" });
+  },
+);
+
+test("concurrent records are all kept, and the first one of a server wins", async () => {
+  const { record } = clusterAt(6);
+  const answers = await Promise.all(
+    [found("a", "1"), found("b", "2"), found("a", "3")].map(record),
+  );
+  expect(answers).toMatchObject([{ value: "known" }, { value: "known" }, { ok: false }]);
+});
+
+test("only the leader's answer makes a server new; a known space needs no quorum", async () => {
+  const { check, record, requests } = clusterAt(7);
+  await record(found("a", "1"));
+  requests.ask = () => Promise.reject(new Error("no quorum"));
+  expect(await check(found("a", "1"))).toMatchObject({ value: "known" });
+  await expect(check(found("b"))).rejects.toThrow("no quorum");
+});

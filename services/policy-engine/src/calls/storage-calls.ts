@@ -1,0 +1,79 @@
+/** Answers the PVFS2 agent's questions about its storage space: deploy/ocf/lib/storage-id.pl. */
+import { type Result, isQuorateError, ok } from "@quorate/core";
+import {
+  type FoundStorage,
+  STORAGE_DOCUMENT,
+  type StorageRecords,
+  type StorageVerdict,
+  UNIDENTIFIED,
+  judgeStorage,
+  storageRecords,
+  storageText,
+} from "@quorate/pvfs2";
+import { documentsRefusal } from "@quorate/replica";
+import { type DocumentWriterParts, submitDocument } from "./document-changes.ts";
+import type { Requests } from "./submit-to-log.ts";
+
+type Answer = Result<StorageVerdict, string>;
+
+/** Both calls reject if they need the cluster's agreement and cannot get it. */
+export interface StorageCalls {
+  readonly check: (found: FoundStorage) => Promise<Answer>;
+  /** Records a space that the server has opened, unless another one is on record. */
+  readonly record: (found: FoundStorage) => Promise<Answer>;
+}
+
+/** All servers record their first start at once, and at least one wins each round. */
+const ATTEMPTS_MAX = 100;
+
+export function createStorageCalls(
+  parts: DocumentWriterParts & { readonly requests: Requests },
+): StorageCalls {
+  const { engine, requests } = parts;
+  const records = (): StorageRecords =>
+    storageRecords(engine.replica.documents.get(STORAGE_DOCUMENT)?.text, engine.replica);
+  const judge = (found: FoundStorage): Answer => judgeStorage(records(), found, engine.replica.cib);
+  return {
+    async check(found) {
+      // A failover does not wait for the leader, and one of two nodes may restart without quorum
+      const local = judge(found);
+      if (local.ok && local.value !== "new") return local;
+      // This replica may lag behind a first start or a replacement
+      await requests.ask((requestId) => ({ kind: "read", requestId }));
+      return judge(found);
+    },
+    async record(found) {
+      const { resource, metaId, dataId } = found;
+      const id = metaId === dataId && metaId !== "" ? metaId : UNIDENTIFIED;
+      for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+        const answer = judge(found);
+        if (!answer.ok || records().get(resource) === id) return answer;
+        if (documentsRefusal(engine.replica) !== null) return ok("existing");
+        await submitDocument(parts, {
+          name: STORAGE_DOCUMENT,
+          expected: engine.replica.documents.get(STORAGE_DOCUMENT)?.version ?? 0,
+          text: storageText(new Map(records()).set(resource, id)),
+          by: "an agent",
+        }).catch(ignoreConflict);
+      }
+      throw new Error(`the document "${STORAGE_DOCUMENT}" keeps changing`);
+    },
+  };
+}
+
+/** Records the servers that were stopped throughout an upgrade from `featureLevel`. */
+export async function recordExistingServers(
+  parts: DocumentWriterParts,
+  featureLevel: number,
+  by: string,
+): Promise<void> {
+  const { cib, documents } = parts.engine.replica;
+  const text = storageText(storageRecords(undefined, { cib, featureLevel }));
+  if (text === "" || documents.has(STORAGE_DOCUMENT)) return;
+  const change = { name: STORAGE_DOCUMENT, expected: 0, text, by };
+  await submitDocument(parts, change).catch(ignoreConflict);
+}
+
+function ignoreConflict(error: unknown): void {
+  if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;
+}

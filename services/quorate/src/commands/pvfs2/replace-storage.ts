@@ -1,0 +1,49 @@
+/** `quorate pvfs2 replace-storage`: lets a server start on storage other than the recorded one. */
+import { type Cli, CommandFailure, EXIT, addChangeAction, fetchCib } from "@quorate/cli";
+import { STORAGE_DOCUMENT, clusterParts, storageRecords, storageText } from "@quorate/pvfs2";
+import type { Command } from "commander";
+
+export function addReplaceStorageCommand(pvfs2: Command, cli: Cli): void {
+  const command = pvfs2
+    .command("replace-storage <resource>")
+    .description(
+      "forget the storage space of a stopped server: its next start uses the space on its disk, " +
+        "or creates an empty one",
+    );
+  addChangeAction(cli, command, replaceStorage);
+}
+
+async function replaceStorage(cli: Cli, resource: string): Promise<number> {
+  const client = await cli.client();
+  const document = await client.getDocument(STORAGE_DOCUMENT);
+  const cib = await fetchCib(client);
+  const servers = clusterParts(cib).daemons.map(({ id }) => id);
+  if (!servers.includes(resource)) {
+    const known =
+      servers.length === 0 ? "the cluster has none" : `give one of ${servers.join(", ")}`;
+    throw new CommandFailure(EXIT.notFound, `${resource} is not a PVFS2 resource: ${known}`);
+  }
+  const { resources, featureLevel } = await client.status();
+  const isActive = resources
+    .flatMap((top) => [top, ...top.children])
+    .some(
+      ({ id, nodes, pendingTask }) => id === resource && (nodes.length > 0 || pendingTask !== null),
+    );
+  if (isActive) {
+    const message = `${resource} is active. Stop it first: quorate resource disable ${resource}`;
+    throw new CommandFailure(EXIT.unsafe, message);
+  }
+  const records = [...storageRecords(document?.text, { cib, featureLevel })];
+  await client.putDocument({
+    name: STORAGE_DOCUMENT,
+    expected: document?.version ?? 0,
+    text: storageText(records.filter(([id]) => id !== resource)),
+    by: cli.environment.user,
+  });
+  cli.printText(
+    `The next start of ${resource} accepts the storage that it finds.\n` +
+      "If that is empty, every file with a part on this server is LOST.\n" +
+      `If its start has failed, continue with: quorate resource cleanup ${resource}`,
+  );
+  return EXIT.ok;
+}
