@@ -39,7 +39,7 @@ export function drain(context: TurnContext): Verdict {
   if (obstacle !== null || cluster === null) return obstacle ?? wait("");
   const remaining = activeOnNode(cluster, turn.node);
   const missing = missingInstances(turn.expected, cluster, turn.node);
-  if (remaining.length + missing.length === 0) return DONE;
+  if (remaining.length + missing.length === 0) return redundancyVerdict(context) ?? DONE;
   if (turn.step === "") return { kind: "next", step: "calm", text: "" };
   const text =
     remaining.length > 0

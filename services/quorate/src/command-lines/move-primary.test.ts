@@ -1,7 +1,8 @@
 import { movesInForce } from "@quorate/cib";
+import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
 import { nodeIntent } from "@quorate/operations";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { ScoreSettling } from "../commands/resources/score-settling.ts";
 
 const by = "test";
@@ -85,6 +86,42 @@ test("a switchover waits for a promotable standby, and warns if none comes", asy
   await setScores({ ash: "-1", elm: "1001" });
   cluster.busyWith = () => [];
   expect(await moving).toEqual({ code: 0, text: expect.stringContaining("no promotable standby") });
+});
+
+test("so does a move that takes the primary along", async () => {
+  cluster.load(`primitive db ocf:test:Service
+clone dbs db meta promotable=true
+primitive ip ocf:test:Service
+colocation together inf: ip dbs:Promoted`);
+  await setScores({ ash: "1001", elm: "990", oak: "-1000" });
+  cluster.steps();
+  const query = cluster.client.cibQuery.bind(cluster.client);
+  const spy = vi.spyOn(cluster.client, "cibQuery").mockImplementation(async (...request) => {
+    if (cluster.nodesOf("ip").includes("elm")) await setScores({ ash: "-1" });
+    return query(...request);
+  });
+  onTestFinished(() => spy.mockRestore());
+  expect((await cluster.run("resource move ip elm --wait 1")).text).toContain(
+    "no promotable standby",
+  );
+});
+
+test("wait healthy waits for a standby before its warning is due, unless that is accepted", async () => {
+  const dbs = { id: "dbs", promotable: true, nodes: ["ash"], children: [], pendingTask: null };
+  const status = fakeClusterStatus({ conditions: [], resources: [dbs as never] });
+  vi.spyOn(cluster.client, "status").mockResolvedValue(status);
+  const document = vi.spyOn(cluster.client, "getDocument").mockResolvedValue(null);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const wait = () => cluster.run("wait healthy --stable 0 --timeout 200ms");
+  expect(await wait()).toEqual({
+    code: 124,
+    text: expect.stringContaining("oak cannot be promoted"),
+  });
+  const text = JSON.stringify([{ kind: "redundancy", subject: "oak", by, untilMs: null }]);
+  document.mockResolvedValueOnce({ text } as never);
+  expect((await wait()).code).toBe(0);
+  await setScores({ oak: "5" });
+  expect((await wait()).code).toBe(0);
 });
 
 test.each([

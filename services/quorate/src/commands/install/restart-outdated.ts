@@ -87,7 +87,8 @@ async function awaitAllNodes(services: LocalServices, seconds: number): Promise<
     const { present, expected } = status.votes;
     const votes = present < expected ? `only ${present} of ${expected} votes are present` : "";
     const { isInTransition: _ignored, ...rest } = status;
-    lack = unmetCondition({ kind: "healthy" }, { ...rest, resources: [] })?.text ?? votes;
+    const ofNodes = { ...rest, resources: [], conditions: [] };
+    lack = unmetCondition({ kind: "healthy" }, ofNodes)?.text ?? votes;
     return lack === "" || null;
   };
   if ((await pollUntil(poll, { seconds })) !== null) return;

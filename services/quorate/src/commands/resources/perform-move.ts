@@ -23,13 +23,7 @@ import {
 import { localMomentText } from "@quorate/terminal";
 import { placeOfMove } from "@quorate/status-view";
 import { isQuorateError } from "@quorate/core";
-import {
-  ACCEPTED_DOCUMENT,
-  blocksWork,
-  covers,
-  decisionFindings,
-  parseAcceptances,
-} from "@quorate/health";
+import { blocksWork, decisionFindings } from "@quorate/health";
 import {
   type MoveOutlook,
   explainResource,
@@ -49,6 +43,7 @@ import {
 import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 import { hasNode } from "../../targets/planned-by-command.ts";
+import { unacceptedBlockers } from "../status/wait-blockers.ts";
 import { ScoreSettling } from "./score-settling.ts";
 
 interface Move {
@@ -106,7 +101,8 @@ export async function moveAndWait(
     isSet = true;
     const isAwaited = seconds > 0 && kind !== "disabled";
     if (!isAwaited) return leave(move, kind);
-    const found = await awaitMove(move, { seconds, signal: stop.signal });
+    const primary = switchedResource(move, withConstraint);
+    const found = await awaitMove(move, primary, { seconds, signal: stop.signal });
     if (found !== null) return await finish(move, found);
     if (stop.signal.aborted) {
       const still = `${request.resource} may still be moving ${directionOf(request)}`;
@@ -161,11 +157,20 @@ interface Found {
   readonly outlook: MoveOutlook;
 }
 
+/** Returns the primitive that the move promotes, also through a colocation, or else the moved one. */
+function switchedResource({ cli, request }: Move, cib: Cib): string {
+  if (request.role === "Promoted") return request.resource;
+  const { state, assignments } = schedule(cib, cli.environment.wallMs(), "all");
+  const next = new Set(assignments.flatMap((one) => (one.role === "Promoted" ? one.resource : [])));
+  const promoted = state.resources.find(({ id, role }) => role !== "Promoted" && next.has(id));
+  return promoted?.configId ?? request.resource;
+}
+
 /**
  * Waits for the move, and then for a primary's scores and a promotable standby. Returns null if
  * interrupted or unfinished.
  */
-async function awaitMove(move: Move, options: PollOptions): Promise<Found | null> {
+async function awaitMove(move: Move, primary: string, options: PollOptions): Promise<Found | null> {
   const { cli, client, request } = move;
   const poll = movePoller(move);
   let settling: ScoreSettling | null = null;
@@ -176,7 +181,7 @@ async function awaitMove(move: Move, options: PollOptions): Promise<Found | null
     if (found?.outlook.kind !== "there" || !hasNode(client)) return found;
     const { cib, outlook } = found;
     if (!isOurs(findById(cib.root, moveId(request)), request)) return found;
-    const scores = promotionScores(new Draft(cib.root), request.resource, factsOf(cli, cib));
+    const scores = promotionScores(new Draft(cib.root), primary, factsOf(cli, cib));
     if (scores === null) return found;
     if (settling === null && cli.environment.isTerminal)
       cli.printText(
@@ -186,34 +191,36 @@ async function awaitMove(move: Move, options: PollOptions): Promise<Found | null
     const work = await dcWorkOf(client);
     const isBusy = scores.primitives.some((id) => work?.resources.includes(id));
     if (!settling.isSettled(scores, { nowMs: performance.now(), isBusy })) return null;
-    const lack = await whyNoStandby(move, cib);
+    const lack = await whyNoStandby(move, primary, cib);
     if (lack !== null && !isWaiting) cli.printText(`Waiting for a promotable standby: ${lack}`);
     isWaiting = lack !== null;
     return isWaiting ? null : found;
   }, options);
   const { cib, outlook } = found ?? {};
   const lack =
-    settled === null && outlook?.kind === "there" ? await whyNoStandby(move, cib!) : null;
+    settled === null && outlook?.kind === "there" ? await whyNoStandby(move, primary, cib!) : null;
   if (lack !== null) cli.printText(`Warning: a failover would find no promotable standby: ${lack}`);
   // If only the scores have outlasted the wait, the move has succeeded, and the latest ones decide
   return options.signal?.aborted === true ? settled : found;
 }
 
 /** Returns null if a standby can be promoted, none is meant to be, or their state is accepted. */
-async function whyNoStandby({ cli, client, request }: Move, cib: Cib): Promise<string | null> {
+async function whyNoStandby(
+  { cli, client }: Move,
+  primary: string,
+  cib: Cib,
+): Promise<string | null> {
   const nowMs = cli.environment.wallMs();
   const decision = schedule(cib, nowMs, "none");
   const [top, placement] =
     [...placementsOf(decision)].find(
-      ([id, { primitives }]) => id === request.resource || primitives.has(request.resource),
+      ([id, { primitives }]) => id === primary || primitives.has(primary),
     ) ?? [];
   const unfit = decisionFindings(decision).filter((one) => one.resource === top && blocksWork(one));
   if (unfit.length === 0 || unfit.length + placement!.promotedOn.length < nodesOf(placement!).size)
     return null;
-  // If the acceptances cannot be read, waiting is the safe choice: the move itself has succeeded
-  const document = await client.getDocument(ACCEPTED_DOCUMENT).catch(() => null);
-  const accepted = parseAcceptances(document?.text, nowMs);
-  return unfit.find((found) => !accepted.some((one) => covers(one, found)))?.summary ?? null;
+  const blockers = await unacceptedBlockers(client, decision, nowMs);
+  return blockers.find(({ resource }) => resource === top)?.summary ?? null;
 }
 
 /**

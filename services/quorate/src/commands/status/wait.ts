@@ -1,8 +1,9 @@
 /** `quorate wait`: blocks until the cluster is healthy, a resource runs or a node is online. */
-import { type Cli, CommandFailure, EXIT, pollUntil, parseDuration } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, fetchCib, pollUntil, parseDuration } from "@quorate/cli";
 import { isQuorateError, isSameNode, reasonOf } from "@quorate/core";
-import type { ClusterStatus } from "@quorate/wire";
+import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { unacceptedBlockers } from "./wait-blockers.ts";
 import { type WaitGoal, unmetCondition } from "./wait-goal.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -44,7 +45,7 @@ export function addWaitCommands(program: Command, cli: Cli): void {
   add(
     "healthy",
     "wait until there is quorum, all nodes are online, all enabled resources run, no " +
-      "action is in progress, no standby is known to be unpromotable, and two-node mode, if it is on, is ready",
+      "action is in progress, every standby can be promoted, and two-node mode, if it is on, is ready",
     () => ({
       kind: "healthy",
     }),
@@ -77,11 +78,12 @@ async function waitFor(cli: Cli, goalOf: GoalOf, times: Times): Promise<number> 
   const poll = async (): Promise<true | null> => {
     try {
       const status = await (await cli.client()).status();
-      const found = unmetCondition((goal ??= goalOf(status)), status);
+      const unmet = unmetCondition((goal ??= goalOf(status)), status);
+      if (unmet?.unknown === true) throw new CommandFailure(EXIT.notFound, unmet.text);
+      const found = unmet?.text ?? (await whyUnpromotable(cli, goal, status));
       metSinceMs = found === null ? (metSinceMs ?? performance.now()) : null;
       if (found === null) return performance.now() - metSinceMs! >= stableMs || null;
-      if (found.unknown) throw new CommandFailure(EXIT.notFound, found.text);
-      lack = found.text;
+      lack = found;
       return null;
     } catch (error) {
       if (isQuorateError(error) && error.code === "QUORATE_FORBIDDEN") {
@@ -100,6 +102,25 @@ async function waitFor(cli: Cli, goalOf: GoalOf, times: Times): Promise<number> 
   // The timeout cuts `--stable` short
   if (metSinceMs !== null) return EXIT.ok;
   throw new CommandFailure(EXIT.timeout, `timed out after ${timeoutMs / 1000} s: ${lack}`);
+}
+
+/** The status lists an unpromotable standby only after a delay, so this asks the scheduler. */
+async function whyUnpromotable(
+  cli: Cli,
+  { kind }: WaitGoal,
+  { conditions, resources, atMs }: ClusterStatus,
+): Promise<string | null> {
+  if (kind === "node" || kind === "resource" || !resources.some(isPromotable)) return null;
+  // A node before 0.6.0 offers no way to accept such a standby
+  if (conditions === undefined) return null;
+  const [client, { schedule }] = await Promise.all([cli.client(), import("@quorate/scheduler")]);
+  const decision = schedule(await fetchCib(client), atMs, "none");
+  const [blocker] = await unacceptedBlockers(client, decision, atMs);
+  return blocker?.summary ?? null;
+}
+
+function isPromotable({ promotable, children }: ResourceStatus): boolean {
+  return promotable || children.some(isPromotable);
 }
 
 function parseTimeout(text: string): number {
