@@ -28,6 +28,7 @@ export const EVENT_CATALOGUE = {
     facts: {
       reason: "which nodes cannot reach it, and since when",
       bootId: "the node's boot id",
+      silentMs: "how long it had been silent, if that is why it was lost",
       kernelLog: "the last lines of its kernel, if a crash report arrived",
     },
     example: {
@@ -37,6 +38,7 @@ export const EVENT_CATALOGUE = {
       data: {
         reason: "silent on udp:lan for 648 ms, nats for 648 ms; suspected by node1, node3",
         bootId: "7f7a2e9c-1c53-4a5e-9d0b-4f0f8f7f2f11",
+        silentMs: "648",
         kernelLog: "Kernel panic - not syncing: Fatal exception in interrupt",
       },
     },
@@ -1039,8 +1041,8 @@ export const EVENT_CATALOGUE = {
 export type EventType = keyof typeof EVENT_CATALOGUE;
 
 type FactName<T extends EventType> = keyof (typeof EVENT_CATALOGUE)[T]["facts"];
-/** Events have these facts only from feature level 5 on, and the last three from level 6 on. */
-type OptionalFact = "changes" | "oldValue" | "isolated" | "member" | "kernelLog";
+/** Events have these facts only from a certain feature level on. */
+type OptionalFact = "changes" | "oldValue" | "isolated" | "member" | "kernelLog" | "silentMs";
 
 /** The `data` of an event type: the fields that the catalogue lists for it under `facts`. */
 export type EventFacts<T extends EventType> = {

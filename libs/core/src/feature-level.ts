@@ -22,6 +22,7 @@
  *    shutdown locks. The ledger records how long a device took to switch a running machine off.
  *    The state has the rolling run.
  * 7. A cleanup or a rejoin marks the history as unverified, and keeps the last known state.
+ *    A node's record has the kind of its reason. Events have the facts `silentMs` and `partOf`.
  *    Deliberate states raise warnings unless they are accepted.
  *    A PVFS2 server without a recorded storage space counts as new.
  *    A degraded primary has not failed. A failure that arrives in an executor's history is counted.
@@ -104,6 +105,8 @@ export const UNVERIFIED_LEVEL = 7;
 export const HEALTH_LEVEL = 7;
 /** Below this feature level, a PVFS2 server may have a storage space that is not on record. */
 export const STORAGE_RECORDS_LEVEL = 7;
+/** From this feature level on, node records and events state their causes in fields. */
+export const CAUSE_FIELDS_LEVEL = 7;
 /** From this feature level on, every node carries out rolling runs (ADR 0040). */
 export const ROLLING_LEVEL = 6;
 /** From this feature level on, exit code 191 of a promoted instance's monitor is no failure. */

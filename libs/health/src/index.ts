@@ -17,7 +17,7 @@ export {
 } from "./condition.ts";
 export type { Condition, Finding, Recorded, Severity } from "./condition.ts";
 export { CATALOGUE, entriesOfKind, entryName, entryOf, finding, findingNamed } from "./finding.ts";
-export { conditionsOf, fromOlderProblem } from "./older-nodes.ts";
+export { conditionsOf, fromOlderProblem, reasonKindOf, silentMsOf } from "./older-nodes.ts";
 export {
   blocksWork,
   distinct,

@@ -1,5 +1,6 @@
-/** Makes conditions from the reports of nodes before 0.6.0, which have only finished messages. */
-import type { Problem } from "@quorate/core";
+/** Reads the reports of nodes before 0.6.0, which have only finished messages. */
+import type { ClusterEvent, NodeName, Problem } from "@quorate/core";
+import type { NodeRecord } from "@quorate/replica";
 import { type Condition, type Recorded, compareSeverities } from "./condition.ts";
 import { finding } from "./finding.ts";
 import type { HealthReport } from "./report.ts";
@@ -38,4 +39,20 @@ export function fromOlderProblem(problem: Pick<Recorded, keyof Problem>): Record
   const command = resource === null ? null : `quorate why ${resource}`;
   const unknown = { reason: "unknown", evidence: "observed", facts: {}, remedy: "" };
   return { kind, severity, node, resource, text, sinceMs, summary: text, command, ...unknown };
+}
+
+export function reasonKindOf(node: NodeName, record: NodeRecord): NodeRecord["reasonKind"] {
+  if (record.reasonKind !== undefined) return record.reasonKind;
+  if (record.reason.startsWith(`${node} is `)) return "fencing";
+  return /silent on|not heard by/.test(record.reason) ? "silence" : "other";
+}
+
+/** Returns how long the node of a `node.lost` event had been silent, or 0. */
+export function silentMsOf({ data: { silentMs, reason = "" } }: ClusterEvent): number {
+  if (silentMs !== undefined) return Number(silentMs);
+  const links = /(?:silent on|no heartbeat reached) [^;]*/.exec(reason)?.[0] ?? "";
+  const silences = [...links.matchAll(/ for ([\d.]+) (m?s)/g)].map(
+    ([, amount, unit]) => Number(amount) * (unit === "s" ? 1_000 : 1),
+  );
+  return silences.length === 0 ? 0 : Math.min(...silences);
 }

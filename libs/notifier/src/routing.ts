@@ -1,5 +1,10 @@
 /** Decides which events each recipient gets. */
-import { type ClusterEvent, EVENT_SEVERITIES, type EventSeverity } from "@quorate/core";
+import {
+  type ClusterEvent,
+  EVENT_CATALOGUE,
+  EVENT_SEVERITIES,
+  type EventSeverity,
+} from "@quorate/core";
 import type { HoldRules } from "./hold-rules.ts";
 import { closesDirectAlarms, endedBy } from "./alert-lifecycle.ts";
 
@@ -64,6 +69,7 @@ export function wants(route: Route, event: ClusterEvent): boolean {
   if (route.isCopy === true) return true;
   if (UNQUEUED.has(event.type)) return false;
   if (isAddressed(event)) return isMeant(route, event);
+  if (isCoveredByProblem(route, event)) return false;
   if (hasMissed(route, event) || isAsked(route, event)) return true;
   if (route.wantsEnds !== true) return false;
   return closesDirectAlarms(event) || endedBy(event).some((begun) => isAsked(route, begun));
@@ -79,6 +85,16 @@ export function isEndFor({ wantsEnds }: Route, event: ClusterEvent): boolean {
 
 export function isAddressed({ type }: ClusterEvent): boolean {
   return ADDRESSED.has(type);
+}
+
+/**
+ * True if the recipient tracks open alerts, and is certain to get the critical problem of which the
+ * event is a part. That problem may name another node. A custom event's facts mean nothing here.
+ */
+function isCoveredByProblem(route: Route, event: ClusterEvent): boolean {
+  if (route.wantsEnds !== true || event.data["partOf"] === undefined) return false;
+  const problem = { type: "cluster.problem", severity: "critical", node: null } as const;
+  return Object.hasOwn(EVENT_CATALOGUE, event.type) && isAsked(route, { ...event, ...problem });
 }
 
 function isAsked(route: Route, { type, severity, node, resource, group }: ClusterEvent): boolean {

@@ -116,3 +116,5 @@ export { configurationAt, isSameEpoch, revisionsOf } from "./state/cib-history.t
 export type { CibRevision } from "./state/cib-history.ts";
 export { elementOf, treeOf } from "./state/tree-patch.ts";
 export type { Tree } from "./state/tree-patch.ts";
+export { reasonFields } from "./state/node-reason.ts";
+export { miswiringOfRun } from "./events/miswiring.ts";

@@ -1,7 +1,7 @@
 /** An outage or a loss of redundancy raises one alert, and planned work hides only itself. */
 import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "@quorate/core";
 import { verdictOf } from "@quorate/health";
-import { alertUpdatesOf } from "@quorate/notifier";
+import { type Route, alertUpdatesOf, wants } from "@quorate/notifier";
 import { DEFAULT_RUN_OPTIONS } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
@@ -183,6 +183,22 @@ test("a standby that cannot be promoted may itself be rebooted", () => {
   site.need("the drain", () => run()?.turn?.isDrained === true, 30_000);
 });
 
+test("after the switchover of a drain, the reboot waits for a promotable standby", () => {
+  const { site, primary, start, run } = database();
+  site.takesMs = ({ task }) => (task === "promote" ? 3_000 : 50);
+  start("reboot", [primary.name]);
+  site.need("the drain", () => run()?.turn?.isDrained === true, 30_000);
+  const third = site.nodes.findLast((node) => node !== primary)!;
+  site.attribute(third.name, "master-db", "-1000");
+  site.run(30_000);
+  expect(run()?.turn).toMatchObject({
+    phase: "drain",
+    activity: expect.stringContaining("a promotable standby"),
+  });
+  site.attribute(third.name, "master-db", "1");
+  site.need("the reboot", () => run()?.turn?.phase !== "drain", 10_000);
+});
+
 test("an order that contradicts a group warns, and the failover that hangs is critical", () => {
   const { site, primary, problems, events } = database({
     resources: group("web", "app", "ip"),
@@ -197,19 +213,39 @@ test("an order that contradicts a group warns, and the failover that hangs is cr
   expect(problems()).toEqual(["warning order-cycle", "critical resource-stopped"]);
 });
 
-test.each([2, 3])("%i nodes: swapped cables raise one problem, and one resolution", (nodes) => {
+test.each([2, 3])("%i nodes: swapped cables raise one alert, and one resolution", (nodes) => {
   const { site, start, problems, events, run } = database({ nodes });
   const { power, names } = site.world;
   power.swapCables({ nodes: ["n1", "n2"], devices: power.plan.devices.map(({ id }) => id) });
   start("drill");
   site.need("the halt", () => run()?.state === "halted", 600_000, 500);
   site.run(40_000);
-  site.send({ kind: "rolling", change: { kind: "control", run: run()!.id, control: "abort" } });
   site.send({ kind: "drill", change: { kind: "clear", nodes: names } });
-  site.run(30_000);
-  const open = new Set<string>();
-  for (const { key, isOver } of events().flatMap((event) => alertUpdatesOf(event, "sim")))
-    open[isOver ? "delete" : "add"](key);
-  expect([...open]).toEqual([]);
+  site.run(20_000);
+  site.send({ kind: "rolling", change: { kind: "control", run: run()!.id, control: "abort" } });
+  site.run(15_000);
+  const alerts = (filter: Partial<Route>): readonly string[] => {
+    const route: Route = {
+      name: "pager",
+      match: ["*"],
+      severityMin: "info",
+      wantsEnds: true,
+      ...filter,
+    };
+    const received = events().filter((event) => wants(route, event));
+    const open = new Set<string>();
+    return received
+      .flatMap((event) => alertUpdatesOf(event, "sim"))
+      .flatMap(({ key, name, isOver }) => {
+        if (isOver) return open.delete(key) ? `resolved ${name}` : [];
+        open.add(key);
+        return name;
+      });
+  };
+  // The victim's loss is reported before the drill can know its cause
+  const loss = nodes === 3 ? ["node.lost", "resolved node.lost"] : [];
+  expect(alerts({})).toEqual([...loss, "cluster.problem", "resolved cluster.problem"]);
   expect(problems()).toEqual(["critical miswired", "info miswired"]);
+  for (const filter of [{ match: ["fencing.*"] }, { nodes: ["n*"] }, { wantsEnds: false }])
+    expect(alerts(filter)).toContain("fencing.miswired");
 });

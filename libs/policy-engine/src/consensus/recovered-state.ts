@@ -20,6 +20,7 @@ import {
   type NodeRecord,
   type Replica,
   asLost,
+  reasonFields,
   changeNodeState,
   draft,
   markDisplaced,
@@ -104,7 +105,8 @@ function cutOff(replica: Replica, name: NodeName, { atMs }: Recovery): void {
   const reason = "cut off when the cluster was recovered, and not known to be off";
   const { absent: _outdated, order: _old, ...known } = replica.nodes.get(name) ?? newNodeRecord();
   markDisplaced(replica, name, atMs);
-  const lost = { condition: "lost", reason, sinceMs: atMs, isCutOff: true } as const;
+  const why = reasonFields(replica, reason, "other");
+  const lost = { condition: "lost", ...why, sinceMs: atMs, isCutOff: true } as const;
   replica.nodes.set(name, { ...known, ...lost });
   replica.cib = changeNodeState(replica.cib, name, (state) => withoutNotice(asLost(state, reason)));
 }

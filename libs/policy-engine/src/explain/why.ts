@@ -1,5 +1,6 @@
 /** Answers `why RESOURCE` from the replicated decision history, not from logs. */
 import { type NodeName, type ResourceId, type Result, err, ok } from "@quorate/core";
+import { reasonKindOf } from "@quorate/health";
 import {
   type DecisionRecord,
   type FenceRecord,
@@ -123,7 +124,7 @@ function lossLines(replica: Replica, nodes: ReadonlySet<NodeName>): string[] {
     const record = replica.nodes.get(node);
     if (record === undefined || record.reason === "") return [];
     // The reason for fencing a member is already a complete sentence
-    if (record.reason.startsWith(`${node} is `)) return [`  ${record.reason}`];
+    if (reasonKindOf(node, record) === "fencing") return [`  ${record.reason}`];
     return [`  ${node} ${record.condition === "left" ? "left" : "was lost"}: ${record.reason}`];
   });
 }

@@ -288,8 +288,10 @@ function downNodes(drill: FenceDrill, report: MembershipReport): readonly NodeNa
 /** The drill has tried only one end of a swap, so all plugs of both nodes are suspect. */
 function plugsToQuarantine(
   { drill, work, state }: Turn,
-  { outcome, finding: cause, victims }: Extract<DrillVerdict, { kind: "end" }>,
+  { outcome, finding, urgent, victims }: Extract<DrillVerdict, { kind: "end" }>,
 ): readonly QuarantinedPlug[] {
+  // The problem `miswired` quotes the cause, and may be the only alert
+  const cause = finding + urgent;
   const all = allFenceDevices(state.cib.root).filter(hasPowerPlug);
   const plugsOf = (node: NodeName, devices: readonly FenceDevice[]): QuarantinedPlug[] =>
     devices

@@ -17,7 +17,7 @@ import {
   twoNodeGapFinding,
   twoNodeGaps,
 } from "@quorate/health";
-import { type Replica, runTitle } from "@quorate/replica";
+import { type Replica, miswiringOfRun, runTitle } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import { activeResources } from "../state-queries/active-resources.ts";
@@ -26,6 +26,9 @@ import { isIsolated } from "../state-queries/isolated-nodes.ts";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import { isLatestEvent, unsettledPowerOns } from "../state-queries/power-ons.ts";
 import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
+
+/** After the repair of a miswired plug, the halted drill raises an alert only if it is forgotten. */
+const RESUME_MS = 600_000;
 
 /** The DC asks every second, also while it is idle. `basis` has the inputs beside the CIB. */
 const known = new WeakMap<Cib, { readonly basis: string; readonly found: readonly Finding[] }>();
@@ -117,9 +120,10 @@ function powerOnFinding(replica: Replica, node: NodeName): Finding | null {
   return devices === "" ? null : finding("power-on-failed", { node, devices });
 }
 
-function haltFindings({ run }: Replica): readonly Finding[] {
+function haltFindings({ run, drills }: Replica): readonly Finding[] {
   if (run?.state !== "halted") return [];
   const drain = run.turn?.isDrained === true ? `. ${run.turn.node} stays drained` : "";
   const verb = run.kind === "drill" ? "drill" : "rolling";
-  return [finding("rolling-halted", { title: runTitle(run), cause: run.reason + drain, verb })];
+  const halt = finding("rolling-halted", { title: runTitle(run), cause: run.reason + drain, verb });
+  return [miswiringOfRun({ run, drills }) === null ? halt : { ...halt, delayMs: RESUME_MS }];
 }

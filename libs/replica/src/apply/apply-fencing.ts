@@ -11,6 +11,7 @@ import {
   type NodeName,
   type WallMs,
 } from "@quorate/core";
+import { reasonFields } from "../state/node-reason.ts";
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import {
@@ -52,7 +53,7 @@ export function applyFenceStarted(
     replica.nodes.set(target, {
       ...record,
       condition: "fencing",
-      reason: record.reason === "" ? reason : record.reason,
+      ...(record.reason === "" && reasonFields(replica, reason, "fencing")),
       sinceMs: atMs,
     });
   // No `node.lost` is raised for a member that is fenced

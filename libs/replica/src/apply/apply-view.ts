@@ -25,6 +25,7 @@ import { withoutCleanedResults } from "../state/cleaned-history.ts";
 import { noteResult } from "../state/failure-streaks.ts";
 import { countFailure } from "./apply-results.ts";
 import { takeUnreportedFailures } from "./unreported-failures.ts";
+import { reasonFields } from "../state/node-reason.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import {
@@ -236,7 +237,8 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
     return markContradicted(replica, { node, record, reason }, atMs);
   if (settled.includes(record.condition) && how === "lost") return [];
   const absent = how === "lost" ? { absent: absentFrom(replica, node) } : {};
-  replica.nodes.set(node, { ...record, condition: how, reason, sinceMs: atMs, ...absent });
+  const why = reasonFields(replica, reason, silentMs ? "silence" : "other");
+  replica.nodes.set(node, { ...record, condition: how, ...why, sinceMs: atMs, ...absent });
   replica.unreached.delete(node);
   if (how === "lost") markDisplaced(replica, node, atMs, silentMs);
   const stand = (state: XmlElement): XmlElement =>
@@ -252,11 +254,12 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
         data: { reason },
       }),
     ];
+  const silence = why.reasonKind === "silence" ? { silentMs: String(silentMs) } : {};
   const quotes = kernelLog !== undefined && replica.featureLevel >= CRASH_REPORTS_LEVEL;
   return [
     draft("node.lost", "error", atMs, `${node} is lost: ${reason}`, {
       node,
-      data: { reason, bootId: record.bootId ?? "", ...(quotes ? { kernelLog } : {}) },
+      data: { reason, bootId: record.bootId ?? "", ...silence, ...(quotes ? { kernelLog } : {}) },
     }),
   ];
 }
@@ -293,7 +296,8 @@ function markContradicted(
   { node, record, reason }: { node: NodeName; record: NodeRecord; reason: string },
   atMs: WallMs,
 ): EventDraft[] {
-  replica.nodes.set(node, { ...record, condition: "lost", reason, sinceMs: atMs });
+  const why = reasonFields(replica, reason, "other");
+  replica.nodes.set(node, { ...record, condition: "lost", ...why, sinceMs: atMs });
   replica.cib = changeNodeState(replica.cib, node, (state) => asLost(state, reason));
   const wrong = replica.fences.filter(
     (fence) =>

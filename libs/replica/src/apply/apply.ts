@@ -22,6 +22,7 @@ import { withGroup } from "../events/event-group.ts";
 import { applyFailureRequest, isFailureRequest } from "./apply-failure-request.ts";
 import { applyFeatureLevel } from "./apply-feature-level.ts";
 import { withIncident } from "../events/incidents.ts";
+import { withMiswiring } from "../events/miswiring.ts";
 import { noteReach } from "../state/unreachable-nodes.ts";
 import { markInterruptedMigrations } from "../state/interrupted-migrations.ts";
 import { pruneLocalMarks } from "../state/local-marks.ts";
@@ -37,6 +38,7 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   if (requestId !== null && replica.requests.has(requestId))
     return { index, error: replica.requests.get(requestId)!, events: [] };
   const { cib, localMarks, lastChange } = replica;
+  const step = replica.run?.state === "running" ? replica.run.turn?.step : undefined;
   const { events: drafts, error } = dispatch(replica, index, command);
   if (replica.cib !== cib) pruneLocalMarks(replica);
   markInterruptedMigrations(replica, command, { cib, localMarks });
@@ -51,7 +53,9 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
     remember(replica, requestId, error);
   const placed = (draft: EventDraft, ordinal: number): ClusterEvent =>
     withIncident(replica, withGroup(replica, { index, ordinal, ...draft }));
-  const events = [...drafts, ...failCountEvents(replica, cib, command)].map(placed);
+  const events = [...drafts, ...failCountEvents(replica, cib, command)]
+    .map((draft) => withMiswiring(replica, step, draft))
+    .map(placed);
   replica.outbox.push(...events);
   const trimEvents = trimOutbox(replica).map((draft, at) => placed(draft, events.length + at));
   replica.outbox.push(...trimEvents);

@@ -54,6 +54,11 @@ export interface NodeRecord {
   readonly reportSequence: number;
   /** The reason why the node is out of the view. Empty for a member. */
   readonly reason: string;
+  /**
+   * `silence`: its heartbeats stopped. `fencing`: it was fenced as a member, and the reason is a
+   * whole sentence. Absent for a member, and below `CAUSE_FIELDS_LEVEL`.
+   */
+  readonly reasonKind?: "silence" | "fencing" | "other";
   readonly sinceMs: WallMs;
   /** A manual fence request that has not been carried out yet. */
   readonly order?: FenceOrder;

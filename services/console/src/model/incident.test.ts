@@ -192,3 +192,8 @@ test("the loss of a crashed node quotes its kernel", () => {
   const { lanes } = timelineOf(eventsOf([["*1000 node.lost a", { ...LOST, kernelLog }]]));
   expect(lanes[0]!.spans[0]!.details).toEqual(["Kernel panic - not syncing: <b>", "Call Trace:"]);
 });
+
+test("the silence before a loss does not depend on the wording of its reason", () => {
+  const events = eventsOf([["*9000 node.lost a", { reason: "gone", silentMs: "700" }]]);
+  expect(timelineOf(events).startMs).toBe(8_300);
+});

@@ -1,6 +1,7 @@
 /** Lays out an incident's events as one lane for each node. Pure. */
 import type { ClusterEvent } from "@quorate/client";
 import { eventPosition } from "@quorate/core";
+import { silentMsOf } from "@quorate/health";
 
 export interface Timeline {
   readonly startMs: number;
@@ -44,24 +45,11 @@ export function timelineOf(events: readonly ClusterEvent[]): Timeline {
   };
 }
 
-/**
- * Returns the time of a lost node's last heartbeat, or the time of the loss if it was not silent.
- * Until a failover has completed, only the reason of the loss has the duration.
- */
+/** Returns the time of a lost node's last heartbeat, or that of the loss if it was not silent. */
 export function silentSinceMs(loss: ClusterEvent, all: readonly ClusterEvent[]): number {
-  const {
-    atMs,
-    node,
-    incident,
-    data: { reason = "" },
-  } = loss;
+  const { atMs, node, incident } = loss;
   const failover = all.find((one) => one.incident === incident && one.data["from"] === node);
-  if (failover?.data["silentMs"]) return atMs - Number(failover.data["silentMs"]);
-  const links = /(?:silent on|no heartbeat reached) [^;]*/.exec(reason)?.[0] ?? "";
-  const silences = [...links.matchAll(/ for ([\d.]+) (m?s)/g)].map(
-    ([, amount, unit]) => Number(amount) * (unit === "s" ? 1_000 : 1),
-  );
-  return silences.length === 0 ? atMs : atMs - Math.min(...silences);
+  return atMs - Number(failover?.data["silentMs"] || silentMsOf(loss));
 }
 
 function spanOf(event: ClusterEvent, all: readonly ClusterEvent[]): Span | null {

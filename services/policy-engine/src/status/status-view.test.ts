@@ -375,15 +375,24 @@ test("without quorum the status says how long this node still waits", () => {
   );
 });
 
-test("a lost node that is reachable again is no longer called silent", () => {
-  const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
-  const gone = [{ node: "c", how: "lost", reason: "silent on nats for 9000 ms" }] as const;
-  const more: Command[] = [{ kind: "view", atMs: 3, dc: "a", members, gone }];
-  const reasonWith = (c: PeerReport) =>
-    statusWith({ more, peers: [peer("b"), c] }).nodes[2]?.reason;
-  expect(reasonWith(peer("c"))).toBe("reachable again, still to be fenced");
-  expect(reasonWith(peer("c", SUSPECTED))).toBe("silent on nats for 9000 ms");
-});
+test.each([
+  { level: 6, reason: "silent on nats for 9000 ms" },
+  { level: 7, reason: "in any wording" },
+])(
+  "level $level: a lost node that is reachable again is not called silent",
+  ({ level, reason }) => {
+    const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
+    const gone = [{ node: "c", how: "lost", reason, silentMs: 9_000 }] as const;
+    const more: Command[] = [
+      { kind: "featureLevel", atMs: 2, requestId: "level", by: "root", level },
+      { kind: "view", atMs: 3, dc: "a", members, gone },
+    ];
+    const reasonWith = (c: PeerReport) =>
+      statusWith({ more, peers: [peer("b"), c] }).nodes[2]?.reason;
+    expect(reasonWith(peer("c"))).toBe("reachable again, still to be fenced");
+    expect(reasonWith(peer("c", SUSPECTED))).toBe(reason);
+  },
+);
 
 test("lists stalled disks first", () => {
   const stalls = [

@@ -4,6 +4,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
+import { reasonKindOf } from "@quorate/health";
 import { type Engine, type HoldReason, type Suspect, secondsText } from "@quorate/policy-engine";
 import type { NodeStatus } from "@quorate/wire";
 
@@ -63,7 +64,7 @@ function isBackTooLate(node: NodeName, { replica, report }: WaitingSource): bool
   if (report === null || !isFencingEnabled(replica.cib.root)) return false;
   // Consider only nodes declared lost for missing heartbeats. A node lost for another reason, such
   // as a hung executor, may be reachable and still have that fault.
-  if (!/silent on|not heard by/.test(record.reason)) return false;
+  if (reasonKindOf(node, record) !== "silence") return false;
   if (node === report.node) return report.connectedQuorum && report.bootId === record.bootId;
   const peer = report.peers.find((one) => one.node === node);
   return peer?.state === "alive" && !peer.majoritySuspects && peer.bootId === record.bootId;
