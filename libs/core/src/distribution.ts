@@ -3,8 +3,7 @@
  * code names a package as Debian does, and asks this module for the command that installs it.
  */
 
-export const DISTRIBUTION_FAMILIES = ["debian", "rhel", "suse"] as const;
-export type DistributionFamily = (typeof DISTRIBUTION_FAMILIES)[number];
+export type DistributionFamily = "debian" | "rhel" | "suse";
 
 /** The directories of cluster-glue's stonith plug-ins: Debian's, and SUSE's. */
 export const STONITH_PLUGIN_DIRECTORIES: readonly string[] = [

@@ -7,7 +7,6 @@ export type { Variables } from "./environment-file.ts";
 export { ANY_NAME, SUBJECT_WILDCARD, busSubjects, eventStreamName } from "./bus-subjects.ts";
 export type { BusSubjects } from "./bus-subjects.ts";
 export {
-  DISTRIBUTION_FAMILIES,
   type DistributionFamily,
   NATS_SERVER_DIRECTORIES,
   SITE_NATS_DIRECTORY,

@@ -102,5 +102,6 @@ export type { SbdListing } from "./sbd/maintenance.ts";
 export { claimMailbox, hasBoots, pollMailbox, recordBoots } from "./sbd/own-mailbox.ts";
 export type { MailboxOwner, MailboxReading, OwnSlot } from "./sbd/own-mailbox.ts";
 export { readDisk } from "./sbd/sectors.ts";
-export { runSbd, sbdStatusErrors } from "./sbd/sbd-driver.ts";
+export type { SbdStatus } from "./types.ts";
+export { runSbd } from "./sbd/sbd-driver.ts";
 export type { SbdSender } from "./sbd/sbd-driver.ts";

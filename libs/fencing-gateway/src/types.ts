@@ -103,5 +103,14 @@ export interface FenceReply {
   readonly declared?: DeclaredActions;
   /** Set if every device answered that it does not control the target. */
   readonly isNotCovered?: true;
+  /** For a successful `status` of an SBD device. Gateways before 0.6.0 do not send it. */
+  readonly sbd?: SbdStatus;
   readonly elapsedMs: number;
+}
+
+export interface SbdStatus {
+  /** The target's slots, the duration of a fencing, and the errors. */
+  readonly detail: string;
+  /** The errors of the disks that are unusable, or "". */
+  readonly diskErrors: string;
 }

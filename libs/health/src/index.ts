@@ -17,7 +17,13 @@ export {
 } from "./condition.ts";
 export type { Condition, Finding, Recorded, Severity } from "./condition.ts";
 export { CATALOGUE, entriesOfKind, entryName, entryOf, finding, findingNamed } from "./finding.ts";
-export { conditionsOf, fromOlderProblem, reasonKindOf, silentMsOf } from "./older-nodes.ts";
+export {
+  conditionsOf,
+  fromOlderProblem,
+  olderSbdStatus,
+  reasonKindOf,
+  silentMsOf,
+} from "./older-nodes.ts";
 export {
   blocksWork,
   distinct,
@@ -41,27 +47,13 @@ export {
   withFindings,
 } from "./rules/service.ts";
 export { storageFindings } from "./rules/storage.ts";
-export { TIMED_OUT, readFacts } from "./preflight/node-facts.ts";
-export type {
-  AddressFacts,
-  AgentFacts,
-  AlertAgentFacts,
-  ContentFacts,
-  DefinitionFacts,
-  DeviceFacts,
-  FenceAgentFacts,
-  FenceSecretFacts,
-  InterfaceFacts,
-  NameFacts,
-  NodeFacts,
-  PacemakerFacts,
-  PeerFacts,
-  ProblemFacts,
-  StartFacts,
-  SystemFacts,
-  WrongToolFacts,
-} from "./preflight/node-facts.ts";
-export { evaluatePreflight } from "./preflight/evaluate-preflight.ts";
+export { TIMED_OUT, completeFacts, readFacts } from "./preflight/node-facts.ts";
+export type { Fact, NodeFacts, PacemakerFacts } from "./preflight/node-facts.ts";
+export { compareRows, evaluatePreflight } from "./preflight/evaluate-preflight.ts";
+export type { PreflightRow } from "./preflight/evaluate-preflight.ts";
+export { elapsedText } from "./preflight/check-machines.ts";
+export { isFailedStart } from "./preflight/check-starts.ts";
+export { groupBy } from "./preflight/lists.ts";
 export { closedPorts, closedPortsText, listenersOf, parseZones } from "./preflight/firewalld.ts";
 export type { ClosedPorts, Listener, NodeAddresses } from "./preflight/firewalld.ts";
 export { mayRunOn } from "./preflight/allowed-nodes.ts";
@@ -79,8 +71,6 @@ export type {
 export { isInNetwork, isSameAddress } from "./preflight/network.ts";
 export type { Network } from "./preflight/network.ts";
 export type { ClockReading, FenceCheckResult, NodeReport } from "./preflight/preflight-input.ts";
-export { compareRows } from "./preflight/report-row.ts";
-export type { PreflightLevel, PreflightRow } from "./preflight/report-row.ts";
 export {
   preventsFailover,
   twoNodeGapFinding,
@@ -99,6 +89,7 @@ export {
 export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemaker-differences.ts";
 export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
 export type { Obstacle } from "./takeover/handover-obstacles.ts";
+export type { FailoverFindings, MachineFault, StartCheck } from "./preflight/failover-findings.ts";
 export { failoverFindings } from "./preflight/failover-findings.ts";
 export {
   absentPrerequisite,

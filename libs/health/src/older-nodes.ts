@@ -1,5 +1,6 @@
 /** Reads the reports of nodes before 0.6.0, which have only finished messages. */
 import type { ClusterEvent, NodeName, Problem } from "@quorate/core";
+import type { SbdStatus } from "@quorate/fencing-gateway";
 import type { NodeRecord } from "@quorate/replica";
 import { type Condition, type Recorded, compareSeverities } from "./condition.ts";
 import { finding } from "./finding.ts";
@@ -55,4 +56,10 @@ export function silentMsOf({ data: { silentMs, reason = "" } }: ClusterEvent): n
     ([, amount, unit]) => Number(amount) * (unit === "s" ? 1_000 : 1),
   );
   return silences.length === 0 ? 0 : Math.min(...silences);
+}
+
+/** Reads a gateway's account of a successful query: "DEVICE plug NODE: status: DETAIL". */
+export function olderSbdStatus(account: string): SbdStatus {
+  const detail = account.replace(/^.*?: status.*?: /, "");
+  return { detail, diskErrors: /^watches .*?; fencing takes [^;]*; (.+)$/.exec(detail)?.[1] ?? "" };
 }

@@ -5,6 +5,7 @@
 import { access, constants } from "node:fs/promises";
 import { join } from "node:path";
 import {
+  AGENT_PATH,
   type AgentHost,
   type CandidateName,
   agentCandidates,
@@ -67,13 +68,11 @@ export function ocfEnvironment(
 
 /** Returns the environment variables that the fencing-gateway would pass to a fence agent. */
 export function fenceEnvironment({ environmentFile }: AgentPlaces): Record<string, string> {
-  return withAgentEnvironment(FENCE_VARIABLES, readAgentEnvironment(environmentFile));
+  return withAgentEnvironment(
+    { PATH: AGENT_PATH, LC_ALL: "C" },
+    readAgentEnvironment(environmentFile),
+  );
 }
-
-const FENCE_VARIABLES = {
-  PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-  LC_ALL: "C",
-};
 
 export async function findExecutable(
   name: string,

@@ -1,6 +1,6 @@
 /** Checks that this machine can read the secrets of fence devices. Contacts no device. */
 import { access, constants } from "node:fs/promises";
-import type { FenceSecretFacts } from "@quorate/health";
+import type { Fact } from "@quorate/health";
 import { type AgentPlaces, fenceEnvironment } from "./agents.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 
@@ -18,7 +18,7 @@ export async function fenceSecretFacts(
   inspector: Inspector,
   devices: readonly DeviceWithSecrets[],
   places: AgentPlaces,
-): Promise<readonly FenceSecretFacts[]> {
+): Promise<readonly Fact<"fenceSecrets">[]> {
   const answers = new Map<string, Promise<string | null>>();
   const faultOf = (name: string, value: string): Promise<string | null> => {
     const key = `${name}=${value}`;
@@ -26,15 +26,14 @@ export async function fenceSecretFacts(
       answers.set(key, name === KEY_FILE ? keyFault(value) : scriptFault(inspector, value, places));
     return answers.get(key)!;
   };
-  const found = await inspector.each(devices, async ({ id, parameters }) => {
+  return inspector.each(devices, async ({ id, parameters }) => {
     for (const name of [KEY_FILE, ...SCRIPTS]) {
       const value = parameters[name] ?? "";
       const fault = value.startsWith("/") ? await faultOf(name, value) : null;
       if (fault !== null) return { device: id, detail: `its ${name} ${fault}` };
     }
-    return null;
+    return [];
   });
-  return found.filter((one) => one !== null);
 }
 
 function keyFault(path: string): Promise<string | null> {

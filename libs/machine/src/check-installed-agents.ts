@@ -11,25 +11,17 @@ import {
   missingProgram,
   parseMetaData,
 } from "@quorate/ocf";
-import type {
-  AgentFacts,
-  AgentNeed,
-  AlertAgentFacts,
-  FenceAgentFacts,
-  NodeFacts,
-} from "@quorate/health";
+import { type AgentNeed, type Fact, type NodeFacts, groupBy } from "@quorate/health";
+import { type Validate, agentValidator } from "./agent-validator.ts";
 import {
   AGENT_FILE,
   type AgentPlaces,
   fenceEnvironment,
   findExecutable,
-  findOcfAgent,
   isExecutable,
-  ocfEnvironment,
 } from "./agents.ts";
 import { inspectUnits } from "./inspect-units.ts";
 import { type Inspector, type Run, failureOf } from "./read-only-command-runner.ts";
-import { validateInSandbox } from "./validation/validate-in-sandbox.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
 /**
@@ -37,7 +29,7 @@ const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-
  * already checked.
  */
 const RESOURCES_MAX = 64;
-/** The directory in which cluster-glue installs `external/`. */
+const VALIDATE_MS = 5_000;
 
 /**
  * Returns one entry per agent, listing the programs that the agent needs for any of its resources
@@ -47,7 +39,7 @@ export async function agentFacts(
   inspector: Inspector,
   needs: readonly AgentNeed[],
   places: AgentPlaces,
-): Promise<readonly AgentFacts[]> {
+): Promise<readonly Fact<"agents">[]> {
   // Check one resource of every agent before a second resource of any agent.
   const first = new Map(needs.toReversed().map((need) => [need.name, need]));
   const once = needs.filter((need) => first.get(need.name) === need);
@@ -56,19 +48,14 @@ export async function agentFacts(
     inspector.note("programs", `only ${RESOURCES_MAX} of ${once.length} agents were checked`);
   }
   const asked = [...once, ...again].slice(0, RESOURCES_MAX);
+  const validate = agentValidator(inspector, places, VALIDATE_MS);
   const answers = await inspector.each(asked, async (need) => {
-    return { agent: need.name, missing: await missingFor(inspector, need, places) };
+    return { agent: need.name, missing: await missingFor(inspector, need, validate) };
   });
-  const found = new Map<string, AgentFacts>();
-  for (const answer of answers) {
-    if (answer === null) continue;
-    const { agent, missing } = answer;
-    const before = found.get(agent)?.missing ?? [];
-    const names = new Set(before.map(({ name }) => name));
-    const others = (missing ?? []).filter(({ name }) => !names.has(name));
-    found.set(agent, { agent, isThere: missing !== null, missing: [...before, ...others] });
-  }
-  return [...found.values()];
+  return [...groupBy(answers, ({ agent }) => agent)].map(([agent, own]) => {
+    const programs = new Map(own.flatMap((one) => one.missing ?? []).map((one) => [one.name, one]));
+    return { agent, isThere: own[0].missing !== null, missing: [...programs.values()] };
+  });
 }
 
 /**
@@ -78,63 +65,19 @@ export async function agentFacts(
 async function missingFor(
   inspector: Inspector,
   need: AgentNeed,
-  places: AgentPlaces,
+  validate: Validate,
 ): Promise<readonly MissingProgram[] | null> {
-  const { standard, type } = need;
-  switch (standard) {
-    case "ocf":
-      return missingOfOcf(inspector, need, places);
-    case "lsb":
-      return (await isExecutable(`/etc/init.d/${type}`)) ? [] : null;
-    case "systemd":
-    case "service":
-      return (await hasUnit(inspector, type)) || (await isScript(standard, type)) ? [] : null;
-    default:
-      return [];
-  }
-}
-
-async function isScript(standard: string, type: string): Promise<boolean> {
-  return standard === "service" && AGENT_FILE.test(type) && isExecutable(`/etc/init.d/${type}`);
-}
-
-/**
- * True if systemd knows the unit. Also true if systemd does not answer, since the unit may then
- * exist.
- */
-async function hasUnit(inspector: Inspector, type: string): Promise<boolean> {
-  const args = ["show", "--property=LoadState", "--value", "--", type];
-  const { code, stdout } = await inspector.call("systemctl", args);
-  return code !== 0 || stdout.trim() !== "not-found";
-}
-
-async function missingOfOcf(
-  inspector: Inspector,
-  need: AgentNeed,
-  places: AgentPlaces,
-): Promise<readonly MissingProgram[] | null> {
-  const { provider, type, resource, parameters } = need;
-  const command = await findOcfAgent({ provider, type }, places.resourceAgents);
-  if (command === null) return null;
-  const agent = { provider: provider ?? "heartbeat", type };
-  const envOf = (task: string): Record<string, string> => {
-    const call = { resource, agent, task, intervalMs: 0, timeoutMs: 5_000, parameters, meta: {} };
-    return ocfEnvironment(call, places);
-  };
-  const ask: Parameters<typeof validateInSandbox>[2] = async (program, args, env) => {
-    const result = await inspector.call(program, args, { env });
-    if (result.timedOut)
-      inspector.note(
-        "programs",
-        `${need.name} (${resource}) did not finish ${args.at(-1)} in time`,
-      );
-    return result;
-  };
-  const metaData = parseMetaData((await ask(command, ["meta-data"], envOf("meta-data"))).stdout);
-  // Do not run an action that the agent does not advertise: it could do anything.
-  if (!metaData.ok || !metaData.value.actions.some(({ name }) => name === "validate-all"))
+  if (need.standard !== "ocf") return (await isInstalled(inspector, need)) ? [] : null;
+  const validation = await validate(need);
+  if (validation === null) return null;
+  const noteTimeout = (task: string): void =>
+    inspector.note("programs", `${need.name} (${need.resource}) did not finish ${task} in time`);
+  if ("timedOut" in validation) {
+    if (validation.timedOut) noteTimeout("meta-data");
     return [];
-  const { run, obstacle } = await validateInSandbox(command, envOf("validate-all"), ask);
+  }
+  const { run, obstacle } = validation;
+  if (run?.timedOut) noteTimeout("validate-all");
   const text = `the programs that agents need were not checked: ${obstacle}`;
   if (run === null && !inspector.problems.some((one) => one.text === text))
     inspector.note("programs", text);
@@ -146,13 +89,24 @@ async function missingOfOcf(
     .slice(0, 1);
 }
 
+/** Also true if systemd does not answer, since the unit may then exist. */
+async function isInstalled({ call }: Inspector, { standard, type }: AgentNeed): Promise<boolean> {
+  const isScript = await isExecutable(`/etc/init.d/${type}`);
+  if (standard === "lsb") return isScript;
+  if (standard !== "systemd" && standard !== "service") return true;
+  if (standard === "service" && AGENT_FILE.test(type) && isScript) return true;
+  const args = ["show", "--property=LoadState", "--value", "--", type];
+  const { code, stdout } = await call("systemctl", args);
+  return code !== 0 || stdout.trim() !== "not-found";
+}
+
 export async function fenceAgentFacts(
   inspector: Inspector,
   agents: readonly string[],
   places: AgentPlaces,
-): Promise<readonly FenceAgentFacts[]> {
+): Promise<readonly Fact<"fenceAgents">[]> {
   const known = agents.filter((agent) => FENCE_AGENT.test(agent));
-  const found = await inspector.each(known, async (agent): Promise<FenceAgentFacts> => {
+  return inspector.each(known, async (agent): Promise<Fact<"fenceAgents">> => {
     const command = await findExecutable(agent, [
       ...places.fenceAgents,
       ...STONITH_PLUGIN_DIRECTORIES,
@@ -173,7 +127,6 @@ export async function fenceAgentFacts(
     );
     return { ...is, missing: missing.flat() };
   });
-  return found.filter((one) => one !== null);
 }
 
 export async function unitFacts(
@@ -182,10 +135,9 @@ export async function unitFacts(
   { run, etcDirectory }: { readonly run: Run; readonly etcDirectory?: string },
 ): Promise<Pick<NodeFacts, "enabledUnits" | "unitHazards">> {
   const agents = [...new Map(needs.map((one) => [one.name, one])).values()];
-  const answers = await inspector.each(agents, async (need) => {
+  const found = await inspector.each(agents, async (need) => {
     return { agent: need.name, ...(await inspectUnits(need, run, etcDirectory)) };
   });
-  const found = answers.filter((one) => one !== null);
   return {
     enabledUnits: found.flatMap(({ agent, enabled }) => enabled.map((unit) => ({ agent, unit }))),
     unitHazards: found.flatMap(({ agent, hazards }) =>
@@ -200,7 +152,7 @@ export async function unitFacts(
  */
 export async function alertAgentFacts(
   paths: readonly string[],
-): Promise<readonly AlertAgentFacts[]> {
+): Promise<readonly Fact<"alertAgents">[]> {
   const absolute = paths.filter((path) => path.startsWith("/"));
   return Promise.all(
     absolute.map(async (path) => {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HAS_SANDBOX } from "@quorate/fixtures/sandbox";
-import type { NodeFacts, Prerequisite, StartFacts } from "@quorate/health";
+import type { NodeFacts, Prerequisite, Fact } from "@quorate/health";
 import { type QuorateConfig, runProcess } from "@quorate/runtime";
 import { afterAll, expect, test } from "vitest";
 import { type NodeCheckOptions, checkNode } from "./check-node.ts";
@@ -51,7 +51,10 @@ function check(options: Partial<NodeCheckOptions>): Promise<NodeFacts> {
   });
 }
 
-async function checkStart(need: Partial<StartNeed>, before: Prerequisite[]): Promise<StartFacts> {
+async function checkStart(
+  need: Partial<StartNeed>,
+  before: Prerequisite[],
+): Promise<Fact<"starts">> {
   const agent = { name: "ocf:own:A", standard: "ocf", provider: "own", type: "A" };
   const start = { resource: "db", ...agent, parameters: {}, meta: {}, ...need };
   return (await check({ starts: [{ ...start, prerequisites: () => before }] })).starts![0]!;

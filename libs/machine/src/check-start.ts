@@ -3,40 +3,18 @@
  * `validate-all`, and systemd describes the unit.
  */
 import { SECRET_MASK, installCommand, maskValue, parameterSecrets } from "@quorate/core";
-import {
-  OCF_EXIT,
-  agentErrorText,
-  missingProgram,
-  parseMetaData,
-  printable,
-  unitOf,
-} from "@quorate/ocf";
-import {
-  type AgentNeed,
-  type Prerequisite,
-  type StartFacts,
-  absentPrerequisite,
-} from "@quorate/health";
+import { OCF_EXIT, agentErrorText, missingProgram, printable, unitOf } from "@quorate/ocf";
+import { type Prerequisite, type Fact, absentPrerequisite } from "@quorate/health";
 import type { RunResult } from "@quorate/runtime";
-import {
-  AGENT_FILE,
-  type AgentPlaces,
-  findOcfAgent,
-  isExecutable,
-  ocfEnvironment,
-} from "./agents.ts";
+import { type AgentCall, type MetaData, type Validate, agentValidator } from "./agent-validator.ts";
+import { AGENT_FILE, type AgentPlaces, isExecutable } from "./agents.ts";
 import { unitFault } from "./check-unit-start.ts";
 import { localFamily } from "./local-distribution.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 import { destinationsIn } from "./validation/link-destinations.ts";
-import { validateInSandbox } from "./validation/validate-in-sandbox.ts";
 
 /** A primitive, with the parameters that a start on this node would get, including secrets. */
-export interface StartNeed extends Pick<
-  AgentNeed,
-  "resource" | "name" | "standard" | "provider" | "type" | "parameters"
-> {
-  readonly meta: Readonly<Record<string, string>>;
+export interface StartNeed extends AgentCall {
   /** True if it runs here. Its validation then only shows which complaints do not matter. */
   readonly isRunning?: boolean;
   /** Returns the secrets of the whole CIB, which an `id-ref` can give a harmless name. */
@@ -44,18 +22,9 @@ export interface StartNeed extends Pick<
   readonly prerequisites: () => readonly Prerequisite[];
 }
 
-type Outcome = Omit<StartFacts, "resource" | "atMs">;
-type MetaData = Extract<ReturnType<typeof parseMetaData>, { ok: true }>["value"];
-
-interface Context {
-  readonly inspector: Inspector;
-  readonly places: AgentPlaces;
-  /** The answers to `meta-data`, by the agent's path. */
-  readonly metaData: Map<string, Promise<RunResult>>;
-}
+type Outcome = Omit<Fact<"starts">, "resource" | "atMs">;
 
 export const VALIDATE_MS_MAX = 10_000;
-const METADATA_LENGTH_MAX = 1_048_576;
 const DETAIL_LENGTH_MAX = 300;
 /** Shorter secrets occur in too many ordinary words to be masked. */
 const SECRET_LENGTH_MIN = 3;
@@ -65,56 +34,35 @@ export async function startFacts(
   inspector: Inspector,
   needs: readonly StartNeed[],
   { places, atMs }: { readonly places: AgentPlaces; readonly atMs: number },
-): Promise<readonly StartFacts[]> {
-  const context = { inspector, places, metaData: new Map() };
-  const found = await inspector.each(needs, async (need) => {
-    return { resource: need.resource, atMs, ...(await checkStart(context, need)) };
+): Promise<readonly Fact<"starts">[]> {
+  const validate = agentValidator(inspector, places, VALIDATE_MS_MAX);
+  return inspector.each(needs, async (need) => {
+    const check = need.standard === "ocf" ? checkOcf(validate, need) : checkUnit(inspector, need);
+    return { resource: need.resource, atMs, ...(await check) };
   });
-  return found.filter((one) => one !== null);
 }
 
-async function checkStart(context: Context, need: StartNeed): Promise<Outcome> {
+async function checkUnit(inspector: Inspector, need: StartNeed): Promise<Outcome> {
   const { standard, type, name } = need;
-  if (standard === "ocf") return validate(context, need);
   const mayBeScript = standard === "lsb" || standard === "service";
   if (mayBeScript && AGENT_FILE.test(type) && (await isExecutable(`/etc/init.d/${type}`)))
     return unchecked("an init script has no validation");
   if (standard === "lsb") return failed(`${name} is not installed`, `install /etc/init.d/${type}`);
   if (standard !== "systemd" && standard !== "service")
     return unchecked(`${standard} agents have no validation`);
-  const fault = await unitFault(context.inspector, unitOf(type));
+  const fault = await unitFault(inspector, unitOf(type));
   if (fault === "unknown") return unchecked("systemd did not answer");
   if (fault === null) return PASSED;
   const absent = fault.path === null ? null : await absentFor(need, [], fault.path);
   return absent === null ? failed(fault.text, fault.remedy) : dependent(absent);
 }
 
-async function validate(context: Context, need: StartNeed): Promise<Outcome> {
-  const { inspector, places, metaData: known } = context;
-  const { resource, name, provider, type, parameters, meta } = need;
-  const command = await findOcfAgent(need, places.resourceAgents);
-  if (command === null) return failed(`${name} is not installed`, "install the agent");
-  const envOf = (task: string, timeoutMs: number): Record<string, string> => {
-    const agent = { provider: provider ?? "heartbeat", type };
-    const call = { resource, agent, task, intervalMs: 0, timeoutMs, parameters, meta };
-    return ocfEnvironment(call, places);
-  };
-  if (!known.has(command)) {
-    const options = { env: envOf("meta-data", 5_000), outputLimit: METADATA_LENGTH_MAX };
-    known.set(command, inspector.call(command, ["meta-data"], options));
-  }
-  const metaData = parseMetaData((await known.get(command)!).stdout);
-  if (!metaData.ok) return unchecked(`${name} did not print its metadata`);
-  // Do not run an action that the agent does not advertise: it could do anything
-  if (!metaData.value.actions.some((action) => action.name === "validate-all"))
-    return unchecked(`${name} has no validate-all`);
-  const { run, obstacle } = await validateInSandbox(
-    command,
-    envOf("validate-all", VALIDATE_MS_MAX),
-    (program, args, env) => inspector.call(program, args, { env, timeoutMs: VALIDATE_MS_MAX }),
-  );
-  if (run === null) return unchecked(obstacle);
-  const judged = await judge(need, metaData.value, run);
+async function checkOcf(validate: Validate, need: StartNeed): Promise<Outcome> {
+  const validation = await validate(need);
+  if (validation === null) return failed(`${need.name} is not installed`, "install the agent");
+  if (validation.run === null) return unchecked(validation.obstacle);
+  const { run, obstacle, metaData } = validation;
+  const judged = await judge(need, metaData, run);
   return obstacle !== null && judged.outcome === "rejected" ? unchecked(obstacle) : judged;
 }
 

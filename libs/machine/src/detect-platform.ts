@@ -1,8 +1,6 @@
 /** Detects the platform of this machine from local sources. It never makes a network request. */
-import { join } from "node:path";
 import { DMI_FIELDS, type DmiData, type Platform, classifyPlatform } from "@quorate/health";
-import { readText } from "@quorate/runtime";
-import { type Run, createInspector } from "./read-only-command-runner.ts";
+import { type Run, createInspector, fileText } from "./read-only-command-runner.ts";
 
 const TIMEOUT_MS = 3_000;
 const IDENTIFIER = /^[a-z][a-z0-9_-]{0,31}$/;
@@ -16,7 +14,7 @@ export async function detectPlatform(run: Run, root = "/"): Promise<Platform> {
     askSystemd(run),
     readDmi(root),
     readContainerMarker(root),
-    read(root, "proc/cpuinfo"),
+    fileText(root, "proc/cpuinfo"),
   ]);
   const hasHypervisorFlag = /^flags\s*:.* hypervisor\b/m.test(cpuInfo ?? "");
   return classifyPlatform({ virtualization, dmi, containerMarker, hasHypervisorFlag });
@@ -35,21 +33,14 @@ async function askSystemd(run: Run): Promise<string | null> {
 
 async function readDmi(root: string): Promise<DmiData> {
   const entries = DMI_FIELDS.map(async (field) => {
-    return [field, (await read(root, `sys/class/dmi/id/${field}`)) ?? ""] as const;
+    return [field, (await fileText(root, `sys/class/dmi/id/${field}`)) ?? ""] as const;
   });
   return Object.fromEntries(await Promise.all(entries));
 }
 
 async function readContainerMarker(root: string): Promise<string | null> {
-  const runtime = await read(root, "run/systemd/container");
+  const runtime = await fileText(root, "run/systemd/container");
   if (runtime !== null && IDENTIFIER.test(runtime)) return runtime;
-  if ((await read(root, "run/.containerenv")) !== null) return "podman";
-  return (await read(root, ".dockerenv")) === null ? null : "docker";
-}
-
-function read(root: string, path: string): Promise<string | null> {
-  return readText(join(root, path)).then(
-    (text) => text?.trim() ?? null,
-    () => null,
-  );
+  if ((await fileText(root, "run/.containerenv")) !== null) return "podman";
+  return (await fileText(root, ".dockerenv")) === null ? null : "docker";
 }

@@ -9,7 +9,7 @@ import type { AgentNeed, PreflightNeeds } from "@quorate/health";
 import { type QuorateConfig, runProcess } from "@quorate/runtime";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { readNeighbour } from "./inspect-ip-addresses.ts";
-import { contentOf, drbdFacts } from "./inspect-block-devices.ts";
+import { contentOf, definitionFacts } from "./inspect-block-devices.ts";
 import { gatherFacts } from "./gather-facts.ts";
 import { createInspector } from "./read-only-command-runner.ts";
 
@@ -121,7 +121,7 @@ test("identifies a DRBD resource by its definition, ignoring comments and the se
     script("bin", "drbdadm", `cat <<'E'\n${text}\nE\nexit ${code}`);
     const env = { PATH: `${join(dir, "bin")}:/usr/bin:/bin` };
     const inspector = createInspector((options) => run({ ...options, env }), 10_000);
-    return (await drbdFacts(inspector, ["r0"]))[0]!.id;
+    return (await definitionFacts(inspector, "drbd", ["r0"]))[0]!.id;
   };
   const known = await ask(path("node1", "one"));
   expect(known).toMatch(/^[0-9a-f]{16}$/);
@@ -178,7 +178,7 @@ test("starts no more work after the deadline", async () => {
     vi.advanceTimersByTime(201);
     return item;
   });
-  expect(seen).toEqual([1, 2, 3, 4, null]);
+  expect(seen).toEqual([1, 2, 3, 4]);
 });
 
 test.each([

@@ -4,7 +4,13 @@
  */
 import { hostname, uptime } from "node:os";
 import { FEATURE_LEVEL } from "@quorate/core";
-import type { Listener, NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/health";
+import {
+  type Listener,
+  type NodeFacts,
+  type PreflightNeeds,
+  type ResourceNeed,
+  completeFacts,
+} from "@quorate/health";
 import { type QuorateConfig, freeDiskBytes } from "@quorate/runtime";
 import { agentPlacesOf } from "./agents.ts";
 import { addressFacts, interfaceFacts } from "./inspect-ip-addresses.ts";
@@ -15,12 +21,12 @@ import {
   unitFacts,
 } from "./check-installed-agents.ts";
 import { detectPlatform } from "./detect-platform.ts";
-import { deviceFacts, drbdFacts, volumeGroupFacts } from "./inspect-block-devices.ts";
+import { definitionFacts, deviceFacts } from "./inspect-block-devices.ts";
 import { inspectPacemaker } from "./inspect-pacemaker.ts";
 import { systemFacts } from "./inspect-system.ts";
 import { wrongToolFacts } from "./inspect-tools.ts";
 import { localFamily } from "./local-distribution.ts";
-import { type Run, createInspector } from "./read-only-command-runner.ts";
+import { type Inspector, type Run, createInspector } from "./read-only-command-runner.ts";
 import { nameFacts } from "./resolve-host-names.ts";
 
 /**
@@ -28,18 +34,22 @@ import { nameFacts } from "./resolve-host-names.ts";
  * timeouts.
  */
 export const GATHER_MS = 15_000;
+const LATE = "timed out before all checks could run";
 
-export interface FactsOptions {
+export interface Machine {
   readonly node: string;
   /** The Quorate version, or "" if unknown. */
   readonly version: string;
   readonly needs: PreflightNeeds;
   readonly paths: QuorateConfig["paths"];
   readonly run: Run;
+}
+
+export interface FactsOptions extends Machine {
   /**
    * Which of the other cluster nodes this node can reach. Null if this node is not a member yet.
    */
-  readonly peers: readonly PeerFacts[] | null;
+  readonly peers: NodeFacts["peers"];
   /** The ports to look up in the firewall. Default: none. */
   readonly listeners?: readonly Listener[];
   /** Where enabled units are looked up. Default: /etc. */
@@ -47,56 +57,60 @@ export interface FactsOptions {
 }
 
 export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
-  const { node, version, needs, paths, run, peers } = options;
+  const { node, needs, paths, run, peers } = options;
   const inspector = createInspector(run, GATHER_MS);
-  const places = agentPlacesOf({ node, paths });
-  const names = needs.nodes.map(({ name }) => name);
-  const system = systemFacts(inspector, options.listeners ?? []);
-  const [interfaces, platform] = await Promise.all([interfaceFacts(), detectPlatform(run)]);
-  const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents, units, wrongTools] =
-    await Promise.all([
-      nameFacts(inspector, unique([...names, node])),
-      deviceFacts(inspector, namesOf(needs.devices)),
-      volumeGroupFacts(inspector, namesOf(needs.volumeGroups)),
-      drbdFacts(inspector, namesOf(needs.drbd)),
-      addressFacts(inspector, namesOf(needs.addresses), interfaces),
+  const places = agentPlacesOf(options);
+  const [common, system, platform, names, addresses, agents, units, wrongTools] = await Promise.all(
+    [
+      commonFacts(inspector, options, () => true),
+      systemFacts(inspector, options.listeners ?? []),
+      detectPlatform(run),
+      nameFacts(inspector, namesOf([...needs.nodes, { name: node }])),
+      addressFacts(inspector, namesOf(needs.addresses)),
       agentFacts(inspector, needs.agents, places),
-      fenceAgentFacts(inspector, needs.fenceAgents, places),
       unitFacts(inspector, needs.agents, options),
       wrongToolFacts(inspector, needs.agents, places),
-    ]);
-  if (inspector.isLate()) inspector.note("answers", "timed out before all checks could run");
+    ],
+  );
+  if (inspector.isLate()) inspector.note("answers", LATE);
+  const found = { ...common, system, platform, names, addresses, agents, ...units, wrongTools };
   return {
-    node,
-    version,
-    featureLevel: FEATURE_LEVEL,
-    hostname: hostname(),
-    upMs: Math.round(uptime() * 1_000),
-    platform,
-    family: localFamily(),
-    system: await system,
-    space: { path: paths.data, freeBytes: freeDiskBytes(paths.data) },
-    interfaces,
-    names: found,
+    ...found,
     peers,
-    devices,
-    volumeGroups,
-    drbd,
-    addresses,
-    agents,
-    ...units,
-    wrongTools,
+    space: { path: paths.data, freeBytes: freeDiskBytes(paths.data) },
     pacemaker: await inspectPacemaker(),
-    fenceAgents,
     alertAgents: await alertAgentFacts(needs.alertAgents ?? []),
     problems: inspector.problems,
   };
 }
 
-function namesOf(needs: readonly { readonly name: string }[]): readonly string[] {
-  return unique(needs.map(({ name }) => name));
+/** Gathers the facts that the node check needs too: identity, storage and fence agents. */
+export async function commonFacts(
+  inspector: Inspector,
+  { node, version, needs, paths }: Machine,
+  isNeeded: (need: ResourceNeed) => boolean,
+): Promise<NodeFacts> {
+  const deviceNames = namesOf(needs.devices.filter(isNeeded));
+  const [devices, volumeGroups, drbd, fenceAgents] = await Promise.all([
+    deviceFacts(inspector, deviceNames),
+    definitionFacts(inspector, "volumeGroups", namesOf(needs.volumeGroups.filter(isNeeded))),
+    definitionFacts(inspector, "drbd", namesOf(needs.drbd.filter(isNeeded))),
+    fenceAgentFacts(inspector, needs.fenceAgents, agentPlacesOf({ node, paths })),
+  ]);
+  if (devices.length < deviceNames.length) inspector.note("answers", LATE);
+  const identity = completeFacts({
+    node,
+    version,
+    featureLevel: FEATURE_LEVEL,
+    hostname: hostname(),
+    upMs: Math.round(uptime() * 1_000),
+    family: localFamily(),
+    space: { path: paths.data, freeBytes: null },
+    interfaces: await interfaceFacts(),
+  });
+  return { ...identity, devices, volumeGroups, drbd, fenceAgents };
 }
 
-function unique(names: readonly string[]): readonly string[] {
-  return [...new Set(names)];
+function namesOf(needs: readonly { readonly name: string }[]): readonly string[] {
+  return [...new Set(needs.map(({ name }) => name))];
 }

@@ -5,26 +5,18 @@
  */
 import { readFile, realpath, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { ContentFacts, DefinitionFacts, DeviceFacts } from "@quorate/health";
-import type { RunResult } from "@quorate/runtime";
+import type { Fact } from "@quorate/health";
 import { type Inspector, failureOf } from "./read-only-command-runner.ts";
 
 const SECTOR_BYTES = 512;
 /** Matches DRBD devices, which cannot be read on a node in DRBD's secondary role. */
 const DRBD = /^\/dev\/drbd/;
 
-const BY: ReadonlyMap<string, string> = new Map([
-  ["UUID", "by-uuid"],
-  ["LABEL", "by-label"],
-  ["PARTUUID", "by-partuuid"],
-  ["PARTLABEL", "by-partlabel"],
-]);
-
 export async function deviceFacts(
   inspector: Inspector,
   names: readonly string[],
-): Promise<readonly DeviceFacts[]> {
-  const found = await inspector.each(names, async (name): Promise<DeviceFacts> => {
+): Promise<readonly Fact<"devices">[]> {
+  return inspector.each(names, async (name): Promise<Fact<"devices">> => {
     const path = await realpath(pathOf(name)).catch(() => scanFor(inspector, name));
     const number = path === null ? null : await deviceNumber(path);
     const absent = { name, path: null, bytes: null, disk: null, content: null };
@@ -39,7 +31,6 @@ export async function deviceFacts(
       content: DRBD.test(path) ? null : await contentOf(inspector, path),
     };
   });
-  return found.filter((one) => one !== null);
 }
 
 /** Without udev's symlink, mount(8) finds a tag by reading the devices. No cache is written. */
@@ -52,14 +43,13 @@ async function scanFor(inspector: Inspector, name: string): Promise<string | nul
 
 /** Resolves `UUID=...` and similar tags to udev's symlinks, as mount(8) does. */
 function pathOf(name: string): string {
-  const [, tag = "", value = ""] = /^([A-Z]+)="?([^"]*)"?$/.exec(name) ?? [];
-  const directory = BY.get(tag);
-  if (directory === undefined) return name;
+  const [, tag = "", value = ""] = /^((?:PART)?(?:UUID|LABEL))="?([^"]*)"?$/.exec(name) ?? [];
+  if (tag === "") return name;
   // udev escapes other characters, for example a space as \x20.
   const escaped = value.replaceAll(/[^\w#+.:=@-]/g, (one) =>
     [...Buffer.from(one)].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join(""),
   );
-  return `/dev/disk/${directory}/${escaped}`;
+  return `/dev/disk/by-${tag.toLowerCase()}/${escaped}`;
 }
 
 /** Returns `major:minor`, or null if the path is not a block device. */
@@ -101,7 +91,10 @@ const NOTHING = 2;
  * Identifies the device's content with `blkid`. If the device cannot be read, records a problem and
  * returns null.
  */
-export async function contentOf(inspector: Inspector, path: string): Promise<ContentFacts | null> {
+export async function contentOf(
+  inspector: Inspector,
+  path: string,
+): Promise<Fact<"devices">["content"]> {
   let result = await inspector.call("blkid", ["-p", "-o", "export", path]);
   if (result.code === NOTHING) {
     result = await inspector.call("dd", [`if=${path}`, "of=/dev/null", "bs=4096", "count=1"]);
@@ -122,63 +115,39 @@ export async function contentOf(inspector: Inspector, path: string): Promise<Con
   return { type: type!, id: id!, label: label! };
 }
 
-/** Reads LVM metadata without locks, even if another node is using the volume group. */
-export function volumeGroupFacts(
-  inspector: Inspector,
-  names: readonly string[],
-): Promise<readonly DefinitionFacts[]> {
-  const args = ["--readonly", "--foreign", "--shared", "--noheadings", "-o", "vg_uuid"];
-  return definitions(inspector, names, async (name) => {
-    const result = await inspector.call("vgs", [...args, "--", name]);
-    return { result, id: result.stdout.trim() };
-  });
-}
-
-/**
- * Identifies each DRBD resource definition by its digest. DRBD's shared secret is left out of the
- * digest, because a short secret could be guessed from it.
- */
-export function drbdFacts(
-  inspector: Inspector,
-  names: readonly string[],
-): Promise<readonly DefinitionFacts[]> {
-  return definitions(inspector, names, async (name) => {
-    const result = await inspector.call("drbdadm", ["dump", name]);
-    const { createHash } = await import("node:crypto");
-    // Strip the comments from the output, because they contain node and file names.
-    const plain = result.stdout
-      .replaceAll(/^\s*#.*$/gm, "")
-      .replaceAll(/\bshared-secret\s[^\n]*/g, "");
-    const text = plain.replaceAll(/\s+/g, " ");
-    return { result, id: createHash("sha256").update(text).digest("hex").slice(0, 16) };
-  });
-}
-
-interface Definition {
-  readonly result: RunResult;
-  /**
-   * A value that identifies the volume group or DRBD definition. Valid only if the query command
-   * succeeded.
-   */
-  readonly id: string;
-}
+/** For each kind of definition, the command that prints it, and the id that its output gives. */
+const DEFINITIONS = {
+  // Reads LVM metadata without locks, even if another node is using the volume group
+  volumeGroups: {
+    command: "vgs",
+    args: ["--readonly", "--foreign", "--shared", "--noheadings", "-o", "vg_uuid", "--"],
+    idOf: async (output: string) => output.trim(),
+  },
+  drbd: { command: "drbdadm", args: ["dump"], idOf: drbdDigest },
+};
 
 /**
  * Queries the definition of each named volume group or DRBD resource. If a query times out, records
  * a problem and omits that name from the result, so that it is not reported as missing.
  */
-async function definitions(
+export function definitionFacts(
   inspector: Inspector,
+  kind: "volumeGroups" | "drbd",
   names: readonly string[],
-  ask: (name: string) => Promise<Definition>,
-): Promise<readonly DefinitionFacts[]> {
-  const found = await inspector.each(names, async (name): Promise<readonly DefinitionFacts[]> => {
-    const { result, id } = await ask(name);
-    if (result.timedOut) {
-      inspector.note("devices", `timed out checking whether ${name} exists`);
-      return [];
-    }
-    return [{ name, id: result.code === 0 && id !== "" ? id : null }];
+): Promise<readonly Fact<"volumeGroups" | "drbd">[]> {
+  const { command, args, idOf } = DEFINITIONS[kind];
+  return inspector.each(names, async (name) => {
+    const { code, stdout, timedOut } = await inspector.call(command, [...args, name]);
+    if (!timedOut) return { name, id: code === 0 ? (await idOf(stdout)) || null : null };
+    inspector.note("devices", `timed out checking whether ${name} exists`);
+    return [];
   });
-  return found.flatMap((one) => one ?? []);
+}
+
+/** Leaves out DRBD's shared secret, because a short one could be guessed from the digest. */
+async function drbdDigest(dump: string): Promise<string> {
+  const { createHash } = await import("node:crypto");
+  // Strip the comments from the output, because they contain node and file names.
+  const plain = dump.replaceAll(/^\s*#.*$/gm, "").replaceAll(/\bshared-secret\s[^\n]*/g, "");
+  return createHash("sha256").update(plain.replaceAll(/\s+/g, " ")).digest("hex").slice(0, 16);
 }

@@ -7,19 +7,14 @@ import { createSocket } from "node:dgram";
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  type AddressFacts,
-  type InterfaceFacts,
-  isInNetwork,
-  isSameAddress,
-} from "@quorate/health";
+import { type Fact, isInNetwork, isSameAddress } from "@quorate/health";
 import type { Inspector } from "./read-only-command-runner.ts";
 
 /**
  * Lists the network interfaces, including those without an IP address (for which `mac` is empty).
  * Source: proc_pid_net(5).
  */
-export async function interfaceFacts(): Promise<readonly InterfaceFacts[]> {
+export async function interfaceFacts(): Promise<readonly Fact<"interfaces">[]> {
   const known = networkInterfaces();
   const table = await readFile("/proc/net/dev", "utf8").catch(() => "");
   const listed = table.split("\n").flatMap((line) => /^\s*([^\s:]+):/.exec(line)?.[1] ?? []);
@@ -49,8 +44,8 @@ const TIMEOUT_MS = 9_000;
 export async function addressFacts(
   inspector: Inspector,
   addresses: readonly string[],
-  interfaces: readonly InterfaceFacts[],
-): Promise<readonly AddressFacts[]> {
+): Promise<readonly Fact<"addresses">[]> {
+  const interfaces = await interfaceFacts();
   const own = interfaces.filter(({ name }) => name !== "lo").flatMap(({ addresses: all }) => all);
   const near = addresses.filter(
     (address) =>

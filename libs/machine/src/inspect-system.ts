@@ -1,9 +1,8 @@
 /** Inspects this machine's operating system: firewall, SELinux, FIPS mode and Perl. */
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Listener, SystemFacts } from "@quorate/health";
+import type { Listener, Fact } from "@quorate/health";
 import { firewallFacts } from "./inspect-firewall.ts";
-import type { Inspector } from "./read-only-command-runner.ts";
+import { type Inspector, fileText } from "./read-only-command-runner.ts";
 
 const SELINUX_MODES: Readonly<Record<string, string>> = { "1": "enforcing", "0": "permissive" };
 
@@ -12,24 +11,19 @@ export async function systemFacts(
   inspector: Inspector,
   listeners: readonly Listener[],
   root = "/",
-): Promise<SystemFacts> {
-  const read = (path: string): Promise<string> =>
-    readFile(join(root, path), "utf8").then(
-      (text) => text.trim(),
-      () => "",
-    );
+): Promise<Fact<"system">> {
   const [firewall, enforce, fips, perl] = await Promise.all([
     firewallFacts(inspector, listeners),
-    read("sys/fs/selinux/enforce"),
-    read("proc/sys/crypto/fips_enabled"),
+    fileText(root, "sys/fs/selinux/enforce"),
+    fileText(root, "proc/sys/crypto/fips_enabled"),
     inspector.call(join(root, "usr/bin/perl"), ["-MPOSIX", "-e", "1"]),
   ]);
   const pid = enforce === "1" ? await executorPid(inspector) : null;
-  const label = pid === null ? "" : await read(`proc/${pid}/attr/current`);
+  const label = pid === null ? "" : await fileText(root, `proc/${pid}/attr/current`);
   return {
     firewall,
-    selinux: SELINUX_MODES[enforce] ?? "disabled",
-    executorDomain: label.split(":")[2] ?? null,
+    selinux: SELINUX_MODES[enforce ?? ""] ?? "disabled",
+    executorDomain: label?.split(":")[2] ?? null,
     isFips: fips === "1",
     hasPerl: perl.code === 0 || perl.timedOut,
   };

@@ -4,7 +4,7 @@
  */
 import { readFile, realpath } from "node:fs/promises";
 import { join } from "node:path";
-import type { AgentNeed, WrongToolFacts } from "@quorate/health";
+import type { AgentNeed, Fact } from "@quorate/health";
 import { type AgentPlaces, findOcfAgent } from "./agents.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 
@@ -23,10 +23,10 @@ export async function wrongToolFacts(
   inspector: Inspector,
   needs: readonly AgentNeed[],
   { resourceAgents, root = "/" }: Pick<AgentPlaces, "resourceAgents"> & { readonly root?: string },
-): Promise<readonly WrongToolFacts[]> {
+): Promise<readonly Fact<"wrongTools">[]> {
   const ofOcf = needs.filter(({ standard }) => standard === "ocf");
   const distinct = new Map(ofOcf.map((one) => [`${one.name} ${drbdResourceOf(one)}`, one]));
-  const found = await inspector.each([...distinct.values()], async (need) => {
+  return inspector.each([...distinct.values()], async (need) => {
     const tools = [
       ...(await toolsOfAgent(need, resourceAgents)),
       ...(await toolsOfHandlers(inspector, drbdResourceOf(need))),
@@ -38,7 +38,6 @@ export async function wrongToolFacts(
     });
     return (await Promise.all(facts)).flat();
   });
-  return found.flatMap((some) => some ?? []);
 }
 
 function drbdResourceOf({ type, parameters }: AgentNeed): string | null {

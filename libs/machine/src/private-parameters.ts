@@ -2,6 +2,7 @@
 import { stat } from "node:fs/promises";
 import { type CandidateName, privateParameterNames } from "@quorate/ocf";
 import type { QuorateConfig } from "@quorate/runtime";
+import { METADATA_LENGTH_MAX } from "./agent-validator.ts";
 import {
   AGENT_FILE,
   agentPlacesOf,
@@ -55,7 +56,6 @@ const NONE: ReadonlySet<string> = new Set();
 const START_LIMIT_MS = 2_000;
 const ANSWER_TIMEOUT_MS = 3_000;
 const RETRY_MS = 60_000;
-const METADATA_LENGTH_MAX = 1_048_576;
 
 /** Creates a reader that caches each agent's answer until the agent's file changes. */
 export function createPrivateParameterReader(
@@ -108,9 +108,11 @@ export function createPrivateParameterReader(
 
   return async (agents) => {
     const inspector = createInspector(run, START_LIMIT_MS);
-    const distinct = [...new Map(agents.map((agent) => [keyOf(agent), agent])).values()];
-    const found = await inspector.each(distinct, (agent) => namesOf(agent, inspector));
-    const byKey = new Map(distinct.map((agent, at) => [keyOf(agent), found[at]]));
+    const distinct = new Map(agents.map((agent) => [keyOf(agent), agent]));
+    const byKey = new Map<string, PrivateNames>();
+    await inspector.each(distinct, async ([key, one]) =>
+      byKey.set(key, await namesOf(one, inspector)),
+    );
     return (agent) => byKey.get(keyOf(agent)) ?? "unknown";
   };
 }

@@ -2,7 +2,10 @@
  * Runs read-only commands to inspect this machine, a few at a time and each with a timeout. No
  * further work starts after the overall deadline.
  */
-import { type ProblemFacts, TIMED_OUT } from "@quorate/health";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { type Fact, TIMED_OUT } from "@quorate/health";
+import { AGENT_PATH as PATH } from "@quorate/ocf";
 import type { RunOptions, RunResult, RunningProcess } from "@quorate/runtime";
 
 /**
@@ -15,32 +18,24 @@ export interface Inspector {
   /** Runs a command. Never rejects: failures are reported in the `RunResult`. */
   readonly call: (command: string, args: readonly string[], more?: Call) => Promise<RunResult>;
   /**
-   * Calls `inspect` on each item, with limited concurrency. The result is null for items that were
-   * not started before the deadline.
+   * Calls `inspect` on each item, with limited concurrency. The results are joined as by `flatMap`.
+   * An item that was not started before the deadline has none.
    */
-  readonly each: <T, R>(
-    items: readonly T[],
-    inspect: (item: T) => Promise<R>,
-  ) => Promise<(R | null)[]>;
+  readonly each: <T, R>(items: Iterable<T>, inspect: (item: T) => Promise<R | R[]>) => Promise<R[]>;
   readonly isLate: () => boolean;
-  readonly note: (check: ProblemFacts["check"], text: string) => void;
-  readonly problems: readonly ProblemFacts[];
+  readonly note: (check: string, text: string) => void;
+  readonly problems: readonly Fact<"problems">[];
 }
 
-export interface Call {
-  readonly env?: Record<string, string>;
-  readonly timeoutMs?: number;
-  readonly outputLimit?: number;
-}
+type Call = Partial<Pick<RunOptions, "env" | "timeoutMs" | "outputLimit">>;
 
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const TIMEOUT_MS = 5_000;
 const OUTPUT_MAX = 65_536;
 const AT_ONCE = 4;
 
 export function createInspector(run: Run, allMs: number): Inspector {
   const untilMs = performance.now() + allMs;
-  const problems: ProblemFacts[] = [];
+  const problems: Fact<"problems">[] = [];
   const isLate = (): boolean => performance.now() > untilMs;
   return {
     problems,
@@ -50,16 +45,14 @@ export function createInspector(run: Run, allMs: number): Inspector {
       const limits = { timeoutMs: TIMEOUT_MS, outputLimit: OUTPUT_MAX, ...more };
       return run({ command, args, env, cwd: "/", ...limits }).result;
     },
-    async each(items, inspect) {
-      const results = items.map((): Awaited<ReturnType<typeof inspect>> | null => null);
-      const queue = [...items.entries()];
+    async each<T, R>(items: Iterable<T>, inspect: (item: T) => Promise<R | R[]>) {
+      const results: (R | R[])[] = [];
+      const queue = [...items].entries();
       const worker = async (): Promise<void> => {
-        for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-          if (!isLate()) results[next[0]] = await inspect(next[1]);
-        }
+        for (const [at, item] of queue) if (!isLate()) results[at] = await inspect(item);
       };
       await Promise.all(Array.from({ length: AT_ONCE }, worker));
-      return results;
+      return results.flatMap((result) => result);
     },
   };
 }
@@ -70,4 +63,9 @@ export function failureOf({ code, signal, timedOut, spawnError, stderr }: RunRes
   if (spawnError !== null) return "it could not be started";
   const [line = ""] = stderr.trim().split("\n").slice(-1);
   return line.slice(0, 200) || `it exited with ${signal ?? `code ${code}`}`;
+}
+
+/** Returns the trimmed text of a small file, or null if it cannot be read. */
+export async function fileText(...path: readonly string[]): Promise<string | null> {
+  return (await readFile(join(...path), "utf8").catch(() => null))?.trim() ?? null;
 }

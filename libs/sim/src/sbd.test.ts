@@ -76,11 +76,15 @@ test("a fence test reports the slots, the time, and a broken disk", () => {
     const gateway = world.nodes.get(step.gateway)!;
     gateway.onFenceRequest(statusRequest(step, id), (reply) => replies.push(reply));
     runFor(world, 1_000);
-    return judgeStatusReply(step, replies[0]!, null);
+    const [reply] = replies as [FenceReply];
+    // The wording of a success is not read
+    const detail = reply.outcome === "succeeded" ? "" : reply.detail;
+    return judgeStatusReply(step, { ...reply, detail }, null);
   };
   world.sbd!.setFault(step.gateway, ["/disk3"], "errors");
   expect(check("one")).toMatchObject({
     isProven: true,
+    diskErrors: expect.stringMatching(/^\/disk3 cannot/),
     detail: expect.stringMatching(
       /^watches slot \d+ of \/disk1, slot \d+ of \/disk2; fencing takes 7.1 s; \/disk3 cannot/,
     ),

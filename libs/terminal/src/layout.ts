@@ -2,8 +2,11 @@
  * Text layout: nested bullets (two spaces per level), bracketed name lists, and wrapping for
  * terminals.
  */
+import { visibleLine } from "./control-characters.ts";
 
 const TAB = 8;
+/** The text after a label gets at least this many columns. */
+const NARROWEST = 30;
 
 /** Returns the width of a line in columns, with tabs expanded. */
 export function displayWidth(line: string): number {
@@ -83,6 +86,24 @@ export function wrap(text: string, { first, rest, columns }: Wrapping): string[]
     left = left.slice(end).trimStart();
     lead = rest;
   }
+}
+
+/** Wraps text from any source after a label, and aligns its further lines with the first. */
+export function labelled(label: string, text: string, columns: number): string[] {
+  const [rest, least] = [" ".repeat(label.length), label.length + NARROWEST];
+  return wrap(visibleLine(text), { first: label, rest, columns: Math.max(columns, least) });
+}
+
+/**
+ * Like `labelled`, but breaks a long text after its last colon if the rest then stays in one piece,
+ * so that a final command can be copied.
+ */
+export function labelledAdvice(label: string, text: string, columns: number): string[] {
+  const lines = labelled(label, text, columns);
+  const colon = text.lastIndexOf(": ");
+  const last = " ".repeat(label.length) + visibleLine(text.slice(colon + 2));
+  if (lines.length === 1 || colon < 0 || foldLine(last, columns, 0).length > 1) return lines;
+  return [...labelled(label, text.slice(0, colon + 1), columns), last];
 }
 
 /** Returns a heading followed by `lines`, or nothing if `lines` is empty. */

@@ -407,6 +407,7 @@ function finishCommand(
     commandNote: keepFirstError(before.commandNote, result.detail, result),
     targets: result.kind === "done" ? result.targets : [],
     declared: result.kind === "done" ? (result.declared ?? null) : null,
+    sbd: result.kind === "done" ? result.sbd : undefined,
     powered: result.kind === "done" && asksPower ? result.powered : before.powered,
   };
   const pauseMs = busyPauseMs(result);
@@ -616,6 +617,7 @@ function finish(
       request.action === "status" && outcome === "succeeded" ? (last?.powered ?? null) : null,
     targets: request.action === "list" && outcome === "succeeded" ? (last?.targets ?? []) : [],
     ...(declared === null ? {} : { declared }),
+    ...(confirming?.sbd && { sbd: confirming.sbd }),
     ...(isNotCovered && past.length > 0 ? { isNotCovered } : {}),
     elapsedMs: nowMs - attempt.startedMs,
   };

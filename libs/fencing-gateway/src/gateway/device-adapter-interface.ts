@@ -3,7 +3,7 @@ import type { NodeName } from "@quorate/core";
 import type { DeclaredActions } from "../agents/agent-readings.ts";
 import type { ListedPlug } from "../devices/host-list.ts";
 import type { Plug } from "../devices/host-map.ts";
-import type { FenceAction, FenceDevice } from "../types.ts";
+import type { FenceAction, FenceDevice, SbdStatus } from "../types.ts";
 
 export interface DeviceRun {
   readonly device: FenceDevice;
@@ -41,6 +41,7 @@ export type DeviceResult =
       readonly list?: readonly ListedPlug[];
       /** For `metadata`. Absent if the agent printed no usable metadata. */
       readonly declared?: DeclaredActions;
+      readonly sbd?: SbdStatus;
       readonly detail: string;
     }
   /** The action definitely did not happen: it was refused, is unsupported, or was never sent. */

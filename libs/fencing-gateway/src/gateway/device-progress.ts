@@ -6,7 +6,7 @@ import type { Plug } from "../devices/host-map.ts";
 import { describeDevice } from "../devices/device-description.ts";
 import { hasPlugs } from "../devices/sole-target.ts";
 import { type DeviceCommand, wantedPower } from "./power-command.ts";
-import type { FenceDevice } from "../types.ts";
+import type { FenceDevice, SbdStatus } from "../types.ts";
 
 export interface DeviceProgress {
   readonly device: FenceDevice;
@@ -61,6 +61,7 @@ export interface DeviceProgress {
   readonly powered: boolean | null;
   readonly targets: readonly string[];
   readonly declared: DeclaredActions | null;
+  readonly sbd?: SbdStatus | undefined;
   /** True if the device answered that it does not control the target. */
   readonly isNotCovered: boolean;
   /** Human-readable result of the last check whether the device can fence the target. */

@@ -187,12 +187,8 @@ function readiness(
     leastWaitMs(target.notice),
   );
   const detail = withErrors(`watches ${slots}; fencing takes ${seconds(fenceMs)}`, found);
-  return { kind: "done", powered: true, targets: [], detail };
-}
-
-/** Returns the disk errors in the detail of a successful `status`, or null if it has none. */
-export function sbdStatusErrors(detail: string): string | null {
-  return /^watches .*?; fencing takes [^;]*; (.+)$/.exec(detail)?.[1] ?? null;
+  const diskErrors = found.flatMap((one) => (one.ok ? [] : one.error.message)).join("; ");
+  return { kind: "done", powered: true, targets: [], detail, sbd: { detail, diskErrors } };
 }
 
 interface Sending extends Context {

@@ -4,9 +4,8 @@
  * round trip.
  */
 import { installCommand } from "@quorate/core";
-import { familyOfNode } from "./check-system.ts";
-import type { PreflightInput } from "./preflight-input.ts";
-import type { PreflightRow } from "./report-row.ts";
+import { type Fault, error, warning } from "./fault.ts";
+import type { Site } from "./preflight-input.ts";
 
 /** Above this clock skew, the order of events in the logs of two nodes is ambiguous. */
 const LOGS_MS = 1_000;
@@ -17,7 +16,7 @@ const TOKENS_MS = 60_000;
  */
 const CERTIFICATES_MS = 86_400_000;
 
-export function checkClocks({ nodes, newcomer }: PreflightInput): readonly PreflightRow[] {
+export function checkClocks({ nodes, newcomer }: Site): readonly Fault[] {
   const known = nodes.flatMap(({ node, facts, clock }) =>
     clock === null ? [] : [{ node, facts, ...clock }],
   );
@@ -33,15 +32,14 @@ export function checkClocks({ nodes, newcomer }: PreflightInput): readonly Prefl
     if (certain < LOGS_MS) return [];
     const way = difference > 0 ? "ahead of" : "behind";
     const text = `its clock is ${spanText(certain)} ${way} that of ${middle.node}: ${effect(certain)}`;
-    const level = certain < TOKENS_MS ? "warning" : "error";
-    const install = installCommand(familyOfNode(facts), "chrony");
+    const install = installCommand(facts?.family ?? "debian", "chrony");
     const remedy = `synchronise the clocks on all nodes: ${install}, then chronyc makestep`;
-    return [{ check: "clocks", node, level, text, remedy } as const];
+    return (certain < TOKENS_MS ? warning : error)(node, text, remedy);
   });
 }
 
 /** Summarises the overall skew. Returns null if fewer than two clocks were read. */
-export function clocksText({ nodes }: PreflightInput): string | null {
+export function clocksText({ nodes }: Site): string | null {
   const clocks = nodes.flatMap(({ clock }) => clock ?? []);
   if (clocks.length < 2) return null;
   const ends = clocks.flatMap(({ aheadMs, uncertaintyMs: half }) => [

@@ -2,91 +2,109 @@
  * Checks that each device in the CIB exists, and is the same device, on every node that may need
  * it.
  */
-import type { DefinitionFacts, DeviceFacts, NodeFacts } from "./node-facts.ts";
-import type { DefinitionNeed, DeviceNeed } from "./resource-needs.ts";
 import { mayRunOn } from "./allowed-nodes.ts";
-import { type PreflightInput, type ReportedFacts, workers } from "./preflight-input.ts";
-import type { CheckRow } from "./report-row.ts";
+import { type Fault, error, warning } from "./fault.ts";
+import type { Fact } from "./node-facts.ts";
+import type { Site } from "./preflight-input.ts";
+import type { ResourceNeed } from "./resource-needs.ts";
 
-export function checkDevices(input: PreflightInput): readonly CheckRow[] {
-  const { devices, volumeGroups, drbd } = input.needs;
-  return [
-    ...devices.flatMap((need) => deviceRows(input, need)),
-    ...volumeGroups.flatMap((need) =>
-      definitionRows(input, need, {
-        what: "the volume group",
-        of: (facts) => facts.volumeGroups,
-        remedy: "attach its disks to that node, or use another volume group: see vgs",
-        isData: true,
-      }),
-    ),
-    ...drbd.flatMap((need) =>
-      definitionRows(input, need, {
-        what: "the DRBD resource",
-        of: (facts) => facts.drbd,
-        remedy: "copy its file in /etc/drbd.d from a node that has it: see drbdadm dump",
-        isData: false,
-      }),
-    ),
-  ];
+type DeviceFacts = Fact<"devices">;
+type OnNode<Facts> = Facts & { readonly node: string };
+
+/** `isData` is true if a different id means different data. */
+const DEFINITIONS = {
+  volumeGroups: {
+    what: "the volume group",
+    remedy: "attach its disks to that node, or use another volume group: see vgs",
+    isData: true,
+  },
+  drbd: {
+    what: "the DRBD resource",
+    remedy: "copy its file in /etc/drbd.d from a node that has it: see drbdadm dump",
+    isData: false,
+  },
+};
+
+export function* checkDevices(site: Site): Iterable<Fault> {
+  for (const need of site.needs.devices) yield* diskFaults(site, need);
+  yield* definitionFaults(site, "volumeGroups");
+  yield* definitionFaults(site, "drbd");
 }
 
-interface Found extends ReportedFacts {
-  readonly device: DeviceFacts;
+export function devicesText({ needs: { devices, volumeGroups, drbd } }: Site): string | null {
+  const count = devices.length + volumeGroups.length + drbd.length;
+  if (count === 1) return "1 device, the same on each node that may need it";
+  return count === 0 ? null : `${count} devices, each the same on all nodes that may need it`;
 }
 
-function deviceRows(input: PreflightInput, need: DeviceNeed): readonly CheckRow[] {
+function* diskFaults(site: Site, need: ResourceNeed): Iterable<Fault> {
   const { name, resource, isMade } = need;
-  const found = workers(input)
-    .filter(({ node }) => mayRunOn(need, node))
-    .flatMap(({ node, facts }): readonly Found[] => {
-      const device = facts.devices.find((one) => one.name === name);
-      return device === undefined ? [] : [{ node, facts, device }];
-    });
-  const there = found.filter(({ device }) => device.path !== null);
-  const absent = isMade ? [] : found.filter(({ device }) => device.path === null);
-  const reference = activeOne(input, resource, there) ?? referenceOf(there, input.newcomer);
-  const prevents = [resource];
-  const better = stableName(reference?.device ?? null);
-  const missing = absent.map(({ node }) => {
+  const found = site.workers.flatMap(({ node, devices }) => neededOn(node, devices, need));
+  const there = found.filter(({ path }) => path !== null);
+  const reference = there.find(isOwner(site, need)) ?? referenceOf(there, site.newcomer);
+  const better = stableName(reference);
+  for (const { node } of found.filter(({ path }) => path === null && !isMade)) {
     const text = `${resource} needs ${name}, which does not exist`;
-    return { ...row(node, "error", text, attachText(better, name)), prevents };
-  });
-  const different = there.flatMap(({ node, device }) => {
-    const difference = reference === null ? null : differenceOf(device, reference.device);
+    yield { ...error(node, text, attachText(better, name)), prevents: [resource] };
+  }
+  const different = there.flatMap((device) => {
+    const difference = reference === null ? null : differenceOf(device, reference);
     if (reference === null || difference === null) return [];
     const text = `${name} (${resource}) is not the same as on ${reference.node}: ${difference}`;
     const remedy =
       better === null
         ? "use a name from /dev/disk/by-id that is the same on all nodes"
         : `configure the resource with ${better}, and attach that disk to the node`;
-    return [{ ...row(node, "error", text, remedy), prevents, ...WRONG_DATA }];
+    return wrongData(error(device.node, text, remedy), need);
   });
-  const warnings: CheckRow[] = [];
-  const isClear = different.length > 0 || there.every(({ device }) => isKnown(device));
-  if (there.length > 1 && !isMade && !isClear) {
+  yield* different;
+  if (there.length > 1 && !isMade && different.length === 0 && !there.every(isKnown)) {
     const text = `cannot verify that ${name} (${resource}) is the same disk on all nodes`;
-    warnings.push(row(null, "warning", text, "create its file system, then check again"));
+    yield warning(null, text, "create its file system, then check again");
   }
   if (there.length > 0 && KERNEL_NAME.test(name)) {
     const text = `${resource} uses ${name}, which may refer to a different disk after a reboot`;
     const remedy = `configure the resource with ${better ?? "a name from /dev/disk/by-id"}`;
-    warnings.push(row(null, "warning", text, remedy));
+    yield warning(null, text, remedy);
   }
-  return [...missing, ...different, ...warnings];
+}
+
+function* definitionFaults(site: Site, kind: keyof typeof DEFINITIONS): Iterable<Fault> {
+  const { what, remedy, isData } = DEFINITIONS[kind];
+  for (const need of site.needs[kind]) {
+    const found = site.workers.flatMap((facts) => neededOn(facts.node, facts[kind], need));
+    const members = found.filter(({ node, id }) => node !== site.newcomer && id !== null);
+    const reference = members.find(isOwner(site, need)) ?? members[0];
+    const subject = `${what} ${need.name} (${need.resource})`;
+    for (const { node, id } of found) {
+      if (id === null && !need.isMade)
+        yield { ...error(node, `${subject} does not exist`, remedy), prevents: [need.resource] };
+      if (id === null || reference === undefined || id === reference.id) continue;
+      const fault = error(node, `${subject} is not the same as on ${reference.node}`, remedy);
+      yield isData ? wrongData(fault, need) : fault;
+    }
+  }
+}
+
+/** Returns a node's facts about the device, if the resource may run there. */
+function neededOn<Facts extends { readonly name: string }>(
+  node: string,
+  all: readonly Facts[],
+  need: ResourceNeed,
+): readonly OnNode<Facts>[] {
+  const facts = all.find(({ name }) => name === need.name);
+  return facts !== undefined && mayRunOn(need, node) ? [{ ...facts, node }] : [];
 }
 
 /** The resource may start on the wrong disk, so the cluster would try no other node. */
-const WRONG_DATA = { isFatal: true } as const;
+function wrongData(fault: Fault, { resource }: ResourceNeed): Fault {
+  return { ...fault, prevents: [resource], isFatal: true };
+}
 
-/** Returns the entry of the node that runs the resource, which has the data that counts. */
-function activeOne<T extends { readonly node: string }>(
-  { activeOn }: PreflightInput,
-  resource: string,
-  found: readonly T[],
-): T | undefined {
-  const [only, ...others] = activeOn?.get(resource) ?? [];
-  return others.length > 0 ? undefined : found.find(({ node }) => node === only);
+/** Returns a test for the only node that runs the resource, which has the data that counts. */
+function isOwner({ activeOn }: Site, need: ResourceNeed): (one: OnNode<object>) => boolean {
+  const nodes = activeOn?.get(need.resource) ?? [];
+  return ({ node }) => nodes.length === 1 && node === nodes[0];
 }
 
 function isKnown({ disk, content }: DeviceFacts): boolean {
@@ -100,10 +118,10 @@ const KERNEL_NAME = /^\/dev\/(?:(?:sd|vd|xvd|hd)[a-z]+\d*|nvme\d+n\d+(?:p\d+)?)$
  * Picks the reference device, which is the device that most members report. On a tie, the first
  * node's device is used.
  */
-function referenceOf(found: readonly Found[], newcomer: string | undefined): Found | null {
+function referenceOf(found: OnNode<DeviceFacts>[], newcomer?: string): OnNode<DeviceFacts> | null {
   const members = found.filter(({ node }) => node !== newcomer);
-  const equals = ({ device }: Found): number =>
-    members.filter((other) => differenceOf(device, other.device) === null).length;
+  const equals = (device: DeviceFacts): number =>
+    members.filter((other) => differenceOf(device, other) === null).length;
   const most = Math.max(...members.map(equals));
   return members.find((one) => equals(one) === most) ?? null;
 }
@@ -158,46 +176,4 @@ function attachText(better: string | null, name: string): string {
   return better === null || better === name
     ? attach
     : `${attach}; its persistent name is ${better}`;
-}
-
-interface Definition {
-  readonly what: string;
-  readonly of: (facts: NodeFacts) => readonly DefinitionFacts[];
-  readonly remedy: string;
-  /** True if a different id means different data. */
-  readonly isData: boolean;
-}
-
-function definitionRows(
-  input: PreflightInput,
-  need: DefinitionNeed,
-  { what, of, remedy, isData }: Definition,
-): readonly CheckRow[] {
-  const found = workers(input)
-    .filter(({ node }) => mayRunOn(need, node))
-    .flatMap(({ node, facts }) =>
-      of(facts).flatMap(({ name, id }) => (name === need.name ? [{ node, id }] : [])),
-    );
-  const members = found.filter(({ node, id }) => node !== input.newcomer && id !== null);
-  const reference = activeOne(input, need.resource, members) ?? members[0];
-  const prevents = [need.resource];
-  return found.flatMap(({ node, id }) => {
-    const subject = `${what} ${need.name} (${need.resource})`;
-    if (id === null) {
-      const absent = { ...row(node, "error", `${subject} does not exist`, remedy), prevents };
-      return need.isMade === true ? [] : [absent];
-    }
-    if (reference === undefined || id === reference.id) return [];
-    const other = row(node, "error", `${subject} is not the same as on ${reference.node}`, remedy);
-    return [isData ? { ...other, prevents, ...WRONG_DATA } : other];
-  });
-}
-
-function row(
-  node: string | null,
-  level: CheckRow["level"],
-  text: string,
-  remedy: string,
-): CheckRow {
-  return { check: "devices", node, level, text, remedy };
 }

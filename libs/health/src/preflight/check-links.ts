@@ -1,77 +1,40 @@
 /** Checks that each node receives heartbeats from every other node on each link that they share. */
+import { type Fault, error } from "./fault.ts";
+import { listed, nodesText } from "./lists.ts";
 import type { NodeFacts } from "./node-facts.ts";
-import { type LinkNeed, type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
-import type { PreflightRow } from "./report-row.ts";
+import type { LinkNeed, Site } from "./preflight-input.ts";
 
-interface Gap {
-  readonly receiver: string;
-  readonly sender: string;
+/** If no peer receives a node's heartbeats, that node is reported once instead of once per peer. */
+export function* checkLinks({ reported, links = [] }: Site): Iterable<Fault> {
+  for (const link of linksOf(reported)) {
+    const nodes = reported.filter((facts) => linksOf([facts]).includes(link));
+    const isMute = (sender: NodeFacts): boolean =>
+      nodes.length > 2 && !nodes.some((receiver) => receives(receiver, sender, link));
+    const senders = nodes.filter((one) => !isMute(one));
+    for (const own of nodes) {
+      const fault = (text: string): Fault =>
+        error(own.node, `${text} on link ${link}`, remedyFor(link, links));
+      const silent = senders.filter((other) => other !== own && !receives(own, other, link));
+      if (senders.length === 0) yield fault("receives no heartbeats");
+      else if (isMute(own)) yield fault("its heartbeats reach no other node");
+      else if (silent.length > 0) yield fault(`receives no heartbeats from ${nodesText(silent)}`);
+    }
+  }
 }
 
-export function checkLinks(input: PreflightInput): readonly PreflightRow[] {
-  const reported = reportedFacts(input).filter(({ facts }) => facts.peers !== null);
-  const names = new Set(reported.flatMap(({ facts }) => linksOf(facts)));
-  return [...names].toSorted().flatMap((link) => {
-    const on = reported.filter(({ facts }) => linksOf(facts).includes(link));
-    const gaps = on.flatMap(({ node: receiver, facts }) =>
-      on
-        .filter(({ node }) => node !== receiver && !receivesFrom(facts, node, link))
-        .map(({ node: sender }): Gap => ({ receiver, sender })),
-    );
-    return rowsOf(
-      link,
-      gaps,
-      on.map(({ node }) => node),
-    ).map(({ node, text }): PreflightRow => {
-      const remedy = remedyFor(link, input.links ?? []);
-      return { check: "links", node, level: "error", text, remedy };
-    });
-  });
-}
-
-/** Returns the summary for healthy links, or null if no node reports any link. */
-export function linksText(input: PreflightInput): string | null {
-  const names = [
-    ...new Set(reportedFacts(input).flatMap(({ facts }) => linksOf(facts))),
-  ].toSorted();
+export function linksText({ reported }: Site): string | null {
+  const names = linksOf(reported);
   return names.length === 0 ? null : `all nodes exchange heartbeats on ${listed(names)}`;
 }
 
-function linksOf({ peers }: NodeFacts): readonly string[] {
-  return [...new Set((peers ?? []).flatMap(({ links }) => links.map(({ link }) => link)))];
+function linksOf(nodes: readonly NodeFacts[]): readonly string[] {
+  const all = nodes.flatMap(({ peers }) => peers ?? []).flatMap(({ links }) => links);
+  return [...new Set(all.map(({ link }) => link))].toSorted();
 }
 
-function receivesFrom({ peers }: NodeFacts, sender: string, name: string): boolean {
-  const links = peers?.find(({ node }) => node === sender)?.links ?? [];
+function receives({ peers }: NodeFacts, sender: NodeFacts, name: string): boolean {
+  const links = peers?.find(({ node }) => node === sender.node)?.links ?? [];
   return links.some(({ link, isHeard }) => link === name && isHeard);
-}
-
-/**
- * Builds the findings for one link. If no peer receives a node's heartbeats, that node is reported
- * once instead of once per peer.
- */
-function rowsOf(
-  link: string,
-  gaps: readonly Gap[],
-  nodes: readonly string[],
-): readonly { readonly node: string; readonly text: string }[] {
-  const isMute = (node: string): boolean =>
-    nodes.length > 2 && gaps.filter(({ sender }) => sender === node).length === nodes.length - 1;
-  const mute = nodes.filter(isMute);
-  if (mute.length === nodes.length && nodes.length > 0) {
-    return nodes.map((node) => ({ node, text: `receives no heartbeats on link ${link}` }));
-  }
-  const rest = gaps.filter(
-    ({ sender, receiver }) => !mute.includes(sender) && !mute.includes(receiver),
-  );
-  return nodes.flatMap((node) => {
-    if (mute.includes(node))
-      return [{ node, text: `its heartbeats reach no other node on link ${link}` }];
-    const silent = rest.filter(({ receiver }) => receiver === node).map(({ sender }) => sender);
-    return silent.length === 0
-      ? []
-      : [{ node, text: `receives no heartbeats from ${listed(silent)} on link ${link}` }];
-  });
 }
 
 function remedyFor(name: string, links: readonly LinkNeed[]): string {
@@ -79,7 +42,7 @@ function remedyFor(name: string, links: readonly LinkNeed[]): string {
   if (link === undefined || link.port === null) {
     return "check that nats-server runs on both nodes and that its route port (6222) is open";
   }
-  if (link.multicast === null) {
+  if (!link.multicast) {
     return `check cable, switch and firewall: UDP port ${link.port} must be open both ways`;
   }
   return (

@@ -1,6 +1,8 @@
-/** Checks that nodes respond, can be fenced, run the same version and have enough disk space. */
-import { type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
-import { PREFLIGHT_CHECKS, type PreflightRow } from "./report-row.ts";
+/** Checks that nodes respond, run the same version and have enough disk space. */
+import { type Fault, error, warning } from "./fault.ts";
+import { nodesText } from "./lists.ts";
+import type { NodeFacts } from "./node-facts.ts";
+import type { Site } from "./preflight-input.ts";
 
 const GIB = 1_073_741_824;
 /**
@@ -14,86 +16,49 @@ const LOW_BYTES = GIB / 2;
  */
 const FULL_BYTES = GIB / 8;
 
-export function checkResponses(input: PreflightInput): readonly PreflightRow[] {
-  const silent = input.nodes.flatMap(({ node, facts, silence }): readonly PreflightRow[] => {
-    if (facts !== null) return [];
-    const text = `could not be checked: ${silence}`;
-    const remedy =
-      "start the node with the same version as the others, then run: quorate preflight";
-    return [{ check: "answers", node, level: "error", text, remedy }];
-  });
-  const unclear = reportedFacts(input).flatMap(({ node, facts }) =>
-    facts.problems.map(({ check: name, text }): PreflightRow => {
-      const check = PREFLIGHT_CHECKS.find((one) => one === name) ?? "answers";
-      return { check, node, level: "warning", text, remedy: "fix this, then check again" };
-    }),
-  );
-  return [...silent, ...unclear];
+export function* checkResponses({ nodes }: Site): Iterable<Fault> {
+  const remedy = "start the node with the same version as the others, then run: quorate preflight";
+  for (const { node, facts, silence } of nodes)
+    if (facts === null) yield error(node, `could not be checked: ${silence}`, remedy);
 }
 
-export function checkFencing({ fencing = [] }: PreflightInput): readonly PreflightRow[] {
-  return fencing
-    .filter(({ isProven }) => !isProven)
-    .map(({ node, device, detail }) => {
-      const text =
-        device === null ? detail : `${device} cannot be relied on to fence it: ${detail}`;
-      const remedy =
-        device === null
-          ? "configure a fence device (class stonith) with this node in pcmk_host_list"
-          : `see docs/fencing.md, then: quorate fence rehearse --device ${device}`;
-      return { check: "fencing", node, level: "error", text, remedy };
-    });
+export function* checkVersions({ reported, newcomer }: Site): Iterable<Fault> {
+  const members = reported.filter(({ node }) => node !== newcomer);
+  const [newest] = members.toSorted((a, b) => b.featureLevel - a.featureLevel);
+  if (newest === undefined) return;
+  const wanted = versionText(newest);
+  for (const facts of reported.filter((one) => versionText(one) !== wanted)) {
+    const text = `runs Quorate ${versionText(facts)}, but ${newest.node} runs ${wanted}`;
+    yield warning(facts.node, text, "install the same version on all nodes: quorate install");
+  }
 }
 
-export function checkVersions(input: PreflightInput): readonly PreflightRow[] {
-  const reported = reportedFacts(input);
-  const [newest] = reported
-    .filter(({ node }) => node !== input.newcomer)
-    .toSorted((a, b) => b.facts.featureLevel - a.facts.featureLevel);
-  if (newest === undefined) return [];
-  const wanted = versionText(newest.facts);
-  return reported
-    .filter(({ facts }) => versionText(facts) !== wanted)
-    .map(({ node, facts }) => {
-      const text = `runs Quorate ${versionText(facts)}, but ${newest.node} runs ${wanted}`;
-      const remedy = "install the same version on all nodes: quorate install";
-      return { check: "versions", node, level: "warning", text, remedy };
-    });
+export function versionsText({ reported }: Site): string {
+  return `Quorate ${versionText(reported[0]!)} on ${nodesText(reported)}`;
 }
 
 /**
  * Formats a node's version with its feature level. Two development builds can have the same version
  * number but different feature levels.
  */
-function versionText(facts: { readonly version: string; readonly featureLevel: number }): string {
+function versionText(facts: NodeFacts): string {
   return `${facts.version || "of unknown version"} (feature level ${facts.featureLevel})`;
 }
 
-export function checkSpace(input: PreflightInput): readonly PreflightRow[] {
-  return reportedFacts(input).flatMap(({ node, facts: { space } }): readonly PreflightRow[] => {
-    const { path, freeBytes } = space;
-    if (freeBytes === null || freeBytes >= LOW_BYTES) return [];
-    const level = freeBytes < FULL_BYTES ? "error" : "warning";
-    const text = `the disk with ${path} has only ${sizeText(freeBytes)} left`;
-    return [{ check: "space", node, level, text, remedy: "free up disk space" }];
-  });
+export function* checkSpace({ reported }: Site): Iterable<Fault> {
+  for (const { node, space } of reported) {
+    if (space.freeBytes === null || space.freeBytes >= LOW_BYTES) continue;
+    const text = `the disk with ${space.path} has only ${sizeText(space.freeBytes)} left`;
+    yield (space.freeBytes < FULL_BYTES ? error : warning)(node, text, "free up disk space");
+  }
 }
 
-export function spaceText(input: PreflightInput): string {
-  const reported = reportedFacts(input);
-  const free = reported.flatMap(({ facts }) => facts.space.freeBytes ?? []);
-  const [youngest] = reported.toSorted((a, b) => a.facts.upMs - b.facts.upMs);
+export function spaceText({ reported }: Site): string {
+  const free = reported.flatMap(({ space }) => space.freeBytes ?? []);
+  const [youngest] = reported.toSorted((a, b) => a.upMs - b.upMs);
   if (free.length === 0 || youngest === undefined) return "unknown";
   const least = `${sizeText(Math.min(...free))} free or more`;
-  return `${least}; last boot: ${youngest.node}, ${ageText(youngest.facts.upMs)} ago`;
-}
-
-export function versionsText(input: PreflightInput): string {
-  const reported = reportedFacts(input);
-  const [first] = reported;
-  return first === undefined
-    ? "unknown"
-    : `Quorate ${versionText(first.facts)} on ${listed(reported.map(({ node }) => node))}`;
+  return `${least}; last boot: ${youngest.node}, ${elapsedText(youngest.upMs)} ago`;
 }
 
 function sizeText(bytes: number): string {
@@ -101,7 +66,7 @@ function sizeText(bytes: number): string {
   return `${Math.floor((bytes * 10) / GIB) / 10} GiB`;
 }
 
-function ageText(ms: number): string {
+export function elapsedText(ms: number): string {
   const minutes = Math.floor(ms / 60_000);
   if (minutes < 120) return `${minutes} min`;
   return minutes < 2_880 ? `${Math.floor(minutes / 60)} h` : `${Math.floor(minutes / 1_440)} days`;

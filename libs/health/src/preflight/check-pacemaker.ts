@@ -1,21 +1,9 @@
 /** Reports a Pacemaker that was left on a node: it would stop or start Quorate's resources. */
+import type { Fault } from "./fault.ts";
 import type { PacemakerFacts } from "./node-facts.ts";
-import { type PreflightInput, reportedFacts } from "./preflight-input.ts";
-import type { PreflightRow } from "./report-row.ts";
 
-export interface PacemakerFault {
-  readonly level: "warning" | "error";
-  readonly text: string;
-  /** The command to run on the node. */
-  readonly remedy: string;
-}
-
-export function checkPacemaker(input: PreflightInput): readonly PreflightRow[] {
-  return reportedFacts(input).flatMap(({ node, facts }): readonly PreflightRow[] => {
-    const fault = pacemakerFault(facts.pacemaker ?? null);
-    return fault === null ? [] : [{ check: "programs", node, ...fault }];
-  });
-}
+/** The remedy is a command to run on the node. */
+export type PacemakerFault = Omit<Fault, "node">;
 
 /** Returns null if Pacemaker neither runs nor is enabled, or if that is unknown. */
 export function pacemakerFault(facts: PacemakerFacts | null): PacemakerFault | null {

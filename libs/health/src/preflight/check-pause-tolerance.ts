@@ -1,9 +1,9 @@
 /**
  * Recommends a `pause-tolerance` for a platform. The recommendation does not count as a warning.
  */
+import { type Fault, note } from "./fault.ts";
 import { PLATFORM_KINDS, type Platform, type PlatformKind, platformText } from "./platform.ts";
-import { type PreflightInput, reportedFacts } from "./preflight-input.ts";
-import type { PreflightRow } from "./report-row.ts";
+import type { Site } from "./preflight-input.ts";
 
 const TOLERANCES: Readonly<Record<PlatformKind, string>> = {
   hardware: "3s",
@@ -40,14 +40,12 @@ export function pauseAdvice(node: string, platform: Platform): PauseAdvice | nul
  * Recommends a `pause-tolerance`, based on the node whose platform needs the longest one. The
  * finding's level is `ok`, so the exit code stays 0.
  */
-export function checkPauses(input: PreflightInput): readonly PreflightRow[] {
-  if (input.hasPauseTolerance !== false) return [];
+export function* checkPauses({ reported, hasPauseTolerance }: Site): Iterable<Fault> {
+  if (hasPauseTolerance !== false) return;
   const rank = ({ kind }: Platform): number => PLATFORM_KINDS.indexOf(kind);
-  const [worst] = reportedFacts(input)
-    .flatMap(({ node, facts: { platform = null } }) => (platform ? [{ node, platform }] : []))
+  const [worst] = reported
+    .flatMap(({ node, platform }) => (platform ? [{ node, platform }] : []))
     .toSorted((a, b) => rank(b.platform) - rank(a.platform));
   const advice = worst === undefined ? null : pauseAdvice(worst.node, worst.platform);
-  if (advice === null) return [];
-  const { text, remedy } = advice;
-  return [{ check: "pauses", node: null, level: "ok", text, remedy: `run ${remedy}` }];
+  if (advice !== null) yield note(null, advice.text, `run ${advice.remedy}`);
 }

@@ -1,160 +1,92 @@
-/**
- * Checks that agents, and the programs they call, are installed on every node that may run them.
- */
-import { type DistributionFamily, installCommand } from "@quorate/core";
-import { familyOfNode } from "./check-system.ts";
-import { type FenceAgentFacts, TIMED_OUT } from "./node-facts.ts";
-import type { AgentNeed, FenceDeviceNeed, PreflightNeeds } from "./resource-needs.ts";
+/** Checks that agents, and the programs they call, are installed wherever they may run. */
+import {
+  type DistributionFamily,
+  NATS_SERVER_REMEDY,
+  installCommand,
+  isOutdatedNatsServer,
+  outdatedNatsServerText,
+} from "@quorate/core";
 import { mayRunOn } from "./allowed-nodes.ts";
-import { type PreflightInput, reportedFacts, workers } from "./preflight-input.ts";
-import type { CheckRow } from "./report-row.ts";
+import { pacemakerFault } from "./check-pacemaker.ts";
+import { isFailedStart } from "./check-starts.ts";
+import { type Fault, error, warning } from "./fault.ts";
+import type { Site } from "./preflight-input.ts";
+import type { AgentNeed } from "./resource-needs.ts";
 
-export function checkPrograms(input: PreflightInput): readonly CheckRow[] {
-  return [
-    ...agentRows(input),
-    ...wrongToolRows(input),
-    ...enabledUnitRows(input),
-    ...unitHazardRows(input),
-    ...fenceAgentRows(input),
-    ...alertAgentRows(input),
-  ];
-}
+const NO_PERL =
+  "/usr/bin/perl or its module POSIX is missing: Quorate's IPaddr2 and Filesystem agents " +
+  "need Perl, and so does every agent that calls a tool such as crm_attribute";
 
-function agentRows(input: PreflightInput): readonly CheckRow[] {
-  return workers(input).flatMap(({ node, facts }) =>
-    facts.agents.flatMap(({ agent, isThere, missing }) => {
-      if (isThere && missing.length === 0) return [];
-      const users = input.needs.agents.filter((one) => one.name === agent && mayRunOn(one, node));
-      const [user] = users;
-      if (user === undefined) return [];
-      const prevents = users.map(({ resource }) => resource);
-      if (!isThere) {
-        const text = `${user.resource} needs ${agent}, which is not installed`;
-        const remedy = packageOf(familyOfNode(facts), user);
-        return [{ ...row(node, "error", text, remedy), prevents }];
+export function* checkAgents({ needs, workers }: Site): Iterable<Fault> {
+  for (const { node, family, agents, starts } of workers) {
+    // A program with a path may be on a shared disk. The check of each start knows that
+    const isExcused = (id: string): boolean =>
+      starts.some((start) => start.resource === id && !isFailedStart(start));
+    for (const { agent, isThere, missing } of agents) {
+      const users = needs.agents.filter((one) => one.name === agent && mayRunOn(one, node));
+      const resources = users.map(({ resource }) => resource);
+      if (!isThere && users[0] !== undefined) {
+        const text = `${users[0].resource} needs ${agent}, which is not installed`;
+        yield { ...error(node, text, packageOf(family, users[0])), prevents: resources };
       }
-      // A program with a path may be on a shared disk. The check of each start knows that
-      const isExcused = (id: string): boolean =>
-        facts.starts?.some(
-          ({ resource, outcome }) =>
-            resource === id && outcome !== "failed" && outcome !== "rejected",
-        ) === true;
-      return missing.flatMap(({ name, package: debian }) => {
-        const affected = prevents.filter((id) => !name.includes("/") || !isExcused(id));
-        if (affected.length === 0) return [];
+      for (const { name, package: debian } of missing) {
+        const prevents = resources.filter((id) => !name.includes("/") || !isExcused(id));
         const text = `${agent} needs the program ${name}, which is not installed`;
-        const remedy =
-          debian === null ? `install ${name}` : installCommand(familyOfNode(facts), debian);
-        return { ...row(node, "error", text, remedy), prevents: affected };
-      });
-    }),
-  );
+        const remedy = debian === null ? `install ${name}` : installCommand(family, debian);
+        if (prevents.length > 0) yield { ...error(node, text, remedy), prevents };
+      }
+    }
+  }
 }
 
-function wrongToolRows(input: PreflightInput): readonly CheckRow[] {
-  return workers(input).flatMap(({ node, facts }) =>
-    (facts.wrongTools ?? []).flatMap(({ agent, path, isThere }) => {
-      const user = input.needs.agents.find((one) => one.name === agent && mayRunOn(one, node));
-      if (user === undefined) return [];
+/** Checks the tools that resource agents call, and the units of their daemons. */
+export function* checkAgentSetup({ needs, workers }: Site): Iterable<Fault> {
+  for (const { node, family, system, wrongTools, enabledUnits, unitHazards } of workers) {
+    if (system?.hasPerl === false)
+      yield warning(node, NO_PERL, installCommand(family, "perl-base"));
+    for (const { agent, path, isThere } of wrongTools) {
+      const user = needs.agents.find((one) => one.name === agent && mayRunOn(one, node));
       const fault = isThere ? "is Pacemaker's and does not reach Quorate" : "is not installed";
       const remedy = `/usr/lib/quorate/deploy/crm-tools/install.sh${isThere ? " --divert" : ""}`;
-      return [row(node, "error", `${user.resource} needs ${path}, which ${fault}`, remedy)];
-    }),
-  );
+      if (user) yield error(node, `${user.resource} needs ${path}, which ${fault}`, remedy);
+    }
+    // A resource is probed even on nodes where it is not allowed to run
+    for (const { agent, unit } of enabledUnits) {
+      const user = needs.agents.find(({ name }) => name === agent);
+      const text = `${unit} is enabled: systemd starts it at boot, outside the control of`;
+      const remedy = `systemctl disable --now ${unit}`;
+      if (user) yield warning(node, `${text} the resource ${user.resource}`, remedy);
+    }
+    for (const { agent, text, remedy } of unitHazards) {
+      const user = needs.agents.find(({ name }) => name === agent);
+      if (user) yield warning(node, `${user.resource}: ${text}`, remedy);
+    }
+  }
 }
 
-/**
- * Reports systemd units that start a resource's daemon at boot. Checks every node except witnesses,
- * because a resource is probed even on nodes where it is not allowed to run.
- */
-function enabledUnitRows(input: PreflightInput): readonly CheckRow[] {
-  return workers(input).flatMap(({ node, facts }) =>
-    (facts.enabledUnits ?? []).flatMap(({ agent, unit }) => {
-      const user = input.needs.agents.find(({ name }) => name === agent);
-      if (user === undefined) return [];
-      const text = `${unit} is enabled: systemd starts it at boot, outside the control of the resource ${user.resource}`;
-      return [row(node, "warning", text, `systemctl disable --now ${unit}`)];
-    }),
-  );
+/** Checks the programs that matter on every node. Any can become the DC, and run alert agents. */
+export function* checkNodePrograms({ reported }: Site): Iterable<Fault> {
+  for (const { node, alertAgents, natsVersion, pacemaker } of reported) {
+    for (const { path, isThere } of alertAgents.filter(({ isExecutable }) => !isExecutable)) {
+      yield isThere
+        ? error(node, `the alert agent ${path} is not executable`, `chmod +x ${path}`)
+        : error(node, `there is no alert agent ${path}`, "copy it from a node that has it");
+    }
+    if (natsVersion !== null && isOutdatedNatsServer(natsVersion))
+      yield warning(node, outdatedNatsServerText(natsVersion), NATS_SERVER_REMEDY);
+    const fault = pacemakerFault(pacemaker);
+    if (fault !== null) yield { node, ...fault };
+  }
 }
 
-function unitHazardRows(input: PreflightInput): readonly CheckRow[] {
-  return workers(input).flatMap(({ node, facts }) =>
-    (facts.unitHazards ?? []).flatMap(({ agent, text, remedy }) => {
-      const user = input.needs.agents.find(({ name }) => name === agent);
-      return user === undefined ? [] : [row(node, "warning", `${user.resource}: ${text}`, remedy)];
-    }),
-  );
+export function programsText({ needs }: Site): string | null {
+  const { size } = new Set(needs.agents.map(({ name }) => name));
+  if (size === 1) return "1 agent is installed, with the programs that it calls";
+  return size === 0 ? null : `${size} agents are installed, with the programs that they call`;
 }
 
 function packageOf(family: DistributionFamily, { standard, provider, type }: AgentNeed): string {
   if (standard !== "ocf") return `install the package of ${type}`;
   if (provider === "heartbeat") return installCommand(family, "resource-agents");
   return `copy the agent from a node that has it`;
-}
-
-/**
- * Checks the fence agents on all nodes, because any node, even a witness (vote-only node), may have
- * to fence another.
- */
-function fenceAgentRows(input: PreflightInput): readonly CheckRow[] {
-  return reportedFacts(input).flatMap(({ node, facts }) =>
-    facts.fenceAgents.flatMap((one) => fenceAgentRow(input.needs, node, familyOfNode(facts), one)),
-  );
-}
-
-function fenceAgentRow(
-  { fenceDevices = [] }: PreflightNeeds,
-  node: string,
-  family: DistributionFamily,
-  { agent, isThere, failure, missing }: FenceAgentFacts,
-): readonly CheckRow[] {
-  const isPlugin = agent.startsWith("external/");
-  const install = installCommand(family, isPlugin ? "cluster-glue" : "fence-agents");
-  const configured = fenceDevices.filter((one) => one.agent === agent);
-  const devices = configured.filter(({ notOn }) => !notOn.includes(node));
-  const disables = devices.map(({ id }) => id);
-  if (!isThere) {
-    const text = `${agent} is not installed: the node cannot fence others with it`;
-    return [{ ...row(node, "error", text, install), disables }];
-  }
-  if (failure !== null) {
-    const text = `${agent} does not run: ${failure}`;
-    const found = row(node, "error", text, `${install}, or repair the agent`);
-    // A fencing allows the agent more time than this check does
-    return [failure === TIMED_OUT ? found : { ...found, disables }];
-  }
-  return missing.flatMap(({ parameter, path }) => {
-    const usesDefault = ({ parameters }: FenceDeviceNeed): boolean =>
-      !parameters.includes(parameter);
-    if (configured.length > 0 && !configured.some(usesDefault)) return [];
-    const text = `${agent} needs ${path}, which is not installed`;
-    const found = row(node, "error", text, `install it, or set ${parameter} of the fence device`);
-    return [{ ...found, disables: devices.filter(usesDefault).map(({ id }) => id) }];
-  });
-}
-
-/**
- * Checks the alert agents on all nodes, because the DC runs alert agents and any node can become
- * the DC.
- */
-function alertAgentRows(input: PreflightInput): readonly CheckRow[] {
-  return reportedFacts(input).flatMap(({ node, facts }) =>
-    facts.alertAgents
-      .filter(({ isExecutable }) => !isExecutable)
-      .map(({ path, isThere }) =>
-        isThere
-          ? row(node, "error", `the alert agent ${path} is not executable`, `chmod +x ${path}`)
-          : row(
-              node,
-              "error",
-              `there is no alert agent ${path}`,
-              "copy it from a node that has it",
-            ),
-      ),
-  );
-}
-
-function row(node: string, level: CheckRow["level"], text: string, remedy: string): CheckRow {
-  return { check: "programs", node, level, text, remedy };
 }

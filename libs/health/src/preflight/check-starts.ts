@@ -1,31 +1,29 @@
-/** Reports the resources that a node found it could not start, and its unreadable fence secrets. */
-import type { StartFacts } from "./node-facts.ts";
-import { type PreflightInput, reportedFacts, workers } from "./preflight-input.ts";
-import type { CheckRow } from "./report-row.ts";
+/** Reports the resources that a node found it could not start. */
+import { type Fault, error, note } from "./fault.ts";
+import { groupBy } from "./lists.ts";
+import type { Fact } from "./node-facts.ts";
+import type { Site } from "./preflight-input.ts";
 
 /** A node's check of a primitive that does not run there. */
-export interface JudgedStart extends Omit<StartFacts, "outcome"> {
+export interface JudgedStart extends Omit<Fact<"starts">, "outcome"> {
   readonly node: string;
   /** `doubted`: the agent rejects it, but no running copy shows whether that matters. */
   readonly outcome: "passed" | "failed" | "doubted" | "unchecked";
 }
 
-const judged = new WeakMap<PreflightInput, readonly JudgedStart[]>();
+export function isFailedStart({ outcome }: Fact<"starts">): boolean {
+  return outcome === "failed" || outcome === "rejected";
+}
 
 /**
  * Some agents reject a resource that they do start: Debian's nginx rejects its own default URL. So
  * a rejection counts only if the agent did not make the same one where it started the resource.
  */
-export function judgedStarts(input: PreflightInput): readonly JudgedStart[] {
-  const known = judged.get(input);
-  if (known !== undefined) return known;
-  const all = workers(input).flatMap(({ node, facts: { starts = [] } }) =>
-    starts.map((start) => ({ ...start, node })),
-  );
-  const running = new Map<string, typeof all>();
-  for (const one of all.filter(({ outcome }) => outcome === "running"))
-    running.set(one.resource, [...(running.get(one.resource) ?? []), one]);
-  const found = all.flatMap((start): JudgedStart | [] => {
+export function judgedStarts({ workers }: Site): readonly JudgedStart[] {
+  const all = workers.flatMap(({ node, starts }) => starts.map((start) => ({ ...start, node })));
+  const active = all.filter(({ outcome }) => outcome === "running");
+  const running = groupBy(active, ({ resource }) => resource);
+  return all.flatMap((start): JudgedStart | [] => {
     const { outcome, resource, detail } = start;
     if (outcome === "running") return [];
     if (outcome !== "rejected") return start as JudgedStart;
@@ -36,8 +34,6 @@ export function judgedStarts(input: PreflightInput): readonly JudgedStart[] {
     const reason = `its validation fails even where it runs: ${detail}`;
     return { ...start, outcome: "unchecked", detail: reason };
   });
-  judged.set(input, found);
-  return found;
 }
 
 /** Drops what differs between nodes anyway: their names, and times and process ids. */
@@ -46,38 +42,20 @@ function gistOf({ node, detail }: { readonly node: string; readonly detail: stri
 }
 
 /** `known` holds the findings of the other checks, which name a cause better than an agent does. */
-export function checkStarts(
-  input: PreflightInput,
-  known: readonly CheckRow[],
-): readonly CheckRow[] {
-  return judgedStarts(input).flatMap(
-    ({ node, resource, outcome, detail, remedy }): CheckRow | [] => {
-      if (outcome !== "failed" && outcome !== "doubted") return [];
-      if (known.some((row) => row.node === node && row.prevents?.includes(resource))) return [];
-      const head = { check: "starts", node } as const;
-      if (outcome === "failed") {
-        const text = `${resource} cannot start: ${detail}`;
-        return { ...head, level: "error", text, remedy, prevents: [resource] };
-      }
-      const text = `${resource} may not start: ${detail}`;
-      return { ...head, level: "ok", text, remedy: "start it on one node, then check again" };
-    },
-  );
-}
-
-export function checkFenceSecrets(input: PreflightInput): readonly CheckRow[] {
-  return reportedFacts(input).flatMap(({ node, facts: { fenceSecrets = [] } }) =>
-    fenceSecrets.map(({ device, detail }) => {
-      const text = `the secret of the fence device ${device} cannot be read: ${detail}`;
-      const remedy = "copy it from a node that has it";
-      return { check: "fencing", node, level: "error", text, remedy, disables: [device] };
-    }),
-  );
+export function* checkStarts(site: Site, known: readonly Fault[]): Iterable<Fault> {
+  for (const { node, resource, outcome, detail, remedy } of judgedStarts(site)) {
+    if (outcome !== "failed" && outcome !== "doubted") continue;
+    if (known.some((fault) => fault.node === node && fault.prevents?.includes(resource))) continue;
+    const advice = "start it on one node, then check again";
+    yield outcome === "failed"
+      ? { ...error(node, `${resource} cannot start: ${detail}`, remedy), prevents: [resource] }
+      : note(node, `${resource} may not start: ${detail}`, advice);
+  }
 }
 
 /** Returns null if no node has checked a resource. */
-export function startsText(input: PreflightInput): string | null {
-  const starts = judgedStarts(input);
+export function startsText(site: Site): string | null {
+  const starts = judgedStarts(site);
   if (starts.length === 0) return null;
   const passed = starts.filter(({ outcome }) => outcome === "passed").length;
   const rest = passed === starts.length ? "" : "; `quorate readiness` lists the others";

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { evaluatePreflight } from "./evaluate-preflight.ts";
-import { type SystemFacts, readFacts } from "./node-facts.ts";
+import { type Fact, readFacts } from "./node-facts.ts";
 
 const PLAIN = { firewall: null, selinux: "disabled", isFips: false, hasPerl: true };
 const CLOSED = { zone: "public", ports: ["4222/tcp"], isOpenNow: false, command: "open it" };
 
 /** Returns the rows for a node whose facts arrive as JSON. Null is a node of an older release. */
-function rowsOf(change: Partial<SystemFacts> | null, more: object = {}): readonly string[] {
+function rowsOf(change: Partial<Fact<"system">> | null, more: object = {}): readonly string[] {
   const system = change === null ? {} : { family: "rhel", system: { ...PLAIN, ...change } };
   const identity = { node: "a", hostname: "a", version: "", featureLevel: 1, upMs: 1 };
   const facts = readFacts(

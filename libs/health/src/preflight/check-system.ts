@@ -1,110 +1,47 @@
-/** Checks each machine's operating system: its firewall, SELinux, FIPS mode, Perl and nats-server. */
-import {
-  type DistributionFamily,
-  NATS_SERVER_REMEDY,
-  installCommand,
-  isOutdatedNatsServer,
-  outdatedNatsServerText,
-} from "@quorate/core";
+/** Checks each machine's operating system: its firewall, SELinux and FIPS mode. */
+import { type Fault, error, note, warning } from "./fault.ts";
 import { closedPortsText } from "./firewalld.ts";
-import type { NodeFacts } from "./node-facts.ts";
-import { type PreflightInput, listed, reportedFacts, workers } from "./preflight-input.ts";
-import type { PreflightRow } from "./report-row.ts";
+import { nodesText } from "./lists.ts";
+import type { Fact, NodeFacts } from "./node-facts.ts";
+import type { Site } from "./preflight-input.ts";
 
-export function checkSystem(input: PreflightInput): readonly PreflightRow[] {
-  return [...firewallRows(input), ...securityRows(input), ...perlRows(input), ...natsRows(input)];
+export function* checkFirewall({ reported }: Site): Iterable<Fault> {
+  for (const { node, system } of reported)
+    for (const closed of system?.firewall ?? [])
+      yield (closed.isOpenNow ? warning : error)(node, closedPortsText(closed), closed.command);
 }
 
-/** Returns null if firewalld runs on no node. */
-export function firewallText(input: PreflightInput): string | null {
-  const nodes = nodesWith(input, ({ system }) => (system?.firewall ?? null) !== null);
-  return nodes === null ? null : `firewalld admits the cluster's ports on ${nodes}`;
-}
-
-/** Releases up to 0.4.0, which do not report a family, were packaged only for Debian. */
-export function familyOfNode(facts: NodeFacts | null): DistributionFamily {
-  return facts?.family ?? "debian";
-}
-
-function firewallRows(input: PreflightInput): readonly PreflightRow[] {
-  return reportedFacts(input).flatMap(({ node, facts }) =>
-    (facts.system?.firewall ?? []).map((closed): PreflightRow => {
-      const level = closed.isOpenNow ? "warning" : "error";
-      const text = closedPortsText(closed);
-      return { check: "firewall", node, level, text, remedy: closed.command };
-    }),
-  );
+export function firewallText({ reported }: Site): string | null {
+  const nodes = nodesWith(reported, ({ firewall }) => firewall !== null);
+  return nodes === "" ? null : `firewalld admits the cluster's ports on ${nodes}`;
 }
 
 /** Neither mode is a fault, and an administrator could not make a warning about it go away. */
-function securityRows(input: PreflightInput): readonly PreflightRow[] {
-  const row = (nodes: string | null, text: string, remedy: string | null): PreflightRow[] =>
-    nodes === null
-      ? []
-      : [
-          {
-            check: "security",
-            node: null,
-            level: "ok",
-            text: text.replace("NODES", nodes),
-            remedy,
-          },
-        ];
-  return [
-    ...row(
-      nodesWith(input, ({ system }) => system?.selinux === "enforcing"),
-      "SELinux is enforcing on NODES. Quorate has no policy module, and is untested with SELinux",
-      "test a failover, then look for denials: ausearch -m avc -ts recent",
-    ),
-    ...row(
-      nodesWith(input, (facts) => losesConfinement(input, facts)),
-      "SELinux does not confine the daemons that OCF agents start on NODES, " +
-        "unless the executor runs as cluster_t",
-      "use systemd: resources, or see SELinux in docs/recipes/rhel-and-suse.md",
-    ),
-    ...row(
-      nodesWith(input, ({ system }) => system?.selinux === "permissive"),
-      "SELinux is permissive on NODES",
-      null,
-    ),
-    ...row(
-      nodesWith(input, ({ system }) => system?.isFips === true),
-      "FIPS mode is on for NODES. Quorate uses its own cryptographic libraries, " +
-        "which are not FIPS-validated",
-      null,
-    ),
-  ];
+export function* checkSecurity({ reported, workers }: Site): Iterable<Fault> {
+  const enforcing = nodesWith(reported, ({ selinux }) => selinux === "enforcing");
+  if (enforcing !== "") {
+    const caveat = "Quorate has no policy module, and is untested with SELinux";
+    const remedy = "test a failover, then look for denials: ausearch -m avc -ts recent";
+    yield note(null, `SELinux is enforcing on ${enforcing}. ${caveat}`, remedy);
+  }
+  const unconfined = nodesWith(workers, losesConfinement);
+  if (unconfined !== "") {
+    const text = `SELinux does not confine the daemons that OCF agents start on ${unconfined}`;
+    const remedy = "use systemd: resources, or see SELinux in docs/recipes/rhel-and-suse.md";
+    yield note(null, `${text}, unless the executor runs as cluster_t`, remedy);
+  }
+  const permissive = nodesWith(reported, ({ selinux }) => selinux === "permissive");
+  if (permissive !== "") yield note(null, `SELinux is permissive on ${permissive}`, null);
+  const fips = nodesWith(reported, ({ isFips }) => isFips);
+  const libraries = "Quorate uses its own cryptographic libraries, which are not FIPS-validated";
+  if (fips !== "") yield note(null, `FIPS mode is on for ${fips}. ${libraries}`, null);
 }
 
 /** The policy moves a daemon into its own domain only if init or a cluster manager starts it. */
-function losesConfinement({ needs }: PreflightInput, { node, system }: NodeFacts): boolean {
-  const isWitness = needs.nodes.some((one) => one.name === node && one.isWitness);
-  return system?.selinux === "enforcing" && !isWitness && system.executorDomain !== "cluster_t";
+function losesConfinement({ selinux, executorDomain }: Fact<"system">): boolean {
+  return selinux === "enforcing" && executorDomain !== "cluster_t";
 }
 
-function perlRows(input: PreflightInput): readonly PreflightRow[] {
-  return workers(input)
-    .filter(({ facts }) => facts.system?.hasPerl === false)
-    .map(({ node, facts }) => ({
-      check: "programs",
-      node,
-      level: "warning",
-      text:
-        "/usr/bin/perl or its module POSIX is missing: Quorate's IPaddr2 and Filesystem agents " +
-        "need Perl, and so does every agent that calls a tool such as crm_attribute",
-      remedy: installCommand(familyOfNode(facts), "perl-base"),
-    }));
-}
-
-function natsRows(input: PreflightInput): readonly PreflightRow[] {
-  return reportedFacts(input).flatMap(({ node, facts: { natsVersion = null } }): PreflightRow[] => {
-    if (natsVersion === null || !isOutdatedNatsServer(natsVersion)) return [];
-    const text = outdatedNatsServerText(natsVersion);
-    return [{ check: "programs", node, level: "warning", text, remedy: NATS_SERVER_REMEDY }];
-  });
-}
-
-function nodesWith(input: PreflightInput, has: (facts: NodeFacts) => boolean): string | null {
-  const nodes = reportedFacts(input).filter(({ facts }) => has(facts));
-  return nodes.length === 0 ? null : listed(nodes.map(({ node }) => node));
+function nodesWith(nodes: readonly NodeFacts[], has: (system: Fact<"system">) => boolean): string {
+  return nodesText(nodes.filter(({ system }) => system !== null && has(system)));
 }

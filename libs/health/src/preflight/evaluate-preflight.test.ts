@@ -1,6 +1,6 @@
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import type { DeviceFacts, NodeFacts } from "./node-facts.ts";
+import { type Fact, type NodeFacts, completeFacts } from "./node-facts.ts";
 import { evaluatePreflight } from "./evaluate-preflight.ts";
 import { failoverFindings } from "./failover-findings.ts";
 import { preflightNeeds } from "./resource-needs.ts";
@@ -41,7 +41,7 @@ function needsOf(
   return preflightNeeds(parsed.value.cib, nodes);
 }
 
-const data: DeviceFacts = {
+const data: Fact<"devices"> = {
   name: DISK,
   path: "/dev/sdb1",
   bytes: 1_000,
@@ -53,7 +53,7 @@ function factsOf(node: string): NodeFacts {
   const number = "abcd".indexOf(node) + 1;
   const own = { address: `10.0.0.${number}`, prefix: 24 };
   const peers = ["a", "b", "c"].filter((name) => name !== node);
-  return {
+  return completeFacts({
     node,
     version: "1.2.0",
     featureLevel: 3,
@@ -79,7 +79,7 @@ function factsOf(node: string): NodeFacts {
     fenceAgents: [],
     alertAgents: [],
     problems: [],
-  };
+  });
 }
 
 type Change = Partial<NodeFacts> | null;

@@ -2,12 +2,9 @@
  * Selects the preflight findings that decide whether a failover works. The readiness is built on
  * them, so the two reports cannot disagree. Pure.
  */
-import { checkInterfaces } from "./check-addresses.ts";
-import { checkDevices } from "./check-devices.ts";
-import { checkPrograms } from "./check-programs.ts";
-import { checkFenceSecrets, checkStarts, judgedStarts } from "./check-starts.ts";
-import { type PreflightInput, reportedFacts } from "./preflight-input.ts";
-import type { CheckRow } from "./report-row.ts";
+import { judgedStarts } from "./check-starts.ts";
+import { faultsOf } from "./checks.ts";
+import { type PreflightInput, siteOf } from "./preflight-input.ts";
 
 /** A fault of one machine. `cause` and `remedy` do not name the node. */
 export interface MachineFault {
@@ -19,55 +16,48 @@ export interface MachineFault {
   /** True if an attempt on this node would end the recovery, and no other node would be tried. */
   readonly isFatal: boolean;
   readonly atMs: number;
+  /** Set if a drill found it, and not the node's own check. */
+  readonly isDrilled?: true;
+}
+
+/** A node's check of a primitive that found no fault. */
+export interface StartCheck {
+  readonly node: string;
+  readonly resource: string;
+  /** The reason why the check has no result, or null if it passed. */
+  readonly skipped: string | null;
+  readonly atMs: number;
 }
 
 export interface FailoverFindings {
   readonly lacks: readonly MachineFault[];
   readonly fenceFaults: readonly MachineFault[];
-  /** The checks that found no fault. `skipped` is the reason why one has no result, or null. */
-  readonly startChecks: readonly {
-    readonly node: string;
-    readonly resource: string;
-    readonly skipped: string | null;
-    readonly atMs: number;
-  }[];
+  readonly startChecks: readonly StartCheck[];
   /** The nodes that did not answer, or did not finish their checks. */
   readonly unchecked: readonly string[];
   /** Facts that a node could not determine. */
   readonly doubts: readonly { readonly node: string; readonly text: string }[];
 }
 
-/** Returns the findings of all checks that can find an obstacle to a start or to a fencing. */
-export function failoverRows(input: PreflightInput): readonly CheckRow[] {
-  const found = [...checkDevices(input), ...checkInterfaces(input), ...checkPrograms(input)];
-  return [...found, ...checkStarts(input, found), ...checkFenceSecrets(input)];
-}
-
 /** All times are converted to the clock that `nowMs` was read from. */
 export function failoverFindings(input: PreflightInput, nowMs: number): FailoverFindings {
-  const reported = reportedFacts(input);
-  const factsOf = new Map(reported.map(({ node, facts }) => [node, facts]));
+  const site = siteOf(input);
   const aheadMs = new Map(input.nodes.map(({ node, clock }) => [node, clock?.aheadMs ?? 0]));
-  const timeOf = (node: string, atMs: number | null | undefined): number =>
+  const timeOf = (node: string, atMs: number | null): number =>
     Math.min(nowMs, Math.round((atMs ?? Number.POSITIVE_INFINITY) - aheadMs.get(node)!));
-  const rows = failoverRows(input);
-  const starts = judgedStarts(input);
+  const found = faultsOf(site, "failover");
+  const starts = judgedStarts(site);
   const fatal = starts.filter(({ outcome, isFatal }) => isFatal && outcome === "failed");
-  const faults = (resourcesOf: (row: CheckRow) => readonly string[] | undefined): MachineFault[] =>
-    rows.flatMap((row) => {
-      const { node, text: cause, remedy } = row;
-      const resources = resourcesOf(row) ?? [];
+  const faults = (effect: "prevents" | "disables"): MachineFault[] =>
+    found.flatMap(({ node, text: cause, remedy, isFatal = false, [effect]: resources = [] }) => {
       if (node === null || resources.length === 0) return [];
-      const facts = factsOf.get(node)!;
-      const isFatal =
-        row.isFatal === true ||
-        fatal.some((one) => one.node === node && resources.includes(one.resource));
-      const atMs = timeOf(node, facts.atMs);
-      return [{ node, resources, cause, remedy: remedy ?? "", isFatal, atMs }];
+      const isRefused = fatal.some((one) => one.node === node && resources.includes(one.resource));
+      const atMs = timeOf(node, site.reported.find((facts) => facts.node === node)!.atMs);
+      return { node, resources, cause, remedy: remedy ?? "", isFatal: isFatal || isRefused, atMs };
     });
   return {
-    lacks: faults(({ prevents }) => prevents),
-    fenceFaults: faults(({ disables }) => disables),
+    lacks: faults("prevents"),
+    fenceFaults: faults("disables"),
     startChecks: starts
       .filter(({ outcome }) => outcome !== "failed")
       .map(({ node, resource, outcome, detail, atMs }) => {
@@ -78,7 +68,7 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
       .filter(({ facts }) => facts?.problems.some(({ check }) => check === "answers") !== false)
       .map(({ node }) => node),
     doubts: [
-      ...reported.flatMap(({ node, facts: { problems } }) =>
+      ...site.reported.flatMap(({ node, problems }) =>
         problems.filter(({ check }) => check !== "answers").map(({ text }) => ({ node, text })),
       ),
       ...fatal.map(({ node, resource }) => ({ node, text: assumedFatalText(resource) })),

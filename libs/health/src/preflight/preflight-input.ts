@@ -22,9 +22,14 @@ export interface ClockReading {
 /** The result of querying a fence device for a node's power status. */
 export interface FenceCheckResult {
   readonly node: string;
+  /** The id of the tested device, or null if no device covers the node. */
   readonly device: string | null;
+  /** True if the device gave a plausible answer. Users read "reachable". */
   readonly isProven: boolean;
+  /** The reported power status, or the reason for the failure. */
   readonly detail: string;
+  /** The errors of SBD disks that are unusable while the remaining ones can still fence. */
+  readonly diskErrors?: string;
 }
 
 /** A configured heartbeat link. */
@@ -32,7 +37,7 @@ export interface LinkNeed {
   readonly name: string;
   /** The UDP port, or null for the NATS link. */
   readonly port: number | null;
-  readonly multicast: string | null;
+  readonly multicast?: string | null | undefined;
 }
 
 export interface PreflightInput {
@@ -55,23 +60,16 @@ export interface PreflightInput {
   readonly twoNodeGaps?: readonly TwoNodeGap[];
 }
 
-export interface ReportedFacts {
-  readonly node: string;
-  readonly facts: NodeFacts;
+/** The input as the rules read it. */
+export interface Site extends PreflightInput {
+  /** The facts of the nodes that have answered. */
+  readonly reported: readonly NodeFacts[];
+  /** The same without witnesses, which run no resources. */
+  readonly workers: readonly NodeFacts[];
 }
 
-export function reportedFacts({ nodes }: PreflightInput): readonly ReportedFacts[] {
-  return nodes.flatMap(({ node, facts }) => (facts === null ? [] : [{ node, facts }]));
-}
-
-/** Returns the facts of all nodes except witnesses, which run no resources. */
-export function workers(input: PreflightInput): readonly ReportedFacts[] {
+export function siteOf(input: PreflightInput): Site {
+  const reported = input.nodes.flatMap(({ node, facts }) => (facts ? { ...facts, node } : []));
   const witnesses = input.needs.nodes.filter(({ isWitness }) => isWitness).map(({ name }) => name);
-  return reportedFacts(input).filter(({ node }) => !witnesses.includes(node));
-}
-
-/** Joins names as in `node1, node2 and node3`. */
-export function listed(names: readonly string[]): string {
-  const last = names.at(-1) ?? "";
-  return names.length < 2 ? last : `${names.slice(0, -1).join(", ")} and ${last}`;
+  return { ...input, reported, workers: reported.filter(({ node }) => !witnesses.includes(node)) };
 }

@@ -9,6 +9,7 @@ import {
   attribute,
   child,
   children,
+  configurationOf,
   definitionsOf,
   isSecretName,
   plainParameters,
@@ -25,8 +26,8 @@ export interface PreflightNeeds {
   readonly fenceDevices?: readonly FenceDeviceNeed[];
   /** Paths of alert agents. Absent in requests from older versions. */
   readonly alertAgents?: readonly string[];
-  readonly devices: readonly DeviceNeed[];
-  readonly volumeGroups: readonly DefinitionNeed[];
+  readonly devices: readonly ResourceNeed[];
+  readonly volumeGroups: readonly ResourceNeed[];
   readonly drbd: readonly ResourceNeed[];
   readonly addresses: readonly AddressNeed[];
 }
@@ -47,6 +48,8 @@ export interface NodeNeed {
 export interface ResourceNeed extends AllowedNodes {
   readonly resource: string;
   readonly name: string;
+  /** True if the disk or interface may appear only when another resource starts. */
+  readonly isMade?: boolean;
 }
 
 export interface AgentNeed extends ResourceNeed {
@@ -69,26 +72,16 @@ export interface FenceDeviceNeed {
   readonly notOn: readonly string[];
 }
 
-export interface DefinitionNeed extends ResourceNeed {
-  /** True if its disks may appear only when another resource starts. */
-  readonly isMade?: boolean;
-}
-
-export interface DeviceNeed extends ResourceNeed {
-  /** True if another resource creates the device on start, so the device need not exist yet. */
-  readonly isMade: boolean;
-}
-
 export interface AddressNeed extends ResourceNeed {
   /** The configured interface, or null to use the interface in the address's network. */
   readonly nic: string | null;
-  /** True if another resource may create the interface. */
-  readonly isMade?: boolean;
 }
 
 /** Extracts the requirements from a CIB. Each list is in CIB order, with one entry per resource. */
 export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightNeeds {
-  const agents = agentsOf(cib);
+  const configuration = configurationOf(cib.root);
+  const agents = children(configuration, "resources").flatMap((one) => agentsIn(cib, one, []));
+  const alerts = children(configuration, "alerts").flatMap((one) => children(one, "alert"));
   const volumeGroups = named(agents, /^LVM(?:-activate)?$/, ["vgname", "volgrpname"]);
   const drbd = named(agents, /^drbd$/, ["drbd_resource"]);
   const makers = agents.filter(({ type }) => MAKERS.test(type));
@@ -103,7 +96,7 @@ export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightN
     fenceDevices: fencing.map(({ id, agent, parameters, context }) => {
       return { id, agent, parameters: Object.keys(parameters), notOn: context?.bannedFrom ?? [] };
     }),
-    alertAgents: alertAgentsOf(cib),
+    alertAgents: [...new Set(alerts.flatMap((alert) => attribute(alert, "path") ?? []))],
     devices: named(agents, /^(?:Filesystem|iSCSILogicalUnit)$/, ["device", "path"])
       .filter(({ name }) => DEVICE.test(name))
       .map((need) => ({ ...need, isMade: isMade(need.name, volumeGroups, makers) })),
@@ -139,60 +132,37 @@ function isMade(
   });
 }
 
-function alertAgentsOf({ root }: Cib): readonly string[] {
-  const configuration = child(root, "configuration");
-  const section = configuration === null ? null : child(configuration, "alerts");
-  const alerts = section === null ? [] : children(section, "alert");
-  return [...new Set(alerts.flatMap((alert) => attribute(alert, "path") ?? []))];
-}
-
-function agentsOf(cib: Cib): readonly AgentNeed[] {
-  const { root } = cib;
-  const configuration = child(root, "configuration");
-  const resources = configuration === null ? null : child(configuration, "resources");
-  return resources === null ? [] : primitivesIn(resources, []).flatMap((one) => agentOf(cib, one));
-}
-
-interface Primitive {
-  readonly element: XmlElement;
-  /** The ids of the primitive and of its enclosing groups and clones. */
-  readonly ids: readonly string[];
-  readonly isCloned: boolean;
-}
-
-function primitivesIn(element: XmlElement, around: readonly string[]): readonly Primitive[] {
-  return children(element).flatMap((one) => {
-    const ids = [...around, attribute(one, "id") ?? ""];
-    if (one.name === "primitive") return [{ element: one, ids, isCloned: false }];
-    if (!["group", "clone", "master", "bundle"].includes(one.name)) return [];
-    const inner = primitivesIn(one, ids);
-    return one.name === "group" ? inner : inner.map((each) => ({ ...each, isCloned: true }));
+/** `around` holds the enclosing groups and clones. */
+function agentsIn(cib: Cib, parent: XmlElement, around: readonly XmlElement[]): AgentNeed[] {
+  return children(parent).flatMap((one) => {
+    if (one.name === "primitive") return agentOf(cib, one, around) ?? [];
+    const isCollective = ["group", "clone", "master", "bundle"].includes(one.name);
+    return isCollective ? agentsIn(cib, one, [...around, one]) : [];
   });
 }
 
-function agentOf(cib: Cib, { element, ids, isCloned }: Primitive): readonly AgentNeed[] {
+function agentOf(cib: Cib, element: XmlElement, around: readonly XmlElement[]): AgentNeed | null {
+  const ids = [...around, element].map((one) => attribute(one, "id") ?? "");
   const [definition = element] = definitionsOf(cib.root, [element]);
   const standard = attribute(definition, "class") ?? "";
   const type = attribute(definition, "type") ?? "";
-  if (standard === "stonith" || type === "") return [];
+  if (standard === "stonith" || type === "") return null;
   const owners = definition === element ? [element] : [definition, element];
   const parameters = Object.entries(plainParameters(cib.root, owners));
   const hasRules = owners
     .flatMap((owner) => children(owner, "instance_attributes"))
     .some((set) => child(set, "rule") !== null);
-  return [
-    {
-      resource: attribute(element, "id") ?? "",
-      name: agentName(definition),
-      standard,
-      provider: attribute(definition, "provider"),
-      type,
-      parameters: Object.fromEntries(parameters.filter(([name]) => !isSecretName(name))),
-      isCloned,
-      ...(hasRules ? { hasRules } : {}),
-      ...allowedNodesOf(cib, ids),
-    },
-  ];
+  return {
+    resource: attribute(element, "id") ?? "",
+    name: agentName(definition),
+    standard,
+    provider: attribute(definition, "provider"),
+    type,
+    parameters: Object.fromEntries(parameters.filter(([name]) => !isSecretName(name))),
+    isCloned: around.some(({ name }) => name !== "group"),
+    ...(hasRules ? { hasRules } : {}),
+    ...allowedNodesOf(cib, ids),
+  };
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   switchingLevels,
   withSbdTarget,
 } from "@quorate/fencing-gateway";
+import { type FenceCheckResult, olderSbdStatus } from "@quorate/health";
 import { type Replica, isStartedOn } from "@quorate/replica";
 import { planQuery } from "../state-queries/fence-planning.ts";
 import { isIsolated } from "../state-queries/isolated-nodes.ts";
@@ -33,15 +34,9 @@ export interface FenceTestStep {
   readonly isIsolated?: true;
 }
 
-export interface DeviceCheckResult {
-  readonly node: NodeName;
-  /** The id of the tested device, or null if no device covers the node. */
-  readonly device: string | null;
+export interface DeviceCheckResult extends FenceCheckResult {
   /** The node through which the device was queried, or null if no request was sent. */
   readonly gateway: NodeName | null;
-  readonly isProven: boolean;
-  /** The reported power status, or the reason for the failure. */
-  readonly detail: string;
   /** Set if an optional device answered that it does not control the node. */
   readonly isUncovered?: true;
 }
@@ -128,16 +123,14 @@ function withSbdNotice(
 /** `isAlive` is true if the target is known to be running. */
 export function judgeFenceTest(
   { target: node, device, gateway, isOptional, isIsolated: isFenced }: FenceTestStep,
-  { outcome, powered, detail, isNotCovered }: FenceReply,
+  { outcome, powered, detail, isNotCovered, sbd }: FenceReply,
   isAlive: boolean,
 ): DeviceCheckResult {
   const about = { node, device: device.id, gateway };
   if (isOptional === true && isNotCovered === true)
     return { ...about, isProven: false, detail, isUncovered: true };
   if (outcome !== "succeeded" || powered === null) return { ...about, isProven: false, detail };
-  // Drop the gateway's prefix, "DEVICE plug NODE: status: "
-  if (isSbd(device))
-    return { ...about, isProven: true, detail: detail.replace(/^.*?: status.*?: /, "") };
+  if (isSbd(device)) return { ...about, isProven: true, ...(sbd ?? olderSbdStatus(detail)) };
   const isolates = describeDevice(device).effect === "isolates";
   const power = `${isolates ? "access" : "power"} ${powered ? "on" : "off"}`;
   if (powered || !isAlive) return { ...about, isProven: true, detail: power };

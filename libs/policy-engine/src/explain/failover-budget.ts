@@ -8,8 +8,8 @@ import {
   type XmlElement,
   attribute,
   child,
-  children,
   clusterValue,
+  configurationOf,
   descendants,
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
@@ -115,11 +115,11 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
   const isStuck = (fencing.nodes !== null || isPeerFailover) && ways.length === 0;
   const deviceWaitMs = isPeerFailover && fencing.nodes !== null ? longestDeviceWaitMs(source) : 0;
   const untilFencedMs = noticeMs + (raceDelayMs ?? 0) + deviceWaitMs + fenceMs;
-  const chains = new Chains(graph);
+  const chains = longestChains(graph, isOwnStart);
   const groups = topResources(cib).map((element): GroupBudget => {
     const id = attribute(element, "id") ?? "";
     const own = [...descendants(element)].filter(({ name }) => name === "primitive");
-    const starts = chains.longestTo(new Set(own.map((one) => attribute(one, "id") ?? "")));
+    const starts = startsUpTo(chains, new Set(own.map((one) => attribute(one, "id") ?? "")));
     const startMs = starts.reduce((sum, { maxMs }) => sum + maxMs, 0);
     const maxMs = starts.length === 0 || isStuck ? null : untilFencedMs + startMs;
     return { id, kind: element.name === "group" ? "group" : "primitive", starts, maxMs };
@@ -202,63 +202,51 @@ function longestDeviceWaitMs({ cib, nodes }: BudgetSource): number {
  * instances do not move.
  */
 function topResources({ root }: Cib): readonly XmlElement[] {
-  const configuration = child(root, "configuration");
-  const resources = configuration === null ? null : child(configuration, "resources");
   const devices = new Set(allFenceDevices(root).map(({ id }) => id));
-  return (resources === null ? [] : children(resources)).filter(
+  return (child(configurationOf(root), "resources")?.children ?? []).filter(
     (element) =>
       element.name === "group" ||
       (element.name === "primitive" && !devices.has(attribute(element, "id") ?? "")),
   );
 }
 
-const STARTING: ReadonlySet<string> = new Set(["start", "promote"]);
-
-/**
- * Finds the longest paths in a transition graph. Clone actions count as taking no time, since the
- * clones already run on other nodes.
- */
-class Chains {
-  readonly #graph: Graph;
-  /** Each action's end time, and its predecessor on the longest path. */
-  readonly #ends = new Map<
-    ActionId,
-    { readonly endMs: number; readonly before: ActionId | null }
-  >();
-
-  constructor(graph: Graph) {
-    this.#graph = graph;
-    for (const action of inOrder(graph)) {
-      let before: ActionId | null = null;
-      for (const id of action.after) if (this.#endOf(id) > this.#endOf(before)) before = id;
-      this.#ends.set(action.id, { endMs: this.#endOf(before) + costMs(action), before });
-    }
-  }
-
-  longestTo(primitives: ReadonlySet<ResourceId>): readonly StartStep[] {
-    const own = this.#graph.actions.filter(
-      (action) => costMs(action) > 0 && primitives.has(action.resource ?? ""),
-    );
-    let last: ActionId | null = null;
-    for (const { id } of own) if (this.#endOf(id) > this.#endOf(last)) last = id;
-    const steps: StartStep[] = [];
-    for (let at = last; at !== null; at = this.#ends.get(at)?.before ?? null) {
-      const action = this.#graph.actions[at]!;
-      const maxMs = costMs(action);
-      if (maxMs > 0) steps.unshift({ resource: action.resource ?? "", task: action.task, maxMs });
-    }
-    return steps;
-  }
-
-  #endOf(id: ActionId | null): number {
-    return id === null ? 0 : (this.#ends.get(id)?.endMs ?? 0);
-  }
+/** The longest path through a graph that ends with `action`. */
+interface Chain {
+  readonly action: Action;
+  readonly ownMs: number;
+  readonly endMs: number;
+  readonly before: Chain | null;
 }
 
-function costMs(action: Action): number {
-  const isOwn = action.kind === "rsc" && action.meta["clone_max"] === undefined;
-  if (!isOwn || !STARTING.has(action.task) || action.agent?.class === "stonith") return 0;
-  return action.timeoutMs + startDelayMs(action);
+/** The operations that count use their whole timeout, and all other actions take no time. */
+function longestChains(graph: Graph, counts: (action: Action) => boolean): readonly Chain[] {
+  const chains = new Map<ActionId, Chain>();
+  for (const action of inOrder(graph)) {
+    const isTimed = action.kind === "rsc" && action.agent?.class !== "stonith" && counts(action);
+    const ownMs = isTimed ? action.timeoutMs + startDelayMs(action) : 0;
+    const before = longest(action.after.map((id) => chains.get(id)!));
+    chains.set(action.id, { action, ownMs, endMs: (before?.endMs ?? 0) + ownMs, before });
+  }
+  return graph.actions.flatMap(({ id }) => chains.get(id) ?? []);
+}
+
+function longest(chains: readonly Chain[]): Chain | null {
+  return chains.toSorted((a, b) => b.endMs - a.endMs)[0] ?? null;
+}
+
+/** Clones take no time, since they already run on other nodes. */
+function isOwnStart({ task, meta }: Action): boolean {
+  return (task === "start" || task === "promote") && meta["clone_max"] === undefined;
+}
+
+function startsUpTo(chains: readonly Chain[], primitives: ReadonlySet<ResourceId>): StartStep[] {
+  const own = chains.filter((one) => one.ownMs > 0 && primitives.has(one.action.resource ?? ""));
+  const steps: StartStep[] = [];
+  for (let chain = longest(own); chain !== null; chain = chain.before) {
+    const { action, ownMs: maxMs } = chain;
+    if (maxMs > 0) steps.unshift({ resource: action.resource ?? "", task: action.task, maxMs });
+  }
+  return steps;
 }
 
 /** Returns the actions in topological order. */
@@ -281,15 +269,5 @@ function inOrder({ actions }: Graph): readonly Action[] {
 
 /** Returns how long the graph takes if every operation, except monitors, uses its whole timeout. */
 export function longestPathMs(graph: Graph): number {
-  const endsMs = new Map<ActionId, number>();
-  let longestMs = 0;
-  for (const action of inOrder(graph)) {
-    const counts =
-      action.kind === "rsc" && action.intervalMs === 0 && action.agent?.class !== "stonith";
-    const startMs = action.after.reduce((latest, id) => Math.max(latest, endsMs.get(id) ?? 0), 0);
-    const endMs = startMs + (counts ? action.timeoutMs + startDelayMs(action) : 0);
-    endsMs.set(action.id, endMs);
-    longestMs = Math.max(longestMs, endMs);
-  }
-  return longestMs;
+  return longest(longestChains(graph, ({ intervalMs }) => intervalMs === 0))?.endMs ?? 0;
 }

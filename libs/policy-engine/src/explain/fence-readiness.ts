@@ -13,6 +13,7 @@ import {
   sharedOutletsOf,
   switchingLevels,
 } from "@quorate/fencing-gateway";
+import type { FailoverFindings } from "@quorate/health";
 import type { FenceRecord } from "@quorate/replica";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import type { DrillResults } from "../state-queries/drill-results.ts";
@@ -23,13 +24,11 @@ import { type Lack, mergedLacks } from "./machine-faults.ts";
 import type { Blocker, FenceEvidence } from "./readiness-report.ts";
 
 /** The facts about the fence devices that the scheduler's input does not hold. */
-export interface FenceKnowledge {
+export interface FenceKnowledge extends Partial<Pick<FailoverFindings, "fenceFaults">> {
   /** The fencing ledger, oldest first. */
   readonly fences?: readonly FenceRecord[];
   /** The failed attempts that one of two nodes made without quorum. */
   readonly peerFailures?: readonly FailedFencings[];
-  /** The fence devices that a node cannot use. */
-  readonly fenceFaults?: readonly Lack[];
   readonly drills?: DrillResults;
 }
 

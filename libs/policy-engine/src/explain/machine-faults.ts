@@ -1,35 +1,24 @@
 /** The faults that nodes found in their own machines, and their wording for the readiness. Pure. */
-import type { WallMs } from "@quorate/core";
-import type { Exclusion, Placements } from "@quorate/scheduler";
+import { type MachineFault, groupBy } from "@quorate/health";
+import type { Placements } from "@quorate/scheduler";
 import type { DrillResults } from "../state-queries/drill-results.ts";
 import { type Blocker, namesText } from "./readiness-report.ts";
 
 /** Something that a node needs for some primitives but does not have, such as an agent. */
-export interface Lack extends Exclusion {
-  /** Does not name the node, and neither does `remedy`. */
-  readonly cause: string;
-  readonly remedy: string;
-  /** True if an attempt on this node would end the recovery, and no other node would be tried. */
-  readonly isFatal: boolean;
-  readonly atMs: WallMs;
-  /** Set if a drill found it, and not the node's own check. */
-  readonly isDrilled?: true;
-}
+export type Lack = MachineFault;
 
 const NODES_MAX = 8;
 
 /** Names each cause once, with all nodes that have it. */
 export function mergedLacks(lacks: readonly Lack[]): readonly Omit<Blocker, "kind">[] {
-  const byCause = new Map<string, Lack[]>();
-  for (const lack of lacks) byCause.set(lack.cause, [...(byCause.get(lack.cause) ?? []), lack]);
-  return [...byCause].map(([cause, same]) => {
+  return [...groupBy(lacks, ({ cause }) => cause)].map(([cause, same]) => {
     const nodes = namesText([...new Set(same.map(({ node }) => node))].toSorted(), NODES_MAX);
-    const isDrilled = same[0]!.isDrilled === true;
+    const isDrilled = same[0].isDrilled === true;
     const atMs = Math.min(...same.map((lack) => lack.atMs));
     return {
       source: isDrilled ? "drill" : "machine",
       cause: `on ${nodes}: ${cause}`,
-      remedy: `On ${nodes}: ${same[0]!.remedy}`,
+      remedy: `On ${nodes}: ${same[0].remedy}`,
       evidence: { level: isDrilled ? "drilled" : "checked", atMs },
     };
   });

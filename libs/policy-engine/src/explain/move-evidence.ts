@@ -1,17 +1,9 @@
 /** Says how well a predicted move is known to work: simulated, checked or drilled. Pure. */
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
+import type { StartCheck } from "@quorate/health";
 import type { Move, Placements } from "@quorate/scheduler";
 import type { DrillResults } from "../state-queries/drill-results.ts";
 import { type Evidence, type NotChecked, weakest } from "./readiness-report.ts";
-
-/** A node's check of a primitive that found no fault. */
-export interface StartCheck {
-  readonly node: NodeName;
-  readonly resource: ResourceId;
-  /** The reason why the check has no result, or null if it passed. */
-  readonly skipped: string | null;
-  readonly atMs: WallMs;
-}
 
 const NO_CHECK = "the node has not checked it";
 

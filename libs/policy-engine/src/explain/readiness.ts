@@ -4,6 +4,7 @@
  */
 import { type Cib, effectiveMeta, parseBoolean, parseScore } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import { type FailoverFindings, groupBy } from "@quorate/health";
 import {
   type Loss,
   type LossOutcome,
@@ -25,7 +26,7 @@ import {
 } from "./failover-budget.ts";
 import { type FenceKnowledge, fenceReadiness } from "./fence-readiness.ts";
 import { type Lack, drilledLacks, mergedLacks } from "./machine-faults.ts";
-import { MoveEvidence, type StartCheck } from "./move-evidence.ts";
+import { MoveEvidence } from "./move-evidence.ts";
 import { OutageExplainer } from "./outage-causes.ts";
 import {
   type Blocker,
@@ -41,18 +42,12 @@ import {
   weakest,
 } from "./readiness-report.ts";
 
-export interface ReadinessInput extends FenceKnowledge {
+export interface ReadinessInput extends FenceKnowledge, Partial<FailoverFindings> {
   /** From `schedulerInput`. */
   readonly cib: Cib;
   readonly nowMs: number;
   readonly settings: NoticeSettings;
   readonly votes: Votes;
-  readonly lacks: readonly Lack[];
-  /** Nodes that did not say what they lack. */
-  readonly unchecked: readonly NodeName[];
-  readonly startChecks?: readonly StartCheck[];
-  /** Facts that a node could not determine. */
-  readonly doubts?: readonly { readonly node: NodeName; readonly text: string }[];
   /** Default: every node that is up. */
   readonly only?: readonly NodeName[];
 }
@@ -80,12 +75,13 @@ interface Recovery extends Pick<NodeReadiness, "moves" | "obstacles"> {
 
 const NO_RECOVERY: Recovery = { moves: [], obstacles: [], waiting: [], startsMs: 0 };
 const UNFENCED = "fencing is disabled, so a resource may run twice after a failover";
+const FENCE_LEVELS: Record<string, Evidence["level"]> = { proven: "drilled", reachable: "checked" };
 const WARNINGS_MAX = 20;
 /** Each resource that meets a fatal fault frees its node, which may send another one there. */
 const FATAL_ROUNDS_MAX = 3;
 
 export function evaluateReadiness(input: ReadinessInput): Readiness {
-  const { cib, nowMs, settings, votes, unchecked } = input;
+  const { cib, nowMs, settings, votes, unchecked = [], doubts = [] } = input;
   const decision = schedule(cib, nowMs, "none");
   const before = placementsOf(decision);
   const online = decision.state.nodes.filter((node) => node.online).map(({ name }) => name);
@@ -96,7 +92,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
     parseBoolean(effectiveMeta(cib, resource, name) ?? "") !== false;
   const isExpected = (resource: ResourceId): boolean => isOn("expect-failover", resource);
   const lacks = [
-    ...lacksThatApply(input.lacks, before, (id) => isOn("node-checks", id)),
+    ...lacksThatApply(input.lacks ?? [], before, (id) => isOn("node-checks", id)),
     ...lacksThatApply(drilledLacks(input.drills, before), before, () => true),
   ];
   const explainer = new OutageExplainer({ nowMs, lacks, size: decision.state.resources.length });
@@ -186,7 +182,9 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
       : [`the agents and devices of ${namesText(unchecked)} could not be checked`]),
     ...needlessWarnings(nodes),
     ...[...mergedLacks(spare), ...others].map(({ cause, remedy }) => `${cause}. ${remedy}`),
-    ...doubtWarnings(input),
+    ...[...groupBy(doubts, ({ text }) => text)].map(
+      ([text, same]) => `on ${namesText(same.map(({ node }) => node))}: ${text}`,
+    ),
   ];
   return {
     verdict: worstOf(nodes.map(({ verdict }) => verdict)),
@@ -278,11 +276,7 @@ function quorumBlockers(node: NodeName, votes: Votes, atMs: number): readonly Bl
 
 function fenceLevel(fencing: FenceEvidence | null, nowMs: number): readonly Evidence[] {
   if (fencing === null) return [];
-  const atMs = fencing.atMs ?? nowMs;
-  if (fencing.state === "proven") return [{ level: "drilled", atMs }];
-  return [
-    fencing.state === "reachable" ? { level: "checked", atMs } : { level: "simulated", atMs },
-  ];
+  return [{ level: FENCE_LEVELS[fencing.state] ?? "simulated", atMs: fencing.atMs ?? nowMs }];
 }
 
 function needlessWarnings(nodes: readonly NodeReadiness[]): readonly string[] {
@@ -295,13 +289,6 @@ function needlessWarnings(nodes: readonly NodeReadiness[]): readonly string[] {
       `${resources} between healthy nodes. To prevent that, run: ` +
       "quorate configure rsc_defaults resource-stickiness=1",
   ];
-}
-
-function doubtWarnings({ doubts = [] }: ReadinessInput): readonly string[] {
-  return doubts.map(({ text }) => {
-    const nodes = doubts.filter((one) => one.text === text).map(({ node }) => node);
-    return `on ${namesText(nodes)}: ${text}`;
-  });
 }
 
 function untilFencedMs(node: NodeName, budget: FailoverBudget): number {

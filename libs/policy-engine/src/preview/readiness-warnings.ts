@@ -3,12 +3,10 @@ import type { Cib } from "@quorate/cib";
 import { type NodeReadiness, namesText } from "../explain/readiness-report.ts";
 import { evaluateReadiness } from "../explain/readiness.ts";
 
-/** Votes, timers and installed agents do not depend on the change, so any values will do. */
+/** Votes and timers do not depend on the change, so any values will do. */
 const UNCHANGED = {
   settings: { deadTimeMs: 0, beatIntervalMs: 0, electionMs: 0 },
   votes: { voters: [], present: [], mayContinueAlone: true, twoNodeGaps: [] },
-  lacks: [],
-  unchecked: [],
 } as const;
 
 /** `after` is the CIB once the cluster has acted on the change. */

@@ -45,8 +45,9 @@ export function readConfigFile(file: string): DecodedText {
     return decodeText(readFileSync(file));
   } catch (cause) {
     const { code = "error" } = cause as NodeJS.ErrnoException;
-    const message = `${file}: cannot be read (${code})`;
-    throw new QuorateError("QUORATE_CONFIG_INVALID", message, { cause });
+    const details = { reason: `cannot be read (${code})` };
+    const message = `${file}: ${details.reason}`;
+    throw new QuorateError("QUORATE_CONFIG_INVALID", message, { cause, details });
   }
 }
 

@@ -81,8 +81,8 @@ export function verifyText(options: TextOptions): VerifiedConfig {
   };
 }
 
-function unreadable(file: string, { message }: QuorateError): ConfigProblem {
-  const plain = message.replace(`${file}: `, "");
+function unreadable(file: string, { message, details }: QuorateError): ConfigProblem {
+  const plain = String(details["reason"] ?? message);
   return { severity: "error", source: file, line: null, field: "", message: plain };
 }
 

@@ -171,6 +171,7 @@ export function fenceReplyToProto(reply: FenceReply): FenceResponseProto {
         ? null
         : { actions: declared.actions, onAutomatic: declared.isOnAutomatic },
     notCovered: reply.isNotCovered === true,
+    sbd: reply.sbd ?? null,
   };
 }
 
@@ -188,5 +189,6 @@ export function fenceReplyFromProto(proto: FenceResponseProto): FenceReply {
       ? {}
       : { declared: { actions: declared.actions, isOnAutomatic: declared.onAutomatic } }),
     ...(proto.notCovered ? { isNotCovered: true } : {}),
+    ...(proto.sbd && { sbd: proto.sbd }),
   };
 }

@@ -2,7 +2,7 @@
  * Converts the report of `quorate preflight`, and the related queries between policy-engines, to
  * and from protobuf.
  */
-import type { PreflightLevel, PreflightRow } from "@quorate/health";
+import type { PreflightRow } from "@quorate/health";
 import {
   PreflightAnswerProto,
   PreflightLevelProto,
@@ -20,11 +20,10 @@ export interface PreflightReport {
   readonly rows: readonly PreflightFinding[];
 }
 
-/** `check` is a plain string, because a newer server may have more checks. */
-export type PreflightFinding = Omit<PreflightRow, "check"> & { readonly check: string };
+export type PreflightFinding = PreflightRow;
 
 const at = fieldsOf("PreflightRow");
-const levels = enumTable<PreflightLevel, PreflightLevelProto>({
+const levels = enumTable<PreflightRow["level"], PreflightLevelProto>({
   ok: PreflightLevelProto.OK,
   warning: PreflightLevelProto.WARNING,
   error: PreflightLevelProto.ERROR,

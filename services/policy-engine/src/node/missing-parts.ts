@@ -1,5 +1,5 @@
 /** Answers the query with which release 0.4.0 evaluates the readiness. */
-import type { DefinitionFacts, NodeFacts } from "@quorate/health";
+import type { Fact, NodeFacts } from "@quorate/health";
 
 /** `needs` is the query's JSON. It leaves out the devices that other resources create. */
 export function missingPartsOf(facts: NodeFacts, needs: string): string {
@@ -13,6 +13,6 @@ export function missingPartsOf(facts: NodeFacts, needs: string): string {
   });
 }
 
-function undefinedNames(definitions: readonly DefinitionFacts[]): readonly string[] {
+function undefinedNames(definitions: readonly Fact<"volumeGroups" | "drbd">[]): readonly string[] {
   return definitions.filter(({ id }) => id === null).map(({ name }) => name);
 }

@@ -35,7 +35,14 @@ function bench(cib: Cib) {
     check({ starts, wallMs: atMs }) {
       rounds.push({ minute: atMs / 60_000, starts });
       const result = { outcome: state.fails ? "failed" : "passed", detail: `at ${atMs}`, atMs };
-      const lists = { agents: [], fenceAgents: [], devices: [], volumeGroups: [], drbd: [] };
+      const lists = {
+        agents: [],
+        fenceAgents: [],
+        fenceSecrets: [],
+        devices: [],
+        volumeGroups: [],
+        drbd: [],
+      };
       const found = starts.map(({ resource, isRunning }) =>
         isRunning ? { resource, atMs, outcome: "running", detail: "" } : { resource, ...result },
       );

@@ -12,7 +12,8 @@ import { activeResources } from "@quorate/policy-engine";
 import {
   type NodeFacts,
   type PreflightNeeds,
-  type StartFacts,
+  type Fact,
+  isFailedStart,
   mayRunOn,
   preflightNeeds,
   prerequisitesIn,
@@ -58,7 +59,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   let plan: Plan | null = null;
   let machine: { readonly key: string; readonly facts: NodeFacts; readonly atMs: number } | null =
     null;
-  let results = new Map<ResourceId, { readonly key: string; readonly facts: StartFacts }>();
+  let results = new Map<ResourceId, { readonly key: string; readonly facts: Fact<"starts"> }>();
   let last = { digest: null as string | null, sinceMs: 0, hasFault: false, isComplete: true };
   let running: Promise<unknown> = Promise.resolve();
 
@@ -96,7 +97,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
       const facts = await parts.check({ ...questions, starts, wallMs: clock.wallMs() });
       if (!isKnown) machine = { key, facts, atMs: clock.nowMs() };
       const keys = new Map(starts.map((one) => [one.resource, one.key]));
-      for (const one of facts.starts ?? [])
+      for (const one of facts.starts)
         results.set(one.resource, { key: keys.get(one.resource)!, facts: one });
     }
     const known = all.flatMap(({ resource }) => results.get(resource)?.facts ?? []);
@@ -112,7 +113,7 @@ export function createNodeChecks(parts: NodeCheckParts): NodeChecks {
   function urgencyOf({ resource }: StartNeed): number {
     const facts = results.get(resource)?.facts;
     if (facts === undefined) return -2;
-    return isFailure(facts) ? -1 : facts.atMs;
+    return isFailedStart(facts) ? -1 : facts.atMs;
   }
 
   function inTurn(isFresh: boolean): Promise<NodeFacts> {
@@ -172,19 +173,15 @@ function planOf(cib: Cib, { node, clock, isWitness }: NodeCheckParts): Plan {
 }
 
 function faultsOf(facts: NodeFacts): readonly unknown[] {
-  const { agents, fenceAgents, fenceSecrets = [], starts = [], problems } = facts;
+  const { agents, fenceAgents, fenceSecrets, starts, problems } = facts;
   return [
     ...agents,
     ...fenceAgents.filter((one) => !one.isThere || one.failure !== null || one.missing.length > 0),
     ...fenceSecrets,
     // An agent's message may differ every time, so only the resource counts
-    ...starts.filter(isFailure).map(({ resource }) => resource),
+    ...starts.filter(isFailedStart).map(({ resource }) => resource),
     ...problems,
   ];
-}
-
-function isFailure({ outcome }: StartFacts): boolean {
-  return outcome === "failed" || outcome === "rejected";
 }
 
 function hasFault(facts: NodeFacts): boolean {

@@ -11,9 +11,8 @@ import {
   type NodeFacts,
   type NodeNeed,
   type NodeReport,
-  type PeerFacts,
+  type Fact,
   type PreflightNeeds,
-  type PreflightRow,
   evaluatePreflight,
   listenersOf,
   preflightNeeds,
@@ -47,9 +46,7 @@ export interface Preflight {
    * Runs the checks. If `newcomer` (a joining machine) is given, reports only on that machine, and
    * queries no fence device.
    */
-  check(
-    newcomer?: Newcomer,
-  ): Promise<Omit<PreflightReport, "rows"> & { readonly rows: readonly PreflightRow[] }>;
+  check(newcomer?: Newcomer): Promise<PreflightReport>;
   /** Fetches the result of any node's check of itself. Never rejects. */
   nodeCheck(node: NodeName, options: { readonly isFresh: boolean }): Promise<NodeCheckAnswer>;
   /** Answers a request from another policy-engine. */
@@ -145,7 +142,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
       const { run } = starter;
       const network = findNetwork(paths).network ?? null;
       const listeners = network === null ? [] : listenersOf(network, node);
-      const [facts, { atMs = null, starts = [], fenceSecrets = [] }] = await Promise.all([
+      const [facts, { atMs, starts, fenceSecrets }] = await Promise.all([
         gatherFacts({ node, version, needs: needs(), paths, run, peers: peers(), listeners }),
         parts.nodeChecks.facts({ isFresh: true }),
       ]);
@@ -155,7 +152,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
     }
   }
 
-  function peers(): readonly PeerFacts[] {
+  function peers(): readonly Fact<"peers">[] {
     const known = engine.report?.peers ?? [];
     return known.map(({ node, links }) => ({
       node,
@@ -243,9 +240,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
         nodes: [...reports, ...added],
         activeOn: activeResources(cib, nodes),
         hasPauseTolerance: clusterOption(cib, "pause-tolerance") !== null,
-        links: live.present.membership.links.map(({ name, port, multicast = null }) => {
-          return { name, port, multicast };
-        }),
+        links: live.present.membership.links,
         ...(newcomer === undefined ? {} : { newcomer: newcomer.facts.node }),
         ...(fencing === undefined ? {} : { fencing }),
         ...(gaps === null || newcomer !== undefined ? {} : { twoNodeGaps: gaps }),

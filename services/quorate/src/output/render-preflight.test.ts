@@ -1,6 +1,6 @@
 import type { PreflightFinding } from "@quorate/client";
 import { expect, test } from "vitest";
-import { paintPreflight, renderPreflight } from "./render-preflight.ts";
+import { renderPreflight } from "./render-preflight.ts";
 
 const lacks = (node: string): PreflightFinding => ({
   check: "programs",
@@ -50,9 +50,10 @@ test("escapes control characters in findings", () => {
 });
 
 test("colors only the label at the start of a row", () => {
-  const text = "ERROR    names      node1\n         ERROR and ok\n\nok       links      ok \n";
-  expect(paintPreflight(text)).toBe(
+  const failed = { ...names, level: "error", node: "node1", text: "ERROR and ok" } as const;
+  const rows = [failed, { ...names, check: "links", text: "ok" }];
+  expect(renderPreflight({ cluster: "web", nodes: ["node1"], rows }, 80, true)).toContain(
     "\u001B[1;31mERROR\u001B[0m    names      node1\n         ERROR and ok\n\n" +
-      "\u001B[32mok\u001B[0m       links      ok \n",
+      "\u001B[32mok\u001B[0m       links      ok",
   );
 });

@@ -56,3 +56,13 @@ test("the verdict names the nodes on which it does not count", () => {
     "Not counted on: n2 (in standby), n3 (offline)",
   ]);
 });
+
+test.each(["useradd --system postgres", `quorate resource update ${"x=1 ".repeat(20)}web`])(
+  "the command at the end of a long remedy stays in one piece: %s",
+  (command) => {
+    const row = failing("placement");
+    const remedy = `On n2: create it with the id that it has on the other nodes: ${command}`;
+    const text = render({ ...row, obstacles: [{ ...row.obstacles![0]!, remedy }] });
+    expect(text).toContain(`other nodes:\n         ${command}\n`);
+  },
+);

@@ -1,17 +1,15 @@
 /** Formats the table of `quorate readiness`, with one row for each node. Pure. */
+import { elapsedText } from "@quorate/health";
 import { distinctObstacles, namesText, weakest } from "@quorate/policy-engine";
-import { spanText, visibleLine, wrap } from "@quorate/terminal";
+import { labelled, labelledAdvice, spanText, visibleLine } from "@quorate/terminal";
 import type { Evidence, FenceEvidence, NodeReadiness, Obstacle, Readiness } from "@quorate/wire";
-
-type Fold = (text: string, first: string) => string[];
 
 const HEADINGS = ["IF LOST", "FAILOVER", "AT MOST"] as const;
 const VERDICTS = { yes: "works", no: "FAILS", unknown: "unknown" } as const;
 const NAMES_MAX = 6;
-const NARROWEST = 30;
 
 export function renderReadiness(readiness: Readiness, columns: number): readonly string[] {
-  const { nodes, warnings } = readiness;
+  const { nodes, warnings, atMs, notChecked } = readiness;
   const cells = nodes.map(({ node, verdict, maxMs }) => [
     visibleLine(node),
     VERDICTS[verdict],
@@ -22,13 +20,7 @@ export function renderReadiness(readiness: Readiness, columns: number): readonly
   );
   const lead = (row: readonly string[]): string =>
     row.map((cell, at) => `${cell.padEnd(widths[at]!)}  `).join("");
-  const fold = (text: string, first: string): string[] =>
-    wrap(visibleLine(text), {
-      first,
-      rest: " ".repeat(first.length),
-      columns: Math.max(columns, first.length + NARROWEST),
-    });
-  const { atMs, notChecked } = readiness;
+  const fold = (text: string, first: string): string[] => labelled(first, text, columns);
   const down = distinctObstacles(readiness).filter(({ kind }) => kind === "down");
   /** The first row that shows each cause. */
   const firstRows = new Map<string, string>();
@@ -38,7 +30,7 @@ export function renderReadiness(readiness: Readiness, columns: number): readonly
     const fresh = own.filter(({ cause }) => !firstRows.has(cause));
     for (const { cause } of fresh) firstRows.set(cause, node.node);
     return [
-      ...fresh.flatMap((obstacle) => obstacleLines(obstacle, node.staysDown, atMs, fold)),
+      ...fresh.flatMap((obstacle) => obstacleLines(obstacle, node.staysDown, atMs, columns)),
       ...(earlier.length === 0 ? [] : fold(`as for ${namesText(earlier)}`, "  Cause: ")),
     ];
   };
@@ -51,13 +43,13 @@ export function renderReadiness(readiness: Readiness, columns: number): readonly
     ...notChecked.flatMap(({ resources, nodes: on, reason }) =>
       fold(`${namesText(resources, NAMES_MAX)} on ${namesText(on)}: ${reason}`, "Not checked: "),
     ),
-    ...warnings.flatMap((warning) => withCommand(warning, "Warning: ", fold)),
+    ...warnings.flatMap((warning) => labelledAdvice("Warning: ", warning, columns)),
   ];
   const without = readiness.unavailable.map(({ node, state }) => `${node} (${state})`);
   return [
     ...fold(headline(readiness, down), ""),
     ...(without.length === 0 ? [] : fold(without.join(", "), "Not counted on: ")),
-    ...down.flatMap((obstacle) => obstacleLines(obstacle, obstacle.resources, atMs, fold)),
+    ...down.flatMap((obstacle) => obstacleLines(obstacle, obstacle.resources, atMs, columns)),
     ...(readiness.verdict === "yes" ? fold(proofText(readiness), "") : []),
     "",
     `${lead(HEADINGS)}WHAT WOULD HAPPEN`,
@@ -108,12 +100,7 @@ function evidenceText({ level, atMs }: Evidence, nowMs: number): string {
 }
 
 function ageText(ageMs: number): string {
-  const minutes = Math.floor(ageMs / 60_000);
-  if (minutes < 1) return "just now";
-  if (minutes < 120) return `${minutes} min ago`;
-  return minutes < 2_880
-    ? `${Math.floor(minutes / 60)} h ago`
-    : `${Math.floor(minutes / 1_440)} days ago`;
+  return ageMs < 60_000 ? "just now" : `${elapsedText(ageMs)} ago`;
 }
 
 function effectText({ moves, staysDown, verdict }: NodeReadiness): string {
@@ -135,7 +122,7 @@ function obstacleLines(
   { resources, cause, remedy, source, evidence }: Obstacle,
   staysDown: readonly string[],
   nowMs: number,
-  fold: Fold,
+  columns: number,
 ): string[] {
   const subject = resources.length === staysDown.length ? "" : `${namesText(resources)}: `;
   const basis =
@@ -143,15 +130,8 @@ function obstacleLines(
       ? `a real attempt ${ageText(nowMs - evidence.atMs)}`
       : evidenceText(evidence, nowMs);
   return [
-    ...fold(`${subject}${cause}`, "  Cause: "),
-    ...remedy.split("\n").flatMap((step) => withCommand(step, "  Fix:   ", fold)),
-    ...fold(basis, "  Basis: "),
+    ...labelled("  Cause: ", `${subject}${cause}`, columns),
+    ...remedy.split("\n").flatMap((step) => labelledAdvice("  Fix:   ", step, columns)),
+    ...labelled("  Basis: ", basis, columns),
   ];
-}
-
-/** A final command gets a line of its own and is never folded, so that it can be copied. */
-function withCommand(step: string, lead: string, fold: Fold): string[] {
-  const [, text = step, command] = /^(.*?): ((?:quorate|systemctl) .*)$/.exec(step) ?? [];
-  if (command === undefined) return fold(text, lead);
-  return [...fold(`${text}:`, lead), `${" ".repeat(lead.length)}${visibleLine(command)}`];
 }

@@ -47,7 +47,7 @@ export async function importTwoNode(
   return { cib: changed, notes: noted("taken", text), steps: stepsFor(changed, nodes) };
 }
 
-const OFF_STEP =
+export const OFF_STEP: string =
   "NO FAILOVER: neither of two nodes has quorum without the other. Add --witness NAME=ADDRESS, " +
   `or run this once the CIB is loaded: ${ENABLE}`;
 

@@ -2,7 +2,7 @@
 import { type Cli, EXIT, type OutputAs, columnsOf, withOutputAs } from "@quorate/cli";
 import { hasColours } from "@quorate/status-view";
 import type { Command } from "commander";
-import { paintPreflight, renderPreflight } from "../../output/render-preflight.ts";
+import { renderPreflight } from "../../output/render-preflight.ts";
 
 /** If the checks take longer than this, a progress message is printed. */
 const QUIET_MS = 1_000;
@@ -29,11 +29,8 @@ async function preflight(cli: Cli, { outputAs, json = false }: Options): Promise
   const waiting = setTimeout(() => environment.writeError(WAITING), QUIET_MS);
   const report = await client.preflight().finally(() => clearTimeout(waiting));
   const isWell = report.rows.every(({ level }) => level === "ok");
+  const isPainted = hasColours(environment.env, environment.isTerminal);
   if (json || outputAs === "json") cli.printJson({ isWell, ...report });
-  else {
-    const text = renderPreflight(report, columnsOf(environment));
-    const isPainted = hasColours(environment.env, environment.isTerminal);
-    cli.print(isPainted ? paintPreflight(text) : text);
-  }
+  else cli.print(renderPreflight(report, columnsOf(environment), isPainted));
   return isWell ? EXIT.ok : EXIT.error;
 }

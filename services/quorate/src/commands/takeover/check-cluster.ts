@@ -20,6 +20,7 @@ import type { JournalNode } from "@quorate/setup";
 import { inMachineTimeZone } from "@quorate/machine/agents";
 import { checkText } from "@quorate/agent-discovery";
 import { disruptions, withoutPastFailures } from "./planned-actions.ts";
+import { OFF_STEP } from "../import/two-node-setting.ts";
 import { testFenceDevices } from "./check-fence-devices.ts";
 import { type LiveCib, quorateOf } from "./cluster-managers.ts";
 import type { Handover } from "./handover.ts";
@@ -208,7 +209,7 @@ function failoverRows(
       const text = `as with Pacemaker, there is no failover after a power loss: ${shared.text}`;
       return { ...row, level: "ok", text, remedy: shared.remedy };
     }
-    const text = step.startsWith("NO FAILOVER: neither") ? "two nodes would not fail over" : step;
+    const text = step === OFF_STEP ? "two nodes would not fail over" : step;
     const remedy = "see docs/two-nodes.md, or accept this and add a witness afterwards";
     return { ...row, level: "error", text, remedy };
   });

@@ -14,7 +14,7 @@ import {
   startOver,
 } from "@quorate/setup";
 import { cibNodes } from "../import/initial-cib.ts";
-import { paintPreflight, renderPreflight } from "../../output/render-preflight.ts";
+import { renderPreflight } from "../../output/render-preflight.ts";
 import { type Overrides, errorId, isAccepted } from "./accepted-errors.ts";
 import { type CheckedCluster, checkCluster } from "./check-cluster.ts";
 import { decisionRows, isSameDecision, replayOnAllNodes } from "./check-decisions.ts";
@@ -248,8 +248,8 @@ function presentable(
 function printRows(cli: Cli, handover: Handover, { cluster, rows }: CheckedCluster): void {
   const { environment } = cli;
   const nodes = handover.nodes.map(({ name }) => name);
-  const text = renderPreflight({ cluster, nodes, rows }, columnsOf(environment));
-  cli.print(hasColours(environment.env, environment.isTerminal) ? paintPreflight(text) : text);
+  const isPainted = hasColours(environment.env, environment.isTerminal);
+  cli.print(renderPreflight({ cluster, nodes, rows }, columnsOf(environment), isPainted));
 }
 
 interface Outcome {
