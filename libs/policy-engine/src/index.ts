@@ -169,6 +169,7 @@ export { type ClusterSurvey, surveyCluster } from "./rolling/cluster-survey.ts";
 export { RUN_KIND_TABLE } from "./rolling/run-kinds.ts";
 export { firstShortfall, unreachableNodes, workingNodes } from "./rolling/run-nodes.ts";
 export { DEFAULT_RUN_OPTIONS, HOOK_NAME, completeRunOptions } from "./rolling/run-options.ts";
+export { drillRestarts } from "./rolling/drill-restarts.ts";
 export { planRun } from "./rolling/run-plan.ts";
 export type { PlanQuestion, PlannedMove, PlannedTurn, RunPlan } from "./rolling/run-plan.ts";
 export type { BackgroundPorts } from "./background/background-tasks.ts";

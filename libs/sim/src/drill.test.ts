@@ -1,6 +1,11 @@
 /** Whole runs of `quorate drill`. fence-drill.test.ts has the faults within one power cycle. */
 import type { NodeName } from "@quorate/core";
-import { DEFAULT_RUN_OPTIONS, drillResults } from "@quorate/policy-engine";
+import {
+  DEFAULT_RUN_OPTIONS,
+  drillRestarts,
+  drillResults,
+  schedulerInput,
+} from "@quorate/policy-engine";
 import type { RollingRun, RunControl } from "@quorate/replica";
 import { describe, expect, test } from "vitest";
 import { DrillStage, type DrillStageOptions, RETURN_MS } from "./directed/drill-stage.ts";
@@ -83,6 +88,26 @@ describe("a drill without faults", () => {
     expect(new Set(trial.path).size).toBe(3);
     expect(trial.path.length).toBeLessThanOrEqual(5);
     expect(trial.path.at(-1)).toBe(trial.path[0]);
+  });
+
+  test.each([
+    { nodes: 2, groups: 2 },
+    { nodes: 3, groups: 2 },
+    { nodes: 3, groups: 1, edit: withoutHomes },
+    { nodes: 5, groups: 4 },
+  ])("makes the predicted restarts with $nodes nodes and $groups groups", (shape) => {
+    const trial = new Trial(shape);
+    const question = { nodes: trial.world.names, dc: trial.dc.name };
+    const predicted = drillRestarts(schedulerInput(trial.replica), 0, question);
+    let restarts = 0;
+    trial.world.agentFault = ({ task, resource }) => {
+      if (task === "start" && resource.endsWith("-fs")) restarts += 1;
+      return null;
+    };
+    trial.start();
+    expect(trial.untilRest().state).toBe("completed");
+    trial.run(3_000);
+    expect(restarts).toBe(predicted);
   });
 
   test("with SBD alone, fences nothing and says so", () => {

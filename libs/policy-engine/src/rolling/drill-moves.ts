@@ -38,16 +38,8 @@ export function moveServices(context: TurnContext): Verdict {
   const homes = homesOf(run);
   const isNew = ({ resource }: RunMove): boolean =>
     recordOf(context, { resource, node: turn.node })?.failure !== null;
-  const [source] = homes
-    .filter((home) => home.node > turn.step && isNew(home))
-    .map(({ node }) => node)
-    .toSorted();
-  if (source !== undefined) {
-    // The other services go home, so that no node has to carry those of the whole cluster
-    const moves = homes.map((home) => (home.node === source ? { ...home, node: turn.node } : home));
-    const names = homes.flatMap(({ resource, node }) => (node === source ? resource : []));
-    return { kind: "next", step: source, text: `trying ${namesText(names)} on it`, moves };
-  }
+  const trial = nextTrial(homes, turn, isNew);
+  if (trial !== null) return { kind: "next", ...trial };
   const isLast = run.nodes.every(
     ({ node, outcome }) => node === turn.node || outcome !== "pending",
   );
@@ -55,6 +47,21 @@ export function moveServices(context: TurnContext): Verdict {
     cluster.services.some((one) => one.resource === resource && !one.nodes.includes(node));
   if (!isLast || !homes.some(isAway)) return { kind: "done" };
   return { kind: "next", step: HOME_STEP, text: "moving all services back", moves: homes };
+}
+
+/** Returns the next step in which the turn's node takes over services that are new to it. */
+export function nextTrial(
+  homes: readonly RunMove[],
+  turn: Pick<TurnContext["turn"], "node" | "step">,
+  isNew: (home: RunMove) => boolean,
+): { readonly step: NodeName; readonly text: string; readonly moves: readonly RunMove[] } | null {
+  const open = homes.filter((home) => home.node > turn.step && isNew(home));
+  const [source] = open.map(({ node }) => node).toSorted();
+  if (source === undefined) return null;
+  // The other services go home, so that no node has to carry those of the whole cluster
+  const moves = homes.map((home) => (home.node === source ? { ...home, node: turn.node } : home));
+  const names = homes.flatMap(({ resource, node }) => (node === source ? resource : []));
+  return { step: source, text: `trying ${namesText(names)} on it`, moves };
 }
 
 /** Returns the starts of this run, successful or not, that the replica has no record of yet. */
@@ -97,7 +104,7 @@ function recordOf(
   );
 }
 
-function homesOf({ facts }: RollingRun): readonly RunMove[] {
+export function homesOf({ facts }: Pick<RollingRun, "facts">): readonly RunMove[] {
   return Object.entries(facts).flatMap(([node, ids]) =>
     ids.split(" ").map((resource: ResourceId) => ({ resource, node })),
   );

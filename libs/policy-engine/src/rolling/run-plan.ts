@@ -1,7 +1,7 @@
 /** Predicts a rolling run, by simulating the drain and the return of each node in turn. Pure. */
 import type { Cib } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { type RunNode, withRunMarks } from "@quorate/replica";
+import { type RunNode, configuredId, withRunMarks } from "@quorate/replica";
 import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
 import { namesText } from "../explain/readiness-report.ts";
 import {
@@ -19,6 +19,8 @@ export interface RunPlan {
   readonly turns: readonly PlannedTurn[];
   /** Why the run cannot start. */
   readonly obstacles: readonly string[];
+  /** For a drill: the predicted restarts of services. Not set if they were not simulated. */
+  readonly restarts?: number | null | undefined;
 }
 
 export interface PlannedTurn {
@@ -46,6 +48,14 @@ export interface PlanQuestion {
 interface Outcome {
   readonly cib: Cib;
   readonly survey: ClusterSurvey;
+  /** "SERVICE NODE" for each service that was started on the way. */
+  readonly started: readonly string[];
+}
+
+interface Position {
+  readonly nodes: readonly NodeName[];
+  readonly pending: ReadonlySet<NodeName>;
+  readonly turn: Parameters<typeof withRunMarks>[1]["turn"];
 }
 
 /** One decision may lead to another, for example a start to a promotion. */
@@ -56,13 +66,8 @@ export function planRun(start: Cib, nowMs: number, { nodes, dc }: PlanQuestion):
   const obstacles: string[] = [];
   const pending = new Set(nodes);
   const calmed = (cib: Cib, drained: NodeName | null): Outcome => {
-    const outcomes = nodes.map((node): RunNode => ({
-      node,
-      outcome: pending.has(node) ? "pending" : "done",
-      detail: "",
-    }));
     const turn = drained === null ? null : { node: drained, isDrained: true, moves: [] };
-    return untilCalm(withRunMarks(cib, { state: "running", nodes: outcomes, turn }), nowMs);
+    return calmedAt(cib, nowMs, { nodes, pending, turn });
   };
   let before = calmed(withoutNegativeProbes(start), null);
   const inMaintenance = nodes.filter((node) => before.survey.inMaintenance.includes(node));
@@ -85,11 +90,26 @@ export function planRun(start: Cib, nowMs: number, { nodes, dc }: PlanQuestion):
   return { turns, obstacles };
 }
 
-function untilCalm(cib: Cib, nowMs: number, decisions = 1): Outcome {
-  const decision = schedule(cib, nowMs, "none");
-  const survey = surveyOf(cib, decision);
-  if (survey.busy === null || decisions === DECISIONS_MAX) return { cib, survey };
-  return untilCalm(simulateGraph(cib, decision, nowMs).after, nowMs, decisions + 1);
+/** Simulates the cluster at one position of a run, until it is calm. */
+export function calmedAt(start: Cib, nowMs: number, { nodes, pending, turn }: Position): Outcome {
+  const outcomes = nodes.map((node): RunNode => {
+    return { node, outcome: pending.has(node) ? "pending" : "done", detail: "" };
+  });
+  let cib = withRunMarks(start, { state: "running", nodes: outcomes, turn });
+  const started = new Set<string>();
+  for (let decisions = 1; ; decisions += 1) {
+    const decision = schedule(cib, nowMs, "none");
+    const survey = surveyOf(cib, decision);
+    if (survey.busy === null || decisions === DECISIONS_MAX)
+      return { cib, survey, started: [...started] };
+    for (const { kind, task, resource, node } of decision.graph.actions) {
+      if (kind !== "rsc" || task !== "start") continue;
+      const id = configuredId(resource ?? "");
+      const service = survey.services.find(({ instances }) => instances.includes(id));
+      if (service !== undefined) started.add(`${service.resource} ${node}`);
+    }
+    cib = simulateGraph(cib, decision, nowMs).after;
+  }
 }
 
 function obstaclesOf(node: NodeName, before: ClusterSurvey, during: ClusterSurvey): string[] {

@@ -8,6 +8,7 @@ import {
   type PlanQuestion,
   type RunPlan,
   planRun,
+  drillRestarts,
   surveyCluster,
   type NoticeSettings,
   type PlannedChange,
@@ -73,6 +74,7 @@ export interface ReviewJob {
 export interface Jobs {
   survey(cib: Cib, nowMs: number, input: null): ClusterSurvey;
   planRun(cib: Cib, nowMs: number, input: PlanQuestion): RunPlan;
+  drillRestarts(cib: Cib, nowMs: number, input: PlanQuestion): number | null;
   review(cib: Cib, nowMs: number, input: ReviewJob): Promise<readonly Finding[]>;
   effect(cib: Cib, nowMs: number, input: PlannedChange): ChangeEffect | null;
   predict(cib: Cib, nowMs: number, input: PredictionJob): Prediction;
@@ -99,6 +101,7 @@ export interface Jobs {
 export const JOBS: Jobs = {
   survey: surveyCluster,
   planRun,
+  drillRestarts,
   async review({ root: before }, nowMs, { xml, agents, mayWrite }) {
     const { reviewChange } = await import("@quorate/agent-discovery");
     const parsed = parseXml(xml);

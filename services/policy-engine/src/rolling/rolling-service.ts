@@ -83,7 +83,11 @@ export function createRollingService(parts: RollingServiceParts): RpcService {
   async function plan(request: PlanRunRequestProto): Promise<RunPlan> {
     const asked = readRequest(request);
     await catchUp();
-    return planOf(parts, asked);
+    const planned = await planOf(parts, asked);
+    if (asked.kind !== "drill" || planned.obstacles.length > 0) return planned;
+    const question = { nodes: workingNodes(replica), dc: replica.view.dc ?? "" };
+    const restarts = await parts.analyst.run("drillRestarts", schedulerInput(replica), question);
+    return { ...planned, restarts };
   }
 
   async function start(request: StartRunRequestProto, call: object): Promise<RunResponse> {

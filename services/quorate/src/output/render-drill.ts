@@ -1,6 +1,7 @@
 /** The plan and the results of `quorate drill` as text. */
 import type { NodeDrills, RunPlan } from "@quorate/client";
-import { localMomentText, spanText } from "@quorate/terminal";
+import { namesText } from "@quorate/policy-engine";
+import { localMomentText, plural, spanText } from "@quorate/terminal";
 
 const NAMES_MAX = 6;
 
@@ -16,10 +17,15 @@ export function renderDrillPlan(plan: RunPlan, nodes: readonly NodeDrills[]): re
       ...stopped.map((id) => `     ${id} is stopped meanwhile (expect-failover=false)`),
     ];
   });
-  return ["The drill takes one node at a time:", ...steps, ...movesOf(nodes), ...risksOf(nodes)];
+  return [
+    "The drill takes one node at a time:",
+    ...steps,
+    ...movesOf(plan, nodes),
+    ...risksOf(nodes),
+  ];
 }
 
-function movesOf(nodes: readonly NodeDrills[]): readonly string[] {
+function movesOf({ restarts = null }: RunPlan, nodes: readonly NodeDrills[]): readonly string[] {
   const moved = nodes.flatMap(({ movable }) => movable);
   const others = new Set(nodes.flatMap(({ services }) => services));
   for (const id of moved) others.delete(id);
@@ -29,7 +35,13 @@ function movesOf(nodes: readonly NodeDrills[]): readonly string[] {
       : [`  ${names(moved)}: stopped and started on every node that may run it, and moved back`]),
     ...(others.size === 0 ? [] : [`  ${names([...others])}: stopped on each drained node`]),
   ];
-  return lines.length === 0 ? [] : ["It interrupts:", ...lines];
+  // A service goes to each node and back, and any other instance restarts with its node
+  const fixed = nodes.flatMap(({ services }) => services).length - moved.length;
+  const total =
+    restarts === null
+      ? `roughly ${plural(2 * nodes.length * moved.length + fixed, "restart")} in all (not simulated)`
+      : `${plural(restarts, "restart")} in all, according to a simulation`;
+  return lines.length === 0 ? [] : ["It interrupts:", ...lines, `  ${total}`];
 }
 
 function risksOf(nodes: readonly NodeDrills[]): readonly string[] {
@@ -74,6 +86,5 @@ export function renderDrillResults(nodes: readonly NodeDrills[], nowMs: number):
 }
 
 function names(ids: readonly string[]): string {
-  const more = ids.length - NAMES_MAX;
-  return ids.slice(0, NAMES_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
+  return namesText(ids, NAMES_MAX);
 }
