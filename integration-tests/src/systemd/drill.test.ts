@@ -92,6 +92,7 @@ describe.runIf(HAS_MACHINES).each([2, 3])("%i nodes", { timeout: LIMIT_MS }, (ma
       const cluster = shared();
       const [home, boots] = [await activeNode(cluster), bootsOf(cluster)];
       const unasked = await anyOf(cluster).run("quorate drill </dev/null");
+      expect(unasked.stdout).toMatch(/\d+ restarts in all, according to a simulation/);
       expect(unasked.stdout).toContain("If a cable or an address is swapped");
       expect(unasked.stderr).toContain("confirm with --yes");
       const { id, state } = await untilRest(cluster, DRILL);

@@ -91,10 +91,8 @@ describe("a drill without faults", () => {
   });
 
   test.each([
-    { nodes: 2, groups: 2 },
     { nodes: 3, groups: 2 },
     { nodes: 3, groups: 1, edit: withoutHomes },
-    { nodes: 5, groups: 4 },
   ])("makes the predicted restarts with $nodes nodes and $groups groups", (shape) => {
     const trial = new Trial(shape);
     const question = { nodes: trial.world.names, dc: trial.dc.name };

@@ -2,9 +2,10 @@
  * Recommends a `pause-tolerance` for a platform. The recommendation does not count as a warning.
  */
 import { type Fault, note } from "./fault.ts";
-import { PLATFORM_KINDS, type Platform, type PlatformKind, platformText } from "./platform.ts";
+import { type Platform, type PlatformKind, platformText } from "./platform.ts";
 import type { Site } from "./preflight-input.ts";
 
+/** In the order of increasing pauses. */
 const TOLERANCES: Readonly<Record<PlatformKind, string>> = {
   hardware: "3s",
   container: "10s",
@@ -42,7 +43,7 @@ export function pauseAdvice(node: string, platform: Platform): PauseAdvice | nul
  */
 export function* checkPauses({ reported, hasPauseTolerance }: Site): Iterable<Fault> {
   if (hasPauseTolerance !== false) return;
-  const rank = ({ kind }: Platform): number => PLATFORM_KINDS.indexOf(kind);
+  const rank = ({ kind }: Platform): number => Object.keys(TOLERANCES).indexOf(kind);
   const [worst] = reported
     .flatMap(({ node, platform }) => (platform ? [{ node, platform }] : []))
     .toSorted((a, b) => rank(b.platform) - rank(a.platform));

@@ -9,8 +9,9 @@ import {
 import { mayRunOn } from "./allowed-nodes.ts";
 import { pacemakerFault } from "./check-pacemaker.ts";
 import { isFailedStart } from "./check-starts.ts";
-import { type Fault, error, warning } from "./fault.ts";
+import { type Fault, error, note, warning } from "./fault.ts";
 import type { Site } from "./preflight-input.ts";
+import { provisionOf } from "./prerequisites.ts";
 import type { AgentNeed } from "./resource-needs.ts";
 
 const NO_PERL =
@@ -18,6 +19,7 @@ const NO_PERL =
   "need Perl, and so does every agent that calls a tool such as crm_attribute";
 
 export function* checkAgents({ needs, workers }: Site): Iterable<Fault> {
+  const mounts = needs.agents.map(provisionOf).filter((one) => one?.kind === "directory");
   for (const { node, family, agents, starts } of workers) {
     // A program with a path may be on a shared disk. The check of each start knows that
     const isExcused = (id: string): boolean =>
@@ -31,6 +33,16 @@ export function* checkAgents({ needs, workers }: Site): Iterable<Fault> {
       }
       for (const { name, package: debian } of missing) {
         const prevents = resources.filter((id) => !name.includes("/") || !isExcused(id));
+        // A machine that is no member yet has checked no start
+        const mount = starts.length === 0 && mounts.find((one) => name.startsWith(`${one!.name}/`));
+        if (mount) {
+          yield note(
+            node,
+            `${name} was not checked: it needs ${mount.resource} to be started`,
+            null,
+          );
+          continue;
+        }
         const text = `${agent} needs the program ${name}, which is not installed`;
         const remedy = debian === null ? `install ${name}` : installCommand(family, debian);
         if (prevents.length > 0) yield { ...error(node, text, remedy), prevents };

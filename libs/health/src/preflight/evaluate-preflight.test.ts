@@ -544,3 +544,14 @@ test("a program on the shared disk is not missing on a standby", () => {
   expect(evaluate({ b: { agents, starts: [{ ...start, outcome: "unchecked" }] } })).toEqual([]);
   expect(evaluate({ b: { agents, starts: [{ ...start, outcome: "rejected" }] } })).toHaveLength(1);
 });
+
+test.each([
+  ["/srv/shared/bin/app", 0],
+  ["/srv/shared-not/app", 1],
+])("a machine that joins has checked no starts, and lacks %s: %i errors", (name, count) => {
+  const needs = needsOf(`<group id="g">
+    ${primitive("disk", "ocf:heartbeat:Filesystem", { directory: "/srv/shared" })}
+    ${primitive("app", "ocf:site:app", {})}</group>`);
+  const agents = [{ agent: "ocf:site:app", isThere: true, missing: [{ name, package: null }] }];
+  expect(evaluate({ b: { agents } }, { needs, newcomer: "b" })).toHaveLength(count);
+});

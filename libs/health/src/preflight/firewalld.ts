@@ -4,6 +4,7 @@
  * and direct rules are not read. Source: firewalld.zone(5), firewalld.service(5).
  */
 import type { ClusterNetwork } from "@quorate/core";
+import type { Fact } from "./node-facts.ts";
 
 /** A port on which other nodes must reach this one. */
 export interface Listener {
@@ -34,15 +35,7 @@ export interface FirewalldState {
   readonly services: ReadonlyMap<string, string>;
 }
 
-export interface ClosedPorts {
-  readonly zone: string;
-  /** Such as `4222/tcp`. */
-  readonly ports: readonly string[];
-  /** True if only the permanent configuration blocks the ports. */
-  readonly isOpenNow: boolean;
-  /** The shell command that opens the ports. */
-  readonly command: string;
-}
+export type ClosedPorts = NonNullable<Fact<"system">["firewall"]>[number];
 
 /** The service that our packages install. */
 const OWN_SERVICE = "quorate";

@@ -13,6 +13,7 @@ const NODE_FACTS = {
   hostname: "string",
   /** The machine's uptime. */
   upMs: "number",
+  /** `name` is the cloud, hypervisor or container runtime; "" if there is none or it is unknown. */
   platform: {
     orNull: { kind: { oneOf: ["hardware", "container", "vm", "cloud"] }, name: "string" },
   },
@@ -23,6 +24,7 @@ const NODE_FACTS = {
     orNull: {
       /** The cluster's ports that firewalld blocks. Null if it is not running, or was not asked. */
       firewall: {
+        // `isOpenNow`: only the permanent configuration blocks them. `command` opens them
         orNull: [{ zone: "string", ports: ["string"], isOpenNow: "boolean", command: "string" }],
       },
       /** "enforcing", "permissive" or "disabled". */

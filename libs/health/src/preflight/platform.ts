@@ -2,15 +2,10 @@
  * Classifies the platform of a machine, which decides the default `pause-tolerance`. Pure; the
  * evidence comes from `detectPlatform` of @quorate/machine.
  */
+import type { Fact } from "./node-facts.ts";
 
-export const PLATFORM_KINDS = ["hardware", "container", "vm", "cloud"] as const;
-export type PlatformKind = (typeof PLATFORM_KINDS)[number];
-
-export interface Platform {
-  readonly kind: PlatformKind;
-  /** The cloud, hypervisor or container runtime; "" if there is none or it is unknown. */
-  readonly name: string;
-}
+export type Platform = Fact<"platform">;
+export type PlatformKind = Platform["kind"];
 
 /** The files under /sys/class/dmi/id that identify a platform. Any user can read them. */
 export const DMI_FIELDS = [

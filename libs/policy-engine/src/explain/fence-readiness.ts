@@ -21,7 +21,7 @@ import { hasPowerPlug } from "../state-queries/quarantined-plugs.ts";
 import type { FailedFencings } from "../state-queries/failed-peer-fencings.ts";
 import type { FailoverBudget } from "./failover-budget.ts";
 import { type Lack, mergedLacks } from "./machine-faults.ts";
-import type { Blocker, FenceEvidence } from "./readiness-report.ts";
+import type { Blocker, Evidence, FenceEvidence } from "./readiness-report.ts";
 
 /** The facts about the fence devices that the scheduler's input does not hold. */
 export interface FenceKnowledge extends Partial<Pick<FailoverFindings, "fenceFaults">> {
@@ -51,7 +51,7 @@ const FAILURE_AGE_MS_MAX = 30 * 86_400_000;
 const DETAIL_LENGTH_MAX = 200;
 
 export function fenceReadiness(node: NodeName, question: Question): FenceReadiness {
-  const { cib, budget, online, drills } = question;
+  const { cib, budget, online, drills, nowMs } = question;
   const steps = budget.fencing?.find((one) => one.node === node)?.steps;
   if (steps === undefined) return { blockers: [], evidence: null };
   const miswired = drills?.miswired.filter((one) => one.node === node) ?? [];
@@ -61,10 +61,11 @@ export function fenceReadiness(node: NodeName, question: Question): FenceReadine
   const levels = switchingLevels(fencePlan({ cib, target: node, devices, gateways: online }));
   const hasWatchdog = steps.some((step) => step.devices.includes(WATCHDOG_DEVICE.id));
   const quarantine = levels.length > 0 || hasWatchdog ? undefined : miswired[0];
+  const drilled = { level: "drilled", atMs: nowMs } as const;
   const gap =
     quarantine === undefined
       ? planBlocker(node, steps.length, question)
-      : quarantineBlocker(quarantine, question);
+      : blocker("device", { ...quarantine, cause: quarantine.detail }, drilled);
   // A watchdog stands in for a device that fails, but not for one that reports a false success
   const blockers = [
     ...(gap === null ? wiringBlockers(node, levels, question) : [gap]),
@@ -84,23 +85,22 @@ export function fenceReadiness(node: NodeName, question: Question): FenceReadine
   return { blockers, evidence: { state: atMs === null ? "unchecked" : "reachable", atMs } };
 }
 
-function quarantineBlocker(
-  { detail: cause, remedy }: DrillResults["miswired"][number],
-  { nowMs: atMs }: Question,
-): Blocker {
-  return { kind: "fencing", source: "device", cause, remedy, evidence: { level: "drilled", atMs } };
+type Words = Pick<Blocker, "cause" | "remedy">;
+
+function blocker(source: Blocker["source"], { cause, remedy }: Words, evidence: Evidence): Blocker {
+  return { kind: "fencing", source, cause, remedy, evidence };
 }
 
 function planBlocker(node: NodeName, steps: number, question: Question): Blocker | null {
   const { cib, nowMs: atMs, online: gateways } = question;
   const [devices, disabled] = [fenceDevices(cib.root), disabledDevices(cib.root)];
   const evidence = { level: "simulated", atMs } as const;
-  const head = { kind: "fencing", source: "configuration", evidence } as const;
   const gap = fencingGap({ cib, target: node, devices, disabled, gateways });
-  if (gap !== null && devices.length + disabled.length > 0) return { ...head, ...gap };
+  if (gap !== null && devices.length + disabled.length > 0)
+    return blocker("configuration", gap, evidence);
   if (steps > 0) return null;
   const remedy = `Add a fence device for ${node}: quorate fence create`;
-  return { ...head, cause: `no fence device can fence ${node}`, remedy };
+  return blocker("configuration", { cause: `no fence device can fence ${node}`, remedy }, evidence);
 }
 
 /** The configuration does not say which of two nodes on one outlet is the right one. */
@@ -112,10 +112,7 @@ function wiringBlockers(
   const used = levels.flat(2).map(({ id }) => id);
   return sharedOutletsOf(cib.root)
     .filter(({ users }) => users.some((one) => one.node === node && used.includes(one.device)))
-    .map(({ cause, remedy }) => {
-      const evidence = { level: "simulated", atMs } as const;
-      return { kind: "fencing", source: "wiring", cause, remedy, evidence };
-    });
+    .map((shared) => blocker("wiring", shared, { level: "simulated", atMs }));
 }
 
 /** A fault of the machines comes first, because it also explains failed queries and attempts. */
@@ -150,13 +147,9 @@ function gatewayBlockers(
 function statusBlocker(node: NodeName, { cib }: Question): Blocker | null {
   const check = lastDeviceCheck({ cib }, node);
   if (check === null || check.failedSinceMs === null) return null;
-  return {
-    kind: "fencing",
-    source: "device",
-    cause: `the fence device of ${node} failed its last check: ${check.detail}`,
-    remedy: "Repair the device, then test it: quorate fence rehearse",
-    evidence: { level: "checked", atMs: check.failedSinceMs },
-  };
+  const cause = `the fence device of ${node} failed its last check: ${check.detail}`;
+  const remedy = "Repair the device, then test it: quorate fence rehearse";
+  return blocker("device", { cause, remedy }, { level: "checked", atMs: check.failedSinceMs });
 }
 
 /**
@@ -192,11 +185,7 @@ function ledgerBlocker(
   const last = failures.at(-1);
   if (last === undefined || count < FAILURES_MIN) return null;
   const attempts = `${count} real attempts, the last to fence ${last.target}`;
-  return {
-    kind: "fencing",
-    source: "ledger",
-    cause: `${ids.join(", ")} failed ${attempts}: ${last.detail.slice(0, DETAIL_LENGTH_MAX)}`,
-    remedy: "Repair the device, then prove that it switches: quorate drill",
-    evidence: { level: "drilled", atMs: last.startedAtMs },
-  };
+  const cause = `${ids.join(", ")} failed ${attempts}: ${last.detail.slice(0, DETAIL_LENGTH_MAX)}`;
+  const remedy = "Repair the device, then prove that it switches: quorate drill";
+  return blocker("ledger", { cause, remedy }, { level: "drilled", atMs: last.startedAtMs });
 }
