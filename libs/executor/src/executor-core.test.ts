@@ -747,13 +747,11 @@ test("tells the agent whether the resource was started on this node and not stop
 describe("a clean leave", () => {
   test.each([
     {
-      name: "is acknowledged once the node is idle, and blocks new commands",
-      script: `1:start:a 2:monitor:a close(1.1) 1=0 3:start:b close(1.1) claim(1.1)`,
+      name: "is acknowledged once the last result is committed, and blocks new commands",
+      script: `1:start:a 2:monitor:a close(1.1) 1=0 ack(2) 3:start:b close(1.1) claim(1.1)`,
       want:
-        "ok(1) * spawn1 | ok(2) | * report(1: 2=cancelled) | * ok(2) report(2: 2=cancelled 1=0)".replace(
-          "* ok(2) report(2: 2=cancelled 1=0)",
-          "* report(2: 2=cancelled 1=0) ok(2)",
-        ) + " | no(closed,3) | ok(2) | no(closed,3)",
+        "ok(1) * spawn1 | ok(2) | * report(1: 2=cancelled) | * report(2: 2=cancelled 1=0) | " +
+        "ok(2) ok(2) | no(closed,3) | ok(2) | no(closed,3)",
     },
     {
       name: "survives a restart, until a newer authority claims the executor",

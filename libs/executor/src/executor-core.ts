@@ -511,7 +511,8 @@ class Core implements ExecutorCore {
   }
 
   #answerClosers(): void {
-    if (!this.#queues.isEmpty()) return;
+    // Once the node has left, the DC would never learn of a result that it has not committed
+    if (!this.#queues.isEmpty() || !this.#reports.isEmpty || this.#leftovers.size > 0) return;
     for (const token of this.#closers)
       this.#effects.push({ kind: "reply", token, reply: this.#accepted() });
     this.#closers = [];

@@ -88,6 +88,12 @@ describe("an operation in progress when a new decision arrives", () => {
       want: "start.c@n2 left(start.a@n1)",
     },
     {
+      name: "keeps its node from leaving",
+      graph: "do_shutdown.node@n1 do_shutdown.node@n2",
+      open: "start.a@n1",
+      want: "do_shutdown.node@n2 left(start.a@n1)",
+    },
+    {
       name: "holds the resources that a constraint ties to it",
       graph: "start.b@n2 start.c@n2",
       open: "stop.a@n1",

@@ -5,6 +5,7 @@
  *   successors wait for the result.
  * - Any other running operation is left to finish. Actions for its resource, and for all resources
  *   tied to that resource by constraints, are held back because their state may be about to change.
+ *   So is the departure of its node, which may have to stop the resource.
  * - All other actions proceed at once.
  */
 import type { ResourceId } from "@quorate/core";
@@ -37,8 +38,11 @@ export function reconcile(
     replica,
     changing.map(({ operation }) => operation.resource),
   );
-  const without = graph.actions.filter(
-    ({ resource }) => resource !== null && held.has(topOf(replica, resource)),
+  const busy = new Set(changing.map(({ node }) => node));
+  const without = graph.actions.filter(({ task, node, resource }) =>
+    task === "do_shutdown"
+      ? busy.has(node!)
+      : resource !== null && held.has(topOf(replica, resource)),
   );
   const rest = withoutActions(graph, new Set(without.map(({ id }) => id)));
   const { adopted, left } = rest === graph ? all : adopt(rest, open);

@@ -31,8 +31,8 @@ export type LinkEvent =
   /** The executor has seen a newer authority (term and view), and no longer obeys this DC. */
   | { readonly kind: "deposed"; readonly authority: Authority }
   /**
-   * The executor has no running operations, and has durably recorded that it accepts no more
-   * commands.
+   * The executor has no running operations and no uncommitted results, and has durably recorded
+   * that it accepts no more commands.
    */
   | { readonly kind: "closed" }
   /** The executor permanently rejected the commands with these tags. */
