@@ -8,6 +8,7 @@ import type { Graph } from "@quorate/transition";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
+import { withCompleteCloneStops } from "./clone-stops.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { withoutTargetsLeaving } from "./migration-targets.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
@@ -54,6 +55,13 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     name: "add implied unfencing",
     reason: "A fence agent may need unfencing although the CIB does not say so.",
     apply: (plan, { replica }) => ({ ...plan, graph: withImpliedUnfencing(plan.graph, replica) }),
+  },
+  {
+    name: "complete the stop of a clone",
+    reason:
+      "If a member of a cloned group cannot stop, the scheduler does not wait for the others. " +
+      "A disk underneath would fail to stop.",
+    apply: (plan, { replica }) => ({ ...plan, graph: withCompleteCloneStops(plan.graph, replica) }),
   },
   {
     name: "wait for probes",

@@ -10,6 +10,7 @@ import { type OperationResult, isProbe } from "@quorate/executor";
 import { type Replica, historiesOf, historyOf, mayBeActive, nodeState } from "@quorate/replica";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { tiedSets, topOf } from "../../state-queries/related-resources.ts";
+import { withPredecessors } from "./predecessors.ts";
 
 const NOT_RUNNING = 7;
 
@@ -43,7 +44,7 @@ export function withProbesFirst(graph: Graph, replica: Replica): Graph {
     barriers.get(key)!.after.push(probe.id);
   }
   const fencings = graph.actions.filter(({ kind }) => kind === "fence");
-  const exempt = withPredecessors(graph, [...probes, ...fencings]);
+  const exempt = withPredecessors(graph.actions, [...probes, ...fencings]);
   const awaitedBy = (action: Action): readonly Action[] => {
     if (exempt.has(action.id)) return [];
     if (action.task === "do_shutdown") return probes.filter(({ node }) => node === action.node);
@@ -76,11 +77,4 @@ export function withoutStaleAbsences(
   const absent = historiesOf(unknown, featureLevel).filter((history) => !mayBeActive(history));
   const stale = new Set(absent.map((history) => attribute(history, "id")));
   return results.filter(({ operation }) => !stale.has(operation.resource));
-}
-
-function withPredecessors(graph: Graph, actions: readonly Action[]): ReadonlySet<ActionId> {
-  const found = new Set(actions.map(({ id }) => id));
-  // The iteration also visits the ids that it adds
-  for (const id of found) for (const before of graph.actions[id]!.after) found.add(before);
-  return found;
 }
