@@ -36,7 +36,7 @@ export const EXPLANATIONS: readonly Explanation[] = [
   {
     id: "unknown-fencing",
     // If node1 is the DC, it is switched off before it can record the result
-    scenarios: /^stop-fails$/,
+    scenarios: /^(stop-fails|fencing-action-off)$/,
     requires: LOST_FENCING_RESULT,
     lines: [/^step 2: only Quorate: fence power off node1$/],
   },
