@@ -19,6 +19,8 @@ export interface Copy {
   isStray: boolean;
   /** The last task that has failed since the last successful stop. */
   failedTask: string | null;
+  /** True from a migration to another node until the stop that completes it. */
+  hasMigrated: boolean;
   /** The call in progress, unless that is a recurring monitor. */
   busyWith: Call | null;
   /** When each recurring monitor last began, by its interval. */
@@ -54,6 +56,7 @@ export class Copies {
       visibleFromMs: -Infinity,
       isStray: false,
       failedTask: null,
+      hasMigrated: false,
       busyWith: null,
       monitoredAtMs: new Map(),
     };
@@ -90,9 +93,11 @@ export class Copies {
     } else if (task === "stop") {
       lose(copy, Infinity);
       copy.failedTask = null;
+      copy.hasMigrated = false;
     } else if (task === "demote") copy.has.promoted = false;
     else if (task === "migrate_to") {
       lose(copy, Infinity);
+      copy.hasMigrated = true;
       this.of({ node: target!, resource }).has.started = true;
     } else if (task !== "notify") {
       copy.servesUntilMs.started = Infinity;
@@ -105,6 +110,7 @@ export class Copies {
       lose(copy, nowMs + this.#noticedMs);
       copy.busyWith = null;
       copy.failedTask = null;
+      copy.hasMigrated = false;
     }
   }
 }

@@ -2,7 +2,7 @@
 import { type Call, describe, primitiveOf } from "./call.ts";
 import { type Copy, ENDS, GAINS } from "./copies.ts";
 import { EARLY_STARTS, EARLY_STOPS, isBlocked } from "./pacemaker-exceptions.ts";
-import type { Role, Rules, Tie } from "./rules.ts";
+import { type Role, type Rules, type Tie, withDependents } from "./rules.ts";
 
 export interface Situation {
   readonly rules: Rules;
@@ -58,6 +58,7 @@ function tooEarly(call: Call, role: Role, { rules, copies }: Situation): string 
       tie,
       primaries: primaries.map((id) => rules.primitives.get(id)!),
       dependent: rules.primitives.get(dependent)!,
+      isPrimaryStuckTwice: primaries.some((id) => isStuckTwice(id, copies, rules)),
     };
     if (Object.values(EARLY_STARTS).some((applies) => applies(start))) continue;
     const serving = copies.filter(
@@ -98,7 +99,6 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
       isPrimaryOrdered: rules.ties.some(
         (one) => one.kind === "after" && one.dependent === id && one.dependentRole === "started",
       ),
-      hasImmovableSibling: copies.some((one) => isImmovableBeside(one, dependent, rules)),
       primary: rules.primitives.get(id)!,
       dependent: rules.primitives.get(dependent)!,
     };
@@ -110,6 +110,7 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
         ...about,
         user: one,
         isUserBesidePrimary,
+        isUserPinned: isPinned(one, copies, rules),
         isUserManaged: isManaged(one, rules),
       };
       return !Object.values(EARLY_STOPS).some((applies) => applies(stop));
@@ -120,9 +121,23 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
   return null;
 }
 
-/** True if the copy cannot be stopped, and has the same top-level resource as `sibling`. */
-function isImmovableBeside(copy: Copy, sibling: string, rules: Rules): boolean {
-  const own = rules.primitives.get(copy.primitive);
-  if (own === undefined || own.path[0] !== rules.primitives.get(sibling)!.path[0]) return false;
-  return isBlocked(copy, own) || (copy.has.started && !isManaged(copy, rules));
+function isStuckTwice(id: string, copies: readonly Copy[], rules: Rules): boolean {
+  const active = copies.filter(({ resource, has }) => resource === id && has.started);
+  return (
+    !rules.primitives.get(id)!.isCloned &&
+    active.length > 1 &&
+    active.some((copy) => !isManaged(copy, rules))
+  );
+}
+
+/** True if an unmanaged or blocked copy on the same node must stop before this one. */
+function isPinned({ primitive, node }: Copy, copies: readonly Copy[], rules: Rules): boolean {
+  const above = withDependents(primitive, "stops-before", rules);
+  return copies
+    .filter((one) => one.node === node && one.primitive !== primitive && above.has(one.primitive))
+    .some(
+      (one) =>
+        isBlocked(one, rules.primitives.get(one.primitive)!) ||
+        (one.has.started && !isManaged(one, rules)),
+    );
 }

@@ -4,7 +4,7 @@
  * name in ../../../testdata/pacemaker.
  */
 import type { Copy } from "./copies.ts";
-import type { Primitive, Rules, Tie } from "./rules.ts";
+import { type Primitive, type Rules, type Tie, withDependents } from "./rules.ts";
 
 /** A primary is stopped or demoted under a dependent that still has its role. */
 export interface EarlyStop {
@@ -17,8 +17,8 @@ export interface EarlyStop {
   /** True if the primary itself starts after another resource. */
   readonly isPrimaryOrdered: boolean;
   readonly isUserManaged: boolean;
-  /** True if another copy in the dependent's group or clone is unmanaged or blocked. */
-  readonly hasImmovableSibling: boolean;
+  /** True if the dependent cannot stop, because one of its own dependents cannot. */
+  readonly isUserPinned: boolean;
   readonly isUserBesidePrimary: boolean;
 }
 
@@ -27,20 +27,22 @@ export interface EarlyStart {
   readonly tie: Tie;
   readonly primaries: readonly Primitive[];
   readonly dependent: Primitive;
+  /** True if a primary runs on more nodes than it may, and one of its copies is unmanaged. */
+  readonly isPrimaryStuckTwice: boolean;
 }
 
 export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolean>> = {
   // `require-all=false` waits only until a group or clone begins to start
   "any-collective": ({ primaries }) =>
     primaries.length > 1 && primaries.some(({ path }) => path.length > 1),
+  // A primitive has one role and one place, whichever of its copies they belong to
+  "unmanaged-primary-runs-twice": ({ isPrimaryStuckTwice }) => isPrimaryStuckTwice,
 };
 
 export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>> = {
   "unmanaged-dependent": ({ isUserManaged }) => !isUserManaged,
   "blocked-dependent": ({ user, dependent }) => isBlocked(user, dependent),
-  // The clone as a whole cannot stop, so nothing waits for the copies that can
-  "partly-unmanaged-dependent": ({ dependent, primary, hasImmovableSibling }) =>
-    dependent.isCloned && dependent.path[0] !== primary.path[0] && hasImmovableSibling,
+  "pinned-dependent": ({ isUserPinned }) => isUserPinned,
   // If the primary restarts or moves, the dependent is promoted again without a demotion
   "promoted-dependent": ({ tie, primary }) =>
     tie.dependentRole === "promoted" && !primary.isHeldDown,
@@ -80,5 +82,23 @@ export function isPromotionBlocked(
       kind === "after" &&
       dependent === copy.primitive &&
       !active.some(({ primitive }) => primaries.includes(primitive)),
+  );
+}
+
+/**
+ * `unmanaged-dependent-attracts-promotion`: a resource that may run beside any instance of a
+ * promotable clone draws the promotion to its own node while it, or a dependent, is unmanaged.
+ */
+export function mayAttractPromotion(rules: Rules): boolean {
+  const { primitives, ties, nodesInMaintenance } = rules;
+  return ties.some(
+    ({ kind, dependent, primaries, primaryRole }) =>
+      kind === "with" &&
+      primaryRole === "started" &&
+      primaries.some(
+        (id) => primitives.get(id)!.most.promoted > 0 && primitives.get(id)!.isManaged,
+      ) &&
+      (nodesInMaintenance.size > 0 ||
+        [...withDependents(dependent, "with", rules)].some((id) => !primitives.get(id)!.isManaged)),
   );
 }

@@ -115,7 +115,12 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
         intervalMs: 1_000 * Number.parseInt(interval, 10),
       })),
     mayBlock: operations.some((one) => one["on-fail"] === "block"),
-    fatalTasks: operations.filter((one) => one["on-fail"] === "fence").map(({ name }) => name!),
+    // See testdata/pacemaker/demote-inherits-on-fail.xml
+    fatalTasks: operations
+      .filter((one) => one["on-fail"] === "fence")
+      .flatMap(({ name, role }) =>
+        roleOf(role ?? name) === "promoted" ? [name!, "demote"] : [name!],
+      ),
   };
 }
 
@@ -185,4 +190,18 @@ function chain(
 
 function roleOf(word: string | undefined): Role {
   return word === "promote" || word === "Promoted" ? "promoted" : "started";
+}
+
+/** Returns the primitive, and all that depend on it through ties of this kind. */
+export function withDependents(
+  id: string,
+  kind: Tie["kind"],
+  { ties }: Rules,
+): ReadonlySet<string> {
+  const found = new Set([id]);
+  // The loop also visits the ids that it adds
+  for (const primary of found)
+    for (const tie of ties)
+      if (tie.kind === kind && tie.primaries.includes(primary)) found.add(tie.dependent);
+  return found;
 }

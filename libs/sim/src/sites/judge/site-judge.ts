@@ -9,6 +9,7 @@ import { Copies, type Copy } from "./copies.ts";
 import { isLocal, isManaged, judgeCall } from "./judge-call.ts";
 import { missingServices } from "./judge-health.ts";
 import { judgeRest } from "./judge-rest.ts";
+import { mayAttractPromotion } from "./pacemaker-exceptions.ts";
 import { type Rules, readRules } from "./rules.ts";
 
 export interface JudgePorts {
@@ -96,6 +97,7 @@ export class SiteJudge {
   onConfiguration(configuration: XmlElement): void {
     const rules = readRules(configuration, this.#ports.provider);
     this.#versions.push({ sinceMs: this.#ports.now(), rules });
+    if (mayAttractPromotion(rules)) this.#forbidsStops = false;
   }
 
   onBegin(call: Call): void {
@@ -134,9 +136,17 @@ export class SiteJudge {
    */
   onNodeStopped(node: string): void {
     const remaining = this.#copies.all.filter((one) => one.node === node);
+    // One unmanaged copy holds all copies of a primitive: see migration-source-stopped.xml
+    const isHeld = (copy: Copy, rules: Rules): boolean =>
+      !isManaged(copy, rules) ||
+      (rules.primitives.get(copy.primitive)?.isCloned === false &&
+        this.#copies.all.some(
+          (one) => one.resource === copy.resource && one.has.started && !isManaged(one, rules),
+        ));
     const isLeftBehind = (copy: Copy): boolean =>
       copy.failedTask !== null ||
-      (copy.has.started && this.#versions.some(({ rules }) => !isManaged(copy, rules)));
+      ((copy.has.started || copy.hasMigrated) &&
+        this.#versions.some(({ rules }) => isHeld(copy, rules)));
     // Maintenance also leaves fence devices behind: see device-on-stopped-node.xml
     if (
       this.#versions.some(({ rules }) => rules.nodesInMaintenance.has(node)) ||
