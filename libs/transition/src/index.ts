@@ -1,4 +1,5 @@
 export type { Action, ActionId, ActionKind, Graph } from "./graph.ts";
+export { withPredecessors } from "./predecessors.ts";
 export { restrictToNode, withoutActions } from "./restrict-graph.ts";
 export { Walk } from "./walk.ts";
 export type { WalkEffect } from "./walk.ts";

@@ -497,7 +497,7 @@ export class Dc {
     const { node: dc } = this.#config;
     const { members, gone } = proposal;
     const isOwn = leading.executors.authority !== null;
-    const isNeeded = !isOwn || leading.clusterStop.needsView;
+    const isNeeded = !isOwn || leading.clusterStop.needsView || leading.executors.needsView;
     if (!isNeeded && !viewDiffers(proposal, this.#replica, dc)) return false;
     leading.viewProposedAtMs = time.nowMs;
     this.#emit({

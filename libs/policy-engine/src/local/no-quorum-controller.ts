@@ -15,6 +15,7 @@ import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
+import { withCompleteCloneStops } from "../state-queries/clone-stops.ts";
 import { tiedPrimitives } from "../state-queries/related-resources.ts";
 import { SelfFencing } from "./self-fencing.ts";
 
@@ -53,6 +54,8 @@ export class NoQuorumController {
   readonly #changes = new Map<ResourceId, OperationResult>();
   readonly #selfFencing = new SelfFencing();
   #effects: DcEffect[] = [];
+  /** The CIB of the last scheduler run. */
+  #planned: Cib | null = null;
 
   constructor(config: NoQuorumConfig, startedAtMs: MonotonicMs) {
     this.#config = config;
@@ -107,6 +110,7 @@ export class NoQuorumController {
       return false;
     }
     this.#token = token;
+    this.#planned = cib;
     this.#tiedTo = tiedPrimitives({ cib, index: null });
     const known = withResults(cib, this.#config.node, this.#changes.values());
     const root = { ...known.root, attributes: { ...known.root.attributes, "have-quorum": "0" } };
@@ -132,7 +136,8 @@ export class NoQuorumController {
     if (token !== this.#token) return;
     this.#token = null;
     this.#round += 1;
-    this.#walk = new Walk(restrictToNode(decision.graph, this.#config.node));
+    const graph = withCompleteCloneStops(decision.graph, { cib: this.#planned!, index: null });
+    this.#walk = new Walk(restrictToNode(graph, this.#config.node));
     this.#perform(this.#walk.begin(), time);
   }
 

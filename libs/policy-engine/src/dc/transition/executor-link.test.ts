@@ -215,6 +215,16 @@ test.each([
     want: "claim(5) | claimed | close | claim(6) |  | claimed close | closed",
   },
   {
+    name: "commands that a closed gate has refused do not run in the next view",
+    script: "claim claimed:S close send:a refused:closed:1 claim2 claimed:S",
+    want: "claim(5) | claimed | close | forget#1 | refused(a) | claim(6) | claimed close",
+  },
+  {
+    name: "an executor that restarts after a close needs a new view",
+    script: "claim claimed:S close claim refused:closed",
+    want: "claim(5) | claimed | close | claim(5) | unclaimable",
+  },
+  {
     name: "a close requested before the claim is sent once after it",
     script: "close claim claimed:S close",
     want: " | claim(5) | claimed close | ",

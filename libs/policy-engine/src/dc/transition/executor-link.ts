@@ -35,6 +35,8 @@ export type LinkEvent =
    * that it accepts no more commands.
    */
   | { readonly kind: "closed" }
+  /** The executor has restarted after a `close`, and accepts only the claim of a newer view. */
+  | { readonly kind: "unclaimable" }
   /** The executor permanently rejected the commands with these tags. */
   | { readonly kind: "refused"; readonly tags: readonly string[]; readonly message: string };
 
@@ -349,6 +351,7 @@ export class ExecutorLink {
         // `tick` repeats the command until the executor accepts it or the node is lost
         return { events: [], send: [] };
       case "closed":
+        return { events: this.#onClosedGate(reply), send: [] };
       case "fenced":
       case "invalid": {
         const tags = this.#pending
@@ -360,6 +363,17 @@ export class ExecutorLink {
         };
       }
     }
+  }
+
+  /** The DC gives the refused commands up, so they must not run when a new view opens the gate. */
+  #onClosedGate({ expected, message }: Extract<ExecutorReply, { kind: "refused" }>): LinkEvent[] {
+    if (this.#session === null) return [{ kind: "unclaimable" }];
+    const refused = this.#pending.filter(({ sequence }) => sequence >= expected);
+    if (refused.length === 0) return [];
+    this.#pending = this.#pending.filter(({ sequence }) => sequence < expected);
+    this.#nextSequence = expected;
+    this.#heldFrom = null;
+    return [{ kind: "refused", tags: refused.map(({ tag }) => tag), message }];
   }
 
   #goBack(expected: number, nowMs: MonotonicMs): OutgoingRequest[] {

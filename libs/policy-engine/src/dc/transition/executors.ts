@@ -69,6 +69,7 @@ export class Executors {
   readonly #joined = new Set<NodeName>();
   readonly #joining = new Set<NodeName>();
   readonly #reportsProposed = new Map<NodeName, SeenReport>();
+  #needsView = false;
 
   constructor(options: ExecutorsOptions) {
     this.#options = options;
@@ -76,6 +77,11 @@ export class Executors {
 
   get authority(): Authority | null {
     return this.#authority;
+  }
+
+  /** True if a view must be committed, even with the same members, to claim an executor. */
+  get needsView(): boolean {
+    return this.#needsView;
   }
 
   /** True if any node is waiting to be fenced. */
@@ -105,6 +111,7 @@ export class Executors {
     const { replica, term, node: dc } = this.#options;
     const authority: Authority = { term, view: index };
     this.#authority = authority;
+    this.#needsView = false;
     const members = new Set(view.map(({ node }) => node));
     for (const node of this.links.keys()) if (!members.has(node)) this.#drop(node, time);
     for (const { node } of view) {
@@ -236,6 +243,9 @@ export class Executors {
         return;
       case "closed":
         this.closed.add(link.node);
+        return;
+      case "unclaimable":
+        this.#needsView = true;
         return;
       case "refused":
         for (const tag of events.tags) ports.transitions.onRefused(tag, events.message, time);

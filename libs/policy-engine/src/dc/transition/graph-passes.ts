@@ -5,10 +5,10 @@
  */
 import type { Replica } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
+import { withCompleteCloneStops } from "../../state-queries/clone-stops.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
-import { withCompleteCloneStops } from "./clone-stops.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { withoutTargetsLeaving } from "./migration-targets.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";

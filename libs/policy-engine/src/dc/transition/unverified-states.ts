@@ -8,9 +8,8 @@ import { attribute } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { type OperationResult, isProbe } from "@quorate/executor";
 import { type Replica, historiesOf, historyOf, mayBeActive, nodeState } from "@quorate/replica";
-import type { Action, ActionId, Graph } from "@quorate/transition";
+import { type Action, type ActionId, type Graph, withPredecessors } from "@quorate/transition";
 import { tiedSets, topOf } from "../../state-queries/related-resources.ts";
-import { withPredecessors } from "./predecessors.ts";
 
 const NOT_RUNNING = 7;
 

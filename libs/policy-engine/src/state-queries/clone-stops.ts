@@ -4,12 +4,14 @@
  * ordered before the clone would fail to stop, and its healthy node would be fenced.
  */
 import { type Replica, resourceIndex } from "@quorate/replica";
-import type { Action, Graph } from "@quorate/transition";
-import { topOf } from "../../state-queries/related-resources.ts";
-import { withPredecessors } from "./predecessors.ts";
+import { type Action, type Graph, withPredecessors } from "@quorate/transition";
+import { topOf } from "./related-resources.ts";
 
 /** Orders the end of each clone's stop after all stops in the clone, unless that makes a cycle. */
-export function withCompleteCloneStops(graph: Graph, replica: Replica): Graph {
+export function withCompleteCloneStops(
+  graph: Graph,
+  replica: Pick<Replica, "cib" | "index">,
+): Graph {
   const { elementOf } = resourceIndex(replica);
   const isClonedGroup = ({ resource }: Action): boolean =>
     elementOf.get(resource ?? "")?.children.some(({ name }) => name === "group") === true;

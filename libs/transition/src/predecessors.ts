@@ -1,4 +1,4 @@
-import type { Action, ActionId } from "@quorate/transition";
+import type { Action, ActionId } from "./graph.ts";
 
 /** Returns the ids of `last`, and of all actions of the graph that must precede one of them. */
 export function withPredecessors(
