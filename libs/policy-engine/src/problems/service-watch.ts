@@ -55,8 +55,10 @@ export class ServiceWatch {
   #read: { readonly cib: Cib; readonly state: ClusterState } | null = null;
 
   onDecision({ shortfalls, workMs }: ServiceOutlook, nowMs: MonotonicMs): void {
+    // No further decision may follow a planned promotion, so the start's time ends here
+    const unplanned = shortfalls.filter(({ awaits }) => awaits?.isPlanned !== true);
     this.#extraMs = new Map(
-      shortfalls.map((one) => [keyOf(one), this.#extraMs.get(keyOf(one)) ?? one.extraMs]),
+      unplanned.map((one) => [keyOf(one), this.#extraMs.get(keyOf(one)) ?? one.extraMs]),
     );
     this.#shortfalls = shortfalls.map((one) => ({
       ...one,
