@@ -143,8 +143,8 @@ const client: QuorateClient = {
   },
   why: async (question) =>
     answer(`why ${JSON.stringify(question)}`, {
-      lines: ["web runs on node1", "  because"],
-      json: `{"resource":"web"}`,
+      lines: ["web runs on node1", "  because", "  Nodes:", "    node1: 5", "  next"],
+      json: `{"resource":"web","decisions":[{"reason":{"candidates":["node1: 5"]}}]}`,
     }),
   cibQuery: async (section = "all") =>
     answer(`query ${section}`, {
@@ -975,7 +975,7 @@ describe("events, alarm, why", () => {
       /^web: runs nowhere, because web_ip is disabled: its target-role is Stopped\n/,
     );
     expect(out).toContain("    * web_ip cannot use node1: it is in standby.\n");
-    expect(out).toContain("  What happened:\n    because\n");
+    expect(out).toContain("  What happened:\n    because\n    next\n");
     expect(calls).toContain(`why {"resource":"web","node":"node1"}`);
     out = "";
     expect(await run(["why", "web", "--output-as", "json"])).toBe(0);

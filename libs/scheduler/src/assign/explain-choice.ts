@@ -9,7 +9,7 @@ import { isAvailable } from "../model/node.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { ScoreTerm } from "../types.ts";
-import { eachOnce, exclusionText, groupedReasons } from "./reason-text.ts";
+import { DISABLED_REASON, eachOnce, exclusionText, groupedReasons } from "./reason-text.ts";
 
 interface Choice {
   /** The nodes in the resource's score table, best first, as ranked before this assignment. */
@@ -139,7 +139,7 @@ function rulingOut(resource: Resource, node: Node): ScoreTerm | undefined {
 function explainNone(resource: Resource, sorted: readonly Node[]): string {
   if (resource.orphan) return "it is no longer configured";
   if (readMeta("target-role", resource.meta.get("target-role")) === "Stopped")
-    return "it is disabled (target-role)";
+    return DISABLED_REASON;
   const reasons = sorted.flatMap((node) => {
     const text = excludedBecause(resource, node);
     return text === null ? [] : { node: node.name, text };

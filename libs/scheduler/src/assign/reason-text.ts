@@ -7,6 +7,9 @@
 const REASONS_MAX = 4;
 const NODES_MAX = 8;
 
+/** The reason of an assignment that `target-role` has decided. */
+export const DISABLED_REASON = "it is disabled (target-role)";
+
 export interface NodeReason {
   readonly node: string;
   /** The text that follows "NODE: " in the output. */

@@ -203,8 +203,7 @@ function foundLines({ text, command, alsoMoves }: FoundChange): string[] {
     );
   const more =
     alsoMoves.length > shown.length ? ` and ${alsoMoves.length - shown.length} more` : "";
-  const caution =
-    / constraint /.test(text) && text.startsWith("Remove ") ? ", if it is not needed" : "";
+  const caution = command?.startsWith("quorate constraint delete ") ? ", if it is not needed" : "";
   return [
     `    * ${text}${caution}.`,
     ...(command === null ? [] : [`        ${command}`]),

@@ -4,8 +4,14 @@
  */
 import { type Cib, readClusterOption, readMeta } from "@quorate/cib";
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
-import { type NodeReason, exclusionText, groupedReasons } from "../assign/reason-text.ts";
+import {
+  DISABLED_REASON,
+  type NodeReason,
+  exclusionText,
+  groupedReasons,
+} from "../assign/reason-text.ts";
 import { scoreText } from "../model/score.ts";
+import { NO_FENCE_DEVICE_WARNING, unfenceableWarning } from "../report/warnings.ts";
 import type { Assignment, Candidate, Decision, FailedOperation, ScoreTerm } from "../types.ts";
 import { writtenMeta } from "./suggested-changes.ts";
 import { needsOf } from "./dependencies.ts";
@@ -89,7 +95,7 @@ function clusterObstacles({ decision: { state, warnings } }: ObstacleContext): s
     ...(readClusterOption("stop-all-resources", options["stop-all-resources"])
       ? ["All resources are disabled (stop-all-resources=true)"]
       : []),
-    ...warnings.filter((text) => text.includes("no fence device is configured")),
+    ...warnings.filter((text) => text === NO_FENCE_DEVICE_WARNING),
   ];
 }
 
@@ -100,6 +106,7 @@ function resourceObstacles({
   promoted,
 }: ObstacleContext): string[] {
   const lines: string[] = [];
+  let isRoleReported = false;
   const idle = state.nodes.filter(({ maintenance }) => maintenance).map(({ name }) => name);
   for (const id of [
     ...relations.chain,
@@ -107,9 +114,10 @@ function resourceObstacles({
   ]) {
     const role = writtenMeta(cib, id, "target-role");
     const wanted = readMeta("target-role", role);
+    const isDemoted = promoted && (wanted === "Unpromoted" || wanted === "Slave");
+    isRoleReported ||= wanted === "Stopped" || isDemoted;
     if (wanted === "Stopped") lines.push(`${id} is disabled: its target-role is ${role}`);
-    if (promoted && (wanted === "Unpromoted" || wanted === "Slave"))
-      lines.push(`${id} must not be promoted: its target-role is ${role}`);
+    if (isDemoted) lines.push(`${id} must not be promoted: its target-role is ${role}`);
     if (writtenMeta(cib, id, "clone-max") === "0")
       lines.push(`${id} has no instances: its clone-max is 0`);
     if (!readMeta("is-managed", writtenMeta(cib, id, "is-managed")))
@@ -118,10 +126,11 @@ function resourceObstacles({
       lines.push(`${id} is in maintenance: the cluster does not start or stop it`);
   }
   for (const own of state.resources.filter(({ id }) => isPartOf(relations, id))) {
-    if (own.disabled && !lines.some((line) => line.includes("target-role")))
+    if (own.disabled && !isRoleReported)
       lines.push(
         `${relations.id} is disabled: rsc_defaults, its template or a rule sets target-role to Stopped`,
       );
+    isRoleReported ||= own.disabled;
     if (own.blocked && own.runningOn.length > 1)
       lines.push(
         `Its multiple-active is block: stop ${own.configId} manually on all nodes but one, ` +
@@ -284,7 +293,7 @@ function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
       const cannot = state.haveQuorum
         ? "it cannot be fenced"
         : "it cannot be fenced without quorum";
-      return runsThere || warnings.some((text) => text.startsWith(`${name} is unclean`))
+      return runsThere || warnings.includes(unfenceableWarning(name))
         ? [
             `${subject}, and ${cannot}: resources that may be running there are not started elsewhere`,
           ]
@@ -337,7 +346,7 @@ function nodeObstacles(context: ObstacleContext, primaryIsReported: boolean): st
 }
 
 function isUnassigned({ to, reason }: Assignment): boolean {
-  return to === null && !reason.includes("target-role");
+  return to === null && reason !== DISABLED_REASON;
 }
 
 /** Reports that a clone has more instances than its nodes can run. */

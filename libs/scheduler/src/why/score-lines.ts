@@ -1,7 +1,7 @@
 /**
  * Formats score tables for `quorate why`: each candidate node with the terms of its score. Pure.
  */
-import { exclusionText } from "../assign/reason-text.ts";
+import { DISABLED_REASON, exclusionText } from "../assign/reason-text.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 import { plainId } from "./related-resources.ts";
@@ -31,7 +31,7 @@ export function candidateLines(assignments: readonly Assignment[], node: string 
  * True if one reason excludes every node. That reason is already printed, so no table is needed.
  */
 function isOneReason({ to, candidates, reason }: Assignment): boolean {
-  if (reason.includes("(target-role)")) return true;
+  if (reason === DISABLED_REASON) return true;
   const reasons = new Set(
     candidates.map(({ node, excluded }) =>
       excluded === null ? null : exclusionText(node, excluded),

@@ -13,6 +13,7 @@ import {
   readClusterOption,
   readMeta,
 } from "@quorate/cib";
+import { NO_FENCE_DEVICE_WARNING } from "../report/warnings.ts";
 import type { NodeState } from "../types.ts";
 import { type Change, type ChangeContext, MOVE_IDS } from "./suggested-change-types.ts";
 import {
@@ -280,7 +281,7 @@ function clusterSettings({ cib, decision: { state, warnings } }: ChangeContext):
     ...(readClusterOption("stop-all-resources", options["stop-all-resources"])
       ? [option(cib, "stop-all-resources", "Allow resources to run again")]
       : []),
-    ...(warnings.some((text) => text.includes("no fence device is configured"))
+    ...(warnings.includes(NO_FENCE_DEVICE_WARNING)
       ? [
           {
             text: "Configure a fence device: while fencing is enabled, no resource starts without one",

@@ -69,6 +69,10 @@ async function why(cli: Cli, resource: string, options: Options): Promise<number
   return EXIT.ok;
 }
 
+interface PastDecisions {
+  readonly decisions?: readonly { readonly reason: { readonly candidates: readonly string[] } }[];
+}
+
 interface Answer {
   readonly explanation: ResourceExplanation;
   /** The past scheduler decisions about the resource, or null if there are none. */
@@ -114,10 +118,8 @@ async function readHistory(
 ): Promise<Answer["history"]> {
   try {
     const { lines, json } = await client.why(subject);
-    return {
-      lines: withoutCandidates(lines.slice(1)),
-      json: json === null ? null : (JSON.parse(json) as unknown),
-    };
+    const facts: PastDecisions | null = json === null ? null : JSON.parse(json);
+    return { lines: withoutCandidates(lines.slice(1), facts), json: facts };
   } catch (error) {
     if (isQuorateError(error) && error.code === "QUORATE_NOT_FOUND") return null;
     throw error;
@@ -128,11 +130,11 @@ async function readHistory(
  * Removes the "Candidates" block (node scores) from the description of a past scheduler decision.
  * The command already prints the current scores, and the `--transition` option shows past scores.
  */
-function withoutCandidates(lines: readonly string[]): string[] {
-  const from = lines.findIndex((line) => line.startsWith("  Candidates"));
-  return lines.filter(
-    (line, at) => from < 0 || at < from || !(at === from || line.startsWith("    ")),
-  );
+function withoutCandidates(lines: readonly string[], facts: PastDecisions | null): string[] {
+  const candidates = new Set(facts?.decisions?.flatMap(({ reason }) => reason.candidates));
+  const isCandidate = (line = ""): boolean => candidates.has(line.trimStart());
+  // The heading stands before the first candidate
+  return lines.filter((line, at) => !isCandidate(line) && !isCandidate(lines[at + 1]));
 }
 
 function parseCount(text: string): number {
