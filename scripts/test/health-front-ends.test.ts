@@ -6,6 +6,7 @@ import { fakeCliEnvironment } from "@quorate/fixtures/cli-environment";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
 import { CATALOGUE, findingNamed, healthReport, weigh } from "@quorate/health";
 import { withRemedy } from "../../libs/notifier/src/remedy.ts";
+import { directAlarms } from "../../libs/policy-engine/src/problems/direct-alarms.ts";
 import { problemEvents } from "../../libs/policy-engine/src/problems/problem-events.ts";
 import {
   problemsNote,
@@ -141,24 +142,35 @@ describe.each([...CATALOGUE])("%s", (name, entry) => {
 
   test("names only commands that exist", async () => {
     const { text, detail, command } = findingNamed(name, VALUES);
-    const lines = [text, detail, command].join("\n").match(/\bquorate [a-z][^`\n]*/g) ?? [];
-    for (const line of new Set(lines)) {
-      const reached = new Error("reached the action");
-      const parser = wholeProgram(fakeCliEnvironment({ connect })).hook("preAction", () => {
-        throw reached;
-      });
-      const words = line
-        .split(" ")
-        .filter((word) => word !== "--help")
-        .slice(1);
-      // The administrator supplies the device
-      const rest = line === "quorate fence create" ? ["pdu", "apc-pdu-snmp"] : [];
-      await expect(parser.parseAsync([...words, ...rest], { from: "user" }), line).rejects.toBe(
-        reached,
-      );
-    }
+    await expectCommandsToParse([text, detail, command].join("\n"));
   });
 });
+
+test.each(["no-quorum", "no-dc", "disk", "membership"] as const)(
+  "direct alarms for %s name only commands that exist",
+  async (cause) => {
+    const outage = { node: "n1", cause, silent: ["n2"], stalled: ["n1"], results: [] };
+    const alarms = [null, { peer: "n2", phase: "fence-failed", message: "" }].flatMap((twoNodes) =>
+      [null, "db"].flatMap((failedInPause) => directAlarms({ ...outage, twoNodes, failedInPause })),
+    );
+    await expectCommandsToParse(alarms.map(({ remedy }) => remedy).join("\n"));
+  },
+);
+
+async function expectCommandsToParse(text: string): Promise<void> {
+  for (const line of new Set(text.match(/\bquorate [a-z][^`\n]*/g))) {
+    const reached = new Error("reached the action");
+    const parser = wholeProgram(fakeCliEnvironment({ connect })).hook("preAction", () => {
+      throw reached;
+    });
+    const [, ...words] = line.split(" ").filter((word) => word !== "--help");
+    // The administrator supplies the device
+    const rest = line === "quorate fence create" ? ["pdu", "apc-pdu-snmp"] : [];
+    await expect(parser.parseAsync([...words, ...rest], { from: "user" }), line).rejects.toBe(
+      reached,
+    );
+  }
+}
 
 test("the output of every front end is as recorded", async () => {
   let text = "";

@@ -22,6 +22,9 @@ export const CATALOGUE: ReadonlyMap<string, ScopedEntry> = new Map([
   ...scoped("node", OF_NODE),
   ...scoped("view", OF_VIEW),
 ]);
+const FIRST_OF_KIND = new Map(
+  [...CATALOGUE].toReversed().map(([name, one]) => [name.split("/")[0], one]),
+);
 
 export function finding<Name extends keyof Entries>(name: Name, values: Values<Name>): Finding {
   return findingNamed(name, values);
@@ -50,11 +53,7 @@ export function entryName({ kind, reason }: Pick<Finding, "kind" | "reason">): s
 
 /** For an unknown reason, the kind's first entry stands in. An unknown kind has none. */
 export function entryOf(found: Pick<Finding, "kind" | "reason">): Partial<ScopedEntry> {
-  return CATALOGUE.get(entryName(found)) ?? entriesOfKind(found.kind)[0] ?? {};
-}
-
-export function entriesOfKind(kind: string): readonly ScopedEntry[] {
-  return [...CATALOGUE].flatMap(([name, entry]) => (name.split("/")[0] === kind ? entry : []));
+  return CATALOGUE.get(entryName(found)) ?? FIRST_OF_KIND.get(found.kind) ?? {};
 }
 
 function fill(template: string, values: Readonly<Record<string, string | null>>): string {

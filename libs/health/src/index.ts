@@ -16,7 +16,7 @@ export {
   conditionTitle,
 } from "./condition.ts";
 export type { Condition, Finding, Recorded, Severity } from "./condition.ts";
-export { CATALOGUE, entriesOfKind, entryName, entryOf, finding, findingNamed } from "./finding.ts";
+export { CATALOGUE, entryName, entryOf, finding, findingNamed } from "./finding.ts";
 export {
   conditionsOf,
   fromOlderProblem,
@@ -32,7 +32,7 @@ export {
   verdictOf,
   withoutConsequences,
 } from "./report.ts";
-export type { HealthReport, HealthVerdict } from "./report.ts";
+export type { HealthReport } from "./report.ts";
 export { type BusState, busFindings, keyFindings } from "./rules/bus.ts";
 export { configurationFindings } from "./rules/configuration.ts";
 export { fencingSetupFindings, overdueCheckFindings, targetFinding } from "./rules/fencing.ts";

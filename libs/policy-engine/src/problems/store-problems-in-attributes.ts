@@ -113,8 +113,8 @@ export function announcedProblems({ cib, nodes }: Source): readonly Recorded[] {
  */
 export function knownProblems(replica: Source, lastRecorder: NodeName | null): readonly Recorded[] {
   const { dc, members } = replica.view;
-  const recorders =
-    dc === null ? [] : dc === lastRecorder ? [dc] : [dc, ...members.map(({ node }) => node)];
+  const predecessors = dc === lastRecorder ? [] : members.map(({ node }) => node);
+  const recorders = dc === null ? [] : [dc, ...predecessors];
   const announced = mergeProblems(recorders.map((node) => announcedBy(replica.cib, node)));
   return mergeProblems([
     announced.filter(({ isMasked }) => isMasked !== true),

@@ -317,12 +317,8 @@ function witnessWords(
 
 /** Returns the state text of a node, with the wording and precedence of crm_mon. */
 function stateWords(node: NodeState): string {
-  if (node.unclean)
-    return node.online
-      ? "UNCLEAN (online)"
-      : node.pending
-        ? "UNCLEAN (pending)"
-        : "UNCLEAN (offline)";
+  if (node.unclean && node.online) return "UNCLEAN (online)";
+  if (node.unclean) return node.pending ? "UNCLEAN (pending)" : "UNCLEAN (offline)";
   if (node.pending) return "pending";
   if (node.shutdown) return node.online ? "stopping" : "OFFLINE (stopped)";
   if (node.standbyOnFail && node.online) return "standby (on-fail)";

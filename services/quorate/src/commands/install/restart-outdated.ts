@@ -88,7 +88,7 @@ async function awaitAllNodes(services: LocalServices, seconds: number): Promise<
     const votes = present < expected ? `only ${present} of ${expected} votes are present` : "";
     const { isInTransition: _ignored, ...rest } = status;
     const ofNodes = { ...rest, resources: [], conditions: [] };
-    lack = unmetCondition({ kind: "healthy" }, ofNodes)?.text ?? votes;
+    lack = unmetCondition({ kind: "healthy" }, ofNodes) ?? votes;
     return lack === "" || null;
   };
   if ((await pollUntil(poll, { seconds })) !== null) return;

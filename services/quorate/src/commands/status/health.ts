@@ -10,7 +10,7 @@ import {
   withOutputAs,
   writeWarnings,
 } from "@quorate/cli";
-import { HEALTH_LEVEL, isQuorateError } from "@quorate/core";
+import { HEALTH_LEVEL, retryStale } from "@quorate/core";
 import {
   ACCEPTED_DOCUMENT,
   type Acceptance,
@@ -26,7 +26,6 @@ import type { ResourceStatus } from "@quorate/wire";
 import { type Command, InvalidArgumentError } from "commander";
 import { NAGIOS } from "../../compat/pacemaker/mon/simple-status.ts";
 
-const ATTEMPTS_MAX = 5;
 const DURATION_MS_MAX = 3_650 * 86_400_000;
 const UNFINISHED_UPGRADE =
   "the upgrade is unfinished, and nodes before 0.6.0 ignore this: their checks still " +
@@ -133,18 +132,12 @@ async function change(
 ): Promise<void> {
   const { environment } = cli;
   const client = await cli.client();
-  for (let attempt = 1; ; attempt += 1) {
+  await retryStale(async () => {
     const { version: expected = 0, text: old } =
       (await client.getDocument(ACCEPTED_DOCUMENT)) ?? {};
     const text = JSON.stringify(edit(parseAcceptances(old, environment.wallMs())));
-    try {
-      await client.putDocument({ name: ACCEPTED_DOCUMENT, expected, text, by: environment.user });
-      return;
-    } catch (error) {
-      const isStale = isQuorateError(error) && error.code === "QUORATE_CIB_STALE";
-      if (!isStale || attempt === ATTEMPTS_MAX) throw error;
-    }
-  }
+    await client.putDocument({ name: ACCEPTED_DOCUMENT, expected, text, by: environment.user });
+  });
 }
 
 function idsIn({ id, children }: ResourceStatus): readonly string[] {

@@ -1,4 +1,5 @@
 /** Evaluates the conditions that `quorate wait` waits for. Pure. */
+import { CommandFailure, EXIT } from "@quorate/cli";
 import { isSameNode } from "@quorate/core";
 import { blocksWork } from "@quorate/health";
 import {
@@ -16,47 +17,40 @@ export type WaitGoal =
   | { readonly kind: "resource"; readonly name: string };
 
 /**
- * Returns why the goal is not met, or null if the goal is met. In the result, `unknown` is true if
- * the goal names a node or resource that does not exist.
+ * Returns why the goal is not met, or null if the goal is met.
+ * @throws CommandFailure if the goal names a node or resource that does not exist
  */
-export function unmetCondition(
-  goal: WaitGoal,
-  status: ClusterStatus,
-): { readonly unknown: boolean; readonly text: string } | null {
-  const lack = (text: string): { unknown: boolean; text: string } => ({ unknown: false, text });
+export function unmetCondition(goal: WaitGoal, status: ClusterStatus): string | null {
   const { present, needed } = status.votes;
   const { phase = "off", message = "" } = status.twoNodes ?? {};
   const votes = `${present} votes, ${needed} needed`;
-  if (!status.haveQuorum) return lack(`there is no quorum: ${phase === "off" ? votes : message}`);
-  if (status.view?.members.length === 0) return lack("the cluster is stopped");
-  if (status.dc === null) return lack("there is no DC yet");
+  if (!status.haveQuorum) return `there is no quorum: ${phase === "off" ? votes : message}`;
+  if (status.view?.members.length === 0) return "the cluster is stopped";
+  if (status.dc === null) return "there is no DC yet";
   if (goal.kind === "node" || goal.kind === "reboot") {
     const node = status.nodes.find(({ name }) => isSameNode(name, goal.name));
-    if (node === undefined) return { unknown: true, text: `the cluster has no node ${goal.name}` };
-    if (!isUp(node)) return lack(awayText(node));
+    if (node === undefined)
+      throw new CommandFailure(EXIT.notFound, `the cluster has no node ${goal.name}`);
+    if (!isUp(node)) return awayText(node);
     if (goal.kind === "node") return null;
-    if (node.bootId === goal.bootId) return lack(`${node.name} has not rebooted yet`);
+    if (node.bootId === goal.bootId) return `${node.name} has not rebooted yet`;
   }
   if (goal.kind === "resource") {
     const resource = findResource(status.resources, goal.name);
-    if (resource !== null) return toCondition(unmetResourceCondition(resource));
-    return { unknown: true, text: `the CIB has no resource ${goal.name}` };
+    if (resource !== null) return unmetResourceCondition(resource);
+    throw new CommandFailure(EXIT.notFound, `the CIB has no resource ${goal.name}`);
   }
   const away = status.nodes.find((node) => !isUp(node));
-  if (away !== undefined) return lack(awayText(away));
+  if (away !== undefined) return awayText(away);
   const [fencing] = status.pendingFencing;
-  if (fencing !== undefined) return lack(`${fencing.target} is being fenced`);
-  if (phase !== "off" && phase !== "ready") return lack(message);
+  if (fencing !== undefined) return `${fencing.target} is being fenced`;
+  if (phase !== "off" && phase !== "ready") return message;
   const wanted = status.resources.filter((one) => !isDisabled(one));
   const unmet =
     wanted.map(unmetResourceCondition).find((text) => text !== null) ??
     status.conditions?.find(blocksWork)?.summary;
   // A resource is shown as started until its stop has ended
-  return toCondition(unmet ?? (status.isInTransition ? "actions are still in progress" : null));
-}
-
-function toCondition(text: string | null): ReturnType<typeof unmetCondition> {
-  return text === null ? null : { unknown: false, text };
+  return unmet ?? (status.isInTransition ? "actions are still in progress" : null);
 }
 
 function unmetResourceCondition(resource: ResourceStatus): string | null {

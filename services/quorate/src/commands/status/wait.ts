@@ -78,9 +78,8 @@ async function waitFor(cli: Cli, goalOf: GoalOf, times: Times): Promise<number> 
   const poll = async (): Promise<true | null> => {
     try {
       const status = await (await cli.client()).status();
-      const unmet = unmetCondition((goal ??= goalOf(status)), status);
-      if (unmet?.unknown === true) throw new CommandFailure(EXIT.notFound, unmet.text);
-      const found = unmet?.text ?? (await whyUnpromotable(cli, goal, status));
+      goal ??= goalOf(status);
+      const found = unmetCondition(goal, status) ?? (await whyUnpromotable(cli, goal, status));
       metSinceMs = found === null ? (metSinceMs ?? performance.now()) : null;
       if (found === null) return performance.now() - metSinceMs! >= stableMs || null;
       lack = found;

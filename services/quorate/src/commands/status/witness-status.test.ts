@@ -26,6 +26,6 @@ test("a voting witness is healthy", () => {
 
 test.each(["OFFLINE (witness)", "witness (no vote)"])("%s is not healthy", (state) => {
   const status = statusWith(state);
-  expect(unmetCondition({ kind: "healthy" }, status)?.text).toBe(`n2 is ${state}`);
+  expect(unmetCondition({ kind: "healthy" }, status)).toBe(`n2 is ${state}`);
   expect(checkStatus(status).line).toMatch(/^CLUSTER WARN: offline node: n2 /);
 });
