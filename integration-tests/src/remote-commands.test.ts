@@ -52,6 +52,7 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   "resource clear a",
   "resource cleanup a",
   "resource log a",
+  "resource rebalance --dry-run",
   "resource ban a node3",
   "resource clear a",
   "resource restart a",

@@ -30,6 +30,7 @@ export {
   putConstraint,
 } from "./changes/move-constraint.ts";
 export type { MoveSpec } from "./changes/move-constraint.ts";
+export { leasedConstraint, leasedMoves } from "./changes/leased-move.ts";
 export { movesInForce } from "./changes/list-move-constraints.ts";
 export type { MoveInForce } from "./changes/list-move-constraints.ts";
 export {

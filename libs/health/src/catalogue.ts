@@ -144,6 +144,16 @@ export const OF_DC = {
     accept: "possible",
     causes: ["miswired/plug", "miswired/lost"],
   },
+  "shared-node": {
+    summary: "The PVFS2 servers {resources} share {node}, although another node is free",
+    remedy: "To move them apart, run: {command}",
+    command: "quorate resource rebalance",
+    evidence: "simulated",
+    accept: "possible",
+    isAdvisory: true,
+    legacy: "none",
+    delayMs: 60_000,
+  },
   "node-standby": {
     summary: "{node} is in standby because a resource failed there (on-fail=standby)",
     remedy: "After fixing the cause, run: {command}",

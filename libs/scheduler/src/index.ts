@@ -40,3 +40,4 @@ export { simulateCib } from "./simulation-report.ts";
 export type { Execution, SimulationReport } from "./simulation-report.ts";
 export { withAssumedDigests } from "./masked-digests.ts";
 export { cloneMetaOf, startCalls } from "./start-calls.ts";
+export { withConstraint, withoutConstraint } from "./why/cib-edits.ts";

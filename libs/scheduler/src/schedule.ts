@@ -50,8 +50,9 @@ export function schedule(
   cib: Cib,
   nowMs: number,
   ranked: "all" | "acted" | "none" = "all",
+  { ignoresStickiness = false }: { readonly ignoresStickiness?: boolean } = {},
 ): Decision {
-  const { cluster, histories } = readCluster(cib, nowMs);
+  const { cluster, histories } = readCluster(cib, nowMs, ignoresStickiness);
   const state = reportState(cluster);
 
   readConstraints(cluster, child(child(cib.root, "configuration") ?? cib.root, "constraints"));

@@ -7,6 +7,7 @@ import { AttributeWriter } from "./attribute-writer.ts";
 import { type CrashReportPorts, CrashReportSender } from "./crash-report-sender.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { ExecutorRestartWatch } from "./executor-restart-watch.ts";
+import { MoveLeaseWatch } from "./move-lease-watch.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
 import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
@@ -14,6 +15,7 @@ import { type EvaluateReadiness, ReadinessWatch } from "./readiness-watch.ts";
 import { RecipientCoverage } from "./recipient-coverage.ts";
 import { type PerformTask, NodeTasks } from "./node-tasks.ts";
 import { RollingDriver, type RollingPorts } from "./rolling-driver.ts";
+import { type FindSharedNodes, SharedNodeWatch } from "./shared-node-watch.ts";
 import type { TaskContext } from "./task-context.ts";
 
 export interface BackgroundPorts {
@@ -26,6 +28,8 @@ export interface BackgroundPorts {
   readonly crashReports?: CrashReportPorts;
   /** If absent, the readiness is never evaluated. */
   readonly evaluateReadiness?: EvaluateReadiness;
+  /** If absent, servers that share a node are never reported. */
+  readonly findSharedNodes?: FindSharedNodes;
   readonly rolling: RollingPorts & { readonly perform: PerformTask };
 }
 
@@ -54,16 +58,20 @@ export class BackgroundTasks {
     const watches = [this.alarms, this.recipients, executor, ...crashReports];
     const rolling = new RollingDriver(context, ports.rolling);
     const nodeTasks = new NodeTasks(context, ports.rolling.perform);
+    const sharing = new SharedNodeWatch(context, ports.findSharedNodes ?? (() => {}));
     this.problems = new ProblemReporter(context, this.attributes, {
       own: () => [...ports.findOwnProblems(), ...watches.flatMap(({ findings }) => findings)],
       unready: () => this.readiness.findings,
+      shared: () => sharing.findings,
       storeless: ports.alarms.storeless,
       progress: ports.alarms.progress,
     });
     const tasks = [
       ...watches,
       this.readiness,
+      sharing,
       this.problems,
+      new MoveLeaseWatch(context),
       new NearMissReporter(context),
       new DeviceChecker(context, ports.deviceChecks),
       new AccessWatch(context, ports.deviceChecks),

@@ -55,6 +55,8 @@ export interface ProblemSources {
   readonly own: () => Iterable<Finding>;
   /** Null until this DC has evaluated the readiness. */
   readonly unready: () => readonly Finding[] | null;
+  /** Null until this DC has looked for servers that share a node. */
+  readonly shared?: () => readonly Finding[] | null;
   /** The reachable nodes that have an empty store. */
   readonly storeless: () => readonly NodeName[];
   readonly progress: ProgressQuery;
@@ -129,7 +131,7 @@ export class ProblemReporter {
   #announce(dc: DcState, time: Time): void {
     const { engine, log } = this.#context;
     const { replica } = engine;
-    const { unready, storeless, progress } = this.#sources;
+    const { unready, shared, storeless, progress } = this.#sources;
     const { announced } = dc;
     const { wallMs } = time;
     const found = [
@@ -139,6 +141,7 @@ export class ProblemReporter {
       ...clusterFindings(replica, wallMs),
       ...voteFindings(replica, storeless()),
       ...(unready() ?? announced.filter(({ kind }) => OF_READINESS.has(kind))),
+      ...(shared?.() ?? announced.filter(({ kind }) => kind === "shared-node")),
     ];
     const present = new Set(found.map(conditionKey));
     // A record outlasts its cause. The end of a grace period or acceptance then raises no alert

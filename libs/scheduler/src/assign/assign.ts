@@ -151,7 +151,8 @@ function choose(
   const sorted = sortNodes(cluster, resource.scores, currentNode(resource));
   resource.ranking = sorted;
   const rolling = rollingChoice(resource, sorted);
-  const best = pick(resource, sorted, preferred ?? roomiest ?? rolling?.node ?? null);
+  const kept = cluster.options.ignoresStickiness === true ? currentNode(resource) : null;
+  const best = pick(resource, sorted, preferred ?? kept ?? roomiest ?? rolling?.node ?? null);
   const usable = best !== null && mayBeChosen(resource, best, isAvailable(best));
   const chosen = usable ? best : null;
   if (chosen === rolling?.node) return rolling;

@@ -35,6 +35,7 @@ export function applyCriteria(cluster: Cluster): void {
 
 /** Adds stickiness to the current node's score, if the resource runs on exactly one node. */
 function addStickiness(cluster: Cluster, leaf: Resource): void {
+  if (cluster.options.ignoresStickiness === true) return;
   const { stickiness } = leaf.settings;
   const [node, other] = leaf.runningOn;
   if (!leaf.managed || stickiness < 1 || node === undefined || other !== undefined) return;

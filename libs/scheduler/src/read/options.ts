@@ -22,6 +22,8 @@ export interface Options {
   readonly stopAllResources: boolean;
   /** True during `quorate cluster stop`: all resources stop, and a failed stop fences no node. */
   readonly isClusterStopping?: boolean;
+  /** If true, a resource keeps its node only if no other has a higher score without stickiness. */
+  readonly ignoresStickiness?: boolean;
   readonly startupProbes: boolean;
   readonly concurrentFencing: boolean;
   readonly fencingEnabled: boolean;

@@ -1,5 +1,7 @@
 /** The administrator's commands for resources and constraints. */
+import { child, configurationOf, leasedConstraint, putConstraint } from "@quorate/cib";
 import { type Intent, constraintIntent, metaIntent } from "@quorate/operations";
+import { nextRebalanceStep, schedulerInput } from "@quorate/policy-engine";
 import { PROVIDER } from "./site-cib.ts";
 import { isPing } from "./site.ts";
 import type { Step, Terminal } from "./step.ts";
@@ -60,6 +62,37 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     isHarmless: true,
     calls: ["ClearMoves"],
     perform: (at, resource) => at.change({ kind: "clear", resource }),
+  },
+  "prefer-all": {
+    weight: 3,
+    takes: ["node"],
+    sequels: [
+      ["rebalance 2000", "rebalance 2000"],
+      ["rebalance 8000", "cleanup PRIMITIVE"],
+    ],
+    perform(at, node) {
+      const tops = child(configurationOf(at.replica.cib.root), "resources")?.children ?? [];
+      const ids = tops.flatMap(({ attributes }) =>
+        attributes["class"] === "stonith" ? [] : attributes["id"]!,
+      );
+      const homes = ids.map((rsc) => ({ id: `home-${rsc}`, rsc, node, score: "50" }));
+      at.change(
+        metaIntent(ids, ["resource-stickiness", "100"]),
+        ...homes.map((home) => constraintIntent("location", home)),
+      );
+    },
+  },
+  // The command is killed once it has begun a move, so the lease may end at any point of that move
+  rebalance: {
+    weight: 1,
+    takes: [["2000", "8000"]],
+    perform(at, leaseMs) {
+      const [step] = nextRebalanceStep(schedulerInput(at.replica), at.wallMs, []).steps;
+      if (step === undefined) return;
+      at.world.note(`  ${step.resource} moves from ${step.from} to ${step.to}`);
+      const constraint = leasedConstraint(step.move, at.wallMs + Number(leaseMs));
+      at.request({ kind: "cib", operation: putConstraint(at.replica.cib.root, constraint) });
+    },
   },
   create: {
     weight: 1,

@@ -1,5 +1,5 @@
 /** Connects a site's agents, administrator and judge to a simulated cluster. */
-import { type XmlElement, configurationOf } from "@quorate/cib";
+import { type XmlElement, configurationOf, leasedMoves } from "@quorate/cib";
 import { type NodeName, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
@@ -127,6 +127,8 @@ export class SiteWorkload implements Workload {
   }
 
   whyUnsettled(): string {
+    const [leased] = this.#leader === null ? [] : leasedMoves(this.#leader.replica.cib.root);
+    if (leased !== undefined) return `a rebalancing has left ${leased.id}`;
     const [line] = this.#leftovers();
     return line === undefined ? this.judge.whyUnsettled() : `the administrator repeats: ${line}`;
   }

@@ -17,6 +17,7 @@ export interface Terminal {
   readonly world: World;
   readonly agents: Pick<SiteAgents, "spoil" | "startByHand" | "onExecutorExit">;
   readonly replica: Replica;
+  readonly wallMs: number;
   /** Returns the element of the configuration that contains the one with this id. */
   parentOf(id: string): XmlElement | undefined;
   change(...intents: readonly Intent[]): void;

@@ -71,6 +71,7 @@ test("every kind of intent is drawn", () => {
     world,
     replica: world.nodes.get("n1")!.engine!.replica,
     agents: { spoil() {}, startByHand() {}, onExecutorExit() {} },
+    wallMs: 0,
     parentOf: () => undefined,
     change: (...intents) => intents.forEach(({ kind }) => kinds.add(kind)),
     request() {},

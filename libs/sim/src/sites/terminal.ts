@@ -52,6 +52,10 @@ export class NodeTerminal implements Terminal {
     this.#node = node;
   }
 
+  get wallMs(): number {
+    return this.#node.time().wallMs;
+  }
+
   parentOf(id: string): XmlElement | undefined {
     return descendants(configurationOf(this.replica.cib.root)).find(({ children }) =>
       children.some(({ attributes }) => attributes["id"] === id),

@@ -9,6 +9,7 @@ import {
   type RunPlan,
   planRun,
   drillRestarts,
+  sharedNodeFindings,
   surveyCluster,
   type NoticeSettings,
   type PlannedChange,
@@ -73,6 +74,7 @@ export interface ReviewJob {
 
 export interface Jobs {
   survey(cib: Cib, nowMs: number, input: null): ClusterSurvey;
+  sharedNodes(cib: Cib, nowMs: number, input: null): ReturnType<typeof sharedNodeFindings>;
   planRun(cib: Cib, nowMs: number, input: PlanQuestion): RunPlan;
   drillRestarts(cib: Cib, nowMs: number, input: PlanQuestion): number | null;
   review(cib: Cib, nowMs: number, input: ReviewJob): Promise<readonly Finding[]>;
@@ -100,6 +102,7 @@ export interface Jobs {
 
 export const JOBS: Jobs = {
   survey: surveyCluster,
+  sharedNodes: sharedNodeFindings,
   planRun,
   drillRestarts,
   async review({ root: before }, nowMs, { xml, agents, mayWrite }) {

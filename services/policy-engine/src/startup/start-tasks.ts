@@ -97,6 +97,11 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       },
       networkFile: networkFile(options),
       rolling: rollingPorts(options, parts),
+      findSharedNodes: (cib, onDone) =>
+        void parts.analyst.run("sharedNodes", cib, null).then(onDone, (error: unknown) => {
+          log.warn({ why: reasonOf(error) }, "cannot look for servers that share a node");
+          onDone(null);
+        }),
       crashReports: crashReportPorts(live, runProcess),
       evaluateReadiness: (onDone) =>
         void parts.checkReadiness({ thorough: false }).then(onDone, (error: unknown) => {

@@ -31,8 +31,12 @@ export interface KnownState {
 const EMPTY: XmlElement = { name: "", attributes: {}, children: [], place: null };
 
 /** Reads the cluster state at wall-clock time `nowMs`. Missing sections count as empty. */
-export function readCluster(cib: Cib, nowMs: number): KnownState {
-  const cluster = emptyCluster(cib, nowMs);
+export function readCluster(
+  cib: Cib,
+  nowMs: number,
+  ignoresStickiness: boolean = false,
+): KnownState {
+  const cluster = emptyCluster(cib, nowMs, ignoresStickiness);
   const configuration = child(cib.root, "configuration") ?? EMPTY;
   const resources = child(configuration, "resources") ?? EMPTY;
   const { remoteNodes, connections } = outlineOf(cluster.definitions, configuration);
@@ -56,7 +60,7 @@ export function readCluster(cib: Cib, nowMs: number): KnownState {
   return { cluster, histories };
 }
 
-function emptyCluster(cib: Cib, nowMs: number): Cluster {
+function emptyCluster(cib: Cib, nowMs: number, ignoresStickiness: boolean): Cluster {
   const { root } = cib;
   const timeZone = clusterValue(cib, "time-zone");
   const configuration = child(root, "configuration") ?? EMPTY;
@@ -71,6 +75,7 @@ function emptyCluster(cib: Cib, nowMs: number): Cluster {
   const options = {
     ...typedOptions(optionValues, panicAllowed),
     isClusterStopping: isClusterStopRequested(cib),
+    ignoresStickiness,
   };
   const nodes = readNodes({
     section: child(configuration, "nodes") ?? EMPTY,

@@ -46,6 +46,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
     lines: ["web node2", "web node2 --lifetime 8h", "web --dry-run"],
     pacemaker: "crm_resource --move",
   },
+  "resource rebalance": { lines: ["--dry-run", ""], pacemaker: "pcs resource relocate run" },
   "resource ban": { lines: ["web node2", "web --lifetime 8h"], pacemaker: "pcs resource ban" },
   "resource clear": { lines: ["web"], pacemaker: "crm_resource --clear" },
   "resource cleanup": { lines: ["", "web --node node2"], pacemaker: "crm_resource --cleanup" },

@@ -21,6 +21,7 @@ import {
 } from "./resource-create.ts";
 import { addLogCommand } from "./resource-log.ts";
 import { addMoveCommands } from "./resource-move.ts";
+import { addRebalanceCommand } from "./resource-rebalance.ts";
 import { addRestartCommand } from "./resource-restart.ts";
 import { addOperationCommands } from "./resource-operations.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
@@ -61,6 +62,7 @@ export function addResourceCommands(program: Command, cli: Cli): void {
   addChange(cli, cleanup, cleanUp);
   addRestartCommand(resource, cli);
   addMoveCommands(resource, cli);
+  addRebalanceCommand(resource, cli);
   addLogCommand(resource, cli);
   const list = resource.command("list").description("list resources with their states and nodes");
   addQueryAction(cli, list, async (_, { outputAs }: OutputOption) => {

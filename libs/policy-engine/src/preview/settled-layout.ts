@@ -1,0 +1,59 @@
+/** Predicts where the resources run once the cluster has done all its work. Pure. */
+import type { Cib } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import {
+  type Decision,
+  type Placements,
+  nodesOf,
+  placementsOf,
+  schedule,
+  simulateGraph,
+} from "@quorate/scheduler";
+
+export interface Layout {
+  readonly cib: Cib;
+  readonly decision: Decision;
+  readonly placements: Placements;
+}
+
+/** The agent of the servers that should each have a node to themselves. */
+export const SERVER_AGENT = "PVFS2";
+/** A move can take several transitions, as when a dependent follows a promotion. */
+const TRANSITIONS_MAX = 4;
+
+export function settledLayout(start: Cib, nowMs: number): Layout {
+  let cib = start;
+  for (let round = 0; ; round += 1) {
+    const decision = schedule(cib, nowMs, "none");
+    if (round === TRANSITIONS_MAX || decision.actions.every(({ blocked }) => blocked))
+      return { cib, decision, placements: placementsOf(decision) };
+    cib = simulateGraph(cib, decision, nowMs).after;
+  }
+}
+
+export function isSettled({ state, actions, fencing }: Decision): boolean {
+  return (
+    fencing.length === 0 &&
+    actions.every(({ blocked }) => blocked) &&
+    state.resources.every(({ pendingTask }) => pendingTask === null)
+  );
+}
+
+/** Returns the top-level resources that contain a server, for each node that is in service. */
+export function serversByNode({
+  decision: { state },
+  placements,
+}: Layout): ReadonlyMap<NodeName, readonly ResourceId[]> {
+  const daemons = state.resources.filter(({ agent }) => agent.type === SERVER_AGENT);
+  const servers = [...placements].filter(([, { primitives }]) =>
+    daemons.some(({ configId }) => primitives.has(configId)),
+  );
+  return new Map(
+    state.nodes
+      .filter((node) => node.online && !node.standby && !node.maintenance)
+      .map(({ name }) => [
+        name,
+        servers.flatMap(([id, one]) => (nodesOf(one).has(name) ? id : [])),
+      ]),
+  );
+}
