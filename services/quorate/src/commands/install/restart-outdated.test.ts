@@ -73,6 +73,12 @@ test.each([
   expect(calls).toEqual([]);
 });
 
+test("a resource without a promoted instance does not hold up the restarts", async () => {
+  const unpromoted = { kind: "resource-unpromoted", severity: "critical", summary: "no primary" };
+  const { calls, done } = restart(OLD, {}, () => ({ conditions: [unpromoted] }));
+  expect([await done, calls.length]).toEqual([0, 4]);
+});
+
 test("a node that goes offline ends the restarts, and the notifier runs again", async () => {
   const { calls, done } = restart(OLD, {}, (made) => (made.length > 1 ? N2_OFF : {}));
   await expect(done).rejects.toThrow("n2 is OFFLINE");
