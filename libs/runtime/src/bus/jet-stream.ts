@@ -148,8 +148,13 @@ export async function addMissingReplicas(
       timeout: TIMEOUT_MS,
       checkAPI: false,
     });
-    if ((await streams.info(stream)).config.num_replicas >= wanted) return false;
-    await streams.update(stream, { num_replicas: wanted });
+    const present = (await streams.info(stream)).config.num_replicas;
+    if (present >= wanted) return false;
+    await streams.update(stream, { num_replicas: wanted }).catch((error: unknown) => {
+      // While a server is missing, three replicas at least survive a further loss
+      if (present >= 3 || wanted <= 3 || !hasCode(error, UNPLACED)) throw error;
+      return streams.update(stream, { num_replicas: 3 });
+    });
     return true;
   });
 }

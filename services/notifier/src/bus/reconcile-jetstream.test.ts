@@ -13,7 +13,7 @@ import { reconcileJetStream } from "./reconcile-jetstream.ts";
 
 const RETRIES = { timeout: 60_000, interval: 100 };
 
-test("a late server gets its replica without a further event", { timeout: 300_000 }, async () => {
+test.each([2, 5])("a stream opened for %i servers grows without a further event", async (known) => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-replicas-"));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const binary = await findNatsServer(installation.cacheDir);
@@ -30,7 +30,7 @@ test("a late server gets its replica without a further event", { timeout: 300_00
   const servers = await Promise.all([0, 1, 2, 3].map(start));
   const bus = await connectBus({ servers, name: "test", log });
   onTestFinished(() => bus.close());
-  await vi.waitFor(() => ensureEventStream({ bus, cluster: "web", servers: 5 }), RETRIES);
+  await vi.waitFor(() => ensureEventStream({ bus, cluster: "web", servers: known }), RETRIES);
   const connection = await connect({ servers });
   onTestFinished(() => connection.close());
   const { streams } = await jetstreamManager(connection, { checkAPI: false });
