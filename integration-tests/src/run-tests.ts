@@ -75,6 +75,12 @@ async function runTests(): Promise<number> {
   process.stdout.write(
     `Machines are ${kind === "namespaces" ? "namespaces" : "processes on the loopback network; tests that need root are skipped"}.\n`,
   );
+  // This line keeps a release check incomplete: see scripts/test/run-suite.mjs
+  if (kind === "loopback" && process.env["QUORATE_TEST_KIND"] !== "loopback") {
+    const missing = NEEDED_FOR_NAMESPACES.filter((name) => !isInstalled(name));
+    const needs = process.getuid?.() === 0 ? missing.join(", ") : "root";
+    process.stdout.write(`Skipped: tests in namespaces, which need ${needs}.\n`);
+  }
   const files = testFiles(packageDir, filters);
   if (files.length === 0) {
     process.stderr.write(`No test file has ${filters.join(" or ")} in its name.\n`);

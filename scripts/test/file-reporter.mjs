@@ -26,6 +26,8 @@ export default class FileReporter {
   onTestModuleEnd(module) {
     const target = process.env.QUORATE_TEST_REPORT;
     if (target === undefined) return;
+    // Vitest reports a failed `beforeAll` only at the end, which an interrupted run never reaches
+    if (!module.ok()) process.stdout.write(`\n × ${relative(projectDir, module.moduleId)}\n`);
     const notRun = [...module.children.allTests("skipped")];
     const skipped = notRun.filter(({ fullName }) => this.#namePattern?.test(fullName) ?? true);
     /** @type {FileReport} */

@@ -9,6 +9,20 @@ import { summary, verdict } from "./summary.mjs";
 
 /** This many consecutive seeds run every repetition. */
 const ROTATION = 3;
+/** The variables that change which cases run, or how strictly. */
+const TEST_SETTING = /^QUORATE_(?:TEST|YEAR)_(?!KEEP$|LIMIT_MS$|SCREENSHOTS$)/;
+
+/**
+ * A result is final, so it must not come from a run that leaves out cases.
+ * @param {{ uid?: number, env: NodeJS.ProcessEnv }} caller
+ * @returns {string | null} why this caller cannot check a release
+ */
+export function whyUnfit({ uid, env }) {
+  if (uid !== 0) return "the release check needs root, because many cases are skipped without it";
+  const settings = Object.keys(env).filter((name) => TEST_SETTING.test(name));
+  if (settings.length === 0) return null;
+  return `the environment changes what is tested; first run: unset ${settings.join(" ")}`;
+}
 
 /**
  * @param {Suite[]} catalogue @param {number | "all"} seed
@@ -42,7 +56,9 @@ export async function checkRelease(check, write) {
   const extra = journal.results.filter(({ name }) => !required.some((one) => one.name === name));
   write(summary([...required, ...extra], journal.results, journal.seconds));
   if (journal.results.some((result) => verdict(result) === "FAILED")) return "failed";
-  return required.every(isDone) ? "passed" : "incomplete";
+  const isExcused = ({ name, isOptional }) =>
+    isOptional && journal.results.some((one) => one.name === name);
+  return required.every((suite) => isDone(suite) || isExcused(suite)) ? "passed" : "incomplete";
 }
 
 /** A suite that lacked root, a package or an old release runs again. */

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { countVitest } from "./counts.mjs";
-import { checkRelease, releaseSuites } from "./release-check.mjs";
+import { checkRelease, releaseSuites, whyUnfit } from "./release-check.mjs";
 import { runSuite } from "./run-suite.mjs";
 import { SUITES } from "./suites.mjs";
 
@@ -67,6 +67,21 @@ test.each([
   const suites = [{ ...shell("a", script), count: countVitest }];
   expect(await check(suites)).toBe(want);
   expect(await check(suites)).toBe("passed: a ok");
+});
+
+test.each([
+  { script: "echo 'Tests  1 skipped (1)'", want: "passed: a skipped" },
+  { script: "exit 1", want: "failed: a FAILED" },
+])("an optional suite may be skipped, but not fail: $want", async ({ script, want }) => {
+  expect(await check([{ ...shell("a", script), count: countVitest, isOptional: true }])).toBe(want);
+});
+
+test("a caller whose run would leave out cases is refused", () => {
+  expect(whyUnfit({ uid: 1000, env: {} })).toContain("needs root");
+  expect(whyUnfit({ uid: 0, env: { QUORATE_TEST_KIND: "loopback" } })).toContain(
+    "unset QUORATE_TEST_KIND",
+  );
+  expect(whyUnfit({ uid: 0, env: { QUORATE_TEST_KEEP: "1" } })).toBeNull();
 });
 
 test("a part of the suites does not pass the check", async () => {

@@ -6,7 +6,7 @@ import { parseArgs } from "node:util";
 import { orUsage, usage, whole } from "../parse-dev-script-options.ts";
 import { projectDir } from "../setup.mjs";
 import { JOBS_MAX, parseJobs, prepareRun } from "./prepare-run.mjs";
-import { checkRelease, releaseSuites } from "./release-check.mjs";
+import { checkRelease, releaseSuites, whyUnfit } from "./release-check.mjs";
 import { SUITES, suitesCalled } from "./suites.mjs";
 import { changedFiles, headCommit } from "./working-tree.mjs";
 
@@ -58,6 +58,8 @@ async function main() {
   const [changed] = changedFiles();
   if (changed !== undefined && !values.status)
     usage(`${changed} differs from the last commit; commit or undo all changes first`);
+  const unfit = whyUnfit({ uid: process.getuid?.(), env: process.env });
+  if (unfit !== null && !values.status) usage(unfit);
   const logDir = join(projectDir, ".cache", "release-check", commit);
   if (values.restart) rmSync(logDir, { recursive: true, force: true });
 
@@ -74,6 +76,7 @@ async function main() {
   const omitted = SUITES.filter((suite) => suite.isRepetition && !required.includes(suite));
   if (omitted.length > 0)
     write(`Repetitions that --all adds:\n  ${omitted.map(({ name }) => name).join(", ")}\n`);
-  write(`${subject} ${text}\n`);
+  const choice = values.all ? " -- --all" : ` -- --seed ${seed}`;
+  write(`${subject} ${text}${code === OUTCOMES.incomplete.code ? choice : ""}\n`);
   return code;
 }

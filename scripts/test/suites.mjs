@@ -21,6 +21,7 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
  * @property {boolean} [isLowPriority] it only computes, and yields the CPU to real clusters
  * @property {boolean} [isRepetition] it repeats the cases of another suite, more often or on another
  *   Debian; `release-check` rotates these
+ * @property {boolean} [isOptional] it needs a program that Debian lacks; `release-check` may skip it
  * @property {string} [partOf] the suite that includes its cases, and replaces it in `release-check`
  * @property {string} [only] a pattern that selects tests by name; the suite fails if none matches
  * @property {boolean} [isFiltered] it runs only the files that a change affects

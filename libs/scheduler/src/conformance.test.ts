@@ -11,6 +11,8 @@ import { rearrange, writeLoosely } from "../conformance/shuffle-cib.ts";
 import { schedule } from "./schedule.ts";
 
 const FOUND = CASE_SETS.filter((set) => findKit(set) !== null);
+// This line keeps a release check incomplete
+if (FOUND.length === 0) process.stderr.write("Skipping tests: no conformance cases\n");
 
 // Skipped without the cases (for 3.0.0: npm run compare -- fetch-cases)
 describe.runIf(FOUND.length > 0)("conformance kit", () => {
