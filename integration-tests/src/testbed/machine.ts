@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import type { RunResult } from "@quorate/runtime";
 import { installation } from "@quorate/fixtures/installation";
+import { natsServerEnvironment } from "@quorate/fixtures/nats-server";
 import type { Layout, TestNode } from "./cluster-addresses-and-paths.ts";
 
 /**
@@ -144,8 +145,8 @@ const HONOUR_NICE = 'nice > /proc/self/autogroup; exec "$0" "$@"';
  */
 function natsServer({ dir }: TestNode, { natsServer: program }: ProgramSettings): string[] {
   const own = `${dir}/data`;
-  // As in bin/quorate-bus-server
-  const server = ["GOMAXPROCS=1", program];
+  const variables = Object.entries(natsServerEnvironment()).map((pair) => pair.join("="));
+  const server = [...variables, program];
   if (!existsSync(`${own}/nats-server.conf`))
     return ["/usr/bin/env", ...server, "-c", `${dir}/nats.conf`];
   return ["/usr/bin/env", `--chdir=${own}`, ...server, "-c", "nats-server.conf"];
