@@ -2,12 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { readWhenChanged } from "./read-when-changed.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-changed-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
+afterEach(() => void vi.useRealTimers());
+
+const letFilesAge = (): void => void vi.setSystemTime(Date.now() + 1_100);
 
 function watched(name: string): {
   readonly file: string;
@@ -26,8 +28,9 @@ function watched(name: string): {
 test("reads an unchanged file once, and again after a change", async () => {
   const { file, ask } = watched("a");
   writeFileSync(file, "one");
-  await sleep(1_100);
+  letFilesAge();
   const texts = [await ask(), await ask()];
+  vi.useRealTimers();
   writeFileSync(file, "two"); // same inode and same size
   texts.push(await ask(), await ask());
   expect(texts).toEqual(["one", "one", "two", "two"]);
@@ -47,7 +50,7 @@ test("caches an unchanged file, but retries a missing one", async () => {
   await expect(one.ask()).rejects.toThrow("ENOENT");
   expect(one.count).toBe(2);
   writeFileSync(one.file, "there");
-  await sleep(1_100);
+  letFilesAge();
   for (let poll = 0; poll < 5; poll++) expect(await one.ask()).toBe("there");
   expect(one.count).toBe(3);
 });
