@@ -24,7 +24,6 @@ let bare: string;
 let peer: string;
 beforeAll(async () => {
   cluster = await startTestCluster({
-    secure: false,
     nodes: 2,
     groups: 2,
     programs: "services",

@@ -30,7 +30,6 @@ const logged = (): readonly string[] =>
 beforeAll(async () => {
   if (samples === null) return;
   cluster = await startTestCluster({
-    secure: false,
     nodes: 3,
     groups: 1,
     properties: { "cluster-name": "shop" },

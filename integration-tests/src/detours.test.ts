@@ -7,6 +7,7 @@ import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/t
 
 let cluster: TestCluster;
 beforeAll(async () => {
+  // Only a hand-written nats-server.conf can lack its routes
   cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, routes: false });
 });
 afterAll(() => cluster?.close());

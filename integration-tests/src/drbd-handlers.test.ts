@@ -69,7 +69,7 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * STEP_TIMEOUT_MS 
   let tools: string;
 
   beforeAll(async () => {
-    cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1 });
+    cluster = await startTestCluster({ nodes: 3, groups: 1 });
     const provider = join(testAgents(cluster.layout.dir), "linbit");
     [programs, tools] = [join(cluster.layout.dir, "drbd"), join(cluster.layout.dir, "sbin")];
     for (const folder of [provider, programs, tools]) mkdirSync(folder, { recursive: true });

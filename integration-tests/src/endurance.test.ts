@@ -26,7 +26,7 @@ let busy: ChildProcess;
 beforeAll(async () => {
   if (ROUNDS === 0) return;
   busy = spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" });
-  cluster = await startTestCluster({ secure: false, nodes: 5, groups: 4, programs: "services" });
+  cluster = await startTestCluster({ nodes: 5, groups: 4, programs: "services" });
 }, ROUND_MS);
 afterAll(async () => {
   busy?.kill("SIGKILL");

@@ -14,7 +14,7 @@ import {
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, serverMonitorSeconds: 1 });
+  cluster = await startTestCluster({ nodes: 3, groups: 1, serverMonitorSeconds: 1 });
 });
 afterAll(() => cluster?.close());
 afterEach(() => expect([...cluster.owners.conflicts(), ...cluster.events.problems()]).toEqual([]));

@@ -26,7 +26,7 @@ esac
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1 });
+  cluster = await startTestCluster({ nodes: 3, groups: 1 });
   const provider = join(testAgents(cluster.layout.dir), "test");
   mkdirSync(provider, { recursive: true });
   writeFileSync(join(provider, "Plain"), AGENT, { mode: 0o755 });

@@ -28,7 +28,7 @@ const SILENCE_MS = 3_000;
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1 });
+  cluster = await startTestCluster({ nodes: 3, groups: 1 });
   const provider = join(testAgents(cluster.layout.dir), "test");
   mkdirSync(provider, { recursive: true });
   writeFileSync(join(provider, "Database"), AGENT, { mode: 0o755 });

@@ -28,7 +28,6 @@ beforeAll(async () => {
   if (NODES === 0) return;
   const witnesses = names.slice(WORKERS);
   cluster = await startTestCluster({
-    secure: false,
     nodes: NODES,
     groups: 1,
     witnesses,

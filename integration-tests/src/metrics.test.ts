@@ -139,7 +139,6 @@ describe.skipIf(binary === null || exporter === null)("panels have data", () => 
 
   beforeAll(async () => {
     cluster = await startTestCluster({
-      secure: false,
       nodes: 3,
       groups: 1,
       metricsPort: METRICS_PORT,

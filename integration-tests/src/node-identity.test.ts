@@ -25,6 +25,7 @@ let servers: readonly Server[];
 /** The initial contents of node3's quorate.yaml. */
 let original: string;
 beforeAll(async () => {
+  // Only this layout has a node list in quorate.yaml
   cluster = await startTestCluster({ secure: false, nodes: 3, groups: 2, programs: "services" });
   await cluster.settled();
   original = readFileSync(configFile(), "utf8");

@@ -6,6 +6,7 @@ import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/t
 
 let cluster: TestCluster;
 beforeAll(async () => {
+  // `node add` serves clusters that are configured by files; systemd/founding tests `join`
   cluster = await startTestCluster({
     secure: false,
     nodes: 4,

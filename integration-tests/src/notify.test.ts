@@ -10,7 +10,6 @@ let tickets: WebhookSink;
 let pager: WebhookSink;
 beforeAll(async () => {
   cluster = await startTestCluster({
-    secure: false,
     nodes: 3,
     groups: 1,
     sinks: async ({ hostAddress: address }) => {

@@ -1,9 +1,10 @@
 /** Tests that committed events are delivered, even after all nodes lose power. */
-import { cpSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
 import { compareEvents, eventId, eventStreamName } from "@quorate/core";
+import { natsLogin, tlsFilesOf } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
@@ -15,7 +16,6 @@ let cluster: TestCluster;
 let webhook: WebhookSink;
 beforeAll(async () => {
   cluster = await startTestCluster({
-    secure: false,
     nodes: 3,
     groups: 1,
     sinks: async ({ hostAddress, dir }) => {
@@ -49,8 +49,12 @@ const happened = (): readonly string[] =>
 
 /** Returns the event ids in the JetStream stream, in order. */
 async function copied(): Promise<readonly string[]> {
-  const servers = cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`);
-  const connection = await connect({ servers });
+  const servers = cluster.layout.nodes.map(({ address }) => `tls://${address}:${NATS_PORT}`);
+  const { dir } = cluster.machine("node1").place;
+  const key = readFileSync(join(dir, "cluster.key"), "utf8");
+  const { user, password: pass } = natsLogin(key, "notifier");
+  const tls = { caFile: tlsFilesOf({ data: join(dir, "data") }).caFile };
+  const connection = await connect({ servers, user, pass, tls, inboxPrefix: "_INBOX.notifier" });
   try {
     const { streams } = await jetstreamManager(connection, { checkAPI: false });
     const name = eventStreamName(cluster.layout.cluster);
@@ -102,7 +106,7 @@ test("events that are pending when all nodes lose power are delivered later, in 
 
 test("events that the stream lost on all disks are copied again, each exactly once", async () => {
   await untilCopied();
-  const stores = cluster.layout.nodes.map(({ dir }) => join(dir, "nats"));
+  const stores = cluster.layout.nodes.map(({ dir }) => join(dir, "quorate-nats"));
   await cluster.crash(...everyNode());
   for (const store of stores) cpSync(store, `${store}-synced`, { recursive: true });
   await cluster.powerOn(...everyNode());

@@ -18,7 +18,6 @@ let cluster: TestCluster;
 beforeAll(async () => {
   // Setting `pause-tolerance` makes the output independent of the platform that runs the test.
   cluster = await startTestCluster({
-    secure: false,
     nodes: 3,
     groups: 2,
     properties: { "pause-tolerance": "0" },

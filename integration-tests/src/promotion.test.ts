@@ -43,7 +43,7 @@ const DATABASE = `<clone id="db-clone">
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1 });
+  cluster = await startTestCluster({ nodes: 3, groups: 1 });
   const provider = join(testAgents(cluster.layout.dir), "test");
   mkdirSync(provider, { recursive: true });
   writeFileSync(join(provider, "Database"), AGENT, { mode: 0o755 });

@@ -33,7 +33,6 @@ const problems = async () => (await cluster.status("node1")).problems ?? [];
 beforeAll(async () => {
   const properties = { "stonith-timeout": "5s" };
   cluster = await startTestCluster({
-    secure: false,
     nodes: 3,
     groups: 1,
     metricsPort: METRICS_PORT,

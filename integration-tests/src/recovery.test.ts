@@ -2,7 +2,7 @@
  * Tests "The majority is lost" in docs/recovery.md: one of three nodes continues, and no resource
  * runs twice.
  */
-import { mkdirSync, rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
@@ -24,12 +24,20 @@ const CONFIRMED = "--yes-i-have-checked-that-it-is-off";
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startTestCluster({ secure: false, nodes: 3, groups: GROUPS.length });
+  cluster = await startTestCluster({ nodes: 3, groups: GROUPS.length });
 });
 afterAll(() => cluster?.close());
 afterEach(() => expect(cluster.owners.conflicts()).toEqual([]));
 
 const nobodyRuns = (): boolean => GROUPS.every((group) => isHeldByNobody(ownersOf(cluster, group)));
+
+/** Leaves only the files that a new machine has before its services first start. */
+function replaceMachine(node: string): void {
+  const data = join(cluster.machine(node).place.dir, "data");
+  const kept = ["network.json", "nats-server.conf", "tls"];
+  for (const name of readdirSync(data).filter((one) => !kept.includes(one)))
+    rmSync(join(data, name), { recursive: true });
+}
 
 async function delayOf(node: string): Promise<string | undefined> {
   const { xml } = await cluster.client(node).cibQuery("crm_config");
@@ -64,7 +72,7 @@ test("--force-new-cluster is refused while the cluster works", async () => {
 test("two of three nodes are lost for good: the third continues once both are confirmed off", async () => {
   for (const node of ["node1", "node2"]) cluster.pdu.setFault(cluster.outletOf(node), "refuse");
   await cluster.crash("node1", "node2");
-  rmSync(join(cluster.machine("node1").place.dir, "data"), { recursive: true });
+  replaceMachine("node1");
   await cluster.until(
     "node3 to stop what it runs",
     async () => {
@@ -108,7 +116,6 @@ test("two of three nodes are lost for good: the third continues once both are co
 
 test("a new machine replaces a lost one, and a node with the previous cluster's store is kept out", async () => {
   for (const node of ["node1", "node2"]) cluster.pdu.setFault(cluster.outletOf(node), "none");
-  mkdirSync(join(cluster.machine("node1").place.dir, "data"), { recursive: true });
   await cluster.powerOn("node1", "node2");
   const isReported = async (node: string, text: string): Promise<boolean> =>
     (await cluster.status(node)).warnings.some((warning) => warning.includes(text));

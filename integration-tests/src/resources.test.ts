@@ -14,7 +14,6 @@ let cluster: TestCluster;
 beforeAll(async () => {
   // Use Debian's unmodified agents here; the other tests use Quorate's agents
   cluster = await startTestCluster({
-    secure: false,
     nodes: 3,
     groups: 2,
     serverMonitorSeconds: 1,

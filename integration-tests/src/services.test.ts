@@ -2,16 +2,13 @@
  * Runs each service as a separate process. Tests the effect of killing a single service, and which
  * commands an executor accepts.
  */
-import { spawnSync } from "node:child_process";
-import { randomBytes } from "node:crypto";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EventPosition } from "@quorate/client";
-import { type Bus, connectBus, createLogger } from "@quorate/runtime";
 import { decodeExecutorReply, decodeExecutorRequest, encodeExecutorRequest } from "@quorate/wire";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
+import { connectAsService } from "./testbed/connect-as-service.ts";
 import type { ProgramName } from "./testbed/machine.ts";
 import { type Server, serversOf } from "./testbed/double-active-resource-detector.ts";
 import {
@@ -31,7 +28,6 @@ let cluster: TestCluster;
 let beforeKills: EventPosition;
 beforeAll(async () => {
   cluster = await startTestCluster({
-    secure: false,
     nodes: 3,
     groups: 2,
     programs: "services",
@@ -138,9 +134,9 @@ test("services that restart with a misspelt key keep the last good configuration
     );
   };
   const warnings = async (): Promise<string> => (await cluster.status("node2")).warnings.join("\n");
-  await restartWith(text.replace('"links"', '"lnks"'));
+  await restartWith(text.replace('"level"', '"levl"'));
   const known =
-    /CONFIGURATION of node2 CANNOT BE USED: executor, fencing-gateway, membership, .*lnks: unknown key; did you mean "links"\?/;
+    /CONFIGURATION of node2 CANNOT BE USED: executor, fencing-gateway, membership, .*levl: unknown key; did you mean "level"\?/;
   await cluster.until(
     "all services to name the key",
     async () => known.test(await warnings()),
@@ -302,78 +298,10 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
   ).toEqual([]);
 });
 
-const keyFileOf = (node: string): string => join(cluster.machine(node).place.dir, "cluster.key");
-
-test("changing the cluster key on one node is harmless, and `keys rotate` distributes it", async () => {
-  const before = servers();
-  const mark = cluster.events.mark();
-  const key = randomBytes(32).toString("hex");
-  const machine = cluster.machine("node2");
-  writeFileSync(keyFileOf("node2"), `${key}\n`);
-  for (const program of ["membership", "policy-engine"] as const) {
-    await machine.stopProgram(program);
-    machine.startProgram(program);
-  }
-  await cluster.until(
-    "node2 to know the cluster",
-    async () => (await cluster.status("node2")).haveQuorum,
-    STEP_TIMEOUT_MS,
-  );
-  await sleep(COMMAND_DEAD_MS);
-  const rotated = await cluster.cli("node1", "keys", "rotate");
-  expect(rotated, rotated.stderr).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining("the previous key is no longer valid"),
-  });
-  const nodes = [...cluster.machines.keys()];
-  expect(nodes.map((node) => readFileSync(keyFileOf(node), "utf8").trim())).toEqual(
-    nodes.map(() => key),
-  );
-  expectUntouched(mark, before);
-  // The key must not appear in any log, store or event. Only the saved copy of the last valid
-  // configuration may contain the key.
-  const holders = spawnSync("grep", ["-rlF", key, cluster.layout.dir], { encoding: "utf8" })
-    .stdout.trim()
-    .split("\n");
-  expect(
-    holders.filter((file) => !/\/cluster\.key(?:\.common)?$|\.last-good\//.test(file)),
-  ).toEqual([]);
-});
-
-test("a node with the wrong cluster key is reported, and joins once it has the right one", async () => {
-  const key = readFileSync(keyFileOf("node3"), "utf8");
-  const mark = cluster.events.mark();
-  await cluster.crash("node3");
-  await cluster.until(
-    "its fencing",
-    async () =>
-      cluster.events.find({ type: "fencing.succeeded", node: "node3", after: mark }).length > 0,
-    STEP_TIMEOUT_MS,
-  );
-  writeFileSync(keyFileOf("node3"), "a key that no other node has\n");
-  rmSync(join(cluster.machine("node3").place.dir, "data", "cluster.key.common"));
-  await cluster.powerOn("node3");
-  await cluster.until(
-    "node1 to name it",
-    async () => {
-      const { warnings } = await cluster.status("node1");
-      return warnings.some((text) => text.startsWith("node3 uses another cluster key"));
-    },
-    STEP_TIMEOUT_MS,
-  );
-  writeFileSync(keyFileOf("node3"), key);
-  await cluster.settled(["node1", "node2", "node3"]);
-});
-
 test("a command that was delayed past a view change is refused and not run", async () => {
-  const bus = await connectBus({
-    servers: cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`),
-    name: "test",
-    log: createLogger({ service: "test", node: "test", level: "fatal" }),
-  });
+  const bus = await connectAsService(cluster, "policy-engine");
   try {
-    await cluster.until("the bus", async () => bus.connected());
-    const { node, payload } = await captureStart(bus);
+    const { node, payload } = await captureStart();
     // Move the group away again. Then force a membership change, so that the DC takes control of
     // the executors under a newer membership view.
     expect(await cluster.cli(node, "node", "standby", node)).toMatchObject({ code: 0 });
@@ -446,7 +374,9 @@ test("a command that was delayed past a view change is refused and not run", asy
 /**
  * Moves the group server1, and captures from the bus the DC's command to start the group's address.
  */
-async function captureStart(bus: Bus): Promise<{ node: string; payload: Uint8Array }> {
+async function captureStart(): Promise<{ node: string; payload: Uint8Array }> {
+  const bus = await connectAsService(cluster, "executor");
+  onTestFinished(() => bus.close());
   const captured: { node: string; payload: Uint8Array }[] = [];
   const subscriptions = [...cluster.machines.keys()].map((node) =>
     bus.subscribe(

@@ -50,7 +50,7 @@ const others = works.filter((call) => !isAttributeCall(call) && ![DAEMON, FAIL].
 let cluster: TestCluster;
 let folder: string;
 beforeAll(async () => {
-  cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, deadTimeMs: 30_000 });
+  cluster = await startTestCluster({ nodes: 3, groups: 1, deadTimeMs: 30_000 });
   const provider = join(testAgents(cluster.layout.dir), "test");
   folder = join(cluster.layout.dir, "files");
   for (const path of [provider, folder]) mkdirSync(path, { recursive: true });

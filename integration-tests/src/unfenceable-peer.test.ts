@@ -6,7 +6,7 @@ import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/t
 let cluster: TestCluster;
 beforeAll(async () => {
   const properties = { "two-node": "true", "stonith-enabled": "false" };
-  cluster = await startTestCluster({ secure: false, nodes: 2, groups: 1, properties });
+  cluster = await startTestCluster({ nodes: 2, groups: 1, properties });
 });
 afterAll(() => cluster?.close());
 

@@ -59,6 +59,7 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
       env: { ...LONG_TIMEOUTS, QUORATE_PATHS_OCF_AGENTS: join(OLD, "deploy", "ocf") },
     };
     const present: Release = { program: (name) => installation.program(name), env: LONG_TIMEOUTS };
+    // The layout that all releases have; systemd/bus/upgrade upgrades an encrypted cluster
     cluster = await startTestCluster({
       secure: false,
       nodes: NODES.length,

@@ -63,6 +63,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * STEP_TI
       env: { ...LONG_TIMEOUTS, QUORATE_PATHS_OCF_AGENTS: agents.join(",") },
     };
     const present: Release = { program: (name) => installation.program(name), env: LONG_TIMEOUTS };
+    // The first releases had no other layout
     cluster = await startTestCluster({
       secure: false,
       nodes: NODES.length,

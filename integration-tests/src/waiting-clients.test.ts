@@ -27,8 +27,7 @@ let cluster: TestCluster;
 // Skipped without root and private namespaces
 const withNetwork = test.runIf(KIND === "namespaces");
 beforeAll(async () => {
-  if (KIND === "namespaces")
-    cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1 });
+  if (KIND === "namespaces") cluster = await startTestCluster({ nodes: 3, groups: 1 });
 });
 afterAll(() => cluster?.close());
 

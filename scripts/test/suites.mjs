@@ -189,6 +189,7 @@ const SYSTEM = [
     "waiting-clients",
   ]),
   clusters("nodes", "adding nodes, restarting services, keys", 370, [
+    "key-files",
     "new-addresses",
     "node-identity",
     "nodes",

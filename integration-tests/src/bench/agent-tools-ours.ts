@@ -49,7 +49,7 @@ const values = readToolOptions({
 });
 const rounds = whole("--rounds", values.rounds, 1);
 const machines = whole("--machines", values.machines, 1);
-const cluster = await startTestCluster({ secure: false, nodes: 3, groups: 1, logLevel: "info" });
+const cluster = await startTestCluster({ nodes: 3, groups: 1, logLevel: "info" });
 try {
   cluster.owners.stop();
   const folder = join(cluster.layout.dir, "virtual");

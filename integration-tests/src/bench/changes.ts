@@ -68,8 +68,6 @@ const cluster = await startTestCluster({
   nodes: NODES,
   groups: GROUPS,
   logLevel: "info",
-  // Measure the memory with TLS and passwords, as `quorate init` sets them up
-  secure: many > 0,
 });
 const clients: QuorateClient[] = [];
 try {

@@ -26,7 +26,6 @@ const values = readToolOptions({ resources: { type: "string", default: "500" } }
 const resources = whole("--resources", values.resources, 1);
 
 const cluster = await startTestCluster({
-  secure: false,
   nodes: NODES,
   groups: 1,
   logLevel: "info",

@@ -38,7 +38,6 @@ const values = readToolOptions({
 const received = new Map<string, number>();
 let webhook: WebhookSink;
 const cluster = await startTestCluster({
-  secure: false,
   nodes: 3,
   groups: 0,
   programs: "services",

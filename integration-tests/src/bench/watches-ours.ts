@@ -44,7 +44,7 @@ const values = readToolOptions({
 const resources = whole("--resources", values.resources, 1);
 const rounds = whole("--rounds", values.rounds, 1);
 
-const cluster = await startTestCluster({ secure: false, nodes: 3, groups: 0, logLevel: "info" });
+const cluster = await startTestCluster({ nodes: 3, groups: 0, logLevel: "info" });
 try {
   cluster.owners.stop();
   cluster.events.close();

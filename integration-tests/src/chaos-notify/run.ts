@@ -7,12 +7,13 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng, eventId, reasonOf } from "@quorate/core";
-import { type Bus, connectBus, silentLogger } from "@quorate/runtime";
+import type { Bus } from "@quorate/runtime";
 import { PROGRAMS } from "../chaos/options.ts";
 import { fit, seconds } from "../chaos/result.ts";
 import { startSupervisor } from "../chaos/supervisor.ts";
 import { installation } from "@quorate/fixtures/installation";
-import { type Layout, NATS_PORT } from "../testbed/cluster-addresses-and-paths.ts";
+import type { Layout } from "../testbed/cluster-addresses-and-paths.ts";
+import { connectAsService } from "../testbed/connect-as-service.ts";
 import type { Release } from "../testbed/machine.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { type Arrival, type SentEvent, checkArrivals } from "./check-delivered-events.ts";
@@ -43,7 +44,6 @@ const options = JSON.parse(process.argv[2] ?? "") as NotifyChaosOptions;
 const startedMs = performance.now();
 let servers: Servers;
 const cluster = await startTestCluster({
-  secure: false,
   nodes: NODES.length,
   groups: 0,
   programs: "services",
@@ -130,12 +130,7 @@ async function runWithFaults({ good, bad, mail }: Servers): Promise<NotifyResult
   });
   await Promise.all([...faults, ...raised]);
   say("all faults have ended, and all events were raised");
-  const bus = await connectBus({
-    servers: cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`),
-    name: "chaos",
-    log: silentLogger,
-  });
-  await cluster.until("the bus", () => Promise.resolve(bus.connected()));
+  const bus = await connectAsService(cluster, "notifier");
   const check = async (): Promise<NotifyResult> => {
     const copy = await readCopy(bus);
     const sent = sentEvents();

@@ -38,7 +38,6 @@ const violate = (violation: Violation): void => {
 raisePriority();
 say(`seed ${options.seed}; seconds since ${new Date().toISOString()}`);
 const cluster = await startTestCluster({
-  secure: false,
   nodes: NODES.length,
   groups: GROUPS,
   programs: options.layout,

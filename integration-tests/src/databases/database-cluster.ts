@@ -1,8 +1,9 @@
 /**
  * The environment for the database tests: three Debian nodes, a power switch and a client machine.
  */
-import { type SystemdCluster, startSystemdCluster } from "../systemd/machines/cluster.ts";
+import { startSystemdCluster } from "../systemd/machines/cluster.ts";
 import { TEST_ADDRESS } from "../systemd/machines/network.ts";
+import type { ObservedCluster } from "../systemd/machines/observed-cluster.ts";
 import { type Workstation, makeWorkstation } from "./client-machine.ts";
 
 /**
@@ -15,7 +16,7 @@ primitive power stonith:fence_test_power params ip=${TEST_ADDRESS} op monitor in
 `;
 
 export interface Site {
-  readonly cluster: SystemdCluster;
+  readonly cluster: ObservedCluster;
   readonly workstation: Workstation;
   close(): Promise<void>;
 }
@@ -25,7 +26,7 @@ export async function startSite(): Promise<Site> {
     machines: 3,
     servers: true,
     site: FENCING,
-    setup: "plain files",
+    dataDisks: false,
   });
   const workstation = makeWorkstation(cluster.dir);
   return {

@@ -122,7 +122,6 @@ async function bringUp({
     kind,
     programs: { nodeBinary: process.execPath, natsServer, layout: "node" },
     settings: {
-      secure: true,
       ocfRoot: OCF_ROOT,
       ocfAgents: [join(installation.root, "deploy", "ocf"), join(OCF_ROOT, "resource.d")],
       fenceAgents: ["/usr/sbin"],

@@ -8,9 +8,15 @@ import type { ClusterEvent } from "@quorate/core";
 import { runProcess } from "@quorate/runtime";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { BRIDGE, ip } from "../testbed/bridge.ts";
-import { KIND } from "../testbed/test-cluster.ts";
+import { KIND, startTestCluster } from "../testbed/test-cluster.ts";
 import { panic } from "./crash-kernel.ts";
-import { type FencingCluster, NODES, WAIT_MS, startFencingCluster } from "./fencing-cluster.ts";
+import {
+  type FencingCluster,
+  NODES,
+  WAIT_MS,
+  fencingOptions,
+  withFencing,
+} from "./fencing-cluster.ts";
 import { HEARTBEAT_PORT } from "../testbed/cluster-addresses-and-paths.ts";
 import { provideKdumpFiles, providePing } from "./machine-files.ts";
 import { keyOf, makeMultipathDisk } from "./multipath-disk.ts";
@@ -39,7 +45,7 @@ let mark: EventPosition;
 
 describe.skipIf(programs === null)("Debian's fence agents", { timeout: TEST_MS }, () => {
   beforeAll(async () => {
-    cluster = await startFencingCluster(programs!);
+    cluster = withFencing(await startTestCluster(fencingOptions(programs!)), programs!);
     await cluster.configure([]);
   }, TEST_MS);
   afterAll(() => cluster?.close());

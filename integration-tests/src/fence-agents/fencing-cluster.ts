@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type TestCluster, startTestCluster } from "../testbed/test-cluster.ts";
+import type { TestCluster, TestClusterOptions } from "../testbed/test-cluster.ts";
 import { until } from "../testbed/until.ts";
 import { JOURNALLED_AGENT, type Journal, makeJournal } from "./journal.ts";
 import type { FencePrograms } from "./programs.ts";
@@ -56,16 +56,19 @@ export interface FencingCluster extends TestCluster {
   reboot(node: string): Promise<void>;
 }
 
-export async function startFencingCluster(fencePrograms: FencePrograms): Promise<FencingCluster> {
-  const cluster = await startTestCluster({
-    secure: false,
+export function fencingOptions({ agents }: FencePrograms): TestClusterOptions {
+  return {
     nodes: NODES.length,
     groups: 0,
     deadTimeMs: DEAD_TIME_MS,
     settledMs: WAIT_MS,
     cliTimeoutMs: WAIT_MS,
-    fenceAgents: [fencePrograms.agents],
-  });
+    fenceAgents: [agents],
+  };
+}
+
+/** `cluster` must have been started with `fencingOptions`. */
+export function withFencing(cluster: TestCluster, fencePrograms: FencePrograms): FencingCluster {
   const quorate: FencingCluster["quorate"] = async (...args) => {
     const { code, stdout, stderr } = await cluster.cli(ADMIN_NODE, ...args);
     return { code, output: stdout + stderr };

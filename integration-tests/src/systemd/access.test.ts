@@ -1,9 +1,9 @@
 /** Tests controlling a cluster from a machine outside it, and as unprivileged users on a node. */
 import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
-import { TEST_ADDRESS } from "./machines/network.ts";
-import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
+import { HAS_MACHINES } from "./machines/systemd-machines.ts";
+import { startSystemdCluster } from "./machines/cluster.ts";
+import type { ObservedCluster } from "./machines/observed-cluster.ts";
 import type { Result } from "./machines/shell.ts";
 
 const MINUTES = 60_000;
@@ -24,13 +24,8 @@ let cluster: ObservedCluster;
 
 describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => {
   beforeAll(async () => {
-    cluster = observe(await makeSystemdMachines({ machines: 4 }));
-    await Promise.all([...NODES, WORKSTATION].map((name) => cluster.machine(name).powerOn()));
-    const join = commandIn(await runAsRoot("node1", "quorate init --cluster web"), "join");
-    await Promise.all(["node2", "node3"].map((name) => runAsRoot(name, join)));
-    await runAsRoot("node1", `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`);
-    await runAsRoot("node1", "quorate resource create web ocf:heartbeat:Dummy");
-    await cluster.settled(2 * MINUTES, NODES);
+    const commands = ["quorate resource create web ocf:heartbeat:Dummy"];
+    cluster = await startSystemdCluster({ machines: 4, members: NODES.length, commands });
     await runAsRoot(
       WORKSTATION,
       "for name in alice bob carol; do useradd --create-home $name; done",
@@ -117,7 +112,7 @@ describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => 
 
 async function logIn(name: string, role = ""): Promise<void> {
   const output = await runAsRoot("node1", `quorate user add ${name} ${role}`);
-  expect(await as(name, commandIn(output, "login"))).toMatchObject({ code: 0, stderr: "" });
+  expect(await as(name, loginCommand(output))).toMatchObject({ code: 0, stderr: "" });
 }
 
 async function refused(result: Promise<Result>, why: RegExp): Promise<void> {
@@ -147,9 +142,9 @@ async function runAsRoot(machine: string, command: string): Promise<string> {
   return output;
 }
 
-function commandIn(output: string, name: "join" | "login"): string {
-  const [command] = new RegExp(`quorate ${name} \\S+ --token \\S+`).exec(output) ?? [];
-  if (command === undefined) throw new Error(`no \`quorate ${name}\` in: ${output}`);
+function loginCommand(output: string): string {
+  const [command] = /quorate login \S+ --token \S+/.exec(output) ?? [];
+  if (command === undefined) throw new Error(`no \`quorate login\` in: ${output}`);
   return command;
 }
 

@@ -1,6 +1,7 @@
 /** The cluster keeps working when the disks of its event archive fail, and the archive resumes. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
+import { startSystemdCluster } from "./machines/cluster.ts";
+import type { ObservedCluster } from "./machines/observed-cluster.ts";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 
 const LIMIT_MS = 15 * 60_000;
@@ -10,7 +11,7 @@ const UNIT = "quorate-nats-server";
 const STORE = "/var/lib/private/quorate-nats";
 
 describe.runIf(HAS_MACHINES)("the disk of the event archive", { timeout: LIMIT_MS }, () => {
-  let cluster: SystemdCluster;
+  let cluster: ObservedCluster;
 
   const onAll = (command: string): Promise<unknown> =>
     Promise.all(NODES.map((node) => cluster.machine(node).must(command)));
@@ -41,7 +42,7 @@ describe.runIf(HAS_MACHINES)("the disk of the event archive", { timeout: LIMIT_M
   }
 
   beforeAll(async () => {
-    cluster = await startSystemdCluster({ machines: 3, programs: "node", setup: "secure files" });
+    cluster = await startSystemdCluster();
     for (const node of NODES) {
       await cluster.machine(node).must(`set -e; systemctl stop ${UNIT}; mv ${STORE} /root/store
         mkdir ${STORE}; mount -t tmpfs -o size=100m none ${STORE}; cp -a /root/store/. ${STORE}

@@ -3,6 +3,7 @@ import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
+import { joinCommand } from "./machines/init-and-join.ts";
 import { ADDRESS } from "./machines/node-config-files.ts";
 import { TEST_ADDRESS, plugIntoSecond } from "./machines/network.ts";
 import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
@@ -221,13 +222,6 @@ async function runAsRoot(name: string, command: string): Promise<string> {
   if (code === 0) return stdout;
   const logs = await machine.run("journalctl --no-pager -o cat -u 'quorate-*' -n 60");
   throw new Error(`${name}: ${command}: exit code ${code}\n${stdout}${stderr}\n${logs.stdout}`);
-}
-
-/** Extracts the join command from the output of `quorate init` or `quorate token`. */
-function joinCommand(output: string): string {
-  const [command] = /quorate join \S+ --token \S+/.exec(output) ?? [];
-  if (command === undefined) throw new Error(`no command to join with in: ${output}`);
-  return command;
 }
 
 function seconds(ms: number): string {

@@ -3,7 +3,8 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
-import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
+import { startSystemdCluster } from "./machines/cluster.ts";
+import type { ObservedCluster } from "./machines/observed-cluster.ts";
 import { SITE } from "./machines/node-config-files.ts";
 
 /**
@@ -35,11 +36,11 @@ const RESTART = `for name in policy-engine membership executor fencing-gateway n
 done`;
 const UPGRADE_MS = 15 * 60_000;
 
-let cluster: SystemdCluster;
+let cluster: ObservedCluster;
 
 describe.runIf(HAS_MACHINES)("installed nodes", { timeout: 4 * UPGRADE_MS }, () => {
   beforeAll(async () => {
-    cluster = await startSystemdCluster({ machines: 3, site: UNITS, setup: "plain files" });
+    cluster = await startSystemdCluster({ site: UNITS });
   }, UPGRADE_MS);
   afterAll(() => cluster?.close());
 

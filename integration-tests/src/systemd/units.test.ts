@@ -4,7 +4,8 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
-import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
+import { startSystemdCluster } from "./machines/cluster.ts";
+import type { ObservedCluster } from "./machines/observed-cluster.ts";
 import { SITE, clusterFiles } from "./machines/node-config-files.ts";
 
 const LIMIT_MS = 15 * 60_000;
@@ -41,9 +42,9 @@ describe.runIf(HAS_MACHINES).each([
   { programs: "services", stops: STOPS },
   { programs: "node", stops: NODE_STOPS },
 ] as const)("a node with the layout $programs", { timeout: LIMIT_MS }, ({ programs, stops }) => {
-  let cluster: SystemdCluster;
+  let cluster: ObservedCluster;
   beforeAll(async () => {
-    cluster = await startSystemdCluster({ machines: 3, programs, setup: "plain files" });
+    cluster = await startSystemdCluster({ programs, site: SITE });
   }, LIMIT_MS);
   afterAll(() => cluster?.close());
 

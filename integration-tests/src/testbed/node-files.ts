@@ -35,14 +35,14 @@ export interface NodeSettings {
   readonly bootstrapNodes?: number;
   /** Nodes that vote but run no resources. Default: none. */
   readonly witnesses?: readonly string[];
-  /** If false, the nats-servers cannot reach each other. Default: true. */
+  /** If false, the nats-servers cannot reach each other. Needs `secure: false`. */
   readonly routes?: boolean;
   /**
    * The value of `membership.deadTimeMs`. The heartbeat interval is set to a sixth of this value.
    * By default, both keep Quorate's defaults.
    */
   readonly deadTimeMs?: number;
-  /** If true, all traffic is encrypted, as after `quorate init`. Default: false. */
+  /** If true, all traffic is encrypted, as after `quorate init`. Default: true. */
   readonly secure?: boolean;
   /** The port on which each node serves metrics. Default: none. */
   readonly metricsPort?: number;
@@ -56,7 +56,7 @@ export async function writeNodeFiles(place: TestNode, settings: NodeSettings): P
     join(place.dir, "quorate.yaml"),
     `${JSON.stringify(nodeConfig(place, settings), null, 2)}\n`,
   );
-  if (settings.secure !== true)
+  if (settings.secure === false)
     return writeFileSync(join(place.dir, "nats.conf"), natsConfig(place, settings), {
       mode: 0o600,
     });
@@ -138,7 +138,7 @@ function nodeConfig(place: TestNode, settings: NodeSettings): object {
   return {
     cluster: layout.cluster,
     node: place.name,
-    ...(settings.secure === true ? { secure: true } : places),
+    ...(settings.secure === false ? places : { secure: true }),
     paths: {
       data: join(place.dir, "data"),
       run: join(place.dir, "run"),
@@ -148,7 +148,7 @@ function nodeConfig(place: TestNode, settings: NodeSettings): object {
       ocfAgents: [...settings.ocfAgents],
       fenceAgents: [...settings.fenceAgents],
     },
-    membership: { ...pace(settings), ...(settings.secure === true ? {} : { links }) },
+    membership: { ...pace(settings), ...(settings.secure === false ? { links } : {}) },
     policyEngine: {
       initialCib: settings.initialCib,
       initialDeadTimeMs: settings.initialDeadTimeMs,

@@ -42,7 +42,7 @@ export interface TestClusterOptions {
   readonly bootstrapNodes?: number;
   /** Nodes that vote but run no resources. Default: none. */
   readonly witnesses?: readonly string[];
-  /** If false, the nats-servers cannot reach each other. Default: true. */
+  /** If false, the nats-servers cannot reach each other. Needs `secure: false`. */
   readonly routes?: boolean;
   /**
    * The value of `membership.deadTimeMs`. Default: `QUORATE_TEST_DEAD_TIME_MS` if set, otherwise

@@ -1,4 +1,5 @@
 /** Sets Quorate up as its guide does, with `quorate init` and `quorate join`, and observes it. */
+import { initAndJoin } from "../../systemd/machines/init-and-join.ts";
 import type { ObservedCluster } from "../../systemd/machines/observed-cluster.ts";
 import { until } from "../../testbed/until.ts";
 import { type Manager, type Roles, type Site, WAIT } from "./manager.ts";
@@ -9,14 +10,11 @@ export async function startQuorate(
   { toleranceMs, resources }: Site,
   nodeOptions = "",
 ): Promise<Manager> {
-  const [first, ...others] = [...cluster.machines.values()];
+  const machines = [...cluster.machines.values()];
   const quorate = async (words: string): Promise<void> =>
-    void (await first!.must(`quorate ${words}`));
-  const tolerance = `--pause-tolerance ${toleranceMs / 1_000}s`;
-  const output = await first!.must(`quorate init --cluster web ${tolerance} ${nodeOptions}`);
-  const [join] = /quorate join \S+ --token \S+/.exec(output) ?? [];
-  if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
-  await Promise.all(others.map((machine) => machine.must(`${join} ${nodeOptions}`)));
+    void (await machines[0]!.must(`quorate ${words}`));
+  const initOptions = `--pause-tolerance ${toleranceMs / 1_000}s`;
+  await initAndJoin(machines, { initOptions, nodeOptions });
   for (const definition of resources) await quorate(`resource create ${definition}`);
   await quorate("configure rsc_defaults resource-stickiness=1");
 

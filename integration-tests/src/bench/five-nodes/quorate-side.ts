@@ -44,8 +44,6 @@ const cluster = await startTestCluster({
   witnesses,
   groups: SIZE.groups,
   agents: "quorate",
-  // Measure the idle cost with TLS and passwords, as `quorate init` sets them up
-  secure: plan.idleMeasurements.length > 0,
   logLevel: "info",
   properties: { "pause-tolerance": `${TOLERANCE_MS}ms` },
 });

@@ -60,6 +60,7 @@ export async function startOneOf(nodes: number, dir: string): Promise<OneNode> {
       ocfAgents: ["/usr/lib/ocf/resource.d"],
       fenceAgents: ["/usr/sbin"],
       sinks: [],
+      secure: false, // the fake peers have no logins
       initialDeadTimeMs: 60_000,
       logLevel: "info",
       firstLeader: "node1",

@@ -5,7 +5,7 @@ import { type NatsConnection, connect, createInbox } from "@nats-io/transport-no
 import { DEFAULT_PORTS, busSubjects, eventStreamName } from "@quorate/core";
 import type { SystemdMachine } from "../machines/machine.ts";
 
-export const CLUSTER = "web";
+const CLUSTER = "web";
 const ANSWER_MS = 5_000;
 const NO_RESPONDERS = 503;
 /** No service can decode this, so it has no effect. */

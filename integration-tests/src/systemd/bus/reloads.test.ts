@@ -10,7 +10,7 @@ import {
   type SystemdMachines,
   makeSystemdMachines,
 } from "../machines/systemd-machines.ts";
-import { foundCluster } from "./found-cluster.ts";
+import { CREATE_FENCE_DEVICE, initAndJoin } from "../machines/init-and-join.ts";
 import { archivedEvents, currentReplicas, lostSubscriptions } from "./inspect-bus.ts";
 
 const LIMIT_MS = 15 * 60_000;
@@ -41,7 +41,8 @@ describe.runIf(HAS_MACHINES)("the bus of five nodes", { timeout: LIMIT_MS }, () 
     if (round > 1) await eraseCluster();
     cluster = observe({ ...rack, close: async () => {} });
     await cluster.pollingClient.stop();
-    await foundCluster(cluster);
+    await initAndJoin([...cluster.machines.values()], { beforeJoin: CREATE_FENCE_DEVICE });
+    await cluster.settled();
     await expectIntactBus();
   });
 

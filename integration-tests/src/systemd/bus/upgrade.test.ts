@@ -12,7 +12,7 @@ import { ADDRESS } from "../machines/node-config-files.ts";
 import { type ObservedCluster, observe } from "../machines/observed-cluster.ts";
 import { PAGE } from "../machines/shared-disk.ts";
 import { HAS_MACHINES, makeSystemdMachines } from "../machines/systemd-machines.ts";
-import { foundCluster } from "./found-cluster.ts";
+import { CREATE_FENCE_DEVICE, initAndJoin } from "../machines/init-and-join.ts";
 import { archivedEvents, currentReplicas, serverVersion } from "./inspect-bus.ts";
 import { OLD_PACKAGE } from "./old-package.ts";
 
@@ -101,7 +101,8 @@ async function setUp(): Promise<void> {
     await must(node, `echo '${PAGE}' >/var/www/html/index.html`);
   };
   await Promise.all(NODES.map(install));
-  await foundCluster(cluster);
+  await initAndJoin([...cluster.machines.values()], { beforeJoin: CREATE_FENCE_DEVICE });
+  await cluster.settled();
   // The manual's advice for an old server
   for (const node of NODES) await must(node, RESTART_BUS);
   await expect.poll(() => currentReplicas(cluster.machine("node1")), POLL).toBeGreaterThan(0);

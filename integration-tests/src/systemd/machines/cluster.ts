@@ -2,7 +2,7 @@
  * Starts a cluster on Debian machines. By default it is what `quorate init` and `quorate join`
  * install: encrypted, in separate services, with default settings.
  */
-import { initAndJoin, webGroup } from "./init-and-join.ts";
+import { CREATE_FENCE_DEVICE, initAndJoin, webGroup } from "./init-and-join.ts";
 import type { SystemdMachine } from "./machine.ts";
 import { SITE, clusterFiles, secureFiles } from "./node-config-files.ts";
 import { type ObservedCluster, observe } from "./observed-cluster.ts";
@@ -15,7 +15,11 @@ const BUS = ["nats-server", "leave"];
 export interface InitOptions extends Partial<SystemdMachinesOptions> {
   /** The number of machines that form the cluster. The others only boot. Default: all. */
   readonly members?: number;
-  /** The commands that create the resources. Default: `webGroup()`. */
+  /** The value "node" runs all services in one process. Default: five separate processes. */
+  readonly programs?: "services" | "node";
+  /** A configuration in crmsh's syntax, with its fence devices. Default: the device `power`. */
+  readonly site?: string;
+  /** The commands that create further resources. Default: `webGroup()`, or none with `site`. */
   readonly commands?: readonly string[];
   /** Runs on each machine after its first boot, before Quorate is set up. */
   readonly prepare?: (machine: SystemdMachine) => Promise<void>;
@@ -63,11 +67,17 @@ async function setUpByInit(
 ): Promise<ObservedCluster> {
   const members = [...cluster.machines.keys()].slice(0, options.members);
   for (const machine of cluster.machines.values()) await options.prepare?.(machine);
-  await initAndJoin(members.map((name) => cluster.machine(name)));
-  for (const command of options.commands ?? webGroup())
+  const { programs, site, commands = site === undefined ? webGroup() : [] } = options;
+  const machines = members.map((name) => cluster.machine(name));
+  await initAndJoin(machines, { nodeOptions: programs === "node" ? "--single-process" : "" });
+  for (const command of [site === undefined ? CREATE_FENCE_DEVICE : loadSite(site), ...commands])
     await cluster.machine("node1").must(command);
   await cluster.settled(undefined, members);
   return cluster;
+}
+
+function loadSite(site: string): string {
+  return `cat >/root/site.crm <<'END'\n${site}\nEND\nquorate configure load update /root/site.crm`;
 }
 
 async function setUpByFiles(

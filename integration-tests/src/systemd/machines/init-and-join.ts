@@ -3,14 +3,34 @@ import type { SystemdMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";
 import { ADDRESS } from "./node-config-files.ts";
 
-/** Creates the cluster on the first machine, and its fence device. The others join at once. */
-export async function initAndJoin([first, ...others]: readonly SystemdMachine[]): Promise<void> {
+export const CREATE_FENCE_DEVICE: string = `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`;
+
+export interface JoinOptions {
+  /** Options of `quorate init` only. */
+  readonly initOptions?: string;
+  /** Options of both `quorate init` and `quorate join`. */
+  readonly nodeOptions?: string;
+  /** A command for the first machine while it is the only node. */
+  readonly beforeJoin?: string;
+}
+
+/** Creates the cluster `web` on the first machine. The others join at once. */
+export async function initAndJoin(
+  [first, ...others]: readonly SystemdMachine[],
+  { initOptions = "", nodeOptions = "", beforeJoin }: JoinOptions = {},
+): Promise<void> {
   if (first === undefined) throw new Error("a cluster needs at least one machine");
-  const output = await first.must("quorate init --cluster web");
-  const [join] = /quorate join \S+ --token \S+/.exec(output) ?? [];
-  if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
-  await Promise.all(others.map((machine) => machine.must(join)));
-  await first.must(`quorate fence create power fence_test_power ip=${TEST_ADDRESS}`);
+  const init = `quorate init --cluster web ${initOptions} ${nodeOptions}`;
+  const join = joinCommand(await first.must(init));
+  if (beforeJoin !== undefined) await first.must(beforeJoin);
+  await Promise.all(others.map((machine) => machine.must(`${join} ${nodeOptions}`)));
+}
+
+/** Extracts the join command from the output of `quorate init` or `quorate token`. */
+export function joinCommand(output: string): string {
+  const [command] = /quorate join \S+ --token \S+/.exec(output) ?? [];
+  if (command === undefined) throw new Error(`no join command in: ${output}`);
+  return command;
 }
 
 /** Returns the commands that create the group `web`: an address, a file system and nginx. */

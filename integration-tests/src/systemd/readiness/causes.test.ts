@@ -4,17 +4,29 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { ADDRESS } from "../machines/node-config-files.ts";
 import { makeSharedDisk } from "../machines/shared-disk.ts";
 import { FAULTS } from "./faults.ts";
-import { READ_ONLY, type Site, VALID_STATUS_URL, WAIT, rowOf, startSite } from "./site.ts";
+import {
+  READ_ONLY,
+  SITE_OPTIONS,
+  type Site,
+  VALID_STATUS_URL,
+  WAIT,
+  rowOf,
+  siteOf,
+} from "./site.ts";
 
 describe.each([3, 2])("%i nodes", { timeout: 300_000 }, (machines) => {
   let site: Site;
   let active: string;
   let standbys: readonly string[];
 
-  beforeAll(async () => void (site = await startSite(machines)), 600_000);
+  beforeAll(
+    async () => void (site = siteOf(await startSystemdCluster({ ...SITE_OPTIONS, machines }))),
+    600_000,
+  );
   afterAll(() => site?.cluster.close());
   beforeEach(async () => void ({ active, standbys } = await site.roles()));
 

@@ -4,9 +4,10 @@
  */
 import { Prng } from "@quorate/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { shuffled } from "../year/plan.ts";
 import { FAULTS } from "./faults.ts";
-import { type Site, VALID_STATUS_URL, WAIT, rowOf, startSite } from "./site.ts";
+import { SITE_OPTIONS, type Site, VALID_STATUS_URL, WAIT, rowOf, siteOf } from "./site.ts";
 
 const NOT_CONFIGURED = 6;
 const SEED = Number(process.env["QUORATE_TEST_SEED"] ?? 1);
@@ -27,7 +28,7 @@ describe.each([3, 2])(`%i nodes, seed ${SEED}`, { timeout: 600_000 }, (machines)
   let site: Site;
 
   beforeAll(async () => {
-    site = await startSite(machines);
+    site = siteOf(await startSystemdCluster({ ...SITE_OPTIONS, machines }));
     // The fenced node must stay off, or the service would return to it
     await site.on(["node1"], "quorate property set stonith-action=off");
     await site.on(["node1"], `quorate ${VALID_STATUS_URL} && quorate wait healthy`);

@@ -4,7 +4,8 @@
  */
 import type { NodeReadiness, Readiness } from "@quorate/client";
 import { expect } from "vitest";
-import { startSystemdCluster } from "../machines/cluster.ts";
+import type { InitOptions } from "../machines/cluster.ts";
+import { webGroup } from "../machines/init-and-join.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 
 export const WAIT = { timeout: 180_000, interval: 500 };
@@ -58,26 +59,19 @@ export interface Site {
   roles(): Promise<{ readonly active: string; readonly standbys: readonly string[] }>;
 }
 
-export async function startSite(machines: number): Promise<Site> {
-  const cluster = await startSystemdCluster({
-    machines,
-    prepare: async (machine) => void (await machine.must(PREPARE)),
-  });
-  const site = siteOf(cluster);
-  try {
-    await cluster.machine("node1").must(`set -e
-      quorate resource create extra IPaddr2 ip=192.0.2.10 cidr_netmask=24 nic=svc0 --group web
-      quorate resource create app systemd:app --group web
-      quorate resource update power password_script=/usr/local/bin/power-secret`);
-    await cluster.settled();
-    return site;
-  } catch (error) {
-    await cluster.close();
-    throw error;
-  }
-}
+export const SITE_OPTIONS: InitOptions = {
+  prepare: async (machine) => void (await machine.must(PREPARE)),
+  commands: [
+    ...webGroup(),
+    "quorate wait healthy --timeout 4min",
+    "quorate resource create extra IPaddr2 ip=192.0.2.10 cidr_netmask=24 nic=svc0 --group web",
+    "quorate resource create app systemd:app --group web",
+    "quorate resource update power password_script=/usr/local/bin/power-secret",
+  ],
+};
 
-function siteOf(cluster: ObservedCluster): Site {
+/** `cluster` must have been started with `SITE_OPTIONS`. */
+export function siteOf(cluster: ObservedCluster): Site {
   const placesOfWeb: Site["placesOfWeb"] = async (node) => {
     const group = (await cluster.status(node)).resources.find(({ id }) => id === "web");
     return MEMBERS.map((id) => {

@@ -1,13 +1,15 @@
 /** Tests units whose definition works against the cluster: restarts, wrappers, starts at boot. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import {
   DAEMON,
   LIMIT_MS,
+  UNIT_SITE,
   type UnitCluster,
   WAIT,
   service,
-  startUnitCluster,
+  withUnits,
 } from "./unit-cluster.ts";
 
 const RUNS = `ExecStart=${DAEMON}`;
@@ -21,7 +23,7 @@ ln -s /etc/systemd/system/made.service "$1/multi-user.target.wants/"
 describe.runIf(HAS_MACHINES)("the definition of a unit", { timeout: LIMIT_MS }, () => {
   let cluster: UnitCluster;
   beforeAll(async () => {
-    cluster = await startUnitCluster({ servers: true });
+    cluster = await withUnits(await startSystemdCluster({ site: UNIT_SITE, servers: true }));
   }, LIMIT_MS);
   afterEach(() => cluster.reset(), LIMIT_MS);
   afterAll(() => cluster?.close(), LIMIT_MS);

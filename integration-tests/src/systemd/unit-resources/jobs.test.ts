@@ -1,16 +1,18 @@
 /** Tests that operations follow systemd's jobs to their end, whatever disturbs them. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import {
   DAEMON,
   LIMIT_MS,
+  UNIT_SITE,
   type UnitCluster,
   WAIT,
   initScript,
   service,
-  startUnitCluster,
+  withUnits,
 } from "./unit-cluster.ts";
 
 const MOVES = 50;
@@ -28,7 +30,7 @@ function duringJob(machine: SystemdMachine, command: string): Promise<string> {
 describe.runIf(HAS_MACHINES)("the jobs of a unit", { timeout: LIMIT_MS }, () => {
   let cluster: UnitCluster;
   beforeAll(async () => {
-    cluster = await startUnitCluster();
+    cluster = await withUnits(await startSystemdCluster({ site: UNIT_SITE }));
   }, LIMIT_MS);
   afterEach(() => cluster.reset(), LIMIT_MS);
   afterAll(() => cluster?.close(), LIMIT_MS);

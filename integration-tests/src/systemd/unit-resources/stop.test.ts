@@ -1,16 +1,18 @@
 /** Tests that a unit counts as stopped only when its daemon has ended, and cannot come back. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import {
   DAEMON,
   HUNG_MOUNT,
   KILL_DAEMONS,
   LIMIT_MS,
+  UNIT_SITE,
   type UnitCluster,
   WAIT,
   initScript,
   service,
-  startUnitCluster,
+  withUnits,
 } from "./unit-cluster.ts";
 
 const GIVES_UP = "TimeoutStopSec=300ms";
@@ -22,7 +24,7 @@ const NAMES_DAEMON = /still alive: test-daemon \(pid \d+/;
 describe.runIf(HAS_MACHINES)("the stop of a unit", { timeout: LIMIT_MS }, () => {
   let cluster: UnitCluster;
   beforeAll(async () => {
-    cluster = await startUnitCluster();
+    cluster = await withUnits(await startSystemdCluster({ site: UNIT_SITE }));
   }, LIMIT_MS);
   afterEach(() => cluster.reset(), LIMIT_MS);
   afterAll(() => cluster?.close(), LIMIT_MS);

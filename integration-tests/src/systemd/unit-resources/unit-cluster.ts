@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ResourceStatus } from "@quorate/wire";
 import { until } from "../../testbed/until.ts";
-import { type SystemdCluster, startSystemdCluster } from "../machines/cluster.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
 
@@ -14,14 +14,14 @@ export const DAEMON = "/usr/local/bin/test-daemon";
 export const HUNG_MOUNT = "/usr/local/bin/hung-mount";
 export const KILL_DAEMONS = "kill -KILL $(cat /run/test-daemons); rm -f /run/test-daemons";
 
-const SITE = `property stonith-enabled=true
+export const UNIT_SITE: string = `property stonith-enabled=true
 rsc_defaults resource-stickiness=1
 op_defaults timeout=100s
 primitive power stonith:fence_test_power params ip=${TEST_ADDRESS} op monitor interval=60s
 location power-on-node3 power 100: node3
 `;
 
-export interface UnitCluster extends SystemdCluster {
+export interface UnitCluster extends ObservedCluster {
   /** The machine on which resources start. */
   readonly here: SystemdMachine;
   /** The machine to which they move. */
@@ -45,13 +45,8 @@ export interface UnitCluster extends SystemdCluster {
   reset(): Promise<void>;
 }
 
-export async function startUnitCluster({ servers = false } = {}): Promise<UnitCluster> {
-  const cluster = await startSystemdCluster({
-    machines: 3,
-    site: SITE,
-    servers,
-    setup: "plain files",
-  });
+/** Installs the test daemons on a cluster that runs `UNIT_SITE`. */
+export async function withUnits(cluster: ObservedCluster): Promise<UnitCluster> {
   const machines = [...cluster.machines.values()];
   const here = cluster.machine("node1");
   let mark = cluster.events.mark();

@@ -1,6 +1,6 @@
 /** A cluster whose first node runs one resource for each agent that is watched by default. */
 import { until } from "../../testbed/until.ts";
-import { type SystemdCluster, startSystemdCluster } from "../machines/cluster.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
 import { ADDRESS } from "../machines/node-config-files.ts";
@@ -9,7 +9,7 @@ import { WAIT } from "../unit-resources/unit-cluster.ts";
 export const OTHER_ADDRESS = "10.77.0.101";
 const STANDIN = "/usr/lib/quorate/deploy/ocf/standin/pvfs2-standin";
 
-const SITE = `property stonith-enabled=true symmetric-cluster=false
+export const WATCHED_SITE: string = `property stonith-enabled=true symmetric-cluster=false
 op_defaults timeout=120s
 primitive power stonith:fence_test_power params ip=${TEST_ADDRESS} op monitor interval=60s
 location power-on-node3 power 100: node3
@@ -52,7 +52,7 @@ END
 quorate configure load update /root/watched.crm`;
 
 export interface WatchedSite {
-  readonly cluster: SystemdCluster;
+  readonly cluster: ObservedCluster;
   /** The machine that runs the resources. */
   readonly here: SystemdMachine;
   readonly quorate: (args: string) => Promise<string>;
@@ -65,9 +65,8 @@ export interface WatchedSite {
   readonly unwatched: (pidFile: string) => Promise<void>;
 }
 
-export async function startWatchedSite(): Promise<WatchedSite> {
-  const options = { machines: 3, servers: true, programs: "node", site: SITE } as const;
-  const cluster = await startSystemdCluster({ ...options, setup: "plain files" });
+/** Creates the resources on a cluster that runs `WATCHED_SITE`, and has the servers installed. */
+export async function withWatches(cluster: ObservedCluster): Promise<WatchedSite> {
   const here = cluster.machine("node1");
   const waitFor = async (what: string, isSo: () => Promise<boolean>): Promise<void> => {
     await until(what, isSo, { timeoutMs: WAIT.timeout });
@@ -83,7 +82,7 @@ export async function startWatchedSite(): Promise<WatchedSite> {
     });
   const hasPidfd = async (pidFile: string): Promise<boolean> => {
     const { stdout } = await here.run(`grep -sx "Pid:.$(cat ${pidFile})" \
-      /proc/$(systemctl show --value -p MainPID quorate-node)/fdinfo/*`);
+      /proc/$(systemctl show --value -p MainPID quorate-executor)/fdinfo/*`);
     return stdout !== "";
   };
   await here.must(PREPARE);

@@ -4,11 +4,12 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startSystemdCluster } from "../machines/cluster.ts";
 import { measured } from "../../testbed/test-cluster.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { ADDRESS } from "../machines/node-config-files.ts";
 import { LIMIT_MS, WAIT } from "../unit-resources/unit-cluster.ts";
-import { OTHER_ADDRESS, type WatchedSite, startWatchedSite } from "./watched-site.ts";
+import { OTHER_ADDRESS, WATCHED_SITE, type WatchedSite, withWatches } from "./watched-site.ts";
 
 const ROUNDS = 100;
 /** Far longer than an early monitor and its report take. */
@@ -46,7 +47,7 @@ const FAILURES = [
 describe.runIf(HAS_MACHINES)("watches", { timeout: LIMIT_MS }, () => {
   let site: WatchedSite;
   beforeAll(async () => {
-    site = await startWatchedSite();
+    site = await withWatches(await startSystemdCluster({ site: WATCHED_SITE, servers: true }));
   }, LIMIT_MS);
   afterAll(() => site?.cluster.close(), LIMIT_MS);
 
@@ -85,7 +86,7 @@ describe.runIf(HAS_MACHINES)("watches", { timeout: LIMIT_MS }, () => {
 
   test("a daemon is watched again after a restart of the executor", async () => {
     await expectNoRestart(async () => {
-      await site.here.must("systemctl restart quorate-node");
+      await site.here.must("systemctl restart quorate-executor");
       await site.cluster.settled();
       await site.watched("/run/nginx.pid");
     });

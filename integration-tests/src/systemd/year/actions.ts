@@ -5,13 +5,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@quorate/core";
 import { until } from "../../testbed/until.ts";
-import type { SystemdCluster } from "../machines/cluster.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
+import { joinCommand } from "../machines/init-and-join.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
 import { type Action, shuffled } from "./plan.ts";
 
 export interface ActionContext {
-  readonly cluster: SystemdCluster;
+  readonly cluster: ObservedCluster;
   readonly machine: SystemdMachine;
   /** A second machine, for commands that must not run on `machine`. */
   readonly other: SystemdMachine;
@@ -25,7 +26,6 @@ export interface ActionContext {
 
 const SERVICES = "policy-engine membership executor fencing-gateway notifier";
 export const RESTART = `for name in ${SERVICES}; do systemctl restart quorate-$name || exit; done`;
-const RELOAD = `systemctl reload quorate-{${SERVICES.replaceAll(" ", ",")}}`;
 const WAIT = { timeoutMs: 5 * 60_000, pollMs: 500 };
 
 export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promise<void>>> = {
@@ -63,15 +63,11 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
     await machine.must(`quorate node online ${machine.name}`);
   },
 
-  async "new disk"({ cluster, machine, other }) {
+  async "new disk"({ machine, other }) {
     await machine.shutDown();
     await machine.replaceDisk();
     await machine.powerOn();
-    await cluster.setUp(machine.name);
-    // The command fails until the services of the new node are up and reachable
-    const replace = `quorate node replace ${machine.name}`;
-    const isReplaced = async (): Promise<boolean> => (await other.run(replace)).code === 0;
-    await until(`${machine.name} to be reachable`, isReplaced, WAIT);
+    await machine.must(`${joinCommand(await other.must("quorate token --once"))} --replace`);
   },
 
   async "old backup"({ machine, backup }) {
@@ -82,23 +78,16 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
   },
 
   /** Follows "A new address for a node" in docs/operations.md. */
-  async "new address"({ cluster, machine }) {
-    const all = [...cluster.machines.values()];
-    const others = all.filter((one) => one !== machine);
-    const [before, after] = [machine.address, freeAddress(all)];
-    await machine.must("systemctl stop quorate.target");
-    const files = "/etc/quorate/quorate.yaml /etc/quorate/nats-server.conf /etc/hosts";
+  async "new address"({ cluster, machine, other }) {
+    const [before, after] = [machine.address, freeAddress([...cluster.machines.values()])];
+    await machine.must("sysctl -w net.ipv4.conf.eth0.promote_secondaries=1");
+    await machine.must(`ip address add ${after}/24 dev eth0`);
+    await other.must(`quorate network set ${machine.name} ${after}`);
     const edit = `sed -i 's/\\<${before.replaceAll(".", "\\.")}\\>/${after}/g'`;
-    for (const one of all) await one.must(`${edit} ${files}`);
+    for (const one of cluster.machines.values()) await one.must(`${edit} /etc/hosts`);
     await machine.must(`${edit} /etc/network/interfaces`);
     machine.hasMoved(after);
-    for (const one of others) await one.must(RELOAD);
     await machine.reboot();
-    await cluster.settled();
-    for (const one of others) {
-      await one.must(RESTART);
-      await cluster.settled();
-    }
   },
 
   async "full disk"({ machine, prng }) {

@@ -11,7 +11,7 @@ import {
   removeAdjustableClock,
   setClockOffset,
 } from "../disturbances/wall-clock-jump.ts";
-import type { SystemdCluster } from "../machines/cluster.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { type ActionContext, RESTART, waitForPower } from "./actions.ts";
 import type { Disturbance } from "./plan.ts";
 
@@ -116,7 +116,7 @@ export const DISTURBANCES: Readonly<
 
 /** Runs a disturbance that must not cause any process to restart. */
 async function rideOut(
-  cluster: SystemdCluster,
+  cluster: ObservedCluster,
   outageMs: number,
   disturb: () => Promise<void>,
 ): Promise<Impact> {

@@ -3,7 +3,7 @@
  */
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { Prng, reasonOf } from "@quorate/core";
-import type { SystemdCluster } from "../machines/cluster.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import type { Gap } from "../machines/polling-client.ts";
 import { ACTIONS } from "./actions.ts";
@@ -24,7 +24,7 @@ const RECONNECT_MS = 3_000;
 const ADMINISTRATION: Impact = { outageMs: 0, mayRestart: true, harm: [] };
 
 export interface Year {
-  readonly cluster: SystemdCluster;
+  readonly cluster: ObservedCluster;
   /** For each machine, the oldest backup that was taken from its current disk. */
   readonly backups: Map<string, string>;
   /** The longest client outage that a restart of the group may cause. */
@@ -99,7 +99,7 @@ function gapText(gapMs: number, stallMs: number): string {
   return `${text}; the test process itself stalled for ${(stallMs / 1000).toFixed(1)} s`;
 }
 
-function reasonsOf({ events }: SystemdCluster, { fromMs, ms }: Gap): readonly string[] {
+function reasonsOf({ events }: ObservedCluster, { fromMs, ms }: Gap): readonly string[] {
   return events
     .find({})
     .filter(({ atMs }) => atMs > fromMs - NOTICED_MS && atMs < fromMs + ms)
@@ -107,7 +107,7 @@ function reasonsOf({ events }: SystemdCluster, { fromMs, ms }: Gap): readonly st
 }
 
 async function choose(
-  cluster: SystemdCluster,
+  cluster: ObservedCluster,
   target: Target,
 ): Promise<{ machine: SystemdMachine; other: SystemdMachine; isServing: boolean }> {
   const { resources } = await cluster.status();

@@ -34,14 +34,8 @@ test.runIf(HAS_MACHINES && STEPS > 0)(
       ...(ONLY === undefined ? {} : { only: ONLY }),
     });
     say(`Year of seed ${SEED}, ${STEPS} steps, ${MACHINES} machines`);
-    const mode = MACHINES === 2 ? " two-node=true" : "";
-    const site = `${SITE}property pause-tolerance=${TOLERANCE_MS}ms${mode}\n`;
-    const cluster = await startSystemdCluster({
-      machines: MACHINES,
-      dataDisks: true,
-      site,
-      setup: "plain files",
-    });
+    const site = `${SITE}property pause-tolerance=${TOLERANCE_MS}ms\n`;
+    const cluster = await startSystemdCluster({ machines: MACHINES, site });
     const year: Year = { cluster, backups: new Map(), gapMsMax: GAP_MS_MAX };
     const faults: string[] = [];
     try {
