@@ -1,7 +1,7 @@
 /**
  * Runs every call that Debian's programs make to Pacemaker's tools, on a running cluster and in an
- * agent's environment. `npm run tool-calls` generates the list of calls, which is published in
- * scripts/tool-calls/calls.md.
+ * agent's environment. `npm run compare -- tool-calls` generates the list of calls, which is
+ * published in scripts/tool-calls/calls.md.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,8 +1,8 @@
 /**
- * `npm run record:crm -- --root DIR [--seed N --cibs N --count N] [--again]` runs random lines
- * through the real crmsh and crm_resource of the Debian 13 in DIR, which may be `/`. `--seed` adds
- * `--count` lines for each of `--cibs` CIBs, and `--again` records all lines anew. The tools only
- * change a temporary file, never a cluster. Needs root.
+ * `npm run compare -- record-crm --root DIR [--seed N --cibs N --count N] [--again]` runs random
+ * lines through the real crmsh and crm_resource of the Debian 13 in DIR, which may be `/`. `--seed`
+ * adds `--count` lines for each of `--cibs` CIBs, and `--again` records all lines anew. The tools
+ * only change a temporary file, never a cluster. Needs root.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -39,7 +39,7 @@ try {
   const cases: Case[] = [];
   for (const [key, line] of new Map(lines.map((one) => [keyOf(one), one])))
     cases.push(known.get(key) ?? { ...line, ...(await outcomeOf(line, file, run)) });
-  const title = `Results of ${versions.join(" and ")}, written by \`npm run record:crm\`.`;
+  const title = `Results of ${versions.join(" and ")}, written by \`npm run compare -- record-crm\`.`;
   writeCases(RECORDING, title, cases);
   process.stdout.write(`${cases.length} lines are recorded\n`);
 } finally {

@@ -1,5 +1,5 @@
 /**
- * `npm run compare:crm -- [--seed N] [--verbose]` runs the recorded lines through `quorate crm`,
+ * `npm run compare -- crm [--seed N] [--verbose]` runs the recorded lines through `quorate crm`,
  * and prints those whose result is not that of the real tools. `--verbose` also prints the
  * deliberate differences.
  */

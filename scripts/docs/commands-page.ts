@@ -1,5 +1,5 @@
 /**
- * Generates docs/reference/commands.md from the command's help. `npm run docs:commands` writes the
+ * Generates docs/reference/commands.md from the command's help. `npm run docs` writes the
  * page, and a test checks that it is current. scripts/package/man-pages.mjs converts it to
  * `man quorate`.
  */
@@ -19,7 +19,7 @@ export const PAGE = "docs/reference/commands.md";
 
 const HEAD = `# Commands
 
-The help of every \`quorate\` command, also installed as \`man quorate\`. \`npm run docs:commands\` generates this page.
+The help of every \`quorate\` command, also installed as \`man quorate\`. \`npm run docs\` generates this page.
 `;
 
 export function commandsPage(): string {

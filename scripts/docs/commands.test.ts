@@ -4,7 +4,7 @@ import { commandPage } from "../package/man-pages.mjs";
 import { PAGE, commandsPage } from "./commands-page.ts";
 import { readText } from "./project-files.ts";
 
-test("docs/reference/commands.md matches the output of `npm run docs:commands`", () => {
+test("docs/reference/commands.md matches the output of `npm run docs`", () => {
   expect(readText(PAGE)).toBe(commandsPage());
 });
 

@@ -1,5 +1,5 @@
 /**
- * Generates docs/reference/events.md from the event catalogue. `npm run docs:events` writes the
+ * Generates docs/reference/events.md from the event catalogue. `npm run docs` writes the
  * page, and a test checks that it is current.
  */
 import { writeFileSync } from "node:fs";

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { PAGE, eventsPage } from "./events-page.ts";
 import { readText } from "./project-files.ts";
 
-test("docs/reference/events.md matches the output of `npm run docs:events`", () => {
+test("docs/reference/events.md matches the output of `npm run docs`", () => {
   expect(readText(PAGE)).toBe(eventsPage());
 });
 

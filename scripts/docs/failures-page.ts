@@ -1,5 +1,5 @@
 /**
- * Generates docs/reference/failure-matrix.md from the failure matrix. `npm run docs:failures`
+ * Generates docs/reference/failure-matrix.md from the failure matrix. `npm run docs`
  * writes the page, and a test checks that it is current.
  */
 import { writeFileSync } from "node:fs";

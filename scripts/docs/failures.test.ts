@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { PAGE, TABLES, failuresPage, outcomeText } from "./failures-page.ts";
 import { readText } from "./project-files.ts";
 
-test("docs/reference/failure-matrix.md matches the output of `npm run docs:failures`", () => {
+test("docs/reference/failure-matrix.md matches the output of `npm run docs`", () => {
   expect(readText(PAGE)).toBe(failuresPage());
 });
 

@@ -1,7 +1,7 @@
 /** Generates docs/reference/problems.md from the catalogue of conditions. */
 import { CATALOGUE, findingNamed } from "@quorate/health";
 
-const INTRODUCTION = `<!-- Generated from libs/health/src/catalogue.ts by \`npm run docs:reference\`. -->
+const INTRODUCTION = `<!-- Generated from libs/health/src/catalogue.ts by \`npm run docs\`. -->
 
 # Conditions
 

@@ -36,7 +36,7 @@ function unsupportedLine({ command, instead }: Step): readonly string[] {
 }
 
 const TAIL = `
-\`npm run real-shells -- ROOT\` tries the commands in \`scripts/real-shells/steps.ts\`, as root, on an overlay of the Debian 13 in
+\`npm run compare -- real-shells ROOT\` tries the commands in \`scripts/real-shells/steps.ts\`, as root, on an overlay of the Debian 13 in
 \`ROOT\`. Other commands have not been tried.
 `;
 

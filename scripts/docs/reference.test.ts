@@ -1,4 +1,4 @@
-/** Checks that the generated reference pages are current. `npm run docs:reference` rewrites them. */
+/** Checks that the generated reference pages are current. `npm run docs` rewrites them. */
 import { expect, test } from "vitest";
 import { errorsPage } from "./errors-page.ts";
 import { propertiesPage } from "./properties-page.ts";
@@ -10,6 +10,6 @@ test.each([
   { name: "problems", page: problemsPage },
   { name: "properties", page: propertiesPage },
   { name: "settings", page: settingsPage },
-])("$name.md matches the output of `npm run docs:reference`", async ({ name, page }) => {
+])("$name.md matches the output of `npm run docs`", async ({ name, page }) => {
   await expect(page()).toMatchFileSnapshot(`../../docs/reference/${name}.md`);
 });

@@ -1,5 +1,5 @@
 /**
- * `npm run fencing-matrix [-- AGENT …]`: measures each action of these fence agents under each
+ * `npm run bench -- fencing [AGENT …]`: measures each action of these fence agents under each
  * fault condition, several in parallel, and writes the table in scripts/fencing-matrix/outcomes.md.
  * Without arguments it measures all agents, which takes 15 minutes.
  */

@@ -9,7 +9,7 @@ import type { SlowBmc, SlowReboot } from "./slow-bmcs.ts";
 
 export const PAGE = "scripts/fencing-matrix/outcomes.md";
 export const ACTIONS: readonly FenceAction[] = ["off", "reboot", "on", "status", "list", "monitor"];
-const BEGIN = "<!-- measured by npm run fencing-matrix -->\n";
+const BEGIN = "<!-- measured by npm run bench -- fencing -->\n";
 
 export interface Measurement extends Setting {
   readonly agent: Agent;

@@ -1,7 +1,7 @@
 /**
- * `npm run record:pcs -- --pcs COMMAND [--seed N --count N] [--again] [--directory DIR]` runs the
- * lines that have no recorded result through a real pcs. `--seed` adds a batch of random lines, and
- * `--again` records all lines anew. pcs only changes a file in DIR, never a cluster.
+ * `npm run compare -- record-pcs --pcs COMMAND [--seed N --count N] [--again] [--directory DIR]`
+ * runs the lines that have no recorded result through a real pcs. `--seed` adds a batch of random
+ * lines, and `--again` records all lines anew. pcs only changes a file in DIR, never a cluster.
  */
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
@@ -49,7 +49,7 @@ try {
     ...(known.get(key) ?? record(line)),
     batch: line.batch,
   }));
-  const title = `Results of pcs ${version}, written by \`npm run record:pcs\`.`;
+  const title = `Results of pcs ${version}, written by \`npm run compare -- record-pcs\`.`;
   writeCases(testdata("recorded.txt"), title, cases);
   process.stdout.write(`${cases.length} lines are recorded\n`);
 } finally {

@@ -1,5 +1,5 @@
 /**
- * `npm run compare:pcs -- [--batch NAME] [--quick]` runs the recorded lines through `quorate pcs`,
+ * `npm run compare -- pcs [--batch NAME] [--quick]` runs the recorded lines through `quorate pcs`,
  * and prints those whose result is not that of pcs. `--quick` runs only the interpreter.
  */
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,6 +1,7 @@
 #!/bin/sh
-# `npm run real-shells -- ROOT [PATTERN [--no-cluster]]`: runs the commands of steps.ts with the real pcs
-# and crmsh, on Quorate's tools and a cluster of one node. Needs root and a built checkout.
+# `npm run compare -- real-shells ROOT [PATTERN [--no-cluster]]`: runs the commands of steps.ts with
+# the real pcs and crmsh, on Quorate's tools and a cluster of one node. Needs root and a built
+# checkout.
 #
 # ROOT is / or an unpacked Debian 13 with pcs, crmsh, pacemaker, resource-agents, nats-server
 # and iproute2. It is not changed: everything runs on an overlay, without a network.

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from "vitest";
 import { olderForms, readCases, writtenLines } from "../pcs-differential/cases.ts";
 import { judgeWith, runnersIn } from "../pcs-differential/compare.ts";
 
-/** `npm run compare:pcs` runs all lines through the whole command. */
+/** `npm run compare -- pcs` runs all lines through the whole command. */
 const COMMAND_STRIDE = 100;
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-pcs-"));

@@ -14,7 +14,7 @@ Resource agents, DRBD's handlers, monitoring tools and shells call Pacemaker's t
 \`prometheus-hacluster-exporter\`. Each call either works as with Pacemaker 2.1.5, or is refused with a
 suggested alternative. Options appear in the shortest spelling that a caller uses; other spellings work too.
 
-\`npm run tool-calls\` finds the calls in the packages, and \`integration-tests/src/tool-calls.test.ts\` runs each
+\`npm run compare -- tool-calls\` finds the calls in the packages, and \`integration-tests/src/tool-calls.test.ts\` runs each
 of them on a running cluster.
 `;
 

@@ -1,7 +1,8 @@
 /**
- * `npm run tool-calls`: scans Debian's packages for calls of Pacemaker's tools, and compares the
- * calls with calls.json, from which the tests and scripts/tool-calls/calls.md are generated.
- * `--write` updates calls.json. The packages are only unpacked in `.cache`, not installed.
+ * `npm run compare -- tool-calls`: scans Debian's packages for calls of Pacemaker's tools, and
+ * compares the calls with calls.json, from which the tests and scripts/tool-calls/calls.md are
+ * generated. `--write` updates calls.json. The packages are only unpacked in `.cache`, not
+ * installed.
  */
 import { existsSync, lstatSync, readFileSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";

@@ -63,7 +63,7 @@ export interface AgentCase {
   readonly says?: RegExp;
   /**
    * If true, the case runs in the test suite `agents`. The other cases take minutes in total, so
-   * they run only with `npm run compare:agents`.
+   * they run only with `npm run compare -- agents`.
    */
   readonly always?: true;
 }

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:agent-tools [-- --rounds N]`: measures the cost of calling Pacemaker's tools from
+ * `npm run bench -- agent-tools [--rounds N]`: measures the cost of calling Pacemaker's tools from
  * a monitor, for twenty virtual machines that Debian's VirtualDomain monitors every 10 seconds. A
  * run with a stub tool gives the cost of the agent itself. Needs root.
  */

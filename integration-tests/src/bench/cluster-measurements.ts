@@ -1,4 +1,4 @@
-/** The measurements that produce the rows of `npm run bench:cluster`. */
+/** The measurements that produce the rows of `npm run bench -- cluster`. */
 import type { ChangesSample } from "./changes.ts";
 import type { RowName, Value } from "./cluster-metric-definitions.ts";
 import type { Plan, Sample } from "./five-nodes/samples.ts";

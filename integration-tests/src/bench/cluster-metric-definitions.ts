@@ -1,6 +1,6 @@
 /**
- * Defines the results of `npm run bench:cluster`. A row is a measurement that `--rows` can select,
- * and a figure is one number that a row reports.
+ * Defines the results of `npm run bench -- cluster`. A row is a measurement that `--rows` can
+ * select, and a figure is one number that a row reports.
  */
 
 /** An upper or lower bound for a figure. */

@@ -1,4 +1,4 @@
-/** The results of `npm run bench:cluster`, as data and as a table of at most 80 columns. */
+/** The results of `npm run bench -- cluster`, as data and as a table of at most 80 columns. */
 import {
   FIGURES,
   FIGURE_NAMES,

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:cluster [-- --rows crash,installed --runs 10 --colds 4 --json --peer DIR]`:
+ * `npm run bench -- cluster [--rows crash,installed --runs 10 --colds 4 --json --peer DIR]`:
  * measures a cluster's resource use and speed. If DIR holds the scripts that create a Pacemaker
  * cluster, Pacemaker is measured too. Quorate and Pacemaker are measured alternately, because a
  * machine's speed varies over time. Needs root.

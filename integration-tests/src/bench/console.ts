@@ -1,5 +1,5 @@
 /**
- * `npm run bench:console`: measures the web console in Chromium. Events go through a cluster of
+ * `npm run bench -- console`: measures the web console in Chromium. Events go through a cluster of
  * five nodes. For the large configuration, one real policy-engine holds 64 nodes and 1,000
  * resources, but the other nodes are down and no resource runs. Exits with 1 if a goal is missed.
  */

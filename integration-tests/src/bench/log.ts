@@ -1,5 +1,5 @@
 /**
- * `npm run bench:log [-- --entries N] [--runs N] [--json]`: measures a node's startup time and data
+ * `npm run bench -- log [--entries N] [--runs N] [--json]`: measures a node's startup time and data
  * directory size after N entries of the replicated log (see fill-raft-log.ts for the mix of entries).
  * Startup time depends on the number of entries since the last snapshot. So each log size is
  * measured with several starts, spread over one snapshot interval.

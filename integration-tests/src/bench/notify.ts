@@ -1,5 +1,5 @@
 /**
- * `npm run bench:notify [-- --events N --backlog N --waiting N]`: measures the latency of an event
+ * `npm run bench -- notify [--events N --backlog N --waiting N]`: measures the latency of an event
  * to a webhook, the throughput when a backlog drains, and the memory use while the webhook is down.
  * Runs three nodes as namespaces, so it needs root. Exits with 1 if a goal is missed.
  */

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:on-call`: times `quorate readiness` for 16 nodes and 1,000 resources, and
+ * `npm run bench -- on-call`: times `quorate readiness` for 16 nodes and 1,000 resources, and
  * `quorate cib history` over 1,000 versions. The peer for the first is one `crm_simulate` per node;
  * `--no-peer` skips it.
  */

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:scheduler [-- --cases 16x1000,64x1000:recover] [--repeat N]`: compares our
+ * `npm run bench -- scheduler [--cases 16x1000,64x1000:recover] [--repeat N]`: compares our
  * scheduler with Pacemaker's `crm_simulate` on the same large CIB files. The comparison uses CPU
  * time, which a busy machine distorts less than wall time. Our scheduler is measured in two ways:
  * - as `quorate simulate` with the same options, which includes parsing and Node's startup;

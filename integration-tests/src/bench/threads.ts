@@ -1,5 +1,5 @@
 /**
- * `npm run bench:threads [-- --nodes N --seconds N]`: measures the CPU use and wake-up rate of each
+ * `npm run bench -- threads [--nodes N --seconds N]`: measures the CPU use and wake-up rate of each
  * thread of an idle node. Needs root.
  */
 import { availableParallelism, cpus } from "node:os";

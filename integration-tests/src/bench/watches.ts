@@ -1,5 +1,5 @@
 /**
- * `npm run bench:watches [-- --resources N --rounds N]`: compares the idle CPU use of a node whose
+ * `npm run bench -- watches [--resources N --rounds N]`: compares the idle CPU use of a node whose
  * resources are watched with that of an equal node without watches. Needs root.
  */
 import { findNatsServer } from "@quorate/fixtures/nats-server";

@@ -1,6 +1,6 @@
 /**
  * Every kind of condition, by `kind` or `kind/reason`. A new one needs an entry here and a rule in
- * rules/. `npm run docs:reference` generates docs/reference/problems.md from this file.
+ * rules/. `npm run docs` generates docs/reference/problems.md from this file.
  */
 import type { Severity } from "./condition.ts";
 

@@ -2,9 +2,9 @@
  * Compares the scheduler with crm_simulate of Pacemaker 3 on random CIBs. `pacemaker-shell.ts`
  * says how to use one in a container.
  *
- * - npm run differential -- [--seeds N] [--start S] [--features all|a,b,c] [--rounds R] [--out DIR]
+ * - npm run compare -- differential [--seeds N] [--start S] [--features all|a,b,c] [--rounds R] [--out DIR]
  *   [--shrink]
- * - npm run differential -- --cibs DIR (uses the CIBs in DIR; each must have an execution-date)
+ * - npm run compare -- differential --cibs DIR (uses the CIBs in DIR; each must have an execution-date)
  *
  * Prints the number of matches per level and the seeds that differ, and writes their CIBs to
  * `--out`. `--shrink` prints a minimal CIB for each difference. Cases in which Pacemaker's graph

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:failover`: measures the outage that a client sees after each kind of failure, with
- * the installed package and with Debian's Pacemaker. Needs root. Exits with 1 if a measurement
+ * `npm run bench -- failover`: measures the outage that a client sees after each kind of failure,
+ * with the installed package and with Debian's Pacemaker. Needs root. Exits with 1 if a measurement
  * failed; a missed goal is only reported. Read next: rounds.ts, then trials.ts.
  */
 import { mkdtempSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** The command line of `npm run bench:failover`. */
+/** The command line of `npm run bench -- failover`. */
 import { spawnSync } from "node:child_process";
 import {
   oneOf,
@@ -11,7 +11,7 @@ import type { Plan } from "./rounds.ts";
 import { ROWS, ROW_FAMILIES, type Row, VICTIMS, selectRows } from "./rows.ts";
 import type { Column } from "./samples.ts";
 
-const HELP = `npm run bench:failover -- [OPTIONS]
+const HELP = `npm run bench -- failover [OPTIONS]
 
   --cases LIST         daemon,address,mount,panic,power-loss,frozen,redfish,
                        two-nodes, or single rows such as frozen-slow and
@@ -74,7 +74,7 @@ export function readOptions(): Options {
   }
   const cases = values.cases === undefined ? null : listOf("--cases", values.cases, CASES);
   if (whole("--colds", values.colds, 0) > 0 || cases?.includes("rest") === true)
-    warn("Cold starts and idle cost are measured by: npm run bench:cluster -- --rows cold,rest");
+    warn("Cold starts and idle cost are measured by: npm run bench -- cluster --rows cold,rest");
   if (values.peer !== undefined) warn("--peer has no effect: Pacemaker comes from Debian.");
   const rows = selectRows({
     cases,
