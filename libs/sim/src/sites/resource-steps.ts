@@ -220,8 +220,8 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
 };
 
 function cleanUp(at: Terminal, resource: string, node: string | null = null): void {
-  // The cleanup of a deleted resource is the request to forget it, even if it runs
-  if (at.parentOf(resource) !== undefined) at.request({ kind: "cleanup", resource, node });
+  if (at.parentOf(resource) === undefined) return;
+  at.request({ kind: "cleanup", resource, node }, () => at.agents.onCleanedUp(resource));
 }
 
 /** Pacemaker ignores a tie inside a clone: see testdata/pacemaker/constraint-inside-clone.xml. */

@@ -57,6 +57,11 @@ export class SiteAgents {
     this.#judge.onFenceRequest(node);
   }
 
+  /** Waits until the judge has seen the configuration: a deletion may overtake a cleanup. */
+  onCleanedUp(id: string): void {
+    this.#world.queue.after(0, () => this.#judge.onCleanedUp(id));
+  }
+
   startByHand(node: Machine, id: string): void {
     if (this.#judge.rules.primitives.get(id)?.isUnique !== false || node.active.has(id)) return;
     this.#world.note(`  ${id} is started by hand on ${node.name}`);

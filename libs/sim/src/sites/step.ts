@@ -21,7 +21,7 @@ export interface Terminal {
   /** Returns the element of the configuration that contains the one with this id. */
   parentOf(id: string): XmlElement | undefined;
   change(...intents: readonly Intent[]): void;
-  request(request: Request): void;
+  request(request: Request, onAnswer?: () => void): void;
 }
 
 export interface Step {

@@ -15,12 +15,14 @@ export interface Copy {
   readonly servesUntilMs: Record<Role, number>;
   /** For a copy that was started by hand, the time from which the cluster could ask about it. */
   visibleFromMs: number;
-  /** True if it was started by hand, and no call has found it yet. */
+  /** True if it was started by hand or forgotten on request, and no call has found it since. */
   isStray: boolean;
   /** The last task that has failed since the last successful stop. */
   failedTask: string | null;
   /** True from a migration to another node until the stop that completes it. */
   hasMigrated: boolean;
+  /** True from the beginning of a demotion until the next promotion has ended. */
+  wasDemoted: boolean;
   /** The call in progress, unless that is a recurring monitor. */
   busyWith: Call | null;
   /** When each recurring monitor last began, by its interval. */
@@ -57,6 +59,7 @@ export class Copies {
       isStray: false,
       failedTask: null,
       hasMigrated: false,
+      wasDemoted: false,
       busyWith: null,
       monitoredAtMs: new Map(),
     };
@@ -73,6 +76,7 @@ export class Copies {
       if (other.node === node && orderedAtMs !== null)
         other.visibleFromMs = Math.min(other.visibleFromMs, nowMs);
     if (task in GAINS) copy.has[GAINS[task]!] = true;
+    if (task === "demote") copy.wasDemoted = true;
     if (task in ENDS) {
       const untilMs = orderedAtMs === null ? nowMs + this.#noticedMs : -Infinity;
       endService(copy, task === "stop" ? ROLES : ["promoted"], untilMs);
@@ -85,6 +89,7 @@ export class Copies {
     const copy = this.of(call);
     copy.busyWith = null;
     copy.isStray = false;
+    if (task === "promote") copy.wasDemoted = false;
     if (rc === RC.error) copy.failedTask = task;
     else if (rc === RC.notRunning) {
       if (copy.has.started) copy.failedTask ??= task;

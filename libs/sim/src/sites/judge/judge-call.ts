@@ -59,6 +59,10 @@ function tooEarly(call: Call, role: Role, { rules, copies }: Situation): string 
       primaries: primaries.map((id) => rules.primitives.get(id)!),
       dependent: rules.primitives.get(dependent)!,
       isPrimaryStuckTwice: primaries.some((id) => isStuckTwice(id, copies, rules)),
+      mayPrimaryRestart: copies.some(
+        ({ primitive, wasDemoted }) =>
+          wasDemoted && primaries.includes(primitive) && isOrdered(primitive, rules),
+      ),
     };
     if (Object.values(EARLY_STARTS).some((applies) => applies(start))) continue;
     const serving = copies.filter(
@@ -96,9 +100,7 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
     const about = {
       tie,
       isLocal: isHere,
-      isPrimaryOrdered: rules.ties.some(
-        (one) => one.kind === "after" && one.dependent === id && one.dependentRole === "started",
-      ),
+      isPrimaryOrdered: isOrdered(id, rules),
       primary: rules.primitives.get(id)!,
       dependent: rules.primitives.get(dependent)!,
     };
@@ -119,6 +121,12 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
       return `order: ${describe(call)} while ${dependent} is ${dependentRole} on ${user.node}`;
   }
   return null;
+}
+
+function isOrdered(id: string, { ties }: Rules): boolean {
+  return ties.some(
+    (one) => one.kind === "after" && one.dependent === id && one.dependentRole === "started",
+  );
 }
 
 function isStuckTwice(id: string, copies: readonly Copy[], rules: Rules): boolean {

@@ -29,6 +29,8 @@ export interface EarlyStart {
   readonly dependent: Primitive;
   /** True if a primary runs on more nodes than it may, and one of its copies is unmanaged. */
   readonly isPrimaryStuckTwice: boolean;
+  /** True if a primary starts after another resource, and has been demoted. */
+  readonly mayPrimaryRestart: boolean;
 }
 
 export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolean>> = {
@@ -37,6 +39,9 @@ export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolea
     primaries.length > 1 && primaries.some(({ path }) => path.length > 1),
   // A primitive has one role and one place, whichever of its copies they belong to
   "unmanaged-primary-runs-twice": ({ isPrimaryStuckTwice }) => isPrimaryStuckTwice,
+  // The restart of `promoted-primary-restarts` does not hold back a start either
+  "start-during-restart": ({ tie, primaries, mayPrimaryRestart }) =>
+    tie.primaryRole === "promoted" && mayPrimaryRestart && !primaries[0]!.isHeldDown,
 };
 
 export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>> = {
@@ -46,6 +51,9 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   // If the primary restarts or moves, the dependent is promoted again without a demotion
   "promoted-dependent": ({ tie, primary }) =>
     tie.dependentRole === "promoted" && !primary.isHeldDown,
+  // The instance counts as unpromoted, so nothing waits for the stop that follows
+  "failed-demotion": ({ tie, user }) =>
+    tie.dependentRole === "promoted" && user.failedTask === "demote",
   "promoted-without-colocation": ({ tie, isLocal }) => tie.dependentRole === "promoted" && !isLocal,
   // The restart of a clone does not reach a dependent on a node without an instance
   "clone-restarts-elsewhere": ({ primary, isUserBesidePrimary }) =>

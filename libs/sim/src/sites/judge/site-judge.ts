@@ -123,6 +123,12 @@ export class SiteJudge {
     this.#copies.onEnd(call, rc, this.#ports.now());
   }
 
+  /** The cleanup of a deleted resource is the request to forget it, even if it runs. */
+  onCleanedUp(id: string): void {
+    if (this.rules.primitives.has(id)) return;
+    for (const copy of this.#copies.all) if (copy.primitive === id) copy.isStray = true;
+  }
+
   onStartByHand(node: string, resource: string): void {
     const copy = this.#copies.of({ node, resource });
     copy.has.started = true;
