@@ -88,7 +88,7 @@ export class Copies {
     const { task, intervalMs, resource, target } = call;
     const copy = this.of(call);
     copy.busyWith = null;
-    copy.isStray = false;
+    if (intervalMs === 0) copy.isStray = false;
     if (task === "promote") copy.wasDemoted = false;
     if (rc === RC.error) copy.failedTask = task;
     else if (rc === RC.notRunning) {
