@@ -11,15 +11,17 @@ import { pacemakerFault } from "./check-pacemaker.ts";
 import { isFailedStart } from "./check-starts.ts";
 import { type Fault, error, note, warning } from "./fault.ts";
 import type { Site } from "./preflight-input.ts";
-import { provisionOf } from "./prerequisites.ts";
 import type { AgentNeed } from "./resource-needs.ts";
 
 const NO_PERL =
   "/usr/bin/perl or its module POSIX is missing: Quorate's IPaddr2 and Filesystem agents " +
   "need Perl, and so does every agent that calls a tool such as crm_attribute";
 
-export function* checkAgents({ needs, workers }: Site): Iterable<Fault> {
-  const mounts = needs.agents.map(provisionOf).filter((one) => one?.kind === "directory");
+export function* checkAgents({ needs, workers, prerequisitesOf }: Site): Iterable<Fault> {
+  const awaitsMount = (id: string, path: string): boolean =>
+    (prerequisitesOf?.(id) ?? []).some(
+      ({ kind, name }) => kind === "directory" && path.startsWith(`${name}/`),
+    );
   for (const { node, family, agents, starts } of workers) {
     // A program with a path may be on a shared disk. The check of each start knows that
     const isExcused = (id: string): boolean =>
@@ -33,19 +35,12 @@ export function* checkAgents({ needs, workers }: Site): Iterable<Fault> {
       }
       for (const { name, package: debian } of missing) {
         const prevents = resources.filter((id) => !name.includes("/") || !isExcused(id));
-        // A machine that is no member yet has checked no start
-        const mount = starts.length === 0 && mounts.find((one) => name.startsWith(`${one!.name}/`));
-        if (mount) {
-          yield note(
-            node,
-            `${name} was not checked: it needs ${mount.resource} to be started`,
-            null,
-          );
-          continue;
-        }
+        if (prevents.length === 0) continue;
         const text = `${agent} needs the program ${name}, which is not installed`;
         const remedy = debian === null ? `install ${name}` : installCommand(family, debian);
-        if (prevents.length > 0) yield { ...error(node, text, remedy), prevents };
+        yield prevents.every((id) => awaitsMount(id, name))
+          ? note(node, `${name} was not checked: its file system is not mounted here`, null)
+          : { ...error(node, text, remedy), prevents };
       }
     }
   }

@@ -546,12 +546,15 @@ test("a program on the shared disk is not missing on a standby", () => {
 });
 
 test.each([
-  ["/srv/shared/bin/app", 0],
-  ["/srv/shared-not/app", 1],
-])("a machine that joins has checked no starts, and lacks %s: %i errors", (name, count) => {
+  ["/srv/shared/bin/app", "app", 0],
+  ["/srv/shared/bin/app", "another resource", 1],
+  ["/srv/shared-not/app", "app", 1],
+])("a machine that joins lacks %s, and the disk precedes %s: %i errors", (name, user, count) => {
+  const disk = { resource: "disk", kind: "directory", name: "/srv/shared" } as const;
+  const prerequisitesOf = (id: string) => (id === user ? [disk] : []);
   const needs = needsOf(`<group id="g">
     ${primitive("disk", "ocf:heartbeat:Filesystem", { directory: "/srv/shared" })}
     ${primitive("app", "ocf:site:app", {})}</group>`);
   const agents = [{ agent: "ocf:site:app", isThere: true, missing: [{ name, package: null }] }];
-  expect(evaluate({ b: { agents } }, { needs, newcomer: "b" })).toHaveLength(count);
+  expect(evaluate({ b: { agents } }, { needs, prerequisitesOf })).toHaveLength(count);
 });

@@ -1,5 +1,6 @@
 /** The input to the preflight checks: the facts and clock reading of each node. */
 import type { NodeFacts } from "./node-facts.ts";
+import type { Prerequisite } from "./prerequisites.ts";
 import type { PreflightNeeds } from "./resource-needs.ts";
 import type { TwoNodeGap } from "./two-node-gaps.ts";
 
@@ -48,6 +49,8 @@ export interface PreflightInput {
   readonly newcomer?: string;
   /** The nodes on which each primitive runs. Their devices are the reference for the others. */
   readonly activeOn?: ReadonlyMap<string, readonly string[]>;
+  /** Set for machines that are no members yet, and so have checked no start. */
+  readonly prerequisitesOf?: (resource: string) => readonly Prerequisite[];
   readonly links?: readonly LinkNeed[];
   /** Absent if the fence devices were not queried. */
   readonly fencing?: readonly FenceCheckResult[];

@@ -89,7 +89,7 @@ function withoutPort(word: string): readonly string[] {
   return [plain, plain.replace(/:\d+$/, "")];
 }
 
-export function provisionOf({ resource, type, parameters }: AgentNeed): Prerequisite | null {
+function provisionOf({ resource, type, parameters }: AgentNeed): Prerequisite | null {
   const { directory, mountpoint, ip, cidr_netmask: mask = "" } = parameters;
   const place = directory ?? mountpoint;
   if (STORAGE_AGENT.test(type)) {

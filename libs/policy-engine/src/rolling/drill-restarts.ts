@@ -8,7 +8,7 @@ import { nextNode } from "./run-nodes.ts";
 import { type PlanQuestion, calmedAt } from "./run-plan.ts";
 
 /** Limits the simulation, in pairs of nodes times active primitives. */
-const EFFORT_MAX = 20_000;
+const EFFORT_MAX = 5_000;
 
 /** A group counts once, and so does a clone's instance. Returns null if the cluster is too large. */
 export function drillRestarts(

@@ -16,6 +16,7 @@ import {
   evaluatePreflight,
   listenersOf,
   preflightNeeds,
+  prerequisitesIn,
   readFacts,
   twoNodeGaps,
 } from "@quorate/health";
@@ -242,6 +243,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
         hasPauseTolerance: clusterOption(cib, "pause-tolerance") !== null,
         links: live.present.membership.links,
         ...(newcomer === undefined ? {} : { newcomer: newcomer.facts.node }),
+        ...(newcomer && { prerequisitesOf: prerequisitesIn(cib, needed.agents) }),
         ...(fencing === undefined ? {} : { fencing }),
         ...(gaps === null || newcomer !== undefined ? {} : { twoNodeGaps: gaps }),
       });

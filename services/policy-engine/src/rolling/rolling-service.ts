@@ -86,8 +86,9 @@ export function createRollingService(parts: RollingServiceParts): RpcService {
     const planned = await planOf(parts, asked);
     if (asked.kind !== "drill" || planned.obstacles.length > 0) return planned;
     const question = { nodes: workingNodes(replica), dc: replica.view.dc ?? "" };
-    const restarts = await parts.analyst.run("drillRestarts", schedulerInput(replica), question);
-    return { ...planned, restarts };
+    const restarts = parts.analyst.run("drillRestarts", schedulerInput(replica), question);
+    // Without the simulation, the command prints an estimate
+    return { ...planned, restarts: await restarts.catch(() => null) };
   }
 
   async function start(request: StartRunRequestProto, call: object): Promise<RunResponse> {

@@ -11,6 +11,7 @@ import {
   differencesConcerning,
   evaluatePreflight,
   preflightNeeds,
+  prerequisitesIn,
   preventsFailover,
   takeoverObstacles,
   twoNodeGapText,
@@ -94,6 +95,7 @@ export async function checkCluster(
   const ofMachines = evaluatePreflight({
     needs,
     nodes: surveys.map((one) => one.report),
+    prerequisitesOf: prerequisitesIn(cib, needs.agents),
     ...fencing,
   });
   rows.push(...ofMachines.filter(({ check, level }) => check !== "space" || level !== "ok"));
