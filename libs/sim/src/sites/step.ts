@@ -15,7 +15,7 @@ export type Request = Unsent<RequestCommand>;
 /** The node on which the administrator types a command. */
 export interface Terminal {
   readonly world: World;
-  readonly agents: Pick<SiteAgents, "spoil" | "startByHand" | "onExecutorExit">;
+  readonly agents: Pick<SiteAgents, "onCleanedUp" | "spoil" | "startByHand" | "onExecutorExit">;
   readonly replica: Replica;
   readonly wallMs: number;
   /** Returns the element of the configuration that contains the one with this id. */
