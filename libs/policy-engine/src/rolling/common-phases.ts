@@ -39,7 +39,8 @@ export function drain(context: TurnContext): Verdict {
   if (obstacle !== null || cluster === null) return obstacle ?? wait("");
   const remaining = activeOnNode(cluster, turn.node);
   const missing = missingInstances(turn.expected, cluster, turn.node);
-  if (remaining.length + missing.length === 0) return redundancyVerdict(context) ?? DONE;
+  // A missing promotion names no node. `missing` has it, unless the service may stop
+  if (remaining.length + missing.length === 0) return redundancyVerdict(context, null) ?? DONE;
   if (turn.step === "") return { kind: "next", step: "calm", text: "" };
   const text =
     remaining.length > 0
@@ -101,7 +102,7 @@ function membersVerdict({ replica, unreachable }: TurnContext): Verdict | null {
 /** Otherwise the next turn could take the only copy that can be promoted. */
 function redundancyVerdict(
   { cluster, replica, wallMs }: TurnContext,
-  ignored?: NodeName,
+  ignored?: NodeName | null,
 ): Verdict | null {
   const blocker = cluster?.blockers.find(
     (one) => one.node !== ignored && acceptanceOf(one, replica, wallMs) === undefined,

@@ -237,7 +237,12 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
     return markContradicted(replica, { node, record, reason }, atMs);
   if (settled.includes(record.condition) && how === "lost") return [];
   const absent = how === "lost" ? { absent: absentFrom(replica, node) } : {};
-  const why = reasonFields(replica, reason, silentMs ? "silence" : "other");
+  // A silent node from which the DC never had a heartbeat has no `silentMs`
+  const isKindKnown = how === "left" || Boolean(silentMs);
+  const kind = silentMs ? "silence" : "other";
+  const why: Pick<NodeRecord, "reason" | "reasonKind"> = isKindKnown
+    ? reasonFields(replica, reason, kind)
+    : { reason };
   replica.nodes.set(node, { ...record, condition: how, ...why, sinceMs: atMs, ...absent });
   replica.unreached.delete(node);
   if (how === "lost") markDisplaced(replica, node, atMs, silentMs);

@@ -56,7 +56,7 @@ export interface NodeRecord {
   readonly reason: string;
   /**
    * `silence`: its heartbeats stopped. `fencing`: it was fenced as a member, and the reason is a
-   * whole sentence. Absent for a member, and below `CAUSE_FIELDS_LEVEL`.
+   * whole sentence. Absent for a member, if it is unknown, and below `CAUSE_FIELDS_LEVEL`.
    */
   readonly reasonKind?: "silence" | "fencing" | "other";
   readonly sinceMs: WallMs;
