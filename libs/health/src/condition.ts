@@ -32,6 +32,8 @@ export interface Finding extends Subject {
   readonly detail?: string;
   /** Replaces the catalogue's delay, where that depends on the resource. */
   readonly delayMs?: number;
+  /** The type of an event that has already opened an alert for the same fault. */
+  readonly repeats?: string;
 }
 
 export interface Condition extends Finding {

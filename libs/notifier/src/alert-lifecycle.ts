@@ -176,7 +176,7 @@ function severitiesOf(name: string): readonly EventSeverity[] {
 }
 
 /** Returns the catalogue's severity for an event type, or null for a custom type. */
-function usualSeverity(type: string): EventSeverity | null {
+export function usualSeverity(type: string): EventSeverity | null {
   const known: Readonly<Record<string, { readonly severity: EventSeverity }>> = EVENT_CATALOGUE;
   return Object.hasOwn(known, type) ? (known[type]?.severity ?? null) : null;
 }

@@ -6,7 +6,7 @@ import {
   type EventSeverity,
 } from "@quorate/core";
 import type { HoldRules } from "./hold-rules.ts";
-import { closesDirectAlarms, endedBy } from "./alert-lifecycle.ts";
+import { closesDirectAlarms, endedBy, usualSeverity } from "./alert-lifecycle.ts";
 
 export interface Route {
   /** The recipient's name, which is also the name of its cursor. */
@@ -69,7 +69,7 @@ export function wants(route: Route, event: ClusterEvent): boolean {
   if (route.isCopy === true) return true;
   if (UNQUEUED.has(event.type)) return false;
   if (isAddressed(event)) return isMeant(route, event);
-  if (isCoveredByProblem(route, event)) return false;
+  if (isCoveredByProblem(route, event) || repeatsAlert(route, event)) return false;
   if (hasMissed(route, event) || isAsked(route, event)) return true;
   if (route.wantsEnds !== true) return false;
   return closesDirectAlarms(event) || endedBy(event).some((begun) => isAsked(route, begun));
@@ -95,6 +95,14 @@ function isCoveredByProblem(route: Route, event: ClusterEvent): boolean {
   if (route.wantsEnds !== true || event.data["partOf"] === undefined) return false;
   const problem = { type: "cluster.problem", severity: "critical", node: null } as const;
   return Object.hasOwn(EVENT_CATALOGUE, event.type) && isAsked(route, { ...event, ...problem });
+}
+
+/** True for a problem if an earlier event has opened this recipient's alert for the same fault. */
+function repeatsAlert(route: Route, event: ClusterEvent): boolean {
+  if (route.wantsEnds !== true || event.type !== "cluster.problem") return false;
+  const type = event.data["repeats"] ?? "";
+  const severity = usualSeverity(type);
+  return severity !== null && isAsked(route, { ...event, type, severity });
 }
 
 function isAsked(route: Route, { type, severity, node, resource, group }: ClusterEvent): boolean {

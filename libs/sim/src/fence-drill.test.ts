@@ -243,6 +243,19 @@ describe("a real failure", () => {
     expect(follower.powered).toBe(true);
   });
 
+  test("of a miswired device while the power is off: the quarantine speaks of the past", () => {
+    const stage = new DrillStage({ nodes: 3 });
+    const { follower, other } = cast(stage);
+    stage.swap(follower, other);
+    stage.request(follower);
+    stage.await("not off", 20_000, () => !other.powered);
+    stage.world.power.fail("pdu", "login");
+    expect(stage.awaitVerdict().detail).toContain("The power may still be off");
+    expect(stage.replica.drills.quarantine[0]?.cause).toMatch(
+      /instead of \w+\. The drill could not confirm that it restored the power/,
+    );
+  });
+
   test("of the device's login: nothing is switched", () => {
     const stage = new DrillStage({ nodes: 3 });
     stage.world.power.fail("pdu", "login");

@@ -34,22 +34,47 @@ function database(options: Partial<ScriptedSiteOptions> = {}) {
     site.world.recipients.received.flatMap(({ sink, atMs, event }) =>
       sink === "everything" && atMs >= sinceMs ? event : [],
     );
+  /** The alerts that a pager opens and resolves. */
+  const alerts = (filter: Partial<Route>): readonly string[] => {
+    const route: Route = {
+      name: "pager",
+      match: ["*"],
+      severityMin: "info",
+      wantsEnds: true,
+      ...filter,
+    };
+    const received = events().filter((event) => wants(route, event));
+    const open = new Set<string>();
+    return received
+      .flatMap((event) => alertUpdatesOf(event, "sim"))
+      .flatMap(({ key, name, isOver }) => {
+        if (isOver) return open.delete(key) ? `resolved ${name}` : [];
+        open.add(key);
+        return name;
+      });
+  };
   const primary = site.node(site.on("ip")[0]!);
   return {
     site,
     primary,
     standby: site.nodes.findLast((node) => node !== primary)!,
     events,
+    alerts,
     problems: () =>
       events().flatMap(({ severity, data: { problem } }) =>
         problem ? `${severity} ${problem}` : [],
       ),
     run: () => site.dc?.engine?.replica.run,
-    start: (runKind: "reboot" | "drill", nodes = site.world.names): void => {
-      const run = { runKind, nodes, options: DEFAULT_RUN_OPTIONS };
+    start: (runKind: "reboot" | "drill", nodes = site.world.names, limits = {}): void => {
+      const run = { runKind, nodes, options: { ...DEFAULT_RUN_OPTIONS, ...limits } };
       site.send({ kind: "rolling", change: { kind: "start", ...run } });
     },
   };
+}
+
+function acceptRedundancy(site: ScriptedSite, subject: string): void {
+  const text = JSON.stringify([{ kind: "redundancy", subject, by: "root", untilMs: null }]);
+  site.send({ kind: "document", name: "accepted-conditions", expected: 0, text });
 }
 
 test("a ping rule that stops a service and its dependents raises one alert, across a change of DC", () => {
@@ -169,10 +194,7 @@ test("a standby that cannot be promoted warns within 90 s, and holds a reboot un
     phase: "check",
     activity: expect.stringContaining("a promotable standby"),
   });
-  const text = JSON.stringify([
-    { kind: "redundancy", subject: standby.name, by: "root", untilMs: null },
-  ]);
-  site.send({ kind: "document", name: "accepted-conditions", expected: 0, text });
+  acceptRedundancy(site, standby.name);
   site.need("the drain", () => run()?.turn?.isDrained === true, 10_000);
 });
 
@@ -214,7 +236,7 @@ test("an order that contradicts a group warns, and the failover that hangs is cr
 });
 
 test.each([2, 3])("%i nodes: swapped cables raise one alert, and one resolution", (nodes) => {
-  const { site, start, problems, events, run } = database({ nodes });
+  const { site, start, problems, alerts, run } = database({ nodes });
   const { power, names } = site.world;
   power.swapCables({ nodes: ["n1", "n2"], devices: power.plan.devices.map(({ id }) => id) });
   start("drill");
@@ -224,28 +246,58 @@ test.each([2, 3])("%i nodes: swapped cables raise one alert, and one resolution"
   site.run(20_000);
   site.send({ kind: "rolling", change: { kind: "control", run: run()!.id, control: "abort" } });
   site.run(15_000);
-  const alerts = (filter: Partial<Route>): readonly string[] => {
-    const route: Route = {
-      name: "pager",
-      match: ["*"],
-      severityMin: "info",
-      wantsEnds: true,
-      ...filter,
-    };
-    const received = events().filter((event) => wants(route, event));
-    const open = new Set<string>();
-    return received
-      .flatMap((event) => alertUpdatesOf(event, "sim"))
-      .flatMap(({ key, name, isOver }) => {
-        if (isOver) return open.delete(key) ? `resolved ${name}` : [];
-        open.add(key);
-        return name;
-      });
-  };
   // The victim's loss is reported before the drill can know its cause
   const loss = nodes === 3 ? ["node.lost", "resolved node.lost"] : [];
   expect(alerts({})).toEqual([...loss, "cluster.problem", "resolved cluster.problem"]);
   expect(problems()).toEqual(["critical miswired", "info miswired"]);
   for (const filter of [{ match: ["fencing.*"] }, { nodes: ["n*"] }, { wantsEnds: false }])
     expect(alerts(filter)).toContain("fencing.miswired");
+});
+
+test("swapped cables raise their alert even if fencing is disabled during the drill", () => {
+  const { site, start, problems, run } = database();
+  const { power } = site.world;
+  power.swapCables({ nodes: ["n1", "n2"], devices: power.plan.devices.map(({ id }) => id) });
+  start("drill", ["n1"]);
+  site.need("the power cut", () => !site.node("n2").powered);
+  site.run(3_000);
+  const pair = `<nvpair id="unfenced" name="stonith-enabled" value="false"/>`;
+  site.modify(
+    "crm_config",
+    `<cluster_property_set id="first" score="INFINITY">${pair}</cluster_property_set>`,
+  );
+  site.need("the halt", () => run()?.state === "halted", 600_000, 500);
+  site.run(20_000);
+  expect(conditionsOn(site.dc!).map(({ kind }) => kind)).toContain("fencing-disabled");
+  expect(problems()).toContain("critical miswired");
+});
+
+test("a halted run opens one alert, whichever of its events a pager matches", () => {
+  const { site, start, alerts, run } = database();
+  site.attribute("n1", "maintenance", "true");
+  start("reboot", ["n1"], { timeoutMs: 10_000 });
+  site.need("the halt", () => run()?.state === "halted");
+  site.run(15_000);
+  site.send({ kind: "rolling", change: { kind: "control", run: run()!.id, control: "abort" } });
+  site.run(15_000);
+  expect(alerts({})).toEqual(["cluster.rolling-halted", "resolved cluster.rolling-halted"]);
+  expect(alerts({ match: ["cluster.problem"] })).toEqual([
+    "cluster.problem",
+    "resolved cluster.problem",
+  ]);
+});
+
+test("a drain ends without a promotion if no failover is expected", () => {
+  const { site, primary, standby, start, run } = database({
+    nodes: 2,
+    resources:
+      promotable("db", { "expect-failover": false }) +
+      primitive("ip", { "expect-failover": false }),
+  });
+  site.attribute(standby.name, "master-db", "-1000");
+  acceptRedundancy(site, standby.name);
+  start("reboot", [primary.name]);
+  site.need("the drain", () => run()?.turn?.phase === "drain", 30_000);
+  site.need("the reboot", () => run()?.turn?.phase !== "drain", 30_000);
+  expect([run()?.state, site.on("db", "promoted")]).toEqual(["running", []]);
 });

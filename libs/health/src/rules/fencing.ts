@@ -105,7 +105,7 @@ export function* overdueCheckFindings(
   { intervalMs, wallMs }: { readonly intervalMs: number; readonly wallMs: WallMs },
 ): Iterable<Finding> {
   // A single node has no peer through which to run a check
-  if (intervalMs === 0 || view.members.length < 2) return;
+  if (intervalMs === 0 || view.members.length < 2 || !isFencingEnabled(cib.root)) return;
   for (const { node, check } of targets) {
     const ageMs = wallMs - (check?.provenAtMs ?? view.atMs);
     if (ageMs < INTERVALS_MISSED * intervalMs || (check?.failedSinceMs ?? null) !== null) continue;

@@ -290,8 +290,9 @@ function plugsToQuarantine(
   { drill, work, state }: Turn,
   { outcome, finding, urgent, victims }: Extract<DrillVerdict, { kind: "end" }>,
 ): readonly QuarantinedPlug[] {
-  // The problem `miswired` quotes the cause, and may be the only alert
-  const cause = finding + urgent;
+  // The problem `miswired` quotes the cause, and may be the only alert. It outlasts the outage
+  const unrestored = "The drill could not confirm that it restored the power: check the outlet";
+  const cause = urgent === "" ? finding : `${finding}. ${unrestored}`;
   const all = allFenceDevices(state.cib.root).filter(hasPowerPlug);
   const plugsOf = (node: NodeName, devices: readonly FenceDevice[]): QuarantinedPlug[] =>
     devices

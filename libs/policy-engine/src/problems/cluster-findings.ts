@@ -45,13 +45,14 @@ export function clusterFindings(replica: Replica, wallMs: WallMs): readonly Find
 
 export function fenceTargets(replica: Replica): readonly FenceTarget[] {
   const { cib, nodes, view } = replica;
-  const names = isFencingEnabled(cib.root) ? [...nodes.keys()] : [];
-  const first = names.find((node) => quarantineGap(replica, node) !== null);
+  const quarantined = [...nodes.keys()].filter((node) => quarantineGap(replica, node) !== null);
+  // A miswired plug is reported even without fencing, because its problem may be the only alert
+  const names = isFencingEnabled(cib.root) ? [...nodes.keys()] : quarantined;
   return names.map((node) => ({
     node,
     isIsolated: isIsolated(replica, node),
     quarantine: quarantineGap(replica, node),
-    isLaterInQuarantine: node !== first,
+    isLaterInQuarantine: node !== quarantined[0],
     check: view.members.some((one) => one.node === node) ? lastDeviceCheck(replica, node) : null,
   }));
 }
@@ -125,5 +126,6 @@ function haltFindings({ run, drills }: Replica): readonly Finding[] {
   const drain = run.turn?.isDrained === true ? `. ${run.turn.node} stays drained` : "";
   const verb = run.kind === "drill" ? "drill" : "rolling";
   const halt = finding("rolling-halted", { title: runTitle(run), cause: run.reason + drain, verb });
-  return [miswiringOfRun({ run, drills }) === null ? halt : { ...halt, delayMs: RESUME_MS }];
+  if (miswiringOfRun({ run, drills }) !== null) return [{ ...halt, delayMs: RESUME_MS }];
+  return [{ ...halt, repeats: "cluster.rolling-halted" }];
 }

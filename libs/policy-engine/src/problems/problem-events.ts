@@ -32,11 +32,11 @@ function raisesAlert(condition: Recorded): boolean {
 }
 
 function beginning(
-  { kind, severity, node, resource, text, remedy }: Recorded,
+  { kind, severity, node, resource, text, remedy, repeats }: Recorded,
   atMs: number,
 ): Alarm {
   const { type, data: facts } = ownAlarm("cluster.problem", { problem: kind });
-  const data = remedy === "" ? facts : { ...facts, remedy };
+  const data = { ...facts, ...(remedy && { remedy }), ...(repeats && { repeats }) };
   return { kind: "alarm", severity, atMs, type, data, node, resource, message: text };
 }
 

@@ -376,13 +376,15 @@ test("without quorum the status says how long this node still waits", () => {
 });
 
 test.each([
-  { level: 6, reason: "silent on nats for 9000 ms" },
-  { level: 7, reason: "in any wording" },
+  { level: 6, reason: "silent on nats for 9000 ms", silentMs: 9_000 },
+  { level: 7, reason: "in any wording", silentMs: 9_000 },
+  // The DC has never had a heartbeat, so it has measured no silence
+  { level: 7, reason: "silent on nats" },
 ])(
   "level $level: a lost node that is reachable again is not called silent",
-  ({ level, reason }) => {
+  ({ level, reason, ...silence }) => {
     const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
-    const gone = [{ node: "c", how: "lost", reason, silentMs: 9_000 }] as const;
+    const gone = [{ node: "c", how: "lost", reason, ...silence }] as const;
     const more: Command[] = [
       { kind: "featureLevel", atMs: 2, requestId: "level", by: "root", level },
       { kind: "view", atMs: 3, dc: "a", members, gone },
