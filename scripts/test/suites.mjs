@@ -338,6 +338,9 @@ const SYSTEM = [
     },
   },
   machines("databases", "redis, PostgreSQL, MariaDB and NFS", 250, ["databases/*"]),
+  machines("postgresql-steps", "PostgreSQL under 20 switchovers, crashes and reboots", 900, [
+    "systemd/postgresql-steps/*",
+  ]),
   machines("harmless-commands", "200 commands that must not disturb PostgreSQL", 300, [
     "systemd/harmless-commands/*",
   ]),

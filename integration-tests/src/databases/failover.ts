@@ -111,6 +111,12 @@ export function testFailover(server: ReplicatedServer): void {
       await expect.poll(missing, WAIT).toBe(0);
       expect(await nodesOf("failed", observer)).toEqual([]);
     });
+
+    test("the installed health hook succeeds on every node", async () => {
+      const hook = `env -i PATH="$PATH" /etc/quorate/hooks/health.d/${server.primitive}`;
+      for (const machine of site.cluster.machines.values())
+        await expect.poll(() => machine.run(hook), WAIT).toMatchObject({ code: 0 });
+    });
   });
 }
 

@@ -1,0 +1,164 @@
+/**
+ * The recipe's agent and rejoin script, with real servers and PAF, and fakes of the cluster's tools.
+ * The local server begins as the primary. Its standby on port 7001 has the primary's address.
+ */
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
+import { POSTGRESQL, type ServerSandbox, startServerSandbox } from "./server-sandbox.ts";
+
+const FUNCTIONS = String.raw`${POSTGRESQL}
+config=/etc/postgresql/$PGVERSION/main/postgresql.conf
+follow() {
+  printf '%s\n' "data_directory='$main'" "hba_file='$main/pg_hba.conf'" shared_buffers=2MB \
+    logging_collector=on wal_retrieve_retry_interval=200ms \
+    "primary_conninfo='host=$1 port=7001 password=x application_name=n1'" >$config
+}
+rejoin() { REJOIN_WAIT_SECONDS=1 timeout 50 /opt/examples/postgresql-rejoin.sh "$@"; }
+agent() {
+  local code=0
+  env HA_SBIN_DIR=/usr/local/sbin OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=db \
+    OCF_RESKEY_{bindir=$bin,pgdata=$main,start_opts="-c config_file=$config",crm_feature_set=3.16.0} \
+    OCF_RA_VERSION_MAJOR=1 OCF_RESKEY_CRM_meta_{on_node=n1,master_max=1,timeout=60000} \
+    /opt/examples/postgresql-agent.sh $1 >/tmp/agent.log 2>&1 || code=$?
+  cat /tmp/agent.log
+  return $code
+}
+crash() { ctl $1 stop -m immediate; }
+write() { sql $1 "insert into t values ('$2')"; }
+await_row() { until sql $1 "table t" | grep -qx $2; do sleep 0.2; done; }
+`;
+
+const FAKES = String.raw`cd /usr/local/sbin
+fake() { printf '#!/bin/sh\n%s\n' "$2" >$1; chmod +x $1; }
+fake pacemakerd 'echo Pacemaker 2.1.5'
+fake crm_node 'echo n1'
+fake crm_resource 'echo true'
+fake crm_master 'echo 1001'
+fake systemd-run 'echo the copy begins'
+fake attrd_updater 'case $6 in --update) echo "$7" >/tmp/$5 ;; --delete) rm -f /tmp/$5 ;;
+  *) echo "name=\"$5\" host=\"n1\" value=\"$(cat /tmp/$5 2>/dev/null)\"" ;; esac'`;
+
+const RESET = `for port in 5432 7001; do crash $port || true; done
+rm -rf $main* $(dir 7001); cp -a $(dir fresh) $main; follow 127.0.0.1
+ctl 5432 start; sql 5432 'create table t (name text)'; standby 7001 5432`;
+const FAIL_OVER = "crash 5432; ctl 7001 promote; write 7001 new";
+/** Leaves the local server cleanly stopped, with a row that its successor never got. */
+const DIVERGE = "crash 7001; write 5432 lost; ctl 5432 stop; ctl 7001 start";
+const PROMOTE = "ctl 7001 promote; write 7001 new";
+
+let sandbox: ServerSandbox;
+const must = (script: string): Promise<string> => sandbox.must(script);
+const keptCopies = async (): Promise<number> =>
+  Number(await must("ls $main/.. | grep -c main.lost || true"));
+
+async function expectEnd(script: string, code: number, text: string): Promise<void> {
+  expect(await sandbox.run(script)).toEqual({ code, text: expect.stringContaining(text) });
+}
+
+async function expectToFollow(): Promise<void> {
+  await must("agent start; write 7001 later; await_row 5432 later; agent monitor");
+  expect(await must("sql 5432 'table t'")).toBe("new\nlater");
+}
+
+describe.runIf(HAS_MACHINES)("a former primary", () => {
+  beforeAll(async () => {
+    sandbox = await startServerSandbox(FUNCTIONS);
+    await must(`create fresh\n${FAKES}`);
+  });
+  beforeEach(async () => void (await must(RESET)));
+  afterAll(() => sandbox?.remove());
+
+  test("that crashed is probed and stopped without an error, and starts only after a copy", async () => {
+    await must(FAIL_OVER);
+    await expectEnd("agent stop; agent monitor", 7, "");
+    await expectEnd("agent start", 1, "the copy begins");
+    await must("rejoin");
+    await expectToFollow();
+  });
+
+  test("that crashed starts with its own data while there is no primary", async () => {
+    await must("crash 7001; write 5432 own; crash 5432; agent start; agent monitor");
+    await must("crash 5432; agent start");
+    expect(await must("sql 5432 'select name, pg_is_in_recovery() from t'")).toBe("own|t");
+  });
+
+  test("is not started during a copy", async () => {
+    await must(`ctl 5432 stop; ${PROMOTE}`);
+    // The copy waits for a checkpoint
+    const script = `pid=$(sql 7001 "select pid from pg_stat_activity where backend_type = 'checkpointer'")
+      kill -STOP $pid; trap 'kill -CONT $pid; wait' EXIT; rejoin --force &
+      while [ ! -e $main.new ] && kill -0 $!; do sleep 0.2; done; agent start`;
+    await expectEnd(script, 1, "needs a fresh copy");
+    await expectToFollow();
+  });
+
+  test("keeps its data after a switchover", async () => {
+    await expectEnd(`ctl 5432 stop; ${PROMOTE}; rejoin`, 0, "it can follow the primary");
+    await expectToFollow();
+    await expectEnd("rejoin --force", 1, "PostgreSQL is running");
+    await expectEnd("agent stop; rejoin", 0, "it can follow the primary");
+  });
+
+  test.each([
+    { name: "past the fork", more: "" },
+    {
+      name: "on its own timeline with the same number",
+      more: "crash 7001; agent start; ctl 5432 promote; ctl 5432 stop; ctl 7001 start",
+    },
+  ])("that stopped cleanly $name gets a copy", async ({ more }) => {
+    await must(`${DIVERGE}\n${more}\n${PROMOTE}; rejoin`);
+    expect(await keptCopies()).toBe(1);
+    await expectToFollow();
+  });
+
+  test("that started before the promotion fails its monitor, and gets a copy", async () => {
+    await must(`${DIVERGE}; crash 7001; : >$(dir 7001)/postgresql.auto.conf; ctl 7001 start`);
+    await must(`agent start; agent monitor; ${PROMOTE}`);
+    await expectEnd("agent monitor; agent monitor", 1, "has diverged");
+    await expectEnd("agent stop; agent start", 1, "the copy begins");
+    await must("rejoin");
+    await expectToFollow();
+  });
+
+  test("keeps every earlier copy", async () => {
+    await must(`mkdir $main.lost; ${FAIL_OVER}; rejoin; rejoin --force`);
+    expect(await keptCopies()).toBe(3);
+  });
+
+  test("completes a replacement that a power cut has interrupted", async () => {
+    await must(`${FAIL_OVER}; rejoin; mv $main $main.new`);
+    await expectToFollow();
+  });
+
+  test("copies nothing from a server in recovery", async () => {
+    await expectEnd("crash 5432; rejoin", 0, "no primary answers");
+    await expectEnd("rejoin --force", 1, "no primary answers");
+    expect(await keptCopies()).toBe(0);
+  });
+
+  test("copies nothing from another database system", async () => {
+    await must("crash 5432; crash 7001; rm -r $(dir 7001); create 7001; ctl 7001 start");
+    await expectEnd("rejoin --force", 1, "another system identifier");
+    expect(await keptCopies()).toBe(0);
+  });
+
+  test("counts the time that a silent address takes towards its wait", async () => {
+    const script = `crash 5432; pid=$(head -n 1 $(dir 7001)/postmaster.pid)
+      kill -STOP $pid; trap 'kill -CONT $pid' EXIT; rejoin`;
+    await expectEnd(script, 0, "no primary answers");
+  });
+
+  test("enters an election after a power cut with the real end of its WAL", async () => {
+    const end = await must(`crash 7001; write 5432 own
+      sql 5432 "select pg_current_wal_flush_lsn() - '0/0'"; crash 5432`);
+    await must(`runuser -u postgres touch $main/standby.signal
+      pg pg_ctl -D $main -l /tmp/5432.log -o "-c config_file=$config" start
+      until sql 5432 'select pg_last_wal_receive_lsn()' | grep .; do sleep 0.2; done
+      export OCF_RESKEY_CRM_meta_notify_{type=pre,operation=promote,promote_uname=n1}
+      export OCF_RESKEY_CRM_meta_{clone_max=3,notify_promote_resource=db:0}
+      agent notify`);
+    const [timeline, position] = (await must("cat /tmp/lsn_location-db")).split("#");
+    expect(timeline).toBe("1");
+    expect(Number(position)).toBeGreaterThanOrEqual(Number(end));
+  });
+});

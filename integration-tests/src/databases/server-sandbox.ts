@@ -1,0 +1,55 @@
+/** Debian's database servers in an agent sandbox, without a cluster. `deploy` is mounted on /opt. */
+import { join } from "node:path";
+import { installation } from "@quorate/fixtures/installation";
+import { startAgentSandbox } from "../agents/agent-sandbox.ts";
+import { images, serverLayers } from "../systemd/machines/images.ts";
+
+export interface ServerSandbox {
+  /** Runs a bash script that ends at its first error. `text` has both of its outputs. */
+  run(script: string): Promise<{ readonly code: number | null; readonly text: string }>;
+  /** Like `run`, but throws if the script fails. */
+  must(script: string): Promise<string>;
+  remove(): Promise<void>;
+}
+
+/** Shell functions for PostgreSQL servers, which are named by their ports. 5432 is Debian's own. */
+export const POSTGRESQL = String.raw`
+export PGVERSION=$(ls /usr/lib/postgresql)
+bin=/usr/lib/postgresql/$PGVERSION/bin
+main=/var/lib/postgresql/$PGVERSION/main
+pg() { local program=$1; shift; runuser -u postgres -- $bin/$program "$@"; }
+sql() { pg psql -XqAt -p $1 -c "$2"; }
+dir() { if [ $1 = 5432 ]; then echo $main; else echo /var/lib/postgresql/$1; fi; }
+ctl() { local port=$1; shift; pg pg_ctl -s -D $(dir $port) -l /tmp/$port.log -o "-p $port" "$@"; }
+create() {
+  pg initdb -N -A trust --wal-segsize=1 $(dir $1) >/dev/null
+  printf 'shared_buffers=2MB\nwal_keep_size=32MB\n' >>$(dir $1)/postgresql.conf
+}
+standby() { pg pg_basebackup -R -c fast -p $2 -D $(dir $1); ctl $1 start; }
+`;
+
+/** `functions` precedes every script. */
+export async function startServerSandbox(functions: string): Promise<ServerSandbox> {
+  const sandbox = await startAgentSandbox();
+  const lower = serverLayers(images()!).join(":");
+  await sandbox.shell(`mkdir root upper work
+    mount -t overlay -o lowerdir=${lower},upperdir=upper,workdir=work overlay root
+    for name in dev proc; do mount --rbind /$name root/$name; done
+    mount -t tmpfs tmpfs root/dev/shm
+    mount --bind -o ro '${join(installation.root, "deploy")}' root/opt
+    chroot root install -d -m 1777 /run/postgresql /run/resource-agents /run/redis /run/mysqld`);
+  const run: ServerSandbox["run"] = async (script) => {
+    const shell = ["bash", "-ec", `exec 2>&1\n${functions}\n${script}`];
+    const { code, stdout } = await sandbox.run(["chroot", "/run/root", ...shell]);
+    return { code, text: stdout.trim() };
+  };
+  return {
+    run,
+    async must(script) {
+      const { code, text } = await run(script);
+      if (code !== 0) throw new Error(`exit code ${code} from: ${script}\n${text}`);
+      return text;
+    },
+    remove: () => sandbox.remove(),
+  };
+}
