@@ -150,7 +150,12 @@ export { failedPeerFencings } from "./state-queries/failed-peer-fencings.ts";
 export { schedulerInput } from "./state-queries/scheduler-input.ts";
 export { type PendingOperation, pendingOperations } from "./state-queries/pending-operations.ts";
 export { readinessWarnings } from "./preview/readiness-warnings.ts";
-export { nextRebalanceStep, planRebalance, stepState } from "./preview/rebalance-plan.ts";
+export {
+  nextRebalanceStep,
+  planRebalance,
+  stepState,
+  wouldRevert,
+} from "./preview/rebalance-plan.ts";
 export type { RebalancePlan, RebalanceStep, Relocation } from "./preview/rebalance-plan.ts";
 export { isSettled } from "./preview/settled-layout.ts";
 export { sharedNodeFindings } from "./preview/shared-nodes.ts";

@@ -28,6 +28,8 @@ export interface RebalanceStep extends Relocation {
   readonly move: Omit<MoveSpec, "endMs">;
   /** The other relocations that it causes. */
   readonly also: readonly Relocation[];
+  /** The primitives that it restarts on their nodes. */
+  readonly restarts: readonly ResourceId[];
 }
 
 export interface RebalancePlan {
@@ -81,8 +83,27 @@ export function nextRebalanceStep(
 export function stepState(decision: Decision, step: Relocation): "moving" | "done" | "diverted" {
   if (vetoedPromotion(decision, decision) !== null) return "diverted";
   if (hasArrived(placementsOf(decision), step)) return isSettled(decision) ? "done" : "moving";
+  const assigned = placementsOf({ ...decision, actions: [] });
+  if (step.role === "Promoted" && !hasArrived(assigned, step)) return "diverted";
   // A start may be blocked until an earlier transition has ended
   return isSettled(decision) ? "diverted" : "moving";
+}
+
+/** True if the step has promoted its target, and only its constraint keeps the primary there. */
+export function wouldRevert(cib: Cib, nowMs: number, step: RebalanceStep): boolean {
+  const decision = schedule(withoutConstraint(moveId(step.move))(cib), nowMs, "none");
+  const placements = placementsOf(decision);
+  const isPromoted = ({ resource, to }: Relocation): boolean =>
+    decision.state.resources.some(
+      ({ configId, role, runningOn, failed }) =>
+        role === "Promoted" &&
+        !failed &&
+        runningOn.includes(to) &&
+        placements.get(resource)?.primitives.has(configId),
+    );
+  return [step, ...step.also].some(
+    (one) => one.role === "Promoted" && isPromoted(one) && !hasArrived(placements, one),
+  );
 }
 
 /** A move to a node that another resource has yet to leave comes late, so that they never share. */
@@ -126,14 +147,15 @@ function tryRelocation(layout: Layout, nowMs: number, wanted: Relocation): Rebal
 function tryMove(
   before: Layout,
   nowMs: number,
-  step: Omit<RebalanceStep, "also">,
+  step: Omit<RebalanceStep, "also" | "restarts">,
 ): RebalancePlan | string {
   const { move, resource, role } = step;
   const id = moveId(move);
   if (movesInForce(before.cib.root).some((one) => one.id === id && (one.endMs ?? Infinity) > nowMs))
     return `the constraint ${id} is in the way`;
   const constraint = moveConstraint({ ...move, endMs: null });
-  const held = settledLayout(withConstraint(constraint)(before.cib), nowMs);
+  const begun = withConstraint(constraint)(before.cib);
+  const held = settledLayout(begun, nowMs);
   const after = settledLayout(withoutConstraint(id)(held.cib), nowMs);
   const harm = harmOf(before, held) ?? harmOf(before, after);
   if (harm !== null) return harm;
@@ -143,7 +165,10 @@ function tryMove(
   const also = relocations(before.placements, after.placements).filter(
     (one) => one.resource !== resource || one.role !== role,
   );
-  return { steps: [{ ...step, also }], skipped: [], after };
+  const restarts = schedule(begun, nowMs, "none").actions.flatMap((one) =>
+    one.task === "Restart" ? one.resource : [],
+  );
+  return { steps: [{ ...step, also, restarts }], skipped: [], after };
 }
 
 function harmOf(before: Layout, after: Layout): string | null {

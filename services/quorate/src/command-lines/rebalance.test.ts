@@ -5,7 +5,7 @@ import { nodeIntent } from "@quorate/operations";
 import { sharedNodeFindings } from "@quorate/policy-engine";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
-const NOTHING = "Nothing to move: no managed resource prefers another available node\n";
+const NOTHING = "Nothing to move: stickiness keeps no resource from a better node\n";
 const TWO = "primitive a ocf:test:Service\nprimitive b ocf:test:Service";
 const SERVERS = TWO.replaceAll("Service", "PVFS2");
 const HOMES = "location la a 1: elm\nlocation lb b 100: oak";
@@ -81,6 +81,11 @@ test.each([
     want: "Would move b from ash to elm\n",
   },
   { name: "servers with one home", crm: `${SERVERS}\nlocation l { a b } 100: ash`, want: NOTHING },
+  {
+    name: "an order",
+    crm: `${TWO}\norder o Mandatory: a b\nlocation l a 5: oak`,
+    want: "Would move a from ash to oak\n  which restarts b\n",
+  },
   { name: "colocated servers", crm: `${SERVERS}\ncolocation c inf: b a`, want: NOTHING },
 ])("a dry run with $name", async ({ crm, want }) => {
   await loadOnAsh(crm);
@@ -163,4 +168,38 @@ test("a move whose target drops out ends the command", async () => {
     text: expect.stringContaining("elm can no longer take a"),
   });
   expect(cluster.nodesOf("b")).toEqual(["ash"]);
+});
+
+test("a command whose clock is wrong sets no lease", async () => {
+  await loadOnAsh(`${TWO}\n${HOMES}`);
+  const { code } = await cluster.run("resource rebalance", {
+    wallMs: () => Date.now() + 3_600_000,
+  });
+  expect([code, cluster.steps()]).toEqual([107, []]);
+});
+
+test.each([
+  { name: "an interrupted switchover keeps its lease", isInterrupted: true, want: [130, 1] },
+  { name: "a finished switchover fails", isInterrupted: false, want: [1, 0] },
+])("while the scores favour the old primary, $name", async ({ isInterrupted, want }) => {
+  await loadOnAsh(DATABASE);
+  await set("master-db", { elm: "5", oak: "5" });
+  const begun = Promise.withResolvers<void>();
+  cluster.busyWith = () => {
+    begun.resolve();
+    return ["db"];
+  };
+  const handlers: (() => void)[] = [];
+  const running = cluster.run("resource rebalance", {
+    onInterrupt(handler) {
+      handlers.push(handler);
+      return () => {};
+    },
+  });
+  await begun.promise;
+  await set("master-db", { ash: "5000" });
+  cluster.busyWith = () => [];
+  for (const handler of isInterrupted ? handlers : []) handler();
+  expect([(await running).code, movesInForce(cluster.cib().root).length]).toEqual(want);
+  await cluster.run("resource clear dbs");
 });

@@ -205,8 +205,8 @@ async function awaitMove(move: Move, primary: string, options: PollOptions): Pro
 }
 
 /** Returns null if a standby can be promoted, none is meant to be, or their state is accepted. */
-async function whyNoStandby(
-  { cli, client }: Move,
+export async function whyNoStandby(
+  { cli, client }: Pick<Move, "cli" | "client">,
   primary: string,
   cib: Cib,
 ): Promise<string | null> {

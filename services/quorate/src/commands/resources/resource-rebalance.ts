@@ -23,12 +23,14 @@ import {
   nextRebalanceStep,
   planRebalance,
   stepState,
+  wouldRevert,
 } from "@quorate/policy-engine";
 import { isOpenRun, runCommand, runTitle } from "@quorate/replica";
 import { type ClusterState, readState, schedule } from "@quorate/scheduler";
 import type { Command } from "commander";
 import { checkChanges, dcWorkOf, factsOf } from "../../targets/local-host.ts";
-import { MoveLease } from "./move-lease.ts";
+import { MoveLease, refuseClockSkew } from "./move-lease.ts";
+import { whyNoStandby } from "./perform-move.ts";
 import { ScoreSettling } from "./score-settling.ts";
 
 const WAIT_SECONDS = 600;
@@ -81,6 +83,7 @@ async function rebalance(cli: Cli, { wait: seconds }: RebalanceOptions): Promise
   try {
     // Fails at once without a DC, where a wait would keep trying
     await refuseOtherWork(client, await fetchCib(client, { latest: true }), environment.wallMs());
+    await refuseClockSkew(cli);
     for (;;) {
       cli.note({ moves: steps.map(stepJson) });
       const cib = await waitFor("the cluster to settle", options, async () => {
@@ -122,28 +125,46 @@ async function performStep(
     const advice = `For details: quorate why ${step.resource} --node ${step.to}`;
     return new CommandFailure(EXIT.error, `${why}, so nothing more is moved.\n${advice}`);
   };
+  const newFailure = (state: ClusterState): string | undefined =>
+    [...failuresOf(state)].find(([key]) => !known.has(key))?.[1];
+  let isDecided = false;
+  const poll = async (): Promise<Cib | null> => {
+    const cib = await fetchCib(client, { latest: true });
+    if (!lease.isHeldIn(cib)) throw failure("the move was changed or cleared, or has expired");
+    const decision = schedule(cib, environment.wallMs(), "none");
+    const state = stepState(decision, step);
+    if (state === "diverted") {
+      isDecided = true;
+      throw failure(newFailure(decision.state) ?? `${step.to} can no longer take ${step.resource}`);
+    }
+    await lease.hold(cib);
+    if (state === "moving") return null;
+    const work = await dcWorkOf(client);
+    const moment = { nowMs: performance.now(), isBusy: work?.resources.length !== 0 };
+    const unsettled = promotions.filter(({ resource, settling }) => {
+      const scores = promotionScores(new Draft(cib.root), resource, factsOf(cli, cib));
+      return scores !== null && !settling.isSettled(scores, moment);
+    });
+    isDecided = !moment.isBusy && unsettled.length === 0;
+    return isDecided ? cib : null;
+  };
   try {
     await lease.hold(before);
-    await waitFor(`${step.resource} to move`, options, async () => {
-      const cib = await fetchCib(client, { latest: true });
-      if (!lease.isHeldIn(cib)) throw failure("the move was changed or cleared, or has expired");
-      const decision = schedule(cib, environment.wallMs(), "none");
-      const failed = [...failuresOf(decision.state)].find(([key]) => !known.has(key));
-      if (failed !== undefined) throw failure(failed[1]);
-      const state = stepState(decision, step);
-      if (state === "diverted") throw failure(`${step.to} can no longer take ${step.resource}`);
-      await lease.hold(cib);
-      if (state === "moving") return null;
-      const work = await dcWorkOf(client);
-      const moment = { nowMs: performance.now(), isBusy: work?.resources.length !== 0 };
-      const unsettled = promotions.filter(({ resource, settling }) => {
-        const scores = promotionScores(new Draft(cib.root), resource, factsOf(cli, cib));
-        return scores !== null && !settling.isSettled(scores, moment);
-      });
-      return moment.isBusy || unsettled.length > 0 ? null : true;
-    });
+    const after = await waitFor(`${step.resource} to move`, options, poll);
+    const failed = newFailure(readState(after, environment.wallMs()));
+    if (failed !== undefined) throw failure(failed);
+    if (wouldRevert(after, environment.wallMs(), step))
+      throw failure(`the promotion scores do not keep the primary on ${step.to}`);
   } finally {
-    await lease.release();
+    // Until the monitors have run, the scores may still favour the previous primary
+    await lease.release((cib) => !isDecided && wouldRevert(cib, environment.wallMs(), step));
+  }
+  for (const { resource } of promotions) {
+    await waitFor(`a promotable standby of ${resource}`, options, async () =>
+      (await whyNoStandby({ cli, client }, resource, await fetchCib(client))) === null
+        ? true
+        : null,
+    );
   }
 }
 
@@ -188,18 +209,19 @@ function failuresOf({ failedOperations }: ClusterState): ReadonlyMap<string, str
 function printStep(cli: Cli, verb: string, step: RebalanceStep): void {
   cli.printText(`${verb} ${relocationText(step)}`);
   for (const other of step.also) cli.printLine(`  and with it ${relocationText(other)}`);
+  for (const id of step.restarts) cli.printLine(`  which restarts ${id}`);
 }
 
 function printSkipped(cli: Cli, { steps, skipped }: Omit<RebalancePlan, "after">): void {
   for (const one of skipped) cli.printText(`Not moving ${relocationText(one)}: ${one.reason}`);
   if (steps.length + skipped.length === 0)
-    cli.printText("Nothing to move: no managed resource prefers another available node");
+    cli.printText("Nothing to move: stickiness keeps no resource from a better node");
 }
 
 function relocationText({ resource, role, from, to }: Relocation): string {
   return `${role === "Promoted" ? "the primary of " : ""}${resource} from ${from} to ${to}`;
 }
 
-function stepJson({ resource, role, from, to, also }: RebalanceStep): object {
-  return { resource, role, from, to, also };
+function stepJson({ resource, role, from, to, also, restarts }: RebalanceStep): object {
+  return { resource, role, from, to, also, restarts };
 }
