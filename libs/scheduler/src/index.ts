@@ -27,7 +27,11 @@ export type {
 } from "./types.ts";
 export { explainResource } from "./why/explain-resource.ts";
 export type { ResourceExplanation, WhyQuestion } from "./why/explain-resource.ts";
-export { explanationLines } from "./why/format-explanation.ts";
+export {
+  type PublishedExplanation,
+  explanationLines,
+  publishedExplanation,
+} from "./why/format-explanation.ts";
 export { compareOutlines, outlineOf } from "./decision-as-text.ts";
 export type { DecisionOutline, OutlineDifference } from "./decision-as-text.ts";
 export { asFreshCluster, fullNodes } from "./fresh-cluster.ts";

@@ -80,7 +80,7 @@ export function schedule(
   // Assignment may have sorted the resources. Restore the CIB order for the report.
   cluster.resources.splice(0, cluster.resources.length, ...configured);
 
-  const { graph, stuck } = buildGraph(cluster);
+  const { graph, stuck, stuckWarnings } = buildGraph(cluster);
   const actions = summarizeActions(cluster);
   return {
     state,
@@ -95,6 +95,7 @@ export function schedule(
     actions,
     graph,
     stuck,
+    stuckWarnings,
     warnings: collectWarnings(cluster),
     shortfalls: [...shortfallsOf(cluster)],
   };

@@ -3,6 +3,7 @@ import type { Cib } from "@quorate/cib";
 import type { ClusterState, Decision } from "./types.ts";
 import type { Modification, OperationSpec } from "./inject-events.ts";
 import type { PretendedResult } from "./inject-operation.ts";
+import { publishedAssignment } from "./report/assignments.ts";
 import { readState, schedule } from "./schedule.ts";
 import { simulateGraph } from "./simulate.ts";
 
@@ -54,7 +55,8 @@ export function simulateCib(
   injected: { readonly cib: Cib; readonly modifications: SimulationReport["modifications"] },
   { nowMs, failures = [], run = false, ranked = "all" }: SimulateCibOptions,
 ): { readonly report: SimulationReport; readonly after: Cib } {
-  const decision = schedule(injected.cib, nowMs, ranked);
+  const { stuckWarnings: _, ...scheduled } = schedule(injected.cib, nowMs, ranked);
+  const decision = { ...scheduled, assignments: scheduled.assignments.map(publishedAssignment) };
   const common = {
     before: injected.cib.root === cib.root ? decision.state : readState(cib, nowMs),
     modifications: injected.modifications,

@@ -125,6 +125,18 @@ export interface Candidate {
   readonly terms: readonly ScoreTerm[];
   /** Why the node cannot be used; null when it can. */
   readonly excluded: string | null;
+  /** The parts of `excluded`. Not in JSON output. */
+  readonly exclusion?: Exclusion;
+}
+
+/** Why a resource cannot run on a node. */
+export interface Exclusion {
+  /** The text that follows "NODE: ", such as `it is offline`. */
+  readonly reason: string;
+  /** Set if the cause is no score but the node's own state, such as `offline`. */
+  readonly state?: string;
+  /** Set if the cause is one term of -INFINITY. */
+  readonly ban?: Pick<ScoreTerm, "source" | "id"> & { readonly isAntiColocation: boolean };
 }
 
 /** The promotion ranking of one instance of a promotable clone. */
@@ -134,6 +146,8 @@ export interface Promotion {
   readonly terms: readonly ScoreTerm[];
   /** One sentence that explains why the instance is or is not promoted. */
   readonly reason: string;
+  /** The cause alone, if it is not promoted. Not in JSON output. */
+  readonly obstacle?: string;
 }
 
 /** The node that a primitive or clone instance is assigned to, and the reason. */
@@ -150,6 +164,8 @@ export interface Assignment {
   readonly candidates: readonly Candidate[];
   /** One sentence that explains why this node, or no node, was chosen. */
   readonly reason: string;
+  /** True if `reason` lists why each node is excluded. Not in JSON output. */
+  readonly listsExclusions?: boolean;
   /**
    * The instance's promotion ranking. Set only in promotable clones. The members of a cloned group
    * share the group's ranking.
@@ -218,6 +234,8 @@ export interface Decision {
    * the graph, because the graph could not complete with them.
    */
   readonly stuck?: readonly Action[];
+  /** Those of `warnings` that are about a stuck action. Not in JSON output. */
+  readonly stuckWarnings?: readonly StuckWarning[];
   readonly assignments: readonly Assignment[];
   readonly utilization?: UtilizationReport;
   readonly fencing: readonly FencingDecision[];
@@ -225,6 +243,12 @@ export interface Decision {
   /** Warnings for administrators, such as ignored constraints or nodes that cannot be fenced. */
   readonly warnings: readonly string[];
   readonly shortfalls?: readonly Shortfall[];
+}
+
+export interface StuckWarning {
+  /** The key of the action. */
+  readonly key: string;
+  readonly text: string;
 }
 
 /** A way in which the cluster falls short of its configuration, and that nobody has asked for. */

@@ -18,6 +18,7 @@ export function mergedLacks(lacks: readonly Lack[]): readonly Omit<Blocker, "kin
     return {
       source: isDrilled ? "drill" : "machine",
       cause: `on ${nodes}: ${cause}`,
+      fault: cause,
       remedy: `On ${nodes}: ${same[0].remedy}`,
       evidence: { level: isDrilled ? "drilled" : "checked", atMs },
     };

@@ -82,6 +82,8 @@ export interface Obstacle {
    * so every node has this obstacle.
    */
   readonly kind: "quorum" | "fencing" | "placement" | "down";
+  /** The machine's fault that `cause` quotes. Set only during the evaluation. */
+  readonly fault?: string;
   /** Who found it. `device` is a status query, and `ledger` a real attempt to fence. */
   readonly source:
     | "configuration"

@@ -170,9 +170,8 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const nodes = (input.only ?? [...new Set([...online, ...votes.present])].toSorted()).map(
     evaluate,
   );
-  const shown = distinctObstacles({ nodes }).map(({ cause }) => cause);
-  const isShown = ({ cause }: Pick<Blocker, "cause">): boolean =>
-    shown.some((one) => one.endsWith(cause));
+  const shown = new Set(distinctObstacles({ nodes }).map(({ cause, fault }) => fault ?? cause));
+  const isShown = ({ cause }: Pick<Blocker, "cause">): boolean => shown.has(cause);
   const spare = [...lacks, ...(input.fenceFaults ?? [])].filter((one) => !isShown(one));
   const others = unfenceable.filter((one) => one.source !== "machine" && !isShown(one));
   const warnings = [
@@ -188,7 +187,10 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   ];
   return {
     verdict: worstOf(nodes.map(({ verdict }) => verdict)),
-    nodes,
+    nodes: nodes.map((node) => ({
+      ...node,
+      obstacles: node.obstacles.map(({ fault: _fault, ...obstacle }) => obstacle),
+    })),
     warnings: [...new Set(warnings)].slice(0, WARNINGS_MAX),
     atMs: nowMs,
     notChecked: moveEvidence.notChecked,

@@ -135,7 +135,13 @@ function applyLeafPrimary(
   }
   if (Math.abs(score) < INFINITY && !hasUsableNode(cluster, dependent.scores))
     dependent.scores = before;
-  else noteDifference(dependent, before, { id: colocation.id, text: placeText(primary, score) });
+  else
+    noteDifference(
+      dependent,
+      before,
+      { id: colocation.id, text: placeText(primary, score) },
+      score < 0,
+    );
 }
 
 function placeText(primary: Resource, score: number): string {
@@ -317,6 +323,7 @@ export function noteDifference(
   resource: Resource,
   before: ScoreTable,
   { id, text }: { readonly id: string; readonly text: string },
+  isAntiColocation = false,
 ): void {
   let term: ScoreTerm | undefined;
   for (const node of resource.scores.listed()) {
@@ -327,7 +334,7 @@ export function noteDifference(
     // Reuse the `term` object to save allocations, because the score difference is usually the same
     // for all nodes.
     if (term?.score !== score) term = { source: "colocation", id, score, text };
-    resource.terms.push({ node, term });
+    resource.terms.push({ node, term, isAntiColocation });
   }
 }
 

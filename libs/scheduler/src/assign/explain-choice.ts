@@ -8,8 +8,8 @@ import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
-import type { ScoreTerm } from "../types.ts";
-import { DISABLED_REASON, eachOnce, exclusionText, groupedReasons } from "./reason-text.ts";
+import type { Exclusion, ScoreTerm } from "../types.ts";
+import { DISABLED_REASON, groupedReasons, noNodeReason } from "./reason-text.ts";
 
 interface Choice {
   /** The nodes in the resource's score table, best first, as ranked before this assignment. */
@@ -109,7 +109,7 @@ function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): st
   if (leader !== null) return `: it ${leader}`;
   const reasons = others.map((node) => ({
     node: node.name,
-    reason: exclusionText(node.name, excludedBecause(resource, node) ?? ""),
+    reason: excludedBecause(resource, node)?.reason ?? "",
   }));
   return ` (${groupedReasons(reasons)})`;
 }
@@ -132,44 +132,46 @@ function commonColocationText(resource: Resource, others: readonly Node[]): stri
   return common?.text ?? null;
 }
 
-function rulingOut(resource: Resource, node: Node): ScoreTerm | undefined {
-  return resource.terms.find((one) => one.node === node.index && one.term.score <= -INFINITY)?.term;
-}
-
 function explainNone(resource: Resource, sorted: readonly Node[]): string {
   if (resource.orphan) return "it is no longer configured";
   if (readMeta("target-role", resource.meta.get("target-role")) === "Stopped")
     return DISABLED_REASON;
   const reasons = sorted.flatMap((node) => {
-    const text = excludedBecause(resource, node);
-    return text === null ? [] : { node: node.name, text };
+    const exclusion = excludedBecause(resource, node);
+    return exclusion === null ? [] : { node: node.name, exclusion };
   });
-  return reasons.length === 0 ? "no node is allowed" : `no node can run it: ${eachOnce(reasons)}`;
+  resource.exclusionList = reasons.length === 0 ? null : noNodeReason(reasons);
+  return resource.exclusionList ?? "no node is allowed";
 }
 
 /** Returns the reason why the resource cannot run on the node, or null if it can. */
-export function excludedBecause(resource: Resource, node: Node): string | null {
-  const unfit = unfitBecause(node);
-  if (unfit !== null) return `${node.name} ${unfit}`;
-  if (!resource.scores.has(node.index))
-    return `${node.name} is not allowed by any location constraint`;
+export function excludedBecause(resource: Resource, node: Node): Exclusion | null {
+  const isAllowed = resource.scores.has(node.index);
+  const state = unfitState(node) ?? (isAllowed ? null : "not allowed by any location constraint");
+  if (state !== null) return { reason: `it is ${state}`, state };
   if (resource.scores.get(node.index) >= 0) return null;
-  const decisive = rulingOut(resource, node);
-  if (decisive !== undefined) return `${node.name}: ${decisive.text}`;
+  const decisive = resource.terms.find(
+    (one) => one.node === node.index && one.term.score <= -INFINITY,
+  );
+  if (decisive !== undefined) {
+    const { term, isAntiColocation = false } = decisive;
+    return { reason: term.text, ban: { source: term.source, id: term.id, isAntiColocation } };
+  }
   const against = resource.terms.flatMap((one) =>
     one.node === node.index && one.term.score < 0 ? [one.term] : [],
   );
   const worst = against.toSorted((a, b) => a.score - b.score)[0];
-  return `${node.name}: its score is ${scoreText(resource.scores.get(node.index))}${worst === undefined ? "" : ` (${worst.text})`}`;
+  const score = scoreText(resource.scores.get(node.index));
+  return { reason: `its score is ${score}${worst === undefined ? "" : ` (${worst.text})`}` };
 }
 
-function unfitBecause(node: Node): string | null {
+function unfitState(node: Node): string | null {
   const cause = node.fenceCause ?? node.fenceReason;
-  if (node.unclean) return cause === null ? "is unclean" : `is unclean: ${cause}`;
-  if (node.pending) return "is still joining";
-  if (!node.online) return "is offline";
-  if (node.shutdown) return "is shutting down";
-  if (node.rolling?.isDrained === true) return "is drained by a rolling run";
-  if (node.standby) return node.standbyOnFail ? "is in standby after a failure" : "is in standby";
-  return node.maintenance ? "is in maintenance" : null;
+  if (node.unclean) return cause === null ? "unclean" : `unclean: ${cause}`;
+  if (node.pending) return "still joining";
+  if (!node.online) return "offline";
+  if (node.shutdown) return "shutting down";
+  if (node.rolling?.isDrained === true) return "drained by a rolling run";
+  if (node.standby) return node.standbyOnFail ? "in standby after a failure" : "in standby";
+  return node.maintenance ? "in maintenance" : null;
 }

@@ -1,4 +1,5 @@
 /** Formats the reasons why nodes are excluded. Nodes with the same reason are listed together. */
+import type { Candidate, Exclusion } from "../types.ts";
 
 /**
  * The maximum number of distinct reasons shown (`REASONS_MAX`), and of nodes shown per reason
@@ -27,22 +28,20 @@ export function groupedReasons(reasons: readonly NodeReason[]): string {
   return `${parts.join("; ")}${nodesOf.size > REASONS_MAX ? "; ..." : ""}`;
 }
 
-/**
- * Joins results of `excludedBecause`. A cause that several nodes share is named once, also if its
- * text names the node, as in `start of web failed on n1`.
- */
-export function eachOnce(excluded: readonly { node: string; text: string }[]): string {
+/** The reason of an assignment to no node. A cause that several nodes share is named once. */
+export function noNodeReason(candidates: readonly Pick<Candidate, "node" | "exclusion">[]): string {
   const byReason = new Map<string, { node: string; text: string }[]>();
-  for (const one of excluded) {
-    const reason = exclusionText(one.node, one.text).replace(` failed on ${one.node}`, " failed");
+  for (const { node, exclusion } of candidates) {
+    if (exclusion === undefined) continue;
+    const reason = withoutNodeName(node, exclusion.reason);
     const same = byReason.get(reason) ?? [];
-    same.push(one);
+    same.push({ node, text: excludedText(node, exclusion) });
     byReason.set(reason, same);
   }
   const parts = [...byReason].map(([reason, same]) =>
     same.length === 1 ? same[0]!.text : `${someOf(same.map(({ node }) => node))}: ${reason}`,
   );
-  return parts.join("; ");
+  return `no node can run it: ${parts.join("; ")}`;
 }
 
 function someOf(nodes: readonly string[]): string {
@@ -50,11 +49,15 @@ function someOf(nodes: readonly string[]): string {
   return more <= 0 ? nodes.join(", ") : `${nodes.slice(0, NODES_MAX).join(", ")} and ${more} more`;
 }
 
+/** Returns text such as `n1 is offline`. */
+export function excludedText(node: string, { reason, state }: Exclusion): string {
+  return state === undefined ? `${node}: ${reason}` : `${node} is ${state}`;
+}
+
 /**
- * Removes the node name from a result of `excludedBecause`: `n1 is offline` becomes `it is
- * offline`.
+ * Shortens `start of web failed on n1`, so that several nodes can share it. The phrase may come
+ * from a fence reason in the CIB, which is only text.
  */
-export function exclusionText(node: string, excluded: string): string {
-  if (excluded.startsWith(`${node}: `)) return excluded.slice(node.length + 2);
-  return excluded.startsWith(`${node} `) ? `it ${excluded.slice(node.length + 1)}` : excluded;
+export function withoutNodeName(node: string, reason: string): string {
+  return reason.replace(` failed on ${node}`, " failed");
 }

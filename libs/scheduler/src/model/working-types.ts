@@ -64,6 +64,8 @@ export interface Node {
   fenceReason: string | null;
   /** A more detailed cause of the fencing, for display; null if none is known. */
   fenceCause: string | null;
+  /** True if `fenceReason` is a loss of membership. */
+  isLost: boolean;
   /** Number of primitives assigned to the node so far. Written during assignment. */
   assignedCount: number;
   /** Remaining capacity, initially the node's full capacity. Written during assignment. */
@@ -84,6 +86,7 @@ export interface RollingMarks {
 export interface NodeTerm {
   readonly node: number;
   readonly term: ScoreTerm;
+  readonly isAntiColocation?: boolean;
 }
 
 /**
@@ -234,6 +237,8 @@ export interface Resource {
   ranking: readonly Node[] | null;
   /** Explanation of the assignment; null until the resource is assigned. */
   choice: string | null;
+  /** The last `choice` that listed why each node is excluded. Written by `explainChoice`. */
+  exclusionList: string | null;
   /** Set only for instances of promotable clones. */
   promotion: PromotionState | null;
 

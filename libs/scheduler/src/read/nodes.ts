@@ -108,6 +108,7 @@ export function createNode(
     baseScore: score,
     health: "green",
     fenceReason: null,
+    isLost: false,
     fenceCause: null,
     assignedCount: 0,
     free: new Map(),
@@ -242,26 +243,31 @@ function readStateWithFencing(cluster: Cluster, node: Node, entry: XmlElement): 
   if (node.shutdown) {
     node.online = seen.up;
   } else if (entry.attributes["in_ccm"] === undefined) {
-    markForFencing(node, "peer has not been seen by the cluster");
+    markLost(node, "peer has not been seen by the cluster");
   } else if (seen.join === "banned") {
-    markForFencing(node, "peer failed Pacemaker membership criteria");
+    markLost(node, "peer failed Pacemaker membership criteria");
     node.online = seen.inCcm;
   } else if (!terminate && (seen.expected === "" || seen.expected === "down")) {
     if (!seen.up && isPendingTooLong(cluster, entry))
-      markForFencing(node, "peer did not join within node-pending-timeout");
+      markLost(node, "peer did not join within node-pending-timeout");
     else if (seen.inCcm || seen.up) becomePending();
     node.online = seen.inCcm;
   } else if (terminate && seen.join === "down" && !seen.inCcm && !seen.up) {
     node.online = false;
   } else if (!seen.inCcm) {
-    markForFencing(node, "peer is no longer part of the cluster");
+    markLost(node, "peer is no longer part of the cluster");
   } else {
     node.online = true;
-    if (!seen.up) markForFencing(node, "peer process is no longer available");
+    if (!seen.up) markLost(node, "peer process is no longer available");
     else if (terminate) markForFencing(node, "termination was requested");
     else if (seen.join === "pending" || seen.join === "down") becomePending();
-    else if (seen.join !== "member") markForFencing(node, "peer was in an unknown state");
+    else if (seen.join !== "member") markLost(node, "peer was in an unknown state");
   }
+}
+
+function markLost(node: Node, reason: string): void {
+  node.isLost ||= node.fenceReason === null;
+  markForFencing(node, reason);
 }
 
 /** True if the node became a member at a known time, at least `node-pending-timeout` ago. */

@@ -181,6 +181,7 @@ export function createResource(
     merging: false,
     choosesRoles: false,
     ranking: null,
+    exclusionList: null,
     choice: null,
     promotion: null,
     actions: [],

@@ -187,7 +187,7 @@ function nodeFacts(cluster: Cluster, node: Node): string[] {
 function lossText(node: Node): string {
   const reason = node.fenceReason ?? "node is unclean";
   const cause = node.fenceCause ?? reason;
-  if (reason.startsWith("peer")) return `${node.name} is lost: ${cause}`;
+  if (node.isLost) return `${node.name} is lost: ${cause}`;
   if (node.unseen) return `${node.name} has not been seen since the cluster started`;
   return `${node.name} is unclean: ${cause}`;
 }

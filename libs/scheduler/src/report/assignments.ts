@@ -1,6 +1,7 @@
 /** Reports each resource's assigned node and the scores behind the choice. */
 import { sortNodes } from "../assign/colocation-scores.ts";
 import { excludedBecause } from "../assign/explain-choice.ts";
+import { excludedText } from "../assign/reason-text.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Resource } from "../model/working-types.ts";
 import { leavesOfAll, promotionOf } from "../model/resource.ts";
@@ -25,6 +26,15 @@ export function reportAssignments(
   );
 }
 
+/** Drops the fields that only the scheduler's own explanations read. */
+export function publishedAssignment(full: Assignment): Assignment {
+  const { promotion, listsExclusions: _lists, ...assignment } = full;
+  const candidates = assignment.candidates.map(({ exclusion: _parts, ...candidate }) => candidate);
+  if (promotion === undefined) return { ...assignment, candidates };
+  const { score, terms, reason } = promotion;
+  return { ...assignment, candidates, promotion: { score, terms, reason } };
+}
+
 function reportAssignment(resource: Resource, candidates: readonly Candidate[]): Assignment {
   return {
     resource: resource.id,
@@ -33,6 +43,7 @@ function reportAssignment(resource: Resource, candidates: readonly Candidate[]):
     role: resource.nextRole,
     candidates,
     reason: resource.choice ?? "it was not considered for assignment",
+    listsExclusions: resource.choice !== null && resource.choice === resource.exclusionList,
     ...reportPromotion(resource),
   };
 }
@@ -45,6 +56,7 @@ function reportPromotion(resource: Resource): Pick<Assignment, "promotion"> {
       score: promotion.index,
       terms: promotion.terms.filter(({ score }) => score !== 0),
       reason: promotion.choice,
+      ...(promotion.obstacle && { obstacle: promotion.obstacle }),
     },
   };
 }
@@ -55,12 +67,13 @@ function candidatesOf(cluster: Cluster, resource: Resource): Candidate[] {
   const chosen = resource.assigned === null ? -1 : ranking.indexOf(resource.assigned);
   const sorted = chosen > 0 ? [ranking[chosen]!, ...ranking.toSpliced(chosen, 1)] : ranking;
   const terms = termsByNode(resource);
-  return sorted.map((node) => ({
-    node: node.name,
-    score: resource.scores.get(node.index),
-    terms: terms[node.index] ?? [],
-    excluded: excludedBecause(resource, node),
-  }));
+  return sorted.map((node) => {
+    const [score, own] = [resource.scores.get(node.index), terms[node.index] ?? []];
+    const exclusion = excludedBecause(resource, node);
+    if (exclusion === null) return { node: node.name, score, terms: own, excluded: null };
+    const excluded = excludedText(node.name, exclusion);
+    return { node: node.name, score, terms: own, excluded, exclusion };
+  });
 }
 
 /** Groups the resource's non-zero score terms by `Node.index`. */

@@ -8,6 +8,7 @@ import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { nodeContext } from "../model/cluster.ts";
 import type { Ordering, PlannedAction, Resource } from "../model/working-types.ts";
+import type { StuckWarning } from "../types.ts";
 import { cloneOf, displayId } from "../model/resource.ts";
 import { viewOf } from "../order/collective-action-flags.ts";
 import { resourceParameters } from "../read/operations.ts";
@@ -25,11 +26,12 @@ const DC_TASKS: ReadonlySet<string> = new Set(["do_shutdown", "clear_failcount",
 export function buildGraph(cluster: Cluster): {
   readonly graph: Graph;
   readonly stuck: readonly Action[];
+  readonly stuckWarnings: readonly StuckWarning[];
 } {
-  const { possible, stuck } = withoutStuck(
-    cluster,
+  const { possible, stuck, stuckWarnings } = withoutStuck(
     emissionOrder(cluster).filter((action) => isEmitted(action)),
   );
+  for (const { text } of stuckWarnings) cluster.warnings.push(text);
   const emitted = [...possible, ...stuck];
   const ids = new Map(emitted.map((action, id) => [action, id]));
   const notifyMeta = new NotifyMeta(cluster);
@@ -53,18 +55,20 @@ export function buildGraph(cluster: Cluster): {
     ...(migrationLimit === 0 ? {} : { migrationLimit }),
     recheckAtMs: cluster.recheckAtMs,
   };
-  return { graph, stuck: actions.slice(possible.length) };
+  return { graph, stuck: actions.slice(possible.length), stuckWarnings };
 }
 
 /**
  * Splits the actions into those that can run (`possible`) and those that wait, directly or
- * indirectly, for an action that will never run (`stuck`). Adds a warning for each stuck action
+ * indirectly, for an action that will never run (`stuck`). Warns about each stuck action
  * that is not a pseudo action.
  */
-function withoutStuck(
-  cluster: Cluster,
-  emitted: readonly PlannedAction[],
-): { readonly possible: readonly PlannedAction[]; readonly stuck: readonly PlannedAction[] } {
+function withoutStuck(emitted: readonly PlannedAction[]): {
+  readonly possible: readonly PlannedAction[];
+  readonly stuck: readonly PlannedAction[];
+  readonly stuckWarnings: readonly StuckWarning[];
+} {
+  const stuckWarnings: StuckWarning[] = [];
   const left = new Set(emitted);
   const unsatisfiableInput = ({ inputs }: PlannedAction): Ordering | undefined =>
     merged(inputs).find(
@@ -81,14 +85,16 @@ function withoutStuck(
       left.delete(action);
       found = true;
       if (!action.pseudo)
-        cluster.warnings.push(
-          `${action.key} on ${action.node?.name ?? ""} is left out: it waits for ${ordering.first.key}, which cannot be done`,
-        );
+        stuckWarnings.push({
+          key: action.key,
+          text: `${action.key} on ${action.node?.name ?? ""} is left out: it waits for ${ordering.first.key}, which cannot be done`,
+        });
     }
   }
   return {
     possible: emitted.filter((action) => left.has(action)),
     stuck: emitted.filter((action) => !left.has(action)),
+    stuckWarnings,
   };
 }
 

@@ -1,11 +1,22 @@
 /** Formats the output of `quorate why`, most important information first. Pure. */
 import { INFINITY, scoreText } from "../model/score.ts";
+import { publishedAssignment } from "../report/assignments.ts";
 import type { ResourceExplanation } from "./explain-resource.ts";
 import { asClause, failureText } from "./obstacles.ts";
 import { plainId } from "./related-resources.ts";
 import { CANDIDATES_MAX, candidateLines, promotionLines } from "./score-lines.ts";
 import { utcText } from "./time-text.ts";
 import type { FoundChange } from "./what-if.ts";
+
+export interface PublishedExplanation extends ResourceExplanation {
+  readonly lines: readonly string[];
+}
+
+/** Returns the explanation for output, both as lines and as the fields of its JSON. */
+export function publishedExplanation(explanation: ResourceExplanation): PublishedExplanation {
+  const assignments = explanation.assignments.map(publishedAssignment);
+  return { ...explanation, assignments, lines: explanationLines(explanation) };
+}
 
 /** Formats an explanation. The first line gives the state and, if there is a problem, its cause. */
 export function explanationLines(explanation: ResourceExplanation): string[] {
@@ -121,9 +132,10 @@ function planLines({
       ),
     ),
   ];
+  // The obstacles and the table of nodes show these
+  const exclusions = new Set(assignments.flatMap((one) => (one.listsExclusions ? one.reason : [])));
   const causes = [...new Set(plan.flatMap((one) => one.causes))].filter(
-    (cause) =>
-      !cause.startsWith("no node can run it") && !reasons.some((line) => line.includes(cause)),
+    (cause) => !exclusions.has(cause) && !reasons.some((line) => line.includes(cause)),
   );
   return [
     `  ${answer === "coming" && lines.length === 0 ? "It will run there." : heading}`,
@@ -149,7 +161,9 @@ function placeText(from: string | null, to: string | null): string {
 }
 
 function failureLines({ failures, failCounts }: ResourceExplanation): string[] {
-  const operations = failures.map(
+  const dated = new Set(failures.filter(({ atMs }) => atMs !== null).map(failureText));
+  const shown = failures.filter((one) => one.atMs !== null || !dated.has(failureText(one)));
+  const operations = shown.map(
     (one) => `    * ${failureText(one)}${one.atMs === null ? "" : `, at ${utcText(one.atMs)}`}.`,
   );
   const counts = failCounts.map(({ resource, node, count, migrationThreshold, expiresAtMs }) => {
@@ -160,10 +174,7 @@ function failureLines({ failures, failCounts }: ResourceExplanation): string[] {
         : `; its migration-threshold is ${scoreText(migrationThreshold)}`;
     return `    * ${plainId(resource)} has failed ${times} on ${node}${limit}${expiresAtMs === null ? "" : `; the fail count expires at ${utcText(expiresAtMs)}`}.`;
   });
-  const dated = operations.filter(
-    (line) => !operations.some((other) => other !== line && other.startsWith(line.slice(0, -1))),
-  );
-  return [...new Set([...dated, ...counts])];
+  return [...new Set([...operations, ...counts])];
 }
 
 function changeLines({ change, node, answer, promoted }: ResourceExplanation): string[] {

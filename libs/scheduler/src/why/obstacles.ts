@@ -7,12 +7,12 @@ import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
 import {
   DISABLED_REASON,
   type NodeReason,
-  exclusionText,
   groupedReasons,
+  withoutNodeName,
 } from "../assign/reason-text.ts";
 import { scoreText } from "../model/score.ts";
 import { NO_FENCE_DEVICE_WARNING, unfenceableWarning } from "../report/warnings.ts";
-import type { Assignment, Candidate, Decision, FailedOperation, ScoreTerm } from "../types.ts";
+import type { Assignment, Candidate, Decision, FailedOperation } from "../types.ts";
 import { writtenMeta } from "./suggested-changes.ts";
 import { needsOf } from "./dependencies.ts";
 import { plainClone } from "./promotable-clones.ts";
@@ -28,26 +28,30 @@ export interface ObstacleContext {
   readonly promoted: boolean;
 }
 
+interface Obstacle {
+  readonly text: string;
+  /** Equal for obstacles of different resources that have the same cause. */
+  readonly cause?: string;
+  /** Set if `text` is a resource's id followed by `predicate`. */
+  readonly subject?: string;
+  readonly predicate?: string;
+}
+
 /**
  * Returns the obstacles, most general first and causes before their effects. Empty if there are
  * none.
  */
 export function obstaclesOf(context: ObstacleContext): string[] {
   const own = resourceObstacles(context);
-  const reported = [
-    ...own,
-    ...nodeObstacles(context, true).map((text) => text.slice(text.indexOf(": "))),
-  ];
-  const needs = hasObstacle(context)
-    ? neededObstacles(context).filter((text) => !reported.some((one) => text.endsWith(one)))
-    : [];
+  const reported = [...own, ...nodeObstacles(context, true)];
+  const needs = hasObstacle(context) ? neededObstacles(context, reported) : [];
   const found = [
     ...clusterObstacles(context),
-    ...own,
+    ...own.map(textOf),
     ...needs,
     ...(context.promoted && own.length === 0 ? promotionObstacles(context) : []),
     ...fencingObstacles(context),
-    ...nodeObstacles(context, needs.length > 0),
+    ...nodeObstacles(context, needs.length > 0).map(textOf),
     ...missingStickiness(context),
   ];
   return [...new Set([...found, ...waitObstacles(context, found.length > 0)])];
@@ -66,9 +70,17 @@ export function notesOf(context: ObstacleContext): string[] {
   const places =
     relations.instance === "" && context.node === null ? nodeObstacles(context, false) : [];
   return [
-    ...(held ? [...clusterObstacles(context), ...resourceObstacles(context)] : []),
-    ...places,
+    ...(held ? [...clusterObstacles(context), ...resourceObstacles(context).map(textOf)] : []),
+    ...places.map(textOf),
   ];
+}
+
+function about(subject: string, predicate: string, cause?: string): Obstacle {
+  return { text: `${subject} ${predicate}`, subject, predicate, ...(cause && { cause }) };
+}
+
+function textOf({ text }: Obstacle): string {
+  return text;
 }
 
 const NO_QUORUM: Readonly<Record<string, string>> = {
@@ -104,8 +116,8 @@ function resourceObstacles({
   decision: { state },
   relations,
   promoted,
-}: ObstacleContext): string[] {
-  const lines: string[] = [];
+}: ObstacleContext): Obstacle[] {
+  const lines: Obstacle[] = [];
   let isRoleReported = false;
   const idle = state.nodes.filter(({ maintenance }) => maintenance).map(({ name }) => name);
   for (const id of [
@@ -116,34 +128,43 @@ function resourceObstacles({
     const wanted = readMeta("target-role", role);
     const isDemoted = promoted && (wanted === "Unpromoted" || wanted === "Slave");
     isRoleReported ||= wanted === "Stopped" || isDemoted;
-    if (wanted === "Stopped") lines.push(`${id} is disabled: its target-role is ${role}`);
-    if (isDemoted) lines.push(`${id} must not be promoted: its target-role is ${role}`);
+    if (wanted === "Stopped") lines.push(about(id, `is disabled: its target-role is ${role}`));
+    if (isDemoted) lines.push(about(id, `must not be promoted: its target-role is ${role}`));
     if (writtenMeta(cib, id, "clone-max") === "0")
-      lines.push(`${id} has no instances: its clone-max is 0`);
+      lines.push(about(id, "has no instances: its clone-max is 0"));
     if (!readMeta("is-managed", writtenMeta(cib, id, "is-managed")))
-      lines.push(`${id} is unmanaged (is-managed=false): the cluster does not start or stop it`);
+      lines.push(
+        about(id, "is unmanaged (is-managed=false): the cluster does not start or stop it"),
+      );
     if (readMeta("maintenance", writtenMeta(cib, id, "maintenance")))
-      lines.push(`${id} is in maintenance: the cluster does not start or stop it`);
+      lines.push(about(id, "is in maintenance: the cluster does not start or stop it"));
   }
   for (const own of state.resources.filter(({ id }) => isPartOf(relations, id))) {
     if (own.disabled && !isRoleReported)
       lines.push(
-        `${relations.id} is disabled: rsc_defaults, its template or a rule sets target-role to Stopped`,
+        about(
+          relations.id,
+          "is disabled: rsc_defaults, its template or a rule sets target-role to Stopped",
+        ),
       );
     isRoleReported ||= own.disabled;
     if (own.blocked && own.runningOn.length > 1)
-      lines.push(
-        `Its multiple-active is block: stop ${own.configId} manually on all nodes but one, ` +
+      lines.push({
+        text:
+          `Its multiple-active is block: stop ${own.configId} manually on all nodes but one, ` +
           `then run \`quorate resource cleanup ${own.configId}\``,
-      );
-    else if (own.blocked) lines.push(blockedText(own.configId, state.failedOperations));
+      });
+    else if (own.blocked) lines.push(blockage(own.configId, state.failedOperations));
     else if (!own.managed && idle.some((node) => own.runningOn.includes(node)))
-      lines.push(
-        `${own.runningOn.join(", ")} is in maintenance: ` +
+      lines.push({
+        text:
+          `${own.runningOn.join(", ")} is in maintenance: ` +
           `the cluster does not start or stop ${own.configId} there`,
-      );
+      });
     else if (!own.managed && lines.length === 0 && hasNoMaintenance(state))
-      lines.push(`${own.configId} is currently unmanaged: the cluster does not start or stop it`);
+      lines.push(
+        about(own.configId, "is currently unmanaged: the cluster does not start or stop it"),
+      );
   }
   return lines;
 }
@@ -162,10 +183,14 @@ function hasNoMaintenance({ options, nodes, resources }: Decision["state"]): boo
 }
 
 export function blockedText(id: string, failed: readonly FailedOperation[]): string {
+  return blockage(id, failed).text;
+}
+
+function blockage(id: string, failed: readonly FailedOperation[]): Obstacle {
   const failures = failed.filter(({ resource }) => plainId(resource) === id);
   const worst = failures.find(({ task }) => task === "stop") ?? failures[0];
-  if (worst === undefined) return `${id} is blocked: the cluster does not start or stop it`;
-  return `${id} is blocked: ${failureText(worst)}; ${blockingRule(worst)}`;
+  if (worst === undefined) return about(id, "is blocked: the cluster does not start or stop it");
+  return about(id, `is blocked: ${failureText(worst)}; ${blockingRule(worst)}`);
 }
 
 function blockingRule({ task, rc }: FailedOperation): string {
@@ -218,21 +243,22 @@ function hasObstacle({
 
 /**
  * Describes the resource's dependencies that cannot run themselves. Such a dependency is the root
- * cause of the resource not running.
+ * cause of the resource not running. A cause that is already `reported` is left out.
  */
-function neededObstacles(context: ObstacleContext): string[] {
+function neededObstacles(context: ObstacleContext, reported: readonly Obstacle[]): string[] {
   const { id } = context.relations;
   return needsOf(context.cib, context.relations).flatMap(({ relations, promoted }) => {
     const needed: ObstacleContext = { ...context, relations, promoted };
-    const [cause] = hasObstacle(needed)
+    const [first] = hasObstacle(needed)
       ? [...resourceObstacles(needed), ...nodeObstacles(needed, true)]
       : [];
-    if (cause !== undefined)
-      return [
-        cause.startsWith(`${relations.id} `)
-          ? `${relations.id}, on which ${id} depends, ${cause.slice(relations.id.length + 1)}`
-          : `${id} depends on ${relations.id}, and ${asClause(cause)}`,
-      ];
+    if (first !== undefined) {
+      const { text, cause, subject, predicate } = first;
+      if (cause !== undefined && reported.some((one) => one.cause === cause)) return [];
+      if (subject === relations.id) return [`${subject}, on which ${id} depends, ${predicate}`];
+      if (reported.some((one) => one.text === text)) return [];
+      return [`${id} depends on ${relations.id}, and ${asClause(text)}`];
+    }
     const clone = promoted ? plainClone(context.decision, relations) : null;
     if (clone !== null)
       return [
@@ -268,7 +294,7 @@ function promotionObstacles({
   const reasons = own.flatMap(({ to, promotion }) =>
     promotion === undefined || to === null
       ? []
-      : [{ node: to, reason: promotion.reason.replace(/^it is not promoted: /, "") }],
+      : [{ node: to, reason: promotion.obstacle ?? promotion.reason }],
   );
   return reasons.length === 0 ? [] : [reasonText(reasons)];
 }
@@ -305,7 +331,7 @@ function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
  * Explains why the requested node is excluded or outscored. Without a requested node, explains why
  * all nodes are excluded.
  */
-function nodeObstacles(context: ObstacleContext, primaryIsReported: boolean): string[] {
+function nodeObstacles(context: ObstacleContext, primaryIsReported: boolean): Obstacle[] {
   const {
     decision: { assignments, state },
     relations,
@@ -336,7 +362,7 @@ function nodeObstacles(context: ObstacleContext, primaryIsReported: boolean): st
       : own.filter(({ to }) => to !== node)
   ).flatMap((one) => nodeText(one, node, isCause));
   // Group members usually share an obstacle, so report it only once.
-  const withoutId = (line: string): string => line.slice(line.indexOf(" "));
+  const withoutId = ({ text, predicate }: Obstacle): string => predicate ?? text;
   return [
     ...onlyInstance(context, own),
     ...lines.filter(
@@ -354,31 +380,30 @@ function surplusInstances(
   state: Decision["state"],
   { id, instance, primitives }: Relations,
   own: readonly Assignment[],
-): string[] {
+): Obstacle[] {
   const unassigned = own.filter(isUnassigned);
   const [first] = unassigned;
   if (
     first === undefined ||
     first.candidates.length === 0 ||
-    !first.candidates.every((one) => rulingTerm(one)?.source === "clone")
+    !first.candidates.every((one) => one.exclusion?.ban?.source === "clone")
   )
     return [];
   if (instance !== "") return noNodeText(state, first, first.candidates);
-  const reasons = first.candidates.map(({ node, excluded }) => ({
+  const reasons = first.candidates.map(({ node, exclusion }) => ({
     node,
-    reason: exclusionText(node, excluded ?? ""),
+    reason: exclusion?.reason ?? "",
   }));
   const [surplus, all] = [unassigned.length / primitives.length, own.length / primitives.length];
-  return [
-    `${surplus} of ${all} instances of ${id} cannot run: on every node, ${reasonText(reasons)}`,
-  ];
+  const cause = `on every node, ${reasonText(reasons)}`;
+  return [{ text: `${surplus} of ${all} instances of ${id} cannot run: ${cause}`, cause }];
 }
 
 /** Reports that a clone's only instance is assigned to another node. */
 function onlyInstance(
   { decision: { state }, relations, node }: ObstacleContext,
   own: readonly Assignment[],
-): string[] {
+): Obstacle[] {
   const [first] = own;
   const isClone = state.tree.some(
     ({ id, kind }) => kind === "clone" && relations.chain.includes(id),
@@ -387,9 +412,9 @@ function onlyInstance(
   if (!isClone || !isOne || first === undefined || first.to === null) return [];
   const fits = first.candidates.some(
     (one) =>
-      one.node === node && (one.excluded === null || rulingTerm(one)?.source === "colocation"),
+      one.node === node && (one.excluded === null || one.exclusion?.ban?.source === "colocation"),
   );
-  return fits ? [`The only instance is assigned to ${first.to} (clone-max is 1)`] : [];
+  return fits ? [{ text: `The only instance is assigned to ${first.to} (clone-max is 1)` }] : [];
 }
 
 /**
@@ -398,18 +423,21 @@ function onlyInstance(
 function placedElsewhere(
   { decision: { state }, relations, node }: ObstacleContext,
   own: readonly Assignment[],
-): string[] {
+): Obstacle[] {
   const places = [...new Set(own.flatMap(({ to }) => to ?? []))].join(", ");
   const bundle = state.tree.find(
     ({ id, kind }) => kind === "bundle" && relations.chain.includes(id),
   );
   if (bundle !== undefined)
-    return [`${relations.id} runs in containers, which count as separate nodes: ${places}`];
+    return [
+      about(relations.id, `runs in containers, which count as separate nodes: ${places}`, places),
+    ];
   const count = own.length / relations.primitives.length;
   const fits =
     own[0]?.candidates.some((one) => one.node === node && one.excluded === null) === true;
+  const cause = `${places} (clone-max is ${count})`;
   return count > 1 && fits
-    ? [`All ${count} instances are assigned to other nodes: ${places} (clone-max is ${count})`]
+    ? [{ text: `All ${count} instances are assigned to other nodes: ${cause}`, cause }]
     : [];
 }
 
@@ -418,23 +446,25 @@ function nodeText(
   { resource, to, candidates }: Assignment,
   node: string,
   isReported: (one: Candidate) => boolean,
-): string[] {
+): Obstacle[] {
   const id = plainId(resource);
   const [chosen, asked] = [
     candidates.find((one) => one.node === to),
     candidates.find((one) => one.node === node),
   ];
-  if (asked === undefined) return [`${id} is not allowed on ${node}`];
-  if (isReported(asked))
-    return [`${id} cannot use ${node}: ${exclusionText(node, asked.excluded ?? "")}`];
+  if (asked === undefined) return [about(id, `is not allowed on ${node}`, "not allowed")];
+  if (isReported(asked)) return [cannotUse(id, { node, reason: asked.exclusion?.reason ?? "" })];
   if (asked.excluded !== null || chosen === undefined || chosen.score < asked.score) return [];
-  if (chosen.score === asked.score)
-    return [
-      `${node} is no better for ${id} than ${chosen.node}: both have score ${scoreText(asked.score)}`,
-    ];
-  return [
-    `${node} has a lower score for ${id} than ${chosen.node}: ${scoreText(asked.score)} versus ${scoreText(chosen.score)}`,
-  ];
+  const [own, best] = [scoreText(asked.score), scoreText(chosen.score)];
+  const [verdict, cause] =
+    chosen.score === asked.score
+      ? ["is no better", `both have score ${own}`]
+      : ["has a lower score", `${own} versus ${best}`];
+  return [{ text: `${node} ${verdict} for ${id} than ${chosen.node}: ${cause}`, cause }];
+}
+
+function cannotUse(id: string, { node, reason }: NodeReason): Obstacle {
+  return about(id, `cannot use ${node}: ${reason}`, reason);
 }
 
 /** Returns the instance suffix, such as ":1". The members of a group share it. */
@@ -446,32 +476,32 @@ function noNodeText(
   { nodes }: Decision["state"],
   { resource, candidates }: Assignment,
   reported: readonly Candidate[],
-): string[] {
+): Obstacle[] {
   const id = plainId(resource);
-  if (nodes.length === 0)
-    return [
-      `There is no node for ${id}: the CIB has none yet. A running cluster adds its nodes ` +
-        "automatically; to try one out, use `quorate simulate --node-up NAME`",
-    ];
-  if (candidates.length === 0)
-    return [
-      `${id} is not allowed on any node: the cluster is opt-in (symmetric-cluster=false), ` +
-        "and no location constraint enables a node",
-    ];
+  if (nodes.length === 0) {
+    const cause =
+      "the CIB has none yet. A running cluster adds its nodes " +
+      "automatically; to try one out, use `quorate simulate --node-up NAME`";
+    return [{ text: `There is no node for ${id}: ${cause}`, cause }];
+  }
+  if (candidates.length === 0) {
+    const cause =
+      "the cluster is opt-in (symmetric-cluster=false), and no location constraint enables a node";
+    return [about(id, `is not allowed on any node: ${cause}`, cause)];
+  }
   if (candidates.some(({ excluded }) => excluded === null)) return [];
-  const reasons = reported.map(({ node, excluded }) => ({
-    node,
-    reason: exclusionText(node, excluded ?? "").replace(` failed on ${node}`, " failed"),
-  }));
+  const reasons = reported.flatMap(({ node, exclusion }) =>
+    exclusion === undefined ? [] : { node, reason: withoutNodeName(node, exclusion.reason) },
+  );
   const [first] = reasons;
   if (first === undefined) return [];
-  if (reasons.length === 1) return [`${id} cannot use ${first.node}: ${first.reason}`];
+  if (reasons.length === 1) return [cannotUse(id, first)];
   const grouped = reasonText(reasons);
-  return [
-    reasons.every(({ reason }) => reason === first.reason)
-      ? `${id} cannot run on any node: ${grouped.replace(/^it is /, "all are ")}`
-      : `${id} cannot run on any node (${grouped})`,
-  ];
+  if (reasons.some(({ reason }) => reason !== first.reason))
+    return [about(id, `cannot run on any node (${grouped})`, grouped)];
+  const state = reported[0]?.exclusion?.state;
+  const cause = state === undefined ? grouped : `all are ${withoutNodeName(first.node, state)}`;
+  return [about(id, `cannot run on any node: ${cause}`, cause)];
 }
 
 /** Formats the reasons. If all nodes have the same reason, omits the node names. */
@@ -492,18 +522,13 @@ function isRedundantExclusion(
   { primitives, chain }: Relations,
   primaryIsReported: boolean,
 ): boolean {
-  const term = rulingTerm(candidate);
+  const term = candidate.exclusion?.ban;
   if (term?.source === "clone") return true;
   return (
     term?.source === "colocation" &&
-    !term.text.startsWith("must not") &&
+    !term.isAntiColocation &&
     (primaryIsReported || (primitives.length > 1 && chain.includes(plainId(term.id))))
   );
-}
-
-/** Returns the score term that excludes the node. */
-function rulingTerm({ excluded, node, terms }: Candidate): ScoreTerm | undefined {
-  return terms.find(({ text }) => excluded === `${node}: ${text}`);
 }
 
 /**
@@ -541,14 +566,14 @@ function waitObstacles({ decision, relations }: ObstacleContext, isReported: boo
   const waiting = isReported
     ? []
     : decision.actions.filter(({ resource, blocked }) => blocked && isPartOf(relations, resource));
-  const stuck = decision.warnings.filter((text) =>
-    relations.primitives.some((id) => text.startsWith(`${id}_`) && text.includes("is left out")),
+  const stuck = (decision.stuckWarnings ?? []).filter(({ key }) =>
+    relations.primitives.some((id) => key.startsWith(`${id}_`)),
   );
   return [
     ...waiting.map(
       ({ task, resource, causes }) =>
         `${task} of ${plainId(resource)} is blocked${causes.length === 0 ? "" : `: ${causes.join("; ")}`}`,
     ),
-    ...stuck,
+    ...stuck.map(textOf),
   ];
 }

@@ -50,6 +50,9 @@ export function annotateRules(
     candidates: assignment.candidates.map((one) => ({
       ...one,
       excluded: one.excluded === null ? null : annotate(one.excluded),
+      ...(one.exclusion && {
+        exclusion: { ...one.exclusion, reason: annotate(one.exclusion.reason) },
+      }),
       terms: one.terms.map((term) => ({ ...term, text: annotate(term.text) })),
     })),
   };

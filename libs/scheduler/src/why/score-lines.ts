@@ -1,7 +1,7 @@
 /**
  * Formats score tables for `quorate why`: each candidate node with the terms of its score. Pure.
  */
-import { DISABLED_REASON, exclusionText } from "../assign/reason-text.ts";
+import { DISABLED_REASON } from "../assign/reason-text.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 import { plainId } from "./related-resources.ts";
@@ -32,11 +32,7 @@ export function candidateLines(assignments: readonly Assignment[], node: string 
  */
 function isOneReason({ to, candidates, reason }: Assignment): boolean {
   if (reason === DISABLED_REASON) return true;
-  const reasons = new Set(
-    candidates.map(({ node, excluded }) =>
-      excluded === null ? null : exclusionText(node, excluded),
-    ),
-  );
+  const reasons = new Set(candidates.map(({ exclusion }) => exclusion?.reason ?? null));
   return to === null && reasons.size === 1 && !reasons.has(null);
 }
 
@@ -70,9 +66,9 @@ function scoreTable(
   ];
 }
 
-function candidateText({ score, terms, excluded, node }: Candidate): string {
-  if (excluded === null) return sumText(score, terms);
-  const why = exclusionText(node, excluded);
+function candidateText({ score, terms, exclusion }: Candidate): string {
+  if (exclusion === undefined) return sumText(score, terms);
+  const why = exclusion.reason;
   if (terms.every((term) => term.score <= -INFINITY)) return `cannot be used: ${why}`;
   return terms.some(({ text }) => text === why)
     ? `${sumText(score, terms)}: cannot be used`

@@ -31,10 +31,10 @@ import {
   type Decision,
   type Injection,
   NO_INJECTION,
-  type ResourceExplanation,
+  type PublishedExplanation,
   type WhyQuestion,
   explainResource,
-  explanationLines,
+  publishedExplanation,
   inject,
   schedule,
   simulateCib,
@@ -93,11 +93,7 @@ export interface Jobs {
   ): Pick<Decision, "fencing" | "actions" | "assignments" | "warnings"> & {
     readonly json: string | null;
   };
-  explain(
-    cib: Cib,
-    nowMs: number,
-    input: WhyQuestion,
-  ): ResourceExplanation & { readonly lines: readonly string[] };
+  explain(cib: Cib, nowMs: number, input: WhyQuestion): PublishedExplanation;
 }
 
 export const JOBS: Jobs = {
@@ -143,6 +139,6 @@ export const JOBS: Jobs = {
   explain(cib, nowMs, question) {
     const explained = explainResource(withAssumedDigests(cib, nowMs), nowMs, question);
     if (!explained.ok) throw new QuorateError("QUORATE_NOT_FOUND", explained.error);
-    return { ...explained.value, lines: explanationLines(explained.value) };
+    return publishedExplanation(explained.value);
   },
 };

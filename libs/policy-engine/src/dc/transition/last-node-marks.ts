@@ -23,8 +23,8 @@ function hasNoOtherNode({ candidates, to }: Assignment): boolean {
 }
 
 /** A colocation's ban may end with the failure, because the other resource moves too. */
-function staysExcluded({ node, excluded, terms }: Candidate): boolean {
+function staysExcluded({ exclusion, terms }: Candidate): boolean {
   // A node's own state, as in "ash is offline", has no score term
-  if (excluded?.startsWith(`${node} is `) === true) return true;
+  if (exclusion?.state !== undefined) return true;
   return terms.some(({ source, score }) => score <= BANNED && FIXED.has(source));
 }

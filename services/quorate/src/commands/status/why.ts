@@ -18,7 +18,11 @@ import {
 } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { isQuorateError } from "@quorate/core";
-import { type ResourceExplanation, explainResource, explanationLines } from "@quorate/scheduler";
+import {
+  type PublishedExplanation,
+  explainResource,
+  publishedExplanation,
+} from "@quorate/scheduler";
 import { type Command, InvalidArgumentError } from "commander";
 
 interface Options {
@@ -57,15 +61,16 @@ async function why(cli: Cli, resource: string, options: Options): Promise<number
   if (options.xmlFile !== undefined && options.transition !== undefined)
     throw new CommandFailure(EXIT.usage, "--xml-file and --transition are mutually exclusive");
   const { explanation, history } = await readAnswer(cli, resource, options);
+  const { lines, ...facts } = explanation;
   if (options.outputAs === "json") {
-    cli.printJson({ ...explanation, history: history?.json ?? null });
+    cli.printJson({ ...facts, history: history?.json ?? null });
     return EXIT.ok;
   }
   const happened =
     history === null || history.lines.length === 0
       ? []
       : ["  What happened:", ...history.lines.map((line) => `  ${line}`)];
-  for (const line of [...explanationLines(explanation), ...happened]) cli.printLine(line);
+  for (const line of [...lines, ...happened]) cli.printLine(line);
   return EXIT.ok;
 }
 
@@ -74,18 +79,18 @@ interface PastDecisions {
 }
 
 interface Answer {
-  readonly explanation: ResourceExplanation;
+  readonly explanation: PublishedExplanation;
   /** The past scheduler decisions about the resource, or null if there are none. */
   readonly history: { readonly lines: readonly string[]; readonly json: unknown } | null;
 }
 
 async function readAnswer(cli: Cli, resource: string, options: Options): Promise<Answer> {
   const { node, xmlFile, transition, trials } = options;
-  const explain = (cib: Cib, nowMs = cli.environment.wallMs()): ResourceExplanation => {
+  const explain = (cib: Cib, nowMs = cli.environment.wallMs()): PublishedExplanation => {
     const limit = trials === undefined ? {} : { trialsMax: trials };
     const explained = explainResource(cib, nowMs, { resource, node: node ?? null, ...limit });
     if (!explained.ok) throw new CommandFailure(EXIT.notFound, explained.error);
-    return explained.value;
+    return publishedExplanation(explained.value);
   };
   if (xmlFile !== undefined) {
     const { cib, atMs } = await readCibFile(cli, xmlFile);
@@ -101,9 +106,11 @@ async function readAnswer(cli: Cli, resource: string, options: Options): Promise
     return { explanation: explain(cib, decision.atMs), history: { lines, json: decision } };
   }
   const subject = { resource, ...(node === undefined ? {} : { node }) };
-  const here = async (): Promise<ResourceExplanation> => explain(await fetchCib(client));
-  const onNode = async (): Promise<ResourceExplanation> =>
-    JSON.parse((await client.explain({ ...subject, withJson: true })).json!);
+  const here = async (): Promise<PublishedExplanation> => explain(await fetchCib(client));
+  const onNode = async (): Promise<PublishedExplanation> => {
+    const { json, lines } = await client.explain({ ...subject, withJson: true });
+    return { ...JSON.parse(json!), lines };
+  };
   const explanation = await (trials === undefined ? callOrFallback(onNode, here) : here());
   return { explanation, history: await readHistory(client, subject) };
 }
