@@ -72,7 +72,7 @@ export {
   liveErrors,
   runtimeWarnings,
 } from "./check/unsupported-features.ts";
-export { liveWarnings } from "./check/unimplemented-feature-warnings.ts";
+export { liveWarnings, repeatedLiveWarnings } from "./check/unimplemented-feature-warnings.ts";
 export { clusterOption, readNvpairs, setsByPrecedence } from "./nvpair.ts";
 export {
   defaultTimeoutMs,
@@ -196,7 +196,6 @@ export {
   TIME_ZONE,
   abbreviatedZoneWarnings,
   isTimeZone,
-  isTimeZoneWarning,
   isUtc,
   localDates,
   timeOfClock,

@@ -1,5 +1,6 @@
 /** The outcome of a validation that has found errors. */
 import { type Issue, QuorateError } from "@quorate/core";
+import { changeFailureOf, failedAs } from "./failure-details.ts";
 
 export const FORCE_ADVICE =
   "nothing was changed. Fix the errors, or use --force to apply the change anyway";
@@ -19,18 +20,19 @@ export class ChangeRefused extends QuorateError {
     this.isForcible = isForcible;
   }
 
-  /** Returns the message for gRPC, whose errors have no other fields. It ends with a verdict. */
-  toText(): string {
-    return `${this.message}\n${this.isForcible ? FORCE_ADVICE : NOT_VALID}`;
+  /** Returns the error for gRPC. Its message ends with a verdict. */
+  toRemote(): QuorateError {
+    const message = `${this.message}\n${this.isForcible ? FORCE_ADVICE : NOT_VALID}`;
+    return new QuorateError(this.code, message, failedAs(this.isForcible ? "forcible" : "invalid"));
   }
 
-  /** Returns null if the text is the message of another error. */
-  static fromText(text: string): ChangeRefused | null {
-    const lines = text.split("\n");
-    const verdict = lines.pop();
-    if (verdict !== FORCE_ADVICE && verdict !== NOT_VALID) return null;
+  /** Returns null for any other error. */
+  static fromRemote(error: QuorateError): ChangeRefused | null {
+    const failure = changeFailureOf(error);
+    if (failure !== "forcible" && failure !== "invalid") return null;
+    const lines = error.message.split("\n").slice(0, -1);
     const issues = lines.map((line): Issue => ({ ...warningOf(line), severity: "error" }));
-    return new ChangeRefused(issues, verdict === FORCE_ADVICE);
+    return new ChangeRefused(issues, failure === "forcible");
   }
 }
 

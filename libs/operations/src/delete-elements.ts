@@ -3,7 +3,7 @@ import { constraintOf } from "./constraints.ts";
 import type { Draft, DraftElement } from "./draft.ts";
 import type { DeleteIntent } from "./intent.ts";
 import { RESOURCE_ATTRIBUTES, keepingSharedParts, removeWithReferences } from "./references.ts";
-import { refuse, suggestion } from "./refusal.ts";
+import { UnknownName, refuse, suggestion } from "./refusal.ts";
 import { RESOURCES, allResources } from "./resources.ts";
 
 /** @throws Refusal */
@@ -43,7 +43,7 @@ function deletable(draft: Draft, id: string): DraftElement {
   if (draft.items("nodes").some((node) => node.id === id || node.get("uname") === id))
     refuse("invalid", `${id} is a node: remove it with quorate node remove ${id}`);
   const ids = all.map((one) => one.id);
-  return refuse("notFound", `${id} does not exist${suggestion(id, ids)}`);
+  throw new UnknownName(`${id} does not exist`, suggestion(id, ids));
 }
 
 /** Silently removing a device from a fencing level would weaken the level. */

@@ -123,7 +123,7 @@ export class Draft {
   countSearch(visits: number = this.#size): void {
     this.#visitsLeft -= visits;
     if (this.#visitsLeft < 0)
-      refuse("usage", `${BEYOND_THIS_NODE} so large a change at once; send it in parts`);
+      refuse("beyondNode", `${BEYOND_THIS_NODE} so large a change at once; send it in parts`);
   }
 
   /** Returns the CIB with the edits made so far. */

@@ -34,7 +34,8 @@ export { readIntents } from "./intent-json.ts";
 export { configuredName, knownNode, nodeOf } from "./node-attributes.ts";
 export { ChangeRefused, FORCE_ADVICE, warningOf } from "./change-refused.ts";
 export { ATTEMPTS_MAX, detailsOf, enablesTwoNode } from "./perform.ts";
-export { awaitMaintenance, isFailedWait, performChange } from "./perform-in-order.ts";
+export { changeFailureOf } from "./failure-details.ts";
+export { awaitMaintenance, performChange } from "./perform-in-order.ts";
 export { deletionOf, deletionStep, stopsBefore, stopsFirst } from "./ordered-deletion.ts";
 export type { Deletion, DeletionStep } from "./ordered-deletion.ts";
 export type { LiveCluster } from "./live-cluster.ts";
@@ -54,6 +55,7 @@ export {
   BEYOND_THIS_NODE,
   Refusal,
   StatementsRefused,
+  UnknownName,
   orRefusal,
   refuse,
   suggestion,

@@ -103,7 +103,7 @@ const SHAPES: { readonly [Kind in SentKind]: Fields<Intent & { readonly kind: Ki
 /** @throws Refusal */
 export function readIntents(json: string): readonly Intent[] {
   if (json.length > CHARACTERS_MAX)
-    refuse("usage", `${BEYOND_THIS_NODE} more than ${CHARACTERS_MAX} characters`);
+    refuse("beyondNode", `${BEYOND_THIS_NODE} more than ${CHARACTERS_MAX} characters`);
   let [count, longest] = [0, 0];
   const measure = (name: string, value: unknown): unknown => {
     const own = typeof value === "string" ? value : "";
@@ -119,10 +119,11 @@ export function readIntents(json: string): readonly Intent[] {
     // The parser's message would quote the text, which may hold a secret
     refuse("usage", "the intents are not valid JSON");
   }
-  if (count > VALUES_MAX) refuse("usage", `${BEYOND_THIS_NODE} more than ${VALUES_MAX} values`);
+  if (count > VALUES_MAX)
+    refuse("beyondNode", `${BEYOND_THIS_NODE} more than ${VALUES_MAX} values`);
   // Each value may get an id, which repeats the id of its owner
   if (count * longest > CHARACTERS_MAX)
-    refuse("usage", `${BEYOND_THIS_NODE} so many values together with long texts`);
+    refuse("beyondNode", `${BEYOND_THIS_NODE} so many values together with long texts`);
   return list(intent)(parsed, "intents");
 }
 
@@ -136,7 +137,8 @@ function record<T>(fields: { readonly [Name in keyof T]: Reader<T[Name]> }): Rea
   return (value, at) => {
     const given = objectOf(value, at);
     const unknown = Object.keys(given).find((name) => !Object.hasOwn(fields, name));
-    if (unknown !== undefined) refuse("usage", `${BEYOND_THIS_NODE} the field ${at}.${unknown}`);
+    if (unknown !== undefined)
+      refuse("beyondNode", `${BEYOND_THIS_NODE} the field ${at}.${unknown}`);
     const readers: [string, Reader<unknown>][] = Object.entries(fields);
     return Object.fromEntries(
       readers.map(([name, read]) => [name, read(given[name], `${at}.${name}`)]),
@@ -163,7 +165,7 @@ function oneOf<const Word extends string>(...words: readonly Word[]): Reader<Wor
   return (value, at) => {
     const given = text(value, at);
     const problem = `${BEYOND_THIS_NODE} "${given}" as ${at}; expected ${words.join(", ")}`;
-    return words.find((word) => word === given) ?? refuse("usage", problem);
+    return words.find((word) => word === given) ?? refuse("beyondNode", problem);
   };
 }
 

@@ -4,7 +4,7 @@ import { spellNode } from "@quorate/core";
 import { type Draft, type DraftElement, plainPairs, plainSets } from "./draft.ts";
 import type { NodeIntent } from "./intent.ts";
 import type { Facts, Planning } from "./planning.ts";
-import { refuse, suggestion } from "./refusal.ts";
+import { UnknownName, refuse, suggestion } from "./refusal.ts";
 
 export function setNodeAttributes({ draft, transient }: Planning, intent: NodeIntent): void {
   const { set: kind, settings, keepsTransient = false } = intent;
@@ -49,5 +49,5 @@ function spelled(name: string, known: readonly string[]): string {
 
 function refuseNode(name: string, known: readonly string[]): never {
   const hint = suggestion(name, known) || "; see `quorate node list`";
-  return refuse("notFound", `there is no node ${name}${hint}`);
+  throw new UnknownName(`there is no node ${name}`, hint);
 }

@@ -3,6 +3,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import { type Issue, QuorateError, isQuorateError, stopWaitSeconds } from "@quorate/core";
+import { failedAs } from "./failure-details.ts";
 import { warningOf } from "./change-refused.ts";
 import type { Intent } from "./intent.ts";
 import { type LiveCluster, type Observation, pollLive } from "./live-cluster.ts";
@@ -33,9 +34,6 @@ const STATEMENT_SECONDS = 600;
 /** The attempt for which a host reads the latest CIB. */
 const LATEST = 2;
 
-const NOT_DELETED = "nothing was deleted";
-const MAINTENANCE_SET = "maintenance is set";
-
 /** Cancels an attempt to delete resources that may be active. */
 class NotStopped extends Error {
   readonly deletion: Deletion;
@@ -61,11 +59,6 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
   return { ...done, issues: [...done.issues, ...(await awaitMaintenance(request.intents, host))] };
 }
 
-/** True if the error reports a wait of this file. Its message has the outcome and the advice. */
-export function isFailedWait({ message }: QuorateError): boolean {
-  return message.startsWith(NOT_DELETED) || message.startsWith(MAINTENANCE_SET);
-}
-
 /**
  * If the stored intents begin maintenance, waits until the monitors are cancelled. Returns warnings.
  * @throws QuorateError QUORATE_TIMEOUT
@@ -83,7 +76,7 @@ export async function awaitMaintenance(
     return monitored.length === 0 && progress.isQuiet;
   });
   if (isDone) return [];
-  const late = `${MAINTENANCE_SET}, but after ${MAINTENANCE_SECONDS} s`;
+  const late = `maintenance is set, but after ${MAINTENANCE_SECONDS} s`;
   const advice = "Repeat the request before you touch the resources";
   if (monitored.length === 0)
     return [warningOf(`${late} an action may still be running. ${advice}`)];
@@ -91,6 +84,7 @@ export async function awaitMaintenance(
   throw new QuorateError(
     "QUORATE_TIMEOUT",
     `${late} ${monitored[0]}${more} may still be monitored. ${advice}`,
+    failedAs("failed-wait"),
   );
 }
 
@@ -178,8 +172,9 @@ function notDeleted(
 ): QuorateError {
   return new QuorateError(
     code,
-    `${NOT_DELETED}: ${why}. Disabled for the deletion: ${[...deletion.keys()].join(", ")}. ` +
+    `nothing was deleted: ${why}. Disabled for the deletion: ${[...deletion.keys()].join(", ")}. ` +
       "Delete again to continue, or undo that with `quorate resource enable`. " +
       "`quorate resource delete --no-stop` does not wait",
+    failedAs("failed-wait"),
   );
 }

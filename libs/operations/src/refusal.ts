@@ -8,11 +8,13 @@ import {
   err,
   ok,
 } from "@quorate/core";
+import { failedAs } from "./failure-details.ts";
 
-export type RefusalKind = "usage" | "invalid" | "notFound" | "exists" | "unsafe";
+export type RefusalKind = "usage" | "beyondNode" | "invalid" | "notFound" | "exists" | "unsafe";
 
 const CODES: Readonly<Record<RefusalKind, QuorateErrorCode>> = {
   usage: "QUORATE_USAGE",
+  beyondNode: "QUORATE_USAGE",
   invalid: "QUORATE_CIB_INVALID",
   notFound: "QUORATE_NOT_FOUND",
   exists: "QUORATE_EXISTS",
@@ -27,8 +29,18 @@ export class Refusal extends QuorateError {
   readonly exit: number;
 
   constructor(kind: RefusalKind, message: string, exit = 1) {
-    super(CODES[kind], message);
+    super(CODES[kind], message, failedAs(kind === "beyondNode" ? "beyond-node" : "refused"));
     this.exit = exit;
+  }
+}
+
+/** A name is unknown. The hint may reveal other names, which not every user may read. */
+export class UnknownName extends Refusal {
+  readonly withoutHint: string;
+
+  constructor(message: string, hint: string) {
+    super("notFound", message + hint);
+    this.withoutHint = message;
   }
 }
 
@@ -68,5 +80,7 @@ export function oneWithId<Element extends { readonly id: string }>(
 ): Element {
   const ids = all.map((one) => one.id);
   const hint = (): string => suggestion(id, ids) || (advice && `; ${advice}`);
-  return all[ids.indexOf(id)] ?? refuse("notFound", `there is no ${what} ${id}${hint()}`);
+  const found = all[ids.indexOf(id)];
+  if (found === undefined) throw new UnknownName(`there is no ${what} ${id}`, hint());
+  return found;
 }

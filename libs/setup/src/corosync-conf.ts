@@ -202,7 +202,9 @@ function notesOf(section: Section): readonly ImportNote[] {
   const own = section.items.flatMap(({ key, value, line }): readonly ImportNote[] => {
     const subject = section.path === "" ? key : `${section.path}.${key}`;
     const note = SETTING_NOTE_RULES.find(({ of, unless }) => of.test(subject) && value !== unless);
-    return note === undefined ? [] : [{ kind: note.kind, text: note.text, subject, line }];
+    if (note === undefined) return [];
+    const { kind, text, withoutOption } = note;
+    return [{ kind, text, withoutOption, subject, line }];
   });
   return [...own, ...section.sections.flatMap(notesOf)];
 }

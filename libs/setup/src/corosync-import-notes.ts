@@ -1,7 +1,7 @@
 /** Import notes for the corosync.conf settings that Quorate does not carry over. */
 import type { ImportNote } from "./imported-cluster-model.ts";
 
-export interface SettingNoteRule extends Pick<ImportNote, "kind" | "text"> {
+export interface SettingNoteRule extends Pick<ImportNote, "kind" | "text" | "withoutOption"> {
   readonly of: RegExp;
   /** The rule does not apply if the setting has the value given here. */
   readonly unless?: string;
@@ -15,6 +15,7 @@ export const SETTING_NOTE_RULES: readonly SettingNoteRule[] = [
     of: /^quorum\.device\.(?:net\.)?host$/,
     kind: "missing",
     text: "use a witness instead of qnetd (the same machine will do): --witness NAME=ADDRESS",
+    withoutOption: "use a witness instead of qnetd (the same machine will do)",
   },
   {
     of: /^quorum\.wait_for_all$/,

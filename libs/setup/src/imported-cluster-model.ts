@@ -76,6 +76,8 @@ export interface ImportNote {
   readonly line: number | null;
   /** The explanation, without a final period. Empty for `unneeded` notes. */
   readonly text: string;
+  /** Replaces `text` in a takeover, if `text` recommends an option of `quorate import`. */
+  readonly withoutOption?: string | undefined;
 }
 
 export function lineIssue(line: number, path: string, message: string): Issue {

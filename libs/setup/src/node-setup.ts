@@ -99,8 +99,9 @@ function clusterName(old: OldCluster, chosen: string | null, notes: ImportNote[]
     .slice(0, CLUSTER_LENGTH_MAX);
   const cluster = name === "" ? old.clusterDefault : name;
   if (cluster !== before) {
-    const text = `now "${cluster}" (at most 32 letters, digits and '-'); choose another with --cluster`;
-    notes.push({ kind: "changed", subject: "cluster name", line: null, text });
+    const withoutOption = `now "${cluster}" (at most 32 letters, digits and '-')`;
+    const text = `${withoutOption}; choose another with --cluster`;
+    notes.push({ kind: "changed", subject: "cluster name", line: null, text, withoutOption });
   }
   return cluster;
 }

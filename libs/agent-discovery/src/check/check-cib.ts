@@ -85,5 +85,5 @@ async function checkWithAgents(
   });
   if (checked.cib === null || local.length === 0) return checked;
   const readings = mergeReadings([publishedReadings(checked.cib.root), new Map(local)]);
-  return checkText(source, live, readings);
+  return checkText(source, live, { readings });
 }

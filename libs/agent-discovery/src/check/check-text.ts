@@ -26,15 +26,20 @@ export interface Checked {
   readonly written: readonly Issue[];
 }
 
+interface Surroundings {
+  /** Describes fence agents by their metadata. */
+  readonly readings?: AgentReadings;
+  readonly machineZone?: () => string | null;
+}
+
 /**
  * Validates a CIB given as text or as a parsed tree. If `live` is true, also reports features that
- * a running cluster rejects or ignores. `readings` describes fence agents by their
- * metadata.
+ * a running cluster rejects or ignores.
  */
 export function checkText(
   source: string | XmlElement,
   live: boolean,
-  readings?: AgentReadings,
+  { readings, machineZone = machineTimeZone }: Surroundings = {},
 ): Checked {
   const parsed = typeof source === "string" ? parseCib(source) : loadCib(source);
   if (!parsed.ok) return { cib: null, issues: parsed.error.issues, written: [] };
@@ -44,7 +49,7 @@ export function checkText(
     ? [...liveErrors(cib.root), ...watchdogErrors(cib.root), ...fencingErrors(cib.root)]
     : [];
   const ofLive = live
-    ? [...errors, ...liveWarnings(cib.root), ...timeZoneWarnings(cib.root, machineTimeZone)]
+    ? [...errors, ...liveWarnings(cib.root), ...timeZoneWarnings(cib.root, machineZone)]
     : [];
   const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, readings)];
   const ofValues = [...pauseToleranceErrors(cib.root), ...timeZoneErrors(cib.root)];

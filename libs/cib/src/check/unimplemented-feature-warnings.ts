@@ -4,6 +4,7 @@
  * that are rejected outright are in unsupported-features.ts.
  */
 import type { Issue } from "@quorate/core";
+import { OPTIONS_WITHOUT_EFFECT } from "../options/obsolete-options.ts";
 import type { XmlElement } from "../types.ts";
 import { parseBoolean } from "../values.ts";
 import { attribute, child, children, descendants, makeElement } from "../xml/element.ts";
@@ -20,6 +21,14 @@ export function liveWarnings(root: XmlElement): Issue[] {
     [...descendants(section)].flatMap(elementWarnings),
   );
   return [...ofOptions, ...ofElements];
+}
+
+/** Returns those of `liveWarnings` that the check of the cluster options gives in other words. */
+export function repeatedLiveWarnings(root: XmlElement): Issue[] {
+  const options = child(child(root, "configuration") ?? root, "crm_config");
+  return (options === null ? [] : [...descendants(options)])
+    .filter((pair) => OPTIONS_WITHOUT_EFFECT.get(attribute(pair, "name") ?? "") === "")
+    .flatMap(optionWarnings);
 }
 
 function elementWarnings(element: XmlElement): Issue[] {
@@ -120,7 +129,7 @@ function optionGap(name: string, value: string): string | null {
     case "have-watchdog":
       return isYes(value) ? WATCHDOG : null;
     default:
-      return WITHOUT_EFFECT.has(name) ? `${name} has no effect in a live cluster` : null;
+      return OPTIONS_WITHOUT_EFFECT.has(name) ? `${name} has no effect in a live cluster` : null;
   }
 }
 
@@ -128,28 +137,6 @@ const WATCHDOG =
   "have-watchdog is not needed in a live cluster, because nodes report their own watchdogs. " +
   "Without a watchdog or a fence device, a lost node is never fenced and its resources do " +
   "not fail over";
-
-/** Options for Pacemaker's daemons that Quorate does not read. */
-const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
-  "cluster-delay",
-  "cluster-ipc-limit",
-  "cluster-recheck-interval",
-  "dc-deadtime",
-  "election-timeout",
-  "fence-reaction",
-  "fencing-max-attempts",
-  "fencing-reaction",
-  "join-finalization-timeout",
-  "join-integration-timeout",
-  "load-threshold",
-  "node-pending-timeout",
-  "pe-error-series-max",
-  "pe-input-series-max",
-  "pe-warn-series-max",
-  "shutdown-escalation",
-  "stonith-max-attempts",
-  "transition-delay",
-]);
 
 function isYes(value: string | null): boolean {
   return parseBoolean(value ?? "") === true;

@@ -10,7 +10,6 @@ import { memoized } from "../xml/memoize.ts";
 
 export const TIME_ZONE = "time-zone";
 
-const READ_AS_UTC = "hours and dates in rules are read as UTC";
 const DAY_MS = 86_400_000;
 const UTC_NAMES = /^(?:Etc\/)?(?:UTC|UCT|GMT[-+]?0?|Universal|Zulu|Greenwich)$/i;
 const FORMATS = new Map<string, Intl.DateTimeFormat | null>();
@@ -96,13 +95,9 @@ export function timeZoneWarnings(root: XmlElement, machineZone: () => string | n
   const zone = first === undefined || zonePairs(root).length > 0 ? null : machineZone();
   if (first === undefined || zone === null) return [];
   const message =
-    `${READ_AS_UTC}, but this machine is in ${zone}. ` +
+    `hours and dates in rules are read as UTC, but this machine is in ${zone}. ` +
     `For local time: quorate property set ${TIME_ZONE}=${zone}`;
   return [liveIssue("warning", first, message)];
-}
-
-export function isTimeZoneWarning({ message }: Issue): boolean {
-  return message.startsWith(READ_AS_UTC);
 }
 
 /** Returns the `date_spec` elements, and the date expressions with a time of day but no offset. */

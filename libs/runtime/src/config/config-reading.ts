@@ -8,6 +8,7 @@ import { type QuorateConfig, configSchema, crossFieldProblems } from "./config-s
 import {
   type ConfigText,
   type EnvKey,
+  type SyntaxProblem,
   envKeys,
   parseConfigText,
   withValue,
@@ -112,13 +113,21 @@ export function readConfig(given: ConfigSourceText): ConfigReading {
  * If the problem is a missing `nodes` or `nats` key, adds advice on how to join a cluster. A node
  * that has never joined a cluster has neither those keys nor network.json.
  */
-function withNetworkAdvice(problem: ConfigProblem, { file, state }: NetworkUse): ConfigProblem[] {
+function withNetworkAdvice(
+  problem: ConfigProblem,
+  { file, state, value }: NetworkUse,
+): ConfigProblem[] {
   const { field, message } = problem;
   const isElsewhere = ["nodes", "nats", "nats.servers"].includes(field);
-  if (!isElsewhere || !message.startsWith("is missing")) return [problem];
+  if (!isElsewhere || valueAt(value, field.split(".")) !== undefined) return [problem];
   if (state === "lost") return []; // the error about network.json is enough
   const advice = "run `quorate init` or `quorate join`, or add the key to this file";
   return [{ ...problem, message: `${message}, and there is no ${file}; ${advice}` }];
+}
+
+function valueAt(root: unknown, [key, ...rest]: ConfigPath): unknown {
+  if (key === undefined) return root;
+  return valueAt((root as Readonly<Record<string, unknown>> | null | undefined)?.[key], rest);
 }
 
 interface SourceText extends ConfigText {
@@ -143,15 +152,7 @@ function spaceWarnings(source: string, { spacesLine: line }: SourceText): Config
 /** Syntax errors after the first few are usually follow-on errors. */
 const SYNTAX_ERRORS_MAX = 3;
 
-/** Parses problems of the form `<line>: <message>`. */
-function textProblems(
-  problems: readonly string[],
-  isYaml: boolean,
-): { readonly line: number; readonly message: string }[] {
-  const found = problems.map((problem) => {
-    const colon = problem.indexOf(": ");
-    return { line: Number(problem.slice(0, colon)), message: problem.slice(colon + 2) };
-  });
+function textProblems(found: readonly SyntaxProblem[], isYaml: boolean): readonly SyntaxProblem[] {
   if (isYaml) return found;
   const lines = found.map(({ line }) => line);
   return found.filter(({ line }, at) => lines.indexOf(line) === at).slice(0, SYNTAX_ERRORS_MAX);

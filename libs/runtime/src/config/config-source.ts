@@ -13,13 +13,17 @@ import {
 import { z } from "zod";
 import type { ConfigPath } from "./config-path.ts";
 
+export interface SyntaxProblem {
+  readonly line: number;
+  readonly message: string;
+}
+
 export interface ConfigText {
   /** The parsed document; empty if the text is invalid YAML. */
   readonly value: unknown;
   /** The parser's best-effort result, even if the text is invalid. */
   readonly guess: unknown;
-  /** Syntax problems, each as `<line>: <message>`. */
-  readonly problems: readonly string[];
+  readonly problems: readonly SyntaxProblem[];
   /**
    * Returns the line number of the key at `path` or, if the file lacks that key, of its nearest
    * parent. Null if there is no such line.
@@ -46,9 +50,10 @@ export function parseConfigText(source: string, schema: YamlSchema = "core"): Co
     schema,
     logLevel: "error",
   });
-  const problems = [...document.errors, ...document.warnings].map(
-    (error) => `${lines.linePos(error.pos[0]).line}: ${error.message}`,
-  );
+  const problems = [...document.errors, ...document.warnings].map(({ pos, message }) => ({
+    line: lines.linePos(pos[0]).line,
+    message,
+  }));
   if (document.errors.length > 0) problems.unshift(...whitespaceProblems(text));
   const isYaml = document.errors.every(({ code }) => HARMLESS.has(code));
   const guess = isYaml ? valueOf(document) : guessOf(document);
@@ -73,12 +78,15 @@ function guessOf(document: Document): unknown {
 }
 
 /** Reports tabs and no-break spaces, for which the parser's own errors are misleading. */
-function whitespaceProblems(text: string): string[] {
+function whitespaceProblems(text: string): SyntaxProblem[] {
   return text.split("\n").flatMap((line, index) => {
     const at = index + 1;
-    if (/^ *\t/.test(line)) return [`${at}: begins with a tab; YAML is indented with spaces only`];
+    if (/^ *\t/.test(line))
+      return [{ line: at, message: "begins with a tab; YAML is indented with spaces only" }];
     if (!line.includes("\u00a0")) return [];
-    return [`${at}: has a no-break space (U+00A0); YAML takes ordinary spaces only`];
+    return [
+      { line: at, message: "has a no-break space (U+00A0); YAML takes ordinary spaces only" },
+    ];
   });
 }
 

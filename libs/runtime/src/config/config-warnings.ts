@@ -21,6 +21,8 @@ const NATS_SERVER = /^(?:nats|tls):\/\/(?:\[[0-9a-fA-F:.]+\]|[^/?#,:[\]]+):(\d+)
 export interface ConfigFinding extends ConfigNote {
   /** An error prevents the service from starting. */
   readonly severity: ConfigProblem["severity"];
+  /** True if this user may not read the file. */
+  readonly isDenied?: boolean;
 }
 
 /** Returns the problems that schema validation cannot find. */
@@ -46,7 +48,8 @@ function fileFindings(named: NamedFile): ConfigFinding[] {
   const { path } = named;
   const flaw = fileFlaw(named);
   if (flaw !== null) {
-    return [{ path, message: flaw.message, severity: severityOf(named, flaw) }];
+    const isDenied = flaw.code === "EACCES";
+    return [{ path, message: flaw.message, severity: severityOf(named, flaw), isDenied }];
   }
   const exposed = isSecret(named) ? exposure(named) : null;
   return exposed === null ? [] : [{ path, message: exposed, severity: "warning" }];

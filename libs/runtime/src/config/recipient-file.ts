@@ -16,7 +16,7 @@ export function parseRecipientFile(name: string, text: string): RecipientFile {
   const source = parseConfigText(withPlainSpaces(text)?.text ?? text);
   const { value, problems } = source;
   const [sinks, skipped]: [SinkConfig[], string[]] = [[], []];
-  const errors = problems.map((problem) => `${name}:${problem}`);
+  const errors = problems.map(({ line, message }) => `${name}:${line}: ${message}`);
   if (errors.length > 0) return { sinks, errors, skipped };
   for (const { at, entry } of entriesOf(value)) {
     const settings = normalize(sinkSchema, entry);

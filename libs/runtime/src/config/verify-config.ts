@@ -19,6 +19,8 @@ export interface VerifiedConfig {
   readonly text: string | null;
   /** One message for each unusable file that was replaced by its copy. */
   readonly missed: readonly string[];
+  /** True if this user may not read a file that the configuration names. */
+  readonly isDenied?: boolean;
 }
 
 export interface VerifyOptions {
@@ -78,6 +80,7 @@ export function verifyText(options: TextOptions): VerifiedConfig {
     config: errors.length === 0 ? config : null,
     text,
     missed: [...copied, ...lost].map(problemText),
+    isDenied: findings.some(({ path, isDenied }) => isDenied === true && reading.holds(path)),
   };
 }
 

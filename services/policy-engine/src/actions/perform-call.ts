@@ -39,7 +39,7 @@ export async function perform(
   try {
     done = await performChange({ intents, refuses, dryRun }, dryRun ? { ...host, ...local } : host);
   } catch (error) {
-    throw error instanceof ChangeRefused ? new QuorateError(error.code, error.toText()) : error;
+    throw error instanceof ChangeRefused ? error.toRemote() : error;
   }
   const { version, summary, issues } = done;
   const effect = dryRun ? await predict(parts, host, done) : null;

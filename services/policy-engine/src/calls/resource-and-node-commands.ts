@@ -1,6 +1,6 @@
 /** OperateService: a call for each routine change, which becomes the intents of its command. */
 import { QuorateError } from "@quorate/core";
-import { type ChangeHost, type Performed, Refusal, performChange } from "@quorate/operations";
+import { type ChangeHost, type Performed, UnknownName, performChange } from "@quorate/operations";
 import { rpcHandler } from "@quorate/runtime";
 import {
   type ClearMovesRequestProto,
@@ -42,8 +42,8 @@ export function createOperateService(parts: HostParts): {
       };
       return await performChange({ intents, refuses, dryRun: false }, unfiltered);
     } catch (error) {
-      if (!(error instanceof Refusal) || error.code !== "QUORATE_NOT_FOUND") throw error;
-      throw new QuorateError(error.code, error.message.replace(/;[^;]*$/, ""));
+      if (!(error instanceof UnknownName)) throw error;
+      throw new QuorateError(error.code, error.withoutHint);
     }
   }
 

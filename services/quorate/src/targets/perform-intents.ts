@@ -6,14 +6,13 @@ import { type CibVersion, formatVersion } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { type Issue, type QuorateErrorCode, isQuorateError, isUnknownCall } from "@quorate/core";
 import {
-  BEYOND_THIS_NODE,
   type ChangeDetails,
   ChangeRefused,
   type ChangeRequest,
   type Intent,
   Refusal,
+  changeFailureOf,
   detailsOf,
-  isFailedWait,
   performChange,
   warningOf,
 } from "@quorate/operations";
@@ -65,7 +64,10 @@ export async function perform(
     const onNode = hasText ? null : await askNode(cli, target, request);
     return onNode ?? (await performHere(cli, target, { ...request, validates: !hasText }));
   } catch (error) {
-    if (error instanceof Refusal || (isQuorateError(error) && isFailedWait(error)))
+    if (
+      error instanceof Refusal ||
+      (isQuorateError(error) && changeFailureOf(error) === "failed-wait")
+    )
       throw failureOf(error);
     if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;
     throw new CommandFailure(EXIT.error, error.message);
@@ -86,10 +88,10 @@ async function askNode(
     return { ...details, version, summary, issues: warnings.map(warningOf) };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
-    const { code, message } = error;
-    const isBeyond = code === "QUORATE_OVERLOADED" || message.startsWith(BEYOND_THIS_NODE);
+    const { code } = error;
+    const isBeyond = code === "QUORATE_OVERLOADED" || changeFailureOf(error) === "beyond-node";
     if (isUnknownCall(error) || isBeyond) return null;
-    throw ChangeRefused.fromText(message) ?? (REFUSALS.has(code) ? failureOf(error) : error);
+    throw ChangeRefused.fromRemote(error) ?? (REFUSALS.has(code) ? failureOf(error) : error);
   }
 }
 

@@ -1,9 +1,8 @@
-import { QuorateError } from "@quorate/core";
-import { BEYOND_THIS_NODE } from "@quorate/operations";
+import { BEYOND_THIS_NODE, Refusal } from "@quorate/operations";
 
 /** The `perform` of a client that has no node behind it. The command then plans by itself. */
 export function plannedByCommand(): Promise<never> {
-  return Promise.reject(new QuorateError("QUORATE_USAGE", `${BEYOND_THIS_NODE} anything`));
+  return Promise.reject(new Refusal("beyondNode", `${BEYOND_THIS_NODE} anything`));
 }
 
 /** False for a CIB file and for a dry run, where no agent runs and waiting changes nothing. */

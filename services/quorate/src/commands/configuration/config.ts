@@ -57,7 +57,7 @@ async function verify(
     config === null || network === null ? null : differenceNote(config, network),
   ].filter((note) => note !== null);
   if (outputAs === "json") cli.printJson({ file, isValid, problems, notes });
-  else printProblems(cli, problems);
+  else printProblems(cli, problems, checked.isDenied === true);
   const summary = `${file}: ${isValid ? "valid" : "NOT valid"} (${countText(problems)})`;
   if (outputAs === "text" && !quiet) cli.printText([summary, ...notes].join("\n"));
   if (reading === null) return EXIT.noInput;
@@ -72,13 +72,16 @@ function asNode(environment: CliEnvironment, file: string): CliEnvironment {
   return { ...environment, env: { ...environment.env, QUORATE_CONFIG: file } };
 }
 
-function printProblems({ environment }: Cli, problems: readonly ConfigProblem[]): void {
+function printProblems(
+  { environment }: Cli,
+  problems: readonly ConfigProblem[],
+  isForRoot: boolean,
+): void {
   for (const { severity, source, line, field, message } of problems) {
     const where = line === null ? source : `${source}:${line}`;
     const what = field === "" ? message : `${field}: ${message}`;
     environment.writeError(`${visibleLine(`${where}: ${severity}: ${what}`)}\n`);
   }
-  const isForRoot = problems.some(({ message }) => message.endsWith("no permission"));
   if (isForRoot && process.getuid?.() !== 0) {
     environment.writeError("Run this as root: services can read files that you cannot.\n");
   }

@@ -8,7 +8,6 @@ import {
   makeElement,
   serializeXml,
   withSection,
-  isTimeZoneWarning,
   configuredNodes,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, readInputFile } from "@quorate/cli";
@@ -23,10 +22,9 @@ import { checkText } from "@quorate/agent-discovery";
  * @throws QuorateError QUORATE_CIB_INVALID
  */
 export async function readOldCib(cli: Cli, file: string): Promise<Cib> {
-  const checked = checkText(await readInputFile(file, cli.environment), true);
-  const { cib } = checked;
-  // The import sets the time zone itself
-  const issues = checked.issues.filter((issue) => !isTimeZoneWarning(issue));
+  const text = await readInputFile(file, cli.environment);
+  // The import sets the time zone itself, so it needs no warning
+  const { cib, issues } = checkText(text, true, { machineZone: () => null });
   const name = file === "-" ? "standard input" : file;
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   if (cib !== null && issues.every(({ severity }) => severity === "warning")) return cib;

@@ -139,7 +139,8 @@ async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescripti
     return new CommandFailure(EXIT.badData, `${name} has ${count}: nothing was written`);
   };
   if (source.problems.length > 0) {
-    throw refuse(source.problems.slice(0, SYNTAX_PROBLEMS_MAX).map((one) => `${name}:${one}`));
+    const shown = source.problems.slice(0, SYNTAX_PROBLEMS_MAX);
+    throw refuse(shown.map(({ line, message }) => `${name}:${line}: ${message}`));
   }
   const read = readDescription(source.value);
   if (read.ok) return read.value;

@@ -1,6 +1,6 @@
 /** Finds what would prevent a takeover, or differ after it. Changes nothing. */
 import { randomBytes } from "node:crypto";
-import { type Cib, isTrue, serializeCib, withoutPlaces } from "@quorate/cib";
+import { type Cib, isTrue, repeatedLiveWarnings, serializeCib, withoutPlaces } from "@quorate/cib";
 import type { PreflightFinding } from "@quorate/client";
 import { DEFAULT_PORTS, FEATURE_LEVEL } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
@@ -103,12 +103,10 @@ export async function checkCluster(
 }
 
 function configurationRows(cib: Cib): readonly PreflightFinding[] {
-  // The validation of a live cluster repeats some warnings in other words
-  const issues = checkText(withoutPlaces(inMachineTimeZone(cib).root), true).issues.filter(
-    ({ message }, _, all) =>
-      !all.some(
-        (other) => message === `${other.message.replace("cluster option ", "")} in a live cluster`,
-      ),
+  const checked = checkText(withoutPlaces(inMachineTimeZone(cib).root), true);
+  const repeated = new Set(repeatedLiveWarnings(cib.root).map(({ path }) => path));
+  const issues = checked.issues.filter(
+    ({ severity, path }) => severity === "error" || !repeated.has(path),
   );
   return [
     ...takeoverObstacles(cib).map(({ text, remedy }) => refusal(null, text, remedy)),
@@ -187,10 +185,9 @@ function importRows(handover: Handover, all: readonly TriedImport[]): readonly P
   if (all.some(({ hasWatchdog }) => hasWatchdog)) {
     rows.push(refusal(null, "the settings of sbd name a disk or a watchdog", WITH_OUTAGE));
   }
-  for (const { kind, subject, text: note } of notes) {
+  for (const { kind, subject, text: note, withoutOption = note } of notes) {
     if (kind !== "missing" && kind !== "changed") continue;
-    // These options belong to `quorate import`
-    const text = `${note.replace(/[:;] [^:;]*--(?:witness|cluster).*$/, "")} (${subject})`;
+    const text = `${withoutOption} (${subject})`;
     const level = kind === "missing" ? "warning" : "ok";
     rows.push({ check: "differs", node: null, level, text, remedy: null });
   }
