@@ -8,8 +8,8 @@ import { type ConfFile, readPvfs2Config } from "./pvfs2-config.ts";
 const GOOD = `<Defaults>
   ClientRetryLimit 480
   ClientRetryDelayMilliSecs 250
-  ClientJobBMITimeoutSecs 5
-  ClientJobFlowTimeoutSecs 5
+  ClientJobBMITimeoutSecs 30
+  ClientJobFlowTimeoutSecs 30
   TCPBindSpecific yes
 </Defaults>
 <Aliases>
@@ -92,6 +92,11 @@ test("a valid configuration has no findings and nothing unchecked", () => {
 
 /** `change` holds the text to replace and its replacement. */
 test.each([
+  {
+    name: "the client timeout that 0.5.0 generated",
+    change: ["ClientJobBMITimeoutSecs 30", "ClientJobBMITimeoutSecs 5"],
+    want: /^fs\.conf:4 warning: clients wait only 5s .*\n > ClientJobBMITimeoutSecs 30$/,
+  },
   {
     name: "data that is not synchronized",
     change: ["TroveSyncData YES", "TroveSyncData no"],
@@ -180,10 +185,10 @@ test.each([
   {
     name: "clients that mistake a busy server for a lost one",
     change: [
-      "480\n  ClientRetryDelayMilliSecs 250\n  ClientJobBMITimeoutSecs 5",
+      "480\n  ClientRetryDelayMilliSecs 250\n  ClientJobBMITimeoutSecs 30",
       "60\n  ClientRetryDelayMilliSecs 2000\n  ClientJobBMITimeoutSecs 1",
     ],
-    want: /^fs\.conf:2 warning: clients may give up after 1m0s .*\n > ClientRetryLimit 440\n > ClientRetryDelayMilliSecs 250\n > ClientJobBMITimeoutSecs 5\nfs\.conf:3 advice: /,
+    want: /^fs\.conf:2 warning: clients may give up after 1m0s .*\n > ClientRetryLimit 440\n > ClientRetryDelayMilliSecs 250\n > ClientJobBMITimeoutSecs 30\nfs\.conf:3 advice: /,
   },
   {
     name: "clients that retry too rarely get a limit that fits the new delay",
@@ -192,13 +197,13 @@ test.each([
   },
   {
     name: "clients that wait for an answer that never comes",
-    change: ["ClientJobBMITimeoutSecs 5", "ClientJobBMITimeoutSecs 300"],
-    want: /^fs\.conf:4 advice: a client that is waiting for an answer .* waiting for 5m0s\n > ClientJobBMITimeoutSecs 5$/,
+    change: ["ClientJobBMITimeoutSecs 30", "ClientJobBMITimeoutSecs 300"],
+    want: /^fs\.conf:4 advice: a client that is waiting for an answer .* waiting for 5m0s\n > ClientJobBMITimeoutSecs 30$/,
   },
   {
     name: "clients that wait for data forever",
-    change: ["ClientJobFlowTimeoutSecs 5", "ClientJobFlowTimeoutSecs -1"],
-    want: /^fs\.conf:5 advice: a client that is waiting for data .* forever\n > ClientJobFlowTimeoutSecs 5$/,
+    change: ["ClientJobFlowTimeoutSecs 30", "ClientJobFlowTimeoutSecs -1"],
+    want: /^fs\.conf:5 advice: a client that is waiting for data .* forever\n > ClientJobFlowTimeoutSecs 30$/,
   },
 ] as const)("$name", ({ change: [old, now], want }) => {
   expect(GOOD).toContain(old);

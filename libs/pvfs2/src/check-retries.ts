@@ -4,6 +4,7 @@ import {
   betterRetries,
   isLongDelay,
   isLongWait,
+  isShortWait,
   retryDurationMs,
   readRetries,
 } from "./client-retries.ts";
@@ -58,6 +59,16 @@ export function checkRetries(config: Pvfs2Config, budget: FailoverTime | null): 
       severity: "advice",
       ...at(name),
       message: `a client that is waiting for ${what} when its server is lost keeps waiting ${howLong}`,
+      instead: [`${name} ${to / 1000}`],
+    });
+  }
+  for (const { name, what, ms, to } of waits.filter((wait) => isShortWait(wait.ms))) {
+    findings.push({
+      severity: "warning",
+      ...at(name),
+      message:
+        `clients wait only ${durationText(ms)} for ${what}: a slow server gets their requests ` +
+        "twice, and applications get errors",
       instead: [`${name} ${to / 1000}`],
     });
   }

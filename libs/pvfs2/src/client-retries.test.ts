@@ -32,13 +32,13 @@ test("the default delay is shortened, and the limit raised to match", () => {
   expect(betterRetries(DEFAULT_RETRIES, 100_000)).toStrictEqual({
     limit: 440,
     delayMs: 250,
-    answerMs: 5_000,
-    transferMs: 5_000,
+    answerMs: 30_000,
+    transferMs: 30_000,
   });
 });
 
 test("a short delay and a high limit are kept", () => {
-  const good = { limit: 900, delayMs: 500, answerMs: 5_000, transferMs: 5_000 };
+  const good = { limit: 900, delayMs: 500, answerMs: 30_000, transferMs: 30_000 };
   expect(betterRetries(good, 100_000)).toStrictEqual(good);
 });
 

@@ -31,9 +31,10 @@ const DELAY_MS = 250;
 const DELAY_MS_MAX = 1_000;
 /**
  * The suggested client timeout, which is how long a client may hang on a lost server. With a
- * shorter timeout, clients would mistake a busy server for a failed server.
+ * shorter timeout, clients repeat requests that a slow server still carries out, and OrangeFS does
+ * not recognise the duplicates. Source: docs/benchmarks.md, "OrangeFS clients".
  */
-const WAIT_MS = 5_000;
+const WAIT_MS = 30_000;
 /**
  * Retries must last one tenth longer than the computed failover time. The margin covers delays that
  * the computation omits, such as an Ethernet switch learning that the address has moved.
@@ -76,6 +77,10 @@ export function retryDurationMs({ limit, ...times }: ClientRetries): number {
 
 export function isLongDelay({ delayMs }: ClientRetries): boolean {
   return delayMs > DELAY_MS_MAX;
+}
+
+export function isShortWait(ms: number): boolean {
+  return ms < WAIT_MS;
 }
 
 export function isLongWait(ms: number): boolean {

@@ -30,7 +30,7 @@ export function generateConf(
     "\tPerfUpdateInterval 1000",
     "\tServerJobBMITimeoutSecs 30",
     "\tServerJobFlowTimeoutSecs 30",
-    "\t# Clients reconnect within seconds, and keep retrying through the longest failover",
+    "\t# Clients wait for a slow server, and keep retrying through the longest failover",
     `\tClientJobBMITimeoutSecs ${answerMs / 1000}`,
     `\tClientJobFlowTimeoutSecs ${transferMs / 1000}`,
     `\tClientRetryLimit ${limit}`,

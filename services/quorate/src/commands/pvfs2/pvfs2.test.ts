@@ -324,9 +324,9 @@ test("check prints findings with line numbers, skipped checks and a summary", as
         write: ClientRetryLimit 44
                ClientRetryDelayMilliSecs 250
     fs.conf:1: advice: a client that is waiting for an answer when its server is lost keeps waiting for 5m0s
-        write: ClientJobBMITimeoutSecs 5
+        write: ClientJobBMITimeoutSecs 30
     fs.conf:1: advice: a client that is waiting for data when its server is lost keeps waiting for 5m0s
-        write: ClientJobFlowTimeoutSecs 5
+        write: ClientJobFlowTimeoutSecs 30
     fs.conf:10: error: writes are acknowledged before they are on the disk, and are lost if the node fails
         write: TroveSyncData yes
     Not checked:
