@@ -29,6 +29,8 @@ sub restore_covers {
 # False if the mount is ours, or may be built on our files and so would keep our disk in use.
 sub is_independent {
     my ($cover, @own) = @_;
+    return 0 if grep { $_->{id} == $cover->{id} } @own;
+    return 1 if is_bind_mount(); # it holds no disk
     for my $mount (with_mounts_on([read_mounts()], $cover)) {
         return 0 if grep { $_->{device} eq $mount->{device} } @own;
         return 0 if $mount->{fstype} =~ /^(?:overlay|ecryptfs|fuse)/;

@@ -76,6 +76,8 @@ sub ask {
     return $value if $kind eq 'ok';
     # After an update of the package, the previous policy-engine runs until it is restarted.
     return 'existing' if $value == $USAGE;
+    finish($OCF_ERR_GENERIC, "cannot $verb the storage: set its paths in fsconfig, not in an Include")
+        if $value == $WRONG && grep { $_ eq '' } @directories;
     finish($WRONG, $text) if $value == $WRONG;
     finish($OCF_ERR_GENERIC, "cannot $verb the storage: $text");
 }

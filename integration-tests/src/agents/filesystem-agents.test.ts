@@ -531,6 +531,17 @@ const OWNERSHIP: readonly AgentCase[] = [
     ],
   },
   {
+    name: "a bind mount keeps a cover from the same file system",
+    parameters: { ...DISK, device: "/run/a", fstype: "none", options: "bind" },
+    steps: [
+      "$ mkdir a b; touch a/ours b/theirs",
+      "start 0",
+      "$ mount --bind b mnt",
+      "stop 0",
+      "$ test -e mnt/theirs; umount mnt; test ! -e mnt/ours",
+    ],
+  },
+  {
     name: "a mount on top of ours that is built on our files is unmounted",
     parameters: DISK,
     steps: [

@@ -15,11 +15,13 @@ export type { FileSystemLayout } from "./file-system-layout.ts";
 export type { ConfFile } from "./pvfs2-config.ts";
 export type { ServerProgram } from "./check-database.ts";
 export {
+  REPLACED,
   STORAGE_DOCUMENT,
   UNIDENTIFIED,
   judgeStorage,
   parseStorageRecords,
   storageRecords,
   storageText,
+  withStorageRecord,
 } from "./storage-records.ts";
 export type { FoundStorage, StorageRecords, StorageVerdict } from "./storage-records.ts";

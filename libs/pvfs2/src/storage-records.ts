@@ -4,13 +4,18 @@
  */
 import type { Cib } from "@quorate/cib";
 import { type Result, STORAGE_RECORDS_LEVEL, err, ok } from "@quorate/core";
-import { clusterParts } from "./cib-resources.ts";
+import { type ClusterPart, clusterParts } from "./cib-resources.ts";
 
 export const STORAGE_DOCUMENT = "storage-spaces";
 /** The record of a server that has a storage space whose id is not known yet. */
 export const UNIDENTIFIED = "unidentified";
+/** The record of a server whose storage an administrator has replaced. */
+export const REPLACED = "replaced";
 
-/** The id of a storage space, by resource. A server without a record may create its space. */
+/**
+ * The id of each storage space, both by resource and by `IP:PORT`, so that either can change. A
+ * server without a record may create its space.
+ */
 export type StorageRecords = ReadonlyMap<string, string>;
 
 /** The ids in a server's metadata and data directories; empty where there is none. */
@@ -23,24 +28,38 @@ export interface FoundStorage {
 /** `known`: the recorded space. `existing`: may adopt a space. `new`: may also create one. */
 export type StorageVerdict = "known" | "existing" | "new";
 
-/** Until an upgraded cluster has the document, all its servers count as having a space. */
+/** Until an upgrade is finished, any server may have been started by a release without records. */
 export function storageRecords(
   text: string | undefined,
   { cib, featureLevel }: { readonly cib: Cib; readonly featureLevel: number },
 ): StorageRecords {
-  if (text === undefined && featureLevel < STORAGE_RECORDS_LEVEL)
-    return new Map(clusterParts(cib).daemons.map(({ id }) => [id, UNIDENTIFIED]));
-  return parseStorageRecords(text ?? "");
+  const records = new Map(parseStorageRecords(text ?? ""));
+  const fallback = featureLevel < STORAGE_RECORDS_LEVEL ? UNIDENTIFIED : undefined;
+  for (const keys of clusterParts(cib).daemons.map(keysOf)) {
+    const [id = fallback] = keys.flatMap((key) => records.get(key) ?? []);
+    if (id !== undefined) for (const key of keys) records.set(key, id);
+  }
+  return records;
+}
+
+export function withStorageRecord(
+  records: StorageRecords,
+  { resource, id }: { readonly resource: string; readonly id: string },
+  cib: Cib,
+): StorageRecords {
+  const daemon = clusterParts(cib).daemons.find((one) => one.id === resource);
+  const keys = daemon === undefined ? [resource] : keysOf(daemon);
+  return new Map([...records, ...keys.map((key) => [key, id] as const)]);
 }
 
 /** An incomplete line never lets a server create a space. */
 export function parseStorageRecords(text: string): StorageRecords {
   const lines = [...text.matchAll(/^(\S+)(?: (\S+))?/gm)];
-  return new Map(lines.map(([, resource = "", id = UNIDENTIFIED]) => [resource, id]));
+  return new Map(lines.map(([, key = "", id = UNIDENTIFIED]) => [key, id]));
 }
 
 export function storageText(records: Iterable<readonly [string, string]>): string {
-  return [...records].map(([resource, id]) => `${resource} ${id}\n`).join("");
+  return [...records].map(([key, id]) => `${key} ${id}\n`).join("");
 }
 
 /** Decides whether a server may use the storage that it has found. The error is an exit reason. */
@@ -51,15 +70,24 @@ export function judgeStorage(
 ): Result<StorageVerdict, string> {
   const recorded = records.get(resource);
   if (metaId === recorded && dataId === recorded) return ok("known");
-  // The record of a deleted resource must not keep a renamed one from its space
   const owner = clusterParts(cib).daemons.find(
     ({ id }) => id !== resource && [metaId, dataId].some((found) => found === records.get(id)),
   );
-  if (owner === undefined && recorded === undefined) return ok("new");
-  if (owner === undefined && recorded === UNIDENTIFIED) return ok("existing");
-  const found = owner === undefined ? "is empty or foreign" : `belongs to ${owner.id}`;
+  if (owner !== undefined) {
+    return err(
+      `the storage belongs to ${owner.id}. Attach the right disk. Only if the resources have ` +
+        "swapped their names, run `quorate pvfs2 replace-storage` for both",
+    );
+  }
+  if (recorded === undefined || recorded === REPLACED) return ok("new");
+  if (recorded === UNIDENTIFIED) return ok("existing");
   return err(
-    `the storage ${found}. Attach the right disk, or give up the data with: ` +
-      `quorate pvfs2 replace-storage ${resource}`,
+    "the storage is empty or foreign. Attach the right disk, or accept this one (restored, or " +
+      `empty) with: quorate pvfs2 replace-storage ${resource}`,
   );
+}
+
+function keysOf({ id, parameters }: ClusterPart): readonly string[] {
+  const address = `${parameters.get("ip") ?? ""}:${parameters.get("port") || "3334"}`;
+  return /^[\w.-]+:\d+$/.test(address) ? [id, address] : [id];
 }

@@ -7,7 +7,9 @@ import { createRequests } from "./submit-to-log.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
   <configuration><crm_config/><nodes/><resources>
-    <primitive id="old" class="ocf" provider="quorate" type="PVFS2"/>
+    <primitive id="old" class="ocf" provider="quorate" type="PVFS2">
+      <instance_attributes id="i"><nvpair id="ip" name="ip" value="192.0.2.1"/></instance_attributes>
+    </primitive>
   </resources><constraints/></configuration><status/></cib>`;
 
 function clusterAt(featureLevel: number) {
@@ -19,8 +21,9 @@ function clusterAt(featureLevel: number) {
         onDone(command === undefined ? { error: null } : applyCommand(replica, ++index, command)),
       ),
   });
+  const edit = (xml: string): void => void (replica.cib = parseCib(xml).value.cib);
   const parts = { engine: { replica }, requests, clock: { wallMs: () => 0 } };
-  return { ...createStorageCalls(parts), finish: finishUpgradeCall(parts), requests };
+  return { ...createStorageCalls(parts), finish: finishUpgradeCall(parts), requests, edit };
 }
 
 const found = (resource: string, id = "") => ({ resource, metaId: id, dataId: id });
@@ -35,6 +38,22 @@ test.each([2, 6])(
     expect(await check(found("added"))).toMatchObject({ value: "new" });
   },
 );
+
+test("a server that an older node may have started after the first record is not new", async () => {
+  const { check, record, finish, edit } = clusterAt(6);
+  await record(found("old", "1"));
+  edit(CIB.replace('"old"', '"later"').replace("2.1", "2.2"));
+  await finish({ by: "test" });
+  expect(await check(found("later"))).toMatchObject({ value: "existing" });
+});
+
+test("a renamed server keeps its record", async () => {
+  const { check, record, edit } = clusterAt(7);
+  await record(found("old", "1"));
+  edit(CIB.replace('"old"', '"renamed"'));
+  expect(await check(found("renamed"))).toMatchObject({ ok: false });
+  expect(await check(found("renamed", "1"))).toMatchObject({ value: "known" });
+});
 
 test("concurrent records are all kept, and the first one of a server wins", async () => {
   const { record } = clusterAt(6);

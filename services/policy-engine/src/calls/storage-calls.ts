@@ -9,6 +9,7 @@ import {
   judgeStorage,
   storageRecords,
   storageText,
+  withStorageRecord,
 } from "@quorate/pvfs2";
 import { documentsRefusal } from "@quorate/replica";
 import { type DocumentWriterParts, submitDocument } from "./document-changes.ts";
@@ -52,7 +53,7 @@ export function createStorageCalls(
         await submitDocument(parts, {
           name: STORAGE_DOCUMENT,
           expected: engine.replica.documents.get(STORAGE_DOCUMENT)?.version ?? 0,
-          text: storageText(new Map(records()).set(resource, id)),
+          text: storageText(withStorageRecord(records(), { resource, id }, engine.replica.cib)),
           by: "an agent",
         }).catch(ignoreConflict);
       }
@@ -68,10 +69,13 @@ export async function recordExistingServers(
   by: string,
 ): Promise<void> {
   const { cib, documents } = parts.engine.replica;
-  const text = storageText(storageRecords(undefined, { cib, featureLevel }));
-  if (text === "" || documents.has(STORAGE_DOCUMENT)) return;
-  const change = { name: STORAGE_DOCUMENT, expected: 0, text, by };
-  await submitDocument(parts, change).catch(ignoreConflict);
+  const { version: expected = 0, text: old = "" } = documents.get(STORAGE_DOCUMENT) ?? {};
+  const text = storageText(storageRecords(old, { cib, featureLevel }));
+  // An agent's concurrent record includes the same servers
+  if (text !== old)
+    await submitDocument(parts, { name: STORAGE_DOCUMENT, expected, text, by }).catch(
+      ignoreConflict,
+    );
 }
 
 function ignoreConflict(error: unknown): void {

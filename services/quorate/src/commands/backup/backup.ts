@@ -31,6 +31,7 @@ import { checkText } from "@quorate/agent-discovery";
 import { replaceCib } from "../../targets/local-host.ts";
 import { backupText, contentText, originOf } from "./backup-file.ts";
 import { planRecipients, recipientsInstruction } from "./backup-recipients.ts";
+import { restoreStorageRecords, storageInstructions } from "./backup-storage.ts";
 import { fetchSharedSinks, nameOf } from "../notify/shared-recipients.ts";
 import { restored } from "./merge-backup.ts";
 
@@ -80,6 +81,7 @@ async function backup(cli: Cli, file: string, version: string): Promise<number> 
   const hasSinks = (featureLevel ?? 0) >= SHARED_SINKS_LEVEL;
   const sinks = hasSinks ? (await fetchSharedSinks(client)).sinks : [];
   const more = hasSinks ? [recipientsInstruction(sinks)] : [];
+  more.push(...(await storageInstructions(client, cib)));
   await replaceOutputFile(file, backupText(cib, origin, more), cli.environment);
   const content = `the configuration of ${cluster}, version ${formatVersion(cib.version)}`;
   const isMasked = sinks.some(isMaskedSink);
@@ -137,6 +139,7 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
     cli.printText(`Skipped the settings of nodes that are not in the cluster: ${nodes}`);
   }
   if (recipients.skipped !== null) cli.printText(recipients.skipped);
+  if (!dryRun) await restoreStorageRecords(cli, { text, cib: saved }, status.featureLevel ?? 0);
   if (changes.length === 0) cli.print("No changes: the cluster already has this configuration");
   else if (dryRun) cli.print("Dry run: nothing was changed");
   if (changes.length === 0 || dryRun) return EXIT.ok;

@@ -1,6 +1,13 @@
 /** `quorate pvfs2 replace-storage`: lets a server start on storage other than the recorded one. */
 import { type Cli, CommandFailure, EXIT, addChangeAction, fetchCib } from "@quorate/cli";
-import { STORAGE_DOCUMENT, clusterParts, storageRecords, storageText } from "@quorate/pvfs2";
+import {
+  REPLACED,
+  STORAGE_DOCUMENT,
+  clusterParts,
+  storageRecords,
+  storageText,
+  withStorageRecord,
+} from "@quorate/pvfs2";
 import type { Command } from "commander";
 
 export function addReplaceStorageCommand(pvfs2: Command, cli: Cli): void {
@@ -33,11 +40,11 @@ async function replaceStorage(cli: Cli, resource: string): Promise<number> {
     const message = `${resource} is active. Stop it first: quorate resource disable ${resource}`;
     throw new CommandFailure(EXIT.unsafe, message);
   }
-  const records = [...storageRecords(document?.text, { cib, featureLevel })];
+  const records = storageRecords(document?.text, { cib, featureLevel });
   await client.putDocument({
     name: STORAGE_DOCUMENT,
     expected: document?.version ?? 0,
-    text: storageText(records.filter(([id]) => id !== resource)),
+    text: storageText(withStorageRecord(records, { resource, id: REPLACED }, cib)),
     by: cli.environment.user,
   });
   cli.printText(

@@ -151,3 +151,17 @@ test("replace-storage refuses an unknown or active resource", async () => {
   const status = async () => ({ ...(await cluster.client.status()), resources });
   expect(await quorate("pvfs2 replace-storage s0", { status })).toMatch(/^107 .*s0 is active/);
 });
+
+// The last test, because after a restore no server is new
+test("a backup carries the records to a cluster that has none", async () => {
+  const [known, other] = [await makeServer(), await makeServer()];
+  await known.cycle();
+  expect(await quorate(`backup ${known.disk}.xml`)).toMatch(/^0 /);
+  const name = "storage-spaces";
+  const { version } = (await cluster.client.getDocument(name))!;
+  await cluster.client.putDocument({ name, expected: version, text: "", by: "test" });
+  expect(await quorate(`restore ${known.disk}.xml`)).toMatch(/^0 /);
+  rmSync(known.disk, { recursive: true });
+  expect(await known.run("start")).toMatch(/^1 the storage is empty or foreign/);
+  expect(await other.run("start")).toMatch(/^1 .*replace-storage/);
+});

@@ -1,0 +1,42 @@
+/** Carries the storage records of PVFS2 servers in a backup, as a processing instruction. */
+import type { Cib } from "@quorate/cib";
+import type { Cli } from "@quorate/cli";
+import type { QuorateClient } from "@quorate/client";
+import { DOCUMENTS_LEVEL, FIRST_LEVEL } from "@quorate/core";
+import {
+  REPLACED,
+  STORAGE_DOCUMENT,
+  UNIDENTIFIED,
+  clusterParts,
+  storageRecords,
+  storageText,
+} from "@quorate/pvfs2";
+
+export async function storageInstructions(client: QuorateClient, cib: Cib): Promise<string[]> {
+  if (clusterParts(cib).daemons.length === 0) return [];
+  const document = await client.getDocument(STORAGE_DOCUMENT);
+  return document === null ? [] : [`<?quorate-storage\n${document.text}?>`];
+}
+
+/**
+ * Adds the records that the cluster lacks. Any server in a backup may have run since, so none may
+ * create a storage space. Call this before the servers are configured.
+ */
+export async function restoreStorageRecords(
+  cli: Cli,
+  { text, cib }: { readonly text: string; readonly cib: Cib },
+  featureLevel: number,
+): Promise<void> {
+  if (featureLevel < DOCUMENTS_LEVEL || clusterParts(cib).daemons.length === 0) return;
+  const [, lines = ""] = /<\?quorate-storage\s([^?]*)\?>/.exec(text) ?? [];
+  const saved = storageRecords(lines, { cib, featureLevel: FIRST_LEVEL });
+  const client = await cli.client();
+  const { version: expected = 0, text: old = "" } =
+    (await client.getDocument(STORAGE_DOCUMENT)) ?? {};
+  // The cluster may know a server of the backup by its address, under another name
+  const records = new Map(storageRecords(old, { cib, featureLevel }));
+  for (const [key, id] of saved)
+    if (!records.has(key)) records.set(key, id === REPLACED ? UNIDENTIFIED : id);
+  const change = { name: STORAGE_DOCUMENT, expected, text: storageText(records) };
+  if (change.text !== old) await client.putDocument({ ...change, by: cli.environment.user });
+}
