@@ -1,6 +1,6 @@
 /**
- * Runs docs/recipes/pvfs2.md line by line on five machines that meet the requirements in section 2
- * of the guide. The output must match the guide. PVFS2 is faked, unless PVFS2_PREFIX names a real
+ * Runs docs/recipes/pvfs2.md line by line on five machines, with the 2007 script in place of `init`
+ * and `join`. The output must match the guide. PVFS2 is faked, unless PVFS2_PREFIX names a real
  * installation.
  */
 import { execFileSync } from "node:child_process";
@@ -21,13 +21,20 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
-import { type GuideStep, guideSteps, isAsShown } from "./testbed/guide-steps.ts";
+import { type GuideStep, guideSections, isAsShown } from "./testbed/guide-steps.ts";
 import { installation } from "@quorate/fixtures/installation";
 import { type Layout, makeLayout } from "./testbed/cluster-addresses-and-paths.ts";
 import { makeOwnDisks } from "./testbed/private-root-disks.ts";
 import { KIND, STEP_TIMEOUT_MS } from "./testbed/test-cluster.ts";
 
 const GUIDE = join(installation.root, "docs", "recipes", "pvfs2.md");
+const TITLES = [
+  "The 2007 script",
+  "Describe the file system",
+  "Start the servers",
+  "A failover",
+  "The 2007 commands",
+];
 const LUNS = [1, 2, 3, 4];
 /**
  * The directory of the LUNs. The tests cannot use the guide's directory, because the test machines
@@ -35,7 +42,7 @@ const LUNS = [1, 2, 3, 4];
  */
 const LUN_DIR = { inGuide: "/dev/mapper/", here: "/srv/" };
 /** Commands that are repeated until their output matches the output shown in the guide. */
-const IS_WATCHED = /^crm_mon /;
+const IS_WATCHED = /^(crm_mon|quorate status) /;
 /** Exit codes after which a user would retry: no connection, no quorum, no DC, timeout. */
 const NOT_YET: ReadonlySet<number | null> = new Set([102, 106, 114, 124]);
 const AGAIN_MS = 500;
@@ -50,7 +57,8 @@ describe.runIf(KIND === "namespaces")("the guide", { timeout: 5 * STEP_TIMEOUT_M
     for (const cleanup of cleanups.toReversed()) await cleanup();
   });
 
-  const steps = guideSteps(readFileSync(GUIDE, "utf8"));
+  const sections = guideSections(readFileSync(GUIDE, "utf8"));
+  const steps = TITLES.flatMap((title) => sections.find((one) => one.title === title)!.steps);
   test.each(steps.map((step, at) => ({ name: nameOf(step, at), step })))("$name", ({ step }) =>
     follow(step),
   );

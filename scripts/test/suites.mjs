@@ -259,6 +259,10 @@ const SYSTEM = [
   machines("rolling", "rolling reboots of two, three and five machines, and their failures", 700, [
     "systemd/rolling/*",
   ]),
+  {
+    ...machines("orangefs", "real OrangeFS, if PVFS2_PREFIX names one", 10, ["systemd/pvfs2/*"]),
+    isOptional: true,
+  },
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   machines("rpm", "the RPM and its page, with dnf, zypper and firewalld", 240, ["systemd/rpm/*"]),
   ANSIBLE,

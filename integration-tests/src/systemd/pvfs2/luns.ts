@@ -1,0 +1,45 @@
+/** The SAN of the PVFS2 guide: loop devices that every machine sees, and their faults. */
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { mustRun } from "../../testbed/run-setup-command.ts";
+
+/** Differs from the guide's label, which machines of other tests look for in the host's /dev. */
+export const LABEL = "lun-";
+
+export interface Lun {
+  readonly device: string;
+  /** Lines for tmpfiles.d that create its device files, since the machines have no udev. */
+  readonly deviceFiles: string;
+  /** A dead LUN shrinks to one sector, so that all I/O fails. */
+  setDead(isDead: boolean): void;
+  remove(): void;
+}
+
+/** Sets `lo_sizelimit` with LOOP_GET_STATUS64 and LOOP_SET_STATUS64. Source: loop(4). */
+const LIMIT_SIZE = `open D, "<", shift or die $!; $info = "\\0" x 232; ioctl D, 0x4C05, $info or die $!;
+  substr($info, 32, 8) = pack "Q", shift; ioctl D, 0x4C04, $info or die $!`;
+
+/**
+ * Discards what a machine has not yet written to its LUNs, with EXT4_IOC_SHUTDOWN. Killing its
+ * processes is not enough, because the host's kernel would still flush the page cache.
+ */
+export const DROP_UNWRITTEN = String.raw`perl -ne 'm{ (/san/\d) } or next; $no_flush = pack "L", 2;
+  open D, "<", $1 and ioctl D, 0x8004587D, $no_flush or die $!' /proc/mounts`;
+
+export function makeLun(dir: string, number: number): Lun {
+  const image = join(dir, `lun${number}.img`);
+  mustRun("truncate", ["-s", "2G", image]);
+  const device = mustRun("losetup", ["-f", "--show", image]).trim();
+  const { rdev } = statSync(device);
+  const id = `${(rdev >> 8) & 0xfff}:${(rdev & 0xff) | ((rdev >> 12) & ~0xff)}`;
+  return {
+    device,
+    deviceFiles: [
+      `b ${device} 660 - - - ${id}\n`,
+      `L /dev/mapper/lun${number} - - - - ${device}\n`,
+      `L /dev/disk/by-label/${LABEL}${number} - - - - ${device}\n`,
+    ].join(""),
+    setDead: (isDead) => void mustRun("perl", ["-e", LIMIT_SIZE, device, isDead ? "512" : "0"]),
+    remove: () => void mustRun("losetup", ["-d", device]),
+  };
+}
