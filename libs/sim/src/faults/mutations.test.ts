@@ -245,7 +245,7 @@ const FOUND = [
   { mutation: "stops-before-probes", seed: 98, want: /^site: harmless commands caused/ },
   { mutation: "rejoin-not-probed", seed: 45, want: /: one too many: app2 is started on/ },
   { mutation: "cleanup-erases-state", seed: 18, want: /^site: one copy too many/ },
-  { mutation: "deletion-unordered", seed: 37, want: /^site: a healthy node is switched off/ },
+  { mutation: "deletion-unordered", seed: 53, want: /^site: a healthy node is switched off/ },
 ] as const;
 
 test("every mutation has a seed here", () => {

@@ -16,6 +16,7 @@ export interface EarlyStop {
   readonly user: Copy;
   /** True if the primary itself starts after another resource. */
   readonly isPrimaryOrdered: boolean;
+  readonly hasPromotionFailed: boolean;
   readonly isUserManaged: boolean;
   /** True if the dependent cannot stop, because one of its own dependents cannot. */
   readonly isUserPinned: boolean;
@@ -35,8 +36,8 @@ export interface EarlyStart {
 
 export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolean>> = {
   // `require-all=false` waits only until a group or clone begins to start
-  "any-collective": ({ primaries }) =>
-    primaries.length > 1 && primaries.some(({ path }) => path.length > 1),
+  "any-collective": ({ tie, primaries }) =>
+    tie.isAnyOf === true && primaries.some(({ path }) => path.length > 1),
   // A primitive has one role and one place, whichever of its copies they belong to
   "unmanaged-primary-runs-twice": ({ isPrimaryStuckTwice }) => isPrimaryStuckTwice,
   // The restart of `promoted-primary-restarts` does not hold back a start either
@@ -54,6 +55,9 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   // The instance counts as unpromoted, so nothing waits for the stop that follows
   "failed-demotion": ({ tie, user }) =>
     tie.dependentRole === "promoted" && user.failedTask === "demote",
+  // The restart after it does not reach the dependents of the clone's start
+  "failed-promotion": ({ tie, primary, hasPromotionFailed }) =>
+    hasPromotionFailed && tie.primaryRole === "started" && !primary.isHeldDown,
   "promoted-without-colocation": ({ tie, isLocal }) => tie.dependentRole === "promoted" && !isLocal,
   // The restart of a clone does not reach a dependent on a node without an instance
   "clone-restarts-elsewhere": ({ primary, isUserBesidePrimary }) =>

@@ -33,12 +33,14 @@ export interface Tie {
   /** Any one of these is enough. Only `require-all=false` gives several. */
   readonly primaries: readonly string[];
   readonly primaryRole: Role;
+  /** True if it comes from a set with `require-all=false`, which may have only one member. */
+  readonly isAnyOf?: boolean;
 }
 
 export interface Rules {
   readonly primitives: ReadonlyMap<string, Primitive>;
   readonly ties: readonly Tie[];
-  /** The primitives that a location constraint bans from some node. */
+  /** The primitives that a negative score can keep from a role on some node. */
   readonly banned: ReadonlySet<string>;
   /** All nodes, in `maintenance-mode`. */
   readonly nodesInMaintenance: ReadonlySet<string>;
@@ -57,9 +59,12 @@ export function readRules(configuration: XmlElement, provider: string): Rules {
     .map((path) => readPrimitive(path, isMaintenanceMode));
   const inside: Inside = (id = "") =>
     primitives.filter(({ path }) => path.includes(id)).map((one) => one.id);
-  // Any negative total excludes a node: see testdata/pacemaker/negative-score.xml
-  const bans = every("rsc_location").filter((location) =>
-    descendants(location).some(({ attributes }) => attributes["score"]?.startsWith("-")),
+  // Any negative total excludes a node: see testdata/pacemaker/negative-*score.xml
+  const promotions = every("rsc_colocation").filter(
+    ({ attributes }) => roleOf(attributes["rsc-role"]) === "promoted",
+  );
+  const bans = [...every("rsc_location"), ...promotions].filter((constraint) =>
+    descendants(constraint).some(({ attributes }) => attributes["score"]?.startsWith("-")),
   );
   const maintained = every("node").filter(
     (node) => isMaintenanceMode || pairsOf(node, "instance_attributes")["maintenance"] === "true",
@@ -141,7 +146,13 @@ function readOrder(order: XmlElement, inside: Inside): readonly Tie[] {
     if (set.attributes["sequential"] !== "false") return chain(kinds, [...members, next]);
     if (set.attributes["require-all"] !== "false") return chain(kinds, [members.flat(), next]);
     const primaries = members.flatMap((member) => member.slice(-1));
-    return next.map((dependent): Tie => ({ kind: "after", dependent, primaries, ...STARTED }));
+    return next.map((dependent): Tie => ({
+      kind: "after",
+      dependent,
+      primaries,
+      isAnyOf: true,
+      ...STARTED,
+    }));
   });
 }
 
