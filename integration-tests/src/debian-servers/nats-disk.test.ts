@@ -114,6 +114,12 @@ describe.runIf(HAS_MOUNTS).each(SUITES)("nats-server of %s", (suite) => {
     expect(await archive()).toBe(1);
   });
 
+  test("the bus starts although /dev/shm is full too", async () => {
+    run(`${FULL.begin}; mount -t tmpfs -o size=4k full /dev/shm; fallocate -l 4k /dev/shm/filler`);
+    start();
+    await busWorks(false).finally(() => run("umount --lazy /dev/shm"));
+  });
+
   test("a disk that fills up stops only the archive, which keeps its events", async () => {
     start();
     expect(await archive()).toBe(1);
