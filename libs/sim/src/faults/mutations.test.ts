@@ -243,8 +243,8 @@ const FOUND = [
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
   { mutation: "unprobed-is-stopped", seed: 122, want: /^site: one promotion too many/ },
   { mutation: "stops-before-probes", seed: 98, want: /^site: harmless commands caused/ },
-  { mutation: "rejoin-not-probed", seed: 45, want: /: one too many: app2 is started on/ },
-  { mutation: "cleanup-erases-state", seed: 18, want: /^site: one copy too many/ },
+  { mutation: "rejoin-not-probed", seed: 215, want: /: one too many: app2 is started on/ },
+  { mutation: "cleanup-erases-state", seed: 118, want: /^site: one copy too many/ },
   { mutation: "deletion-unordered", seed: 53, want: /^site: a healthy node is switched off/ },
 ] as const;
 
