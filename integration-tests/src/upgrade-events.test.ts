@@ -89,6 +89,7 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
     expect(await cluster.cli("node1", "upgrade", "finish")).toMatchObject({ code: 0 });
     for (const node of NODES) await restart(node);
     const raised = await source.stop();
+    const stoppedMs = Date.now();
     process.stdout.write(`    ${raised} events\n`);
     expect(raised).toBeGreaterThan(100);
     const incomplete = async (): Promise<readonly string[]> =>
@@ -96,7 +97,12 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
         const { length } = checkArrivals(sent(), got).missing;
         return length === 0 ? [] : [`${name} lacks ${length} events`];
       });
-    await expect.poll(incomplete, { timeout: STEP_TIMEOUT_MS, interval: 500 }).toEqual([]);
+    // Mail is slower than the source, so its backlog depends on how long the restarts took
+    for (let backlog = await incomplete(); backlog.length > 0; backlog = await incomplete())
+      await expect
+        .poll(incomplete, { timeout: STEP_TIMEOUT_MS, interval: 500 })
+        .not.toEqual(backlog);
+    process.stdout.write(`    delivered ${Date.now() - stoppedMs} ms after the last\n`);
     const flaws = (await arrivals()).map(([name, got]) => {
       const { duplicates, early, unknown } = checkArrivals(sent(), got);
       return { name, duplicates, early, unknown };
