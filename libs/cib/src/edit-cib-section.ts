@@ -42,15 +42,17 @@ export function createIn(
       `no element with id ${parentId} in <${section.name}>`,
     );
   const added = parentId === null && xml.name === section.name ? xml.children : [xml];
+  const siblings = new Set(parent.children.map(describe));
+  const owners = section.name === "status" ? null : ownersOfIds(scope, added);
   for (const element of added) {
-    if (parent.children.some((old) => sameIdentity(old, element)))
+    if (siblings.has(describe(element)))
       return failure(
         "QUORATE_EXISTS",
         element,
         `${describe(element)} already exists in <${section.name}>`,
       );
-    const owner = section.name === "status" ? null : ownerOfId(scope, element);
-    if (owner !== null)
+    const owner = definesId(element.name) ? owners?.get(attribute(element, "id")) : undefined;
+    if (owner !== undefined)
       return failure(
         "QUORATE_EXISTS",
         element,
@@ -61,13 +63,18 @@ export function createIn(
   return ok(replaceElement(section, parent, grown));
 }
 
-/** Returns the element in `scope` that already defines this element's id, or null. */
-function ownerOfId(scope: XmlElement, element: XmlElement): XmlElement | null {
-  const id = attribute(element, "id");
-  if (id === null || !definesId(element.name)) return null;
-  for (const old of descendants(scope))
-    if (attribute(old, "id") === id && definesId(old.name)) return old;
-  return null;
+/** Maps the ids of the `added` elements to the first element in `scope` that defines them. */
+function ownersOfIds(
+  scope: XmlElement,
+  added: readonly XmlElement[],
+): ReadonlyMap<string | null, XmlElement> {
+  const ids = new Set(added.map((element) => attribute(element, "id")));
+  const owners = new Map<string | null, XmlElement>();
+  for (const old of descendants(scope)) {
+    const id = attribute(old, "id");
+    if (id !== null && ids.has(id) && definesId(old.name) && !owners.has(id)) owners.set(id, old);
+  }
+  return owners;
 }
 
 /**

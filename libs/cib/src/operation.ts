@@ -75,8 +75,12 @@ export function inStoredSchema(operation: CibOperation): Result<CibOperation, Ci
   return ok({ ...operation, xml: serializeXml(root) });
 }
 
+export function replacesDocument({ kind, section }: CibOperation): boolean {
+  return kind === "replace" && section === "all";
+}
+
 function pacemaker3Document(operation: CibOperation): XmlElement | null {
-  if (operation.kind !== "replace" || operation.section !== "all") return null;
+  if (!replacesDocument(operation)) return null;
   // Avoid parsing a large document twice. A character reference could spell the schema's name.
   if (!operation.xml.includes(PACEMAKER_3_SCHEMA) && !operation.xml.includes("&#")) return null;
   const parsed = parseXml(operation.xml);

@@ -14,6 +14,15 @@ export interface CallLimits {
 
 export const DEFAULT_LIMITS_MS: CallLimits = { read: 5_000, change: 15_000, fence: 1_800_000 };
 
+/** A change gets its usual time again for each full MiB of XML. */
+export function changeLimitMs(
+  { change }: CallLimits,
+  operations: readonly { readonly xml: string }[],
+): number {
+  const length = operations.reduce((sum, { xml }) => sum + xml.length, 0);
+  return change * (1 + Math.floor(length / 1_048_576));
+}
+
 /** The limit of calls for which the scheduler runs many times, at a low priority. */
 export function analysisLimitMs({ change }: CallLimits): number {
   return Math.max(change, 120_000);

@@ -52,7 +52,7 @@ import {
 } from "@quorate/wire";
 import { type ActionCalls, actionCalls } from "./action-calls.ts";
 import { type RollingCalls, rollingCalls } from "./rolling-calls.ts";
-import { type CallLimits, DEFAULT_LIMITS_MS } from "./call-limits.ts";
+import { type CallLimits, DEFAULT_LIMITS_MS, changeLimitMs } from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
 import { type DrillCalls, drillCalls } from "./drill-calls.ts";
 import { type HistoryCalls, historyCalls } from "./history-calls.ts";
@@ -470,13 +470,21 @@ function cibCalls(
       const request = { operation: cibOperationToProto(operation), by };
       return {
         version: cibVersionFromProto(
-          (await unaryCall(client, "apply", request, limits.change, "cibApply")).version,
+          (
+            await unaryCall(
+              client,
+              "apply",
+              request,
+              changeLimitMs(limits, [operation]),
+              "cibApply",
+            )
+          ).version,
         ),
       };
     },
     async cibCheck({ operations, calls }) {
       const request = { operations: operations.map(cibOperationToProto), calls: [...calls] };
-      await unaryCall(client, "check", request, limits.change, "cibCheck");
+      await unaryCall(client, "check", request, changeLimitMs(limits, operations), "cibCheck");
     },
     async cibVerify(xml) {
       return (await unaryCall(client, "verify", { xml }, limits.read, "cibVerify")).issues.map(

@@ -28,6 +28,7 @@
  *    A degraded primary has not failed. A failure that arrives in an executor's history is counted.
  *    Two nodes take the deadlines of a fence race from their logs, not from the applied state.
  *    The document `power-ons` changes without an event, and lengthens the delay of a fence race.
+ *    A replacement of the CIB is logged as a patch, which may span several entries.
  */
 
 /**
@@ -56,6 +57,8 @@ export const LEASE_QUORUM_LEVEL = 5;
 export const SBD_LEVEL = 5;
 export const TWO_NODE_LEVEL = 5;
 export const CIB_HISTORY_LEVEL = 5;
+/** From this feature level on, every node applies patches of the configuration (ADR 0038). */
+export const CIB_PATCH_LEVEL = 7;
 /** From this feature level on, the events of changes carry the old and new values. */
 export const CHANGE_DETAILS_LEVEL = 5;
 /** From this feature level on, a failed monitor stays in the history as long as its fail count. */

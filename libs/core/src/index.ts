@@ -54,6 +54,7 @@ export { editDistance } from "./edit-distance.ts";
 export {
   CHANGE_DETAILS_LEVEL,
   CIB_HISTORY_LEVEL,
+  CIB_PATCH_LEVEL,
   CLEANED_HISTORY_LEVEL,
   CLEARED_FAILURE_LEVEL,
   CLUSTER_STOP_LEVEL,

@@ -79,8 +79,15 @@ export interface ChangeHost {
   fencingWarnings(root: XmlElement): readonly Issue[];
   /** Returns the problems that the plan introduces. Fails if the user may not make the change. */
   review(before: XmlElement, plan: Plan, dryRun: boolean): Promise<readonly Finding[]>;
-  /** @throws QuorateError QUORATE_CIB_STALE if another client has changed the CIB first */
-  store(changes: readonly CibOperation[], transient: Plan["transient"]): Promise<CibVersion | null>;
+  /**
+   * `root` is the CIB that the changes lead to.
+   * @throws QuorateError QUORATE_CIB_STALE if another client has changed the CIB first
+   */
+  store(
+    changes: readonly CibOperation[],
+    transient: Plan["transient"],
+    root?: XmlElement,
+  ): Promise<CibVersion | null>;
 }
 
 /** The report that the command prints about a change. A node sends it as JSON. */
@@ -109,7 +116,9 @@ export async function performAtOnce(
           ? prepareUnchecked(before, request, host)
           : (carriedOver(last, before) ?? (await prepareChecked(before, request, host)));
       await beforeStoring?.(last);
-      const version = request.dryRun ? null : await host.store(last.changes, last.transient);
+      const version = request.dryRun
+        ? null
+        : await host.store(last.changes, last.transient, last.root);
       return { ...last, version };
     } catch (error) {
       if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;

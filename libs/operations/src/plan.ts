@@ -6,7 +6,7 @@ import {
   type Advice,
   type CibOperation,
   type XmlElement,
-  replaceOperation,
+  serializeXml,
   withoutChild,
 } from "@quorate/cib";
 import { withAdvisedOperations } from "./advised-operations.ts";
@@ -80,7 +80,16 @@ export function plan({ intents, before, root: edited, ...outcome }: Edit, advice
 
 /** The operation is refused as stale if the configuration has changed since `root` was read. */
 export function replacementBy(root: XmlElement): CibOperation {
-  return replaceOperation(withoutChild(root, "status", null));
+  let xml: string | undefined;
+  return {
+    kind: "replace",
+    section: "all",
+    force: false,
+    // A node stores most of its own plans without this text
+    get xml() {
+      return (xml ??= serializeXml(withoutChild(root, "status", null)));
+    },
+  };
 }
 
 /**

@@ -106,7 +106,7 @@ export type { NetworkFilePorts } from "./background/sync-cluster-address-file.ts
 export { ProblemReporter } from "./background/problem-reporter.ts";
 export { judgeStatusReply, statusRequest } from "./device-checks/status-request.ts";
 export { ProxyHeartbeats } from "./local/proxy-heartbeats.ts";
-export { admitCibOperation } from "./requests/cib-admission.ts";
+export { addedProblems, admitCibOperation, isLoggedAsPatch } from "./requests/cib-admission.ts";
 export { asReadNow, configurationText } from "./requests/full-cib-replacement.ts";
 export { twoNodeDefault } from "./requests/two-node-default.ts";
 export { RACE_DELAY_MS, nodeRaceDelays } from "./state-queries/race-head-start.ts";

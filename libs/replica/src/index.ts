@@ -1,4 +1,4 @@
-export { INITIAL_CIB_REQUEST } from "./apply/apply-cib.ts";
+export { INITIAL_CIB_REQUEST, cibRefusal } from "./apply/apply-cib.ts";
 export { documentsRefusal } from "./apply/apply-documents.ts";
 export { FIRST_LEVEL_REQUEST, KnownLevels } from "./apply/apply-feature-level.ts";
 export { rollingRefusal } from "./apply/apply-rolling.ts";
@@ -114,6 +114,14 @@ export {
 export { REACHED, UNREACHED } from "./state/unreachable-nodes.ts";
 export { configurationAt, isSameEpoch, revisionsOf } from "./state/cib-history.ts";
 export type { CibRevision } from "./state/cib-history.ts";
+export {
+  PATCH_PART_LENGTH,
+  createCibPatch,
+  patchParts,
+  patchedCib,
+  revisionIndex,
+} from "./state/cib-patch.ts";
+export type { CibPatch, PatchPart } from "./state/cib-patch.ts";
 export { elementOf, treeOf } from "./state/tree-patch.ts";
 export type { Tree } from "./state/tree-patch.ts";
 export { reasonFields } from "./state/node-reason.ts";

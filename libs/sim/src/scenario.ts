@@ -299,7 +299,7 @@ function play({
       injectRecovery(world, recoveryPrng);
       return { violation: null, afterMs: 0 };
     }
-    const clients = new Clients(world, new Prng(seed ^ 0xc11e));
+    const clients = new Clients(world, new Prng(seed ^ 0xc11e), { loads: seed % 16 === 15 });
     let administrator: Administrator | RollingOperator | ClusterStopOperator | null = null;
     let unhealed: UnhealedFault | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);

@@ -657,6 +657,17 @@ const command: Arbitrary<Command> = fc.oneof(
     by: line,
     change: fc.constantFrom(...RUN_CHANGES),
   }),
+  record({
+    kind: fc.constant("cibPatch"),
+    ...asked,
+    by: line,
+    patchId: fc.uuid(),
+    base: fromOne,
+    part: fc.nat(),
+    isLast: flag,
+    text: line,
+    changes: line,
+  }),
   record({ kind: fc.constant("letters"), ...asked, ids: few(fromOne), forget: flag, by: line }),
   record({ kind: fc.constant("cursor"), recipient: name, index: nat, ordinal: nat32 }),
 );

@@ -41,10 +41,20 @@ test.each([
       "2:1 the parameters of all resources are too large to send between nodes (limit: 7340032 bytes, counted once per operation result)",
     ],
   },
-])("$name", ({ resources, want }) => {
+  {
+    name: "the same resources, each confined to one of two nodes",
+    resources: many(400, 8_000),
+    constraints: Array.from(
+      { length: 400 },
+      (_, at) =>
+        `<rsc_location id="l${at}" rsc="r${at}" node="n${at % 2}" score="1" resource-discovery="exclusive"/>`,
+    ).join(""),
+    want: [],
+  },
+])("$name", ({ resources, constraints = "", want }) => {
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
-<resources>${resources}</resources><constraints/></configuration><status/></cib>`);
+<resources>${resources}</resources><constraints>${constraints}</constraints></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const issues = liveErrors(parsed.value.cib.root);
   expect(

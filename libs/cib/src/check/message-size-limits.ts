@@ -8,6 +8,7 @@ import type { XmlElement } from "../types.ts";
 import { attribute, child, children, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
 import { liveIssue } from "./issue-for-element.ts";
+import { isRecurring } from "./operation-timeouts.ts";
 
 /** Linux's limit for one environment string, including the final NUL (MAX_ARG_STRLEN). */
 const VARIABLE_BYTES_MAX = 131_072;
@@ -27,22 +28,37 @@ const ADVICE = "Move long values into a file and pass its path instead";
 
 /** Returns the size errors that prevent loading the CIB into a live cluster. */
 export function sizeErrors(root: XmlElement): readonly Issue[] {
-  const resources = child(child(root, "configuration") ?? root, "resources");
-  return resources === null ? [] : errorsOf(resources);
+  const configuration = child(root, "configuration") ?? root;
+  return child(configuration, "resources") === null ? [] : errorsOf(configuration);
 }
 
-const errorsOf = memoized((resources): readonly Issue[] => {
-  const values = [...descendants(resources)].filter(isAttributeSet).flatMap(longValues);
-  const sizes = primitiveSizes(resources, { inherited: 0, templates: templatesOf(resources) });
+const errorsOf = memoized((configuration): readonly Issue[] => {
+  const resources = child(configuration, "resources")!;
+  const values = resources.children.flatMap(longValuesIn);
+  const from = { inherited: 0, templates: templatesOf(resources), top: null };
+  const sizes = primitiveSizes(resources, from);
   const problem = `the parameters of this resource exceed ${RESOURCE_BYTES_MAX} bytes in total`;
   const large = sizes
     .filter(({ bytes }) => bytes > RESOURCE_BYTES_MAX)
     .map(({ primitive }) => liveIssue("error", primitive, `${problem}. ${ADVICE}`));
-  return [...values, ...large, ...historyError(resources, sizes)];
+  const historyBytes = largestHistoryBytes(sizes, child(configuration, "constraints"));
+  const ofHistory = historyBytes > HISTORY_BYTES_MAX ? [historyError(resources)] : [];
+  return [...values, ...large, ...ofHistory];
 });
+
+const longValuesIn = memoized((entry) =>
+  [...descendants(entry)].filter(isAttributeSet).flatMap(longValues),
+);
+const ownBytes = memoized((primitive) => setBytes([...descendants(primitive)]));
+const monitorCount = memoized(
+  (primitive) =>
+    [...descendants(primitive)].filter((one) => one.name === "op" && isRecurring(one)).length,
+);
 
 interface PrimitiveSize {
   readonly primitive: XmlElement;
+  /** The outermost resource around the primitive, or else the primitive. */
+  readonly top: XmlElement;
   readonly bytes: number;
 }
 
@@ -68,17 +84,23 @@ function longValues(set: XmlElement): Issue[] {
  */
 function primitiveSizes(
   above: XmlElement,
-  from: { readonly inherited: number; readonly templates: ReadonlyMap<string, number> },
+  from: {
+    readonly inherited: number;
+    readonly templates: ReadonlyMap<string, number>;
+    readonly top: XmlElement | null;
+  },
 ): PrimitiveSize[] {
   return above.children.flatMap((element) => {
+    const top = from.top ?? element;
     if (element.name === "primitive") {
       const template = from.templates.get(attribute(element, "template") ?? "") ?? 0;
-      const bytes = from.inherited + template + setBytes([...descendants(element)]);
-      return [{ primitive: element, bytes }];
+      const bytes = from.inherited + template + ownBytes(element);
+      return [{ primitive: element, top, bytes }];
     }
     if (!["group", "clone", "master"].includes(element.name)) return [];
     return primitiveSizes(element, {
       ...from,
+      top,
       inherited: from.inherited + setBytes(element.children),
     });
   });
@@ -86,9 +108,7 @@ function primitiveSizes(
 
 function templatesOf(resources: XmlElement): ReadonlyMap<string, number> {
   const templates = children(resources, "template");
-  return new Map(
-    templates.map((one) => [attribute(one, "id") ?? "", setBytes([...descendants(one)])]),
-  );
+  return new Map(templates.map((one) => [attribute(one, "id") ?? "", ownBytes(one)]));
 }
 
 function setBytes(elements: readonly XmlElement[]): number {
@@ -100,24 +120,50 @@ function setBytes(elements: readonly XmlElement[]): number {
 }
 
 /**
- * Returns an error if the message in which a node reports its operation history would be too large.
+ * Estimates the largest message in which a node reports its operation history.
  * For each resource, the message holds the last result, the last failure and one result per
  * monitor, and every result repeats the resource's parameters.
  */
-function historyError(resources: XmlElement, sizes: readonly PrimitiveSize[]): Issue[] {
-  const bytes = sizes.reduce((sum, size) => {
-    const monitors = [...descendants(size.primitive)].filter(({ name }) => name === "op").length;
-    return sum + (size.bytes + RESULT_BYTES) * (2 + monitors);
-  }, 0);
-  if (bytes <= HISTORY_BYTES_MAX) return [];
-  const problem = "the parameters of all resources are too large to send between nodes";
-  return [
-    liveIssue(
-      "error",
-      resources,
-      `${problem} (limit: ${HISTORY_BYTES_MAX} bytes, counted once per operation result). ${ADVICE}`,
-    ),
-  ];
+function largestHistoryBytes(
+  sizes: readonly PrimitiveSize[],
+  constraints: XmlElement | null,
+): number {
+  const exclusive = constraints === null ? null : exclusiveNodes(constraints);
+  const byNode = new Map<string, number>();
+  let everywhere = 0;
+  for (const { primitive, top, bytes } of sizes) {
+    const total = (bytes + RESULT_BYTES) * (2 + monitorCount(primitive));
+    const nodes = new Set(
+      [top, primitive].flatMap((one) => exclusive?.get(attribute(one, "id")) ?? []),
+    );
+    if (nodes.size === 0 || nodes.has(BY_RULE)) everywhere += total;
+    else for (const node of nodes) byNode.set(node, (byNode.get(node) ?? 0) + total);
+  }
+  return everywhere + [...byNode.values()].reduce((most, bytes) => Math.max(most, bytes), 0);
+}
+
+/** Stands for the nodes that a rule selects, which may be all. */
+const BY_RULE = "";
+
+/** Maps each resource with `resource-discovery=exclusive` to the only nodes that probe it. */
+const exclusiveNodes = memoized((constraints) => {
+  const nodes = new Map<string | null, string[]>();
+  for (const location of children(constraints, "rsc_location")) {
+    if (attribute(location, "resource-discovery") !== "exclusive") continue;
+    const resource = attribute(location, "rsc");
+    nodes.set(resource, [...(nodes.get(resource) ?? []), attribute(location, "node") ?? BY_RULE]);
+  }
+  return nodes;
+});
+
+function historyError(resources: XmlElement): Issue {
+  return liveIssue(
+    "error",
+    resources,
+    "the parameters of all resources are too large to send between nodes " +
+      `(limit: ${HISTORY_BYTES_MAX} bytes, counted once per operation result). ${ADVICE}, ` +
+      "or confine resources to their nodes with resource-discovery=exclusive",
+  );
 }
 
 /**

@@ -108,10 +108,12 @@ export function withoutChild(element: XmlElement, name: string, id: string | nul
 
 /**
  * Strips the source positions (line and column) from a tree. Use this if the tree was parsed from
- * text that the user has not seen.
+ * text that the user has not seen. Subtrees without positions are shared.
  */
 export function withoutPlaces(element: XmlElement): XmlElement {
-  return { ...withChildren(element, element.children.map(withoutPlaces)), place: null };
+  const inner = element.children.map(withoutPlaces);
+  const isSame = element.place === null && inner.every((one, at) => one === element.children[at]);
+  return isSame ? element : makeElement(element.name, element.attributes, inner);
 }
 
 /**

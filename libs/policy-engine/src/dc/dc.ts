@@ -357,6 +357,9 @@ export class Dc {
       case "featureLevel":
         this.#want("the feature level was raised");
         break;
+      case "cibPatch":
+        if (command.isLast) this.#onChange(leading, command, outcome, time);
+        break;
       case "cib":
       case "cleanup":
         this.#onChange(leading, command, outcome, time);
@@ -409,7 +412,7 @@ export class Dc {
 
   #onChange(
     leading: Leading,
-    command: CommandOf<"cib" | "cleanup" | "attribute" | "fenceConfirmed">,
+    command: CommandOf<"cib" | "cibPatch" | "cleanup" | "attribute" | "fenceConfirmed">,
     outcome: CommandOutcome,
     time: Time,
   ): void {
@@ -418,7 +421,7 @@ export class Dc {
     if (mine && this.#transitions.onProposalApplied(command.requestId, time)) return;
     if (outcome.error !== null) return;
     if (mine) this.#want(`${command.kind} of an earlier transition`);
-    else if (command.kind === "cib")
+    else if (command.kind === "cib" || command.kind === "cibPatch")
       leading.schedulerTrigger.onChange(
         `${command.by} changed the CIB`,
         this.#transitions.running,

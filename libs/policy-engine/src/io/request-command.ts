@@ -9,6 +9,7 @@ export type CommandDraft = WithoutId<RequestCommand>;
 
 const KINDS = [
   "cib",
+  "cibPatch",
   "fenceConfirmed",
   "drill",
   "cleanup",

@@ -1,7 +1,7 @@
 /**
  * Rejects a CIB change that this release cannot run, before the change becomes a log entry. These
  * checks may differ between versions, because they are not part of applying the log. All other
- * validation happens when the entry is applied.
+ * validation happens when the entry is applied, or for a patch when it is made.
  */
 import {
   type Cib,
@@ -14,6 +14,7 @@ import {
   liveErrors,
   parseXml,
   pauseToleranceErrors,
+  replacesDocument,
   sbdUpgradeErrors,
   timeZoneErrors,
   shutdownLockUpgradeErrors,
@@ -21,13 +22,14 @@ import {
 import {
   type Issue,
   type Result,
+  CIB_PATCH_LEVEL,
   REDFISH_LEVEL,
   SBD_LEVEL,
   UNFENCING_LEVEL,
   SHUTDOWN_LOCK_LEVEL,
 } from "@quorate/core";
 import { fencingErrors, redfishUpgradeErrors } from "@quorate/fencing-gateway";
-import type { Replica } from "@quorate/replica";
+import { PATCH_PART_LENGTH, type Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
 
@@ -52,12 +54,30 @@ export function admitCibOperation(
   const operation = asReadNow(converted.value, state.cib);
   const changed = applyOperation(state.cib, operation);
   if (!changed.ok) return { ok: true, value: { operation, result: null } };
-  const problems = problemsOf(changed.value, state);
-  const existing = new Set(problems.length === 0 ? [] : problemsOf(state.cib, state));
-  const added = problems.filter((line) => !existing.has(line));
+  const added = addedProblems(state, changed.value);
   return added.length > 0
     ? { ok: false, error: added }
     : { ok: true, value: { operation: withoutStatus(operation), result: changed.value } };
+}
+
+/**
+ * True if the log should get the operation's result as a patch. Other operations are short, and
+ * are logged as they are, so that they do not conflict with concurrent changes.
+ */
+export function isLoggedAsPatch(
+  { featureLevel, lastChange }: Pick<Replica, "featureLevel" | "lastChange">,
+  operation: CibOperation,
+): boolean {
+  if (featureLevel < CIB_PATCH_LEVEL || lastChange.atMs === 0) return false;
+  if (operation.section === "status") return false;
+  return replacesDocument(operation) || operation.xml.length > PATCH_PART_LENGTH;
+}
+
+/** Returns one line for each problem that `changed` has and the current CIB has not. */
+export function addedProblems(state: State, changed: Cib): readonly string[] {
+  const problems = problemsOf(changed, state);
+  const existing = new Set(problems.length === 0 ? [] : problemsOf(state.cib, state));
+  return problems.filter((line) => !existing.has(line));
 }
 
 function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly string[] {
@@ -92,7 +112,7 @@ function lineOf({ path, message }: Pick<Issue, "path" | "message">): string {
  * that section anyway.
  */
 function withoutStatus(operation: CibOperation): CibOperation {
-  if (operation.kind !== "replace" || operation.section !== "all") return operation;
+  if (!replacesDocument(operation)) return operation;
   const document = parseXml(operation.xml);
   if (!document.ok) return operation;
   return { ...operation, xml: configurationText({ root: document.value }) };

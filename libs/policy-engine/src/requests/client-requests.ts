@@ -346,7 +346,8 @@ export class ClientRequests {
 function tooLarge({ kind }: RequestCommand, bytes: number): CommandOutcome["error"] {
   const message = `the change is too large: ${bytes} bytes, and the limit is ${REQUEST_BYTES_MAX}`;
   if (kind !== "cib") return { code: "QUORATE_WIRE_INVALID", message };
-  return { code: "QUORATE_CIB_INVALID", message: `${message}. Split it into smaller changes` };
+  const advice = "Larger changes are possible after `quorate upgrade finish`";
+  return { code: "QUORATE_CIB_INVALID", message: `${message}. ${advice}` };
 }
 
 /**

@@ -2,8 +2,17 @@
  * Applies configuration changes. Each change is checked against the schema, is atomic, and has the
  * same result on every replica.
  */
-import { type Cib, applyLoggedOperation, child, epochText, withChild } from "@quorate/cib";
-import { CHANGE_DETAILS_LEVEL } from "@quorate/core";
+import {
+  type Cib,
+  type CibError,
+  type CibOperation,
+  applyLoggedOperation,
+  child,
+  epochText,
+  formatVersion,
+  withChild,
+} from "@quorate/cib";
+import { CHANGE_DETAILS_LEVEL, type WallMs } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
@@ -31,33 +40,43 @@ export function applyCibCommand(
     };
   }
   const changed = applyLoggedOperation(replica.cib, command.operation);
-  if (!changed.ok) {
-    const issues = changed.error.issues.map(
-      (issue) =>
-        `${issue.place === null ? "" : `${issue.place.line}:${issue.place.column} `}${issue.path}: ${issue.message}`,
-    );
-    return { events: [], error: { code: changed.error.code, message: issues.join("\n") } };
-  }
+  if (!changed.ok) return { events: [], error: cibRefusal(changed.error) };
   const { description } = command;
   const isDescribed =
     replica.featureLevel >= CHANGE_DETAILS_LEVEL &&
     description?.base === epochText(replica.cib.version);
   const details = isDescribed ? { changes: description.changes } : {};
-  replica.cib = withConfiguredNodes(keepStatus(changed.value, replica.cib), [
-    ...replica.nodes.keys(),
-  ]);
-  replica.lastChange = { atMs: command.atMs, by: command.by };
-  const { adminEpoch, epoch, numUpdates } = changed.value.version;
-  const version = `${adminEpoch}.${epoch}.${numUpdates}`;
-  const message = `${command.by} changed ${command.operation.section} (${command.operation.kind}); the CIB is now ${version}`;
-  return {
-    events: [
-      draft("cib.changed", "info", command.atMs, message, {
-        data: { version, section: command.operation.section, by: command.by, ...details },
-      }),
-    ],
-    error: null,
-  };
+  return storeChangedCib(replica, changed.value, { ...command, details });
+}
+
+/** Returns the answer to an operation that cannot be applied, with one line for each issue. */
+export function cibRefusal({ code, issues }: CibError): NonNullable<Applied["error"]> {
+  const lines = issues.map(
+    ({ place, path, message }) =>
+      `${place === null ? "" : `${place.line}:${place.column} `}${path}: ${message}`,
+  );
+  return { code, message: lines.join("\n") };
+}
+
+interface ChangeFacts {
+  readonly atMs: WallMs;
+  readonly by: string;
+  readonly operation: Pick<CibOperation, "kind" | "section">;
+  /** Further data for the event. */
+  readonly details: { readonly changes?: string };
+}
+
+export function storeChangedCib(
+  replica: Replica,
+  changed: Cib,
+  { atMs, by, operation: { kind, section }, details }: ChangeFacts,
+): Applied {
+  replica.cib = withConfiguredNodes(keepStatus(changed, replica.cib), [...replica.nodes.keys()]);
+  replica.lastChange = { atMs, by };
+  const version = formatVersion(changed.version);
+  const message = `${by} changed ${section} (${kind}); the CIB is now ${version}`;
+  const data = { version, section, by, ...details };
+  return { events: [draft("cib.changed", "info", atMs, message, { data })], error: null };
 }
 
 /**

@@ -16,6 +16,7 @@ import type {
 import type { CibOperation } from "@quorate/cib";
 import type { FenceAction } from "@quorate/fencing-gateway";
 import type { OperationResult } from "@quorate/executor";
+import type { PatchPart } from "./cib-patch.ts";
 import type { DrillChange } from "./drill-state.ts";
 import type { MemberList } from "./member-list.ts";
 import type { RunChange } from "./rolling-run.ts";
@@ -112,6 +113,19 @@ export type Command =
       /** The old and new values for the event, if the change is applied to the version `base`. */
       readonly description?: { readonly base: string; readonly changes: string };
     }
+  /** One part of a patch of the configuration: see apply-cib-patch.ts. */
+  | (PatchPart & {
+      readonly kind: "cibPatch";
+      readonly atMs: WallMs;
+      readonly requestId: string;
+      readonly by: string;
+      /** The same for all parts of a patch. */
+      readonly patchId: string;
+      /** The `revisionIndex` of the configuration that the patch was made for. */
+      readonly base: LogIndex;
+      /** The old and new values for the event, or "". */
+      readonly changes: string;
+    })
   | {
       readonly kind: "fenceStarted";
       readonly atMs: WallMs;

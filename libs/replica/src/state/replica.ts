@@ -200,6 +200,8 @@ export interface Replica {
   cib: Cib;
   /** The changes of the configuration, oldest first: see cib-history.ts. */
   readonly cibHistory: CibRevision[];
+  /** The parts of unfinished patches, by patch id: see apply-cib-patch.ts. */
+  readonly stagedPatches: Map<string, readonly string[]>;
   view: View;
   readonly nodes: Map<NodeName, NodeRecord>;
   readonly fences: FenceRecord[];
@@ -247,6 +249,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     roster: null,
     cib,
     cibHistory: [],
+    stagedPatches: new Map(),
     view: { id: 0, dc: null, members: [], atMs: 0 },
     nodes: new Map(),
     fences: [],

@@ -38,6 +38,8 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly deadLetters?: Replica["deadLetters"];
   /** Absent before feature level 5. */
   readonly cibHistory?: Replica["cibHistory"];
+  /** Absent unless a patch is unfinished. */
+  readonly stagedPatches?: Entries<Replica["stagedPatches"]>;
   /** Absent before the first rolling run. */
   readonly run?: NonNullable<Replica["run"]>;
 };
@@ -50,7 +52,7 @@ const FORMAT = 1;
  */
 export function stateOf(replica: Replica): ReplicaState {
   const { applied, featureLevel, roster, view, fences, outbox, transition, lastChange } = replica;
-  const { founding, deadLetters, cibHistory, run } = replica;
+  const { founding, deadLetters, cibHistory, stagedPatches, run } = replica;
   return {
     format: FORMAT,
     applied,
@@ -73,6 +75,7 @@ export function stateOf(replica: Replica): ReplicaState {
     incidents: [...replica.incidents],
     ...(deadLetters.length === 0 ? {} : { deadLetters }),
     ...(cibHistory.length === 0 ? {} : { cibHistory }),
+    ...(stagedPatches.size === 0 ? {} : { stagedPatches: [...stagedPatches] }),
     ...(run === null ? {} : { run }),
     transition,
     lastChange,
@@ -117,6 +120,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
   refill(replica.failureRows, state.failureRows);
   refill(replica.requests, state.requests);
   refill(replica.documents, state.documents ?? []);
+  refill(replica.stagedPatches, state.stagedPatches ?? []);
   refill(replica.incidents, state.incidents ?? []);
   reset(replica.fencedBootIds, state.fencedBootIds);
   reset(replica.unreached, state.unreached);

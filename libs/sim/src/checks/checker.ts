@@ -303,6 +303,7 @@ export class Checker {
       this.#log.set(index, text);
       this.#newestIn.set(term, Math.max(this.#newestIn.get(term) ?? 0, index));
       if (command.kind === "cib") this.onChange(command.requestId, index);
+      if (command.kind === "cibPatch" && command.isLast) this.onChange(command.requestId, index);
       if (command.kind === "joined") this.fatalFailures.reported(command.history, command);
       this.lists.committed(index, command, replica);
       if (this.#proposals.has(text)) this.#decisions.set(index, this.#proposals.get(text)!);

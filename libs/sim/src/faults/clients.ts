@@ -3,15 +3,18 @@
  */
 import { attribute, findById, serializeXml, withChildren } from "@quorate/cib";
 import type { Cib, CibOperation } from "@quorate/cib";
-import type { Replica } from "@quorate/replica";
-import type { Prng } from "@quorate/core";
+import { type CommandOutcome, type Replica, revisionIndex } from "@quorate/replica";
+import { type Prng, assert } from "@quorate/core";
+import { isLoggedAsPatch } from "@quorate/policy-engine";
 import { type Change, type ChangeKind, CibHistory, type Values } from "../checks/cib-history.ts";
 import type { PolicyEngine } from "../daemons/policy-engine.ts";
 import type { World } from "../world.ts";
+import { PART_PAUSE_MS_MAX, hasPartialLoad, loadParts } from "./large-loads.ts";
 
 /** The option names that the clients change. There are only a few, so that changes conflict. */
 const NAMES = ["a", "b", "c"] as const;
 const KINDS: readonly ChangeKind[] = ["create", "create", "modify", "delete", "swap"];
+const KINDS_WITH_LOADS: readonly ChangeKind[] = ["modify", "delete", "swap", "swap", "swap"];
 const CLIENTS = 3;
 const PAUSE_MS = 5_000;
 /** With idle mode, changes are rarer, so that most faults strike an idle cluster. */
@@ -23,9 +26,12 @@ export class Clients {
   readonly history: CibHistory = new CibHistory();
   readonly #world: World;
   readonly #prng: Prng;
+  readonly #loads: boolean;
   #isWorking = true;
 
-  constructor(world: World, prng: Prng) {
+  /** With `loads`, most changes are large loads. */
+  constructor(world: World, prng: Prng, { loads }: { readonly loads: boolean }) {
+    this.#loads = loads;
     this.#world = world;
     this.#prng = prng;
     world.checker.onChange = (id, index) => this.history.committed(id, index);
@@ -55,9 +61,10 @@ export class Clients {
     this.#look(engine);
     const { replica } = engine.running;
     const id = `change-${this.#world.nextNumber()}`;
+    const kinds = this.#loads ? KINDS_WITH_LOADS : KINDS;
     const change: Change = {
       id,
-      kind: KINDS[this.#prng.below(KINDS.length)]!,
+      kind: kinds[this.#prng.below(kinds.length)]!,
       name: NAMES[this.#prng.below(NAMES.length)]!,
       value: id,
       readAt: replica.applied,
@@ -65,18 +72,39 @@ export class Clients {
     };
     this.history.asked(change);
     const operation = operationOf(change, replica.cib);
-    const command = { kind: "cib", requestId: id, by: "a client", operation } as const;
-    const { wallMs } = node.time();
-    engine.request(id, { ...command, atMs: wallMs }, ({ error }) => {
+    const about = { requestId: id, by: "a client" };
+    const { wallMs: atMs } = node.time();
+    const onAnswer = ({ error }: Pick<CommandOutcome, "error">): void => {
       if (error?.code === "QUORATE_NO_QUORUM") return; // the change may still be applied later
       const answer = { refusal: error?.code ?? null, atMs: this.#world.queue.nowMs };
       this.history.answered(id, engine.session, answer);
       this.#look(engine);
-    });
+    };
+    if (!this.#loads || !isLoggedAsPatch(replica, operation))
+      return engine.request(id, { kind: "cib", ...about, operation, atMs }, onAnswer);
+    const parts = loadParts(replica.cib, operation, id);
+    const patch = { ...about, atMs, patchId: id, base: revisionIndex(replica), changes: "" };
+    const send = (at: number): void => {
+      if (!this.#isWorking || node.reachableEngine !== engine) return;
+      const part = parts[at]!;
+      const requestId = part.isLast ? id : `${id}/${at}`;
+      engine.request(requestId, { kind: "cibPatch", ...patch, ...part, requestId }, (outcome) => {
+        const result = outcome.error?.code ?? "committed";
+        this.#world.note(`load ${id}, part ${at + 1} of ${parts.length}: ${result}`);
+        if (part.isLast || outcome.error !== null) return onAnswer(outcome);
+        this.#look(engine);
+        this.#world.queue.after(1 + this.#prng.below(PART_PAUSE_MS_MAX), () => send(at + 1));
+      });
+    };
+    send(0);
   }
 
   #look({ session, running }: PolicyEngine): void {
     const { applied, cib }: Replica = running.replica;
+    assert(
+      !this.#loads || !hasPartialLoad(cib),
+      `after entry ${applied}, a load is applied in part`,
+    );
     this.history.looked(session, { applied, values: valuesOf(cib) });
   }
 }

@@ -15,8 +15,8 @@ import {
   stopsFirst,
   undoIntents,
 } from "@quorate/operations";
-import { type RequestCommand, admitCibOperation } from "@quorate/policy-engine";
-import type { Replica } from "@quorate/replica";
+import { type RequestCommand, admitCibOperation, isLoggedAsPatch } from "@quorate/policy-engine";
+import { type Replica, createCibPatch, revisionIndex } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
@@ -140,8 +140,12 @@ export class NodeTerminal implements Terminal {
       this.world.note(`refused: ${admitted.error.join("; ")}`);
       return onAnswer("QUORATE_CIB_INVALID");
     }
-    this.request({ kind: "cib", operation: admitted.value.operation }, (code) =>
-      code === null ? this.#store(rest, onAnswer) : onAnswer(code),
-    );
+    const { operation, result } = admitted.value;
+    const next: OnAnswer = (code) => (code === null ? this.#store(rest, onAnswer) : onAnswer(code));
+    if (result === null || !isLoggedAsPatch(this.replica, operation))
+      return this.request({ kind: "cib", operation }, next);
+    const text = JSON.stringify(createCibPatch(this.replica.cib, result.root, operation));
+    const patch = { patchId: "site", base: revisionIndex(this.replica), changes: "" };
+    this.request({ kind: "cibPatch", ...patch, part: 0, isLast: true, text }, next);
   }
 }

@@ -7,6 +7,7 @@ import type {
   AlarmProto,
   AttributeChangeProto,
   CibChangeProto,
+  CibPatchPartProto,
   CleanupHistoryProto,
   CursorMovedProto,
   FeatureLevelRaisedProto,
@@ -27,6 +28,7 @@ import {
 } from "../wire-field.ts";
 
 type CibChange = Extract<Command, { kind: "cib" }>;
+type CibPatchPart = Extract<Command, { kind: "cibPatch" }>;
 type Cleanup = Extract<Command, { kind: "cleanup" }>;
 type Attribute = Extract<Command, { kind: "attribute" }>;
 type Alarm = Extract<Command, { kind: "alarm" }>;
@@ -34,6 +36,7 @@ type FeatureLevel = Extract<Command, { kind: "featureLevel" }>;
 type Cursor = Extract<Command, { kind: "cursor" }>;
 
 const inCib = fieldsOf("CibChange");
+const inPatch = fieldsOf("CibPatchPart");
 const inCleanup = fieldsOf("CleanupHistory");
 const inAttribute = fieldsOf("AttributeChange");
 const inOrder = fieldsOf("FenceOrder");
@@ -60,6 +63,23 @@ export function cibFromProto(proto: CibChangeProto, atMs: WallMs): CibChange {
     operation: cibOperationFromProto(proto.operation),
     ...(proto.description ? { description: proto.description } : {}),
   };
+}
+
+export function cibPatchToProto(command: Omit<CibPatchPart, "kind" | "atMs">): CibPatchPartProto {
+  return {
+    requestId: text(command.requestId, inPatch("request_id")),
+    by: command.by,
+    patchId: text(command.patchId, inPatch("patch_id")),
+    base: count(command.base, inPatch("base")),
+    part: count32(command.part, inPatch("part")),
+    isLast: command.isLast,
+    text: command.text,
+    changes: command.changes,
+  };
+}
+
+export function cibPatchFromProto(proto: CibPatchPartProto, atMs: WallMs): CibPatchPart {
+  return { kind: "cibPatch", atMs, ...cibPatchToProto(proto) };
 }
 
 export function cleanupToProto(command: Cleanup): CleanupHistoryProto {

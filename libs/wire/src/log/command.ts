@@ -33,6 +33,8 @@ import {
   attributeFromProto,
   attributeToProto,
   cibFromProto,
+  cibPatchFromProto,
+  cibPatchToProto,
   cibToProto,
   cleanupFromProto,
   cleanupToProto,
@@ -67,6 +69,7 @@ const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
   ["document", 4],
   ["letters", 4],
   ["rolling", 6],
+  ["cibPatch", 7],
 ]);
 
 /** A command with the feature level needed to apply it. */
@@ -130,6 +133,8 @@ function kindToProto(command: Command): NonNullable<CommandProto["kind"]> {
       return { $case: "results", value: resultsToProto(command) };
     case "cib":
       return { $case: "cib", value: cibToProto(command) };
+    case "cibPatch":
+      return { $case: "cibPatch", value: cibPatchToProto(command) };
     case "fenceStarted":
       return { $case: "fenceStarted", value: fenceStartedToProto(command) };
     case "fenceEnded":
@@ -175,6 +180,8 @@ function commandFromProto(proto: CommandProto | null | undefined): Command {
       return resultsFromProto(known.value, atMs);
     case "cib":
       return cibFromProto(known.value, atMs);
+    case "cibPatch":
+      return cibPatchFromProto(known.value, atMs);
     case "fenceStarted":
       return fenceStartedFromProto(known.value, atMs);
     case "fenceEnded":

@@ -11,8 +11,10 @@ import {
   keepMaskedValues,
   makeCib,
   readVersion,
+  replacesDocument,
   secretValues,
   serializeXml,
+  touchedPart,
 } from "@quorate/cib";
 import { QuorateError, SECRET_MASK } from "@quorate/core";
 import type { ChangeHost, LiveCluster } from "@quorate/operations";
@@ -20,7 +22,6 @@ import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-en
 import type { QuorateConfig } from "@quorate/runtime";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import { fencingWarnings } from "@quorate/fencing-gateway";
-import type { Analyst } from "../analysis/analyst.ts";
 import { createSerialQueue } from "../analysis/serial-queue.ts";
 import { checkChanges } from "../calls/check-changes.ts";
 import { type CibChangerParts, createCibChanger } from "../calls/cib-changer.ts";
@@ -31,7 +32,6 @@ import { authorizeStatusChange, statusCommand, transientRemovals } from "./statu
 
 export interface HostParts extends CibChangerParts {
   readonly config: Pick<QuorateConfig, "node" | "paths">;
-  readonly reviewer: Pick<Analyst, "run">;
   readonly dcWork: LiveCluster["work"];
   /** Identifies the caller. If absent, every caller may change everything. */
   readonly callerOf?: CallerOf;
@@ -125,7 +125,10 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
     },
     check({ changes, transient }) {
       const calls = transient.map((one) => ({ method: "SetAttribute", ...one }));
-      return checkChanges({ operations: changes, calls }, { replica, caller, agentSecrets });
+      return checkChanges(
+        { operations: changes, calls },
+        { replica, caller, agentSecrets, reviewer },
+      );
     },
     fencingWarnings,
     async review(before, plan, dryRun) {
@@ -135,19 +138,21 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       if (epochText(replica.cib.version) !== epochText(readVersion(before)))
         throw new QuorateError("QUORATE_CIB_STALE", "the configuration has changed");
       // Findings quote the caller's text, so they must not depend on a secret that is masked here
-      const cib = makeCib(before);
-      const after = keepMaskedValues(plan.root, before).element;
+      const part = touchedPart({ before, after: plan.root });
+      const cib = makeCib(part.before);
+      const after = keepMaskedValues(part.after, part.before).element;
       const xml = serializeXml(child(after, "configuration")!);
       const job = { xml, agents: agentEnvironment(config), mayWrite: !dryRun };
       const findings = await reviewer.run("review", cib, job);
       const mask = await withoutSecrets(after);
       return findings.map((finding) => ({ ...finding, message: mask(finding.message) }));
     },
-    async store(changes, transient) {
+    async store(changes, transient, root) {
       if (changes.length + transient.length === 0) return null;
       // A change must not be refused after its first part is stored
       if (changes.length + transient.length > 1) await authorize({ changes, transient });
-      for (const operation of changes) await changeCib(operation, { by, caller });
+      for (const operation of changes)
+        await changeCib(operation, { by, caller }, replacesDocument(operation) ? root : undefined);
       for (const status of transientRemovals(transient)) {
         authorizeStatusChange(status, caller, replica.cib);
         const atMs = clock.wallMs();

@@ -1,4 +1,4 @@
-/** The questions that need the scheduler. They run in analysis-thread.ts. */
+/** The work that is too slow for the policy loop. It runs in analysis-thread.ts. */
 import { type Cib, type CibOperation, parseXml, withSection, withoutPlaces } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import {
@@ -44,6 +44,7 @@ import type { AgentEnvironment } from "@quorate/agent-discovery";
 import type { Finding } from "@quorate/operations";
 import { changedCib } from "../actions/changed-cib.ts";
 import { type Prediction, type PredictionJob, predictAction } from "../actions/predict-action.ts";
+import { type AuthorizedChange, type PatchJob, patchOfOperation } from "../calls/prepare-patch.ts";
 
 export interface ReadinessJob extends Pick<
   ReadinessInput,
@@ -78,6 +79,7 @@ export interface Jobs {
   planRun(cib: Cib, nowMs: number, input: PlanQuestion): RunPlan;
   drillRestarts(cib: Cib, nowMs: number, input: PlanQuestion): number | null;
   review(cib: Cib, nowMs: number, input: ReviewJob): Promise<readonly Finding[]>;
+  patch(cib: Cib, nowMs: number, input: PatchJob): AuthorizedChange | null;
   effect(cib: Cib, nowMs: number, input: PlannedChange): ChangeEffect | null;
   predict(cib: Cib, nowMs: number, input: PredictionJob): Prediction;
   readiness(cib: Cib, nowMs: number, input: ReadinessJob): Readiness;
@@ -109,6 +111,7 @@ export const JOBS: Jobs = {
     const environment = { ...agents, wallMs: () => nowMs };
     return reviewChange(environment, { before, after, isLive: true, validates: true, mayWrite });
   },
+  patch: (cib, _nowMs, job) => patchOfOperation(cib, job),
   effect: (cib, nowMs, change) => predictEffect(withAssumedDigests(cib, nowMs), nowMs, change),
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
   readiness(cib, nowMs, { checks, ...input }) {

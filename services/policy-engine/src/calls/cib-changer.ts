@@ -1,20 +1,22 @@
 /** Authorizes and validates a client's CIB change, then submits it to the log. */
 import { type Caller, admitChange, isRestricted, mayHaveMask } from "@quorate/access";
-import { type CibOperation, epochText } from "@quorate/cib";
-import { type Engine, admitCibOperation, asReadNow } from "@quorate/policy-engine";
+import { type CibOperation, type XmlElement, epochText, requireLoadableSize } from "@quorate/cib";
+import { type Engine, admitCibOperation, asReadNow, isLoggedAsPatch } from "@quorate/policy-engine";
 import { CHANGE_DETAILS_LEVEL, QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "@quorate/replica";
 import type { Clock, Logger } from "@quorate/runtime";
+import type { Analyst } from "../analysis/analyst.ts";
 import { describeChange } from "../history/describe-change.ts";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
+import { storePatch } from "./store-patch.ts";
 import type { Requests } from "./submit-to-log.ts";
 
 type CibCommand = Extract<Command, { kind: "cib" }>;
 
 /**
- * The maximum number of attempts at a CIB replace. A replace is retried if the status section
- * changes before the replace is committed.
+ * The maximum number of attempts at a CIB replace below `CIB_PATCH_LEVEL`, where the log refuses it
+ * if the status section changes before it is committed.
  */
 const TRIES_MAX = 4;
 
@@ -22,6 +24,7 @@ export interface CibChangerParts {
   readonly engine: Pick<Engine, "replica">;
   readonly requests: Pick<Requests, "submit" | "ask">;
   readonly disk: Pick<DiskWatch, "demandRoom">;
+  readonly reviewer: Pick<Analyst, "run">;
   readonly clock: Clock;
   readonly log: Logger;
   /**
@@ -31,10 +34,14 @@ export interface CibChangerParts {
   readonly agentSecrets?: AgentSecrets;
 }
 
-/** Resolves when the change is committed and applied. */
+/**
+ * Resolves when the change is committed and applied. `edited` is the document of a replacement that
+ * this node has planned.
+ */
 export type ChangeCib = (
   asked: CibOperation,
   who: { readonly by: string; readonly caller: Caller },
+  edited?: XmlElement,
 ) => Promise<void>;
 
 export function createCibChanger(parts: CibChangerParts): ChangeCib {
@@ -56,8 +63,11 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
       : { operation, description: { base: epochText(cib.version), changes } };
   }
 
-  const change: ChangeCib = async (asked, { by, caller }) => {
+  const change: ChangeCib = async (asked, { by, caller }, edited) => {
     disk.demandRoom();
+    if (isLoggedAsPatch(replica, asked))
+      return storePatch(asked, { ...parts, replica, agentSecrets, by, caller }, edited);
+    requireLoadableSize(asked.xml);
     let operation = await admitChangeOf(parts, asked, caller);
     for (let tries = 1; operation !== null; tries += 1) {
       const epoch = epochText(replica.cib.version);
@@ -89,9 +99,9 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
     }
   };
 
-  return async (asked, who) => {
+  return async (asked, who, edited) => {
     try {
-      await change(asked, who);
+      await change(asked, who, edited);
     } catch (error) {
       if (isQuorateError(error)) {
         const { section, kind } = asked;

@@ -84,7 +84,7 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
     }, log),
     check: rpcHandler(async (request: CheckRequestProto, call: object) => {
       const changes = { ...request, operations: request.operations.map(cibOperationFromProto) };
-      await checkChanges(changes, { replica, caller: callerOf(call), agentSecrets });
+      await checkChanges(changes, { ...options, replica, caller: callerOf(call), agentSecrets });
       return {};
     }, log),
     verify: rpcHandler(({ xml }: VerifyRequestProto) => {

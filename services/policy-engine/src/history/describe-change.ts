@@ -3,7 +3,14 @@
  * change does this, because replicas cannot ask agents which parameters are private.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Cib, type ConfigChange, changedPart, child, configChangeText } from "@quorate/cib";
+import {
+  type Cib,
+  type ConfigChange,
+  type DocumentPair,
+  changedPart,
+  child,
+  configChangeText,
+} from "@quorate/cib";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import { prepareComparison } from "./compare-versions.ts";
 
@@ -12,13 +19,20 @@ const AGENT_WAIT_MS = 1_000;
 const LENGTH_MAX = 1_000;
 
 /** Events also go to mail and chat, so secrets are masked for every reader. */
-export async function describeChange(
+export function describeChange(
   before: Cib,
   after: Cib,
   agentSecrets: AgentSecrets,
 ): Promise<string> {
   const [old, next] = [before, after].map(({ root }) => child(root, "configuration") ?? root);
-  const pair = changedPart(old!, next!);
+  return describeEntries(changedPart(old!, next!), agentSecrets);
+}
+
+/** Like `describeChange`, for a result of `changedPart`. */
+export async function describeEntries(
+  pair: DocumentPair,
+  agentSecrets: AgentSecrets,
+): Promise<string> {
   const changesWith = async (lookUp: AgentSecrets): Promise<readonly ConfigChange[]> =>
     (await prepareComparison([pair], lookUp))(pair).changes;
   const cautious = await changesWith(UNKNOWN_AGENTS);

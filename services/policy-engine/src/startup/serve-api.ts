@@ -79,7 +79,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const dcWork = (): ReturnType<typeof askDcWork> => askDcWork({ engine, queries });
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
-    const changing = { config, engine, requests, disk, clock, agentSecrets, log, ...who };
+    const changing = { config, engine, requests, disk, clock, agentSecrets, reviewer, log, ...who };
     const policyService = createPolicyService({
       ...parts,
       ...who,
@@ -91,8 +91,8 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     return [
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
-      createOperateService({ ...changing, reviewer, dcWork }),
-      createActionService({ ...changing, analyst, reviewer, dcWork }),
+      createOperateService({ ...changing, dcWork }),
+      createActionService({ ...changing, analyst, dcWork }),
       createHistoryService(changing),
       createDrillService({ ...changing, analyst }),
       createRollingService({ ...changing, queries, analyst, checkReadiness }),
@@ -134,7 +134,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
       ...(config.rpc.tls === undefined ? {} : { tls: config.rpc.tls }),
     });
   const documents = createDocumentService(parts);
-  const users = { ...parts, disk, agentSecrets };
+  const users = { ...parts, disk, agentSecrets, reviewer };
   const alerts = createNotifyService({ ...parts, missing: () => tasks.recipients.missing });
   const machines = createPreflightService({ preflight, checkReadiness, log });
   const addresses = (): readonly string[] => controlAddresses({ config, engine });

@@ -9,6 +9,8 @@ import {
   type XmlElement,
   attribute,
   configuredNodes,
+  requireLoadableSize,
+  touchedPart,
 } from "@quorate/cib";
 import { type Cli, CommandFailure, exitOfCode, fetchCib, writeWarnings } from "@quorate/cli";
 import type { ChangeCheck, QuorateClient } from "@quorate/client";
@@ -43,8 +45,10 @@ export function localHost(
     factsOf: (cib) => factsOf(cli, cib),
     advise: async (definitions) => (await askAgents(environment, definitions)).advice,
     fencingWarnings,
-    async review(before, { root: after }, dryRun) {
-      const change = { before, after, isLive, validates: validates && isLive, mayWrite: !dryRun };
+    async review(before, { root: after, changes }, dryRun) {
+      if (isLive) for (const { xml } of changes) requireLoadableSize(xml);
+      const part = touchedPart({ before, after });
+      const change = { ...part, isLive, validates: validates && isLive, mayWrite: !dryRun };
       const findings = await reviewChange(environment, change);
       if (findings.some((one) => one.severity === "error" || one.mistake !== undefined))
         await refuseIfForbidden(client, after);

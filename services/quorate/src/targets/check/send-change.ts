@@ -5,6 +5,7 @@
 import {
   type CibVersion,
   parseXml,
+  requireLoadableSize,
   serializeXml,
   upgradeFragment,
   withCanonicalCase,
@@ -34,6 +35,7 @@ export async function sendChange(
 ): Promise<CibVersion> {
   const whole = operation.kind === "replace" && operation.section === "all";
   const { xml } = operation;
+  if (isLive) requireLoadableSize(xml);
   const checked = whole
     ? { issues: checkText(xml, isLive).issues, xml: inUsualCase(xml) }
     : upgradedFragment(operation);

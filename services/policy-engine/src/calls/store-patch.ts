@@ -1,0 +1,114 @@
+/** Submits a client's CIB change to the log as a patch. */
+import { randomUUID } from "node:crypto";
+import { type Caller, isRestricted, mayHaveMask } from "@quorate/access";
+import {
+  type Cib,
+  type CibOperation,
+  type XmlElement,
+  agentName,
+  requireLoadableSize,
+  resourcesOf,
+} from "@quorate/cib";
+import { type LogIndex, QuorateError, isQuorateError } from "@quorate/core";
+import { ATTEMPTS_MAX } from "@quorate/operations";
+import { PATCH_PART_LENGTH, type Replica, patchParts, revisionIndex } from "@quorate/replica";
+import type { Clock } from "@quorate/runtime";
+import type { Analyst } from "../analysis/analyst.ts";
+import { describeEntries } from "../history/describe-change.ts";
+import type { AgentSecrets } from "../node/agent-secrets.ts";
+import {
+  type AuthorizedChange,
+  type PreparedPatch,
+  patchOfEdit,
+  patchOfOperation,
+} from "./prepare-patch.ts";
+import { type Requests, refusalError } from "./submit-to-log.ts";
+
+export interface CheckContext {
+  readonly replica: Pick<Replica, "cib" | "featureLevel">;
+  readonly caller: Caller;
+  readonly agentSecrets: AgentSecrets;
+  /** Validates long operations, which would hold up the policy loop. */
+  readonly reviewer: Pick<Analyst, "run">;
+}
+
+interface StoreContext extends CheckContext {
+  readonly replica: Replica;
+  readonly requests: Requests;
+  readonly clock: Clock;
+  readonly by: string;
+}
+
+/**
+ * Resolves when the change is applied on this node. `edited` is the operation's document, if this
+ * node has planned it. After a concurrent change of the configuration, the operation is judged anew.
+ */
+export async function storePatch(
+  operation: CibOperation,
+  context: StoreContext,
+  edited?: XmlElement,
+): Promise<void> {
+  const { replica, requests, caller } = context;
+  const catchUp = (): Promise<unknown> =>
+    requests.ask((requestId) => ({ kind: "read", requestId }));
+  const isTrusted = edited !== undefined && !isRestricted(replica.cib, caller);
+  const ofEdit = isTrusted ? patchOfEdit(replica, edited) : null;
+  if (ofEdit !== null && (await commit(ofEdit, revisionIndex(replica), context))) return;
+  // Access rights and the real values of masked secrets must come from the latest CIB
+  if (caller.kind === "user" || mayHaveMask(operation)) await catchUp();
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    const base = revisionIndex(replica);
+    const authorized = await authorizeChange(replica.cib, operation, context);
+    if (authorized === null) return;
+    const { patch } = authorized;
+    if (!patch.ok) {
+      await catchUp();
+      if (base === revisionIndex(replica)) throw refusalError(patch.error);
+    } else if (await commit(patch.value, base, context)) return;
+  }
+  const message = "other clients keep modifying the CIB; nothing was changed. Try again";
+  throw new QuorateError("QUORATE_CIB_STALE", message);
+}
+
+/** Runs `patchOfOperation`, for a long operation in the reviewer's thread. */
+export async function authorizeChange(
+  cib: Cib,
+  operation: CibOperation,
+  { replica: { featureLevel }, caller, agentSecrets, reviewer }: CheckContext,
+): Promise<AuthorizedChange | null> {
+  requireLoadableSize(operation.xml);
+  const namesOf = isRestricted(cib, caller) ? await agentSecrets(cib.root) : null;
+  const privateNames = new Map(
+    namesOf && resourcesOf(cib.root).map((one) => [agentName(one), namesOf(one)] as const),
+  );
+  const job = { operation, caller, featureLevel, privateNames };
+  return operation.xml.length > PATCH_PART_LENGTH
+    ? reviewer.run("patch", cib, job)
+    : patchOfOperation(cib, job);
+}
+
+/** Returns false, and has changed nothing, if the configuration is no longer that of `base`. */
+async function commit(
+  { json, changed }: PreparedPatch,
+  base: LogIndex,
+  { requests, clock, agentSecrets, by }: StoreContext,
+): Promise<boolean> {
+  const changes =
+    typeof changed === "number"
+      ? `${changed} resources, constraints and other entries`
+      : await describeEntries(changed, agentSecrets);
+  const patch = { kind: "cibPatch", patchId: randomUUID(), base, by, changes } as const;
+  try {
+    for (const part of patchParts(json))
+      await requests.submit((requestId) => ({
+        ...patch,
+        ...part,
+        requestId,
+        atMs: clock.wallMs(),
+      }));
+    return true;
+  } catch (error) {
+    if (isQuorateError(error) && error.code === "QUORATE_CIB_STALE") return false;
+    throw error;
+  }
+}
