@@ -1,6 +1,6 @@
 #!/bin/bash
 # A resource agent that wraps PAF's pgsqlms, so that a server rejoins unaided after a crash. It
-# passes every other case on, such as promote, reload and meta-data. docs/recipes/databases.md
+# passes every other case on, such as reload and meta-data. docs/recipes/databases.md
 # installs it as ocf:rejoin:pgsqlms.
 set -u
 paf=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/pgsqlms
@@ -10,6 +10,9 @@ here=$(dirname "$(realpath "$0")")
 OCF_ERR_GENERIC=1
 OCF_ERR_INSTALLED=5
 OCF_NOT_RUNNING=7
+# A promotion score that PAF never sets: the server waits for another one to compare its data with
+AWAITS_PEER=-2
+tools=${HA_SBIN_DIR:-/usr/sbin}
 
 fail() {
   echo "ocf-exit-reason:$2" >&2
@@ -50,6 +53,56 @@ start() {
   "$paf" start 9>&-
 }
 
+# PAF cannot stop a server that does not answer, such as one in a long recovery, and a failed stop
+# gets the node fenced. The next start replays the WAL, as after a power cut.
+stop() {
+  local signal=QUIT
+  "$paf" stop
+  while has_processes; do
+    list_processes | xargs -r kill -s $signal
+    sleep 2
+    signal=KILL
+  done
+}
+
+score() {
+  "$tools/crm_master" --lifetime forever --quiet "$@"
+}
+
+paf_attribute() {
+  "$tools/attrd_updater" --private --lifetime reboot --name "$1-$OCF_RESOURCE_INSTANCE" --query \
+    2>/dev/null | sed -n 's/.* value="\(.*\)"$/\1/p'
+}
+
+# PAF compares only the servers that run. With `ANY K` of N names, a commit is on K + 1 servers, so
+# only a comparison of N - K servers is sure to include one of them.
+promote() {
+  local setting names needed=0
+  setting=$(ask_local -c "show synchronous_standby_names")
+  if [[ $setting =~ ([0-9]+)\ *\((.*)\) ]]; then
+    IFS=, read -ra names <<<"${BASH_REMATCH[2]}"
+    needed=$((${#names[@]} - BASH_REMATCH[1]))
+  fi
+  # PAF holds no election for a restarted primary, and a failed promotion looks like one
+  if [[ $(paf_attribute recover_master) == 1 ]]; then
+    [[ $(score --get-value) == "$AWAITS_PEER" ]] || exec "$paf" promote
+  elif (($(paf_attribute nodes | wc -w) >= needed)); then
+    exec "$paf" promote
+  fi
+  score --update $AWAITS_PEER
+  fail $OCF_ERR_GENERIC "it may lack acknowledged commits: a promotion needs $needed running servers"
+}
+
+# Makes a waiting server a candidate again when another one has started.
+resume_election() {
+  local node
+  for node in ${OCF_RESKEY_CRM_meta_notify_start_uname:-}; do
+    if [[ $node != "$OCF_RESKEY_CRM_meta_on_node" && $(score --get-value) == "$AWAITS_PEER" ]]; then
+      score --update 1
+    fi
+  done
+}
+
 # A server that started before the promotion learns only now that it is on another timeline.
 monitor() {
   "$paf" monitor || exit
@@ -68,7 +121,7 @@ publish_position() {
   position=$(ask_local -c "select greatest(received, pg_last_wal_replay_lsn()) - '0/0'
     from pg_last_wal_receive_lsn() received where received is not null")
   segment=$(ls "$data/pg_wal" | grep -xE '[0-9A-F]{24}' | tail -n 1)
-  local update=("${HA_SBIN_DIR:-/usr/sbin}/attrd_updater" --private --lifetime reboot
+  local update=("$tools/attrd_updater" --private --lifetime reboot
     --name "lsn_location-$OCF_RESOURCE_INSTANCE")
   if [[ -n $position && -n $segment ]]; then
     "${update[@]}" --update "$((0x${segment:0:8}))#$position"
@@ -78,19 +131,23 @@ publish_position() {
 }
 
 [[ -x $paf ]] || fail $OCF_ERR_INSTALLED "$paf is missing: install resource-agents-paf"
-case ${1:-} in start | stop | monitor | demote | notify) ;; *) exec "$paf" "$@" ;; esac
+case ${1:-} in start | stop | monitor | promote | demote | notify) ;; *) exec "$paf" "$@" ;; esac
 
 # PAF reports a crashed server as failed and cannot stop it, which gets a booted node fenced
 if ! has_processes; then
   case $1 in
   monitor) exit $OCF_NOT_RUNNING ;;
   start | demote) start ;;
+  promote) start && promote ;;
   esac
   exit
 fi
 
 case $1-${OCF_RESKEY_CRM_meta_notify_type:-}-${OCF_RESKEY_CRM_meta_notify_operation:-} in
 monitor-*) monitor ;;
+stop-*) stop ;;
+promote-*) promote ;;
+notify-post-start) "$paf" notify && resume_election ;;
 notify-pre-promote) "$paf" notify && publish_position ;;
 *) exec "$paf" "$@" ;;
 esac

@@ -25,13 +25,16 @@ ask_local() {
     -h "${OCF_RESKEY_pghost:-/var/run/postgresql}" -p "${OCF_RESKEY_pgport:-5432}" "$@"
 }
 
-# True while any process of the server exists. A backend can outlive its postmaster.
-has_processes() {
+# Prints the ids of the server's processes. A backend can outlive its postmaster.
+list_processes() {
   local name
   for name in $(grep -lsxE 'postgres|postmaster' /proc/[0-9]*/comm); do
-    case $(readlink "${name%comm}cwd") in "$data" | "$data (deleted)") return 0 ;; esac
+    case $(readlink "${name%comm}cwd") in "$data" | "$data (deleted)") echo "${name//[^0-9]/}" ;; esac
   done
-  as_owner "$bindir/pg_ctl" -D "$data" status >/dev/null 2>&1
+}
+
+has_processes() {
+  [[ -n $(list_processes) ]] || as_owner "$bindir/pg_ctl" -D "$data" status >/dev/null 2>&1
 }
 
 has_crashed_as_primary() {

@@ -33,13 +33,14 @@ fake() { printf '#!/bin/sh\n%s\n' "$2" >$1; chmod +x $1; }
 fake pacemakerd 'echo Pacemaker 2.1.5'
 fake crm_node 'echo n1'
 fake crm_resource 'echo true'
-fake crm_master 'echo 1001'
+fake crm_master 'all=$*; case $all in *--update*) echo "$all" | sed "s/.* //" >/tmp/score ;;
+  *) cat /tmp/score ;; esac'
 fake systemd-run 'echo the copy begins'
 fake attrd_updater 'case $6 in --update) echo "$7" >/tmp/$5 ;; --delete) rm -f /tmp/$5 ;;
   *) echo "name=\"$5\" host=\"n1\" value=\"$(cat /tmp/$5 2>/dev/null)\"" ;; esac'`;
 
 const RESET = `for port in 5432 7001; do crash $port || true; done
-rm -rf $main* $(dir 7001); cp -a $(dir fresh) $main; follow 127.0.0.1
+rm -rf $main* $(dir 7001); cp -a $(dir fresh) $main; follow 127.0.0.1; echo 1001 >/tmp/score
 ctl 5432 start; sql 5432 'create table t (name text)'; standby 7001 5432`;
 const FAIL_OVER = "crash 5432; ctl 7001 promote; write 7001 new";
 /** Leaves the local server cleanly stopped, with a row that its successor never got. */
@@ -146,6 +147,34 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
     const script = `crash 5432; pid=$(head -n 1 $(dir 7001)/postmaster.pid)
       kill -STOP $pid; trap 'kill -CONT $pid' EXIT; rejoin`;
     await expectEnd(script, 0, "no primary answers");
+  });
+
+  test("is stopped although a backend has outlived its postmaster", async () => {
+    await must(`pid=$(sql 5432 "select pid from pg_stat_activity where backend_type = 'walwriter'")
+      kill -STOP $pid; kill -KILL $(head -n 1 $main/postmaster.pid); agent stop`);
+    await expectEnd("agent monitor", 7, "");
+  });
+
+  test("is stopped although PAF rejects its settings", async () => {
+    await expectEnd("sed -i s/=n1/=other/ $config; agent stop; agent monitor", 7, "");
+  });
+
+  test("is promoted only beside enough servers to include every commit", async () => {
+    const notify = `export OCF_RESKEY_CRM_meta_{clone_max=3,notify_start_resource=db:1}
+      export OCF_RESKEY_CRM_meta_notify_{type=post,operation=start}
+      for node in n1 n2; do
+        OCF_RESKEY_CRM_meta_notify_start_uname=$node agent notify >/dev/null; cat /tmp/score
+      done`;
+    await must(`crash 7001; crash 5432; echo '1#1' >/tmp/lsn_location-db
+      echo "synchronous_standby_names='ANY 1 (n1, n2, n3)'" >>$config; agent start`);
+    await expectEnd("echo n1 >/tmp/nodes-db; agent promote", 1, "needs 2 running servers");
+    expect(await must(notify)).toBe("-2\n1");
+    await expectEnd("echo n1 n2 >/tmp/nodes-db; agent promote; agent monitor", 8, "");
+  });
+
+  test("with a tablespace is left for a copy by hand", async () => {
+    await expectEnd(`${FAIL_OVER}; ln -s /mnt $main/pg_tblspc/1; rejoin`, 1, "has tablespaces");
+    expect(await keptCopies()).toBe(0);
   });
 
   test("enters an election after a power cut with the real end of its WAL", async () => {

@@ -54,6 +54,17 @@ const DATABASES = [
 ];
 
 describe.runIf(HAS_MACHINES)("a replication hook", () => {
+  test("does not trust a replica whose link to the primary has stalled", async () => {
+    const { functions, startPrimary, startReplica } = DATABASES.find(
+      ({ name }) => name === "MariaDB",
+    )!;
+    const sandbox = await startServerSandbox(functions);
+    onTestFinished(() => sandbox.remove());
+    await sandbox.must(`${startPrimary}\n${startReplica}\nuntil hook 7002; do sleep 0.5; done`);
+    const stalled = await sandbox.run("kill -STOP $(cat /tmp/7001/*.pid); hook 7002");
+    expect(stalled).toEqual({ code: 1, text: expect.stringContaining("primary does not answer") });
+  });
+
   test.each(DATABASES)("succeeds only while $name replicates", async (database) => {
     const sandbox = await startServerSandbox(database.functions);
     onTestFinished(() => sandbox.remove());
