@@ -25,6 +25,7 @@
  *    A node's record has the kind of its reason. Events have the facts `silentMs` and `partOf`.
  *    Deliberate states raise warnings unless they are accepted.
  *    A PVFS2 server without a recorded storage space counts as new.
+ *    A full fencing ledger keeps open fencings, and the latest ones of every node.
  *    A degraded primary has not failed. A failure that arrives in an executor's history is counted.
  *    Two nodes take the deadlines of a fence race from their logs, not from the applied state.
  *    The document `power-ons` changes without an event, and lengthens the delay of a fence race.
@@ -91,6 +92,8 @@ export const OFF_TIME_LEVEL = 6;
 export const RACE_DEADLINE_LEVEL = 7;
 /** From this feature level on, every DC records the power-on of a reboot, silently (ADR 0045). */
 export const POWER_ON_LEVEL = 7;
+/** From this feature level on, a full fencing ledger keeps the records that are still needed. */
+export const LEDGER_TRIM_LEVEL = 7;
 /** From this feature level on, every node applies the request of `crm_resource --fail`. */
 export const FAILURE_REQUEST_LEVEL = 6;
 /**

@@ -17,11 +17,11 @@ import { draft } from "../state/event-draft.ts";
 import {
   type Applied,
   FENCED_BOOT_IDS_MAX,
-  FENCE_RECORDS_MAX,
   type FenceRecord,
   type Replica,
 } from "../state/replica.ts";
 import { fenceIntentKey } from "../state/fence-intents.ts";
+import { trimLedger } from "../state/ledger-trim.ts";
 import { changeNodeState, clearHistory, setNodeStatus } from "../state/status-section.ts";
 
 export function applyFenceStarted(
@@ -43,7 +43,7 @@ export function applyFenceStarted(
     detail: "",
     endedAtMs: null,
   });
-  if (replica.fences.length > FENCE_RECORDS_MAX) replica.fences.shift();
+  trimLedger(replica);
   if (action !== "on") recordFenceIntent(replica, target, bootId);
   const record = replica.nodes.get(target);
   // A confirmation by hand may have been committed just before this entry
