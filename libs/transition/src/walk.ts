@@ -14,6 +14,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import type { Action, ActionId, Graph } from "./graph.ts";
+import { ReadyActions, executorOf } from "./ready-actions.ts";
 
 export type WalkOutcome = "complete" | "failed";
 
@@ -44,9 +45,8 @@ export class Walk {
   /** For each action, the number of predecessors that have not succeeded yet. */
   readonly #missing: number[];
   readonly #followers: ActionId[][];
-  /** Unstarted actions whose predecessors have all succeeded, in id order. */
-  #ready: ActionId[] = [];
-  #inFlight = 0;
+  readonly #ready = new ReadyActions();
+  readonly #inFlight = new Set<Action>();
   #postponed = 0;
   #succeeded = 0;
   #stopped: { readonly outcome: "failed"; readonly detail: string } | null = null;
@@ -63,7 +63,7 @@ export class Walk {
     this.#followers = graph.actions.map(() => []);
     for (const action of graph.actions)
       for (const before of action.after) this.#followers[before]!.push(action.id);
-    this.#ready = graph.actions.filter((action) => action.after.length === 0).map(({ id }) => id);
+    for (const action of graph.actions) if (action.after.length === 0) this.#ready.add(action);
   }
 
   /**
@@ -75,8 +75,8 @@ export class Walk {
     for (const id of ids) {
       this.#state[id] = "inFlight";
       this.#count(this.graph.actions[id]!, 1);
+      this.#ready.remove(this.graph.actions[id]!);
     }
-    this.#ready = this.#ready.filter((id) => this.#state[id] === "waiting");
   }
 
   /** Starts executing the graph. An empty graph ends at once. */
@@ -132,8 +132,7 @@ export class Walk {
     if (this.#state[id] !== "postponed") return [];
     this.#state[id] = "waiting";
     this.#postponed -= 1;
-    this.#ready.push(id);
-    this.#ready.sort((a, b) => a - b);
+    this.#ready.add(this.graph.actions[id]!);
     return this.#advance();
   }
 
@@ -146,8 +145,9 @@ export class Walk {
     return ["inFlight", "early", "succeeded"].includes(this.#state[id] ?? "");
   }
 
+  /** Returns the actions in id order. */
   inFlight(): readonly Action[] {
-    return this.graph.actions.filter(({ id }) => this.#state[id] === "inFlight");
+    return [...this.#inFlight].sort((a, b) => a.id - b.id);
   }
 
   #settle(id: ActionId): void {
@@ -157,14 +157,14 @@ export class Walk {
     for (const next of this.#followers[id]!) {
       this.#missing[next]! -= 1;
       if (this.#missing[next] !== 0) continue;
-      if (this.#state[next] === "waiting") this.#ready.push(next);
+      if (this.#state[next] === "waiting") this.#ready.add(this.graph.actions[next]!);
       else if (this.#state[next] === "early") this.#settle(next);
     }
-    this.#ready.sort((a, b) => a - b);
   }
 
   #count(action: Action, change: 1 | -1): void {
-    this.#inFlight += change;
+    if (change === 1) this.#inFlight.add(action);
+    else this.#inFlight.delete(action);
     const executor = executorOf(action);
     if (executor !== null) this.#busy.set(executor, (this.#busy.get(executor) ?? 0) + change);
   }
@@ -175,25 +175,19 @@ export class Walk {
    */
   #takeReady(): Action | null {
     if (this.#stopped !== null) return null;
-    const isFull = this.#inFlight >= this.#batchLimit;
-    if (isFull && !this.#hasFencing) return null;
-    const at = this.#ready.findIndex((id) => {
-      const action = this.graph.actions[id]!;
-      if (isFull) return isFencing(action);
-      if (action.task === "migrate_to" && this.#exceedsMigrationLimit(action)) return false;
-      const executor = executorOf(action);
-      return executor === null || (this.#busy.get(executor) ?? 0) < this.#nodeLimit;
-    });
-    return at === -1 ? null : this.graph.actions[this.#ready.splice(at, 1)[0]!]!;
+    if (this.#inFlight.size >= this.#batchLimit)
+      return this.#hasFencing ? this.#ready.take((executor) => executor === null, isFencing) : null;
+    return this.#ready.take(
+      (executor) => executor === null || (this.#busy.get(executor) ?? 0) < this.#nodeLimit,
+      (action) => action.task !== "migrate_to" || !this.#exceedsMigrationLimit(action),
+    );
   }
 
   /** A migration counts on both its nodes, until its `migrate_from` has ended. */
   #exceedsMigrationLimit(departure: Action): boolean {
-    const { migrationLimit, actions } = this.graph;
+    const { migrationLimit } = this.graph;
     if (migrationLimit === undefined) return false;
-    const arriving = this.#ready
-      .map((id) => actions[id]!)
-      .filter(({ task }) => task === "migrate_from");
+    const arriving = this.#ready.all().filter(({ task }) => task === "migrate_from");
     const busy = [...this.inFlight(), ...arriving].flatMap(migrationNodes);
     return migrationNodes(departure).some(
       (node) => busy.filter((other) => other === node).length >= migrationLimit,
@@ -212,7 +206,7 @@ export class Walk {
         effects.push({ kind: "start", action });
       }
     }
-    if (this.#inFlight > 0 || (this.#postponed > 0 && this.#stopped === null)) return effects;
+    if (this.#inFlight.size > 0 || (this.#postponed > 0 && this.#stopped === null)) return effects;
     this.#ended = true;
     if (this.#stopped !== null) return [...effects, { kind: "ended", ...this.#stopped }];
     const left = this.graph.actions.length - this.#succeeded;
@@ -231,13 +225,6 @@ export class Walk {
       { kind: "ended", outcome: "complete", detail: `${this.#succeeded} actions` },
     ];
   }
-}
-
-/**
- * Returns the node whose executor runs the action, or null if the action is not a resource action.
- */
-function executorOf({ kind, router, node }: Action): NodeName | null {
-  return kind === "rsc" ? (router ?? node) : null;
 }
 
 function migrationNodes({ task, meta }: Action): readonly (string | undefined)[] {

@@ -78,6 +78,8 @@ export class Liveness {
   /** The owing nodes without another symptom. Their records are frozen until the next request. */
   readonly #dormant = new Set<NodeName>();
   #report: MembershipReport | null = null;
+  #peers: ReadonlyMap<NodeName, PeerReport> = new Map();
+  #inView: { readonly view: Replica["view"]; readonly nodes: ReadonlySet<NodeName> } | null = null;
   #pair: { readonly peer: NodeName; readonly hasLeader: boolean } | null = null;
   #peerAllowances: PeerAllowances | null = null;
   /** Since when heartbeats between the two voters of two-node mode have not passed both ways. */
@@ -110,6 +112,7 @@ export class Liveness {
     this.clock.onReport();
     if (report.session !== this.#report?.session) this.#listeningSinceMs = this.#nowMs;
     this.#report = report;
+    this.#peers = new Map(report.peers.map((peer) => [peer.node, peer]));
     this.#quorumLoss.onReport(report, this.#nowMs, this.#options.rules.initialDeadTimeMs);
     this.update();
   }
@@ -367,10 +370,13 @@ export class Liveness {
   }
 
   #isInView(node: NodeName): boolean {
-    return this.#options.replica.view.members.some((member) => member.node === node);
+    const { view } = this.#options.replica;
+    if (this.#inView?.view !== view)
+      this.#inView = { view, nodes: new Set(view.members.map((member) => member.node)) };
+    return this.#inView.nodes.has(node);
   }
 
   #peer(node: NodeName): PeerReport | undefined {
-    return this.#report?.peers.find((peer) => peer.node === node);
+    return this.#peers.get(node);
   }
 }

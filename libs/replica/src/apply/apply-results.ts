@@ -13,7 +13,7 @@ import {
   type WallMs,
 } from "@quorate/core";
 import { type OperationResult, isFailure, isFailureAtLevel } from "@quorate/executor";
-import { activeOn, hasFailedStart } from "../state/resource-activity.ts";
+import { hasFailedStart, isActiveOn } from "../state/resource-activity.ts";
 import { attributeEvents } from "../events/attribute-events.ts";
 import { forgetClearedFailure } from "../state/cleared-failures.ts";
 import type { Command } from "../state/command.ts";
@@ -210,7 +210,7 @@ function completeFailover(
   if (top === undefined || displaced === undefined) return [];
   const everything = index.primitivesOf.get(top) ?? [];
   const runs = (primitive: ResourceId): boolean =>
-    activeOn(replica, primitive).includes(node) && !hasFailedStart(replica.cib, [primitive], node);
+    isActiveOn(replica.cib, primitive, node) && !hasFailedStart(replica.cib, [primitive], node);
   if (!everything.every(runs)) return [];
   replica.displaced.delete(top);
   const elapsedMs = atMs - displaced.sinceMs;

@@ -20,7 +20,7 @@ import {
   VIEW_VOTES_LEVEL,
   type WallMs,
 } from "@quorate/core";
-import { activeOn, isActive } from "../state/resource-activity.ts";
+import { isActive, isActiveOn } from "../state/resource-activity.ts";
 import { withoutCleanedResults } from "../state/cleaned-history.ts";
 import { noteResult } from "../state/failure-streaks.ts";
 import { countFailure } from "./apply-results.ts";
@@ -179,7 +179,7 @@ export function applyJoined(
 function forgetUndisplaced(replica: Replica, node: NodeName): void {
   const { primitivesOf } = resourceIndex(replica);
   for (const [top, { from }] of replica.displaced) {
-    const runsThere = (primitive: string): boolean => activeOn(replica, primitive).includes(node);
+    const runsThere = (primitive: string): boolean => isActiveOn(replica.cib, primitive, node);
     if (from === node && primitivesOf.get(top)?.every(runsThere) === true)
       replica.displaced.delete(top);
   }

@@ -18,7 +18,9 @@ const COPIED: ReadonlySet<string> = new Set(["clone", "master", "bundle"]);
  */
 export function absentFrom(replica: Replica, lost: NodeName): readonly ResourceId[] {
   const { topOf, elementOf } = resourceIndex(replica);
-  const here = idsOn(replica, lost, (history) => isActive(history) || isUnverified(history));
+  const here = new Set(
+    idsOn(replica, lost, (history) => isActive(history) || isUnverified(history)),
+  );
   const elsewhere = new Set(
     [...replica.nodes.keys()]
       .filter((node) => node !== lost)
@@ -29,7 +31,7 @@ export function absentFrom(replica: Replica, lost: NodeName): readonly ResourceI
     const top = elementOf.get(topOf.get(id) ?? "");
     return top !== undefined && !COPIED.has(top.name) && !mayMigrate(top);
   };
-  return [...elsewhere].filter((id) => !here.includes(id) && isSingle(id)).sort();
+  return [...elsewhere].filter((id) => !here.has(id) && isSingle(id)).sort();
 }
 
 function idsOn(

@@ -2,7 +2,7 @@
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Replica } from "./replica.ts";
-import { historyOf, nodeState } from "./status-section.ts";
+import { historyOf, nodeState, resourceHistory } from "./status-section.ts";
 
 /**
  * True if the newest entry of a resource's history shows the resource as active. An unknown state
@@ -46,12 +46,12 @@ function newestOperation(history: XmlElement): XmlElement | undefined {
 
 /** Returns the nodes on which a primitive is active according to the operation history. */
 export function activeOn(replica: Replica, resource: ResourceId): NodeName[] {
-  return [...replica.nodes.keys()].filter((node) => {
-    const state = nodeState(replica.cib, node);
-    const history =
-      state === null ? undefined : historyOf(state).find((e) => attribute(e, "id") === resource);
-    return history !== undefined && isActive(history);
-  });
+  return [...replica.nodes.keys()].filter((node) => isActiveOn(replica.cib, resource, node));
+}
+
+export function isActiveOn(cib: Cib, resource: ResourceId, node: NodeName): boolean {
+  const history = resourceHistory(cib, node, resource);
+  return history !== null && isActive(history);
 }
 
 /**

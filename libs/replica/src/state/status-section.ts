@@ -88,18 +88,35 @@ export function clearHistory(state: XmlElement): XmlElement {
   };
 }
 
-/** The `lrm_resource` elements of a node. */
+/** The `lrm_resource` elements of a node. The schema allows nothing else among them. */
 export function historyOf(state: XmlElement): readonly XmlElement[] {
   const lrm = child(state, "lrm");
   const resources = lrm === null ? null : child(lrm, "lrm_resources");
-  return resources === null ? [] : children(resources, "lrm_resource");
+  return resources?.children ?? [];
 }
 
 /** The `lrm_resource` element of one resource on a node. */
 export function resourceHistory(cib: Cib, node: NodeName, resource: ResourceId): XmlElement | null {
   const state = nodeState(cib, node);
-  const all = state === null ? [] : historyOf(state);
-  return all.find((history) => attribute(history, "id") === resource) ?? null;
+  return state === null ? null : (historyOf(state)[positionOf(state, resource)] ?? null);
+}
+
+/**
+ * Where each history was last found. The key is the attributes of the `node_state`, which a result
+ * does not replace. A hint is verified before it is used, so it cannot change any outcome.
+ */
+const positionHints = new WeakMap<XmlElement["attributes"], Map<ResourceId, number>>();
+
+function positionOf(state: XmlElement, resource: ResourceId): number {
+  const all = historyOf(state);
+  const hints = positionHints.get(state.attributes) ?? new Map<ResourceId, number>();
+  const hint = hints.get(resource);
+  if (hint !== undefined && all[hint]?.attributes["id"] === resource) return hint;
+  const at = all.findLastIndex(({ attributes }) => attributes["id"] === resource);
+  // Forget the resources that were deleted
+  if (hints.size > 2 * all.length) hints.clear();
+  if (at >= 0) positionHints.set(state.attributes, hints.set(resource, at));
+  return at;
 }
 
 /** The entry of an `lrm_resource` that records the resource's last failure. */
@@ -125,13 +142,10 @@ export function changeResourceHistory(
   change: (history: XmlElement | null) => XmlElement | null,
 ): XmlElement {
   const all = historyOf(state);
-  const before = all.find((e) => attribute(e, "id") === resource) ?? null;
-  const after = change(before);
-  if (before === null) return after === null ? state : withHistory(state, [...all, after]);
-  return withHistory(
-    state,
-    all.flatMap((e) => (e !== before ? [e] : after === null ? [] : [after])),
-  );
+  const at = positionOf(state, resource);
+  const after = change(all[at] ?? null);
+  if (at < 0) return after === null ? state : withHistory(state, all.concat([after]));
+  return withHistory(state, after === null ? all.toSpliced(at, 1) : all.with(at, after));
 }
 
 /** Transient attributes of the node by name. */

@@ -159,7 +159,7 @@ export class TransitionController {
   /** True if nothing is in progress, apart from the DC's own leave, which it cannot complete. */
   get isIdle(): boolean {
     const run = this.#run;
-    const isRunning = run !== null && (run.open.length > 0 || !run.isLeaving(this.#options.node));
+    const isRunning = run !== null && (!run.isLeaving(this.#options.node) || run.open.length > 0);
     return !isRunning && this.#leftover.length === 0 && this.#fencing.idle;
   }
 

@@ -480,3 +480,27 @@ describe("actions that need no agent", () => {
     expect(trace(graph, script, known(fails))).toBe(want),
   );
 });
+
+test("thousands of actions can wait at once, as for a fence agent's metadata", () => {
+  const actions = Array.from({ length: 8_000 }, (_, id) => actionOf(`start.r${id}@a`, id));
+  const sent: string[] = [];
+  const run = new TransitionRun({
+    transition: 1,
+    trigger: "a cold start",
+    graph: { actions, batchLimit: 0 } as unknown as TransitionRun["graph"],
+    nodeActionLimit: 2,
+    session: "s",
+    replica: known(),
+    ports: {
+      command: (_node, tag) => void sent.push(tag),
+      fence: () => {},
+      emit: () => {},
+      leave: () => {},
+      waitMs: (_action, { nowMs }) => 10 - nowMs,
+    },
+  });
+  run.begin(TIME);
+  expect(sent).toEqual([]);
+  run.tick({ ...TIME, nowMs: 10 });
+  expect(sent).toHaveLength(2);
+});

@@ -186,33 +186,26 @@ export class TransitionRun {
     return actionIdOf(transitionKey, { transition: this.transition, session: this.#session });
   }
 
+  /** Does not recurse, because thousands of actions may be postponed one after the other. */
   #perform(effects: readonly WalkEffect[], time: Time): void {
-    for (const effect of effects) {
+    const stack = effects.toReversed();
+    for (let effect = stack.pop(); effect !== undefined; effect = stack.pop()) {
       if (effect.kind === "ended") this.#end = effect;
-      else this.#start(effect.action, time);
+      else stack.push(...this.#start(effect.action, time).toReversed());
     }
   }
 
-  #start(action: Action, time: Time): void {
-    switch (action.kind) {
-      case "rsc":
-      case "fence":
-        this.#startInTime(action, time);
-        return;
-      case "cluster":
-        this.#startClusterAction(action, time);
-        return;
-      case "pseudo":
-        return;
+  /** Returns the effects of postponing the action, if it is not due yet. */
+  #start(action: Action, time: Time): readonly WalkEffect[] {
+    const waitMs = action.kind === "cluster" ? 0 : (this.#ports.waitMs?.(action, time) ?? 0);
+    if (waitMs > 0) {
+      this.#waiting.set(action.id, time.nowMs + waitMs);
+      return this.#walk.postpone(action.id);
     }
-  }
-
-  #startInTime(action: Action, time: Time): void {
-    const waitMs = this.#ports.waitMs?.(action, time) ?? 0;
-    if (waitMs <= 0 && action.kind === "fence") return this.#ports.fence(action);
-    if (waitMs <= 0) return this.#startOperation(action, time);
-    this.#waiting.set(action.id, time.nowMs + waitMs);
-    this.#perform(this.#walk.postpone(action.id), time);
+    if (action.kind === "cluster") this.#startClusterAction(action, time);
+    if (action.kind === "fence") this.#ports.fence(action);
+    if (action.kind === "rsc") this.#startOperation(action, time);
+    return [];
   }
 
   #startOperation(action: Action, time: Time): void {
