@@ -29,6 +29,7 @@ export {
   withoutUncovered,
 } from "./device-checks/fence-test.ts";
 export type { DeviceCheckResult, FenceTestStep } from "./device-checks/fence-test.ts";
+export { decisionInBrief } from "./dc/transition/decision-in-brief.ts";
 export { EngineSupervisor } from "./engine-supervisor.ts";
 export type {
   EngineInstance,

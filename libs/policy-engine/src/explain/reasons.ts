@@ -5,6 +5,8 @@ import type { ResourceReason } from "@quorate/replica";
 import type { DecisionInBrief } from "../io/effects.ts";
 
 const CANDIDATES_MAX = 16;
+/** The resources share this many characters, because their reasons form one log entry. */
+const TEXT_LENGTH_MAX = 1_000_000;
 
 /** Returns one reason for each resource that has an action. */
 export function reasonsOf(decision: DecisionInBrief): readonly ResourceReason[] {
@@ -27,7 +29,20 @@ export function reasonsOf(decision: DecisionInBrief): readonly ResourceReason[] 
         causes: why,
         candidates: assignment === undefined ? [] : candidateLines(assignment),
       };
-    });
+    })
+    .map((reason, _at, all) => shortened(reason, Math.floor(TEXT_LENGTH_MAX / all.length)));
+}
+
+/** Keeps the leading lines that fit, and at least the beginning of the first cause. */
+function shortened(reason: ResourceReason, lengthMax: number): ResourceReason {
+  const lines = [...reason.causes, ...reason.candidates];
+  if (lines.reduce((sum, line) => sum + line.length, 0) <= lengthMax) return reason;
+  let left = lengthMax;
+  const fits = (line: string): boolean => (left -= line.length) >= 0;
+  const causes = [...new Set(reason.causes)].filter(fits);
+  const cut = reason.causes.slice(0, 1).map((cause) => `${cause.slice(0, lengthMax)}..`);
+  const candidates = reason.candidates.filter(fits);
+  return { ...reason, causes: causes.length > 0 ? causes : cut, candidates };
 }
 
 /** Returns one line per candidate node with its score, best first. */

@@ -8,6 +8,7 @@ import {
   type DecisionAbout,
   type DecisionInBrief,
   type ServiceOutlook,
+  decisionInBrief,
   serviceOutlook,
 } from "@quorate/policy-engine";
 import { compactHeapWhenIdle } from "@quorate/runtime";
@@ -66,7 +67,7 @@ parentPort?.on("message", (request: ScheduleRequest) => {
       ? { token, decision: null, problem: decision.problem }
       : {
           token,
-          decision: forController(decision),
+          decision: decisionInBrief(decision),
           outlook: about === null ? null : serviceOutlook(decision),
         },
   );
@@ -97,18 +98,4 @@ function decide(cib: Cib, wallMs: number): Decision | { readonly problem: string
           : String(error),
     };
   }
-}
-
-/**
- * Trims a decision for the DC. Drops the node assignments of resources that have no actions, which
- * are large and which the DC does not need.
- */
-function forController({ graph, assignments, actions, warnings }: Decision): DecisionInBrief {
-  const acted = new Set(actions.map(({ resource }) => resource));
-  return {
-    graph,
-    assignments: assignments.filter(({ resource }) => acted.has(resource)),
-    actions,
-    warnings,
-  };
 }

@@ -17,9 +17,13 @@ export function withLastNodeMarks(graph: Graph, assignments: readonly Assignment
   return { ...graph, actions };
 }
 
-function hasNoOtherNode({ candidates, to }: Assignment): boolean {
-  const others = candidates.filter(({ node }) => node !== to);
-  return candidates.length > 0 && others.every(staysExcluded);
+function hasNoOtherNode(assignment: Assignment): boolean {
+  return assignment.candidates.length > 0 && firstAlternative(assignment) === undefined;
+}
+
+/** Returns the best other node that could take over after a failed start. */
+export function firstAlternative({ candidates, to }: Assignment): Candidate | undefined {
+  return candidates.find((one) => one.node !== to && !staysExcluded(one));
 }
 
 /** A colocation's ban may end with the failure, because the other resource moves too. */

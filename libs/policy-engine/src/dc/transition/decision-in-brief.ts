@@ -1,0 +1,25 @@
+/** Trims a decision to what the DC needs, before it is copied out of the scheduler's thread. */
+import type { Assignment, Decision } from "@quorate/scheduler";
+import type { DecisionInBrief } from "../../io/effects.ts";
+import { firstAlternative } from "./last-node-marks.ts";
+
+/** The resources with actions share this many candidate nodes, but each keeps its best two. */
+const CANDIDATES_MAX = 4_096;
+const CANDIDATES_EACH_MIN = 2;
+
+export function decisionInBrief(decision: Decision): DecisionInBrief {
+  const { graph, assignments, actions, warnings } = decision;
+  const acted = new Set(actions.map(({ resource }) => resource));
+  const each = Math.max(CANDIDATES_EACH_MIN, Math.floor(CANDIDATES_MAX / acted.size));
+  const trimmed = (assignment: Assignment): Assignment => {
+    const alternative = firstAlternative(assignment);
+    const candidates = assignment.candidates.filter((one, at) => at < each || one === alternative);
+    return { ...assignment, candidates };
+  };
+  return {
+    graph,
+    assignments: assignments.filter(({ resource }) => acted.has(resource)).map(trimmed),
+    actions,
+    warnings,
+  };
+}
