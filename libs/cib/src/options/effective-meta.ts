@@ -5,6 +5,9 @@
 import { readNvpairs, setsByPrecedence } from "../nvpair.ts";
 import type { Cib, XmlElement } from "../types.ts";
 import { attribute, child, children } from "../xml/element.ts";
+import { memoized } from "../xml/memoize.ts";
+
+const COLLECTIVE: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 
 export function effectiveMeta({ root }: Cib, resource: string, name: string): string | null {
   const configuration = child(root, "configuration") ?? root;
@@ -35,12 +38,18 @@ export function ownMeta(owner: XmlElement, name: string): string | null {
  * exist.
  */
 export function pathTo(resources: XmlElement, id: string): readonly XmlElement[] | null {
-  for (const inner of resources.children) {
-    if (attribute(inner, "id") === id) return [inner];
-    const below = ["group", "clone", "master", "bundle"].includes(inner.name)
-      ? pathTo(inner, id)
-      : null;
-    if (below !== null) return [inner, ...below];
-  }
-  return null;
+  return pathsIn(resources).get(id) ?? null;
 }
+
+const pathsIn = memoized((resources): ReadonlyMap<string | null, readonly XmlElement[]> => {
+  const paths = new Map<string | null, readonly XmlElement[]>();
+  const visit = (parent: XmlElement, above: readonly XmlElement[]): void => {
+    for (const inner of parent.children) {
+      const [id, path] = [attribute(inner, "id"), above.concat([inner])];
+      if (!paths.has(id)) paths.set(id, path);
+      if (COLLECTIVE.has(inner.name)) visit(inner, path);
+    }
+  };
+  visit(resources, []);
+  return paths;
+});

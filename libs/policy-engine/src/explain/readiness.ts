@@ -10,6 +10,7 @@ import {
   type LossOutcome,
   type NodeState,
   type Placements,
+  lossScopes,
   nodesOf,
   placementsOf,
   schedule,
@@ -79,6 +80,8 @@ const FENCE_LEVELS: Record<string, Evidence["level"]> = { proven: "drilled", rea
 const WARNINGS_MAX = 20;
 /** Each resource that meets a fatal fault frees its node, which may send another one there. */
 const FATAL_ROUNDS_MAX = 3;
+/** With fewer losses, finding their scopes costs about as much as it saves. */
+const SCOPED_LOSSES_MIN = 6;
 
 export function evaluateReadiness(input: ReadinessInput): Readiness {
   const { cib, nowMs, settings, votes, unchecked = [], doubts = [] } = input;
@@ -101,10 +104,12 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const running = [...before].flatMap(([id, { primitives }]) => (primitives.size > 0 ? id : []));
   /** The reasons why a node without resources could not be fenced. */
   const unfenceable: Blocker[] = [];
+  const isScoped = (input.only ?? online).length >= SCOPED_LOSSES_MIN;
+  const scopeOf = isScoped ? lossScopes(cib, nowMs, decision) : null;
 
   /** Simulates the loss as if the votes and the fencing were no obstacle. */
   function recovery(node: NodeName, canBeFenced: boolean): Recovery {
-    const lost = assumingLost(cib, node, "it is assumed to be lost");
+    const lost = assumingLost(scopeOf?.(node) ?? cib, node, "it is assumed to be lost");
     const outcome = simulateAttempts(lost, nowMs, { node, before, canBeFenced, lacks, online });
     const outages = outcome.outages.filter(({ resource }) => isExpected(resource));
     const wasThere = (resource: ResourceId): boolean => nodesOf(before.get(resource)!).has(node);

@@ -13,14 +13,7 @@ export interface ResourceFamily {
  * `id` is not configured.
  */
 export function familyOf(state: ClusterState, id: ResourceId): ResourceFamily | null {
-  const byId = new Map(state.resources.map((leaf) => [leaf.id, leaf]));
-  const leavesOf = (tree: ResourceTree): ResourceState[] =>
-    tree.kind === "primitive" ? [byId.get(tree.id) ?? []].flat() : tree.children.flatMap(leavesOf);
-  for (const top of state.tree) {
-    const leaves = leavesOf(top);
-    if (top.id === id || leaves.some((leaf) => isNamed(leaf, id))) return { top, leaves };
-  }
-  return null;
+  return indexOf(state).families.get(id) ?? null;
 }
 
 export function isNamed(leaf: ResourceState, id: ResourceId): boolean {
@@ -37,11 +30,40 @@ export function isDown(state: ClusterState, { top, leaves }: ResourceFamily): bo
   );
 }
 
-export function servingInstances(
-  { nodes, resources }: ClusterState,
-  id: ResourceId,
-): readonly ResourceState[] {
+export function servingInstances(state: ClusterState, id: ResourceId): readonly ResourceState[] {
   const isUp = (node: string): boolean =>
-    nodes.some(({ name, online, unclean }) => name === node && online && !unclean);
-  return resources.filter((one) => isNamed(one, id) && !one.failed && one.runningOn.some(isUp));
+    state.nodes.some(({ name, online, unclean }) => name === node && online && !unclean);
+  const named = indexOf(state).instances.get(id) ?? [];
+  return named.filter((one) => !one.failed && one.runningOn.some(isUp));
+}
+
+/** Both maps have a primitive under its own id and under its configured id. */
+interface StateIndex {
+  readonly families: ReadonlyMap<ResourceId, ResourceFamily>;
+  readonly instances: ReadonlyMap<ResourceId, readonly ResourceState[]>;
+}
+
+const indexes = new WeakMap<ClusterState, StateIndex>();
+
+function indexOf(state: ClusterState): StateIndex {
+  if (!indexes.has(state)) indexes.set(state, readIndex(state));
+  return indexes.get(state)!;
+}
+
+function readIndex({ resources, tree: tops }: ClusterState): StateIndex {
+  const namesOf = ({ id, configId }: ResourceState): readonly ResourceId[] =>
+    id === configId ? [id] : [id, configId];
+  const byId = new Map(resources.map((leaf) => [leaf.id, leaf]));
+  const leavesOf = (tree: ResourceTree): ResourceState[] =>
+    tree.kind === "primitive" ? [byId.get(tree.id) ?? []].flat() : tree.children.flatMap(leavesOf);
+  const families = new Map<ResourceId, ResourceFamily>();
+  for (const top of tops) {
+    const family = { top, leaves: leavesOf(top) };
+    for (const name of [top.id, ...family.leaves.flatMap(namesOf)])
+      if (!families.has(name)) families.set(name, family);
+  }
+  const instances = new Map<ResourceId, readonly ResourceState[]>();
+  for (const leaf of resources)
+    for (const name of namesOf(leaf)) instances.set(name, [...(instances.get(name) ?? []), leaf]);
+  return { families, instances };
 }

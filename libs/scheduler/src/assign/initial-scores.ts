@@ -15,6 +15,7 @@ import { countsFailures, effectiveFailCount } from "../read/history/fail-counts.
 import { bannedWhole } from "../read/history/match-history-to-resource.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
 import { applyShutdownLocks } from "../read/shutdown-locks.ts";
+import type { ScoreTerm } from "../types.ts";
 import { addContainerCriteria } from "./remote-assignment.ts";
 import { applyRollingMoves } from "./rolling-placement.ts";
 
@@ -24,11 +25,12 @@ export function applyCriteria(cluster: Cluster): void {
   applyRollingMoves(cluster);
   for (const resource of cluster.resources)
     for (const leaf of leavesOf(resource)) addStickiness(cluster, leaf);
+  const elsewhere = ban("location", "resource-discovery is exclusive to other nodes");
   for (const node of cluster.nodes) {
     const failing = countsFailures(node);
     for (const resource of cluster.resources) {
       if (failing) for (const leaf of leavesOf(resource)) banByThreshold(cluster, leaf, node);
-      if (resource.exclusiveDiscovery) restrictDiscovery(resource, node);
+      if (resource.exclusiveDiscovery) restrictDiscovery(resource, node, elsewhere);
     }
   }
 }
@@ -108,7 +110,7 @@ function findClear(leaf: Resource, node: Node): boolean {
   return findAction(leaf, "clear_failcount", node) !== null;
 }
 
-function restrictDiscovery(resource: Resource, node: Node): void {
+function restrictDiscovery(resource: Resource, node: Node, elsewhere: ScoreTerm): void {
   if (
     resource.scores.has(node.index) &&
     resource.scores.discovery(node.index) !== DISCOVERY.exclusive
@@ -116,11 +118,11 @@ function restrictDiscovery(resource: Resource, node: Node): void {
     resource.scores.set(node.index, -INFINITY);
     resource.terms.push({
       node: node.index,
-      term: ban("location", "resource-discovery is exclusive to other nodes"),
+      term: elsewhere,
     });
   }
   for (const child of resource.kind === "bundle" ? placedParts(resource) : resource.children)
-    restrictDiscovery(child, node);
+    restrictDiscovery(child, node, elsewhere);
 }
 
 /** Adds the implicit colocations and bans of groups, bundles, containers and connections. */
