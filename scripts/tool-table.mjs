@@ -34,6 +34,7 @@ export const TOOLS = {
       command: ["node", "integration-tests/src/bench/scheduler.ts"],
       needsBuild: true,
     },
+    site: bench("a thousand storage targets, beside Pacemaker (root)", "site/main"),
     threads: bench("the CPU time of each thread of an idle node (root)", "threads"),
     watches: bench("the idle cost of 200 watched resources (root)", "watches"),
   },

@@ -1,0 +1,143 @@
+/** `cluster-main.ts PLAN`: measures one cluster, and prints each sample as a line of JSON. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { SystemdMachine } from "../../systemd/machines/machine.ts";
+import { until } from "../../testbed/until.ts";
+import { startPacemakerSite, startQuorateSite } from "./managers.ts";
+import { logEntrySizes, watchMemory } from "./node-usage.ts";
+import type { Figure, Measured, Plan, Sample } from "./plan.ts";
+import { startRack } from "./rack.ts";
+import { type Target, targetsOn } from "./targets.ts";
+
+const EDITS = 3;
+const POLL_MS = 100;
+/** Lets a manager notice a change before it is asked whether it is idle. */
+const REST_MS = 1_000;
+
+const { system, targets: size, rows, limitMs, isEased } = JSON.parse(process.argv[2] ?? "") as Plan;
+const isQuorate = system === "quorate";
+const rack = await startRack();
+const { machines, devices } = rack;
+const manager = await (isQuorate ? startQuorateSite(rack) : startPacemakerSite(rack));
+const names = machines.map(({ name }) => name);
+const targets = targetsOn(names, size);
+/** The machines that the benchmark itself has switched off. */
+const cut = new Set<SystemdMachine>();
+let dc = await settle();
+
+await (isEased ? measureEased() : measure());
+process.exit(0);
+
+async function measure(): Promise<void> {
+  const peakMemory = rows.includes("growth") ? watchMemory(dc) : null;
+  const loaded = await load(targets);
+  report("loadMs", loaded);
+  if (loaded.unfinished === undefined && fenced().length === 0) {
+    dc = await settle();
+    if (rows.includes("edit")) await measureEdits();
+    if (peakMemory !== null) {
+      report("readinessMs", await timeCommand("quorate readiness"));
+      report("dcMegabytes", { value: peakMemory() });
+      report("dcFailoverMs", await failOver(dc));
+    }
+    if (rows.includes("failover")) report("failoverMs", await failOver(follower()));
+  }
+  if (rows.includes("cold")) report("coldMs", await coldStart());
+}
+
+async function measureEased(): Promise<void> {
+  if (rows.includes("failover")) {
+    const victim = follower();
+    const { unfinished } = await load(targets.filter(({ home }) => home === victim.name));
+    if (unfinished !== undefined) throw new Error(`the victim's targets: ${unfinished}`);
+    dc = await settle();
+    report("failoverMs", await failOver(victim));
+  }
+  if (!rows.includes("edit")) return;
+  await settle();
+  await dc.must(`set -e
+crm_attribute --name enable-startup-probes --update false
+crm_attribute --type rsc_defaults --name is-managed --update false
+${manager.loadCommand(dc, targets)}`);
+  await settle();
+  await measureEdits();
+}
+
+function load(some: readonly Target[]): Promise<Measured> {
+  const command = manager.loadCommand(dc, some);
+  return timeUntilRunning(some.length, () => dc.must(command));
+}
+
+/** Leaves every target enabled. */
+async function measureEdits(): Promise<void> {
+  const edited = targets.slice(-EDITS).map(({ id }) => id);
+  for (const id of edited) await measureEdit("updateMs", `update ${id} device=/dev/mapper/${id}`);
+  for (const id of edited) await measureEdit("disableMs", `disable ${id}`);
+  if (isEased) return;
+  if (rack.running().length !== size - EDITS) throw new Error("the disabled targets still run");
+  for (const id of edited) await dc.must(`${manager.tool} resource enable ${id}`);
+  dc = await settle();
+}
+
+/** The log's growth includes the entries of the restart or stop that follows the edit. */
+async function measureEdit(figure: Figure, words: string): Promise<void> {
+  const before = isQuorate ? await logEntrySizes(dc, rack.dir) : null;
+  report(figure, await timeCommand(`${manager.tool} resource ${words}`));
+  await settle();
+  if (before === null) return;
+  const added = [...(await logEntrySizes(dc, rack.dir))].filter(([key]) => !before.has(key));
+  report("logBytes", { value: added.reduce((sum, [, bytes]) => sum + bytes, 0) });
+}
+
+function failOver(victim: SystemdMachine): Promise<Measured> {
+  cut.add(victim);
+  return timeUntilRunning(rack.running().length, () => devices.outlet(victim.name).powerCut());
+}
+
+async function coldStart(): Promise<Measured> {
+  await Promise.all(machines.map((machine) => machine.powerCut()));
+  cut.clear();
+  return timeUntilRunning(size, () => devices.restorePower());
+}
+
+async function timeCommand(command: string): Promise<Measured> {
+  const startedMs = performance.now();
+  await dc.must(command, limitMs);
+  return { value: performance.now() - startedMs };
+}
+
+/** Measures from the beginning of `cause` until `count` targets run, each on one node. */
+async function timeUntilRunning(count: number, cause: () => Promise<unknown>): Promise<Measured> {
+  const startedMs = performance.now();
+  await cause();
+  for (;;) {
+    const running = rack.running();
+    const value = performance.now() - startedMs;
+    if (running.length === count && new Set(running).size === count) return { value };
+    if (isQuorate && fenced().length > 0) throw new Error(`${fenced().join(", ")} was fenced`);
+    if (value > limitMs) {
+      const harm = fenced().length === 0 ? "" : `, and it had fenced ${fenced().join(", ")}`;
+      return { value: limitMs, unfinished: `${running.length} of ${count} targets ran${harm}` };
+    }
+    await sleep(POLL_MS);
+  }
+}
+
+function fenced(): readonly string[] {
+  return machines.filter((one) => !one.isOn() && !cut.has(one)).map(({ name }) => name);
+}
+
+function follower(): SystemdMachine {
+  return machines.findLast((one) => one !== dc)!;
+}
+
+/** Returns the DC once it is idle. */
+async function settle(): Promise<SystemdMachine> {
+  await sleep(REST_MS);
+  const wait = { timeoutMs: limitMs, pollMs: REST_MS, retryOnError: true };
+  return until(`${system} to be idle`, () => manager.idleDc(), wait);
+}
+
+function report(figure: Figure, measured: Measured): void {
+  const sample: Sample = { system, targets: size, isEased, figure, ...measured };
+  process.stdout.write(`${JSON.stringify(sample)}\n`);
+}

@@ -1,0 +1,115 @@
+/**
+ * `npm run bench -- site`: measures a storage site with many targets on five machines, with the
+ * installed package and with Debian's Pacemaker. Needs root. Exits with 1 if a measurement failed;
+ * a missed goal is only reported. Read next: plan.ts, then cluster-main.ts.
+ */
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { availableParallelism, cpus, tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { reasonOf } from "@quorate/core";
+import {
+  oneOf,
+  readToolOptions,
+  usage,
+  whole,
+} from "../../../../scripts/parse-dev-script-options.ts";
+import { cleanUpAfter } from "../../clean-up.ts";
+import { currentGroupOfRun, makeGroupOfRun } from "../../systemd/machines/control-group.ts";
+import { installPackage } from "../failover/packages.ts";
+import { runBenchmarkProgram } from "../run-in-namespaces.ts";
+import { type Plan, ROWS, type Sample, type Selection, easedPlan, plansOf } from "./plan.ts";
+import { goalLines, renderTable, sampleText } from "./table.ts";
+
+const HELP = `npm run bench -- site [OPTIONS]
+
+  --rows A,B     some of ${ROWS.join(", ")} (default: all)
+  --targets N    the size that is compared with Pacemaker (default: 1000)
+  --largest N    the size of the row growth (default: 4000)
+  --runs N       how often each cluster is set up and measured (default: 1)
+  --limit S      seconds after which a time counts as "more than" (default: 180)
+  --no-peer      measure only Quorate
+
+If Pacemaker does not start all targets within the limit, it gets less work,
+which the table marks as "eased": it fails over with only the victim's targets
+configured, and edits with all targets configured but the others not started.
+`;
+/** A tenth of this gives every node a target. */
+const TARGETS_MIN = 50;
+
+const values = readToolOptions({
+  rows: { type: "string", default: ROWS.join(",") },
+  targets: { type: "string", default: "1000" },
+  largest: { type: "string", default: "4000" },
+  runs: { type: "string", default: "1" },
+  limit: { type: "string", default: "180" },
+  "no-peer": { type: "boolean", default: false },
+  help: { type: "boolean", default: false },
+});
+if (values.help) {
+  process.stdout.write(HELP);
+  process.exit(0);
+}
+const selection: Selection = {
+  rows: values.rows.split(",").map((row) => oneOf("--rows", row, ROWS)!),
+  targets: whole("--targets", values.targets, TARGETS_MIN),
+  largest: whole("--largest", values.largest, TARGETS_MIN),
+  limitMs: 1_000 * whole("--limit", values.limit, 1),
+  withPeer: !values["no-peer"],
+};
+const runs = whole("--runs", values.runs, 1);
+if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
+
+const samples: Sample[] = [];
+// A signal must end the whole run, and not just the current cluster
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, interrupt);
+let isInterrupted = false;
+const runDir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
+const cleanUp = cleanUpAfter(runDir);
+try {
+  await measureAll();
+} finally {
+  await cleanUp();
+}
+const machine = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
+const goals = goalLines(samples, selection).join("\n");
+process.stdout.write(`\n${machine}\n\n${renderTable(samples)}\n\n${goals}\n`);
+
+async function measureAll(): Promise<void> {
+  if (!makeGroupOfRun(basename(runDir))) usage("this benchmark needs a writable cgroup2");
+  const group = currentGroupOfRun();
+  say("building and installing the package");
+  installPackage(runDir, null);
+  const plans = Array.from({ length: runs }, () => plansOf(selection)).flat();
+  for (const [at, plan] of plans.entries()) {
+    const eased = easedPlan(plan, await measure(plan, join(group, `cluster-${at}`)));
+    if (eased !== null) await measure(eased, join(group, `eased-${at}`));
+  }
+}
+
+/** Runs one cluster in a new control group. Its samples count even if it fails later. */
+async function measure(plan: Plan, group: string): Promise<readonly Sample[]> {
+  if (isInterrupted) return [];
+  const first = samples.length;
+  mkdirSync(group);
+  process.env["QUORATE_CONTROL_GROUP"] = group;
+  say(`${plan.system}, ${plan.targets} targets: setting up`);
+  try {
+    await runBenchmarkProgram<Sample>("site/cluster-main.ts", [JSON.stringify(plan)], (sample) => {
+      samples.push(sample);
+      say(sampleText(sample));
+    });
+  } catch (error) {
+    say(`failed: ${reasonOf(error)}`);
+    process.exitCode = 1;
+  }
+  return samples.slice(first);
+}
+
+function interrupt(): void {
+  isInterrupted = true;
+  process.exitCode = 1;
+}
+
+function say(text: string): void {
+  process.stderr.write(`${String(Math.round(performance.now() / 1_000)).padStart(4)} s  ${text}\n`);
+}

@@ -1,0 +1,81 @@
+/** What the benchmark asks of one cluster, and the samples that it gets back. */
+
+export const NODES = 5;
+export const ROWS = ["load", "edit", "failover", "cold", "growth"] as const;
+export type Row = (typeof ROWS)[number];
+export type System = "quorate" | "pacemaker";
+
+/** Every cluster loads its targets, whatever its rows are. */
+export interface Plan {
+  readonly system: System;
+  readonly targets: number;
+  readonly rows: readonly Row[];
+  /** The time after which a measurement is given up. */
+  readonly limitMs: number;
+  /**
+   * For a manager that could not start all targets in time. It then gets less work: the failover
+   * with only the victim's targets, and the edits with all targets configured but none started.
+   */
+  readonly isEased: boolean;
+}
+
+export type Figure =
+  | "loadMs"
+  | "updateMs"
+  | "disableMs"
+  | "logBytes"
+  | "failoverMs"
+  | "dcFailoverMs"
+  | "coldMs"
+  | "readinessMs"
+  | "dcMegabytes";
+
+export interface Measured {
+  readonly value: number;
+  /** Set if the limit ended the measurement: how far the cluster had got. */
+  readonly unfinished?: string;
+}
+
+export interface Sample extends Measured, Pick<Plan, "system" | "targets" | "isEased"> {
+  readonly figure: Figure;
+}
+
+export interface Selection {
+  readonly rows: readonly Row[];
+  /** The size that is compared with Pacemaker. Edits are also compared with a tenth of it. */
+  readonly targets: number;
+  /** The size of the row `growth`, which is compared with a tenth of it. */
+  readonly largest: number;
+  readonly limitMs: number;
+  readonly withPeer: boolean;
+}
+
+export function tenthOf(targets: number): number {
+  return Math.round(targets / 10);
+}
+
+export function plansOf({ rows, targets, largest, limitMs, withPeer }: Selection): readonly Plan[] {
+  const compared = ROWS.filter((row) => row !== "growth");
+  const plan = (system: System, size: number, its: readonly Row[]): Plan => {
+    const selected = its.filter((row) => rows.includes(row));
+    return { system, targets: size, rows: selected, limitMs, isEased: false };
+  };
+  const ofGrowth = rows.includes("growth")
+    ? [plan("quorate", tenthOf(largest), ["growth"]), plan("quorate", largest, ["growth", "edit"])]
+    : [];
+  return [
+    plan("quorate", tenthOf(targets), ["edit"]),
+    plan("quorate", targets, compared),
+    ...ofGrowth,
+    plan("pacemaker", targets, withPeer ? compared : []),
+  ].filter((one) => one.rows.length > 0);
+}
+
+/** Returns the plan for the rows that Pacemaker missed because its load did not end, or null. */
+export function easedPlan(plan: Plan, samples: readonly Sample[]): Plan | null {
+  const has = (figure: Figure): boolean => samples.some((one) => one.figure === figure);
+  const rows = plan.rows.filter(
+    (row) => (row === "edit" && !has("updateMs")) || (row === "failover" && !has("failoverMs")),
+  );
+  return plan.system === "pacemaker" && rows.length > 0 ? { ...plan, rows, isEased: true } : null;
+}

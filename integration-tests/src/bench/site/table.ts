@@ -1,0 +1,107 @@
+/** Renders the samples as a table, and compares them with the goals. */
+import { median } from "../median.ts";
+import { type Figure, type Sample, type Selection, type System, tenthOf } from "./plan.ts";
+
+const TITLES: Readonly<Record<Figure, string>> = {
+  updateMs: "`resource update`",
+  disableMs: "`resource disable`",
+  logBytes: "log per edit, at most",
+  loadMs: "load and start",
+  failoverMs: "fail over a fifth",
+  dcFailoverMs: "fail over a fifth, from the DC",
+  coldMs: "cold start",
+  readinessMs: "`quorate readiness`",
+  dcMegabytes: "peak memory of the DC's node",
+};
+const LOG_BYTES_MAX = 4_096;
+/** One gigabyte, in units of 2^20 bytes. */
+const DC_MEGABYTES_MAX = 1_024;
+
+export function sampleText(sample: Sample): string {
+  const { system, targets, figure, unfinished } = sample;
+  const note = unfinished === undefined ? "" : ` (${unfinished})`;
+  return `${system}, ${targets} targets: ${TITLES[figure]}: ${cellOf(sample)}${note}`;
+}
+
+export function renderTable(samples: readonly Sample[]): string {
+  const sizes = [...new Set(samples.map(({ targets }) => targets))].toSorted((a, b) => a - b);
+  const rows = (Object.keys(TITLES) as Figure[]).flatMap((figure) =>
+    sizes.flatMap((size) => {
+      const ours = summaryOf(samples, figure, size);
+      const theirs = summaryOf(samples, figure, size, "pacemaker");
+      if (ours === null && theirs === null) return [];
+      return `| ${TITLES[figure]} | ${size} | ${cellOf(ours)} | ${cellOf(theirs)} |`;
+    }),
+  );
+  return ["| | targets | Quorate | Pacemaker |", "| --- | --- | --- | --- |", ...rows].join("\n");
+}
+
+/** Returns one line for each goal whose figures were measured. */
+export function goalLines(
+  samples: readonly Sample[],
+  { targets, largest }: Pick<Selection, "targets" | "largest">,
+): readonly string[] {
+  const againstTenth = (figure: Figure, size: number, most: number): readonly string[] =>
+    ratioLine(summaryOf(samples, figure, size), summaryOf(samples, figure, tenthOf(size)), most);
+  const againstPeer = (figure: Figure, most: number): readonly string[] =>
+    ratioLine(
+      summaryOf(samples, figure, targets),
+      summaryOf(samples, figure, targets, "pacemaker"),
+      most,
+    );
+  const within = (figure: Figure, most: number): readonly string[] => {
+    const values = samples.filter((one) => one.figure === figure).map(({ value }) => value);
+    if (values.length === 0) return [];
+    const verdict = Math.max(...values) <= most ? "met" : "MISSED";
+    return [`${verdict}: ${TITLES[figure]}: ${Math.round(Math.max(...values))} (goal ${most})`];
+  };
+  return [
+    ...(["updateMs", "disableMs"] as const).flatMap((figure) => [
+      ...againstTenth(figure, targets, 2),
+      ...againstPeer(figure, 1),
+    ]),
+    ...within("logBytes", LOG_BYTES_MAX),
+    ...(["loadMs", "failoverMs", "coldMs"] as const).flatMap((one) => againstPeer(one, 0.5)),
+    ...againstTenth("loadMs", largest, 12),
+    ...within("dcMegabytes", DC_MEGABYTES_MAX),
+  ];
+}
+
+/** A lower bound for `base` can prove a goal, but cannot disprove it. */
+function ratioLine(ours: Sample | null, base: Sample | null, most: number): readonly string[] {
+  if (ours === null || base === null) return [];
+  const other = base.system === "pacemaker" ? "Pacemaker" : base.targets;
+  const title = `${TITLES[ours.figure]}, ${ours.targets} against ${other}`;
+  if (ours.unfinished !== undefined) return [`MISSED: ${title}: not finished`];
+  const ratio = ours.value / base.value;
+  const isBound = base.unfinished !== undefined;
+  const otherwise = isBound || base.isEased ? "UNKNOWN" : "MISSED";
+  const text = `${isBound ? "under " : ""}${ratio.toFixed(2)} times (goal ${most})`;
+  return [`${ratio <= most ? "met" : otherwise}: ${title}: ${text}`];
+}
+
+/** Returns the median of times, and the maximum of sizes. One unfinished run makes it a bound. */
+function summaryOf(
+  samples: readonly Sample[],
+  figure: Figure,
+  targets: number,
+  system: System = "quorate",
+): Sample | null {
+  const same = samples.filter(
+    (one) => one.figure === figure && one.targets === targets && one.system === system,
+  );
+  const weakest = same.find((one) => one.unfinished !== undefined) ?? same[0];
+  if (weakest === undefined) return null;
+  const values = same.map(({ value }) => value);
+  const value = figure.endsWith("Ms") ? median(values) : Math.max(...values);
+  return { ...weakest, value, isEased: same.some(({ isEased }) => isEased) };
+}
+
+function cellOf(sample: Sample | null): string {
+  if (sample === null) return "";
+  const { figure, value, unfinished, isEased } = sample;
+  if (figure === "logBytes") return `${value} bytes`;
+  if (figure === "dcMegabytes") return `${Math.round(value)} MB`;
+  const bound = unfinished === undefined ? "" : "more than ";
+  return `${bound}${Number((value / 1_000).toPrecision(3))} s${isEased ? " (eased)" : ""}`;
+}
