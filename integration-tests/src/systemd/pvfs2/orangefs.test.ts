@@ -190,13 +190,12 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
   // The last case with writers: OrangeFS can block or damage any file that is written later
   test("a LUN that is dead for all nodes gets at most its holder fenced", async () => {
     const node = await holder(3);
-    await whileWriting("dead LUN", async (mayLose) => {
+    await whileWriting("dead LUN", async (excuseLaterWrites) => {
       const [mark, beganMs] = [site.cluster.events.mark(), Date.now()];
       // OrangeFS logs a failed sync, and acknowledges the write all the same
-      await mayLose(async () => {
-        site.luns[3]!.setDead(true);
-        await expect.poll(() => failedStarts("server3_fs"), SLOWLY).toHaveLength(5);
-      });
+      excuseLaterWrites();
+      site.luns[3]!.setDead(true);
+      await expect.poll(() => failedStarts("server3_fs"), SLOWLY).toHaveLength(5);
       const [noticed] = site.cluster.events.find({ after: mark, type: "resource.failed" });
       console.log(`after ${noticed!.atMs - beganMs} ms: ${noticed!.message}`);
       await repair();
@@ -237,30 +236,24 @@ async function setUp(): Promise<void> {
   await site.follow("Start the servers");
 }
 
-/** Excuses the files that are being written during `work`. */
-type MayLose = (work: () => Promise<void>) => Promise<void>;
-
 /** Prints what the clients saw. Fails if one does not recover, or an acknowledged file is wrong. */
 async function whileWriting(
   title: string,
-  fault: (mayLose: MayLose) => Promise<unknown>,
+  fault: (excuseLaterWrites: () => void) => Promise<unknown>,
 ): Promise<void> {
   trials += 1;
   const mark = site.cluster.events.mark();
   const writers = await Promise.all([1, 2, 3].map((at) => startWriter(clients, `${trials}-${at}`)));
   const stuck = async () => (await Promise.all(writers.map((one) => one.progress()))).join("");
-  let excused = (): readonly string[] => [];
-  const mayLose: MayLose = async (work) => {
-    const from = writers.map((one) => one.writes.length);
-    await work();
-    const to = writers.map((one) => one.writes.length + 1);
-    excused = () => writers.flatMap((one, at) => acknowledged(one.writes.slice(from[at], to[at])));
+  let required: readonly string[] | undefined;
+  const excuseLaterWrites = (): void => {
+    required = writers.flatMap((one) => acknowledged(one.writes));
   };
   try {
     expect(await stuck()).toBe("");
-    await fault(mayLose);
+    await fault(excuseLaterWrites);
     await healthy();
-    expect.soft(await stuck()).toBe("");
+    if (required === undefined) expect.soft(await stuck()).toBe("");
   } finally {
     for (const writer of writers) writer.stop();
   }
@@ -279,7 +272,9 @@ async function whileWriting(
     load: loadavg()[0],
   };
   console.log(`${title}: ${JSON.stringify(figures)}`);
-  expect.soft(damaged.filter((line) => !excused().includes(line.split(":")[0]!))).toEqual([]);
+  expect
+    .soft(damaged.filter((line) => (required ?? names).includes(line.split(":")[0]!)))
+    .toEqual([]);
 }
 
 /** Undoes what a fault, or a failed case, has left behind. */
