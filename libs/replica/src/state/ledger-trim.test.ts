@@ -10,9 +10,15 @@ function ledgerAt(featureLevel: number) {
   replica.featureLevel = featureLevel;
   const apply = (command: object) =>
     applyCommand(replica, replica.applied + 1, { atMs: 1, ...command } as Command);
-  const how = { bootId: null, action: "reboot", gateway: "a", devices: ["pdu"], reason: "lost" };
+  const how = { action: "reboot", gateway: "a", devices: ["pdu"], reason: "lost" };
   const start = (fenceId: string, target: string) =>
-    apply({ kind: "fenceStarted", fenceId, target, ...how });
+    apply({
+      kind: "fenceStarted",
+      fenceId,
+      target,
+      bootId: replica.nodes.get(target)!.bootId,
+      ...how,
+    });
   const end = (fenceId: string, outcome: string) =>
     apply({ kind: "fenceEnded", fenceId, outcome, device: "pdu", detail: "" });
   const flood = (target: string): void => {
@@ -38,6 +44,14 @@ test("a node's last reboot outlasts the retries for another node", () => {
   end("first", "succeeded");
   flood("c");
   expect(replica.fences.slice(0, 2).map(({ fenceId }) => fenceId)).toEqual(["first", "retry11"]);
+});
+
+test("the reboot that began a node's boot outlasts the retries for that boot", () => {
+  const { replica, apply, end, flood } = ledgerAt(LEDGER_TRIM_LEVEL);
+  end("first", "succeeded");
+  apply({ kind: "view", dc: "a", members: [{ node: "b", bootId: "b2" }], gone: [] });
+  flood("b");
+  expect(replica.fences[0]?.fenceId).toBe("first");
 });
 
 test("a false report of a device outlasts the retries with other devices", () => {
