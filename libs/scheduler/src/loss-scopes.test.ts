@@ -8,6 +8,11 @@ const primitive = (id: string): string =>
   `<primitive id="${id}" class="ocf" provider="test" type="A"/>`;
 const location = (id: string, node: string, score: number): string =>
   `<rsc_location id="${id}-${node}" rsc="${id}" node="${node}" score="${score}" resource-discovery="exclusive"/>`;
+/** g2 may run only while the clone runs on all four nodes. */
+const NEEDS_ALL = {
+  resources: `<clone id="all"><meta_attributes id="m"><nvpair id="min" name="clone-min" value="4"/></meta_attributes>${primitive("one")}</clone>`,
+  constraints: `<rsc_order id="x" first="all" then="g2" kind="Optional"/>`,
+};
 
 function parsed(xml: string): Cib {
   const result = parseCib(xml);
@@ -55,6 +60,7 @@ test.each(NODES)("the loss of %s has the same outcome without the other groups",
 
 test.each([
   { name: "a resource with equal nodes", resources: primitive("free") },
+  { name: "a clone with a minimum", ...NEEDS_ALL },
   { name: "a mandatory order", constraints: `<rsc_order id="x" first="mgs" then="g2"/>` },
   {
     name: "a colocation",
@@ -65,4 +71,11 @@ test.each([
 ])("$name keeps the whole cluster in the simulation", (setup) => {
   const cib = site(setup);
   expect(lossScopes(cib, NOW_MS, schedule(cib, NOW_MS, "none"))).toBeNull();
+});
+
+test("a resource that an order stops on a healthy node counts as an outage", () => {
+  const cib = site({ ...NEEDS_ALL, constraints: `<rsc_order id="x" first="all" then="mgs"/>` });
+  const before = placementsOf(schedule(cib, NOW_MS, "none"));
+  const loss = { node: "n3", before, exclusions: [], canBeFenced: false };
+  expect(simulateLoss(cib, NOW_MS, loss).outages.map(({ resource }) => resource)).toEqual(["mgs"]);
 });

@@ -23,6 +23,8 @@ const TIES: ReadonlySet<string> = new Set([
   "tag",
   "bundle",
 ]);
+/** The meta attributes that do the same, or that make an optional order binding. */
+const TYING_META: ReadonlySet<string | null> = new Set(["container", "clone-min", "restart-type"]);
 /** The elements on the way to resources, constraints and histories. */
 const SECTIONS: ReadonlySet<string> = new Set([
   "cib",
@@ -85,7 +87,8 @@ function hasTies(cib: Cib, { state }: Decision): boolean {
   for (const element of descendants(child(cib.root, "configuration") ?? cib.root)) {
     if (TIES.has(element.name) || attribute(element, "id-ref") !== null) return true;
     if (element.name === "rsc_order" && attribute(element, "kind") !== "Optional") return true;
-    if (element.name === "nvpair" && attribute(element, "name") === "container") return true;
+    if (element.name === "nvpair" && TYING_META.has(attribute(element, "name"))) return true;
+    if (attribute(element, "require-all") !== null) return true;
   }
   return false;
 }

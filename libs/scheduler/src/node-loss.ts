@@ -64,7 +64,11 @@ export function placementsOf(
   const ignored = state.resources.filter(
     ({ agent, orphan }) => orphan || agent.class === "stonith",
   );
-  const skipped = new Set([...unstarted, ...ignored.map(({ id }) => id)]);
+  // A resource keeps its assignment if the loss stops it through an order
+  const stopped = actions.flatMap(({ task, resource }) =>
+    lost !== null && task === "Stop" ? resource : [],
+  );
+  const skipped = new Set([...unstarted, ...stopped, ...ignored.map(({ id }) => id)]);
   const assigned = new Map(assignments.map((one) => [one.resource, one]));
   const placementOf = (tree: ResourceTree): Placement => {
     const primitives = new Map<ResourceId, NodeName[]>();
