@@ -25,7 +25,7 @@ export const EXPLANATIONS: Readonly<Record<QuorateErrorCode, Explanation>> = {
   QUORATE_CIB_INVALID: {
     meaning: "The CIB, or the part of it that was sent, is not valid; nothing was changed.",
     cause:
-      "XML that is not well-formed, or that the schema does not allow; a change that would make the document invalid, or that exceeds the limit of 768 KiB.",
+      "XML that is not well-formed, or that the schema does not allow; a change that would make the document invalid, or that exceeds the limit of 16 MiB.",
     remedy:
       "Fix the error that the message reports. For a whole document `quorate cib verify FILE` lists all errors with line and column.",
   },

@@ -73,6 +73,8 @@ export class ConfigurationDraft {
   readonly #old = new Map<string, readonly XmlElement[]>();
   readonly #sections = new Map<string, readonly XmlElement[]>();
   readonly #indexes = new WeakMap<readonly XmlElement[], Map<string, number>>();
+  /** The list that `#put` may change in place, by section. */
+  readonly #writable = new Map<string, XmlElement[]>();
   readonly #referenced: Set<string>;
   readonly #defined = new Map<string, Place | null>();
 
@@ -195,6 +197,15 @@ export class ConfigurationDraft {
     return this.#sections.get(section) ?? [];
   }
 
+  #writableEntries(section: string): XmlElement[] {
+    const known = this.#writable.get(section);
+    if (known === this.#entries(section)) return known;
+    const copy = [...this.#entries(section)];
+    this.#writable.set(section, copy);
+    this.#sections.set(section, copy);
+    return copy;
+  }
+
   #sectionOf(id: string): string | null {
     for (const [name, entries] of this.#sections) {
       if (entries.some((entry) => attribute(entry, "id") === id)) return name;
@@ -212,24 +223,19 @@ export class ConfigurationDraft {
       return;
     }
     this.#defined.set(id, word.place);
-    const entries = this.#entries(section);
+    const entries = this.#writableEntries(section);
     const index = this.#indexOf(entries);
     const at = index.get(id) ?? -1;
     const old = entries[at];
     if (old === undefined) {
       index.set(id, entries.length);
-      const grown = [...entries, element];
-      this.#indexes.set(grown, index);
-      this.#sections.set(section, grown);
+      entries.push(element);
       if (section === "resources") this.#redirectTo(element);
     } else if (this.#mode === "create") {
       const instead = "change it with `load update` or remove it with `delete`";
       this.addError(`${id} already exists: ${instead}`, word.place, "QUORATE_EXISTS");
     } else {
-      const kept = this.#mode === "update" ? withOperatorSettings(element, old) : element;
-      const changed = entries.with(at, kept);
-      this.#indexes.set(changed, index);
-      this.#sections.set(section, changed);
+      entries[at] = this.#mode === "update" ? withOperatorSettings(element, old) : element;
     }
   }
 
@@ -241,6 +247,9 @@ export class ConfigurationDraft {
     const members = new Set(this.#insideOf(holder));
     if (members.size === 0) return;
     const id = attribute(holder, "id") ?? "";
+    // Without old constraints a group has nothing to redirect, which keeps a first load linear
+    const hasOld = this.#mode !== "replace" && (this.#old.get("constraints") ?? []).length > 0;
+    if (holder.name === "group" && !hasOld) return;
     const constraints = this.#entries("constraints").flatMap((constraint) => {
       // Do not redirect a constraint that is defined in the same input as the group, because the
       // user may have named the member on purpose
@@ -262,10 +271,7 @@ export class ConfigurationDraft {
     return [...members, ...inner.flatMap((one) => membersOf(one))];
   }
 
-  /**
-   * Returns a map from entry id to position in `entries`. The map is cached, and is reused for
-   * modified copies of `entries`.
-   */
+  /** Returns a cached map from entry id to position in `entries`. */
   #indexOf(entries: readonly XmlElement[]): Map<string, number> {
     const known = this.#indexes.get(entries);
     if (known !== undefined) return known;

@@ -66,6 +66,7 @@ function valuesOf(sets: Elements): ReadonlyMap<string, string> {
 }
 
 function entryChanges(before: Elements, after: Elements): string[] {
+  if (before.length === after.length && before.every((one, at) => one === after[at])) return [];
   const known = new Map(before.map((entry) => [titleOf(entry), entry]));
   const next = new Set(after.map(titleOf));
   const removed = [...known.keys()].filter((title) => !next.has(title));
@@ -75,7 +76,7 @@ function entryChanges(before: Elements, after: Elements): string[] {
     return equalElements(old, entry) ? [] : [`${titleOf(entry)}: ${detailsOf(old, entry)}`];
   });
   const holders = new Map(
-    after.flatMap((entry) =>
+    (removed.length === 0 ? [] : after).flatMap((entry) =>
       [...descendants(entry)].map((inner) => [titleOf(inner), titleOf(entry)] as const),
     ),
   );

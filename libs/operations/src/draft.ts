@@ -1,21 +1,35 @@
 /** A mutable copy of a CIB's configuration, which a plan or one step of a pcs command edits. */
-import { type XmlElement, configurationOf, withSection } from "@quorate/cib";
+import { type XmlElement, attribute, configurationOf, withSection } from "@quorate/cib";
 import { BEYOND_THIS_NODE, refuse } from "./refusal.ts";
 
 export type Pairs = ReadonlyMap<string, string>;
 
 export class DraftElement {
   readonly name: string;
-  readonly attributes: Map<string, string>;
   readonly children: DraftElement[] = [];
   parent: DraftElement | null = null;
   /** The element that this one was copied from. The result reuses it if nothing has changed. */
   source: XmlElement | null = null;
   isWritten = false;
+  /** Null until the source's attributes are copied, which most elements never need. */
+  #attributes: Map<string, string> | null;
 
-  constructor(name: string, attributes: Iterable<readonly [string, string]> = []) {
+  constructor(name: string, attributes?: Iterable<readonly [string, string]>) {
     this.name = name;
-    this.attributes = new Map(attributes);
+    this.#attributes = attributes === undefined ? null : new Map(attributes);
+  }
+
+  get attributes(): Map<string, string> {
+    return (this.#attributes ??= new Map(Object.entries(this.source?.attributes ?? {})));
+  }
+
+  get hasSourceAttributes(): boolean {
+    const [own, original] = [this.#attributes, this.source?.attributes ?? {}];
+    return (
+      own === null ||
+      (own.size === Object.keys(original).length &&
+        [...own].every(([key, value]) => original[key] === value))
+    );
   }
 
   get id(): string {
@@ -23,6 +37,8 @@ export class DraftElement {
   }
 
   get(name: string): string | undefined {
+    if (this.#attributes === null && this.source !== null)
+      return attribute(this.source, name) ?? undefined;
     return this.attributes.get(name);
   }
 
@@ -77,8 +93,8 @@ export class DraftElement {
   adopt(element: DraftElement, next?: DraftElement): DraftElement {
     if (element === next) return element;
     element.remove();
-    const at = next === undefined ? this.children.length : this.children.indexOf(next);
-    this.children.splice(at, 0, element);
+    if (next === undefined) this.children.push(element);
+    else this.children.splice(this.children.indexOf(next), 0, element);
     element.parent = this;
     return element;
   }
@@ -244,23 +260,22 @@ export function plainPairs(
 }
 
 export function draftOf(source: XmlElement): DraftElement {
-  const element = new DraftElement(source.name, Object.entries(source.attributes));
+  const element = new DraftElement(source.name);
   element.source = source;
   for (const one of source.children) element.adopt(draftOf(one));
   return element;
 }
 
 export function elementOf(element: DraftElement): XmlElement {
-  const { name, attributes, source, isWritten } = element;
+  const { name, source, isWritten } = element;
   const children = element.children.map(elementOf);
   const isSame =
     source !== null &&
     !isWritten &&
     children.length === source.children.length &&
     children.every((one, at) => one === source.children[at]) &&
-    attributes.size === Object.keys(source.attributes).length &&
-    [...attributes].every(([key, value]) => source.attributes[key] === value);
+    element.hasSourceAttributes;
   if (isSame) return source;
   const place = source?.place ?? null;
-  return { name, attributes: Object.fromEntries(attributes), children, place };
+  return { name, attributes: Object.fromEntries(element.attributes), children, place };
 }

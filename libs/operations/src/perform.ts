@@ -12,6 +12,7 @@ import {
   type Upgraded,
   type XmlElement,
   attribute,
+  changedPart,
   clusterValue,
   configurationOf,
   equalElements,
@@ -199,6 +200,13 @@ function carriedOver(last: Prepared | null, before: Cib): Prepared | null {
 function upgraded(before: XmlElement, after: XmlElement): Pick<Upgraded, "root" | "issues"> {
   const asOld = (root: XmlElement): Upgraded =>
     upgradeCib(withAttribute(root, "validate-with", "pacemaker-2.10"));
+  const { after: part } = changedPart(configurationOf(before), configurationOf(after));
+  const tried = asOld(part);
+  if (
+    tried.issues.length === 0 &&
+    equalElements(configurationOf(tried.root), configurationOf(part))
+  )
+    return { root: after, issues: [] };
   const isCurrent = attribute(before, "validate-with") === SCHEMA_NAME;
   const isStable = isCurrent && equalElements(asOld(before).root, before);
   return isStable ? asOld(after) : { root: after, issues: [] };

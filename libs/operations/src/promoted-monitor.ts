@@ -5,9 +5,10 @@
 import { type XmlElement, child, parseIntervalMs, parseWord } from "@quorate/cib";
 import { isPromotable } from "./attribute-value.ts";
 import { Draft, type DraftElement } from "./draft.ts";
-import { operationsOf } from "./resources.ts";
+import { CLONES, operationsOf } from "./resources.ts";
 
 export function withPromotedMonitors(before: XmlElement, after: XmlElement): XmlElement {
+  if (!hasClones(after)) return after;
   const draft = new Draft(after);
   for (const primitive of newlyUnmonitored(before, draft)) {
     const monitors = monitorsOf(draft, primitive);
@@ -27,15 +28,21 @@ export function withPromotedMonitors(before: XmlElement, after: XmlElement): Xml
 }
 
 export function promotedMonitorWarnings(before: XmlElement, after: XmlElement): readonly string[] {
-  const resourcesOf = (root: XmlElement): XmlElement | null =>
-    child(child(root, "configuration") ?? root, "resources");
-  if (resourcesOf(before) === resourcesOf(after)) return [];
+  if (resourcesOf(before) === resourcesOf(after) || !hasClones(after)) return [];
   return newlyUnmonitored(before, new Draft(after)).map(
     ({ id }) =>
       `${id} has no monitor for the Promoted role, so a failure of its promoted instance goes ` +
       `unnoticed. Add one with its own interval: ` +
       `quorate resource op add ${id} monitor interval=9s role=Promoted`,
   );
+}
+
+function resourcesOf(root: XmlElement): XmlElement | null {
+  return child(child(root, "configuration") ?? root, "resources");
+}
+
+function hasClones(root: XmlElement): boolean {
+  return resourcesOf(root)?.children.some(({ name }) => CLONES.includes(name)) ?? false;
 }
 
 function newlyUnmonitored(before: XmlElement, after: Draft): readonly DraftElement[] {

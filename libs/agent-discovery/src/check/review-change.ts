@@ -36,11 +36,10 @@ export async function reviewChange(
   const found = await introducedIssues(environment, change, { listsOld: isFirst });
   const { silent } = await askAgents(environment, changedDefinitions(before, after));
   // A resource with wrong parameters can still be stopped or unmanaged
-  const reconfigured = changedResources(before, after).filter((one) => {
+  const validated = (validates ? changedResources(before, after) : []).filter((one) => {
     const old = findResource(before, attribute(one, "id") ?? "");
     return old === null || parametersOf(before, old) !== parametersOf(after, one);
   });
-  const validated = validates ? reconfigured : [];
   const { wrong, doubtful, unchecked } = await refusals(environment, after, validated, change);
   return [
     ...found,

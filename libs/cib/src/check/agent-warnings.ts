@@ -14,6 +14,7 @@ import {
   equalElements,
   findById,
 } from "../xml/element.ts";
+import { memoized } from "../xml/memoize.ts";
 import { expectedValue } from "./parameter-value.ts";
 
 export interface KnownParameter {
@@ -91,9 +92,12 @@ export function changedResources(before: XmlElement, after: XmlElement): readonl
 
 export function resourcesOf(root: XmlElement): readonly XmlElement[] {
   const resources = child(child(root, "configuration") ?? root, "resources");
-  if (resources === null) return [];
-  return [...descendants(resources)].filter(({ name }) => ["primitive", "template"].includes(name));
+  return resources === null ? [] : resourcesIn(resources);
 }
+
+const resourcesIn = memoized((section) =>
+  [...descendants(section)].filter(({ name }) => name === "primitive" || name === "template"),
+);
 
 /**
  * Returns the elements that name the resources' agents: each resource's template, or the resource
@@ -108,8 +112,13 @@ export function definitionsOf(
 
 function templateOf(root: XmlElement, resource: XmlElement): XmlElement | null {
   const name = attribute(resource, "template");
-  return name === null ? null : findById(root, name);
+  return name === null ? null : (templatesById(root).get(name) ?? null);
 }
+
+const templatesById = memoized((root) => {
+  const templates = resourcesOf(root).filter(({ name }) => name === "template");
+  return new Map(templates.map((one) => [attribute(one, "id"), one]));
+});
 
 interface Known {
   readonly agent: string;
@@ -188,6 +197,13 @@ function missingNames(
 
 const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 
+/** Searches two levels deep, because a clone may contain a group. */
+const containersWithParameters = memoized(({ children: outer }) =>
+  [...outer, ...outer.flatMap((one) => one.children)].filter(
+    (one) => CONTAINERS.has(one.name) && child(one, "instance_attributes") !== null,
+  ),
+);
+
 /**
  * Returns the names of all parameters that the resource may receive: its own, its template's and
  * those of an enclosing group, clone or bundle. Rules are ignored. Returns null if the names are
@@ -195,10 +211,9 @@ const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bu
  */
 function givenNames(root: XmlElement, resource: XmlElement): ReadonlySet<string> | null {
   const resources = child(child(root, "configuration") ?? root, "resources") ?? root;
-  // Search two levels deep, because a clone may contain a group.
-  const around = [...resources.children, ...resources.children.flatMap((one) => one.children)]
-    .filter((one) => CONTAINERS.has(one.name) && child(one, "instance_attributes") !== null)
-    .filter((one) => [...descendants(one)].includes(resource));
+  const around = containersWithParameters(resources).filter((one) =>
+    [...descendants(one)].includes(resource),
+  );
   const template = templateOf(root, resource);
   const inner = [resource, ...(template === null ? [] : [template])].flatMap((one) => [
     ...descendants(one),

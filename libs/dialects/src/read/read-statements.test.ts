@@ -283,10 +283,10 @@ describe("errors give the position, the expected token and a suggestion", () => 
     expect(issues.map(({ place }) => place?.line)).toEqual([1, 2, 3]);
   });
 
-  test("stops after twenty errors, and rejects a text of more than 1 MiB", () => {
+  test("stops after twenty errors, and rejects a text of more than 6 MiB", () => {
     expect(readStatements("foo\n".repeat(1000)).issues).toHaveLength(20);
-    const [issue] = readStatements("#".repeat(2_000_000)).issues;
-    expect(issue?.message).toBe("the text has 2000000 characters; the limit is 1048576");
+    const [issue] = readStatements("#".repeat(7_000_000)).issues;
+    expect(issue?.message).toBe("the text has 7000000 characters; the limit is 6291456");
   });
 
   test("warns about a monitor that would never run", () => {

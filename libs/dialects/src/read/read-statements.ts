@@ -28,8 +28,8 @@ export interface ReadStatements {
   readonly issues: readonly Issue[];
 }
 
-/** The maximum length of the input text. A running cluster would not accept a larger change. */
-const LENGTH_MAX = 1_048_576;
+/** The maximum length of the input text. As XML, that is about as much as a cluster accepts. */
+const LENGTH_MAX = 6 * 1_048_576;
 
 export function readStatements(text: string): ReadStatements {
   if (text.length > LENGTH_MAX) {

@@ -45,8 +45,8 @@ async function readBytes(file: string): Promise<Buffer> {
 function tooLarge(file: string, bytes: number): string {
   return [
     `is too large: the configuration in ${file} takes ${bytes} bytes,`,
-    `and the limit is ${INITIAL_CIB_BYTES_MAX}. Start with a part of it,`,
-    "and add the rest with `quorate cib create` once the cluster is running",
+    `and the limit is ${INITIAL_CIB_BYTES_MAX}. Start without it,`,
+    "and load it with `quorate restore --force` once the cluster is running",
   ].join(" ");
 }
 

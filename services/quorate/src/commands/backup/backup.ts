@@ -8,6 +8,7 @@ import {
   formatVersion,
   keepMaskedValues,
   maskedValueErrors,
+  requireLoadableSize,
   withSection,
 } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
@@ -156,6 +157,8 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
  * @throws QuorateError QUORATE_CIB_INVALID
  */
 function readBackup(cli: Cli, name: string, text: string): Cib {
+  // The indentation is not sent
+  requireLoadableSize(text.replaceAll(/\n\s*/g, ""));
   const { cib, issues } = checkText(text, true);
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   if (cib !== null && issues.every(({ severity }) => severity === "warning")) return cib;

@@ -47,7 +47,7 @@ export function cibFile({ root }: Cib): SetupFile {
   const text = `${serializeXml(withSection(root, makeElement("status")), { indent: true }).trimEnd()}\n`;
   const bytes = Buffer.byteLength(text);
   if (bytes <= INITIAL_CIB_BYTES_MAX) return { path: "cib.xml", text, secret: true };
-  const advice = "omit --cib, and load it in parts with `quorate cib create`";
+  const advice = "omit --cib, and load it into the running cluster with `quorate restore --force`";
   const message =
     `the CIB has ${bytes} bytes, but an initial CIB is limited to ` +
     `${INITIAL_CIB_BYTES_MAX}: ${advice}`;
