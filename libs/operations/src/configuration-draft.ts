@@ -8,6 +8,7 @@ import {
   attribute,
   child,
   children,
+  descendants,
   makeElement,
   readNvpairs,
   withChildren,
@@ -77,6 +78,8 @@ export class ConfigurationDraft {
   readonly #writable = new Map<string, XmlElement[]>();
   readonly #referenced: Set<string>;
   readonly #defined = new Map<string, Place | null>();
+  /** Caches the values in the constraints, until `#edit` changes them. */
+  #constrained: ReadonlySet<string> | null = null;
 
   constructor(configuration: XmlElement, mode: ChangeMode) {
     this.#before = configuration;
@@ -247,9 +250,7 @@ export class ConfigurationDraft {
     const members = new Set(this.#insideOf(holder));
     if (members.size === 0) return;
     const id = attribute(holder, "id") ?? "";
-    // Without old constraints a group has nothing to redirect, which keeps a first load linear
-    const hasOld = this.#mode !== "replace" && (this.#old.get("constraints") ?? []).length > 0;
-    if (holder.name === "group" && !hasOld) return;
+    if (holder.name === "group" && ![...members].some((one) => this.#wasConstrained(one))) return;
     const constraints = this.#entries("constraints").flatMap((constraint) => {
       // Do not redirect a constraint that is defined in the same input as the group, because the
       // user may have named the member on purpose
@@ -263,9 +264,19 @@ export class ConfigurationDraft {
     }
   }
 
+  /** False if only constraints of this input can name the resource. */
+  #wasConstrained(id: string): boolean {
+    this.#constrained ??= new Set(
+      this.#entries("constraints")
+        .flatMap((constraint) => [...descendants(constraint)])
+        .flatMap(({ attributes }) => Object.values(attributes)),
+    );
+    return this.#constrained.has(id);
+  }
+
   #insideOf(holder: XmlElement): readonly string[] {
     const members = membersOf(holder);
-    if (holder.name === "group") return members;
+    if (holder.name === "group" || members.length === 0) return members;
     const resources = this.#entries("resources");
     const inner = resources.filter((one) => members.includes(attribute(one, "id") ?? ""));
     return [...members, ...inner.flatMap((one) => membersOf(one))];
@@ -292,6 +303,7 @@ export class ConfigurationDraft {
       this.addError(message, place, code === "QUORATE_NOT_FOUND" ? code : undefined);
       return;
     }
+    this.#constrained = null;
     // The planner removes a section together with its last element
     for (const name of this.#sections.keys()) this.#sections.set(name, []);
     for (const { name, children: entries } of child(draft.toRoot(), "configuration")!.children)

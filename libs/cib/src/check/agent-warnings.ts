@@ -110,7 +110,7 @@ export function definitionsOf(
   return [...new Set(resources.map((one) => templateOf(root, one) ?? one))];
 }
 
-function templateOf(root: XmlElement, resource: XmlElement): XmlElement | null {
+export function templateOf(root: XmlElement, resource: XmlElement): XmlElement | null {
   const name = attribute(resource, "template");
   return name === null ? null : (templatesById(root).get(name) ?? null);
 }

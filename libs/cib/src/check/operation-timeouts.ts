@@ -3,7 +3,8 @@ import type { Issue } from "@quorate/core";
 import { readNvpairs } from "../nvpair.ts";
 import type { XmlElement } from "../types.ts";
 import { DEFAULT_TIMEOUT_MS, parseIntervalMs, readIntervalMs, parseWord } from "../values.ts";
-import { attribute, child, children, descendants, findById } from "../xml/element.ts";
+import { attribute, child, children, descendants } from "../xml/element.ts";
+import { templateOf } from "./agent-warnings.ts";
 import { liveIssue } from "./issue-for-element.ts";
 
 /** One `<action>` of the agent's metadata. Missing attributes are null. */
@@ -39,7 +40,7 @@ export function timeoutWarnings(root: XmlElement, advice: Advice): Issue[] {
   const resources = child(child(root, "configuration") ?? root, "resources");
   const primitives = [...descendants(resources ?? root)].filter(({ name }) => name === "primitive");
   return primitives.flatMap((primitive) => {
-    const template = findById(root, attribute(primitive, "template") ?? "");
+    const template = templateOf(root, primitive);
     const advised = advice(template ?? primitive) ?? [];
     const own = [primitive, ...(template === null ? [] : [template])].flatMap(operationsOf);
     const short = advised.flatMap((one) => shortText(one, own, defaultMs) ?? []);
