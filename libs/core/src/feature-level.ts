@@ -24,6 +24,7 @@
  * 7. A cleanup or a rejoin marks the history as unverified, and keeps the last known state.
  *    A node's record has the kind of its reason. Events have the facts `silentMs` and `partOf`.
  *    Deliberate states raise warnings unless they are accepted.
+ *    The document `settled-revision` changes without an event.
  *    A PVFS2 server without a recorded storage space counts as new.
  *    A full fencing ledger keeps open fencings, and the latest ones of every node.
  *    A degraded primary has not failed. A failure that arrives in an executor's history is counted.
@@ -94,6 +95,8 @@ export const RACE_DEADLINE_LEVEL = 7;
 export const POWER_ON_LEVEL = 7;
 /** From this feature level on, a full fencing ledger keeps the records that are still needed. */
 export const LEDGER_TRIM_LEVEL = 7;
+/** From this feature level on, the DC records the settled revision (decision "Suspects"). */
+export const SETTLED_REVISION_LEVEL = 7;
 /** From this feature level on, every node applies the request of `crm_resource --fail`. */
 export const FAILURE_REQUEST_LEVEL = 6;
 /**

@@ -1,5 +1,5 @@
 export { INITIAL_CIB_REQUEST, cibRefusal } from "./apply/apply-cib.ts";
-export { documentsRefusal } from "./apply/apply-documents.ts";
+export { SETTLED_REVISION_DOCUMENT, documentsRefusal } from "./apply/apply-documents.ts";
 export { FIRST_LEVEL_REQUEST, KnownLevels } from "./apply/apply-feature-level.ts";
 export { rollingRefusal } from "./apply/apply-rolling.ts";
 export { asLost, markDisplaced } from "./apply/apply-view.ts";

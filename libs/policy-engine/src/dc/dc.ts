@@ -41,6 +41,7 @@ import { LeadershipTransfer } from "./view/leadership-transfer.ts";
 import { ClusterStop, type DcActivity } from "./view/cluster-stop.ts";
 import { Readmission } from "./view/readmission.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
+import { SettledRevision } from "./transition/settled-revision.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { isPrivateNote } from "../state-queries/private-attributes.ts";
@@ -76,6 +77,7 @@ interface Leading {
   readonly deviceRetries: DeviceRetries;
   readonly powerOns: PowerOnRetries;
   readonly failureDates: FailureDates;
+  readonly settledRevision: SettledRevision;
   viewProposedAtMs: number | null;
 }
 
@@ -192,6 +194,7 @@ export class Dc {
       deviceRetries: new DeviceRetries({ name, replica }),
       powerOns: new PowerOnRetries({ node, name, replica, emit }),
       failureDates: new FailureDates(),
+      settledRevision: new SettledRevision({ name, replica }),
       schedulerTrigger: new SchedulerTrigger({ session, emit, nextToken: () => ++this.#token }),
       transfer: new LeadershipTransfer({ session, replica, liveness, rules, emit }),
       dampening: new AttributeDampening(),
@@ -260,6 +263,8 @@ export class Dc {
     const proposedAtMs = leading.viewProposedAtMs ?? time.nowMs;
     if (time.nowMs - proposedAtMs > PROPOSAL_TIMEOUT_MS) leading.viewProposedAtMs = null;
     this.#advance(time);
+    const command = leading.settledRevision.record(() => this.#hasAllResults(leading), time);
+    if (command !== null) this.#emit({ kind: "propose", command });
   }
 
   onExecutorReply(
@@ -523,6 +528,12 @@ export class Dc {
     if (!this.#transitions.isIdle) return "acting";
     const isDecided = schedulerTrigger.isIdle && viewProposedAtMs === null;
     return isDecided && executors.unclaimed.length === 0 ? "idle" : "deciding";
+  }
+
+  /** True if no executor has an unfinished command of any DC. That of a lost node may have one. */
+  #hasAllResults(leading: Leading): boolean {
+    const isIdle = !this.#transitions.running && this.#activity(leading) === "idle";
+    return isIdle && this.hasClaimedAll && !leading.executors.isUrgent;
   }
 
   #context({ term, executors, suspectMembers }: Leading): RunContext {

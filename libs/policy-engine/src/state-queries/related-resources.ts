@@ -1,11 +1,29 @@
-/** Finds the resources that constraints tie together, directly or transitively. */
-import { type XmlElement, attribute, child, readTags } from "@quorate/cib";
+/**
+ * Finds the resources that constraints tie together, directly or transitively. An optional order
+ * only links its resources: the state of one never changes the actions that the other needs.
+ */
+import { type XmlElement, child, configurationOf, parseScore, parseWord } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
-import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
+import { configuredId, resourceIndex } from "@quorate/replica";
+import { type Indexed, constrainedResources } from "./constrained-resources.ts";
 
-type Indexed = Pick<Replica, "cib" | "index">;
+/** Gives the same resource for all top-level resources of one set. */
+type Partition = (top: ResourceId) => ResourceId;
 
-const TYING: ReadonlySet<string> = new Set(["rsc_order", "rsc_colocation"]);
+interface Partitions {
+  readonly tied: Partition;
+  readonly linked: Partition;
+}
+
+const LINKING: ReadonlySet<string> = new Set(["rsc_order", "rsc_colocation"]);
+const SINGLE: ReadonlySet<string> = new Set(["primitive", "group"]);
+/** By configuration section. */
+const PARTITIONS = new WeakMap<XmlElement, Partitions>();
+
+/** True for a configured primitive or group, as opposed to a clone or a bundle. */
+export function isSingle(replica: Indexed, top: ResourceId): boolean {
+  return SINGLE.has(resourceIndex(replica).elementOf.get(top)?.name ?? "");
+}
 
 /** Returns the top-level resource that contains `id`, or `id` itself for an orphan. */
 export function topOf(replica: Indexed, id: ResourceId): ResourceId {
@@ -26,28 +44,19 @@ export function tiedTo(replica: Indexed, ids: Iterable<ResourceId>): ReadonlySet
   return new Set(all.filter((top) => sets.has(setOf(top))));
 }
 
-/**
- * Partitions the top-level resources by their ties. The returned function gives the same resource
- * for all members of one set.
- */
-export function tiedSets(replica: Indexed): (top: ResourceId) => ResourceId {
-  const sets = new Map<ResourceId, ResourceId[]>();
-  for (const tie of readTies(replica)) {
-    const parts = new Set(Array.from(new Set(tie), (id) => sets.get(id) ?? [id]));
-    const [largest, ...others] = [...parts].sort((a, b) => b.length - a.length);
-    if (largest === undefined) continue;
-    sets.set(largest[0]!, largest);
-    for (const id of others.flat()) {
-      largest.push(id);
-      sets.set(id, largest);
-    }
-  }
-  return (top) => sets.get(top)?.[0] ?? top;
+/** Partitions the top-level resources by their ties. */
+export function tiedSets(replica: Indexed): Partition {
+  return partitionsOf(replica).tied;
 }
 
-/** The returned function lists the other primitives in a resource's group, or tied to it. */
+/** Partitions the top-level resources by their ties and their optional orders. */
+export function linkedSets(replica: Indexed): Partition {
+  return partitionsOf(replica).linked;
+}
+
+/** The returned function lists the other primitives in a resource's group, or linked to it. */
 export function tiedPrimitives(replica: Indexed): (id: ResourceId) => readonly ResourceId[] {
-  const setOf = tiedSets(replica);
+  const setOf = linkedSets(replica);
   const keyOf = (id: ResourceId): ResourceId => setOf(topOf(replica, id));
   const primitives = [...resourceIndex(replica).elementOf].flatMap(([id, { name }]) =>
     name === "primitive" ? [{ id, key: keyOf(id) }] : [],
@@ -58,28 +67,54 @@ export function tiedPrimitives(replica: Indexed): (id: ResourceId) => readonly R
   };
 }
 
-function readTies(replica: Indexed): readonly (readonly ResourceId[])[] {
-  const { root } = replica.cib;
-  const constraints = child(child(root, "configuration") ?? root, "constraints");
-  // A constraint may name a tag or a template instead of the resources that have it
-  const tagged = new Map<string, readonly ResourceId[]>(readTags(root));
-  for (const [id, element] of resourceIndex(replica).elementOf) {
-    const template = attribute(element, "template");
-    if (template !== null) tagged.set(template, [...(tagged.get(template) ?? []), id]);
-  }
-  return (constraints?.children ?? [])
-    .filter(({ name }) => TYING.has(name))
-    .map((constraint) =>
-      namesIn(constraint)
-        .flatMap((name) => tagged.get(name) ?? [name])
-        .map((id) => topOf(replica, id)),
-    );
+function partitionsOf(replica: Indexed): Partitions {
+  const configuration = configurationOf(replica.cib.root);
+  const known = PARTITIONS.get(configuration);
+  if (known !== undefined) return known;
+  const resourcesOf = constrainedResources(replica);
+  const links = (child(configuration, "constraints")?.children ?? [])
+    .filter(({ name }) => LINKING.has(name))
+    .map((element) => ({ element, tops: resourcesOf(element).map((id) => topOf(replica, id)) }));
+  // With `clone-min` or `restart-type`, even an optional order blocks or restarts a resource
+  const ties = links.filter(
+    ({ element, tops }) => !isOptionalOrder(element) || !tops.every((id) => isSingle(replica, id)),
+  );
+  const linked = partition(links.map(({ tops }) => tops));
+  const isAllTied = ties.length === links.length || setsRestartType(configuration);
+  const partitions = { linked, tied: isAllTied ? linked : partition(ties.map(({ tops }) => tops)) };
+  PARTITIONS.set(configuration, partitions);
+  return partitions;
 }
 
-function namesIn(element: XmlElement): ResourceId[] {
-  const names = element.name === "resource_ref" ? ["id"] : ["first", "then", "rsc", "with-rsc"];
-  return [
-    ...names.flatMap((name) => attribute(element, name) ?? []),
-    ...element.children.flatMap(namesIn),
-  ];
+function isOptionalOrder({ name, attributes: { kind, score }, children }: XmlElement): boolean {
+  const isOptional = (text: string): boolean => parseWord(text, ["Optional"]) !== null;
+  const staysOptional = ({ attributes: set }: XmlElement): boolean =>
+    isOptional(set["kind"] ?? "Optional") &&
+    (set["require-all"] ?? "true") === "true" &&
+    !("id-ref" in set);
+  if (name !== "rsc_order" || !children.every(staysOptional)) return false;
+  return kind === undefined ? score !== undefined && parseScore(score) === 0 : isOptional(kind);
+}
+
+function setsRestartType({ attributes, children }: XmlElement): boolean {
+  return (
+    attributes["name"] === "restart-type" ||
+    "restart-type" in attributes ||
+    children.some(setsRestartType)
+  );
+}
+
+function partition(links: readonly (readonly ResourceId[])[]): Partition {
+  const sets = new Map<ResourceId, ResourceId[]>();
+  for (const link of links) {
+    const parts = new Set(Array.from(new Set(link), (id) => sets.get(id) ?? [id]));
+    const [largest, ...others] = [...parts].sort((a, b) => b.length - a.length);
+    if (largest === undefined) continue;
+    sets.set(largest[0]!, largest);
+    for (const id of others.flat()) {
+      largest.push(id);
+      sets.set(id, largest);
+    }
+  }
+  return (top) => sets.get(top)?.[0] ?? top;
 }

@@ -11,12 +11,16 @@ import {
   DOCUMENTS_LEVEL,
   type LogIndex,
   POWER_ON_LEVEL,
+  SETTLED_REVISION_LEVEL,
 } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 
 type ChangeDocument = Extract<Command, { kind: "document" }>;
+
+/** Written by the DC alone: see settled-revision.ts in @quorate/policy-engine. */
+export const SETTLED_REVISION_DOCUMENT = "settled-revision";
 
 const NAME = /^[a-z][a-z-]{0,31}$/;
 const TEXT_LENGTH_MAX = 262_144;
@@ -62,6 +66,7 @@ function eventsOf({ featureLevel }: Replica, command: ChangeDocument): readonly 
   // no event, because notifiers update this document automatically
   if (name === "recipients") return [];
   if (name === "power-ons" && featureLevel >= POWER_ON_LEVEL) return [];
+  if (name === SETTLED_REVISION_DOCUMENT && featureLevel >= SETTLED_REVISION_LEVEL) return [];
   const changes = featureLevel < CHANGE_DETAILS_LEVEL ? undefined : command.changes;
   const [details, suffix] = changes === undefined ? [{}, ""] : [{ changes }, `: ${changes}`];
   if (name === "silences") {

@@ -3,7 +3,8 @@
  * list.
  */
 import { seesSecrets } from "@quorate/access";
-import { SINKS_DOCUMENT } from "@quorate/core";
+import { QuorateError, SINKS_DOCUMENT } from "@quorate/core";
+import { SETTLED_REVISION_DOCUMENT } from "@quorate/replica";
 import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type DocumentServiceServer,
@@ -39,6 +40,8 @@ export function createDocumentService(parts: DocumentServiceParts): {
   }
 
   async function put(request: PutDocumentRequestProto): Promise<PutDocumentResponseProto> {
+    if (request.name === SETTLED_REVISION_DOCUMENT)
+      throw new QuorateError("QUORATE_UNSAFE", `only the cluster may write "${request.name}"`);
     if (request.name === SINKS_DOCUMENT) checkSinksText(request.text, engine.replica.featureLevel);
     await submitDocument(parts, request);
     return { version: engine.replica.documents.get(request.name)?.version ?? 0 };

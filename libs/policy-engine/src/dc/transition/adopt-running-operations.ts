@@ -5,7 +5,8 @@
  *   successors wait for the result.
  * - Any other running operation is left to finish. Actions for its resource, and for all resources
  *   tied to that resource by constraints, are held back because their state may be about to change.
- *   So is the departure of its node, which may have to stop the resource.
+ *   So are the resources that the graph orders after those, and the departure of the operation's
+ *   node, which may have to stop the resource.
  * - All other actions proceed at once.
  */
 import type { ResourceId } from "@quorate/core";
@@ -14,6 +15,7 @@ import { type Action, type ActionId, type Graph, withoutActions } from "@quorate
 import type { OpenOperation } from "./in-flight-operations.ts";
 import type { Replica } from "@quorate/replica";
 import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
+import { withOptionalFollowers } from "./optional-orders.ts";
 
 export interface Reconciled {
   readonly graph: Graph;
@@ -34,10 +36,11 @@ export function reconcile(
   if (open.length === 0) return { graph, adopted: new Map(), left: [], held: new Set() };
   const all = adopt(graph, open);
   const changing = all.left.filter(({ operation }) => decidesState(operation));
-  const held = tiedTo(
+  const tied = tiedTo(
     replica,
     changing.map(({ operation }) => operation.resource),
   );
+  const held = withOptionalFollowers(graph, tied, replica);
   const busy = new Set(changing.map(({ node }) => node));
   const without = graph.actions.filter(({ task, node, resource }) =>
     task === "do_shutdown"

@@ -5,10 +5,11 @@
  * - No resource is placed on an unresponsive node unless it already runs there.
  * - Actions that need an unresponsive node are held back, together with the actions of all
  *   resources tied to them by constraints. No resource is stopped if its restart would be held
- *   back.
+ *   back. An optional order after a held action is dropped.
  * - An executor that has not accepted this DC may still obey a start from the previous DC. The
  *   previous DC can only have started resources that the committed state showed as not running
- *   elsewhere. So this DC may start only resources that were running elsewhere.
+ *   elsewhere. So this DC may start only resources that were running elsewhere, or that no DC
+ *   can have sent to that node (absence-proof.ts).
  */
 import { type Cib, attribute, child, makeElement, withChild } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
@@ -21,7 +22,10 @@ import {
   nodeState,
   resourceIndex,
 } from "@quorate/replica";
-import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
+import { AbsenceProof } from "../../state-queries/absence-proof.ts";
+import { exclusiveNodes } from "../../state-queries/exclusive-nodes.ts";
+import { isSingle, tiedTo, topOf } from "../../state-queries/related-resources.ts";
+import { withoutOptionalWaits } from "./optional-orders.ts";
 
 /**
  * The committed state at the moment when this DC first noticed that an executor had not accepted
@@ -42,7 +46,6 @@ export interface HeldPlan {
 }
 
 const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
-const MOVABLE: ReadonlySet<string> = new Set(["primitive", "group"]);
 
 export class UnresponsiveNodes {
   readonly #replica: Replica;
@@ -84,26 +87,31 @@ export class UnresponsiveNodes {
   }
 
   /**
-   * Returns the scheduler's input, with bans that keep each unresponsive node from getting
-   * resources that it does not already run.
+   * Returns the scheduler's input, with one ban for each unresponsive node. It names the resources
+   * that the node could get, and does not already run.
    */
   withBans(cib: Cib): Cib {
     if (this.#nodes.length === 0) return cib;
     const configuration = child(cib.root, "configuration");
     const constraints = configuration === null ? null : child(configuration, "constraints");
     if (configuration === null || constraints === null) return cib;
-    const movable = resourceIndex(this.#replica)
-      .source.children.filter(({ name }) => MOVABLE.has(name))
-      .map((element) => attribute(element, "id") ?? "");
+    const replica = this.#replica;
+    const { source, primitivesOf } = resourceIndex(replica);
+    const exclusive = exclusiveNodes(replica);
+    const movable = source.children
+      .map((element) => attribute(element, "id") ?? "")
+      .filter((top) => isSingle(replica, top))
+      .map((top) => ({ top, nodes: exclusive.get(primitivesOf.get(top)?.[0] ?? "") }));
     const bans = this.#nodes.flatMap((node) => {
       const active = historyAt(cib, node).filter(isActive);
-      const staying = new Set(active.map((history) => topOf(this.#replica, idOf(history))));
-      return movable
-        .filter((rsc) => !staying.has(rsc))
-        .map((rsc) => {
-          const id = `quorate-${node}-does-not-respond-${rsc}`;
-          return makeElement("rsc_location", { id, rsc, node, score: "-INFINITY" });
-        });
+      const staying = new Set(active.map((history) => topOf(replica, idOf(history))));
+      const references = movable
+        .filter(({ top, nodes }) => !staying.has(top) && nodes?.has(node) !== false)
+        .map(({ top }) => makeElement("resource_ref", { id: top }));
+      if (references.length === 0) return [];
+      const id = `quorate-${node}-does-not-respond`;
+      const set = makeElement("resource_set", { id: `${id}-set` }, references);
+      return [makeElement("rsc_location", { id, node, score: "-INFINITY" }, [set])];
     });
     const more = { ...constraints, children: [...constraints.children, ...bans] };
     return { ...cib, root: withChild(cib.root, withChild(configuration, more)) };
@@ -127,22 +135,22 @@ export class UnresponsiveNodes {
       ({ resource }) => resource !== null && held.has(topOf(replica, resource)),
     );
     const left = new Set([...needNode, ...ofHeld].map(({ id }) => id));
-    return { graph: withoutActions(graph, left), held };
+    return { graph: withoutActions(withoutOptionalWaits(graph, held, replica), left), held };
   }
 
   #unsafeStarts(operations: readonly Action[]): readonly Action[] {
-    const baselines = this.#nodes.flatMap((node) => this.#unclaimed.get(node) ?? []);
+    const unclaimed = [...this.#unclaimed].filter(([node]) => this.has(node));
     const starts = operations.filter(
       ({ task, agent }) => ACTIVATING.has(task) && agent?.class !== "stonith",
     );
-    if (baselines.length === 0 || starts.length === 0) return [];
-    const running = baselines.map((baseline) => this.#runningElsewhere(baseline));
-    const { elementOf } = resourceIndex(this.#replica);
+    if (unclaimed.length === 0 || starts.length === 0) return [];
+    const known = unclaimed.map(([node, since]) => ({ node, ran: this.#runningElsewhere(since) }));
+    const absence = new AbsenceProof(this.#replica);
     const isSafe = (resource: ResourceId): boolean =>
       // Clones are never safe: while one instance runs, the previous DC may have started or
       // promoted another instance
-      MOVABLE.has(elementOf.get(topOf(this.#replica, resource))?.name ?? "") &&
-      running.every((resources) => resources.has(resource));
+      isSingle(this.#replica, topOf(this.#replica, resource)) &&
+      known.every(({ node, ran }) => ran.has(resource) || absence.covers(resource, node));
     return starts.filter(({ resource }) => resource === null || !isSafe(resource));
   }
 

@@ -1,0 +1,53 @@
+/**
+ * Handles the optional orders of resources whose actions are held back. Such an order ties nothing,
+ * but it has edges in the graph. Removing all that follows them could stop a resource, and drop its
+ * restart. So either the edges go, or the later resource is held back entirely.
+ */
+import type { ResourceId } from "@quorate/core";
+import type { Replica } from "@quorate/replica";
+import type { Action, Graph } from "@quorate/transition";
+import { linkedSets, tiedSets, tiedTo, topOf } from "../../state-queries/related-resources.ts";
+
+type Held = ReadonlySet<ResourceId>;
+
+/** Lets other resources overtake the top-level resources in `held`. */
+export function withoutOptionalWaits(graph: Graph, held: Held, replica: Replica): Graph {
+  if (held.size === 0) return graph;
+  const isOptional = optionalEdges(replica);
+  const actions = graph.actions.map((action) => {
+    const after = action.after.filter((id) => {
+      const first = graph.actions[id]!;
+      return !isOptional(first, action) || !held.has(topOf(replica, first.resource!));
+    });
+    return after.length === action.after.length ? action : { ...action, after };
+  });
+  return { ...graph, actions };
+}
+
+/** Adds the resources that have an action after one of `held`, and those tied to them. */
+export function withOptionalFollowers({ actions }: Graph, held: Held, replica: Replica): Held {
+  if (held.size === 0) return held;
+  const [isOptional, setOf] = [optionalEdges(replica), tiedSets(replica)];
+  const keyOf = ({ resource }: Action): ResourceId => setOf(topOf(replica, resource!));
+  const followers = new Map<ResourceId, Set<ResourceId>>();
+  for (const action of actions)
+    for (const first of action.after.map((id) => actions[id]!)) {
+      if (!isOptional(first, action)) continue;
+      const known = followers.get(keyOf(first)) ?? new Set<ResourceId>();
+      followers.set(keyOf(first), known.add(keyOf(action)));
+    }
+  const sets = new Set([...held].map(setOf));
+  // The loop also visits the sets that it adds
+  for (const set of sets) for (const next of followers.get(set) ?? []) sets.add(next);
+  return tiedTo(replica, [...held, ...sets]);
+}
+
+/** The returned function tells whether only optional orders link the resources of two actions. */
+function optionalEdges(replica: Replica): (first: Action, next: Action) => boolean {
+  const [tied, linked] = [tiedSets(replica), linkedSets(replica)];
+  return (first, next) => {
+    if (first.resource === null || next.resource === null) return false;
+    const [a, b] = [topOf(replica, first.resource), topOf(replica, next.resource)];
+    return tied(a) !== tied(b) && linked(a) === linked(b);
+  };
+}

@@ -1,0 +1,124 @@
+/**
+ * Proves from the log that a resource is not active on a node that cannot be asked, and that no
+ * command can still start it there. Source: decision "Suspects".
+ *
+ * The current constraints prove nothing: a start may have been sent before they were written. But
+ * every command that was planned before the settled revision has its result in the history. So it
+ * is enough that the history shows no copy on the node, and that this revision and all later ones
+ * confine the resource to other nodes.
+ */
+import { type XmlElement, child, configurationOf, withChild } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import {
+  type Replica,
+  SETTLED_REVISION_DOCUMENT,
+  configuredId,
+  historyOf,
+  lastKnownCib,
+  mayBeActive,
+  resourceIndex,
+  revisionsOf,
+} from "@quorate/replica";
+import { type ExclusiveNodes, exclusiveNodes } from "./exclusive-nodes.ts";
+import { tiedTo, topOf } from "./related-resources.ts";
+
+/** Each revision is rebuilt and read in the DC's own thread. With more, nothing is proved. */
+export const UNSETTLED_REVISIONS_MAX = 32;
+
+/** The last result of `possibleNodes`, which many decisions in a row need. */
+const CACHE = new WeakMap<Replica, { readonly key: string; readonly nodes: ExclusiveNodes }>();
+
+/** Valid until the replica applies its next entry. */
+export class AbsenceProof {
+  readonly #replica: Replica;
+  readonly #absent = new Map<NodeName, ReadonlySet<ResourceId>>();
+
+  constructor(replica: Replica) {
+    this.#replica = replica;
+  }
+
+  /** True if neither the resource nor any that is tied to it can be active on the node. */
+  covers(resource: ResourceId, node: NodeName): boolean {
+    if (!this.#absent.has(node)) this.#absent.set(node, this.#absentFrom(node));
+    return this.#absent.get(node)!.has(topOf(this.#replica, resource));
+  }
+
+  /** Returns the nodes on which any DC may have started each primitive since the settled revision. */
+  possibleNodes(replica: Replica): ExclusiveNodes {
+    const settled = replica.documents.get(SETTLED_REVISION_DOCUMENT)?.text;
+    if (settled === undefined) return new Map();
+    const key = `${settled} ${replica.cibHistory.at(-1)?.index}`;
+    if (CACHE.get(replica)?.key !== key)
+      CACHE.set(replica, { key, nodes: nodesSince(replica, Number(settled)) });
+    return CACHE.get(replica)!.nodes;
+  }
+
+  #absentFrom(node: NodeName): ReadonlySet<ResourceId> {
+    const replica = this.#replica;
+    const possible = this.possibleNodes(replica);
+    if (possible.size === 0 || !isCoveredByLog(replica, node)) return new Set();
+    const { source, primitivesOf } = resourceIndex(replica);
+    const tops = source.children.flatMap(({ attributes }) => attributes["id"] ?? []);
+    const allowed = tops
+      .flatMap((top) => primitivesOf.get(top) ?? [])
+      .filter((id) => possible.get(id)?.has(node) !== false);
+    const affected = tiedTo(replica, [...allowed, ...recordedOn(replica, node)]);
+    return new Set(tops.filter((top) => !affected.has(top)));
+  }
+}
+
+/** `settled` is the log index of a revision, or 0 for the initial CIB. */
+function nodesSince(replica: Replica, settled: number): ExclusiveNodes {
+  const { cib, cibHistory } = replica;
+  const recent = cibHistory.slice(-UNSETTLED_REVISIONS_MAX - 1);
+  const isComplete =
+    recent.length === 0 ? settled === 0 : recent.some(({ index }) => index === settled);
+  if (!isComplete) return new Map();
+  let nodes = exclusiveNodes(replica);
+  if ((recent.at(-1)?.index ?? 0) === settled) return nodes;
+  for (const { revision, before } of revisionsOf(replica)) {
+    if (revision.index === settled) break;
+    const earlier = { cib: { ...cib, root: withChild(cib.root, before) }, index: replica.index };
+    nodes = united(nodes, exclusiveNodes(earlier));
+  }
+  return nodes;
+}
+
+/** A primitive that one side lacks may run anywhere, perhaps under an earlier name. */
+function united(first: ExclusiveNodes, second: ExclusiveNodes): ExclusiveNodes {
+  const both = [...first].filter(([id]) => second.has(id));
+  return new Map(both.map(([id, nodes]) => [id, new Set([...nodes, ...second.get(id)!])]));
+}
+
+/** False if the node may have done things that the log never had, or has erased. */
+function isCoveredByLog({ cib, nodes, fences }: Replica, node: NodeName): boolean {
+  const { bootId = null, isCutOff = false } = nodes.get(node) ?? {};
+  const configured = child(configurationOf(cib.root), "nodes")?.children ?? [];
+  return (
+    bootId !== null &&
+    !isCutOff &&
+    configured.some(({ attributes }) => attributes["uname"] === node) &&
+    !fences.some(
+      (one) =>
+        one.target === node &&
+        one.bootId === bootId &&
+        one.outcome === "succeeded" &&
+        one.action !== "on",
+    )
+  );
+}
+
+/** Returns the primitives that may be active on the node, or have migrated there, by the history. */
+function recordedOn(replica: Replica, node: NodeName): readonly ResourceId[] {
+  const states = child(lastKnownCib(replica).root, "status")?.children ?? [];
+  const hasMigrated = ({ children }: XmlElement): boolean =>
+    children.some(
+      ({ attributes }) =>
+        attributes["operation"] === "migrate_to" && attributes["migrate_target"] === node,
+    );
+  return states
+    .flatMap((state) =>
+      historyOf(state).filter(state.attributes["uname"] === node ? mayBeActive : hasMigrated),
+    )
+    .map(({ attributes }) => configuredId(attributes["id"] ?? ""));
+}
