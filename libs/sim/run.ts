@@ -5,8 +5,8 @@
  * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--isolation] [--idle] [--nodes N]
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
  * [--slow-bmcs]
- * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|groups] [--site FILE]
- * [--shrink] [--verbose]`
+ * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|pairs|groups]
+ * [--site FILE] [--shrink] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
@@ -165,9 +165,10 @@ function shrink(): number {
 
 function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
   if (stored !== null) return stored.site;
-  const usual = mutation === null || faultOf(mutation).sites === true ? "sites" : "groups";
-  if ((oneOf("--workload", values.workload, ["sites", "groups"]) ?? usual) === "groups")
-    return null;
+  const needed = mutation === null ? true : (faultOf(mutation).sites ?? "groups");
+  const workload = oneOf("--workload", values.workload, ["sites", "pairs", "groups"]) ?? needed;
+  if (workload === "groups") return null;
+  if (workload === "pairs") return "pairs";
   const given = Object.entries(values).filter(([, value]) => value !== false);
   return given.every(([name]) => GENERAL_OPTIONS.has(name)) ? "random" : "with-faults";
 }

@@ -25,6 +25,7 @@ import { UnhealedFault } from "./faults/unhealed-fault.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
+import { drawPairedSite, isPairedSeed } from "./sites/draw-paired-site.ts";
 import { drawCalmSite, drawSite } from "./sites/draw-site.ts";
 import { withSite } from "./sites/site-cib.ts";
 import { SiteWorkload } from "./sites/site-workload.ts";
@@ -61,9 +62,10 @@ export interface ScenarioOptions {
   readonly mutation?: Mutation | null;
   /**
    * The site to run. `random` draws one, and leaves out the random faults in two runs of three;
-   * `with-faults` never does. Runs that expect a fixed outcome have no site. Default: none.
+   * `with-faults` never does. `pairs` draws servers in pairs, as `random` sometimes does. Runs that
+   * expect a fixed outcome have no site. Default: none.
    */
-  readonly site?: Site | "random" | "with-faults" | null;
+  readonly site?: Site | "random" | "with-faults" | "pairs" | null;
   /** The fault profile. If null, the profile is chosen at random from the seed. */
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */
@@ -156,15 +158,25 @@ export const NO_EXTRAS: Extras = {
 export function runScenario(options: ScenarioOptions): ScenarioResult {
   const undo = applyPatch(options.mutation ?? null);
   try {
-    const { seed, site = null, mutation = null, twoNodes, nodes } = options;
-    const given = site === "random" ? drawCalmSite(seed, twoNodes === true ? 2 : nodes) : site;
-    if (given === null || given === "with-faults" || given.kind === "faults") return play(options);
+    const { seed, mutation = null } = options;
+    const given = chooseSite(options);
+    if (given === null) return play(options);
+    if (given.kind === "faults") return play({ ...options, site: given, nodes: given.nodes });
     const world = calmWorld(given, seed, mutation);
     const outcome = outcomeOf(world, () => runCalmly(world, given));
     return { seed, profile: given.kind, site: given, standing: null, ...outcome };
   } finally {
     undo();
   }
+}
+
+/** Returns null if the run has no site, or draws it together with its faults. */
+function chooseSite({ seed, site = null, twoNodes, nodes }: ScenarioOptions): Site | null {
+  const size = twoNodes === true ? 2 : nodes;
+  if (site === "pairs" || (site === "random" && size === undefined && isPairedSeed(seed)))
+    return drawPairedSite(seed, nodes);
+  if (site === "random") return drawCalmSite(seed, size);
+  return site === "with-faults" ? null : site;
 }
 
 function outcomeOf(

@@ -261,6 +261,7 @@ export class SimNode implements Machine {
     this.#world.note(`${this.name} resumes`);
     this.#pause = null;
     this.#world.heard.resumed(this.name, lastsMs);
+    this.#world.tolerance.resumed(this.name);
     if (stopsClock) this.clockSkewMs -= lastsMs;
     const held = this.#world.network.release(this.name);
     const read = (): void => {

@@ -88,6 +88,11 @@ export class Tolerance {
     this.silences.of(name).announced = { bootId, untilMs: pause.sentAtMs + pause.forMs };
   }
 
+  /** A machine may answer, and fail again, between two samples. Its deadline then starts anew. */
+  resumed(node: NodeName): void {
+    this.#deaths.delete(node);
+  }
+
   /** Called when a leader proposes the command. */
   proposed(command: Command): void {
     if (command.kind !== "view" && command.kind !== "fenceStarted") return;

@@ -18,7 +18,7 @@ export interface FoundMutation {
 /** The kind of run in which the mutation is searched for. */
 export function scenarioFor(mutation: Mutation): Omit<ScenarioOptions, "seed"> {
   const { profile, fencing = {}, twoNodes = false, sbd = false, sites = false } = faultOf(mutation);
-  if (sites) return { site: "random", ...NO_EXTRAS };
+  if (sites !== false) return { site: sites === true ? "random" : sites, ...NO_EXTRAS };
   return { profile, fencing, twoNodes, ...(sbd ? { sbd } : {}), ...NO_EXTRAS };
 }
 

@@ -246,6 +246,8 @@ const FOUND = [
   { mutation: "rejoin-not-probed", seed: 215, want: /: one too many: app2 is started on/ },
   { mutation: "cleanup-erases-state", seed: 118, want: /^site: one copy too many/ },
   { mutation: "deletion-unordered", seed: 53, want: /^site: a healthy node is switched off/ },
+  { mutation: "current-constraints-trusted", seed: 45, want: /^site: one copy too many/ },
+  { mutation: "revision-settled-early", seed: 24, want: /^site: one copy too many/ },
 ] as const;
 
 test("every mutation has a seed here", () => {

@@ -1,23 +1,31 @@
-/** The deliberate bugs that only the commands of a site expose. Release 0.5.0 had each of them. */
-import { GRAPH_PASSES } from "@quorate/policy-engine";
+/** The deliberate bugs that only the commands of a site expose. */
+import {
+  AbsenceProof,
+  GRAPH_PASSES,
+  SettledRevision,
+  exclusiveNodes,
+} from "@quorate/policy-engine";
 import type { Command, Replica } from "@quorate/replica";
-import type { Undo } from "./patch-methods.ts";
+import { type Undo, replace } from "./patch-methods.ts";
 
 export type SiteMutation =
   | "unprobed-is-stopped"
   | "stops-before-probes"
   | "rejoin-not-probed"
   | "cleanup-erases-state"
-  | "deletion-unordered";
+  | "deletion-unordered"
+  | "current-constraints-trusted"
+  | "revision-settled-early";
 
 interface SiteFault {
   readonly fault: string;
   readonly profile: null;
-  readonly sites: true;
+  readonly sites: true | "pairs";
   readonly patch?: () => Undo;
 }
 
 const OF_SITES = { profile: null, sites: true } as const;
+const OF_PAIRS = { profile: null, sites: "pairs" } as const;
 const ERASING = ["unprobed-is-stopped", "stops-before-probes", "cleanup-erases-state"] as const;
 
 export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
@@ -34,6 +42,24 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
   "rejoin-not-probed": { ...OF_SITES, fault: "a node that had left is not probed when it rejoins" },
   "cleanup-erases-state": { ...OF_SITES, fault: "a cleanup forgets what runs on a stopped node" },
   "deletion-unordered": { ...OF_SITES, fault: "resources are deleted without being stopped first" },
+  "current-constraints-trusted": {
+    ...OF_PAIRS,
+    fault: "a resource counts as absent from a silent node that the current constraints exclude",
+    patch: () => replace(AbsenceProof, "possibleNodes", () => exclusiveNodes),
+  },
+  "revision-settled-early": {
+    ...OF_PAIRS,
+    fault: "a revision counts as settled while commands from earlier ones may be running",
+    patch: () =>
+      replace(
+        SettledRevision,
+        "record",
+        (original) =>
+          function (this: SettledRevision, _isSettled, time) {
+            return original.call(this, () => true, time);
+          },
+      ),
+  },
 };
 
 /** Call before a replica applies a command. Returns the command to apply. */

@@ -26,7 +26,7 @@ export function calmWorld(site: Site, seed: number, mutation: Mutation | null): 
     edit: (cib) => withSite(cib, site),
     timing: { ...PRODUCTION_TIMING, bootMs: { least: 2_000, more: 2_000 } },
     options: { ...FIXED_OPTIONS, properties: {}, stickiness: "100", failureTimeoutMs: 0 },
-    pauseToleranceMs: 3_000,
+    pauseToleranceMs: site.pauseToleranceMs ?? 3_000,
     backgroundTasks: true,
     idleMode: true,
   });

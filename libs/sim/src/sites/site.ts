@@ -12,6 +12,8 @@ export interface Site {
   readonly nodes: number;
   /** The feature level at which the cluster is created. Default: the newest. */
   readonly featureLevel?: number;
+  /** Default: 3 s. A run with random faults draws its own. */
+  readonly pauseToleranceMs?: number;
   readonly properties?: Pairs;
   readonly resources: readonly SiteResource[];
   /** As XML. */

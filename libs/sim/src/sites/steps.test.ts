@@ -2,6 +2,7 @@ import { listedCalls } from "@quorate/access";
 import type { Intent } from "@quorate/operations";
 import { expect, test } from "vitest";
 import { calmWorld } from "./calm-run.ts";
+import { drawPairedSite } from "./draw-paired-site.ts";
 import { drawSite } from "./draw-site.ts";
 import type { Terminal } from "./step.ts";
 import { STEPS } from "./steps.ts";
@@ -53,7 +54,9 @@ const LINES = Array.from({ length: 300 }, (_, seed) =>
 ).flat();
 
 test("every step is drawn", () => {
-  expect(new Set(LINES.map(([name]) => name))).toEqual(new Set(Object.keys(STEPS)));
+  const paired = Array.from({ length: 50 }, (_, seed) => drawPairedSite(seed).script).flat();
+  const names = [...LINES.map(([name]) => name), ...paired.map((line) => line.split(" ")[1])];
+  expect(new Set(names)).toEqual(new Set(Object.keys(STEPS)));
 });
 
 test("every gRPC method is either drawn or excused", () => {

@@ -1,6 +1,7 @@
 /** Every kind of line in a site's script. steps.test.ts checks that no changing call is missing. */
 import { CLUSTER_STEPS } from "./cluster-steps.ts";
 import { MISHAPS } from "./mishaps.ts";
+import { PAIR_STEPS } from "./pair-steps.ts";
 import { RESOURCE_STEPS } from "./resource-steps.ts";
 import type { Step } from "./step.ts";
 
@@ -8,4 +9,5 @@ export const STEPS: Readonly<Record<string, Step>> = {
   ...RESOURCE_STEPS,
   ...CLUSTER_STEPS,
   ...MISHAPS,
+  ...PAIR_STEPS,
 };

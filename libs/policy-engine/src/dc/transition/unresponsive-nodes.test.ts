@@ -1,5 +1,5 @@
 /** The real scheduler plans for three nodes, of which n3 does not respond. */
-import { parseCib } from "@quorate/cib";
+import { type Cib, child, configurationOf, parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
@@ -39,6 +39,10 @@ function result(resource: string, isRunning: boolean): OperationResult {
   return { operation, callId: 1, status: "done", rc: targetRc, exitReason: "", ...times };
 }
 
+function constraintCount({ root }: Cib): number {
+  return child(configurationOf(root), "constraints")!.children.length;
+}
+
 function plan({ constraints = "", resources, running, isClaimed, cleanedUp }: Case): string {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes/><resources>${resources ?? primitive("a") + primitive("b")}</resources><constraints>${constraints}</constraints><rsc_defaults><meta_attributes id="d"><nvpair id="k" name="resource-stickiness" value="10"/></meta_attributes></rsc_defaults></configuration><status/></cib>`,
@@ -59,7 +63,9 @@ function plan({ constraints = "", resources, running, isClaimed, cleanedUp }: Ca
   const unresponsive = new UnresponsiveNodes(replica);
   unresponsive.noteUnclaimed(isClaimed ? [] : ["n3"]);
   unresponsive.update(["n3"]);
-  const { graph } = unresponsive.restrict(schedule(unresponsive.withBans(replica.cib), 1).graph);
+  const input = unresponsive.withBans(replica.cib);
+  expect(constraintCount(input)).toBeLessThanOrEqual(constraintCount(replica.cib) + 1);
+  const { graph } = unresponsive.restrict(schedule(input, 1).graph);
   const operations = graph.actions.filter(({ kind }) => kind === "rsc");
   return operations
     .map(({ task, resource, node }) => `${task} ${resource} ${node}`)
@@ -100,6 +106,15 @@ test.each([
     },
     claimed: "",
     unclaimed: "",
+  },
+  {
+    name: "an optional order after a held resource holds nothing",
+    given: {
+      constraints: `${prefers("a", "n1", 100)}${prefers("b", "n1", 100)}<rsc_order id="o1" first="a" then="b" kind="Optional"/>`,
+      running: { a: "n3", b: "n2" },
+    },
+    claimed: "start b n1, stop b n2",
+    unclaimed: "start b n1, stop b n2",
   },
   {
     name: "a clone gets no further instance while the node is unclaimed",
