@@ -109,6 +109,16 @@ test("a node that cannot be fenced holds no start in another pair", () => {
   expect([site.on("a-pool"), site.on("b-fs")]).toEqual([[], ["n5"]]);
 });
 
+test("a management server that cannot be fenced holds no failover of another pair", () => {
+  const site = pairedSite();
+  site.world.power.fail("bmc-n1", "unreachable");
+  site.node("n1").powerOff();
+  site.need("the loss", () => site.dc?.engine?.replica.view.members.length === 5);
+  unplug(site, "n5");
+  site.run(2_000);
+  expect([site.on("mgs-pool"), site.on("b-fs")]).toEqual([[], ["n6"]]);
+});
+
 test.each(["paused", "lost"])("a target that was starting on a %s node is held", (fate) => {
   const site = pairedSite();
   site.meta("a", { "target-role": "Stopped" });

@@ -14,7 +14,7 @@ import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Graph } from "@quorate/transition";
-import type { HeldPlan } from "./transition/unresponsive-nodes.ts";
+import type { HeldPlan } from "./transition/hold-back.ts";
 import {
   type Command,
   type CommandOutcome,

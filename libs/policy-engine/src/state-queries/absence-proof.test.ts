@@ -105,14 +105,16 @@ test("nothing is proved about a node that `quorate recover` has cut off", () => 
 });
 
 test.each([
-  ["stop", "n3", true],
-  ["start", "n3", false],
-  ["migrate_to", "n1", false],
-])("history: %s on %s", (task, node, want) => {
+  ["stop", "a", "n3", true],
+  ["start", "a", "n3", false],
+  ["start", "b", "n3", true],
+  ["start", "deleted", "n3", false],
+  ["migrate_to", "a", "n1", false],
+])("history: %s of %s on %s", (task, resource, node, want) => {
   const replica = replicaAfter(on("n1"), SETTLE);
   const meta = { migrate_source: "n1", migrate_target: "n3" };
   const fixed = { transitionKey: "1:1:0:x", intervalMs: 0, timeoutMs: 1, targetRc: 0 };
-  const operation = { ...fixed, resource: "a", agent: AGENT, task, parameters: {}, meta };
+  const operation = { ...fixed, resource, agent: AGENT, task, parameters: {}, meta };
   const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 5, queueMs: 0 };
   const result = { operation, callId: 1, status: "done", rc: 0, exitReason: "", ...times } as const;
   const joined = { atMs: 1, node, bootId: node, session: node, history: [result] };

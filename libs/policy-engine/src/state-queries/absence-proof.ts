@@ -58,11 +58,14 @@ export class AbsenceProof {
     const possible = this.possibleNodes(replica);
     if (possible.size === 0 || !isCoveredByLog(replica, node)) return new Set();
     const { source, primitivesOf } = resourceIndex(replica);
+    const recorded = recordedOn(replica, node);
+    // Any resource may have taken the place of one that was deleted
+    if (recorded.some((id) => !primitivesOf.has(id))) return new Set();
     const tops = source.children.flatMap(({ attributes }) => attributes["id"] ?? []);
     const allowed = tops
       .flatMap((top) => primitivesOf.get(top) ?? [])
       .filter((id) => possible.get(id)?.has(node) !== false);
-    const affected = tiedTo(replica, [...allowed, ...recordedOn(replica, node)]);
+    const affected = tiedTo(replica, [...allowed, ...recorded]);
     return new Set(tops.filter((top) => !affected.has(top)));
   }
 }

@@ -11,11 +11,10 @@
  */
 import type { ResourceId } from "@quorate/core";
 import { type Operation, changesState, isProbe } from "@quorate/executor";
-import { type Action, type ActionId, type Graph, withoutActions } from "@quorate/transition";
+import type { Action, ActionId, Graph } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import type { Replica } from "@quorate/replica";
-import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
-import { withOptionalFollowers } from "./optional-orders.ts";
+import { holdBack } from "./hold-back.ts";
 
 export interface Reconciled {
   readonly graph: Graph;
@@ -36,18 +35,12 @@ export function reconcile(
   if (open.length === 0) return { graph, adopted: new Map(), left: [], held: new Set() };
   const all = adopt(graph, open);
   const changing = all.left.filter(({ operation }) => decidesState(operation));
-  const tied = tiedTo(
-    replica,
-    changing.map(({ operation }) => operation.resource),
-  );
-  const held = withOptionalFollowers(graph, tied, replica);
+  const resources = changing.map(({ operation }) => operation.resource);
   const busy = new Set(changing.map(({ node }) => node));
-  const without = graph.actions.filter(({ task, node, resource }) =>
-    task === "do_shutdown"
-      ? busy.has(node!)
-      : resource !== null && held.has(topOf(replica, resource)),
+  const actions = graph.actions.filter(
+    ({ task, node }) => task === "do_shutdown" && busy.has(node!),
   );
-  const rest = withoutActions(graph, new Set(without.map(({ id }) => id)));
+  const { graph: rest, held } = holdBack(graph, { resources, actions, followers: "wait" }, replica);
   const { adopted, left } = rest === graph ? all : adopt(rest, open);
   return { graph: rest, held, adopted, left };
 }

@@ -11,8 +11,9 @@ import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { withoutTargetsLeaving } from "./migration-targets.ts";
+import { withoutOptionalFencingWaits } from "./optional-orders.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
-import type { HeldPlan } from "./unresponsive-nodes.ts";
+import type { HeldPlan } from "./hold-back.ts";
 import { withProbesFirst } from "./unverified-states.ts";
 
 export interface PassContext {
@@ -49,7 +50,10 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
       "The scheduler orders every start after every fencing. A start does not wait for a node " +
       "on which the log proves the resource inactive, and fencings run in parallel unless " +
       "`concurrent-fencing` is false, so one hung device does not block all recovery.",
-    apply: (plan, { replica }) => ({ ...plan, graph: withoutNeedlessFencing(plan.graph, replica) }),
+    apply: (plan, { replica }) => ({
+      ...plan,
+      graph: withoutOptionalFencingWaits(withoutNeedlessFencing(plan.graph, replica), replica),
+    }),
   },
   {
     name: "add implied unfencing",

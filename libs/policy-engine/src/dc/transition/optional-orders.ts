@@ -5,23 +5,37 @@
  */
 import type { ResourceId } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
-import type { Action, Graph } from "@quorate/transition";
+import type { Action, ActionId, Graph } from "@quorate/transition";
+import { AbsenceProof } from "../../state-queries/absence-proof.ts";
 import { linkedSets, tiedSets, tiedTo, topOf } from "../../state-queries/related-resources.ts";
 
 type Held = ReadonlySet<ResourceId>;
+type EdgeTest = (first: Action, next: Action) => boolean;
 
 /** Lets other resources overtake the top-level resources in `held`. */
 export function withoutOptionalWaits(graph: Graph, held: Held, replica: Replica): Graph {
   if (held.size === 0) return graph;
-  const isOptional = optionalEdges(replica);
-  const actions = graph.actions.map((action) => {
-    const after = action.after.filter((id) => {
-      const first = graph.actions[id]!;
-      return !isOptional(first, action) || !held.has(topOf(replica, first.resource!));
-    });
-    return after.length === action.after.length ? action : { ...action, after };
+  return withoutOptionalEdges(graph, replica, (first) => held.has(topOf(replica, first.resource!)));
+}
+
+/** Lets a resource that is confined to other nodes overtake those that await a node's fencing. */
+export function withoutOptionalFencingWaits(graph: Graph, replica: Replica): Graph {
+  const fencings = graph.actions.filter(({ kind, task }) => kind === "fence" && task !== "on");
+  const absence = new AbsenceProof(replica);
+  if (fencings.length === 0 || absence.possibleNodes(replica).size === 0) return graph;
+  const successors = graph.actions.map((): ActionId[] => []);
+  for (const { id, after } of graph.actions) for (const one of after) successors[one]!.push(id);
+  const waits = fencings.map(({ id, node }) => {
+    const waiting = new Set([id]);
+    // The loop also visits the actions that it adds
+    for (const one of waiting) for (const next of successors[one]!) waiting.add(next);
+    return { waiting, isAbsent: ({ resource }: Action) => absence.covers(resource!, node!) };
   });
-  return { ...graph, actions };
+  return withoutOptionalEdges(graph, replica, (first, next) =>
+    waits.some(
+      ({ waiting, isAbsent }) => waiting.has(first.id) && !isAbsent(first) && isAbsent(next),
+    ),
+  );
 }
 
 /** Adds the resources that have an action after one of `held`, and those tied to them. */
@@ -42,8 +56,20 @@ export function withOptionalFollowers({ actions }: Graph, held: Held, replica: R
   return tiedTo(replica, [...held, ...sets]);
 }
 
+function withoutOptionalEdges(graph: Graph, replica: Replica, isDropped: EdgeTest): Graph {
+  const isOptional = optionalEdges(replica);
+  const actions = graph.actions.map((action) => {
+    const after = action.after.filter((id) => {
+      const first = graph.actions[id]!;
+      return !isOptional(first, action) || !isDropped(first, action);
+    });
+    return after.length === action.after.length ? action : { ...action, after };
+  });
+  return { ...graph, actions };
+}
+
 /** The returned function tells whether only optional orders link the resources of two actions. */
-function optionalEdges(replica: Replica): (first: Action, next: Action) => boolean {
+function optionalEdges(replica: Replica): EdgeTest {
   const [tied, linked] = [tiedSets(replica), linkedSets(replica)];
   return (first, next) => {
     if (first.resource === null || next.resource === null) return false;

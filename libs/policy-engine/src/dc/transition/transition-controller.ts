@@ -47,7 +47,7 @@ import { unmonitoredPromotion } from "./unmonitored-promotion.ts";
 import { TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications } from "./pending-notifications.ts";
-import type { HeldPlan } from "./unresponsive-nodes.ts";
+import type { HeldPlan } from "./hold-back.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
 export interface TransitionControllerPorts {

@@ -45,7 +45,7 @@ function constraintCount({ root }: Cib): number {
 
 function plan({ constraints = "", resources, running, isClaimed, cleanedUp }: Case): string {
   const parsed = parseCib(
-    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes/><resources>${resources ?? primitive("a") + primitive("b")}</resources><constraints>${constraints}</constraints><rsc_defaults><meta_attributes id="d"><nvpair id="k" name="resource-stickiness" value="10"/></meta_attributes></rsc_defaults></configuration><status/></cib>`,
+    `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="false"/><nvpair id="ps" name="placement-strategy" value="balanced"/></cluster_property_set></crm_config><nodes/><resources>${resources ?? primitive("a") + primitive("b")}</resources><constraints>${constraints}</constraints><rsc_defaults><meta_attributes id="d"><nvpair id="k" name="resource-stickiness" value="10"/></meta_attributes></rsc_defaults></configuration><status/></cib>`,
   );
   if (!parsed.ok) throw new Error("the document is invalid");
   const replica = createReplica(NODES, parsed.value.cib);
@@ -141,6 +141,20 @@ test("no instance is promoted after a cleanup erased the role of the one on the 
   };
   expect(plan(given)).toBe("promote b n2");
   expect(plan({ ...given, cleanedUp: "c" })).toBe("");
+});
+
+test("a resource is not stopped for a start that needs the capacity of a held one", () => {
+  const sized = (id: string): string =>
+    primitive(id).replace(
+      "/>",
+      `><utilization id="u-${id}"><nvpair id="cpu-${id}" name="cpu" value="0"/></utilization></primitive>`,
+    );
+  const given = {
+    resources: sized("a") + sized("b"),
+    constraints: prefers("a", "n2", 100) + prefers("b", "n1", 100),
+    running: { a: "n1", b: "n2" },
+  };
+  expect(plan({ ...given, isClaimed: true, cleanedUp: "a" })).toBe("");
 });
 
 test("a resource is not stopped for a start that must wait for a probe on the node", () => {

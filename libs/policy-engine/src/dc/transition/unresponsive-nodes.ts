@@ -13,7 +13,7 @@
  */
 import { type Cib, attribute, child, makeElement, withChild } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { type Action, type Graph, withoutActions } from "@quorate/transition";
+import type { Action, Graph } from "@quorate/transition";
 import {
   type Replica,
   historyOf,
@@ -24,8 +24,8 @@ import {
 } from "@quorate/replica";
 import { AbsenceProof } from "../../state-queries/absence-proof.ts";
 import { exclusiveNodes } from "../../state-queries/exclusive-nodes.ts";
-import { isSingle, tiedTo, topOf } from "../../state-queries/related-resources.ts";
-import { withoutOptionalWaits } from "./optional-orders.ts";
+import { isSingle, topOf } from "../../state-queries/related-resources.ts";
+import { type HeldPlan, holdBack } from "./hold-back.ts";
 
 /**
  * The committed state at the moment when this DC first noticed that an executor had not accepted
@@ -34,15 +34,6 @@ import { withoutOptionalWaits } from "./optional-orders.ts";
 interface Baseline {
   readonly cib: Cib;
   readonly members: readonly NodeName[];
-}
-
-export interface HeldPlan {
-  readonly graph: Graph;
-  /**
-   * Top-level resources that get no actions until the unresponsive nodes respond or are declared
-   * lost.
-   */
-  readonly held: ReadonlySet<ResourceId>;
 }
 
 const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
@@ -127,15 +118,8 @@ export class UnresponsiveNodes {
       ...needNode.filter((action) => !isPassive(action)),
       ...this.#unsafeStarts(operations),
     ];
-    const held = tiedTo(
-      replica,
-      blocked.flatMap(({ resource }) => resource ?? []),
-    );
-    const ofHeld = graph.actions.filter(
-      ({ resource }) => resource !== null && held.has(topOf(replica, resource)),
-    );
-    const left = new Set([...needNode, ...ofHeld].map(({ id }) => id));
-    return { graph: withoutActions(withoutOptionalWaits(graph, held, replica), left), held };
+    const resources = blocked.flatMap(({ resource }) => resource ?? []);
+    return holdBack(graph, { resources, actions: needNode, followers: "overtake" }, replica);
   }
 
   #unsafeStarts(operations: readonly Action[]): readonly Action[] {
