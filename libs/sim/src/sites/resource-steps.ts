@@ -1,5 +1,5 @@
 /** The administrator's commands for resources and constraints. */
-import { child, configurationOf, leasedConstraint, putConstraint } from "@quorate/cib";
+import { child, configurationOf, leasedConstraint, ownMeta, putConstraint } from "@quorate/cib";
 import { type Intent, constraintIntent, metaIntent } from "@quorate/operations";
 import { nextRebalanceStep, schedulerInput } from "@quorate/policy-engine";
 import { PROVIDER } from "./site-cib.ts";
@@ -215,7 +215,12 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
   untie: {
     weight: 1,
     takes: [["order", "with", "place"], "top"],
-    perform: (at, kind, id) => at.change({ kind: "delete", ids: [`${kind}-${id}`] }),
+    perform(at, kind, id) {
+      // Pacemaker can restart dependents forever: see testdata/pacemaker/interleave-after-untie.xml
+      const resource = at.parentOf(id)?.children.find(({ attributes }) => attributes["id"] === id);
+      if (kind === "with" && resource && ownMeta(resource, "interleave") === "true") return;
+      at.change({ kind: "delete", ids: [`${kind}-${id}`] });
+    },
   },
 };
 
