@@ -23,7 +23,7 @@ export function changeLimitMs(
   return change * (1 + Math.floor(length / 1_048_576));
 }
 
-/** The limit of calls for which the scheduler runs many times, at a low priority. */
+/** The limit of calls that wait for long work in a thread, such as many runs of the scheduler. */
 export function analysisLimitMs({ change }: CallLimits): number {
   return Math.max(change, 120_000);
 }

@@ -11,7 +11,7 @@ import {
   configChangeFromProto,
   revisionFromProto,
 } from "@quorate/wire";
-import type { CallLimits } from "./call-limits.ts";
+import { type CallLimits, analysisLimitMs } from "./call-limits.ts";
 
 export interface HistoryCalls {
   /** Lists the changes of the configuration, newest first. Without `limit`, lists all. */
@@ -88,7 +88,7 @@ export function historyCalls(client: HistoryServiceClient, limits: CallLimits): 
         expected: expected && cibVersionToProto(expected),
         by,
       };
-      const answer = await unaryCall(client, "revert", request, limits.change);
+      const answer = await unaryCall(client, "revert", request, analysisLimitMs(limits));
       const changes = answer.changes.map(configChangeFromProto);
       return { version: cibVersionFromProto(answer.version), changes };
     },

@@ -31,6 +31,7 @@
  *    Two nodes take the deadlines of a fence race from their logs, not from the applied state.
  *    The document `power-ons` changes without an event, and lengthens the delay of a fence race.
  *    A replacement of the CIB is logged as a patch, which may span several entries.
+ *    The removal of a node raises the epoch.
  */
 
 /**

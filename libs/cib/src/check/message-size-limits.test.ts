@@ -15,6 +15,13 @@ function primitive(id: string, lengths: readonly number[], letter = "x"): string
 const many = (count: number, length: number): string =>
   Array.from({ length: count }, (_, at) => primitive(`r${at}`, [length])).join("");
 
+const confined = (prefix: string): string =>
+  Array.from(
+    { length: 400 },
+    (_, at) =>
+      `<rsc_location id="l${at}" rsc="r${at}" node="${prefix}${at % 2}" score="1" resource-discovery="exclusive"/>`,
+  ).join("");
+
 /** `OCF_RESKEY_p0=` and the final NUL take 15 of the 131072 bytes. */
 test.each([
   { name: "the longest value the kernel accepts", resources: primitive("a", [131_057]), want: [] },
@@ -44,16 +51,23 @@ test.each([
   {
     name: "the same resources, each confined to one of two nodes",
     resources: many(400, 8_000),
-    constraints: Array.from(
-      { length: 400 },
-      (_, at) =>
-        `<rsc_location id="l${at}" rsc="r${at}" node="n${at % 2}" score="1" resource-discovery="exclusive"/>`,
-    ).join(""),
+    constraints: confined("n"),
     want: [],
+  },
+  {
+    name: "the same resources, confined to unknown nodes",
+    resources: many(400, 8_000),
+    constraints: confined("unknown"),
+    want: [expect.stringContaining("too large to send between nodes")],
+  },
+  {
+    name: "a configuration that is too long to restore",
+    resources: `<primitive id="a" class="lsb" type="a" description="${"x".repeat(2 ** 24)}"/>`,
+    want: [expect.stringContaining("the configuration exceeds 16 MiB of XML")],
   },
 ])("$name", ({ resources, constraints = "", want }) => {
   const parsed =
-    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
+    parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes><node id="0" uname="n0"/><node id="1" uname="n1"/></nodes>
 <resources>${resources}</resources><constraints>${constraints}</constraints></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const issues = liveErrors(parsed.value.cib.root);

@@ -7,6 +7,7 @@ import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { attribute, child, children, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
+import { lengthErrors } from "./change-size.ts";
 import { liveIssue } from "./issue-for-element.ts";
 import { isRecurring } from "./operation-timeouts.ts";
 
@@ -41,9 +42,9 @@ const errorsOf = memoized((configuration): readonly Issue[] => {
   const large = sizes
     .filter(({ bytes }) => bytes > RESOURCE_BYTES_MAX)
     .map(({ primitive }) => liveIssue("error", primitive, `${problem}. ${ADVICE}`));
-  const historyBytes = largestHistoryBytes(sizes, child(configuration, "constraints"));
+  const historyBytes = largestHistoryBytes(sizes, configuration);
   const ofHistory = historyBytes > HISTORY_BYTES_MAX ? [historyError(resources)] : [];
-  return [...values, ...large, ...ofHistory];
+  return [...values, ...large, ...ofHistory, ...lengthErrors(configuration)];
 });
 
 const longValuesIn = memoized((entry) =>
@@ -124,17 +125,19 @@ function setBytes(elements: readonly XmlElement[]): number {
  * For each resource, the message holds the last result, the last failure and one result per
  * monitor, and every result repeats the resource's parameters.
  */
-function largestHistoryBytes(
-  sizes: readonly PrimitiveSize[],
-  constraints: XmlElement | null,
-): number {
+function largestHistoryBytes(sizes: readonly PrimitiveSize[], configuration: XmlElement): number {
+  const constraints = child(configuration, "constraints");
+  const names = child(configuration, "nodes")?.children.map((one) => attribute(one, "uname")) ?? [];
+  // The scheduler ignores a constraint on an unknown node. A file may leave out all nodes
+  const counts = (node: string): boolean =>
+    node === BY_RULE || names.length === 0 || names.includes(node);
   const exclusive = constraints === null ? null : exclusiveNodes(constraints);
   const byNode = new Map<string, number>();
   let everywhere = 0;
   for (const { primitive, top, bytes } of sizes) {
     const total = (bytes + RESULT_BYTES) * (2 + monitorCount(primitive));
     const nodes = new Set(
-      [top, primitive].flatMap((one) => exclusive?.get(attribute(one, "id")) ?? []),
+      [top, primitive].flatMap((one) => exclusive?.get(attribute(one, "id")) ?? []).filter(counts),
     );
     if (nodes.size === 0 || nodes.has(BY_RULE)) everywhere += total;
     else for (const node of nodes) byNode.set(node, (byNode.get(node) ?? 0) + total);

@@ -10,6 +10,8 @@ import { storeChangedCib } from "./apply-cib.ts";
 
 /** A further patch displaces the one that has waited longest for its next part. */
 const STAGED_MAX = 3;
+/** After this many entries without its next part, a patch counts as abandoned. */
+const PART_DISTANCE_MAX = 5_000;
 
 export function applyCibPatch(
   replica: Replica,
@@ -19,20 +21,29 @@ export function applyCibPatch(
   const { stagedPatches, featureLevel } = replica;
   if (featureLevel < CIB_PATCH_LEVEL)
     return refused("QUORATE_UNSAFE", `a patch needs feature level ${CIB_PATCH_LEVEL}`);
-  const earlier = stagedPatches.get(patchId) ?? [];
+  const earlier = stagedPatches.get(patchId)?.texts ?? [];
   if (base !== revisionIndex(replica) || part !== earlier.length)
     return refused("QUORATE_CIB_STALE", "another client has changed the configuration meanwhile");
   if (part >= PATCH_PARTS_MAX)
     return refused("QUORATE_CIB_INVALID", "the change is too large for the log");
   stagedPatches.delete(patchId);
   if (!isLast) {
-    stagedPatches.set(patchId, [...earlier, text]);
+    stagedPatches.set(patchId, { index: replica.applied, texts: [...earlier, text] });
     if (stagedPatches.size > STAGED_MAX) stagedPatches.delete(stagedPatches.keys().next().value!);
     return { events: [], error: null };
   }
   const patch = JSON.parse([...earlier, text].join("")) as CibPatch;
   const about = { atMs, by, operation: patch, details: changes === "" ? {} : { changes } };
   return storeChangedCib(replica, patchedCib(replica.cib, patch), about);
+}
+
+/** Drops the unfinished patches that are outdated or abandoned. Call after every command. */
+export function pruneStagedPatches(replica: Replica): void {
+  const { stagedPatches, applied } = replica;
+  for (const [patchId, { index }] of stagedPatches) {
+    if (index < revisionIndex(replica) || applied - index > PART_DISTANCE_MAX)
+      stagedPatches.delete(patchId);
+  }
 }
 
 function refused(code: QuorateErrorCode, message: string): Applied {

@@ -1,5 +1,6 @@
 /** Applies a change of the member list. */
-import type { LogIndex, NodeName } from "@quorate/core";
+import { withVersion } from "@quorate/cib";
+import { CIB_PATCH_LEVEL, type LogIndex, type NodeName } from "@quorate/core";
 import { clearCaughtUpMark } from "../state/caught-up-mark.ts";
 import type { Command, MemberChange } from "../state/command.ts";
 import { withoutResultsOf } from "../state/drill-state.ts";
@@ -55,6 +56,11 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
       changeNodeState(replica.cib, node, () => null),
       node,
     );
+    // A document that was read earlier would bring the node's settings back
+    if (replica.featureLevel >= CIB_PATCH_LEVEL) {
+      const { root, version } = replica.cib;
+      replica.cib = withVersion(root, { ...version, epoch: version.epoch + 1, numUpdates: 0 });
+    }
   }
   const [type, message] = MEMBER_EVENTS[change](node);
   return { events: [draft(type, "info", atMs, message, { node, data: { by } })], error: null };

@@ -4,7 +4,7 @@
  */
 import type { ClusterEvent, LogIndex } from "@quorate/core";
 import { INITIAL_CIB_REQUEST, applyCibCommand } from "./apply-cib.ts";
-import { applyCibPatch } from "./apply-cib-patch.ts";
+import { applyCibPatch, pruneStagedPatches } from "./apply-cib-patch.ts";
 import { applyDrill } from "./apply-drill.ts";
 import { applyFenceConfirmed, applyFenceEnded, applyFenceStarted } from "./apply-fencing.ts";
 import { applyCleanup } from "./apply-cleanup.ts";
@@ -14,7 +14,6 @@ import { applyRolling } from "./apply-rolling.ts";
 import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition.ts";
 import { applyJoined, applyView } from "./apply-view.ts";
 import { recordRevision } from "../state/cib-history.ts";
-import { revisionIndex } from "../state/cib-patch.ts";
 import type { Command, CommandOutcome } from "../state/command.ts";
 import { failCountEvents } from "../events/attribute-events.ts";
 import { applyLetters, keepDeadLetter } from "../events/dead-letters.ts";
@@ -48,9 +47,8 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   if (lastChange.atMs !== 0 && replica.cib !== cib && "atMs" in command) {
     const by = "by" in command ? command.by : "the cluster";
     recordRevision(replica, cib, { index, atMs: command.atMs, by });
-    // Unfinished patches were made for the previous revision
-    if (revisionIndex(replica) === index) replica.stagedPatches.clear();
   }
+  pruneStagedPatches(replica);
   // Remember each request's outcome, so that a duplicate gets the same answer. The exception is a
   // rejected initial CIB, which may be fixed and proposed again.
   if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))

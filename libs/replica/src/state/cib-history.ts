@@ -11,7 +11,7 @@ export interface CibRevision {
   readonly index: LogIndex;
   readonly atMs: WallMs;
   readonly by: string;
-  /** Equals `version` if the change added or removed a node, which does not raise the epoch. */
+  /** Equals `version` if the change added a node, or removed one below feature level 7. */
   readonly previous: CibVersion;
   readonly version: CibVersion;
   /** A `TreePatch` of the configuration section as JSON, or "null" if only the version changed. */

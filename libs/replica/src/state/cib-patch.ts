@@ -22,8 +22,8 @@ import { type TreePatch, applyPatch, createPatch } from "./tree-patch.ts";
 
 /** `kind` and `section` are those of the client's operation, for the event. */
 export interface CibPatch extends Pick<CibOperation, "kind" | "section"> {
-  /** The attributes of the new `<cib>` element. */
-  readonly attributes: XmlElement["attributes"];
+  /** The changed attributes of `<cib>`. Null removes one. `num_updates` is always present. */
+  readonly attributes: Readonly<Record<string, string | null>>;
   readonly configuration: TreePatch | null;
 }
 
@@ -36,6 +36,13 @@ export interface PatchPart {
   readonly text: string;
 }
 
+/** The parts of a patch that have arrived so far. */
+export interface StagedPatch {
+  /** The entry with the latest part. */
+  readonly index: LogIndex;
+  readonly texts: readonly string[];
+}
+
 /** In characters. The entries of a failover wait for at most one part. */
 export const PATCH_PART_LENGTH: number = 128 * 1024;
 /** JSON may need two characters for one of XML. */
@@ -43,7 +50,7 @@ export const PATCH_PARTS_MAX: number = (2 * CHANGE_LENGTH_MAX) / PATCH_PART_LENG
 
 /**
  * Identifies the configuration by the entry that last changed it. The epoch would not do, because
- * it stays when a node is added or removed.
+ * it stays when a node is added.
  */
 export function revisionIndex(replica: { readonly cibHistory: readonly CibRevision[] }): LogIndex {
   return replica.cibHistory.at(-1)?.index ?? 0;
@@ -56,13 +63,18 @@ export function createCibPatch(
   { kind, section }: Pick<CibOperation, "kind" | "section">,
 ): CibPatch {
   const configuration = createPatch(configurationOf(before.root), configurationOf(after));
-  return { kind, section, attributes: after.attributes, configuration };
+  const changed = Object.keys({ ...before.root.attributes, ...after.attributes })
+    .filter((name) => !LIVE_ATTRIBUTES.includes(name))
+    .filter(
+      (name) => attribute(before.root, name) !== attribute(after, name) || name === "num_updates",
+    );
+  const attributes = Object.fromEntries(changed.map((name) => [name, attribute(after, name)]));
+  return { kind, section, attributes, configuration };
 }
 
 /** Keeps the status. A changed configuration gets the next epoch, unless the patch has a later. */
 export function patchedCib(cib: Cib, { attributes, configuration }: CibPatch): Cib {
-  const live = LIVE_ATTRIBUTES.map((name) => [name, attribute(cib.root, name)]);
-  const root = withAttributes({ ...cib.root, attributes }, Object.fromEntries(live));
+  const root = withAttributes(cib.root, attributes);
   const given = readVersion(root);
   const atLeast = (version: Cib["version"]): Cib["version"] =>
     compareVersions(given, version) > 0 ? given : version;

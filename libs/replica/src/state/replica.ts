@@ -16,6 +16,7 @@ import {
 } from "@quorate/core";
 import type { FenceAction } from "@quorate/fencing-gateway";
 import type { CibRevision } from "./cib-history.ts";
+import type { StagedPatch } from "./cib-patch.ts";
 import type { CommandOutcome, FenceOrder, ResourceReason, ViewMember, OffTime } from "./command.ts";
 import { type DrillState, NO_DRILLS } from "./drill-state.ts";
 import type { EventDraft } from "./event-draft.ts";
@@ -201,7 +202,7 @@ export interface Replica {
   /** The changes of the configuration, oldest first: see cib-history.ts. */
   readonly cibHistory: CibRevision[];
   /** The parts of unfinished patches, by patch id: see apply-cib-patch.ts. */
-  readonly stagedPatches: Map<string, readonly string[]>;
+  readonly stagedPatches: Map<string, StagedPatch>;
   view: View;
   readonly nodes: Map<NodeName, NodeRecord>;
   readonly fences: FenceRecord[];

@@ -2,6 +2,7 @@
 import {
   CHANGE_LENGTH_MAX,
   type CibOperation,
+  SECRET_MASK,
   applyOperation,
   configuredNodes,
   emptyCib,
@@ -135,4 +136,50 @@ test("before the upgrade is finished, older nodes can read every entry", async (
   await change({ ...replacementBy(replica.cib.root), force: true }, WHO);
   await change(targets(500, "more"), WHO);
   expect(entries.map((entry) => decodeCommand(entry).kind)).toEqual(["cib", "cib"]);
+});
+
+test("a load keeps a concurrent change of the document's attributes", async () => {
+  const { replica, rivals, change } = nodeWith(0);
+  const xml = '<cib update-user="ada"/>';
+  rivals.push({ kind: "cib", operation: { kind: "modify", section: "all", xml } });
+  await change(targets(500), WHO);
+  expect(replica.cib.root.attributes["update-user"]).toBe("ada");
+});
+
+test("a load ends when its client leaves, and its parts are dropped later", async () => {
+  const { replica, entries, change } = nodeWith(0);
+  const who = { ...WHO, isCancelled: () => entries.length > 0 };
+  await expect(change(targets(500), who)).rejects.toThrow("has stopped waiting");
+  expect([resourcesOf(replica.cib.root).length, replica.stagedPatches.size]).toEqual([0, 1]);
+  applyCommand(replica, 6_000, { kind: "cursor", recipient: "mail", index: 1, ordinal: 0 });
+  expect(replica.stagedPatches.size).toBe(0);
+});
+
+test("an edit does not bring back a node that was removed meanwhile", async () => {
+  const { replica, rivals, change, setSize } = nodeWith(2);
+  replica.nodes.set("n3", createReplica(["n3"], emptyCib()).nodes.get("n3"));
+  await change(targets(1, "more"), WHO);
+  expect(configuredNodes(replica.cib.root)).toHaveLength(1);
+  rivals.push({ kind: "members", change: "remove", node: "n3", members: {} });
+  await expect(setSize("2")).rejects.toMatchObject({ code: "QUORATE_CIB_STALE" });
+  expect(configuredNodes(replica.cib.root)).toEqual([]);
+});
+
+test("a restricted user's later version does not override a concurrent change", async () => {
+  const { replica, rivals, change } = nodeWith(2);
+  const xml = `<configuration><crm_config><cluster_property_set id="o">
+    <nvpair id="acl" name="enable-acl" value="true"/></cluster_property_set></crm_config>
+    <acls><acl_target id="ada"><role id="tagger"/></acl_target><acl_role id="tagger">
+    <acl_permission id="r" kind="read" xpath="/cib"/><acl_permission id="w" kind="write" xpath="//tags"/>
+    </acl_role></acls><tags/></configuration>`;
+  await change({ kind: "modify", section: "configuration", xml, allowCreate: false }, WHO);
+  const tag = (id: string): string => `<tags><tag id="${id}"><obj_ref id="t1"/></tag></tags>`;
+  const whole = replacementBy(replica.cib.root);
+  const edited = whole.xml.replace(/ epoch="\d+"/, ' epoch="99"').replace("<tags/>", tag("own"));
+  const operation = { kind: "create", section: "tags", xml: tag("rival"), parentId: null };
+  rivals.push({ kind: "cib", operation });
+  const who = { by: "ada", caller: { kind: "user", user: { name: "ada", groups: [] } } };
+  await expect(
+    change({ ...whole, xml: edited.replaceAll('value="1"', `value="${SECRET_MASK}"`) }, who),
+  ).rejects.toMatchObject({ code: "QUORATE_CIB_STALE" });
 });

@@ -40,7 +40,7 @@ export interface CibChangerParts {
  */
 export type ChangeCib = (
   asked: CibOperation,
-  who: { readonly by: string; readonly caller: Caller },
+  who: { readonly by: string; readonly caller: Caller; readonly isCancelled?: () => boolean },
   edited?: XmlElement,
 ) => Promise<void>;
 
@@ -63,10 +63,11 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
       : { operation, description: { base: epochText(cib.version), changes } };
   }
 
-  const change: ChangeCib = async (asked, { by, caller }, edited) => {
+  const change: ChangeCib = async (asked, who, edited) => {
+    const { by, caller } = who;
     disk.demandRoom();
     if (isLoggedAsPatch(replica, asked))
-      return storePatch(asked, { ...parts, replica, agentSecrets, by, caller }, edited);
+      return storePatch(asked, { ...parts, ...who, replica, agentSecrets }, edited);
     requireLoadableSize(asked.xml);
     let operation = await admitChangeOf(parts, asked, caller);
     for (let tries = 1; operation !== null; tries += 1) {

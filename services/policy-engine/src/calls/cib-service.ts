@@ -78,7 +78,8 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
   return {
     query: rpcHandler(query, log),
     apply: rpcHandler(async (request: ApplyRequestProto, call: object) => {
-      const who = { by: request.by, caller: callerOf(call) };
+      const isCancelled = (): boolean => "cancelled" in call && call.cancelled === true;
+      const who = { by: request.by, caller: callerOf(call), isCancelled };
       await changeCib(cibOperationFromProto(request.operation), who);
       return { version: cibVersionToProto(replica.cib.version) };
     }, log),

@@ -6,12 +6,19 @@ import {
   type CibOperation,
   type XmlElement,
   agentName,
+  replacesDocument,
   requireLoadableSize,
   resourcesOf,
 } from "@quorate/cib";
 import { type LogIndex, QuorateError, isQuorateError } from "@quorate/core";
 import { ATTEMPTS_MAX } from "@quorate/operations";
-import { PATCH_PART_LENGTH, type Replica, patchParts, revisionIndex } from "@quorate/replica";
+import {
+  PATCH_PART_LENGTH,
+  type Replica,
+  isSameEpoch,
+  patchParts,
+  revisionIndex,
+} from "@quorate/replica";
 import type { Clock } from "@quorate/runtime";
 import type { Analyst } from "../analysis/analyst.ts";
 import { describeEntries } from "../history/describe-change.ts";
@@ -37,6 +44,7 @@ interface StoreContext extends CheckContext {
   readonly requests: Requests;
   readonly clock: Clock;
   readonly by: string;
+  readonly isCancelled?: () => boolean;
 }
 
 /**
@@ -56,7 +64,11 @@ export async function storePatch(
   if (ofEdit !== null && (await commit(ofEdit, revisionIndex(replica), context))) return;
   // Access rights and the real values of masked secrets must come from the latest CIB
   if (caller.kind === "user" || mayHaveMask(operation)) await catchUp();
+  const { version } = replica.cib;
+  // Only an administrator's document may claim a later version, and so override another change
+  const isPinned = replacesDocument(operation) && isRestricted(replica.cib, caller);
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    if (isPinned && !isSameEpoch(version, replica.cib.version)) break;
     const base = revisionIndex(replica);
     const authorized = await authorizeChange(replica.cib, operation, context);
     if (authorized === null) return;
@@ -91,7 +103,7 @@ export async function authorizeChange(
 async function commit(
   { json, changed }: PreparedPatch,
   base: LogIndex,
-  { requests, clock, agentSecrets, by }: StoreContext,
+  { requests, clock, agentSecrets, by, isCancelled }: StoreContext,
 ): Promise<boolean> {
   const changes =
     typeof changed === "number"
@@ -99,13 +111,16 @@ async function commit(
       : await describeEntries(changed, agentSecrets);
   const patch = { kind: "cibPatch", patchId: randomUUID(), base, by, changes } as const;
   try {
-    for (const part of patchParts(json))
+    for (const part of patchParts(json)) {
+      if (isCancelled?.() === true)
+        throw new QuorateError("QUORATE_DISCONNECTED", "the caller has stopped waiting");
       await requests.submit((requestId) => ({
         ...patch,
         ...part,
         requestId,
         atMs: clock.wallMs(),
       }));
+    }
     return true;
   } catch (error) {
     if (isQuorateError(error) && error.code === "QUORATE_CIB_STALE") return false;
