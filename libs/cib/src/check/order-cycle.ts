@@ -135,14 +135,14 @@ function withoutLooseEnds(
     leaving.get(edge[tail])!.push(edge);
     arriving.set(edge[head], (arriving.get(edge[head]) ?? 0) + 1);
   }
-  const loose = new Set([...leaving.keys()].filter((point) => !arriving.has(point)));
+  const loose = [...leaving.keys()].filter((point) => !arriving.has(point));
   for (const point of loose) {
     for (const { [head]: next } of leaving.get(point) ?? []) {
       arriving.set(next, arriving.get(next)! - 1);
-      if (arriving.get(next) === 0) loose.add(next);
+      if (arriving.get(next) === 0) loose.push(next);
     }
   }
-  return edges.filter((edge) => !loose.has(edge[tail]));
+  return edges.filter((edge) => (arriving.get(edge[tail]) ?? 0) > 0);
 }
 
 function isOff(element: XmlElement, name: string): boolean {

@@ -101,10 +101,15 @@ function tiedTo(ids: readonly string[], ties: readonly XmlElement[]): ReadonlySe
     for (const id of resourceIds(tie)) if (!tiesOf.get(id)?.push(tie)) tiesOf.set(id, [tie]);
   const found = new Set(ids);
   const followed = new Set<XmlElement>();
-  for (const id of found) {
+  const open = [...found];
+  for (let id = open.pop(); id !== undefined; id = open.pop()) {
     for (const tie of tiesOf.get(id) ?? []) {
-      if (!followed.has(tie)) for (const other of resourceIds(tie)) found.add(other);
+      if (followed.has(tie)) continue;
       followed.add(tie);
+      for (const other of resourceIds(tie)) {
+        if (!found.has(other)) open.push(other);
+        found.add(other);
+      }
     }
   }
   return found;

@@ -29,7 +29,7 @@ import {
   SHUTDOWN_LOCK_LEVEL,
 } from "@quorate/core";
 import { fencingErrors, redfishUpgradeErrors } from "@quorate/fencing-gateway";
-import { PATCH_PART_LENGTH, type Replica } from "@quorate/replica";
+import type { Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
 
@@ -61,16 +61,17 @@ export function admitCibOperation(
 }
 
 /**
- * True if the log should get the operation's result as a patch. Other operations are short, and
- * are logged as they are, so that they do not conflict with concurrent changes.
+ * True if the log should get the operation's result as a patch: for a whole document, and if the
+ * checks are slow. Other operations are logged as they are, and so conflict with no other change.
  */
 export function isLoggedAsPatch(
   { featureLevel, lastChange }: Pick<Replica, "featureLevel" | "lastChange">,
   operation: CibOperation,
+  { isSlowToCheck = false }: { readonly isSlowToCheck?: boolean } = {},
 ): boolean {
   if (featureLevel < CIB_PATCH_LEVEL || lastChange.atMs === 0) return false;
   if (operation.section === "status") return false;
-  return replacesDocument(operation) || operation.xml.length > PATCH_PART_LENGTH;
+  return replacesDocument(operation) || isSlowToCheck;
 }
 
 /** Returns one line for each problem that `changed` has and the current CIB has not. */

@@ -2,8 +2,14 @@
  * The notifier's client for the local policy-engine. It looks up the DC, reads the outbox and the
  * configuration, commits cursors, and publishes events about delivery problems.
  */
-import { type XmlElement, parseXml } from "@quorate/cib";
-import { type ClusterEvent, QuorateError } from "@quorate/core";
+import {
+  type CibSection,
+  type XmlElement,
+  hasReferences,
+  makeElement,
+  parseXml,
+} from "@quorate/cib";
+import { type ClusterEvent, QuorateError, isQuorateError } from "@quorate/core";
 import type { Alarm, KeptCursor, Position } from "@quorate/notifier";
 import { createLocalRpcClient, followStream, serviceAddress, unaryCall } from "@quorate/runtime";
 import {
@@ -26,7 +32,7 @@ export interface OutboxClient {
   /** True if the node is online, as far as this node knows. Rejects like `dc`. */
   isOnline(node: string): Promise<boolean>;
   cursors(): Promise<readonly KeptCursor[]>;
-  /** Returns the `configuration` element of the local CIB replica. */
+  /** Returns the local `configuration` element, with at least the nodes and all that alerts use. */
   configuration(): Promise<XmlElement>;
   /**
    * Resolves once the cursor is submitted to the log. `isElsewhere` is true if the DC is another
@@ -50,6 +56,17 @@ export function createOutboxClient(runDirectory: string): OutboxClient {
   const events = createLocalRpcClient(EventServiceClient, address);
   const policy = createLocalRpcClient(PolicyServiceClient, address);
   const cib = createLocalRpcClient(CibServiceClient, address);
+
+  async function query(section: CibSection): Promise<XmlElement> {
+    const request = { section: cibSectionToProto(section), latest: false };
+    const parsed = parseXml((await unaryCall(cib, "query", request, CALL_MS)).xml);
+    if (parsed.ok) return parsed.value;
+    throw new QuorateError(
+      "QUORATE_WIRE_INVALID",
+      "the policy-engine sent an unreadable configuration",
+    );
+  }
+
   return {
     dc: async () =>
       (await unaryCall(policy, "status", { brief: true }, CALL_MS)).status?.dc ?? null,
@@ -65,14 +82,13 @@ export function createOutboxClient(runDirectory: string): OutboxClient {
       }));
     },
     async configuration() {
-      const section = cibSectionToProto("configuration");
-      const { xml } = await unaryCall(cib, "query", { section, latest: false }, CALL_MS);
-      const parsed = parseXml(xml);
-      if (parsed.ok) return parsed.value;
-      throw new QuorateError(
-        "QUORATE_WIRE_INVALID",
-        "the policy-engine sent an unreadable configuration",
-      );
+      const alerts = await query("alerts").catch((error: unknown) => {
+        if (isQuorateError(error) && error.code === "QUORATE_NOT_FOUND")
+          return makeElement("alerts");
+        throw error;
+      });
+      if (hasReferences(alerts)) return query("configuration");
+      return makeElement("configuration", {}, [await query("nodes"), alerts]);
     },
     async commit(recipient, position) {
       const request = { cursor: { recipient, ...position } };

@@ -183,3 +183,23 @@ test("a restricted user's later version does not override a concurrent change", 
     change({ ...whole, xml: edited.replaceAll('value="1"', `value="${SECRET_MASK}"`) }, who),
   ).rejects.toMatchObject({ code: "QUORATE_CIB_STALE" });
 });
+
+test("in a large cluster, an operator's rights are checked in the thread", async () => {
+  const { replica, jobs, change } = nodeWith(1_501);
+  const modify = (section: string, xml: string, who: object) =>
+    change({ kind: "modify", section, xml, allowCreate: true }, who);
+  const pair = '<nvpair id="acl" name="enable-acl" value="true"/>';
+  await modify("crm_config", `<cluster_property_set id="o">${pair}</cluster_property_set>`, WHO);
+  await modify("acls", '<acl_target id="ada"><role id="operator"/></acl_target>', WHO);
+  const who = { by: "ada", caller: { kind: "user", user: { name: "ada", groups: [] } } };
+  const stop = '<nvpair id="stop" name="target-role" value="Stopped"/>';
+  await modify(
+    "resources",
+    `<primitive id="t1"><meta_attributes id="m">${stop}</meta_attributes></primitive>`,
+    who,
+  );
+  expect([findById(replica.cib.root, "stop") !== null, jobs]).toEqual([true, ["patch"]]);
+  await expect(modify("resources", '<nvpair id="t1-p" value="2"/>', who)).rejects.toMatchObject({
+    code: "QUORATE_FORBIDDEN",
+  });
+});

@@ -9,7 +9,7 @@ import type { Analyst } from "../analysis/analyst.ts";
 import { describeChange } from "../history/describe-change.ts";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
-import { storePatch } from "./store-patch.ts";
+import { isSlowToCheck, storePatch } from "./store-patch.ts";
 import type { Requests } from "./submit-to-log.ts";
 
 type CibCommand = Extract<Command, { kind: "cib" }>;
@@ -66,7 +66,8 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
   const change: ChangeCib = async (asked, who, edited) => {
     const { by, caller } = who;
     disk.demandRoom();
-    if (isLoggedAsPatch(replica, asked))
+    const isSlow = edited === undefined && isSlowToCheck(replica.cib, asked, caller);
+    if (isLoggedAsPatch(replica, asked, { isSlowToCheck: isSlow }))
       return storePatch(asked, { ...parts, ...who, replica, agentSecrets }, edited);
     requireLoadableSize(asked.xml);
     let operation = await admitChangeOf(parts, asked, caller);

@@ -35,7 +35,7 @@ export interface CheckContext {
   readonly replica: Pick<Replica, "cib" | "featureLevel">;
   readonly caller: Caller;
   readonly agentSecrets: AgentSecrets;
-  /** Validates long operations, which would hold up the policy loop. */
+  /** Makes the checks that would hold up the policy loop. */
   readonly reviewer: Pick<Analyst, "run">;
 }
 
@@ -46,6 +46,9 @@ interface StoreContext extends CheckContext {
   readonly by: string;
   readonly isCancelled?: () => boolean;
 }
+
+/** In resources. The check of a restricted user's rights reads the whole CIB several times. */
+const QUICKLY_AUTHORIZED_MAX = 1_500;
 
 /**
  * Resolves when the change is applied on this node. `edited` is the operation's document, if this
@@ -82,7 +85,13 @@ export async function storePatch(
   throw new QuorateError("QUORATE_CIB_STALE", message);
 }
 
-/** Runs `patchOfOperation`, for a long operation in the reviewer's thread. */
+/** True if checking the operation would hold up the policy loop. */
+export function isSlowToCheck(cib: Cib, operation: CibOperation, caller: Caller): boolean {
+  if (operation.xml.length > PATCH_PART_LENGTH) return true;
+  return isRestricted(cib, caller) && resourcesOf(cib.root).length > QUICKLY_AUTHORIZED_MAX;
+}
+
+/** Runs `patchOfOperation`, in the reviewer's thread if it is slow. */
 export async function authorizeChange(
   cib: Cib,
   operation: CibOperation,
@@ -94,7 +103,7 @@ export async function authorizeChange(
     namesOf && resourcesOf(cib.root).map((one) => [agentName(one), namesOf(one)] as const),
   );
   const job = { operation, caller, featureLevel, privateNames };
-  return operation.xml.length > PATCH_PART_LENGTH
+  return isSlowToCheck(cib, operation, caller)
     ? reviewer.run("patch", cib, job)
     : patchOfOperation(cib, job);
 }
