@@ -20,7 +20,9 @@ function replay({ nodes, emptyCib, entries }) {
   const replica = createReplica(nodes, parseCib(emptyCib).value.cib);
   for (const [index, hex] of entries)
     applyCommand(replica, index, decodeCommand(Buffer.from(hex, "hex")));
-  return plainState(replica);
+  const { stagedPatches, ...state } = plainState(replica);
+  expect(stagedPatches).toEqual({});
+  return state;
 }
 
 function replayWithoutDrills(log) {

@@ -86,7 +86,7 @@ test("a configuration that is too large is refused with its size", async () => {
   await refused.toMatchObject({
     code: "QUORATE_CONFIG_INVALID",
     message: expect.stringMatching(
-      /too large: .*cib\.xml takes 1\d{6} bytes, and the limit is 782336\. .*cib create/,
+      /too large: .*cib\.xml takes 1\d{6} bytes, and the limit is 782336\. .*quorate restore/,
     ),
   });
 });
