@@ -394,7 +394,11 @@ class Core implements ExecutorCore {
     const problem = validationError(operation);
     if (problem !== null) return this.#failInvalid(operation, problem, time);
     const dueAtMs = this.#firstDueAtMs(operation, time);
-    this.#endRecurring((other) => operationKey(other) === operationKey(operation));
+    if (operation.intervalMs > 0)
+      this.#endRecurring(
+        (other) =>
+          other.resource === operation.resource && operationKey(other) === operationKey(operation),
+      );
     if (changesState(operation.task)) this.#killMonitor(operation.resource, () => true);
     else if (operation.intervalMs > 0)
       this.#killMonitor(

@@ -16,6 +16,7 @@ import {
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import type { ExecutorCore } from "./executor-core.ts";
 import { isFailure } from "./failure.ts";
+import { groupEffects } from "./group-effects.ts";
 import type { ExecutorReply, ExecutorReport, ExecutorRequest, OperationResult } from "./types.ts";
 import type { WatchTarget } from "./watch-target.ts";
 
@@ -62,6 +63,8 @@ export interface WatchPort {
 
 export interface ExecutorPorts {
   readonly timers: Timers;
+  /** Defers a step so that inputs arriving together are batched. See CoreLoop. */
+  readonly soon?: (begin: () => void) => void;
   readonly log: Log;
   readonly store: { write(records: readonly StoredRecord[], written: Written): void };
   readonly agents: AgentPort;
@@ -84,6 +87,7 @@ export interface ExecutorPorts {
  * Other kinds of input need no limit, because each agent run produces only a few.
  */
 const REQUESTS_MAX = 500;
+const INPUTS_PER_STEP = 32;
 /** Timer resolution for monitor intervals, time budgets and report retries. */
 const TICK_MS = 100;
 /** In idle mode, ticks only signal liveness, and monitors have a timer of their own. */
@@ -118,7 +122,8 @@ export class ExecutorLoop {
     this.#loop = new CoreLoop({
       step: (inputs) => {
         const time = { nowMs: timers.nowMs(), wallMs: timers.wallMs() };
-        return inputs.flatMap((input) => core.step(input, time));
+        const steps = inputs.map((input) => core.step(input, time));
+        return steps.length > 1 ? groupEffects(steps) : steps.flat();
       },
       persist: ({ records }, written) => ports.store.write(records, this.#diskWait.track(written)),
       perform: (effect) => this.#perform(effect),
@@ -128,7 +133,8 @@ export class ExecutorLoop {
       },
       onCrash: (error) => ports.onCrash(error),
       waitingMax: REQUESTS_MAX,
-      perStep: 1,
+      perStep: INPUTS_PER_STEP,
+      ...(ports.soon === undefined ? {} : { soon: ports.soon }),
     });
   }
 
@@ -166,7 +172,7 @@ export class ExecutorLoop {
 
   /** True if inputs are pending, or if stopping now would lose the result of a running agent. */
   get isBusy(): boolean {
-    return !this.#loop.isIdle || [...this.#runs.values()].some((run) => !run.mayBeLeft());
+    return this.#loop.size > 0 || [...this.#runs.values()].some((run) => !run.mayBeLeft());
   }
 
   /** Stops the tick timer, which drives the recurring monitors. */

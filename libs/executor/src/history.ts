@@ -134,9 +134,9 @@ export class History {
   }
 
   forget(which: (operation: Operation) => boolean): StoredRecord[] {
-    const keys = [...this.#results]
-      .filter(([, { operation }]) => which(operation))
-      .map(([key]) => key);
+    const keys = [...this.#results.values()]
+      .filter(({ operation }) => which(operation))
+      .map(({ operation }) => operationKey(operation));
     for (const key of keys) this.#results.delete(key);
     return keys.map(historyRemoval);
   }

@@ -12,9 +12,12 @@ interface Entry {
 
 export class RecurringMonitors {
   readonly #entries = new Map<string, Entry>();
+  /** No monitor is due before this time, so most steps need not look at any. */
+  #notBeforeMs: MonotonicMs = Number.POSITIVE_INFINITY;
 
   set(operation: Operation, dueAtMs: MonotonicMs): void {
     this.#entries.set(operationKey(operation), { operation, dueAtMs });
+    this.#notBeforeMs = Math.min(this.#notBeforeMs, dueAtMs);
   }
 
   /**
@@ -43,8 +46,8 @@ export class RecurringMonitors {
   }
 
   remove(which: (operation: Operation) => boolean): void {
-    for (const [key, { operation }] of this.#entries)
-      if (which(operation)) this.#entries.delete(key);
+    for (const { operation } of this.#entries.values())
+      if (which(operation)) this.#entries.delete(operationKey(operation));
   }
 
   /** When the next monitor is due; Infinity if none is scheduled. */
@@ -56,6 +59,8 @@ export class RecurringMonitors {
 
   /** Returns the monitors that are due, most overdue first. */
   due(nowMs: MonotonicMs): Operation[] {
+    if (nowMs < this.#notBeforeMs) return [];
+    this.#notBeforeMs = this.nextDueMs;
     const due = [...this.#entries.values()].filter((entry) => entry.dueAtMs <= nowMs);
     return due.toSorted((a, b) => a.dueAtMs - b.dueAtMs).map(({ operation }) => operation);
   }

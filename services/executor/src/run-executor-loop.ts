@@ -44,6 +44,7 @@ export function hostExecutor(parts: HostParts): ExecutorHost {
   const end = new AbortController();
   const loop = new ExecutorLoop(core, {
     timers: systemTimers(clock),
+    soon: (begin) => void setImmediate(begin),
     log,
     store: {
       write: (records, written) =>
