@@ -23,7 +23,8 @@ function write(element: XmlElement, lead: string): string {
   if (element.children.length === 0) return `${text}/>`;
   text += ">";
   const below = lead === "" ? "" : `${lead}  `;
-  for (const inner of element.children) text += below + write(inner, below);
+  // Joining makes one flat string. Appending would keep every fragment in memory until the end
+  text += element.children.map((inner) => below + write(inner, below)).join("");
   return `${text}${lead}</${element.name}>`;
 }
 

@@ -15,6 +15,7 @@ import {
   compilePattern,
   findById,
   makeCib,
+  memoized,
   parseScore,
   readTags,
 } from "@quorate/cib";
@@ -102,21 +103,41 @@ function placementOf(
   return { nodes: allowed, constraints: all.map(({ id }) => id) };
 }
 
-/** Returns the device's location constraints. `scores` is null if they cannot be evaluated. */
+interface DeviceLocation {
+  readonly id: string;
+  /** Null if the constraint cannot be evaluated. */
+  readonly scores: Scores | null;
+}
+
+/** By configuration, because the health rules ask about every device after each result. */
+const matchesIn = memoized(() => new WeakMap<XmlElement, readonly Match[]>());
+
+interface Match {
+  readonly constraint: XmlElement;
+  readonly matched: NonNullable<ReturnType<typeof matchConstraint>>;
+}
+
+/** Returns the device's location constraints. */
 function locationsOf(
   root: XmlElement,
   device: XmlElement,
   nodes: readonly NodeName[],
-): readonly { readonly id: string; readonly scores: Scores | null }[] {
+): readonly DeviceLocation[] {
   const configuration = child(root, "configuration");
   const section = configuration === null ? null : child(configuration, "constraints");
   if (configuration === null || section === null) return [];
-  const names = namesOf(configuration, device);
-  return children(section, "rsc_location").flatMap((constraint) => {
+  const known = matchesIn(configuration);
+  if (!known.has(device)) known.set(device, matchesOf(section, namesOf(configuration, device)));
+  return known.get(device)!.map(({ constraint, matched }) => ({
+    id: attribute(constraint, "id") ?? "",
+    scores: readScores(configuration, constraint, { ...matched, nodes }),
+  }));
+}
+
+function matchesOf(constraints: XmlElement, names: Names): readonly Match[] {
+  return children(constraints, "rsc_location").flatMap((constraint) => {
     const matched = matchConstraint(constraint, names);
-    if (matched === null) return [];
-    const scores = readScores(configuration, constraint, { ...matched, nodes });
-    return [{ id: attribute(constraint, "id") ?? "", scores }];
+    return matched === null ? [] : { constraint, matched };
   });
 }
 

@@ -9,6 +9,7 @@ import {
   isTrue,
   orderCycle,
   descendants,
+  memoized,
 } from "@quorate/cib";
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
@@ -30,11 +31,15 @@ export function* configurationFindings(cib: Cib): Iterable<Finding> {
     if (isOn(sets, "standby")) yield finding("standby", { node });
     if (isOn(sets, "maintenance")) yield finding("maintenance/node", { node });
   }
-  for (const element of descendants(child(configurationOf(root), "resources") ?? root)) {
-    if (isOn(children(element, "meta_attributes"), "maintenance"))
-      yield finding("maintenance/resource", { resource: element.attributes["id"] ?? "" });
-  }
+  for (const resource of inMaintenance(child(configurationOf(root), "resources") ?? root))
+    yield finding("maintenance/resource", { resource });
 }
+
+const inMaintenance = memoized((resources): readonly string[] =>
+  [...descendants(resources)]
+    .filter((element) => isOn(children(element, "meta_attributes"), "maintenance"))
+    .map(({ attributes }) => attributes["id"] ?? ""),
+);
 
 /** A set with a rule ends by itself, so it cannot be forgotten. */
 function isOn(sets: readonly XmlElement[], name: string): boolean {

@@ -21,7 +21,7 @@ export interface Analyst {
 const JOB_TIMEOUT_MS = 100_000;
 /** Long enough to serve a series of questions, such as those of a monitoring check. */
 const IDLE_MS = 10_000;
-const YOUNG_MB = 192;
+const YOUNG_MB = 48;
 const THREAD_URL = new URL(
   `./analysis-thread${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`,
   import.meta.url,

@@ -10,10 +10,10 @@ import type { DecisionRecord } from "../store/decision-record.ts";
 import type { CibMessage, ScheduleReply, ScheduleRequest } from "./scheduler-thread.ts";
 
 /**
- * The size of V8's young generation. It must hold all objects of one scheduler run with about 4000
- * resources, because objects promoted to the old space stay there for a long time.
+ * The size of V8's young generation. It holds the objects of a scheduler run with about 1000
+ * resources. A larger one would speed up larger runs, but two thirds of it stay resident.
  */
-const YOUNG_MB = 384;
+const YOUNG_MB = 96;
 
 /**
  * The maximum number of JIT warm-up runs. Further runs would only wake the thread without making
