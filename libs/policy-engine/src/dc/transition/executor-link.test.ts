@@ -255,3 +255,11 @@ test.each([
 ])("a node that may be paused: $name", ({ script, want }) =>
   expect(trace(script, true)).toBe(want),
 );
+
+test("a claim gets more time if its answer has a long history", () => {
+  const options = { node: "n", authority: FIRST, nextToken: () => 1, historySize: () => 4_000 };
+  const link = new ExecutorLink(options);
+  expect(link.claim(FIRST, "dc", 0).timeoutMs).toBe(5_000);
+  expect(link.tick("dc", 1_499)).toEqual([]);
+  expect(link.tick("dc", 1_500)).toHaveLength(1);
+});

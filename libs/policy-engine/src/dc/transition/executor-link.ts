@@ -60,10 +60,17 @@ export interface ExecutorLinkOptions {
    * paused machine. Default: false.
    */
   readonly mayBePaused?: () => boolean;
+  /** Returns the number of resources that the answer to a claim will list. Default: 0. */
+  readonly historySize?: () => number;
 }
 
 const REQUEST_TIMEOUT_MS = 1_000;
 const RESEND_MS = 300;
+/**
+ * Every answer to a claim has the whole history. If claims were repeated faster than a long one
+ * can be sent, all answers would come too late.
+ */
+const CLAIM_RESEND = { perResourceMs: 1, maxMs: 1_500 };
 const PING_MS = 1_000;
 const CLOSE_REQUESTS_KEPT = 16;
 
@@ -96,6 +103,7 @@ export class ExecutorLink {
   #wentBack: { readonly to: number; readonly atMs: MonotonicMs } | null = null;
 
   readonly #mayBePaused: () => boolean;
+  readonly #historySize: () => number;
   #repliedAtMs = Number.NEGATIVE_INFINITY;
   /**
    * The sequence number of the first command that is held until the executor answers a ping, or
@@ -110,11 +118,18 @@ export class ExecutorLink {
    */
   #closeTokens: readonly number[] = [];
 
-  constructor({ node, authority, nextToken, mayBePaused = () => false }: ExecutorLinkOptions) {
+  constructor({
+    node,
+    authority,
+    nextToken,
+    mayBePaused = () => false,
+    historySize = () => 0,
+  }: ExecutorLinkOptions) {
     this.node = node;
     this.#authority = authority;
     this.#nextToken = nextToken;
     this.#mayBePaused = mayBePaused;
+    this.#historySize = historySize;
   }
 
   get claimed(): boolean {
@@ -247,6 +262,11 @@ export class ExecutorLink {
     return !this.#awaitsReply && nowMs - this.#sentAtMs < factor * PING_MS;
   }
 
+  get #claimResendMs(): number {
+    const { perResourceMs, maxMs } = CLAIM_RESEND;
+    return Math.min(maxMs, Math.max(RESEND_MS, perResourceMs * this.#historySize()));
+  }
+
   get #awaitsReply(): boolean {
     return this.#repliedAtMs < this.#sentAtMs;
   }
@@ -255,7 +275,7 @@ export class ExecutorLink {
   tick(dc: NodeName, nowMs: MonotonicMs): OutgoingRequest[] {
     const idle = nowMs - this.#sentAtMs;
     if (this.#session === null) {
-      if (idle < RESEND_MS) return [];
+      if (idle < this.#claimResendMs) return [];
       this.#sentAtMs = nowMs;
       // the request is only repeated, so a reply to the earlier copy is still valid
       return [this.#out({ kind: "claim", authority: this.#authority, dc })];
@@ -394,6 +414,8 @@ export class ExecutorLink {
   }
 
   #out(request: ExecutorRequest): OutgoingRequest {
-    return { node: this.node, token: this.#nextToken(), request, timeoutMs: REQUEST_TIMEOUT_MS };
+    const factor = request.kind === "claim" ? this.#claimResendMs / RESEND_MS : 1;
+    const timeoutMs = Math.round(factor * REQUEST_TIMEOUT_MS);
+    return { node: this.node, token: this.#nextToken(), request, timeoutMs };
   }
 }

@@ -11,7 +11,13 @@ import {
   type Time,
 } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
-import type { NodeCondition, Replica, ViewMember } from "@quorate/replica";
+import {
+  type NodeCondition,
+  type Replica,
+  type ViewMember,
+  historyOf,
+  nodeState,
+} from "@quorate/replica";
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
@@ -217,9 +223,19 @@ export class Executors {
   }
 
   #newLink(node: NodeName, authority: Authority): ExecutorLink {
-    const { node: dc, liveness, ports } = this.#options;
+    const { node: dc, replica, liveness, ports } = this.#options;
     const mayBePaused = (): boolean => node !== dc && liveness.allowsPauses;
-    return new ExecutorLink({ node, authority, nextToken: ports.nextToken, mayBePaused });
+    const historySize = (): number => {
+      const state = nodeState(replica.cib, node);
+      return state === null ? 0 : historyOf(state).length;
+    };
+    return new ExecutorLink({
+      node,
+      authority,
+      nextToken: ports.nextToken,
+      mayBePaused,
+      historySize,
+    });
   }
 
   #drop(node: NodeName, time: Time): void {
