@@ -16,7 +16,8 @@ function bench(node = "n1") {
     source: "configuration",
     fails: false,
   };
-  const watch = new ReadinessWatch(fakeTaskContext({ node, replica, clock }), (onDone) => {
+  const context = fakeTaskContext({ node, replica, clock });
+  const watch = new ReadinessWatch(context, (onDone) => {
     state.evaluations += 1;
     const obstacles =
       state.kind === null
@@ -40,7 +41,7 @@ function bench(node = "n1") {
       watch.tick();
     }
   };
-  return { watch, replica, state, change, run };
+  return { context, watch, replica, state, change, run };
 }
 
 test("the DC evaluates once after a change, and never while nothing changes", () => {
@@ -108,4 +109,13 @@ test("a drift that a node reports is evaluated within seconds, and is a fault", 
   run(3);
   expect(watch.findings?.map(({ kind }) => kind)).toEqual(["failover-fault", "no-failover"]);
   expect(JSON.stringify(watch.findings?.map(({ text }) => text)).match(/a ban/g)).toHaveLength(1);
+});
+
+test("a transition that keeps producing results delays the evaluation for ten minutes", () => {
+  const { context, state, change, run } = bench();
+  Object.assign(context.engine, { isInTransition: true });
+  run(590, change);
+  expect(state.evaluations).toBe(0);
+  run(20, change);
+  expect(state.evaluations).toBe(1);
 });

@@ -34,6 +34,8 @@ const SETTLE_MS = 30_000;
 const SETTLE_WITH_PROBLEM_MS = 2_000;
 /** Agents may change attributes all the time, so that the cluster never settles. */
 const DELAY_MS_MAX = 120_000;
+/** Starting thousands of resources takes minutes, and an evaluation would only compete with it. */
+const DELAY_IN_TRANSITION_MS_MAX = 600_000;
 /** Evaluations take at most a tenth of the time. */
 const REST_FACTOR = 9;
 const CAUSE_LENGTH_MAX = 200;
@@ -92,7 +94,8 @@ export class ReadinessWatch {
     const hasDrifted = this.#readiness !== null && this.#checks.present !== this.#checks.evaluated;
     const settleMs = this.#findings?.length || hasDrifted ? SETTLE_WITH_PROBLEM_MS : SETTLE_MS;
     const { firstMs, lastMs } = this.#changes;
-    if (nowMs - lastMs >= settleMs || nowMs - firstMs >= DELAY_MS_MAX) this.#start(cib, nowMs);
+    const delayMs = engine.isInTransition === true ? DELAY_IN_TRANSITION_MS_MAX : DELAY_MS_MAX;
+    if (nowMs - lastMs >= settleMs || nowMs - firstMs >= delayMs) this.#start(cib, nowMs);
   }
 
   #start(cib: Cib, startMs: MonotonicMs): void {

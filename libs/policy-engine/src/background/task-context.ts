@@ -18,6 +18,7 @@ export interface TaskContext {
     readonly replica: Replica;
     readonly raftStatus: Pick<RaftStatus, "role" | "leader">;
     readonly connectedQuorum: boolean;
+    readonly isInTransition?: boolean;
     readonly report: MembershipReport | null;
   };
   readonly timers: Timers;
