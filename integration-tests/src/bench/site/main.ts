@@ -26,7 +26,8 @@ const HELP = `npm run bench -- site [OPTIONS]
   --targets N    the size that is compared with Pacemaker (default: 1000)
   --largest N    the size of the row growth (default: 4000)
   --runs N       how often each cluster is set up and measured (default: 1)
-  --limit S      seconds after which a time counts as "more than" (default: 180)
+  --limit S      seconds after which a time counts as "more than" (default: 180);
+                 a size above --targets gets proportionally more
   --no-peer      measure only Quorate
 
 If Pacemaker does not start all targets within the limit, it gets less work,

@@ -58,7 +58,13 @@ export function plansOf({ rows, targets, largest, limitMs, withPeer }: Selection
   const compared = ROWS.filter((row) => row !== "growth");
   const plan = (system: System, size: number, its: readonly Row[]): Plan => {
     const selected = its.filter((row) => rows.includes(row));
-    return { system, targets: size, rows: selected, limitMs, isEased: false };
+    return {
+      system,
+      targets: size,
+      rows: selected,
+      limitMs: limitMs * Math.max(1, size / targets),
+      isEased: false,
+    };
   };
   const ofGrowth = rows.includes("growth")
     ? [plan("quorate", tenthOf(largest), ["growth"]), plan("quorate", largest, ["growth", "edit"])]
