@@ -1,5 +1,5 @@
 /** Can the group `g`, or its member `a`, be active on n3? */
-import { parseCib } from "@quorate/cib";
+import { parseCib, serializeXml } from "@quorate/cib";
 import { FEATURE_LEVEL } from "@quorate/core";
 import {
   type Replica,
@@ -90,6 +90,22 @@ test.each([
   ["too many edits", [on("n1"), SETTLE, ...edits(UNSETTLED_REVISIONS_MAX + 1)], false],
 ])("revisions: %s", (_name, steps, want) => {
   expect(isProved(replicaAfter(...steps))).toBe(want);
+});
+
+test.each([
+  ["any node", "", false],
+  ["the node", location('rsc="b" node="n3" score="1"'), false],
+  ["another node", location('rsc="b" node="n2" score="1"'), true],
+])("a deleted resource may still be starting on %s", (_name, constraint, want) => {
+  const replica = replicaAfter(on("n1") + constraint, SETTLE);
+  const xml = serializeXml(replica.cib.root).replace(
+    /<(primitive id="b"|rsc_location id="l")[^>]*>/g,
+    "",
+  );
+  const operation = { kind: "replace", section: "all", xml, force: false } as const;
+  const command = { kind: "cib", operation, atMs: 1, requestId: "delete", by: "root" } as const;
+  expect(applyCommand(replica, replica.applied + 1, command).error).toBeNull();
+  expect(isProved(replica)).toBe(want);
 });
 
 test("nothing is proved once the settled revision has left the history", () => {

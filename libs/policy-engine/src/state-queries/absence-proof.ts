@@ -79,18 +79,31 @@ function nodesSince(replica: Replica, settled: number): ExclusiveNodes {
   if (!isComplete) return new Map();
   let nodes = exclusiveNodes(replica);
   if ((recent.at(-1)?.index ?? 0) === settled) return nodes;
+  const { elementOf } = resourceIndex(replica);
   for (const { revision, before } of revisionsOf(replica)) {
     if (revision.index === settled) break;
     const earlier = { cib: { ...cib, root: withChild(cib.root, before) }, index: replica.index };
-    nodes = united(nodes, exclusiveNodes(earlier));
+    const allowed = exclusiveNodes(earlier);
+    // A deleted primitive may still be starting, and any other may have taken its place
+    const deleted = [...resourceIndex(earlier).elementOf]
+      .filter(([id, { name }]) => name === "primitive" && elementOf.get(id)?.name !== name)
+      .map(([id]) => allowed.get(id));
+    if (deleted.includes(undefined)) return new Map();
+    nodes = united(nodes, allowed, new Set(deleted.flatMap((set) => [...set!])));
   }
   return nodes;
 }
 
 /** A primitive that one side lacks may run anywhere, perhaps under an earlier name. */
-function united(first: ExclusiveNodes, second: ExclusiveNodes): ExclusiveNodes {
+function united(
+  first: ExclusiveNodes,
+  second: ExclusiveNodes,
+  forAll: ReadonlySet<NodeName>,
+): ExclusiveNodes {
   const both = [...first].filter(([id]) => second.has(id));
-  return new Map(both.map(([id, nodes]) => [id, new Set([...nodes, ...second.get(id)!])]));
+  return new Map(
+    both.map(([id, nodes]) => [id, new Set([...nodes, ...second.get(id)!, ...forAll])]),
+  );
 }
 
 /** False if the node may have done things that the log never had, or has erased. */

@@ -19,6 +19,9 @@ interface Hold {
   readonly followers: "overtake" | "wait";
 }
 
+const RAISING = ["start", "promote"];
+const LOWERING = ["stop", "demote"];
+
 /** Each repetition holds at least one more resource. */
 export function holdBack(graph: Graph, hold: Hold, replica: Replica): HeldPlan {
   const tied = tiedTo(replica, hold.resources);
@@ -27,20 +30,28 @@ export function holdBack(graph: Graph, hold: Hold, replica: Replica): HeldPlan {
   const ofHeld = graph.actions.filter(
     ({ resource }) => resource !== null && held.has(topOf(replica, resource)),
   );
-  const rest = withoutActions(
-    waits ? graph : withoutOptionalWaits(graph, held, replica),
-    new Set([...hold.actions, ...ofHeld].map(({ id }) => id)),
-  );
-  // A start can follow a held action without a constraint: it may need the capacity that a stop frees
-  const [planned, kept] = [resourcesWith("start", graph), resourcesWith("start", rest)];
-  const stranded = [...resourcesWith("stop", rest)].filter(
-    (id) => planned.has(id) && !kept.has(id),
-  );
+  const left = new Set([...hold.actions, ...ofHeld].map(({ id }) => id));
+  if (left.size === 0) return { graph, held };
+  const rest = withoutActions(waits ? graph : withoutOptionalWaits(graph, left, replica), left);
+  // Even without a constraint, a start may need the capacity that a held stop frees
+  const [planned, kept] = [count(RAISING, graph, replica), count(RAISING, rest, replica)];
+  const lowered = [...count(LOWERING, rest, replica).keys()];
+  const stranded = lowered.filter((top) => planned.get(top) !== kept.get(top));
   if (stranded.length === 0) return { graph: rest, held };
   return holdBack(graph, { ...hold, resources: [...held, ...stranded] }, replica);
 }
 
-function resourcesWith(task: string, { actions }: Graph): ReadonlySet<ResourceId> {
-  const operations = actions.filter((one) => one.kind === "rsc" && one.task === task);
-  return new Set(operations.flatMap(({ resource }) => resource ?? []));
+/** Counts the operations with these tasks, by top-level resource. */
+function count(
+  tasks: readonly string[],
+  { actions }: Graph,
+  replica: Replica,
+): ReadonlyMap<ResourceId, number> {
+  const counts = new Map<ResourceId, number>();
+  for (const { kind, task, resource } of actions) {
+    if (kind !== "rsc" || resource === null || !tasks.includes(task)) continue;
+    const top = topOf(replica, resource);
+    counts.set(top, (counts.get(top) ?? 0) + 1);
+  }
+  return counts;
 }

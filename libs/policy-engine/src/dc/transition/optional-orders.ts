@@ -12,10 +12,17 @@ import { linkedSets, tiedSets, tiedTo, topOf } from "../../state-queries/related
 type Held = ReadonlySet<ResourceId>;
 type EdgeTest = (first: Action, next: Action) => boolean;
 
-/** Lets other resources overtake the top-level resources in `held`. */
-export function withoutOptionalWaits(graph: Graph, held: Held, replica: Replica): Graph {
-  if (held.size === 0) return graph;
-  return withoutOptionalEdges(graph, replica, (first) => held.has(topOf(replica, first.resource!)));
+/** Lets other resources overtake the actions in `left`, and those that depend on them. */
+export function withoutOptionalWaits(
+  graph: Graph,
+  left: ReadonlySet<ActionId>,
+  replica: Replica,
+): Graph {
+  const waiting = withSuccessors(
+    withoutOptionalEdges(graph, replica, () => true),
+    left,
+  );
+  return withoutOptionalEdges(graph, replica, ({ id }) => waiting.has(id));
 }
 
 /** Lets a resource that is confined to other nodes overtake those that await a node's fencing. */
@@ -23,14 +30,10 @@ export function withoutOptionalFencingWaits(graph: Graph, replica: Replica): Gra
   const fencings = graph.actions.filter(({ kind, task }) => kind === "fence" && task !== "on");
   const absence = new AbsenceProof(replica);
   if (fencings.length === 0 || absence.possibleNodes(replica).size === 0) return graph;
-  const successors = graph.actions.map((): ActionId[] => []);
-  for (const { id, after } of graph.actions) for (const one of after) successors[one]!.push(id);
-  const waits = fencings.map(({ id, node }) => {
-    const waiting = new Set([id]);
-    // The loop also visits the actions that it adds
-    for (const one of waiting) for (const next of successors[one]!) waiting.add(next);
-    return { waiting, isAbsent: ({ resource }: Action) => absence.covers(resource!, node!) };
-  });
+  const waits = fencings.map(({ id, node }) => ({
+    waiting: withSuccessors(graph, [id]),
+    isAbsent: ({ resource }: Action) => absence.covers(resource!, node!),
+  }));
   return withoutOptionalEdges(graph, replica, (first, next) =>
     waits.some(
       ({ waiting, isAbsent }) => waiting.has(first.id) && !isAbsent(first) && isAbsent(next),
@@ -54,6 +57,15 @@ export function withOptionalFollowers({ actions }: Graph, held: Held, replica: R
   // The loop also visits the sets that it adds
   for (const set of sets) for (const next of followers.get(set) ?? []) sets.add(next);
   return tiedTo(replica, [...held, ...sets]);
+}
+
+function withSuccessors({ actions }: Graph, ids: Iterable<ActionId>): ReadonlySet<ActionId> {
+  const successors = actions.map((): ActionId[] => []);
+  for (const { id, after } of actions) for (const one of after) successors[one]!.push(id);
+  const found = new Set(ids);
+  // The loop also visits the actions that it adds
+  for (const one of found) for (const next of successors[one]!) found.add(next);
+  return found;
 }
 
 function withoutOptionalEdges(graph: Graph, replica: Replica, isDropped: EdgeTest): Graph {
