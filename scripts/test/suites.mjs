@@ -185,6 +185,7 @@ const SYSTEM = [
     "power-cut-events",
     "quorum",
     "recovery",
+    "server-pairs",
     "unfenceable-peer",
     "waiting-clients",
   ]),
