@@ -1,5 +1,5 @@
 /** Lets `performChange` read, validate and store on this node, with the rights of one caller. */
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { type Caller, isRestricted, readableCib, seesSecrets } from "@quorate/access";
 import {
   type Advice,
@@ -25,6 +25,7 @@ import { fencingWarnings } from "@quorate/fencing-gateway";
 import { createSerialQueue } from "../analysis/serial-queue.ts";
 import { checkChanges } from "../calls/check-changes.ts";
 import { type CibChangerParts, createCibChanger } from "../calls/cib-changer.ts";
+import { warmChecks } from "../calls/warm-checks.ts";
 import { agentEnvironment } from "../inspect/agent-calls.ts";
 import type { CallerOf } from "../listeners/access-guard.ts";
 import { UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
@@ -137,13 +138,16 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       await authorize(plan);
       if (epochText(replica.cib.version) !== epochText(readVersion(before)))
         throw new QuorateError("QUORATE_CIB_STALE", "the configuration has changed");
-      // Findings quote the caller's text, so they must not depend on a secret that is masked here
+      await warmChecks(before);
       const part = touchedPart({ before, after: plan.root });
+      await nextTurn();
+      // Findings quote the caller's text, so they must not depend on a secret that is masked here
       const cib = makeCib(part.before);
       const after = keepMaskedValues(part.after, part.before).element;
       const xml = serializeXml(child(after, "configuration")!);
       const job = { xml, agents: agentEnvironment(config), mayWrite: !dryRun };
       const findings = await reviewer.run("review", cib, job);
+      if (findings.length === 0) return [];
       const mask = await withoutSecrets(after);
       return findings.map((finding) => ({ ...finding, message: mask(finding.message) }));
     },

@@ -11,6 +11,7 @@ import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import { isSlowToCheck, storePatch } from "./store-patch.ts";
 import type { Requests } from "./submit-to-log.ts";
+import { warmChecks } from "./warm-checks.ts";
 
 type CibCommand = Extract<Command, { kind: "cib" }>;
 
@@ -66,6 +67,7 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
   const change: ChangeCib = async (asked, who, edited) => {
     const { by, caller } = who;
     disk.demandRoom();
+    await warmChecks(replica.cib.root);
     const isSlow = edited === undefined && isSlowToCheck(replica.cib, asked, caller);
     if (isLoggedAsPatch(replica, asked, { isSlowToCheck: isSlow }))
       return storePatch(asked, { ...parts, ...who, replica, agentSecrets }, edited);
