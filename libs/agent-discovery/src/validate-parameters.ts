@@ -3,10 +3,13 @@ import {
   type XmlElement,
   agentName,
   attribute,
+  children,
+  configurationOf,
   definitionsOf,
   isMasked,
   isSecretName,
   makeCib,
+  pathTo,
   plainParameters,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
@@ -134,9 +137,23 @@ async function judge(
   const isOfPlace = Object.values(parameters).some(
     (value) => value.startsWith("/") && text.includes(value),
   );
-  return run.code === OCF_EXIT.notConfigured && !isOfPlace
+  return run.code === OCF_EXIT.notConfigured && !isOfPlace && !hasExclusiveNodes(root, resource)
     ? { kind: "wrong", text: `${agent} refuses these parameters: ${text}` }
     : { kind: "doubtful", text: `${agent} says on this machine: ${text}` };
+}
+
+/** True if only some nodes may probe the resource. The others usually cannot see its storage. */
+function hasExclusiveNodes(root: XmlElement, resource: string): boolean {
+  const configuration = configurationOf(root);
+  const ids = children(configuration, "resources")
+    .flatMap((section) => pathTo(section, resource) ?? [])
+    .map((one) => attribute(one, "id"));
+  return children(configuration, "constraints")
+    .flatMap((section) => children(section, "rsc_location"))
+    .some(
+      (one) =>
+        attribute(one, "resource-discovery") === "exclusive" && ids.includes(attribute(one, "rsc")),
+    );
 }
 
 const COMPLAINTS: ReadonlySet<number | null> = new Set([

@@ -14,6 +14,7 @@ import {
   clusterValue,
   parseScore,
 } from "@quorate/cib";
+import { isSameNode } from "@quorate/core";
 
 export interface AllowedNodes {
   /** The allowed nodes, or null for all nodes except those in `notOn`. */
@@ -22,7 +23,7 @@ export interface AllowedNodes {
 }
 
 export function mayRunOn({ onlyOn, notOn }: AllowedNodes, node: string): boolean {
-  return (onlyOn === null || onlyOn.includes(node)) && !notOn.includes(node);
+  return (onlyOn === null || onlyOn.some((one) => isSameNode(one, node))) && !notOn.includes(node);
 }
 
 /**
@@ -42,6 +43,9 @@ export function allowedNodesOf(cib: Cib, ids: readonly string[]): AllowedNodes {
     return score <= -INFINITY_SCORE && isOther ? [node] : [];
   });
   if (onlyOn.length > 0) return { onlyOn, notOn };
+  const exclusive = exclusiveNodes(own);
+  if (exclusive !== null && !byResource?.get(ANY_PATTERN)?.some(isExclusive))
+    return { onlyOn: exclusive, notOn };
   const isSymmetric = clusterValue(cib, "symmetric-cluster");
   const isPlain = own.every((one) => nodeScoresOf(one).length >= Math.max(1, rulesOf(one).length));
   if (isSymmetric || !isPlain) return { onlyOn: null, notOn };
@@ -49,6 +53,18 @@ export function allowedNodesOf(cib: Cib, ids: readonly string[]): AllowedNodes {
   return { onlyOn: wanted.map(({ node }) => node), notOn };
 }
 
+/** Returns the nodes to which exclusive discovery confines a resource, if they are all named. */
+function exclusiveNodes(constraints: readonly XmlElement[]): readonly string[] | null {
+  const nodes = constraints.filter(isExclusive).map((one) => attribute(one, "node"));
+  return nodes.length > 0 && nodes.every((node) => node !== null) ? nodes : null;
+}
+
+function isExclusive(constraint: XmlElement): boolean {
+  return attribute(constraint, "resource-discovery") === "exclusive";
+}
+
+/** The index key of the constraints that select their resources by a pattern. */
+const ANY_PATTERN = "*";
 const indexes = new WeakMap<XmlElement, ReadonlyMap<string, readonly XmlElement[]>>();
 
 function locationsByResource(constraints: XmlElement): ReadonlyMap<string, readonly XmlElement[]> {
@@ -62,6 +78,7 @@ function locationsByResource(constraints: XmlElement): ReadonlyMap<string, reado
 }
 
 function resourcesOf(constraint: XmlElement): readonly string[] {
+  if (attribute(constraint, "rsc-pattern") !== null) return [ANY_PATTERN];
   const sets = children(constraint, "resource_set").flatMap((set) => children(set, "resource_ref"));
   return [attribute(constraint, "rsc"), ...sets.map((one) => attribute(one, "id"))].filter(
     (id) => id !== null,
