@@ -105,6 +105,9 @@ async function benchLargeCluster(cleanups: Cleanups): Promise<void> {
   const service = await startConsoleProcess(node.folder, "127.0.0.1");
   cleanups.push(() => service.kill());
   const page = await logIn(service, cleanups);
+  await page.getByRole("button", { name: /^Show all \d+ rows/ }).click();
+  await page.getByRole("button", { name: "Show problems first" }).waitFor();
+  const fullList = page.url();
   const [nodes, rows] = await Promise.all(
     [".nodes li", ".resources tbody tr"].map((part) => page.locator(part).count()),
   );
@@ -113,7 +116,7 @@ async function benchLargeCluster(cleanups: Cleanups): Promise<void> {
     await page.goto("about:blank");
     await sleep(1_000);
     const startMs = Date.now();
-    await page.goto(service.url, { waitUntil: "commit" });
+    await page.goto(fullList, { waitUntil: "commit" });
     loads.push((await paintedAt(page, `document.querySelector("table.resources")`)) - startMs);
   }
   report(`overview with ${nodes} nodes and ${rows} rows`, loads, "ms", 1_000);

@@ -98,3 +98,4 @@ export {
   prerequisitesIn,
 } from "./preflight/prerequisites.ts";
 export type { Prerequisite } from "./preflight/prerequisites.ts";
+export { isLargeCluster } from "./large-cluster.ts";

@@ -7,15 +7,21 @@ import { LOCAL_TIMES, foldText } from "@quorate/terminal";
 import { hasColours, paintStatus } from "./status-colours.ts";
 import { withDeviceChecks } from "./render-device-checks.ts";
 import { renderStatus } from "./render-status.ts";
+import { renderSummary } from "./render-summary.ts";
 import { fetchView } from "./fetch-status.ts";
 
 export interface StatusOptions {
   /** If true, inactive resources are shown too. */
   readonly inactive: boolean;
+  /** If true, the text is the summary. Never the default, since scripts read this output. */
+  readonly summary?: boolean;
   readonly outputAs: OutputAs;
 }
 
-export async function printStatus(cli: Cli, { inactive, outputAs }: StatusOptions): Promise<void> {
+export async function printStatus(
+  cli: Cli,
+  { inactive, summary = false, outputAs }: StatusOptions,
+): Promise<void> {
   const { environment } = cli;
   const { status, moves } = await fetchView(await cli.client());
   if (outputAs === "json") {
@@ -26,6 +32,7 @@ export async function printStatus(cli: Cli, { inactive, outputAs }: StatusOption
     return;
   }
   const fold = hasColours(environment.env, environment.isTerminal) ? paintStatus : foldText;
-  const text = renderStatus(status, { inactive, moves, ...LOCAL_TIMES });
+  const render = summary ? renderSummary : renderStatus;
+  const text = render(status, { inactive, moves, ...LOCAL_TIMES });
   environment.write(fold(text, columnsOf(environment)));
 }

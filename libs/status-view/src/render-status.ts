@@ -72,7 +72,7 @@ export function renderStatus(
   return `${textOfLines(lines)}\n`;
 }
 
-function summaryLines(status: ClusterStatus, time: TimeText): string[] {
+export function summaryLines(status: ClusterStatus, time: TimeText): string[] {
   const { votes, cibVersion, lastChange, view } = status;
   const quorum = `partition ${status.haveQuorum ? "with quorum" : "WITHOUT quorum"}`;
   const version = `${cibVersion.adminEpoch}.${cibVersion.epoch}.${cibVersion.numUpdates}`;
@@ -140,16 +140,19 @@ function watchdogLine({ nodes }: ClusterStatus): string[] {
  * Renders the cluster's warnings, and the message that maintenance mode is on, as lines that start
  * with `***`.
  */
-function warningLines({ warnings, options, conditions = [] }: ClusterStatus): string[] {
+function warningLines(status: ClusterStatus): string[] {
+  const texts = warningTexts(status);
+  return texts.length === 0 ? [] : ["", ...texts.map((text) => alarmLine(1, text))];
+}
+
+export function warningTexts({ warnings, options, conditions = [] }: ClusterStatus): string[] {
   // The node list shows the other faults that `warnings` lacks
   const others = conditions.filter((one) => {
     const { scope, legacy } = entryOf(one);
     return isFault(one) && scope !== "view" && legacy === "none" && entryName(one) !== MAINTENANCE;
   });
   const maintenance = options.maintenanceMode ? [finding(MAINTENANCE, {}).summary] : [];
-  const all = [...warnings, ...others.map(({ text }) => text), ...maintenance];
-  if (all.length === 0) return [];
-  return ["", ...all.map((text) => alarmLine(1, text))];
+  return [...warnings, ...others.map(({ text }) => text), ...maintenance];
 }
 
 function resourceLines({ resources, nodes }: ClusterStatus, inactive: boolean): string[] {

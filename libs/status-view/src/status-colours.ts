@@ -43,7 +43,7 @@ const RULES: readonly Rule[] = [
   { pattern: /^(Health: )(CRITICAL)/, colour: "red" },
   { pattern: /^()( *\*\*\* .+)$/, colour: "red" },
   { pattern: /^()(Failed .+ Actions:)$/, colour: "red" },
-  { pattern: /^()(Pending .+ Actions:)$/, colour: "yellow" },
+  { pattern: /^()(Pending .+ Actions:|Resources to Watch:)$/, colour: "yellow" },
   { pattern: /^( *\* Current DC: .*)(partition with quorum)$/, colour: "green" },
   { pattern: /^( *\* Current DC: .*)(partition WITHOUT quorum)$/, colour: "red" },
   { pattern: /^( *\* \d+ resource instances? configured )(\(.+\))$/, colour: "yellow" },

@@ -5,11 +5,14 @@
  */
 import type { QuorateClient } from "@quorate/client";
 import { type QuorateError, isQuorateError } from "@quorate/core";
+import { isLargeCluster } from "@quorate/health";
 import { fetchView } from "./fetch-status.ts";
 import { type CliEnvironment, columnsOf, newKeysText } from "@quorate/cli";
 import { LOCAL_TIMES, alarmLine, foldText, localTimeText } from "@quorate/terminal";
 import { hasColours, paintStatus } from "./status-colours.ts";
+import { countResources } from "./render-resources.ts";
 import { renderStatus } from "./render-status.ts";
+import { renderSummary } from "./render-summary.ts";
 
 interface WatchTarget {
   readonly client: QuorateClient;
@@ -21,6 +24,8 @@ interface WatchTarget {
 
 export interface WatchOptions extends WatchTarget {
   readonly inactive: boolean;
+  /** Default: false. "if large" follows the size of the cluster. */
+  readonly summary?: boolean | "if large";
 }
 
 /** The result of one poll: the rendered text and its timestamp. */
@@ -49,10 +54,13 @@ const SETTLE_MS = 100;
 const RETRY_MS = 1_000;
 
 /** Shows the live status. Resolves after an interrupt, once the terminal is restored. */
-export async function watchStatus({ inactive, ...place }: WatchOptions): Promise<void> {
+export async function watchStatus({ inactive, summary, ...place }: WatchOptions): Promise<void> {
   const poll = async (): Promise<Snapshot> => {
     const { status, moves } = await fetchView(place.client);
-    const text = renderStatus(status, { inactive, moves, ...LOCAL_TIMES });
+    const isSummary =
+      summary === "if large" ? isLargeCluster(countResources(status.resources).instances) : summary;
+    const render = isSummary ? renderSummary : renderStatus;
+    const text = render(status, { inactive, moves, ...LOCAL_TIMES });
     return { text, atMs: status.atMs };
   };
   const { env, isTerminal } = place.environment;

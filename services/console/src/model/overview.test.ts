@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { fakeClusterStatus } from "@quorate/fixtures/cluster-status";
+import { finding } from "@quorate/health";
 import { overviewOf } from "./overview.ts";
+import { worstResourcesFirst } from "./problems-first.ts";
 
 const resource = (id: string, more = {}) => ({
   id,
@@ -50,4 +52,25 @@ test("an agent's output cannot supply the suggested command", () => {
   expect(overviewOf(fakeClusterStatus({ problems, warnings: [text] })).problems).toMatchObject([
     { command: "quorate resource cleanup db" },
   ]);
+});
+
+test("a large cluster is counted, and its problems come first", () => {
+  const resources = Array.from({ length: 51 }, (_, at) => {
+    const target = resource(`ost${at}`, { nodes: ["b"], failed: at === 40 });
+    const children = [resource(`pool${at}`, { nodes: ["b"] }), target];
+    return resource(`group${at}`, { kind: "group", children });
+  });
+  const conditions = [
+    ...["x", "y"].map((id) => finding("resource-stopped/on-fail", { id })),
+    finding("node-offline/unclean", { node: "a" }),
+  ];
+  const overview = overviewOf(fakeClusterStatus({ resources, conditions }));
+  expect(overview.summary).toMatchObject([
+    { label: "Failed", count: 1 },
+    { label: "Running", count: 101 },
+  ]);
+  expect(overview.problems.map(({ command }) => command?.split(" ")[3])).toEqual(["x", "a", "y"]);
+  const ids = worstResourcesFirst(overview.resources).map(({ id }) => id);
+  expect(ids.slice(0, 4)).toEqual(["group40", "pool40", "ost40", "group0"]);
+  expect(overviewOf(fakeClusterStatus({ resources: resources.slice(1) })).summary).toBeNull();
 });

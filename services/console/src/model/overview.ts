@@ -1,7 +1,9 @@
 /** Reduces the cluster's status to what the page shows. Pure. */
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/client";
+import { isLargeCluster } from "@quorate/health";
 import type { Condition } from "./condition.ts";
 import { type ProblemRow, problemRows } from "./problems.ts";
+import { type StateCount, stateCounts } from "./problems-first.ts";
 
 export interface Overview extends Pick<
   ClusterStatus,
@@ -14,6 +16,8 @@ export interface Overview extends Pick<
   readonly nodes: readonly NodeRow[];
   /** In CIB order. A group or clone precedes its members. */
   readonly resources: readonly ResourceRow[];
+  /** The resource instances in each state, worst first. Null unless the cluster is large. */
+  readonly summary: readonly StateCount[] | null;
 }
 
 export interface NodeRow
@@ -41,6 +45,8 @@ export function overviewOf(status: ClusterStatus): Overview {
   const unreachable = new Set(
     nodes.filter((one) => one.unclean || isSuspect(one)).map(({ name }) => name),
   );
+  const leaves = status.resources.flatMap(leavesOf);
+  const isLarge = isLargeCluster(leaves.length);
   return {
     cluster,
     node,
@@ -50,9 +56,12 @@ export function overviewOf(status: ClusterStatus): Overview {
     votes,
     version: `${cibVersion.adminEpoch}.${cibVersion.epoch}`,
     isMaintenance: options.maintenanceMode,
-    problems: problemRows(status),
+    problems: problemRows(status, { isLarge }),
     nodes: nodes.map(nodeRow),
     resources: resourceRows(status.resources, [], unreachable),
+    summary: isLarge
+      ? stateCounts(leaves.map((leaf) => resourceCondition([leaf], unreachable)))
+      : null,
   };
 }
 

@@ -7,9 +7,17 @@ export interface ProblemRow extends Pick<Condition, "severity" | "text" | "comma
   readonly action?: Action;
 }
 
-/** The most severe come first. */
-export function problemRows(status: ClusterStatus): readonly ProblemRow[] {
-  return conditionsOf(status).map((condition) => {
+/**
+ * The most severe come first. In a large cluster, one of each kind precedes all the others, so that
+ * a hundred stopped resources do not hide their cause.
+ */
+export function problemRows(
+  status: ClusterStatus,
+  { isLarge = false }: { readonly isLarge?: boolean } = {},
+): readonly ProblemRow[] {
+  const conditions = conditionsOf(status);
+  const kinds = isLarge ? [...Map.groupBy(conditions, entryName).values()] : [];
+  return [...new Set([...kinds.map((alike) => alike[0]!), ...conditions])].map((condition) => {
     const { severity, text, detail, command, accepted } = condition;
     const row = { severity, text: detail ?? text, command, ...(accepted && { accepted }) };
     const action = actionFor(condition);

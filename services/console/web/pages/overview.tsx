@@ -4,6 +4,7 @@ import { compareEvents, eventPosition } from "@quorate/core";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import type { ProblemRow } from "../../src/model/problems.ts";
+import { worstFirst } from "../../src/model/problems-first.ts";
 import { ActionButton } from "../actions/action-button.tsx";
 import { PowerButton } from "../actions/power-button.tsx";
 import { Badge } from "../components/badge.tsx";
@@ -48,6 +49,7 @@ export function OverviewPage(): VNode {
           "A failover now": <ReadinessBadge loaded={readiness} />,
         }}
       />
+      <ResourceSummary />
       <Nodes />
       <ResourceList />
       {haveQuorum && <Obstacles readiness={readiness} />}
@@ -99,12 +101,28 @@ function Conditions({ title, rows }: { title: string; rows: readonly ProblemRow[
   );
 }
 
+function ResourceSummary(): VNode | null {
+  const { summary } = useCluster().overview;
+  if (summary === null) return null;
+  return (
+    <Section title="Resource summary">
+      <ul class="counts">
+        {summary.map(({ label, tone, count }) => (
+          <li key={label}>
+            <Badge label={`${count} ${label.toLowerCase()}`} tone={tone} />
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
 function Nodes(): VNode {
-  const { nodes, dc } = useCluster().overview;
+  const { nodes, dc, summary } = useCluster().overview;
   return (
     <Section title="Nodes" aside={nodes.length}>
       <ul class="nodes">
-        {nodes.map((node) => (
+        {(summary === null ? nodes : worstFirst(nodes)).map((node) => (
           <li key={node.name} class={node.tone}>
             <span>
               <a href={href(["nodes", node.name])}>{node.name}</a>{" "}

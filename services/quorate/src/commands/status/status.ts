@@ -1,13 +1,15 @@
 /** `quorate status`: prints the cluster status once, or keeps it updated on the screen. */
 import { type Cli, EXIT, type OutputAs, parseDuration, withOutputAs } from "@quorate/cli";
 import { printStatus, watchStatus } from "@quorate/status-view";
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 
 const WATCH_SECONDS = 5;
 
 interface Options {
   readonly oneShot?: boolean;
   readonly inactive?: boolean;
+  readonly summary?: boolean;
+  readonly full?: boolean;
   readonly watch?: number | true;
   readonly outputAs: OutputAs;
 }
@@ -20,6 +22,13 @@ export function addStatusCommand(program: Command, cli: Cli): void {
   )
     .option("-1, --one-shot", "print once and exit (default if the output is not a terminal)")
     .option("-r, --inactive", "also show stopped resources")
+    .addOption(
+      new Option(
+        "--summary",
+        "show problems first, and count the resources (default on the live screen of a large cluster)",
+      ).conflicts(["full", "inactive"]),
+    )
+    .option("--full", "list the resources, also on that screen")
     .option(
       "--watch [seconds]",
       "keep running, and redraw at every change and at this interval",
@@ -30,7 +39,7 @@ export function addStatusCommand(program: Command, cli: Cli): void {
 
 async function showStatus(
   cli: Cli,
-  { oneShot = false, inactive = false, watch, outputAs }: Options,
+  { oneShot = false, inactive = false, summary = false, full = false, watch, outputAs }: Options,
 ): Promise<number> {
   const { environment } = cli;
   const watching =
@@ -42,11 +51,12 @@ async function showStatus(
       environment,
       address: await cli.address(),
       inactive,
+      summary: summary || (environment.isTerminal && !full && !inactive && "if large"),
       intervalMs: seconds * 1000,
     });
     return EXIT.ok;
   }
-  await printStatus(cli, { inactive, outputAs });
+  await printStatus(cli, { inactive, summary, outputAs });
   return EXIT.ok;
 }
 
