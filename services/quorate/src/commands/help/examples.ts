@@ -15,7 +15,7 @@ export interface Examples {
 
 export const EXAMPLES: Readonly<Record<string, Examples>> = {
   status: {
-    lines: ["", "-1 -r", "--output-as json"],
+    lines: ["", "-1 -r", "-1 --summary", "--output-as json"],
     pacemaker: "crm_mon",
     seeAlso: {
       why: "why a resource is not running",
@@ -189,6 +189,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
         "--cib /var/lib/heartbeat/crm/cib.xml --output-dir /etc/quorate",
       "--corosync-conf /etc/corosync/corosync.conf --authkey /etc/corosync/authkey " +
         "--cib cib.xml --output-dir /etc/quorate",
+      "--ldev-conf /etc/ldev.conf --output-dir /root",
     ],
   },
   "crash-reports enable": { lines: [""] },

@@ -1,7 +1,6 @@
 /** Converts a Heartbeat 2 or Corosync configuration into the files for one Quorate node. */
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
-import { countText, issueLine } from "@quorate/terminal";
-import { type Issue, type NodeName, type Result, isSameNode } from "@quorate/core";
+import { type NodeName, isSameNode } from "@quorate/core";
 import {
   type AddressSources,
   type CibNode,
@@ -39,7 +38,7 @@ import { importTolerance } from "./deadtime-to-pause-tolerance.ts";
 import { importTimeZone } from "./time-zone-setting.ts";
 import { importTwoNode } from "./two-node-setting.ts";
 import { writeNewFiles } from "./write-new-files.ts";
-import { readOldBytes, readOldFile } from "./read-old-config.ts";
+import { accept, readOldBytes, readOldFile } from "./read-old-config.ts";
 import type { Machine } from "./local-machine.ts";
 
 const NO_DIRECTORY = "/dev/null";
@@ -153,17 +152,6 @@ async function readOld(cli: Cli, files: OldFiles): Promise<Old> {
     `${files.config} enables signing or encryption: also give its key, ` +
       "for example --authkey /etc/corosync/authkey",
   );
-}
-
-/**
- * Unwraps a parse result.
- * @throws CommandFailure after printing every problem with its line number
- */
-function accept<T>(cli: Cli, file: string, read: Result<T, readonly Issue[]>): T {
-  if (read.ok) return read.value;
-  for (const issue of read.error) cli.environment.writeError(`${issueLine(file, issue)}\n`);
-  const message = `${file} cannot be imported (${countText(read.error)}). Nothing was written`;
-  throw new CommandFailure(EXIT.badData, message);
 }
 
 function rejectUnknownNodes(given: readonly string[], names: readonly string[]): void {

@@ -28,7 +28,7 @@ export type OldFiles =
  */
 export function oldFiles({ haCf, authkeys, corosyncConf, authkey }: ImportOptions): OldFiles {
   if ((haCf === undefined) === (corosyncConf === undefined)) {
-    throw usage("give either --ha-cf and --authkeys (Heartbeat), or --corosync-conf");
+    throw usage("give either --ha-cf and --authkeys (Heartbeat), --corosync-conf, or --ldev-conf");
   }
   if (haCf === undefined) {
     if (authkeys !== undefined)

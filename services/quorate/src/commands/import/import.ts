@@ -1,4 +1,4 @@
-/** `quorate import`: generates a node's configuration from Heartbeat 2 or Corosync files. */
+/** `quorate import`: generates a configuration from the files of Heartbeat 2, Corosync or Lustre. */
 import {
   type Cli,
   EXIT,
@@ -7,14 +7,19 @@ import {
   collectValues,
   withJsonFailure,
 } from "@quorate/cli";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { importCluster } from "./import-cluster.ts";
-import type { ImportOptions } from "./import-options.ts";
+import { importLustre } from "./import-lustre.ts";
+import { type ImportOptions, usage } from "./import-options.ts";
 import { type ImportReport, reportJson, reportText } from "./import-report.ts";
 import { type Machine, localMachine } from "./local-machine.ts";
 
 const HELP = `
-Run it on every node: the same files give the same keys. No file is overwritten.`;
+Run it on every node: the same files give the same keys. No file is overwritten.
+With --ldev-conf, run it once. It prints resources for "quorate configure load",
+or writes them to lustre.crm in --output-dir.`;
+
+type Options = Partial<ImportOptions> & OutputOption & { readonly ldevConf?: string };
 
 export function addImportCommand(
   program: Command,
@@ -23,7 +28,7 @@ export function addImportCommand(
 ): void {
   const command = program
     .command("import")
-    .description("generate this node's configuration from Heartbeat 2 or Corosync files")
+    .description("generate a configuration from Heartbeat 2, Corosync or Lustre files")
     .option("--ha-cf <file>", "Heartbeat's configuration")
     .option("--authkeys <file>", "Heartbeat's keys")
     .option("--corosync-conf <file>", "Corosync's configuration")
@@ -51,13 +56,23 @@ export function addImportCommand(
     .option(
       "--keep-times",
       "keep the old cluster's dead time, which also delays failover after a power loss",
-    )
-    .requiredOption("--output-dir <dir>", "output directory; the services read /etc/quorate")
+    );
+  const nodeOptions = command.options.map((option) => option.attributeName());
+  command
+    .addOption(new Option("--ldev-conf <file>", "Lustre's list of targets").conflicts(nodeOptions))
+    .option("--output-dir <dir>", "output directory; the services read /etc/quorate")
     .addHelpText("after", HELP);
-  addQueryAction(cli, command, async (_, options: ImportOptions & OutputOption) => {
-    const work = (): Promise<ImportReport> => importCluster(cli, options, machine());
-    const report = await withJsonFailure(cli, options.outputAs, work);
-    if (options.outputAs === "json") cli.printJson(reportJson(report));
+  addQueryAction(cli, command, async (_, options: Options) => {
+    const { ldevConf, outputDir, outputAs } = options;
+    if (ldevConf !== undefined) {
+      await withJsonFailure(cli, outputAs, () => importLustre(cli, { ...options, ldevConf }));
+      return EXIT.ok;
+    }
+    if (outputDir === undefined) throw usage("required option '--output-dir <dir>' not specified");
+    const work = (): Promise<ImportReport> =>
+      importCluster(cli, { ...options, outputDir }, machine());
+    const report = await withJsonFailure(cli, outputAs, work);
+    if (outputAs === "json") cli.printJson(reportJson(report));
     else cli.printText(reportText(report));
     return EXIT.ok;
   });

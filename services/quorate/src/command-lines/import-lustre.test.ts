@@ -1,0 +1,114 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
+import { mayRunOn, preflightNeeds } from "@quorate/health";
+import { nodeIntent } from "@quorate/operations";
+import { afterAll, expect, test } from "vitest";
+
+const DATA = join(import.meta.dirname, "../../testdata/lustre");
+const SAMPLE = readFileSync(join(DATA, "ldev.conf"), "utf8");
+const cwd = mkdtempSync(join(tmpdir(), "quorate-ldev-"));
+const cluster = await startSimulatedCluster();
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(cwd, { recursive: true });
+});
+
+async function run(content: string | Buffer, options = "") {
+  writeFileSync(join(cwd, "ldev.conf"), content);
+  let errors = "";
+  const writeError = (text: string): void => void (errors += text);
+  const line = `import --ldev-conf ldev.conf ${options}`.trim();
+  return { ...(await cluster.run(line, { cwd, writeError })), errors };
+}
+
+test("the statements are printed, written or returned as JSON", async () => {
+  const { text, errors } = await run(SAMPLE);
+  await expect(text).toMatchFileSnapshot(join(DATA, "lustre.crm"));
+  expect(errors).toMatch(/^ldev.conf:7:1: warning: oak has no partner/);
+  const windows = Buffer.from(`\uFEFF${SAMPLE.replaceAll("\n", "\r\n")}`, "utf16le");
+  const json = JSON.parse((await run(windows, "--output-dir out --output-as json")).text);
+  expect(json).toMatchObject({ file: "out/lustre.crm", configuration: text });
+  expect(json.targets[2]).toMatchObject({
+    pool: "ost0",
+    home: "elm",
+    partner: "ash",
+    after: "MGS",
+  });
+  expect((await run("a b MGS /d", "--output-dir out")).code).toBe(73);
+  expect(readFileSync(join(cwd, json.file), "utf8")).toBe(text);
+});
+
+test("every bad line is reported, and nothing is written", async () => {
+  const { code, text, errors } = await run(`a b\n${SAMPLE}a b c d`, "--output-dir bad");
+  expect([code, text, existsSync(join(cwd, "bad"))]).toEqual([65, "", false]);
+  expect(errors).toMatch(/^ldev.conf:1:1: error: expected 4[^]*\nldev.conf:9:1: error: "c"/);
+});
+
+test("the options of the other formats keep their rules", async () => {
+  expect((await run(SAMPLE, "--cib cib.xml")).code).toBe(64);
+  expect(await cluster.run("import --corosync-conf file")).toEqual({
+    code: 64,
+    text: expect.stringContaining("--output-dir"),
+  });
+});
+
+test("4,000 targets fit", async () => {
+  const lines = Array.from({ length: 4_000 }, (_, at) => {
+    const index = at.toString(16).padStart(4, "0");
+    return `oss${at % 64} oss${(at % 64) ^ 1} scratch-OST${index} zfs:ost${at}/ost`;
+  });
+  const { text } = await run(lines.join("\n"), "--output-dir large");
+  expect(text).toContain("4000 targets and 4000 pools on 64 nodes");
+});
+
+test("targets stay in their pair, and return only on request", async () => {
+  cluster.load((await run(SAMPLE)).text);
+  const places = (): string =>
+    ["MGS", "scratch-OST000a", "lustre.2026-OST0000"].map((id) => cluster.nodesOf(id)).join();
+  const afterStandby = async (node: string, value: string | null): Promise<string> => {
+    const intents = [nodeIntent(node, "standby", value)];
+    await cluster.client.perform({ intents, refuses: "unchecked", by: "test" });
+    return places();
+  };
+  expect(places()).toBe("ash,elm,oak");
+  expect(await afterStandby("ash", "on")).toBe("elm,elm,oak");
+  expect(await afterStandby("elm", "on")).toBe(",,oak");
+  expect(await afterStandby("ash", null)).toBe("ash,ash,oak");
+  expect(await afterStandby("elm", null)).toBe("ash,ash,oak");
+  await cluster.run("resource rebalance");
+  expect(places()).toBe("ash,elm,oak");
+});
+
+test("a node is not checked for the pools of another pair", async () => {
+  const { text } = await run(SAMPLE);
+  const checkedOnOak = (statements: string): readonly string[] => {
+    cluster.load(statements);
+    const { agents } = preflightNeeds(cluster.cib(), []);
+    return agents.filter((need) => mayRunOn(need, "oak")).map(({ resource }) => resource);
+  };
+  expect(checkedOnOak(text)).toEqual(["lustre.2026-OST0000"]);
+  for (const place of [
+    "/ost0-group/ $ 1: oak",
+    "ost0-group $ rule 1: defined san",
+    "ost0-group $ 1: OAK",
+  ]) {
+    const location = `location more ${place.replace("$", "resource-discovery=exclusive")}`;
+    expect(checkedOnOak(text + location)).toContain("ost0-pool");
+  }
+});
+
+test("an agent that may not see the resource's disks from here only warns", async () => {
+  const update = (discovery: string) => {
+    cluster.load(`primitive pool ocf:test:Service
+      group shelf pool
+      location home shelf resource-discovery=${discovery} 100: oak`);
+    return cluster.run("resource update pool ip=9999");
+  };
+  expect((await update("always")).text).toContain("refuses these parameters");
+  expect(await update("exclusive")).toEqual({
+    code: 0,
+    text: expect.stringContaining("says on this machine"),
+  });
+});
