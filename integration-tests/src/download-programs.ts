@@ -20,6 +20,7 @@ const DOWNLOADS: Readonly<Record<string, readonly Download[]>> = {
   "src/postgresql.": [findPostgres],
   "src/programs.": [findPythonGrpc, program("protoc", "protobuf-compiler")],
   "src/sbd/": [program("sbd")],
+  "src/systemd/lustre/": [program("ipmi_sim", "openipmi")],
   "src/systemd/takeover/pcs-pair.": [program("ipmi_sim", "openipmi")],
 };
 

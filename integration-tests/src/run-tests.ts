@@ -26,6 +26,7 @@ import {
   needsRpm,
   needsSystemdMachines,
   needsServers,
+  needsStorage,
   testFiles,
 } from "./test-files.ts";
 import { makeOldPackage } from "./systemd/bus/old-package.ts";
@@ -135,6 +136,7 @@ function makeMachineImages(files: readonly string[]): void {
     withRpm: files.some(needsRpm),
     withServers: files.some(needsServers),
     withPacemaker: files.some(needsPacemaker),
+    withStorage: files.some(needsStorage),
     withDebianPackage: files.some(needsDebianPackage),
     withFaketime: files.some(hasClockJumps),
   });

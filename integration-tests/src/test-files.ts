@@ -37,6 +37,11 @@ export function needsPacemaker(file: string): boolean {
   return file.startsWith("src/systemd/takeover/");
 }
 
+/** True if the file needs ZFS and powerman. */
+export function needsStorage(file: string): boolean {
+  return file.startsWith("src/systemd/lustre/");
+}
+
 /** True if the file needs libfaketime. */
 export function hasClockJumps(file: string): boolean {
   return CLOCK_JUMPS.test(file);

@@ -24,6 +24,7 @@ const ANSIBLE = join(import.meta.dirname, "ansible-images.ts");
 const DEBIAN = join(import.meta.dirname, "debian-images.ts");
 const SERVERS = join(import.meta.dirname, "server-packages.ts");
 const PACEMAKER = join(import.meta.dirname, "pacemaker-packages.ts");
+const STORAGE = join(import.meta.dirname, "storage-packages.ts");
 const FAKETIME = join(import.meta.dirname, "faketime.ts");
 const RPM_TOOLS = join(import.meta.dirname, "rpm-tools.ts");
 const LINTIAN = join(import.meta.dirname, "lintian.ts");
@@ -40,6 +41,8 @@ export interface Images {
   readonly servers: string;
   /** A layer on top of the image `debian`, with Pacemaker, pcs, Redis and SSH. */
   readonly pacemaker: string;
+  /** A layer on top of the image `debian`, with zfs-fuse, powerman and the fence agents. */
+  readonly storage: string;
   /** A layer on top of the image `bare`, with lintian. */
   readonly lintian: string;
   /** A layer on top of the image `bare`, with rpm, dnf, zypper and firewalld. */
@@ -73,6 +76,7 @@ function imagesFor(tarball: string, debianPackage: string, rpms: readonly string
     debian: join(cacheDir, `${prefix}-cluster-${recipe}`),
     servers: join(cacheDir, `${prefix}-servers-${hashOf(DEBIAN, SERVERS)}`),
     pacemaker: join(cacheDir, `${prefix}-pacemaker-${hashOf(DEBIAN, PACEMAKER)}`),
+    storage: join(cacheDir, `${prefix}-storage-${hashOf(DEBIAN, STORAGE)}`),
     lintian: join(cacheDir, `${prefix}-lintian-${hashOf(DEBIAN, LINTIAN)}`),
     rpmTools: join(cacheDir, `${prefix}-rpm-${hashOf(DEBIAN, RPM_TOOLS)}`),
     faketime: join(cacheDir, `${prefix}-faketime-${hashOf(DEBIAN, FAKETIME)}`),
@@ -112,6 +116,8 @@ export interface ImageOptions {
   readonly withServers: boolean;
   /** Whether tests need the real Pacemaker. */
   readonly withPacemaker: boolean;
+  /** Whether tests need ZFS and powerman. Default: false. */
+  readonly withStorage?: boolean;
   /** Whether the Debian package is tested. */
   readonly withDebianPackage: boolean;
   /** Whether the RPM is tested. Default: false. */
@@ -136,6 +142,7 @@ export function makeImages(options: ImageOptions): void {
     images: made,
     withServers,
     withPacemaker: options.withPacemaker,
+    withStorage: options.withStorage ?? false,
     withLintian: withDebianPackage,
     withFaketime,
   };

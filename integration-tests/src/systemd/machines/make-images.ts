@@ -15,6 +15,7 @@ import { LAYER, mountWritableRoot } from "./overlay.ts";
 import { installPacemaker } from "./pacemaker-packages.ts";
 import { installRpmTools } from "./rpm-tools.ts";
 import { installServers } from "./server-packages.ts";
+import { installStorage } from "./storage-packages.ts";
 
 interface Options {
   /** The path of the npm package, or "" if no machine needs it. */
@@ -23,6 +24,7 @@ interface Options {
   readonly images: Images;
   readonly withServers: boolean;
   readonly withPacemaker: boolean;
+  readonly withStorage: boolean;
   readonly withLintian: boolean;
   readonly withFaketime: boolean;
 }
@@ -47,7 +49,7 @@ if (withFaketime) {
     installFaketime(images.bare, place),
   );
 }
-if (tarball !== "" || withServers || options.withPacemaker) {
+if (tarball !== "" || withServers || options.withPacemaker || options.withStorage) {
   await once(images.debian, `a ${debian} with the packages for a cluster`, (root) =>
     installPackages(images.bare, root),
   );
@@ -60,6 +62,11 @@ if (withServers) {
 if (options.withPacemaker) {
   await once(images.pacemaker, "a layer with Pacemaker", (place) =>
     installPacemaker(images.debian, place),
+  );
+}
+if (options.withStorage) {
+  await once(images.storage, "a layer with ZFS and powerman", (place) =>
+    installStorage(images.debian, place),
   );
 }
 if (tarball !== "") {
