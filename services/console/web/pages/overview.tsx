@@ -25,7 +25,7 @@ const EVENTS_SHOWN = 6;
 const DAY_MS = 86_400_000;
 
 export function OverviewPage(): VNode {
-  const { dc, votes, haveQuorum, nodes, isMaintenance } = useCluster().overview;
+  const { dc, votes, haveQuorum, nodes, isMaintenance, summary } = useCluster().overview;
   const readiness = useReadiness();
   const voteText = `${votes.present} of ${votes.expected} votes`;
   return (
@@ -52,7 +52,8 @@ export function OverviewPage(): VNode {
       <ResourceSummary />
       <Nodes />
       <ResourceList />
-      {haveQuorum && <Obstacles readiness={readiness} />}
+      {/* The table names every resource, so a large cluster leaves it to the readiness page */}
+      {haveQuorum && summary === null && <Obstacles readiness={readiness} />}
       <Notes />
       <LatestEvents />
     </Page>
