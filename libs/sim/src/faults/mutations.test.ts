@@ -247,7 +247,7 @@ const FOUND = [
   { mutation: "cleanup-erases-state", seed: 118, want: /^site: one copy too many/ },
   { mutation: "deletion-unordered", seed: 53, want: /^site: a healthy node is switched off/ },
   { mutation: "current-constraints-trusted", seed: 45, want: /^site: one copy too many/ },
-  { mutation: "revision-settled-early", seed: 24, want: /^site: one copy too many/ },
+  { mutation: "revision-settled-early", seed: 291, want: /^site: one copy too many/ },
 ] as const;
 
 test("every mutation has a seed here", () => {
