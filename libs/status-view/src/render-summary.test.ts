@@ -20,6 +20,7 @@ const EXCEPTIONS = [
   { nodes: [], disabled: true },
   { nodes: [], pendingTask: "Starting" },
   { unmanaged: true },
+  { nodes: ["oss7", "oss8"] },
 ];
 
 test("a thousand targets, of which fifty wait for a fencing", async () => {

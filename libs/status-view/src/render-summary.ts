@@ -70,7 +70,8 @@ function stateOf(resource: ResourceStatus, silent: ReadonlySet<string>): State {
   const { nodes, pendingTask } = resource;
   if (resource.blocked) return "Blocked";
   if (resource.failed) return "Failed";
-  if (nodes.length > 1) return "Active on several nodes";
+  // A fence device starts elsewhere before its lost node is fenced
+  if (nodes.filter((node) => !silent.has(node)).length > 1) return "Active on several nodes";
   if (nodes.some((node) => silent.has(node))) return "On a lost or silent node";
   if (resource.orphan) return "Orphaned";
   if (pendingTask !== null) return "In progress";
