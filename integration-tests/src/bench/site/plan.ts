@@ -72,8 +72,8 @@ export function plansOf({ rows, targets, largest, limitMs, withPeer }: Selection
   return [
     plan("quorate", tenthOf(targets), ["edit"]),
     plan("quorate", targets, compared),
-    ...ofGrowth,
     plan("pacemaker", targets, withPeer ? compared : []),
+    ...ofGrowth,
   ].filter((one) => one.rows.length > 0);
 }
 
