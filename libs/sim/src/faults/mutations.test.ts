@@ -74,7 +74,7 @@ const FOUND = [
   { mutation: "snapshot-incomplete", seed: 1, want: /^invariant 1: .* fencedBootIds of the/ },
   {
     mutation: "watchdog-counted-early",
-    seed: 6,
+    seed: 3,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "bad-config-ends-service", seed: 15, want: /^invariant 7: no convergence: / },
@@ -241,11 +241,11 @@ const FOUND = [
   { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
-  { mutation: "unprobed-is-stopped", seed: 122, want: /^site: one promotion too many/ },
+  { mutation: "unprobed-is-stopped", seed: 435, want: /^site: one promotion too many/ },
   { mutation: "stops-before-probes", seed: 98, want: /^site: harmless commands caused/ },
   { mutation: "rejoin-not-probed", seed: 215, want: /: one too many: app2 is started on/ },
-  { mutation: "cleanup-erases-state", seed: 118, want: /^site: one copy too many/ },
-  { mutation: "deletion-unordered", seed: 53, want: /^site: a healthy node is switched off/ },
+  { mutation: "cleanup-erases-state", seed: 65, want: /^site: one promotion too many/ },
+  { mutation: "deletion-unordered", seed: 125, want: /^site: a healthy node is switched off/ },
   { mutation: "current-constraints-trusted", seed: 45, want: /^site: one copy too many/ },
   { mutation: "revision-settled-early", seed: 291, want: /^site: one copy too many/ },
 ] as const;

@@ -64,7 +64,7 @@ export interface ExecutorLinkOptions {
   readonly historySize?: () => number;
 }
 
-const REQUEST_TIMEOUT_MS = 1_000;
+export const REQUEST_TIMEOUT_MS = 1_000;
 const RESEND_MS = 300;
 /**
  * Every answer to a claim has the whole history. If claims were repeated faster than a long one

@@ -22,7 +22,12 @@ import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
 import { resultsForLevel } from "./degraded-primary.ts";
-import { type CommandBody, ExecutorLink, type LinkEvent } from "./executor-link.ts";
+import {
+  type CommandBody,
+  ExecutorLink,
+  type LinkEvent,
+  REQUEST_TIMEOUT_MS,
+} from "./executor-link.ts";
 import type { TransitionController } from "./transition-controller.ts";
 import { withoutStaleAbsences } from "./unverified-states.ts";
 
@@ -331,7 +336,9 @@ export class Executors {
     const { liveness, rules, ports } = this.#options;
     for (const request of requests) {
       const isClaim = request.request.kind === "claim";
-      liveness.onRequest(request.node, isClaim ? rules.claimTimeoutMs : rules.commandDeadTimeMs);
+      // The extra time that a long history needs must not count against the node
+      const claimMs = rules.claimTimeoutMs + request.timeoutMs - REQUEST_TIMEOUT_MS;
+      liveness.onRequest(request.node, isClaim ? claimMs : rules.commandDeadTimeMs);
       ports.emit({ kind: "executorRequest", ...request });
     }
   }
