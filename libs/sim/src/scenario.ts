@@ -59,6 +59,8 @@ export interface ScenarioResult {
 
 export interface ScenarioOptions {
   readonly seed: number;
+  /** Draws other latencies for the same plan of random faults, to find a rare race again. */
+  readonly timingSeed?: number;
   readonly mutation?: Mutation | null;
   /**
    * The site to run. `random` draws one, and leaves out the random faults in two runs of three;
@@ -200,6 +202,7 @@ function catchViolation(run: () => Convergence): Convergence {
 
 function play({
   seed,
+  timingSeed = seed,
   mutation = null,
   profile: wanted = null,
   unfencing = false,
@@ -264,7 +267,7 @@ function play({
       ? {}
       : { options: FIXED_OPTIONS, foundingLevel: site.featureLevel, logScale: LOG_SCALE }),
     ...(randomOptions ? { options: drawOptions(new Prng(seed ^ 0x0b7_105)) } : {}),
-    seed,
+    seed: timingSeed,
     // Agents write their attributes through a background task
     backgroundTasks: backgroundTasks || site !== null,
     idleMode,

@@ -34,7 +34,7 @@ const FOUND = [
   { mutation: "fenced-is-off", seed: 3, want: /^invariant 3: n\d survived its fencing/ },
   { mutation: "start-before-claim", seed: 1, want: /^invariant 4: .* claimed is term 0 view 0/ },
   { mutation: "view-by-minority", seed: 12, want: /^view by minority: n\d was declared lost on/ },
-  { mutation: "transition-first", seed: 30, want: /^invariant 9: n\d was lost, and not fenced/ },
+  { mutation: "transition-first", seed: 55, want: /^invariant 9: n\d was lost, and not fenced/ },
   { mutation: "voters-from-list", seed: 279, want: /^invariant 1: n\d and n\d both lead term/ },
   { mutation: "any-store-votes", seed: 52, want: /^invariant 7: no convergence: / },
   { mutation: "old-store-votes", seed: 42, want: /^invariant 1: n\d leads term \d+ by/ },
@@ -148,14 +148,24 @@ const FOUND = [
     seed: 1,
     want: /^invariant 7: .* within pause-tolerance/,
   },
-  { mutation: "lease-needs-leader", seed: 393006156, want: /^invariant 8: the watchdog of n3/ },
+  {
+    mutation: "lease-needs-leader",
+    seed: 393006156,
+    timingSeed: 36,
+    want: /^invariant 8: the watchdog of n3/,
+  },
   {
     mutation: "lease-without-majority",
     seed: 6,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
-  { mutation: "expiry-erases-renewal", seed: 399410636, want: /^invariant 10: .* announced pause/ },
+  {
+    mutation: "expiry-erases-renewal",
+    seed: 399410636,
+    timingSeed: 16,
+    want: /^invariant 10: .* announced pause/,
+  },
   {
     mutation: "successor-not-awaited",
     seed: 399433318,
@@ -262,8 +272,8 @@ const passed = new Set<string>();
 
 test.each(FOUND)(
   "$mutation: seed $seed fails as expected, and passes without the mutation",
-  ({ mutation, seed, want }) => {
-    const options = { seed, ...scenarioFor(mutation) };
+  ({ mutation, want, ...seeds }) => {
+    const options = { ...seeds, ...scenarioFor(mutation) };
     expect(runScenario({ ...options, mutation }).violation).toMatch(want);
     const scenario = JSON.stringify(options);
     if (passed.has(scenario)) return;
