@@ -251,7 +251,7 @@ const FOUND = [
   { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
-  { mutation: "unprobed-is-stopped", seed: 435, want: /^site: one promotion too many/ },
+  { mutation: "unprobed-is-stopped", seed: 506, want: /^site: one promotion too many/ },
   { mutation: "stops-before-probes", seed: 98, want: /^site: harmless commands caused/ },
   { mutation: "rejoin-not-probed", seed: 215, want: /: one too many: app2 is started on/ },
   { mutation: "cleanup-erases-state", seed: 65, want: /^site: one promotion too many/ },
