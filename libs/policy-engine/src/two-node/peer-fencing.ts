@@ -100,8 +100,16 @@ export class PeerFencing {
   constructor(options: PeerFencingOptions, time: Time) {
     const { node, target, fenceId, reason, plan, replica, authority, heartbeats, out } = options;
     const bootId: BootId | null = replica.nodes.get(target)?.bootId ?? null;
-    const planned = clusterValue(replica.cib, "stonith-action") === "reboot" ? "reboot" : "off";
-    const action = orderedAction(replica, target, planned);
+    // An uncommitted result has already cleared the request for an `off`, which must not be undone
+    const isLeftOff = replica.fences.some(
+      (one) =>
+        one.target === target &&
+        one.bootId === bootId &&
+        one.action === "off" &&
+        one.outcome === "succeeded",
+    );
+    const isReboot = !isLeftOff && clusterValue(replica.cib, "stonith-action") === "reboot";
+    const action = orderedAction(replica, target, isReboot ? "reboot" : "off");
     const deviceTimeoutMs = clusterValue(replica.cib, "stonith-timeout");
     const about = { fenceId, target, bootId, action };
     const devices = [...new Set(plan.flat(2).map(({ id }) => id))];
