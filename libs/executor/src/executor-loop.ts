@@ -292,6 +292,8 @@ export class ExecutorLoop {
       onGone: () => this.#post({ kind: "gone", callId }),
     });
     this.#runs.set(callId, run);
+    // A spawn blocks the thread, and one step may have many
+    this.#ports.progress(0);
   }
 
   /** Logs a result without the operation's parameters, which may contain secrets. */
