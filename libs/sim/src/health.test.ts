@@ -240,6 +240,12 @@ test.each([2, 3])("%i nodes: swapped cables raise one alert, and one resolution"
   const { power, names } = site.world;
   power.swapCables({ nodes: ["n1", "n2"], devices: power.plan.devices.map(({ id }) => id) });
   start("drill");
+  if (nodes === 2) {
+    // The boot time is random. After 12 s, the survivor must raise an alarm about the outage too
+    site.need("the power cut", () => !site.node("n2").powered);
+    site.run(8_000);
+    site.node("n2").powerOn();
+  }
   site.need("the halt", () => run()?.state === "halted", 600_000, 500);
   site.run(40_000);
   site.send({ kind: "drill", change: { kind: "clear", nodes: names } });
