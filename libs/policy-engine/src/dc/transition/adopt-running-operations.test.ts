@@ -169,3 +169,26 @@ test("an action that a probe depends on does not wait for that probe", () => {
   const graph = withProbesFirst({ actions, batchLimit: 0, recheckAtMs: null }, known(ORDER));
   expect(graph.actions.map(({ after }) => after)).toEqual([[], [0], [1]]);
 });
+
+test.each([
+  { differs: {}, adopted: 1 },
+  { differs: { notify_type: "post" }, adopted: 0 },
+  { differs: { notify_operation: "start" }, adopted: 0 },
+  { differs: { notify_promote_uname: "n2" }, adopted: 0 },
+  { differs: { notify_promote_resource: "a:1" }, adopted: 0 },
+])("a running notification stands in only for an equal one: $differs", ({ differs, adopted }) => {
+  const meta = {
+    notify_type: "pre",
+    notify_operation: "promote",
+    notify_promote_uname: "n1",
+    notify_promote_resource: "a:0",
+  };
+  const graph = {
+    actions: [{ ...actionOf("notify.a@n1", 0), meta }],
+    batchLimit: 0,
+    recheckAtMs: null,
+  };
+  const open = openOf("notify.a@n1");
+  const running = { ...open, operation: { ...open.operation, meta: { ...meta, ...differs } } };
+  expect(reconcile(graph, [running], known("")).adopted.size).toBe(adopted);
+});

@@ -82,9 +82,17 @@ function isSame(action: Action, { node, operation }: OpenOperation): boolean {
     action.intervalMs === operation.intervalMs &&
     action.targetRc === operation.targetRc &&
     MIGRATION.every((name) => action.meta[name] === operation.meta[name]) &&
+    (action.task !== "notify" || announcementOf(action) === announcementOf(operation)) &&
     sameAgent(action, operation) &&
     sameValues(action.parameters, operation.parameters)
   );
+}
+
+/** All notifications have the same task, but one cannot stand in for another. */
+function announcementOf({ meta }: Action | Operation): string {
+  const change = meta["notify_operation"];
+  const names = ["type", "operation", `${change}_resource`, `${change}_uname`];
+  return names.map((name) => meta[`notify_${name}`]).join();
 }
 
 function sameAgent({ agent }: Action, operation: Operation): boolean {
