@@ -78,7 +78,8 @@ paf_attribute() {
 # only a comparison of N - K servers is sure to include one of them.
 promote() {
   local setting names needed=0
-  setting=$(ask_local -c "show synchronous_standby_names")
+  # If the setting is unknown, the server must at least not be alone
+  setting=$(ask_local -c "show synchronous_standby_names") || needed=2
   if [[ $setting =~ ([0-9]+)\ *\((.*)\) ]]; then
     IFS=, read -ra names <<<"${BASH_REMATCH[2]}"
     needed=$((${#names[@]} - BASH_REMATCH[1]))
