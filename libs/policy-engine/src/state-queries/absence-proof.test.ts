@@ -27,7 +27,7 @@ const SETTLE = "settle";
 /** Each step replaces the constraints, or settles the current revision. */
 function replicaAfter(...steps: readonly string[]): Replica {
   const parsed = parseCib(
-    `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config/><nodes/><resources><group id="g">${primitive("a")}</group>${primitive("b")}</resources><constraints/><tags><tag id="t"><obj_ref id="g"/></tag></tags></configuration><status/></cib>`,
+    `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config/><nodes/><resources><group id="g">${primitive("a")}</group>${primitive("b")}<primitive id="pdu" class="stonith" type="fence_apc"/></resources><constraints/><tags><tag id="t"><obj_ref id="g"/></tag></tags></configuration><status/></cib>`,
   );
   if (!parsed.ok) throw new Error("the document is invalid");
   const replica = createReplica(NODES, parsed.value.cib);
@@ -93,15 +93,14 @@ test.each([
 });
 
 test.each([
-  ["any node", "", false],
-  ["the node", location('rsc="b" node="n3" score="1"'), false],
-  ["another node", location('rsc="b" node="n2" score="1"'), true],
-])("a deleted resource may still be starting on %s", (_name, constraint, want) => {
+  ["b", "any node", "", false],
+  ["b", "the node", location('rsc="b" node="n3" score="1"'), false],
+  ["b", "another node", location('rsc="b" node="n2" score="1"'), true],
+  ["pdu", "any node", "", true],
+])("the deleted %s may still be starting on %s", (id, _name, constraint, want) => {
   const replica = replicaAfter(on("n1") + constraint, SETTLE);
-  const xml = serializeXml(replica.cib.root).replace(
-    /<(primitive id="b"|rsc_location id="l")[^>]*>/g,
-    "",
-  );
+  const deleted = new RegExp(`<(primitive id="${id}"|rsc_location id="l")[^>]*>`, "g");
+  const xml = serializeXml(replica.cib.root).replace(deleted, "");
   const operation = { kind: "replace", section: "all", xml, force: false } as const;
   const command = { kind: "cib", operation, atMs: 1, requestId: "delete", by: "root" } as const;
   expect(applyCommand(replica, replica.applied + 1, command).error).toBeNull();
@@ -125,12 +124,14 @@ test.each([
   ["start", "a", "n3", false],
   ["start", "b", "n3", true],
   ["start", "deleted", "n3", false],
+  ["start", "deleted-device", "n3", true],
   ["migrate_to", "a", "n1", false],
 ])("history: %s of %s on %s", (task, resource, node, want) => {
   const replica = replicaAfter(on("n1"), SETTLE);
   const meta = { migrate_source: "n1", migrate_target: "n3" };
   const fixed = { transitionKey: "1:1:0:x", intervalMs: 0, timeoutMs: 1, targetRc: 0 };
-  const operation = { ...fixed, resource, agent: AGENT, task, parameters: {}, meta };
+  const agent = resource.endsWith("device") ? { class: "stonith", type: "fence_apc" } : AGENT;
+  const operation = { ...fixed, resource, agent, task, parameters: {}, meta };
   const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 5, queueMs: 0 };
   const result = { operation, callId: 1, status: "done", rc: 0, exitReason: "", ...times } as const;
   const joined = { atMs: 1, node, bootId: node, session: node, history: [result] };

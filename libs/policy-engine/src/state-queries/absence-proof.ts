@@ -60,12 +60,13 @@ export class AbsenceProof {
     const { source, primitivesOf } = resourceIndex(replica);
     const recorded = recordedOn(replica, node);
     // Any resource may have taken the place of one that was deleted
-    if (recorded.some((id) => !primitivesOf.has(id))) return new Set();
+    if (recorded.some((one) => !primitivesOf.has(idOf(one)) && !isFenceDevice(one)))
+      return new Set();
     const tops = source.children.flatMap(({ attributes }) => attributes["id"] ?? []);
     const allowed = tops
       .flatMap((top) => primitivesOf.get(top) ?? [])
       .filter((id) => possible.get(id)?.has(node) !== false);
-    const affected = tiedTo(replica, [...allowed, ...recorded]);
+    const affected = tiedTo(replica, [...allowed, ...recorded.map(idOf)]);
     return new Set(tops.filter((top) => !affected.has(top)));
   }
 }
@@ -87,6 +88,7 @@ function nodesSince(replica: Replica, settled: number): ExclusiveNodes {
     // A deleted primitive may still be starting, and any other may have taken its place
     const deleted = [...resourceIndex(earlier).elementOf]
       .filter(([id, { name }]) => name === "primitive" && elementOf.get(id)?.name !== name)
+      .filter(([, primitive]) => !isFenceDevice(primitive))
       .map(([id]) => allowed.get(id));
     if (deleted.includes(undefined)) return new Map();
     nodes = united(nodes, allowed, new Set(deleted.flatMap((set) => [...set!])));
@@ -124,17 +126,24 @@ function isCoveredByLog({ cib, nodes, fences }: Replica, node: NodeName): boolea
   );
 }
 
-/** Returns the primitives that may be active on the node, or have migrated there, by the history. */
-function recordedOn(replica: Replica, node: NodeName): readonly ResourceId[] {
+/** Returns the histories of the primitives that may be active on the node, or have migrated there. */
+function recordedOn(replica: Replica, node: NodeName): readonly XmlElement[] {
   const states = child(lastKnownCib(replica).root, "status")?.children ?? [];
   const hasMigrated = ({ children }: XmlElement): boolean =>
     children.some(
       ({ attributes }) =>
         attributes["operation"] === "migrate_to" && attributes["migrate_target"] === node,
     );
-  return states
-    .flatMap((state) =>
-      historyOf(state).filter(state.attributes["uname"] === node ? mayBeActive : hasMigrated),
-    )
-    .map(({ attributes }) => configuredId(attributes["id"] ?? ""));
+  return states.flatMap((state) =>
+    historyOf(state).filter(state.attributes["uname"] === node ? mayBeActive : hasMigrated),
+  );
+}
+
+function idOf({ attributes }: XmlElement): ResourceId {
+  return configuredId(attributes["id"] ?? "");
+}
+
+/** Takes a primitive or its history. A fence device holds nothing that another resource could use. */
+function isFenceDevice({ attributes }: XmlElement): boolean {
+  return attributes["class"] === "stonith";
 }
