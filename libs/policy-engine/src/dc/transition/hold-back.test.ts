@@ -27,6 +27,11 @@ test.each([
     [],
   ],
   [
+    "a failed instance restarts although a further one must wait",
+    ["stop db", "start db < 1", "start db < 2"],
+    ["stop db", "start db"],
+  ],
+  [
     "a primary stays if its successor cannot start",
     ["demote db", "start db < 1", "promote db < 2 3"],
     [],

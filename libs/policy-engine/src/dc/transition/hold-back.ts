@@ -1,6 +1,6 @@
 /** Removes the actions of resources that must wait, without leaving another resource stopped. */
 import type { ResourceId } from "@quorate/core";
-import type { Replica } from "@quorate/replica";
+import { type Replica, configuredId } from "@quorate/replica";
 import { type Action, type Graph, withoutActions } from "@quorate/transition";
 import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
 import { withOptionalFollowers, withoutOptionalWaits } from "./optional-orders.ts";
@@ -19,8 +19,11 @@ interface Hold {
   readonly followers: "overtake" | "wait";
 }
 
-const RAISING = ["start", "promote"];
-const LOWERING = ["stop", "demote"];
+/** Each task that takes something away, with the task that gives it back. */
+const REVERSALS = [
+  ["stop", "start"],
+  ["demote", "promote"],
+] as const;
 
 /** Each repetition holds at least one more resource. */
 export function holdBack(graph: Graph, hold: Hold, replica: Replica): HeldPlan {
@@ -34,24 +37,31 @@ export function holdBack(graph: Graph, hold: Hold, replica: Replica): HeldPlan {
   if (left.size === 0) return { graph, held };
   const rest = withoutActions(waits ? graph : withoutOptionalWaits(graph, left, replica), left);
   // Even without a constraint, a start may need the capacity that a held stop frees
-  const [planned, kept] = [count(RAISING, graph, replica), count(RAISING, rest, replica)];
-  const lowered = [...count(LOWERING, rest, replica).keys()];
-  const stranded = lowered.filter((top) => planned.get(top) !== kept.get(top));
+  const stranded = strandedPrimitives(graph, rest);
   if (stranded.length === 0) return { graph: rest, held };
   return holdBack(graph, { ...hold, resources: [...held, ...stranded] }, replica);
 }
 
-/** Counts the operations with these tasks, by top-level resource. */
-function count(
-  tasks: readonly string[],
-  { actions }: Graph,
-  replica: Replica,
-): ReadonlyMap<ResourceId, number> {
+/**
+ * Returns the primitives that `rest` would stop or demote, without the start or promotion that was
+ * planned to follow. A clone that only grows more slowly is not among them.
+ */
+function strandedPrimitives(planned: Graph, rest: Graph): readonly ResourceId[] {
+  return REVERSALS.flatMap(([lower, raise]) => {
+    const [due, kept] = [count(raise, planned), count(raise, rest)];
+    return [...count(lower, rest)]
+      .filter(([id, lowered]) => (kept.get(id) ?? 0) < Math.min(lowered, due.get(id) ?? 0))
+      .map(([id]) => id);
+  });
+}
+
+/** Counts the operations with this task, by configured primitive. */
+function count(wanted: string, { actions }: Graph): ReadonlyMap<ResourceId, number> {
   const counts = new Map<ResourceId, number>();
   for (const { kind, task, resource } of actions) {
-    if (kind !== "rsc" || resource === null || !tasks.includes(task)) continue;
-    const top = topOf(replica, resource);
-    counts.set(top, (counts.get(top) ?? 0) + 1);
+    if (kind !== "rsc" || resource === null || task !== wanted) continue;
+    const id = configuredId(resource);
+    counts.set(id, (counts.get(id) ?? 0) + 1);
   }
   return counts;
 }
