@@ -116,6 +116,7 @@ export { configurationAt, isSameEpoch, revisionsOf } from "./state/cib-history.t
 export type { CibRevision } from "./state/cib-history.ts";
 export {
   PATCH_PART_LENGTH,
+  changedAttributes,
   createCibPatch,
   patchParts,
   patchedCib,

@@ -63,13 +63,16 @@ export function createCibPatch(
   { kind, section }: Pick<CibOperation, "kind" | "section">,
 ): CibPatch {
   const configuration = createPatch(configurationOf(before.root), configurationOf(after));
-  const changed = Object.keys({ ...before.root.attributes, ...after.attributes })
-    .filter((name) => !LIVE_ATTRIBUTES.includes(name))
-    .filter(
-      (name) => attribute(before.root, name) !== attribute(after, name) || name === "num_updates",
-    );
+  const changed = [...changedAttributes(before.root, after), "num_updates"];
   const attributes = Object.fromEntries(changed.map((name) => [name, attribute(after, name)]));
   return { kind, section, attributes, configuration };
+}
+
+/** Returns the attributes of `<cib>` that differ, apart from those that the cluster maintains. */
+export function changedAttributes(before: XmlElement, after: XmlElement): readonly string[] {
+  return Object.keys({ ...before.attributes, ...after.attributes })
+    .filter((name) => name !== "num_updates" && !LIVE_ATTRIBUTES.includes(name))
+    .filter((name) => attribute(before, name) !== attribute(after, name));
 }
 
 /** Keeps the status. A changed configuration gets the next epoch, unless the patch has a later. */

@@ -9,6 +9,7 @@ import {
   findById,
   resourcesOf,
   updateStatus,
+  withAttribute,
 } from "@quorate/cib";
 import { edit, replacementBy } from "@quorate/operations";
 import { type Command, applyCommand, createReplica } from "@quorate/replica";
@@ -143,6 +144,17 @@ test("a load keeps a concurrent change of the document's attributes", async () =
   const xml = '<cib update-user="ada"/>';
   rivals.push({ kind: "cib", operation: { kind: "modify", section: "all", xml } });
   await change(targets(500), WHO);
+  expect(replica.cib.root.attributes["update-user"]).toBe("ada");
+});
+
+test("an edit does not undo a change of the document's attributes since its plan", async () => {
+  const { replica, change } = nodeWith(2);
+  const { root } = applyOperation(replica.cib, targets(1, "more")).value;
+  const planned = withAttribute(root, "epoch", String(replica.cib.version.epoch));
+  await change({ kind: "modify", section: "all", xml: '<cib update-user="ada"/>' }, WHO);
+  await expect(change(replacementBy(planned), WHO, planned)).rejects.toMatchObject({
+    code: "QUORATE_CIB_STALE",
+  });
   expect(replica.cib.root.attributes["update-user"]).toBe("ada");
 });
 

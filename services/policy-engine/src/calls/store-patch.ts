@@ -15,6 +15,7 @@ import { ATTEMPTS_MAX } from "@quorate/operations";
 import {
   PATCH_PART_LENGTH,
   type Replica,
+  changedAttributes,
   isSameEpoch,
   patchParts,
   revisionIndex,
@@ -62,6 +63,7 @@ export async function storePatch(
   const { replica, requests, caller } = context;
   const catchUp = (): Promise<unknown> =>
     requests.ask((requestId) => ({ kind: "read", requestId }));
+  requireCurrentAttributes(replica.cib, edited);
   const isTrusted = edited !== undefined && !isRestricted(replica.cib, caller);
   const ofEdit = isTrusted ? patchOfEdit(replica, edited) : null;
   if (ofEdit !== null && (await commit(ofEdit, revisionIndex(replica), context))) return;
@@ -72,6 +74,7 @@ export async function storePatch(
   const isPinned = replacesDocument(operation) && isRestricted(replica.cib, caller);
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
     if (isPinned && !isSameEpoch(version, replica.cib.version)) break;
+    requireCurrentAttributes(replica.cib, edited);
     const base = revisionIndex(replica);
     const authorized = await authorizeChange(replica.cib, operation, context);
     if (authorized === null) return;
@@ -83,6 +86,15 @@ export async function storePatch(
   }
   const message = "other clients keep modifying the CIB; nothing was changed. Try again";
   throw new QuorateError("QUORATE_CIB_STALE", message);
+}
+
+/**
+ * An edit only copies the attributes of `<cib>`, and a change of those keeps the epoch. Storing
+ * outdated ones would undo that change, so the edit must be made again.
+ */
+function requireCurrentAttributes(cib: Cib, edited: XmlElement | undefined): void {
+  if (edited === undefined || changedAttributes(cib.root, edited).length === 0) return;
+  throw new QuorateError("QUORATE_CIB_STALE", "another client has changed the CIB meanwhile");
 }
 
 /** True if checking the operation would hold up the policy loop. */
