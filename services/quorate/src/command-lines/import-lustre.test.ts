@@ -1,9 +1,11 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { CHANGE_LENGTH_MAX, emptyCib, liveErrors, serializeXml } from "@quorate/cib";
+import { readStatements } from "@quorate/dialects";
 import { startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
 import { mayRunOn, preflightNeeds } from "@quorate/health";
-import { nodeIntent } from "@quorate/operations";
+import { changeConfiguration, nodeIntent } from "@quorate/operations";
 import { afterAll, expect, test } from "vitest";
 
 const DATA = join(import.meta.dirname, "../../testdata/lustre");
@@ -54,13 +56,19 @@ test("the options of the other formats keep their rules", async () => {
   });
 });
 
-test("4,000 targets fit", async () => {
+test("4,000 targets with a pool each are within the limits of a running cluster", async () => {
   const lines = Array.from({ length: 4_000 }, (_, at) => {
     const index = at.toString(16).padStart(4, "0");
     return `oss${at % 64} oss${(at % 64) ^ 1} scratch-OST${index} zfs:ost${at}/ost`;
   });
   const { text } = await run(lines.join("\n"), "--output-dir large");
   expect(text).toContain("4000 targets and 4000 pools on 64 nodes");
+  const { statements, issues } = readStatements(
+    readFileSync(join(cwd, "large/lustre.crm"), "utf8"),
+  );
+  const root = changeConfiguration(emptyCib().root, statements, "create").value;
+  expect([statements.length, issues, liveErrors(root)]).toEqual([20_000, [], []]);
+  expect(serializeXml(root).length).toBeLessThan(CHANGE_LENGTH_MAX);
 });
 
 test("targets stay in their pair, and return only on request", async () => {
