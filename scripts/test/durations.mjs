@@ -16,7 +16,7 @@ import { UNIT_TESTS } from "./test-files.mjs";
 const COMMITTED = join(import.meta.dirname, "durations.json");
 const RECORDED = join(projectDir, ".cache", "tests", "durations.json");
 /** The part of all unit tests' time that `npm test` spends. A share is independent of the CPU. */
-const QUICK_SHARE = 1 / 8;
+const QUICK_SHARE = 1 / 16;
 
 /** @returns {Durations} */
 function read(file) {

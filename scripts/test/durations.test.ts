@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { estimate, splitBySpeed } from "./durations.mjs";
 
 test.each([1, 10])("the split does not depend on the machine's speed: factor %i", (factor) => {
-  const seconds = Object.entries({ a: 60, b: 1, c: 15, d: 4 });
+  const seconds = Object.entries({ a: 140, b: 1, c: 15, d: 4 });
   const durations = new Map(seconds.map(([file, one]) => [file, one * factor]));
   expect(splitBySpeed(durations)).toEqual({ quick: ["b", "d"], slow: ["c", "a"] });
 });

@@ -39,7 +39,7 @@ const SHORT_NOTIFY_RUN = ["--events", "200", "--seconds", "35", "--optional"];
 /** The name of the test in node-loss.test.ts that `npm test` runs. */
 const FIRST_FAILOVER = "a crashed node is fenced";
 /** The last simulation seed of each tier. */
-const SEEDS = { test: 20, ci: 150, system: 300 };
+const SEEDS = { test: 12, ci: 150, system: 300 };
 /** A long dead time keeps a busy machine from getting a healthy node fenced. */
 const ON_LOOPBACK = { QUORATE_TEST_KIND: "loopback", QUORATE_TEST_DEAD_TIME_MS: "3000" };
 /** A first and a later cut of the link, with each of two nodes as the active one. */
