@@ -32,6 +32,16 @@ test.each([
     ["stop db", "start db"],
   ],
   [
+    "one unique instance does not stand in for another",
+    ["stop db:0", "start db:0 < 1 2", "start db:1"],
+    [],
+  ],
+  [
+    "no instance starts without its notification",
+    ["start db", "start db < 1", "notify db < 2 3"],
+    [],
+  ],
+  [
     "a primary stays if its successor cannot start",
     ["demote db", "start db < 1", "promote db < 2 3"],
     [],

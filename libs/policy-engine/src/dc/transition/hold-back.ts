@@ -1,6 +1,6 @@
 /** Removes the actions of resources that must wait, without leaving another resource stopped. */
 import type { ResourceId } from "@quorate/core";
-import { type Replica, configuredId } from "@quorate/replica";
+import type { Replica } from "@quorate/replica";
 import { type Action, type Graph, withoutActions } from "@quorate/transition";
 import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
 import { withOptionalFollowers, withoutOptionalWaits } from "./optional-orders.ts";
@@ -37,7 +37,7 @@ export function holdBack(graph: Graph, hold: Hold, replica: Replica): HeldPlan {
   if (left.size === 0) return { graph, held };
   const rest = withoutActions(waits ? graph : withoutOptionalWaits(graph, left, replica), left);
   // Even without a constraint, a start may need the capacity that a held stop frees
-  const stranded = strandedPrimitives(graph, rest);
+  const stranded = [...strandedPrimitives(graph, rest), ...unannouncedClones(graph, rest, replica)];
   if (stranded.length === 0) return { graph: rest, held };
   return holdBack(graph, { ...hold, resources: [...held, ...stranded] }, replica);
 }
@@ -55,13 +55,21 @@ function strandedPrimitives(planned: Graph, rest: Graph): readonly ResourceId[] 
   });
 }
 
-/** Counts the operations with this task, by configured primitive. */
+/** Returns the clones that `rest` would change without all their planned notifications. */
+function unannouncedClones(planned: Graph, rest: Graph, replica: Replica): readonly ResourceId[] {
+  const kept = count("notify", rest);
+  const incomplete = [...count("notify", planned)].filter(([id, due]) => kept.get(id) !== due);
+  const changed = REVERSALS.flat().flatMap((task) => [...count(task, rest).keys()]);
+  const changedTops = new Set(changed.map((id) => topOf(replica, id)));
+  return incomplete.map(([id]) => topOf(replica, id)).filter((top) => changedTops.has(top));
+}
+
+/** Counts the operations with this task, by resource. Anonymous instances share their id. */
 function count(wanted: string, { actions }: Graph): ReadonlyMap<ResourceId, number> {
   const counts = new Map<ResourceId, number>();
   for (const { kind, task, resource } of actions) {
     if (kind !== "rsc" || resource === null || task !== wanted) continue;
-    const id = configuredId(resource);
-    counts.set(id, (counts.get(id) ?? 0) + 1);
+    counts.set(resource, (counts.get(resource) ?? 0) + 1);
   }
   return counts;
 }
