@@ -202,6 +202,7 @@ const SYSTEM = [
     "drbd-handlers",
     "first-cluster",
     "large-cib",
+    "large-load",
     "postgresql",
     "promotion",
     "pvfs2-guide",
