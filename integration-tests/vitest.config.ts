@@ -11,6 +11,7 @@ export default defineConfig({
   ssr: { resolve: { conditions: ["@quorate/source", "node", "import"] } },
   test: {
     include: ["src/**/*.test.ts"],
+    setupFiles: ["src/systemd/machines/failure-logs-setup.ts"],
     fileParallelism: false,
     pool: "forks",
     testTimeout: 240_000,

@@ -1,6 +1,5 @@
 /** One cluster for all tests of a file. */
 import { afterAll, afterEach, beforeEach } from "vitest";
-import { saveLogs } from "../machines/logs.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { type InitOptions, startSystemdCluster } from "../machines/cluster.ts";
 
@@ -12,8 +11,7 @@ const RECOVERY_MS = 30_000;
 
 /**
  * Registers the test hooks that start and stop the cluster, and returns a getter for use inside
- * tests. After a failed test, the logs are saved in the temporary directory. If the failed test
- * broke the cluster, the next test gets a new cluster.
+ * tests. If a failed test broke the cluster, the next test gets a new cluster.
  */
 export function shareCluster(options: InitOptions = {}): () => ObservedCluster {
   let cluster: ObservedCluster | null = null;
@@ -30,8 +28,6 @@ export function shareCluster(options: InitOptions = {}): () => ObservedCluster {
       () => true,
       () => false,
     );
-    const dir = await saveLogs(cluster, "quorate-disturbance-");
-    process.stdout.write(`Logs of "${task.name}": ${dir}\n`);
     if (!isHealthy) await close();
   }, LIMIT_MS);
   afterAll(close, LIMIT_MS);

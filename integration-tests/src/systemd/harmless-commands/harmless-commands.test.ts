@@ -5,7 +5,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { type Workstation, makeWorkstation } from "../../databases/client-machine.ts";
 import { LIMIT_MS, ROWS, WAIT } from "../../databases/failover.ts";
-import { saveLogs } from "../machines/logs.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { startSystemdCluster } from "../machines/cluster.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
@@ -39,10 +38,7 @@ describe.runIf(HAS_MACHINES)("PostgreSQL with a dependent group", { timeout: 2 *
 
   test(`${COMMANDS} commands of seed ${SEED} stop, demote and fence nothing`, async () => {
     const typed: string[] = [];
-    onTestFailed(async () => {
-      const dir = await saveLogs(cluster, "quorate-harmless-");
-      process.stderr.write(`${typed.join("\n")}\nThe journals are in ${dir}\n`);
-    });
+    onTestFailed(() => void process.stderr.write(`${typed.join("\n")}\n`));
     await awaitHealth();
     workstation.must(`timeout 120 env ${PSQL} -c "create table numbers (number int)"`);
     const writer = workstation.startWriter(`${PSQL} -c "insert into numbers values ($row)"`);

@@ -3,7 +3,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test } from "vitest";
 import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { STEP_MS, WAIT_MS } from "../docs-page-runner.ts";
-import { saveLogs } from "../machines/logs.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { PATCH_LEVEL, offerUpdate } from "../rolling/apt-repository.ts";
 import { effectsSince, oneAtATime, untilRun } from "../rolling/observe-run.ts";
@@ -47,10 +46,7 @@ describe.runIf(HAS_MACHINES)("the Lustre recipe", { timeout: STEP_MS }, () => {
   afterAll(() => runCleanups(cleanups), STEP_MS);
   beforeEach(({ skip }) => {
     skip(hasFailed, "an earlier step has failed");
-    onTestFailed(async () => {
-      hasFailed = true;
-      process.stdout.write(`Logs: ${await saveLogs(site.cluster, "quorate-lustre-")}\n`);
-    }, STEP_MS);
+    onTestFailed(() => void (hasFailed = true));
   });
 
   test("each target starts at home, after the management server", async () => {

@@ -2,6 +2,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "../../testbed/until.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 
 const LIMIT_MS = 30_000;
@@ -16,7 +17,13 @@ export async function saveLogs(cluster: ObservedCluster, prefix: string): Promis
     .find({})
     .map(({ atMs, type, message }) => `${new Date(atMs).toISOString()} ${type} ${message}\n`);
   writeFileSync(join(dir, "events.log"), events.join(""));
+  writeFileSync(join(dir, "fencings.log"), cluster.fencings().join("\n"));
   for (const machine of cluster.machines.values()) {
+    // A machine that was just fenced may still be booting
+    const isReadable = async (): Promise<boolean> =>
+      !machine.isOn() ||
+      (await machine.run("systemctl is-active basic.target", LIMIT_MS)).code === 0;
+    await until(`${machine.name} to boot`, isReadable, { timeoutMs: LIMIT_MS }).catch(() => null);
     const command = "journalctl --no-pager -o short-precise; quorate status";
     const { stdout } = await machine.run(command, LIMIT_MS);
     writeFileSync(join(dir, `${machine.name}.log`), stdout);

@@ -7,6 +7,7 @@ import { type QuorateClient, connectClient } from "@quorate/client";
 import { reasonOf } from "@quorate/core";
 import type { ClusterStatus } from "@quorate/wire";
 import { type EventLog, followCluster } from "../../testbed/event-log.ts";
+import { keepLogsOnFailure } from "./failure-logs.ts";
 import type { SystemdMachines } from "./systemd-machines.ts";
 import { ADDRESS } from "./node-config-files.ts";
 import { missingRedundancy } from "./redundancy.ts";
@@ -51,7 +52,7 @@ export function observe(rack: SystemdMachines): ObservedCluster {
   };
   const events = followCluster({ machines, client });
   const pollingClient = startPollingClient(`http://${ADDRESS}/`, PAGE);
-  return {
+  const cluster: ObservedCluster = {
     ...rack,
     events,
     pollingClient,
@@ -75,12 +76,15 @@ export function observe(rack: SystemdMachines): ObservedCluster {
           return `${time} ${node}, by ${from}: ${reasons(events, node, atMs)}`;
         }),
     async close() {
+      await releaseLogs();
       events.close();
       await pollingClient.stop();
       for (const one of clients.values()) one.close();
       await rack.close();
     },
   };
+  const releaseLogs = keepLogsOnFailure(cluster);
+  return cluster;
 }
 
 /** Returns the cluster's last messages about `node` before the node was switched off. */

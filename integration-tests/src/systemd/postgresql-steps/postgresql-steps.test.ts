@@ -3,13 +3,12 @@
  * client commits. Nobody repairs or cleans up anything. QUORATE_TEST_SEED draws other steps.
  */
 import { Prng } from "@quorate/core";
-import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Workstation, makeWorkstation } from "../../databases/client-machine.ts";
 import { LIMIT_MS } from "../../databases/failover.ts";
 import { followSection } from "../../databases/guide.ts";
 import { measured } from "../../testbed/test-cluster.ts";
 import { startSystemdCluster } from "../machines/cluster.ts";
-import { saveLogs } from "../machines/logs.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
@@ -70,11 +69,6 @@ describe.runIf(HAS_MACHINES)("the PostgreSQL recipe", { timeout: 5 * LIMIT_MS },
   });
 
   test(`loses no row and fences no running node in the steps of seed ${SEED}`, async () => {
-    onTestFailed(async () => {
-      process.stderr.write(
-        `The journals are in ${await saveLogs(cluster, "quorate-postgresql-")}\n`,
-      );
-    });
     const prng = new Prng(SEED);
     const left = STEPS.flatMap((step) => Array.from({ length: step.times }, () => step));
     let primary = await awaitReplication();

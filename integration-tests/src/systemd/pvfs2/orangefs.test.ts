@@ -10,7 +10,6 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest"
 import { ip } from "../../testbed/bridge.ts";
 import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { mustRun } from "../../testbed/run-setup-command.ts";
-import { saveLogs } from "../machines/logs.ts";
 import { plugIntoSecond } from "../machines/network.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { effectsSince, untilRun } from "../rolling/observe-run.ts";
@@ -38,10 +37,7 @@ describe.runIf(HAS_MACHINES && PREFIX !== "")("real OrangeFS", { timeout: CASE_M
   beforeAll(setUp, CASE_MS);
   afterAll(() => runCleanups(cleanups));
   beforeEach(async ({ onTestFailed }) => {
-    onTestFailed(async ({ task }) => {
-      const logs = await saveLogs(site.cluster, "quorate-orangefs-");
-      console.log(task.result?.errors?.[0]?.stack, `\nLogs: ${logs}`);
-    }, CASE_MS);
+    onTestFailed(({ task }) => console.log(task.result?.errors?.[0]?.stack));
     await repair();
     offMark = site.switchedOff.length;
   }, CASE_MS);

@@ -2,10 +2,9 @@
 import { connect } from "node:net";
 import { join } from "node:path";
 import { installation } from "@quorate/fixtures/installation";
-import { afterAll, expect, onTestFailed, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { type Cleanups, runCleanups } from "../../testbed/cleanups.ts";
 import { LIMIT_MS } from "../disturbances/shared-cluster.ts";
-import { saveLogs } from "../machines/logs.ts";
 import { startPolling } from "../machines/polling-client.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { startGuideSite } from "../pvfs2/guide-site.ts";
@@ -21,9 +20,6 @@ afterAll(() => runCleanups(cleanups));
 test.runIf(HAS_MACHINES)("four servers and a spare", { timeout: 2 * LIMIT_MS }, async () => {
   const site = await startGuideSite(PROGRAMS, cleanups);
   const { cluster } = site;
-  onTestFailed(async () => {
-    process.stdout.write(`Logs: ${await saveLogs(cluster, "quorate-rolling-")}\n`);
-  }, LIMIT_MS);
   await Promise.all([...cluster.machines.values()].map((machine) => offerUpdate(machine)));
   await site.follow("Create the cluster", "Describe the file system", "Start the servers");
   await site.follow("Check that it would fail over", "Patch and reboot");
