@@ -27,6 +27,14 @@ import {
   watcherFromProto,
 } from "@quorate/wire";
 
+type Part = Extract<MembershipInput, { kind: "progress" }>["part"];
+
+interface Watcher {
+  /** Null for other clients, and for the services of 0.1.0, which do not name themselves. */
+  readonly part: Part | null;
+  readonly omitsSamePeers: boolean;
+}
+
 export interface MembershipRpc {
   readonly service: RpcService;
   /** Sends the report to all watchers. */
@@ -38,12 +46,8 @@ export interface MembershipRpc {
 export interface MembershipRpcOptions {
   /** Returns the current report, or null before the first one. */
   readonly present: () => MembershipReport | null;
-  readonly progress: (
-    part: Extract<MembershipInput, { kind: "progress" }>["part"],
-    diskWaitMs: number,
-    isIdle: boolean,
-  ) => void;
-  readonly partEnded: (part: Extract<MembershipInput, { kind: "partEnded" }>["part"]) => void;
+  readonly progress: (part: Part, diskWaitMs: number, isIdle: boolean) => void;
+  readonly partEnded: (part: Part) => void;
   readonly seed: (members: readonly NodeName[]) => void;
   /** Announces that this node is leaving. Resolves once all links have sent the announcement. */
   readonly leave: () => Promise<void>;
@@ -65,9 +69,13 @@ export function createMembershipRpc({
   leave,
   log,
 }: MembershipRpcOptions): MembershipRpc {
-  const watchers = new Map<RpcStream<WatchResponseProto>, { readonly omitsSamePeers: boolean }>();
+  const watchers = new Map<RpcStream<WatchResponseProto>, Watcher>();
   let publishedPeers: MembershipReport["peers"] | null = null;
   let ending = false;
+  // Only the end of its stream shows that a service has exited. Progress that arrives outside the
+  // stream's lifetime would make a stopped service look hung, which gives it no time to restart.
+  const mayBeWatching = (sender: Part): boolean =>
+    [...watchers.values()].some(({ part }) => part === sender || part === null);
   const implementation = {
     watch: rpcStreamHandler<WatchRequestProto, WatchResponseProto>(
       ({ signIntervalMs, part, omitSamePeers }, stream) => {
@@ -75,7 +83,7 @@ export function createMembershipRpc({
         const watcher = watcherFromProto(part);
         const report = present();
         if (report !== null) stream.send({ report: membershipReportToProto(report) });
-        watchers.set(stream, { omitsSamePeers: omitSamePeers === true });
+        watchers.set(stream, { part: watcher, omitsSamePeers: omitSamePeers === true });
         stream.onClose(() => {
           watchers.delete(stream);
           if (watcher !== null && !ending) partEnded(watcher);
@@ -87,7 +95,8 @@ export function createMembershipRpc({
     ),
     reportProgress: rpcHandler<ReportProgressRequestProto, ReportProgressResponseProto>(
       ({ part, diskWaitMs, isIdle }) => {
-        progress(partFromProto(part), diskWaitMs, isIdle === true);
+        const sender = partFromProto(part);
+        if (mayBeWatching(sender)) progress(sender, diskWaitMs, isIdle === true);
         return {};
       },
       log,
