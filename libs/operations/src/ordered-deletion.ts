@@ -16,6 +16,7 @@ import { type Intent, metaIntent } from "./intent.ts";
 import { type Observation, currentWork } from "./live-cluster.ts";
 import { edit, plan } from "./plan.ts";
 import type { Facts, InstanceState } from "./planning.ts";
+import { refuse } from "./refusal.ts";
 import { allResources, cloneAround, nodesOf } from "./resources.ts";
 
 /** The primitives that must stop, each with the nodes on which it is unmanaged and need not. */
@@ -43,7 +44,10 @@ export function stopsBefore(
   return deletion === null ? [] : plan(edit(before, disabling(deletion), facts)).changes;
 }
 
-/** Returns null if the change from `before` to `after` has to wait for no stop. */
+/**
+ * Returns null if the change from `before` to `after` has to wait for no stop.
+ * @throws Refusal
+ */
 export function deletionOf(before: XmlElement, after: XmlElement, facts: Facts): Deletion | null {
   const remaining = clonedById(after);
   // A primitive that outlives its clone loses its instances
@@ -55,6 +59,7 @@ export function deletionOf(before: XmlElement, after: XmlElement, facts: Facts):
   const deletion = new Map<string, readonly string[]>();
   for (const id of ids) {
     const instances = resources.filter(({ configId }) => configId === id);
+    if (remaining.has(id)) refuseUnmanagedUniqueInstances(instances);
     if (instances.some(mustStop))
       deletion.set(id, nodesOf(instances.filter((one) => !mustStop(one))));
   }
@@ -90,6 +95,22 @@ export function deletionStep(
   return isFinal
     ? { kind: "refuse", why: `the cluster cannot stop ${what} (see \`quorate why ${ids[0]}\`)` }
     : { kind: "wait", why: `the stop of ${what} has not ended` };
+}
+
+/**
+ * Without their clone, `web:0` and `web:1` become orphans. Once managed, they would stop under the
+ * dependents of `web`, and at the same time as `web` starts with their parameters.
+ */
+function refuseUnmanagedUniqueInstances(instances: readonly InstanceState[]): void {
+  const left = instances.filter((one) => !one.anonymous && !one.managed && !one.blocked);
+  const nodes = nodesOf(left);
+  if (nodes.length === 0) return;
+  refuse(
+    "unsafe",
+    `nothing was deleted: unique instances of ${left[0]!.configId} run unmanaged on ` +
+      `${nodes.join(", ")}, and would later stop in no order. ` +
+      "End the maintenance or manage them first, or use `quorate resource delete --no-stop`",
+  );
 }
 
 /**

@@ -13,6 +13,8 @@ export interface Instance {
 /** The state of an instance, as the scheduler reads it. */
 export interface InstanceState extends Instance {
   readonly agent: { readonly class: string };
+  /** True for an instance of a clone that is not globally unique. */
+  readonly anonymous: boolean;
   readonly managed: boolean;
   readonly blocked: boolean;
   readonly disabled: boolean;

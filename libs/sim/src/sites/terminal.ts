@@ -82,8 +82,14 @@ export class NodeTerminal implements Terminal {
 
   /** Returns null if the change is refused. */
   #plan(intents: readonly Intent[]): Plan | null {
+    return this.#unlessRefused(() =>
+      plan(edit(this.replica.cib.root, intents, this.#facts), () => null),
+    );
+  }
+
+  #unlessRefused<T>(decide: () => T): T | null {
     try {
-      return plan(edit(this.replica.cib.root, intents, this.#facts), () => null);
+      return decide();
     } catch (error) {
       if (!(error instanceof Refusal || error instanceof StatementsRefused)) throw error;
       this.world.note(`refused: ${error.message}`);
@@ -95,9 +101,11 @@ export class NodeTerminal implements Terminal {
     const planned = this.#plan(intents);
     if (planned === null) return;
     const isOrdered = intents.some(stopsFirst) && !this.world.mutated("deletion-unordered");
-    const deletion = isOrdered
-      ? deletionOf(this.replica.cib.root, planned.root, this.#facts)
-      : null;
+    const decided = this.#unlessRefused(() => ({
+      deletion: isOrdered ? deletionOf(this.replica.cib.root, planned.root, this.#facts) : null,
+    }));
+    if (decided === null) return;
+    const { deletion } = decided;
     const untilMs = this.world.queue.nowMs + DELETION_MS_MAX;
     if (deletion !== null) return this.#delete({ intents, deletion, untilMs, disabled: null });
     this.#store(planned.changes, (code) => {

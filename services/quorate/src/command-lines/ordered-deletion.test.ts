@@ -87,6 +87,21 @@ test("a resource under an unmanaged dependent is kept, unless --no-stop is given
   await done("resource delete disk --no-stop");
 });
 
+test("in maintenance, only a clone with running unique instances is kept", async () => {
+  cluster.load(`primitive web ocf:test:Service
+    primitive cache ocf:test:Service
+    clone webs web meta globally-unique=true
+    clone caches cache`);
+  await done("property set maintenance-mode=true");
+  await done("resource delete caches");
+  expect(await cluster.run("resource delete webs")).toEqual({
+    code: 107,
+    text: expect.stringMatching(/unique instances of web run unmanaged/),
+  });
+  expect([exists("webs"), isAnyDisabled()]).toEqual([true, false]);
+  await done("resource delete webs --no-stop");
+});
+
 test.each(["resource set-meta disk is-managed false", "property set stop-orphan-resources=false"])(
   "after %s, the deletion does not wait",
   async (line) => {
