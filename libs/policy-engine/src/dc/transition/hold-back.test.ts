@@ -46,6 +46,7 @@ test.each([
     ["demote db", "start db < 1", "promote db < 2 3"],
     [],
   ],
+  ["so does a unique one", ["demote db:0", "start db:1 < 1", "promote db:1 < 2 3"], []],
   [
     "an optional order does not pass the wait on",
     ["start mgs < 1", "stop ost", "start ost < 2 3"],

@@ -1,6 +1,6 @@
 /** Removes the actions of resources that must wait, without leaving another resource stopped. */
 import type { ResourceId } from "@quorate/core";
-import type { Replica } from "@quorate/replica";
+import { type Replica, configuredId } from "@quorate/replica";
 import { type Action, type Graph, withoutActions } from "@quorate/transition";
 import { tiedTo, topOf } from "../../state-queries/related-resources.ts";
 import { withOptionalFollowers, withoutOptionalWaits } from "./optional-orders.ts";
@@ -64,12 +64,16 @@ function unannouncedClones(planned: Graph, rest: Graph, replica: Replica): reado
   return incomplete.map(([id]) => topOf(replica, id)).filter((top) => changedTops.has(top));
 }
 
-/** Counts the operations with this task, by resource. Anonymous instances share their id. */
+/**
+ * Counts the operations with this task, by resource. Anonymous instances share their id. The
+ * promoted role passes between unique instances too, so it is counted by primitive.
+ */
 function count(wanted: string, { actions }: Graph): ReadonlyMap<ResourceId, number> {
   const counts = new Map<ResourceId, number>();
   for (const { kind, task, resource } of actions) {
     if (kind !== "rsc" || resource === null || task !== wanted) continue;
-    counts.set(resource, (counts.get(resource) ?? 0) + 1);
+    const id = task === "promote" || task === "demote" ? configuredId(resource) : resource;
+    counts.set(id, (counts.get(id) ?? 0) + 1);
   }
   return counts;
 }
