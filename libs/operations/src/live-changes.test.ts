@@ -1,7 +1,7 @@
-import { parseCib } from "@quorate/cib";
+import { parseCib, parseXml, serializeXml } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { Draft } from "./draft.ts";
-import { deletionStep } from "./ordered-deletion.ts";
+import { deletionOf, deletionStep } from "./ordered-deletion.ts";
 import { promotionScores } from "./promotion-scores.ts";
 
 const { cib } = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
@@ -25,6 +25,13 @@ test("a caller who sees no history still disables before a deletion", () => {
   const work = { version: cib.version, resources: [], isIdle: true };
   const step = deletionStep(new Map([["db", []]]), { cib, facts, work, hasDisabled: false });
   expect(step.kind).toBe("disable");
+});
+
+test("a caller who sees no history cannot delete an unmanaged unique clone", () => {
+  const after = parseXml(serializeXml(cib.root).replaceAll(/<\/?clone[^>]*>/g, "")).value;
+  const instance = { configId: "db", runningOn: [], anonymous: false, managed: false };
+  const state = () => ({ resources: [instance], nodes: [] });
+  expect(() => deletionOf(cib.root, after, { state })).toThrow("db may run unmanaged");
 });
 
 test("a rare or disabled monitor does not lengthen the wait for promotion scores", () => {

@@ -59,7 +59,7 @@ export function deletionOf(before: XmlElement, after: XmlElement, facts: Facts):
   const deletion = new Map<string, readonly string[]>();
   for (const id of ids) {
     const instances = resources.filter(({ configId }) => configId === id);
-    if (remaining.has(id)) refuseUnmanagedUniqueInstances(instances);
+    if (remaining.has(id)) refuseUnmanagedUniqueInstances(instances, before);
     if (instances.some(mustStop))
       deletion.set(id, nodesOf(instances.filter((one) => !mustStop(one))));
   }
@@ -101,15 +101,20 @@ export function deletionStep(
  * Without their clone, `web:0` and `web:1` become orphans. Once managed, they would stop under the
  * dependents of `web`, and at the same time as `web` starts with their parameters.
  */
-function refuseUnmanagedUniqueInstances(instances: readonly InstanceState[]): void {
+function refuseUnmanagedUniqueInstances(
+  instances: readonly InstanceState[],
+  root: XmlElement,
+): void {
   const left = instances.filter((one) => !one.anonymous && !one.managed && !one.blocked);
   const nodes = nodesOf(left);
-  if (nodes.length === 0) return;
+  // A caller who may not read the history sees nothing running
+  if (left.length === 0 || (nodes.length === 0 && hasHistory(root))) return;
+  const where = nodes.length === 0 ? "may run unmanaged" : `run unmanaged on ${nodes.join(", ")}`;
   refuse(
     "unsafe",
-    `nothing was deleted: unique instances of ${left[0]!.configId} run unmanaged on ` +
-      `${nodes.join(", ")}, and would later stop in no order. ` +
-      "End the maintenance or manage them first, or use `quorate resource delete --no-stop`",
+    `nothing was deleted: unique instances of ${left[0]!.configId} ${where}, and would later ` +
+      "stop in no order. End the maintenance or manage them first, or use " +
+      "`quorate resource delete --no-stop`",
   );
 }
 
