@@ -1,5 +1,6 @@
 /**
- * Adds the waits of a running cluster to a change: before a deletion, and after maintenance begins.
+ * Adds the waits of a running cluster to a change: before a deletion or a renaming, and after
+ * maintenance begins.
  */
 import type { Cib } from "@quorate/cib";
 import { type Issue, QuorateError, isQuorateError, stopWaitSeconds } from "@quorate/core";
@@ -23,12 +24,14 @@ import {
   performAtOnce,
 } from "./perform.ts";
 import type { WrittenPair } from "./planning.ts";
+import { refuse } from "./refusal.ts";
+import { renameObstacle } from "./rename-element.ts";
 import { undoIntents } from "./set-attributes.ts";
 
 type LiveHost = ChangeHost & { readonly live: LiveCluster };
 
 /** Clients of every version wait 15 s for the answer to a routine change. */
-const MAINTENANCE_SECONDS = 10;
+const ROUTINE_SECONDS = 10;
 /** Only the command performs statements, so no call's timeout limits their wait. */
 const STATEMENT_SECONDS = 600;
 /** The attempt for which a host reads the latest CIB. */
@@ -53,6 +56,7 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
     const change = { before: tried.before.root, after: tried.root };
     return { ...tried, stops: stopsBefore(request.intents, change, host.factsOf(tried.before)) };
   }
+  await awaitRenameable(request.intents, { ...host, live });
   const done = await (request.intents.some(stopsFirst)
     ? stopAndDelete(request, { ...host, live })
     : performAtOnce(request, host));
@@ -70,13 +74,13 @@ export async function awaitMaintenance(
   const { live } = host;
   if (live === undefined || !intents.some(asksForMaintenance)) return [];
   let monitored: readonly string[] = ["resources"];
-  const isDone = await pollLive(live, live.nowMs() + MAINTENANCE_SECONDS * 1_000, async () => {
+  const isDone = await pollLive(live, live.nowMs() + ROUTINE_SECONDS * 1_000, async () => {
     const progress = maintenanceProgress(await observe({ ...host, live }));
     ({ monitored } = progress);
     return monitored.length === 0 && progress.isQuiet;
   });
   if (isDone) return [];
-  const late = `maintenance is set, but after ${MAINTENANCE_SECONDS} s`;
+  const late = `maintenance is set, but after ${ROUTINE_SECONDS} s`;
   const advice = "Repeat the request before you touch the resources";
   if (monitored.length === 0)
     return [warningOf(`${late} an action may still be running. ${advice}`)];
@@ -85,6 +89,22 @@ export async function awaitMaintenance(
     "QUORATE_TIMEOUT",
     `${late} ${monitored[0]}${more} may still be monitored. ${advice}`,
     failedAs("failed-wait"),
+  );
+}
+
+async function awaitRenameable(intents: readonly Intent[], host: LiveHost): Promise<void> {
+  if (!intents.some(({ kind }) => kind === "rename")) return;
+  // Without quorum, this first read fails as the change would
+  let why = renameObstacle(intents, await observe(host));
+  const isFree = async (): Promise<boolean> => {
+    why = renameObstacle(intents, await observe(host));
+    return why === null;
+  };
+  const endMs = host.live.nowMs() + ROUTINE_SECONDS * 1_000;
+  if (why === null || (await pollLive(host.live, endMs, isFree))) return;
+  refuse(
+    "unsafe",
+    `nothing was renamed: ${why}. Disable the resource, and wait until it has stopped`,
   );
 }
 

@@ -5,6 +5,7 @@ import {
   type Deletion,
   type Facts,
   type Intent,
+  type Observation,
   type Plan,
   Refusal,
   StatementsRefused,
@@ -12,6 +13,7 @@ import {
   deletionStep,
   edit,
   plan,
+  renameObstacle,
   stopsFirst,
   undoIntents,
 } from "@quorate/operations";
@@ -63,7 +65,9 @@ export class NodeTerminal implements Terminal {
   }
 
   change(...intents: readonly Intent[]): void {
-    this.#attempt(intents, 1);
+    const obstacle = renameObstacle(intents, this.#observe());
+    if (obstacle === null) this.#attempt(intents, 1);
+    else this.world.note(`refused: ${obstacle}`);
   }
 
   request(request: Request, onAnswer: OnAnswer = () => {}): void {
@@ -78,6 +82,12 @@ export class NodeTerminal implements Terminal {
   get #facts(): Facts {
     const { wallMs: nowMs } = this.#node.time();
     return { nowMs, state: () => readState(this.replica.cib, nowMs) };
+  }
+
+  #observe(): Observation {
+    const { cib, view } = this.replica;
+    const work = this.world.nodes.get(view.dc ?? "")?.reachableEngine?.engine?.dcWork ?? null;
+    return { cib, facts: this.#facts, work };
   }
 
   /** Returns null if the change is refused. */
@@ -116,17 +126,10 @@ export class NodeTerminal implements Terminal {
 
   #delete(pending: PendingDeletion): void {
     const { intents, deletion, untilMs, disabled } = pending;
-    const { queue, nodes } = this.world;
+    const { queue } = this.world;
     if (queue.nowMs > untilMs || this.#node.engine?.replica !== this.replica) return;
     const poll = (next = pending): void => queue.after(POLL_MS, () => this.#delete(next));
-    const { cib, view } = this.replica;
-    const work = nodes.get(view.dc ?? "")?.reachableEngine?.engine?.dcWork ?? null;
-    const step = deletionStep(deletion, {
-      cib,
-      facts: this.#facts,
-      work,
-      hasDisabled: disabled !== null,
-    });
+    const step = deletionStep(deletion, { ...this.#observe(), hasDisabled: disabled !== null });
     if (step.kind === "wait") return poll();
     if (step.kind === "refuse") return this.world.note(`refused: ${step.why}`);
     const planned = this.#plan(

@@ -87,6 +87,19 @@ test("a resource under an unmanaged dependent is kept, unless --no-stop is given
   await done("resource delete disk --no-stop");
 });
 
+test("a resource is not renamed while its start may be running", async () => {
+  await done("resource disable db");
+  cluster.steps();
+  cluster.busyWith = () => ["db"];
+  expect(await cluster.run("configure rename db other")).toEqual({
+    code: 107,
+    text: expect.stringContaining("db has an unfinished action"),
+  });
+  await done("configure rename first order-1");
+  cluster.busyWith = () => ["disk"];
+  await done("configure rename db other");
+});
+
 test("in maintenance, only a clone with running unique instances is kept", async () => {
   cluster.load(`primitive web ocf:test:Service
     primitive cache ocf:test:Service
