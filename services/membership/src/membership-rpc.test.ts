@@ -30,7 +30,7 @@ async function start() {
   return {
     inputs,
     report: () => unaryCall(client, "reportProgress", { part: EXECUTOR, diskWaitMs: 0 }, 60_000),
-    async watch(part: number) {
+    watch: async (part: number) => {
       const stream = client.watch({ signIntervalMs: 1_000, part });
       stream.on("error", () => {}); // every stream is cancelled or cut
       await once(stream, "data");

@@ -1,6 +1,5 @@
 /** Saves the logs of every cluster that exists when a test fails. See failure-logs-setup.ts. */
-import { saveLogs } from "./logs.ts";
-import type { ObservedCluster } from "./observed-cluster.ts";
+import { type LoggedCluster, saveLogs } from "./logs.ts";
 
 export interface RunningTest {
   readonly name: string;
@@ -8,7 +7,7 @@ export interface RunningTest {
 }
 
 /** Each cluster, with the last test for which its logs were saved. */
-const clusters = new Map<ObservedCluster, RunningTest | null>();
+const clusters = new Map<LoggedCluster, RunningTest | null>();
 /** Null in a benchmark, and before the first test. */
 let current: RunningTest | null = null;
 
@@ -17,7 +16,7 @@ export function beginTest(test: RunningTest): void {
 }
 
 /** Returns the function to call before the cluster's machines are removed. */
-export function keepLogsOnFailure(cluster: ObservedCluster): () => Promise<void> {
+export function keepLogsOnFailure(cluster: LoggedCluster): () => Promise<void> {
   clusters.set(cluster, null);
   return async () => {
     await saveLogsOfFailedTest();

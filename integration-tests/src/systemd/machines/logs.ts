@@ -2,8 +2,14 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { EventLog } from "../../testbed/event-log.ts";
 import { until } from "../../testbed/until.ts";
-import type { ObservedCluster } from "./observed-cluster.ts";
+import type { SystemdMachines } from "./systemd-machines.ts";
+
+export interface LoggedCluster extends Pick<SystemdMachines, "machines"> {
+  readonly events: EventLog;
+  fencings(): readonly string[];
+}
 
 const LIMIT_MS = 30_000;
 
@@ -11,7 +17,7 @@ const LIMIT_MS = 30_000;
  * Saves the journals and the cluster's events in a new directory whose name starts with `prefix`.
  * Returns that directory.
  */
-export async function saveLogs(cluster: ObservedCluster, prefix: string): Promise<string> {
+export async function saveLogs(cluster: LoggedCluster, prefix: string): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), prefix));
   const events = cluster.events
     .find({})
