@@ -37,7 +37,7 @@ export { ATTEMPTS_MAX, detailsOf, enablesTwoNode } from "./perform.ts";
 export { changeFailureOf } from "./failure-details.ts";
 export { awaitMaintenance, performChange } from "./perform-in-order.ts";
 export { deletionOf, deletionStep, stopsBefore, stopsFirst } from "./ordered-deletion.ts";
-export { renameObstacle } from "./rename-element.ts";
+export { renameObstacle } from "./rename-obstacle.ts";
 export type { Deletion, DeletionStep } from "./ordered-deletion.ts";
 export type { LiveCluster } from "./live-cluster.ts";
 export type { ChangeDetails, ChangeHost, ChangeRequest, Finding, Performed } from "./perform.ts";

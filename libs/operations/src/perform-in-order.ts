@@ -25,7 +25,7 @@ import {
 } from "./perform.ts";
 import type { WrittenPair } from "./planning.ts";
 import { refuse } from "./refusal.ts";
-import { renameObstacle } from "./rename-element.ts";
+import { renameObstacle } from "./rename-obstacle.ts";
 import { undoIntents } from "./set-attributes.ts";
 
 type LiveHost = ChangeHost & { readonly live: LiveCluster };

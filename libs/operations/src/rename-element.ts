@@ -1,7 +1,5 @@
 /** Gives a resource, template, constraint or tag another id, and updates the references to it. */
-import { descendants, findResource } from "@quorate/cib";
-import type { Intent, RenameIntent } from "./intent.ts";
-import { type Observation, currentWork } from "./live-cluster.ts";
+import type { RenameIntent } from "./intent.ts";
 import type { Planning } from "./planning.ts";
 import { RESOURCE_ATTRIBUTES, referencesTo } from "./references.ts";
 import { oneWithId, refuse } from "./refusal.ts";
@@ -29,21 +27,4 @@ export function renameElement({ draft, facts }: Planning, { id, to }: RenameInte
     const devices = (level.get("devices") ?? "").split(",");
     if (devices.includes(id)) level.write("devices", devices.with(devices.indexOf(id), to).join());
   }
-}
-
-/**
- * Returns why the renaming of a resource must wait, or null. The history shows a start only after
- * it has ended, so ask this before the change is planned.
- */
-export function renameObstacle(intents: readonly Intent[], seen: Observation): string | null {
-  const ids = intents
-    .flatMap((one) => (one.kind === "rename" ? (findResource(seen.cib.root, one.id) ?? []) : []))
-    .flatMap((resource) => [...descendants(resource)])
-    .filter(({ name }) => name === "primitive")
-    .map(({ attributes }) => attributes["id"]);
-  if (ids.length === 0) return null;
-  const work = currentWork(seen);
-  if (work === null) return "the DC has not decided yet";
-  const busy = work.resources.find((id) => ids.includes(id));
-  return busy === undefined ? null : `${busy} has an unfinished action`;
 }

@@ -176,7 +176,7 @@ export function createActionService(parts: ActionParts): RpcService {
         request: change,
       } = await inTurn(() => preview(action, options));
       requireFresh(request.fingerprint, basis, clock.wallMs());
-      if (change?.intents.some(stopsFirst) === true) {
+      if (change?.intents.some((one) => stopsFirst(one) || one.kind === "rename") === true) {
         await performChange({ ...change, dryRun: false }, host);
         return { version: cibVersionToProto(replica.cib.version) };
       }
