@@ -80,6 +80,14 @@ export function isBlocked({ failedTask }: Copy, { mayBlock }: Primitive): boolea
 }
 
 /**
+ * `primary-not-promotable`, confirmed with 2.1.5: a colocation with the promoted role of a resource
+ * that has no such role is ignored. Deleting a promotable clone leaves one.
+ */
+export function lacksPrimaryRole({ primaries, primaryRole }: Tie, { primitives }: Rules): boolean {
+  return primaries.every((id) => primitives.get(id)!.most[primaryRole] === 0);
+}
+
+/**
  * `blocked-promotion` and `blocked-promotion-of-promoted`: an instance that would be promoted after
  * a primary that is stopped gets no monitor.
  */
