@@ -29,7 +29,7 @@ test("a caller who sees no history still disables before a deletion", () => {
 
 test("a caller who sees no history cannot delete an unmanaged unique clone", () => {
   const after = parseXml(serializeXml(cib.root).replaceAll(/<\/?clone[^>]*>/g, "")).value;
-  const instance = { configId: "db", runningOn: [], anonymous: false, managed: false };
+  const instance = { configId: "db", runningOn: [], agent: {}, anonymous: false, managed: false };
   const state = () => ({ resources: [instance], nodes: [] });
   expect(() => deletionOf(cib.root, after, { state })).toThrow("db may run unmanaged");
 });

@@ -6,7 +6,6 @@
 import {
   type CibOperation,
   type XmlElement,
-  child,
   clusterValue,
   compareVersions,
   makeCib,
@@ -16,8 +15,8 @@ import { type Intent, metaIntent } from "./intent.ts";
 import { type Observation, currentWork } from "./live-cluster.ts";
 import { edit, plan } from "./plan.ts";
 import type { Facts, InstanceState } from "./planning.ts";
-import { refuse } from "./refusal.ts";
 import { allResources, cloneAround, nodesOf } from "./resources.ts";
+import { hasHistory, refuseUnorderedStops } from "./unmanaged-deletion.ts";
 
 /** The primitives that must stop, each with the nodes on which it is unmanaged and need not. */
 export type Deletion = ReadonlyMap<string, readonly string[]>;
@@ -59,10 +58,15 @@ export function deletionOf(before: XmlElement, after: XmlElement, facts: Facts):
   const deletion = new Map<string, readonly string[]>();
   for (const id of ids) {
     const instances = resources.filter(({ configId }) => configId === id);
-    if (remaining.has(id)) refuseUnmanagedUniqueInstances(instances, before);
     if (instances.some(mustStop))
       deletion.set(id, nodesOf(instances.filter((one) => !mustStop(one))));
   }
+  const deleted = ids.map((id) => ({
+    id,
+    remains: remaining.has(id),
+    stopsFirst: deletion.get(id)?.length === 0,
+  }));
+  refuseUnorderedStops(deleted, before, facts);
   return deletion.size === 0 ? null : deletion;
 }
 
@@ -98,36 +102,11 @@ export function deletionStep(
 }
 
 /**
- * Without their clone, `web:0` and `web:1` become orphans. Once managed, they would stop under the
- * dependents of `web`, and at the same time as `web` starts with their parameters.
- */
-function refuseUnmanagedUniqueInstances(
-  instances: readonly InstanceState[],
-  root: XmlElement,
-): void {
-  const left = instances.filter((one) => !one.anonymous && !one.managed && !one.blocked);
-  const nodes = nodesOf(left);
-  // A caller who may not read the history sees nothing running
-  if (left.length === 0 || (nodes.length === 0 && hasHistory(root))) return;
-  const where = nodes.length === 0 ? "may run unmanaged" : `run unmanaged on ${nodes.join(", ")}`;
-  refuse(
-    "unsafe",
-    `nothing was deleted: unique instances of ${left[0]!.configId} ${where}, and would later ` +
-      "stop in no order. End the maintenance or manage them first, or use " +
-      "`quorate resource delete --no-stop`",
-  );
-}
-
-/**
  * A failed stop also makes a resource unmanaged, but not by anybody's choice. A broken fence device
  * must be replaceable while its stop waits for a fencing.
  */
 function mustStop({ managed, blocked, agent }: InstanceState): boolean {
   return (managed || blocked) && agent.class !== "stonith";
-}
-
-function hasHistory(root: XmlElement): boolean {
-  return child(root, "status")?.children.some((node) => child(node, "lrm") !== null) ?? false;
 }
 
 function disabling(deletion: Deletion): readonly Intent[] {

@@ -95,6 +95,11 @@ test("a resource is not renamed while its start may be running", async () => {
     code: 107,
     text: expect.stringContaining("db has an unfinished action"),
   });
+  const action = { kind: "intents", intents: [{ kind: "rename", id: "db", to: "other" }] };
+  const { fingerprint } = await cluster.client.previewAction(action);
+  await expect(cluster.client.applyAction({ action, fingerprint, by })).rejects.toThrow(
+    "unfinished",
+  );
   await done("configure rename first order-1");
   cluster.busyWith = () => ["disk"];
   await done("configure rename db other");
@@ -115,14 +120,57 @@ test("in maintenance, only a clone with running unique instances is kept", async
   await done("resource delete webs --no-stop");
 });
 
-test.each(["resource set-meta disk is-managed false", "property set stop-orphan-resources=false"])(
-  "after %s, the deletion does not wait",
-  async (line) => {
-    await done(line);
-    cluster.busyWith = () => ["disk"];
-    await done("resource delete disk");
-  },
-);
+const tiedBy = (statements: string): string =>
+  SITE.replace("order first Mandatory: disk db", statements);
+
+test.each([
+  "order first Mandatory: disk db",
+  "order first Mandatory: db:stop disk:stop",
+  "order first Mandatory: disk ( db )",
+  "tag disks disk\norder first Mandatory: disks db",
+  "group both disk db",
+])("an unmanaged resource is kept while its orphan would stop under another: %s", async (tie) => {
+  cluster.load(tiedBy(tie));
+  await done("resource set-meta disk is-managed false");
+  expect(await cluster.run("resource delete disk")).toEqual({
+    code: 107,
+    text: expect.stringMatching(/stopped at once,\s+under\s+db/),
+  });
+  expect([exists("disk"), isAnyDisabled()]).toEqual([true, false]);
+  await done("resource delete disk db");
+});
+
+test.each([
+  "order first Mandatory: db disk",
+  "order first Optional: disk db",
+  "order first Mandatory: disk db symmetrical=false",
+  "order first Mandatory: ( disk db )",
+  "group both disk db meta ordered=false",
+])("an unmanaged resource is deleted at once after: %s", async (tie) => {
+  cluster.load(tiedBy(tie));
+  await done("resource set-meta disk is-managed false");
+  cluster.busyWith = () => ["disk"];
+  await done("resource delete disk");
+});
+
+test("an unmanaged resource is kept while its dependent may be starting", async () => {
+  cluster.load(`${SITE}\nlocation never db rule -inf: defined #uname`);
+  await done("resource set-meta disk is-managed false");
+  expect((await cluster.run("resource delete disk")).code).toBe(107);
+  await done("resource disable db");
+  await done("resource delete disk");
+});
+
+test.each([
+  "property set maintenance-mode=true",
+  "node maintenance oak",
+  "configure rsc_defaults is-managed=false",
+  "property set stop-orphan-resources=false",
+])("after %s, the deletion does not wait", async (line) => {
+  await done(line);
+  cluster.busyWith = () => ["disk"];
+  await done("resource delete disk");
+});
 
 test("a deletion that is refused disables nothing", async () => {
   expect((await cluster.run("resource delete disk typo")).code).toBe(105);
