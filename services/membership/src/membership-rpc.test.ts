@@ -1,4 +1,4 @@
-/** A restarted service's last progress report may arrive before its stream opens, or after it ends. */
+/** A service's last progress report may arrive before its stream opens, or after it ends. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

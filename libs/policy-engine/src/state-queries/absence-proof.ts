@@ -126,7 +126,7 @@ function isCoveredByLog({ cib, nodes, fences }: Replica, node: NodeName): boolea
   );
 }
 
-/** Returns the histories of the primitives that may be active on the node, or have migrated there. */
+/** Returns the histories of the primitives that may be active on the node, or migrated there. */
 function recordedOn(replica: Replica, node: NodeName): readonly XmlElement[] {
   const states = child(lastKnownCib(replica).root, "status")?.children ?? [];
   const hasMigrated = ({ children }: XmlElement): boolean =>
@@ -143,7 +143,7 @@ function idOf({ attributes }: XmlElement): ResourceId {
   return configuredId(attributes["id"] ?? "");
 }
 
-/** Takes a primitive or its history. A fence device holds nothing that another resource could use. */
+/** Takes a primitive or its history. A fence device holds nothing that a resource could use. */
 function isFenceDevice({ attributes }: XmlElement): boolean {
   return attributes["class"] === "stonith";
 }
