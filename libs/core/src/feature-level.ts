@@ -32,6 +32,7 @@
  *    The document `power-ons` changes without an event, and lengthens the delay of a fence race.
  *    A replacement of the CIB is logged as a patch, which may span several entries.
  *    The removal of a node raises the epoch.
+ *    A fencing that ends without success after its target has rebooted raises no event.
  */
 
 /**
@@ -94,6 +95,8 @@ export const OFF_TIME_LEVEL = 6;
 export const RACE_DEADLINE_LEVEL = 7;
 /** From this feature level on, every DC records the power-on of a reboot, silently (ADR 0045). */
 export const POWER_ON_LEVEL = 7;
+/** From this feature level on, the failed fencing of a boot that has ended raises no event. */
+export const ENDED_BOOT_LEVEL = 7;
 /** From this feature level on, a full fencing ledger keeps the records that are still needed. */
 export const LEDGER_TRIM_LEVEL = 7;
 /** From this feature level on, the DC records the settled revision (decision "Suspects"). */

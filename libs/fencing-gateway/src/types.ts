@@ -75,6 +75,11 @@ export interface FenceRequest {
   /** Marks a request without devices that ends all attempts to fence `targetBootId`. */
   readonly isCancellation?: true;
   /**
+   * Marks a request without devices which reports that `targetBootId` has ended. The attempts to
+   * fence that boot send no further command, but still await the effect of those already sent.
+   */
+  readonly isWithdrawal?: true;
+  /**
    * By device id: for how much longer an "off" may date from before the cluster's own `on`. See
    * stale-off.ts.
    */

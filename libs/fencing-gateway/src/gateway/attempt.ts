@@ -85,6 +85,8 @@ export interface Attempt {
   readonly progress: DeviceProgress | null;
   readonly rest: readonly FenceDevice[];
   readonly phase: Phase;
+  /** True once the target is back with a new boot id: see `withdrawAttempt`. */
+  readonly isWithdrawn: boolean;
 }
 
 type Running = Extract<Phase, { kind: "running" }>;
@@ -118,8 +120,38 @@ export function beginAttempt(
     progress: null,
     rest: request.devices,
     phase: { kind: "ready", next: "command" },
+    isWithdrawn: false,
   };
   return nextDevice(attempt, options.nowMs);
+}
+
+/**
+ * Ensures that the attempt sends no further command, which would hit the target's new boot. A
+ * command that was sent may still take effect, so the status is polled as usual: the DC starts
+ * nothing on the node meanwhile, and a reboot that does switch it off gets its power-on.
+ */
+export function withdrawAttempt(attempt: Attempt, nowMs: MonotonicMs): Attempt {
+  const { phase, progress } = attempt;
+  if (phase.kind === "ended" || progress === null) return attempt;
+  const withdrawn = { ...attempt, rest: [], isWithdrawn: true };
+  if (phase.kind === "running" || phase.next === "verify") return withdrawn;
+  return awaitSentCommands(withdrawn, progress, nowMs);
+}
+
+/** Takes the place of the next command of a withdrawn attempt. */
+function awaitSentCommands(
+  attempt: Attempt,
+  progress: DeviceProgress,
+  nowMs: MonotonicMs,
+): Attempt {
+  const pauseMs = pollPauseMs(progress);
+  // A repeat that was already scheduled has reset the command's time
+  const timed = withCommandTime(attempt, progress, nowMs);
+  const isSent = progress.command.verified && progress.commandNote !== null;
+  if (isSent && (progress.powered === false || isWorthPolling(timed, nowMs + pauseMs)))
+    return scheduleStep(attempt, timed, { next: "verify", pauseMs, nowMs });
+  const commandNote = progress.commandNote ?? "not sent";
+  return end(finishDevice(attempt, { ...progress, commandNote }), nowMs);
 }
 
 /** Advances the attempt if a pause, run timeout or deadline has expired. */
@@ -445,8 +477,10 @@ function finishVerify(
     statusNote: showsStaleOff ? STALE_OFF : result.detail,
   };
   if (powered === true && progress.staleOffUntilMs !== null) {
+    const current = { ...progress, staleOffUntilMs: null };
+    if (attempt.isWithdrawn) return awaitSentCommands(attempt, current, nowMs);
     // The commands so far may have been skipped, because the machine seemed to be off
-    const again = { ...progress, staleOffUntilMs: null, commandTime: null, tries: 0, busyTries: 0 };
+    const again = { ...current, commandTime: null, tries: 0, busyTries: 0 };
     return scheduleStep(attempt, again, { next: "command", pauseMs: 0, nowMs });
   }
   if (powered !== null && powered === wantedPower(attempt.request.action)) {
@@ -468,9 +502,10 @@ function finishVerify(
  * True if the power-off command should be repeated although the device reports the status "off".
  * Some devices and cloud services report a status that is several seconds old. If the device did
  * not accept our command, that "off" may date from an earlier fencing, and the machine may be
- * running again. Returns false if no tries or time are left.
+ * running again. Returns false if the command cannot be repeated.
  */
 function mayBeStale(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): boolean {
+  if (attempt.isWithdrawn) return false;
   const isDue = nowMs + RETRY_PAUSE_MS < Math.min(progress.endMs, attempt.deadlineMs);
   return progress.powered === false && !progress.isAccepted && hasTries(progress) && isDue;
 }
@@ -503,6 +538,8 @@ function scheduleStep(
   progress: DeviceProgress,
   then: { readonly next: Step; readonly pauseMs: number; readonly nowMs: MonotonicMs },
 ): Attempt {
+  if (attempt.isWithdrawn && then.next !== "verify")
+    return awaitSentCommands(attempt, progress, then.nowMs);
   const untilMs = then.nowMs + then.pauseMs;
   if (untilMs >= Math.min(progress.endMs, attempt.deadlineMs))
     return nextDevice(finishDevice(attempt, progress), then.nowMs);
@@ -598,6 +635,7 @@ function finish(
   const last = past.at(-1);
   const confirming = outcome === "succeeded" ? last : undefined;
   const late = nowMs >= attempt.deadlineMs ? "; timed out" : "";
+  const withdrawn = attempt.isWithdrawn ? "; the target rebooted during the attempt" : "";
   const tried =
     past.length === 0
       ? nothingTriedText(request)
@@ -611,7 +649,7 @@ function finish(
     device: last?.device.id ?? null,
     detail: (past.length === 0 && late !== ""
       ? "timed out before any device was tried"
-      : tried + late
+      : tried + late + withdrawn
     ).slice(0, DETAIL_MAX),
     powered:
       request.action === "status" && outcome === "succeeded" ? (last?.powered ?? null) : null,

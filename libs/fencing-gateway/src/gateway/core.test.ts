@@ -1371,6 +1371,47 @@ test.each([
   expect(withoutSaves(world)).toMatch(want);
 });
 
+test.each([
+  {
+    name: "during the delay sends no command",
+    parameters: { pcmk_delay_base: "5s" },
+    answers: "",
+    want: /^reply2:succeeded reply1:failed$/,
+  },
+  {
+    name: "after a command without effect repeats none, and tries no other device",
+    answers: `ok ${"=on ".repeat(99)}`,
+    want: /^d.off (d.status )+reply2:succeeded (d.status )+reply1:failed$/,
+  },
+  {
+    name: "still awaits a late power-off, and restores the power",
+    answers: `ok ${"=on ".repeat(16)} =off ok =on`,
+    want: /^d.off (d.status )+reply2:succeeded (d.status )+reply1:succeeded d.on/,
+  },
+  {
+    name: "restores the power after a command that got no answer",
+    answers: "time@2000 =off ok =on",
+    want: /^d.off reply2:succeeded d.status reply1:succeeded d.on/,
+  },
+  {
+    name: "just before the repeat of a failed command restores the power",
+    answers: "bad@400 =off =off ok =on",
+    want: /^d.off d.status reply2:succeeded d.status reply1:succeeded d.on/,
+  },
+  {
+    name: "of another boot changes nothing",
+    bootId: "b0",
+    answers: `ok ${"=on ".repeat(99)}`,
+    want: /reply2:succeeded .*d.off/,
+  },
+])("a withdrawal $name", ({ parameters = {}, bootId = "b1", answers, want }) => {
+  const devices = [agent("ipmilan", parameters), IPMI];
+  const reboot = request("a", "reboot", { devices, targetBootId: "b1", timeoutMs: 120_000 });
+  const marks = { devices: [], targetBootId: bootId, isAdvisory: true, isWithdrawal: true };
+  const inputs = [asked(1, reboot), asked(2, request("w", "monitor", marks), 500)];
+  expect(withoutSaves(play(fresh(), { inputs, answers: scripted(answers) }))).toMatch(want);
+});
+
 test("a failure names the device and its address, without credentials", () => {
   const devices = [agent("ipmilan", { ip: "admin:pw@10.0.0.12" })];
   const inputs = [asked(1, request("a", "off", { devices }))];

@@ -27,6 +27,7 @@ import {
   finishRun,
   resumeAttempt,
   startRun,
+  withdrawAttempt,
 } from "./attempt.ts";
 import { DeviceSlots } from "./device-concurrency-limit.ts";
 import type { DeviceResult, DeviceRun } from "./device-adapter-interface.ts";
@@ -212,6 +213,10 @@ class Core {
       this.#cancel(request, nowMs);
       return this.#reply([token], probeReply(request));
     }
+    if (request.isWithdrawal === true) {
+      this.#withdraw(request, nowMs);
+      return this.#reply([token], probeReply(request));
+    }
     if (isProbe(request)) {
       this.#preempt((job) => givesWay(job.request), nowMs);
       return this.#reply([token], probeReply(request));
@@ -394,6 +399,20 @@ class Core {
         request.targetBootId === targetBootId,
     );
     for (const job of ending) this.#abort(job, "cancelled", nowMs);
+  }
+
+  /** Keeps the attempts to fence a boot that has ended from switching off the next one. */
+  #withdraw({ target, targetBootId }: FenceRequest, nowMs: MonotonicMs): void {
+    const needless = this.#jobs.filter(
+      ({ request }) =>
+        wantedPower(request.action) === false &&
+        request.target === target &&
+        request.targetBootId === targetBootId,
+    );
+    for (const job of needless) {
+      if (job.attempt === null) this.#abort(job, "the target rebooted before the attempt", nowMs);
+      else job.attempt = withdrawAttempt(job.attempt, nowMs);
+    }
   }
 
   #abort(job: Job, detail: string, nowMs: MonotonicMs): void {

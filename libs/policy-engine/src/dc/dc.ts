@@ -284,7 +284,7 @@ export class Dc {
     const leading = this.#leading;
     if (leading === null) return;
     leading.powerOns.onReply(reply, time);
-    const probe = leading.probes.onReply(reply);
+    const probe = leading.probes.onReply(reply, this.#replica);
     if (probe?.kind === "answered") {
       if (this.#transitions.awaitsFenceReply(probe.order.request.fenceId)) this.#emit(probe.order);
       return;
@@ -403,6 +403,7 @@ export class Dc {
     // Further view changes may delay the next decision, and no action may precede the fencing
     if (command.gone.some(({ how }) => how === "lost"))
       this.#transitions.abort(reasonOf(command.gone), time);
+    this.#transitions.onView(this.#context(leading));
     leading.executors.onView(index, command.members, time);
     leading.clusterStop.onView();
     leading.readmission.onView(command.gone, this.#replica);

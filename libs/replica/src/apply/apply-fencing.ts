@@ -6,6 +6,7 @@
 import {
   type BootId,
   DEVICE_DESCRIPTION_LEVEL,
+  ENDED_BOOT_LEVEL,
   FAILURE_COUNTING_LEVEL,
   type LogIndex,
   type NodeName,
@@ -104,6 +105,8 @@ export function applyFenceEnded(
     const isNeedless = isAlreadyFenced(replica, record);
     if (isNeedless && replica.featureLevel >= DEVICE_DESCRIPTION_LEVEL)
       return { events: [], error: null };
+    if (hasRebooted(replica, record) && replica.featureLevel >= ENDED_BOOT_LEVEL)
+      return { events: [], error: null };
     const advice = isNeedless
       ? "It already counts as fenced."
       : "Its resources stay DOWN until it is known to be off. " +
@@ -128,6 +131,12 @@ export function applyFenceEnded(
   const effect = isKnown ? { isolated: String(isIsolated === true) } : {};
   const about = { node: record.target, data: { ...data, ...effect } };
   return { events: [draft("fencing.succeeded", "warning", atMs, message, about)], error: null };
+}
+
+/** True if the target of an `off` or a reboot is a member again, with a new boot id. */
+function hasRebooted({ nodes }: Replica, { target, bootId, action }: FenceRecord): boolean {
+  const record = nodes.get(target);
+  return action !== "on" && record?.condition === "member" && record.bootId !== bootId;
 }
 
 function isAlreadyFenced(

@@ -554,6 +554,14 @@ const RAN = "r{last_0=start/0} g1{last_0=start/0} g2{last_0=start/0}";
 
 describe("the fencing ledger", () => {
   test.each([
+    { featureLevel: 6, want: "fencing.failed(b)" },
+    { featureLevel: 7, want: "" },
+  ])("at level $featureLevel, a failed fencing of an ended boot raises '$want'", (given) => {
+    const replica = Object.assign(fresh(), { featureLevel: given.featureLevel });
+    expect(trace(`${LOST} .fence:1:b1 .view:a1,b2 ended:1:failed`, replica)).toBe(given.want);
+  });
+
+  test.each([
     {
       name: "a fence intent keeps the history, and a successful fencing clears it",
       script: `${LOST} fence:1:b1 ?b ended:1:succeeded ?b`,

@@ -101,6 +101,7 @@ export function fenceRequestToProto(request: FenceRequest): FenceRequestProto {
     unshared: request.isUnshared === true,
     condition: request.isCondition === true,
     cancellation: request.isCancellation === true,
+    withdrawal: request.isWithdrawal === true,
     staleOffMs: mapToProto(request.staleOffMs ?? {}),
   };
 }
@@ -122,6 +123,7 @@ export function fenceRequestFromProto(proto: FenceRequestProto): FenceRequest {
     ...(proto.unshared ? { isUnshared: true } : {}),
     ...(proto.condition ? { isCondition: true } : {}),
     ...(proto.cancellation ? { isCancellation: true } : {}),
+    ...(proto.withdrawal ? { isWithdrawal: true } : {}),
     ...(proto.staleOffMs.size > 0 ? { staleOffMs: mapFromProto(proto.staleOffMs) } : {}),
   };
 }

@@ -68,6 +68,7 @@ test.each([
     "node.lost a, fencing.failed c, fencing.succeeded a, group.failover-completed b web",
   ],
   ["Rejoined", "node.lost a, node.joined a"],
+  ["Rejoined", "node.lost a, fencing.started a, node.joined a"],
   ["Promoted", "node.lost a, fencing.succeeded a, resource.promoted b db"],
   ["Moved", "resource.failed a db, resource.failed b db, resource.started c db"],
   ["No recovery recorded", "resource.failed a db, resource.failed b db, resource.started a db"],

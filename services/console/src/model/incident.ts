@@ -23,6 +23,9 @@ const OUTCOMES: Readonly<Record<string, Condition>> = {
   "group.failover-completed": { label: "Failed over", tone: "ok" },
 };
 
+/** A fencing that the node's own reboot has made needless has no result event. */
+const ENDED_BY_JOIN = new Set([OUTCOMES["node.lost"], OUTCOMES["fencing.started"]]);
+
 const FAILED_AGAIN: Condition = { label: "Failed again", tone: "warning" };
 
 /** `events` come from `incidentEvents`, and must not be empty. */
@@ -64,7 +67,7 @@ function outcomeOf(id: string, events: readonly ClusterEvent[]): Condition {
       latest.set(subject, failureOutcome(id, event));
     }
     if (type === "resource.promoted") latest.set(subject, { label: "Promoted", tone: "ok" });
-    if (type === "node.joined" && latest.get(subject)?.label === OUTCOMES["node.lost"]!.label)
+    if (type === "node.joined" && ENDED_BY_JOIN.has(latest.get(subject)))
       latest.set(subject, { label: "Rejoined", tone: "off" });
     // A restart in place says nothing about a clone's failures on other nodes
     const candidates = [...unrecovered].filter(([, failure]) => recovers(event, failure));

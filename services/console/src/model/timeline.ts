@@ -93,14 +93,20 @@ function fencingSpan(
 ): Omit<Span, "node" | "startMs"> {
   const { fenceId, gateway, devices = "" } = start.data;
   const attempts = all.filter(({ type, node }) => type === start.type && node === start.node);
-  const result = all
-    .slice(all.indexOf(start))
-    .find(({ type, data }) => type !== start.type && data["fenceId"] === fenceId);
+  const later = all.slice(all.indexOf(start));
+  const result = later.find(({ type, data }) => type !== start.type && data["fenceId"] === fenceId);
+  // A fencing that has become needless has no result
+  const end =
+    result ??
+    later.find(
+      ({ type, node }) =>
+        node === start.node && ["node.joined", "fencing.confirmed"].includes(type),
+    );
   const number = attempts.length > 1 ? ` (attempt ${attempts.indexOf(start) + 1})` : "";
   const via = `${gateway ? ` via ${gateway}` : ""}${number}`;
   const common = {
     event: eventPosition(result ?? start),
-    endMs: result?.atMs ?? null,
+    endMs: end?.atMs ?? null,
     details: (result?.data["detail"] ?? devices).split(" | ").filter((line) => line !== ""),
   };
   if (result === undefined) return { ...common, kind: "fencing", label: `Fencing${via}` };

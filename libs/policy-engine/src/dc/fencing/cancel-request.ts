@@ -1,4 +1,4 @@
-/** The request that ends a gateway's attempts to fence one boot of a node. */
+/** The requests that end a gateway's attempts to fence one boot of a node. */
 import type { Authority } from "@quorate/core";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { FenceRecord } from "@quorate/replica";
@@ -11,4 +11,13 @@ export function cancelRequest(
 ): FenceRequest {
   const probe = probeRequest(`${fenceId}/cancel`, authority);
   return { ...probe, target, targetBootId: bootId, isCancellation: true };
+}
+
+/** For a boot that has ended by itself. Gateways before 0.6.0 take this request for a probe. */
+export function withdrawalRequest(
+  { fenceId, target, bootId }: Pick<FenceRecord, "fenceId" | "target" | "bootId">,
+  authority: Authority,
+): FenceRequest {
+  const probe = probeRequest(`${fenceId}/withdraw`, authority);
+  return { ...probe, target, targetBootId: bootId, isWithdrawal: true };
 }

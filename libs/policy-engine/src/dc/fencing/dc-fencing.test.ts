@@ -57,7 +57,8 @@ interface Given {
  * Runs a script against one `DcFencing` and returns a trace of its effects. Steps:
  * `ask[:ACTION-ID[:TARGET]]`, `go` (advance), `+MS`, `begun` (the last intent is committed),
  * `reply:OUTCOME`, `ended:OUTCOME` (the last outcome is committed), `drop` (the transition ends),
- * `reborn` (d reboots), `abandon`, `idle`. Fencings are numbered from #1.
+ * `reborn` (d reboots), `view:OUTCOME` (a view has d, whose last fencing has this outcome),
+ * `lose:NODE`, `abandon`, `idle`. Fencings are numbered from #1.
  */
 function trace(
   script: string,
@@ -141,6 +142,19 @@ function trace(
       case "reborn":
         boot = "d2";
         context.replica.nodes.set("d", { ...context.replica.nodes.get("d")!, bootId: boot });
+        return [];
+      case "view": {
+        const members = ["a", "d"].map((name) => ({ node: name, bootId: boot }));
+        context.replica.view = { ...context.replica.view, members };
+        const record = { fenceId: "f", target: "d", bootId: "d1", action: "off", outcome: first };
+        context.replica.fences.splice(0, 1, record);
+        const sent = fencing.onView(context).filter(({ request }) => request.isWithdrawal);
+        return sent.map(
+          ({ gateway, request }) => `withdraw(${request.targetBootId} at ${gateway})`,
+        );
+      }
+      case "lose":
+        context.members = context.members.filter((member) => member !== first);
         return [];
       case "drop":
         fencing.detach();
@@ -258,6 +272,22 @@ describe("a fencing", () => {
       name: "of a previous boot is superseded without waiting for its reply",
       script: "ask:1 go begun drop reborn go ask:2 go go reply:succeeded ended:failed +500 go",
       want: " | intent(d via a) | request(#1 off d1 at a) |  |  |  |  | record(#1 failed) |  |  | failed(null) |  | intent(d via b)",
+    },
+    {
+      name: "is withdrawn from every gateway, once, when its target is back with a new boot",
+      script: "view:pending reborn view:pending view:pending",
+      want: " |  | withdraw(d1 at a) withdraw(d1 at d) | ",
+    },
+    {
+      name: "of a previous DC is withdrawn too, unless it has succeeded",
+      script: "reborn view:succeeded view:unknown",
+      want: " |  | withdraw(d1 at a) withdraw(d1 at d)",
+    },
+    {
+      name: "is not sent through another gateway once its target has rebooted",
+      script: "ask go begun reborn lose:b go +22001 go",
+      given: { on: ["b"] },
+      want: " | intent(d via b) | request(#1 off d1 at b) |  |  |  |  | record(#1 unknown)",
     },
     {
       name: "finishes even if no action waits for it",

@@ -19,7 +19,7 @@ import { disprovedDevices } from "../../state-queries/disproved-devices.ts";
 import { holdsFencing } from "../../state-queries/drill-hold.ts";
 import { FENCING_PAUSE_MS_MAX, planQuery } from "../../state-queries/fence-planning.ts";
 import { orderedAction } from "../../state-queries/manual-fencing.ts";
-import { cancelRequest } from "./cancel-request.ts";
+import { cancelRequest, withdrawalRequest } from "./cancel-request.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
 import { lacksUnfencing } from "./implied-unfencing.ts";
@@ -34,7 +34,7 @@ interface Fencing {
   readonly gatewayCount: number;
   /** The transition's action that waits for this fencing, or null if none does. */
   actionId: number | null;
-  /** True if the target had rebooted as of the last call to `advance`. */
+  /** True if the target had rebooted as of the last call to `advance` or `onView`. */
   hasRebooted: boolean;
 }
 
@@ -65,6 +65,8 @@ export class DcFencing {
   readonly #backoff = new RetryBackoff(FENCING_PAUSE_MS_MAX);
   readonly #gateways = new GatewaySelection();
   readonly #readingWait = new ReadingWait();
+  /** For each node, the last fencing that this DC has withdrawn. */
+  readonly #withdrawn = new Map<NodeName, string>();
   #counter = 0;
 
   /**
@@ -116,6 +118,7 @@ export class DcFencing {
     this.#waiting = [];
     this.#fencings = [];
     this.#gateways.forget();
+    this.#withdrawn.clear();
   }
 
   get idle(): boolean {
@@ -130,9 +133,8 @@ export class DcFencing {
   ): { readonly effects: readonly DcEffect[]; readonly completions: readonly FenceCompletion[] } {
     const effects: DcEffect[] = [];
     const completions: FenceCompletion[] = [];
+    this.#noteReboots(context.replica);
     for (const fencing of this.#fencings) {
-      const { target, bootId } = fencing.operation.intent;
-      fencing.hasRebooted = (context.replica.nodes.get(target)?.bootId ?? null) !== bootId;
       if (this.#targetStatus(fencing) === "superseded")
         effects.push(...fencing.operation.supersede(time));
     }
@@ -187,6 +189,24 @@ export class DcFencing {
   }
 
   /**
+   * Call when a view is committed. If it admits a new boot of a node whose fencing has not
+   * succeeded, no gateway may send that node a further command. All members are told, as in
+   * `onConfirmed`.
+   */
+  onView({ replica, authority }: DcFencingContext): readonly DcEffect[] {
+    this.#noteReboots(replica);
+    const { members } = replica.view;
+    return members.flatMap(({ node, bootId }) => {
+      const last = replica.fences.findLast((one) => one.target === node && one.action !== "on");
+      if (last === undefined || last.outcome === "succeeded" || last.bootId === bootId) return [];
+      if (this.#withdrawn.get(node) === last.fenceId) return [];
+      this.#withdrawn.set(node, last.fenceId);
+      const request = withdrawalRequest(last, authority);
+      return members.map((to): DcEffect => ({ kind: "fenceRequest", gateway: to.node, request }));
+    });
+  }
+
+  /**
    * Call when the fence intent is committed. Only then may a request be sent to the fence device.
    */
   onFenceStarted(fenceId: string, context: DcFencingContext, time: Time): readonly DcEffect[] {
@@ -231,6 +251,13 @@ export class DcFencing {
   #awaitsReading(replica: Replica, { target }: Waiting, { nowMs }: Time): boolean {
     const devices = fencePlan(planQuery(replica, target)).flat(2);
     return this.#readingWait.leftMs(replica, devices, nowMs) > 0;
+  }
+
+  #noteReboots({ nodes }: Replica): void {
+    for (const fencing of this.#fencings) {
+      const { target, bootId } = fencing.operation.intent;
+      fencing.hasRebooted = (nodes.get(target)?.bootId ?? null) !== bootId;
+    }
   }
 
   #find(fenceId: string): Fencing | undefined {

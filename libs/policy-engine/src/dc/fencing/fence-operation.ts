@@ -228,7 +228,7 @@ export class FenceOperation {
       const detail = `no answer from the fencing-gateway on ${this.gateway}`;
       return this.#onResult(committed, { outcome: "unknown", device: null, detail }, target, time);
     }
-    if (context.members.includes(this.gateway)) return [];
+    if (target !== "sameBoot" || context.members.includes(this.gateway)) return [];
     return this.#changeGateway(committed, context, time);
   }
 

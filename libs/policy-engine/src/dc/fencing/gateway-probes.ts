@@ -5,6 +5,7 @@
  */
 import type { Authority } from "@quorate/core";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
+import type { Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 
 type Order = Extract<DcEffect, { readonly kind: "fenceRequest" }>;
@@ -12,7 +13,7 @@ type Order = Extract<DcEffect, { readonly kind: "fenceRequest" }>;
 export type ProbeOutcome =
   | { readonly kind: "answered"; readonly order: Order }
   /** `reply` is a synthetic failure for the held request, which was never sent. */
-  | { readonly kind: "silent"; readonly reply: FenceReply };
+  | { readonly kind: "unsent"; readonly reply: FenceReply };
 
 const PROBE_TIMEOUT_MS = 4_000;
 
@@ -41,12 +42,14 @@ export class GatewayProbes {
   }
 
   /** Returns null if the reply does not belong to a probe. */
-  onReply(reply: FenceReply): ProbeOutcome | null {
+  onReply(reply: FenceReply, { nodes }: Pick<Replica, "nodes">): ProbeOutcome | null {
     const order = this.#held.get(reply.fenceId);
     if (order === undefined) return null;
     this.#held.delete(reply.fenceId);
-    if (reply.outcome !== "unknown") return { kind: "answered", order };
-    const { fenceId } = order.request;
-    return { kind: "silent", reply: { ...reply, fenceId, outcome: "failed" } };
+    const { fenceId, target, targetBootId } = order.request;
+    const hasRebooted = (nodes.get(target ?? "")?.bootId ?? null) !== targetBootId;
+    if (reply.outcome !== "unknown" && !hasRebooted) return { kind: "answered", order };
+    const detail = hasRebooted ? "no request was sent" : reply.detail;
+    return { kind: "unsent", reply: { ...reply, fenceId, outcome: "failed", detail } };
   }
 }

@@ -423,6 +423,11 @@ export class TransitionController {
     for (const effect of effects) this.#options.ports.emit(effect);
   }
 
+  onView(context: RunContext): void {
+    for (const effect of this.#fencing.onView(this.#context(context)))
+      this.#options.ports.emit(effect);
+  }
+
   onFenceConfirmed(
     command: Extract<Command, { kind: "fenceConfirmed" }>,
     context: RunContext,
