@@ -101,6 +101,7 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
       tie,
       isLocal: isHere,
       isPrimaryOrdered: isOrdered(id, rules),
+      isPrimaryColocated: rules.ties.some((one) => one.kind === "with" && one.dependent === id),
       hasPromotionFailed: own.failedTask === "promote",
       primary: rules.primitives.get(id)!,
       dependent: rules.primitives.get(dependent)!,

@@ -16,6 +16,8 @@ export interface EarlyStop {
   readonly user: Copy;
   /** True if the primary itself starts after another resource. */
   readonly isPrimaryOrdered: boolean;
+  /** True if the primary itself must run beside another resource. */
+  readonly isPrimaryColocated: boolean;
   readonly hasPromotionFailed: boolean;
   readonly isUserManaged: boolean;
   /** True if the dependent cannot stop, because one of its own dependents cannot. */
@@ -62,6 +64,13 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   // The restart of a clone does not reach a dependent on a node without an instance
   "clone-restarts-elsewhere": ({ primary, isUserBesidePrimary }) =>
     primary.isCloned && !primary.isHeldDown && !isUserBesidePrimary,
+  // Nor one on the node that the instance leaves. Confirmed with 2.1.5
+  "clone-follows-primary": ({ primary, isLocal, isPrimaryColocated }) =>
+    primary.isCloned &&
+    primary.most.started < Infinity &&
+    !primary.isHeldDown &&
+    isPrimaryColocated &&
+    !isLocal,
   "interleaved-primary-restarts": ({ primary, dependent }) =>
     primary.isInterleaved && !dependent.isInterleaved && !primary.isHeldDown,
   // A restart that another order causes does not reach the dependents of the promotion
