@@ -148,7 +148,9 @@ function awaitSentCommands(
   // A repeat that was already scheduled has reset the command's time
   const timed = withCommandTime(attempt, progress, nowMs);
   const isSent = progress.command.verified && progress.commandNote !== null;
-  if (isSent && (progress.powered === false || isWorthPolling(timed, nowMs + pauseMs)))
+  // No other device waits for its turn, so an unreadable status does not end the polling
+  const mayTakeEffect = isWorthPolling({ ...timed, powered: true }, nowMs + pauseMs);
+  if (isSent && (progress.powered === false || mayTakeEffect))
     return scheduleStep(attempt, timed, { next: "verify", pauseMs, nowMs });
   const commandNote = progress.commandNote ?? "not sent";
   return end(finishDevice(attempt, { ...progress, commandNote }), nowMs);
@@ -524,6 +526,7 @@ function isInCommandTime({ commandTime }: DeviceProgress, atMs: MonotonicMs): bo
 }
 
 function tryAgain(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): Attempt {
+  if (attempt.isWithdrawn) return awaitSentCommands(attempt, progress, nowMs);
   if (mayRepeat(progress, nowMs))
     return scheduleStep(attempt, progress, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
   return nextDevice(finishDevice(attempt, progress), nowMs);

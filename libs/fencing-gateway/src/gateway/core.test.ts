@@ -1394,6 +1394,11 @@ test.each([
     want: /^d.off reply2:succeeded d.status reply1:succeeded d.on/,
   },
   {
+    name: "awaits an unanswered command although the status is unreadable at first",
+    answers: "time@2000 time bad =off ok =on",
+    want: /^d.off reply2:succeeded (d.status ){3}reply1:succeeded d.on/,
+  },
+  {
     name: "just before the repeat of a failed command restores the power",
     answers: "bad@400 =off =off ok =on",
     want: /^d.off d.status reply2:succeeded d.status reply1:succeeded d.on/,

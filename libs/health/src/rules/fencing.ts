@@ -89,7 +89,10 @@ export function targetFinding(
     return finding(isLost ? "miswired/lost" : name, { node, cause, advice });
   }
   if (isLost) {
-    const last = replica.fences.findLast((one) => one.target === node && one.outcome !== "pending");
+    const { bootId } = replica.nodes.get(node)!;
+    const last = replica.fences.findLast(
+      (one) => one.target === node && one.bootId === bootId && one.outcome !== "pending",
+    );
     const hasFailed = last?.outcome === "failed" || last?.outcome === "unknown";
     return hasFailed ? finding("fencing/lost", { node }) : null;
   }

@@ -133,10 +133,10 @@ export function applyFenceEnded(
   return { events: [draft("fencing.succeeded", "warning", atMs, message, about)], error: null };
 }
 
-/** True if the target of an `off` or a reboot is a member again, with a new boot id. */
+/** True if the target of an `off` or a reboot has since been admitted with a new boot id. */
 function hasRebooted({ nodes }: Replica, { target, bootId, action }: FenceRecord): boolean {
   const record = nodes.get(target);
-  return action !== "on" && record?.condition === "member" && record.bootId !== bootId;
+  return action !== "on" && record !== undefined && record.bootId !== bootId;
 }
 
 function isAlreadyFenced(

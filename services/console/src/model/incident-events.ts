@@ -27,7 +27,7 @@ const FENCING = /^fencing\.(?:started|failed|succeeded|confirmed)$/;
 
 /**
  * The cluster closes an incident after an hour. This gives later fencing attempts, and the failover
- * that follows them, the incident of the node's loss. Problems other than outages are left out.
+ * or rejoin that follows them, the incident of the node's loss. Problems other than outages are left out.
  * `all` is in log order.
  */
 export function withLongIncidents(all: readonly ClusterEvent[]): readonly ClusterEvent[] {
@@ -38,9 +38,10 @@ export function withLongIncidents(all: readonly ClusterEvent[]): readonly Cluste
   return relevant.map((event) => {
     const { type, node, data } = event;
     if (type === "node.lost") lost.set(node, event.incident);
-    const isFollowUp = FENCING.test(type) || type === "group.failover-completed";
+    const isFollowUp =
+      FENCING.test(type) || ["group.failover-completed", "node.joined"].includes(type);
     const incident = isFollowUp ? lost.get(data["from"] ?? node) : undefined;
-    if (type === "node.up" || type === "node.joined") lost.delete(node);
+    if (type === "node.joined") lost.delete(node);
     return incident === undefined ? event : { ...event, incident };
   });
 }

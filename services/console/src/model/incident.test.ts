@@ -170,6 +170,18 @@ test("the wait for a manual confirmation counts as fencing", () => {
   expect(phases.map(({ usedMs }) => usedMs)).toEqual([700, 4800, 200, 5700]);
 });
 
+test("a reboot on the next morning ends the fencing in progress", () => {
+  const events = eventsOf([
+    ["*0 node.lost a"],
+    ["+90000000 fencing.started a", { fenceId: "f" }],
+    ["90001000 node.up a"],
+    ["90002000 node.joined a"],
+  ]);
+  const found = incidentEvents("i", withLongIncidents(events));
+  expect(summarize("i", found).outcome.label).toBe("Rejoined");
+  expect(timelineOf(found).lanes[0].spans.at(-1).endMs).toBe(90_002_000);
+});
+
 test("a confirmation on the next morning belongs to the loss", () => {
   const events = eventsOf([
     ["*0 node.lost a"],
