@@ -58,7 +58,7 @@ export interface WatchedSite {
   readonly quorate: (args: string) => Promise<string>;
   /** Waits until the resource's recurring monitor has passed. */
   readonly monitored: (id: string) => Promise<void>;
-  /** Clears the resource's history, so that it is probed, and waits for its monitor. */
+  /** Cleans up the resource, and waits for its probe and its monitor. */
   readonly refresh: (id: string) => Promise<void>;
   /** Waits until the executor has a pidfd for the process in the file. */
   readonly watched: (pidFile: string) => Promise<void>;
@@ -78,6 +78,8 @@ export async function withWatches(cluster: ObservedCluster): Promise<WatchedSite
       const [failure] = cluster.events.find({ type: "resource.failed", resource: id }).slice(-1);
       if (failure !== undefined && failure.data["intervalMs"] === "0")
         throw new Error(failure.message);
+      // A cleanup keeps the monitor's entry, and marks the history until the probe has ended
+      if (new RegExp(`<lrm_resource id="${id}"[^>]* quorate-unverified`).test(xml)) return false;
       return new RegExp(`<lrm_rsc_op id="${id}_monitor_60000"[^>]* rc-code="0"`).test(xml);
     });
   const hasPidfd = async (pidFile: string): Promise<boolean> => {
@@ -93,6 +95,7 @@ export async function withWatches(cluster: ObservedCluster): Promise<WatchedSite
     monitored,
     async refresh(id) {
       await quorate(`resource cleanup ${id}`);
+      await cluster.settled();
       await monitored(id);
     },
     watched: (file) => waitFor(`a watch of ${file}`, () => hasPidfd(file)),
