@@ -115,6 +115,19 @@ export function isPromotionBlocked(
 }
 
 /**
+ * `unmanaged-dependent-repels-promotion`, confirmed with 2.1.5: once a resource is unmanaged, its
+ * finite colocation score moves the promotion instead of the resource.
+ */
+export function mayRepelPromotion({ promotionFollowers, primitives }: Rules): boolean {
+  const isAnyPromotionManaged = [...primitives.values()].some(
+    ({ most, isManaged }) => most.promoted > 0 && isManaged,
+  );
+  return (
+    isAnyPromotionManaged && [...promotionFollowers].some((id) => !primitives.get(id)!.isManaged)
+  );
+}
+
+/**
  * `unmanaged-dependent-attracts-promotion`: a resource that may run beside any instance of a
  * promotable clone draws the promotion to its own node while it, or a dependent, is unmanaged.
  */

@@ -42,6 +42,8 @@ export interface Rules {
   readonly ties: readonly Tie[];
   /** The primitives that a negative score can keep from a role on some node. */
   readonly banned: ReadonlySet<string>;
+  /** The primitives that prefer to run with, or apart from, the promoted instance of a clone. */
+  readonly promotionFollowers: ReadonlySet<string>;
   /** All nodes, in `maintenance-mode`. */
   readonly nodesInMaintenance: ReadonlySet<string>;
 }
@@ -66,6 +68,11 @@ export function readRules(configuration: XmlElement, provider: string): Rules {
   const bans = [...every("rsc_location"), ...promotions].filter((constraint) =>
     descendants(constraint).some(({ attributes }) => attributes["score"]?.startsWith("-")),
   );
+  const preferences = every("rsc_colocation").filter(
+    ({ attributes }) =>
+      roleOf(attributes["with-rsc-role"]) === "promoted" &&
+      attributes["score"]?.endsWith("INFINITY") === false,
+  );
   const maintained = every("node").filter(
     (node) => isMaintenanceMode || pairsOf(node, "instance_attributes")["maintenance"] === "true",
   );
@@ -82,6 +89,7 @@ export function readRules(configuration: XmlElement, provider: string): Rules {
       ...every("rsc_colocation").flatMap((colocation) => readColocation(colocation, inside)),
     ],
     banned: new Set(bans.flatMap(({ attributes }) => inside(attributes["rsc"]))),
+    promotionFollowers: new Set(preferences.flatMap(({ attributes }) => inside(attributes["rsc"]))),
     nodesInMaintenance: new Set(maintained.map(({ attributes }) => attributes["uname"]!)),
   };
 }

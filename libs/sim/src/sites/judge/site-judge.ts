@@ -9,7 +9,7 @@ import { Copies, type Copy } from "./copies.ts";
 import { isLocal, isManaged, judgeCall } from "./judge-call.ts";
 import { missingServices } from "./judge-health.ts";
 import { judgeRest } from "./judge-rest.ts";
-import { mayAttractPromotion } from "./pacemaker-exceptions.ts";
+import { mayAttractPromotion, mayRepelPromotion } from "./pacemaker-exceptions.ts";
 import { type Rules, readRules } from "./rules.ts";
 
 export interface JudgePorts {
@@ -97,7 +97,7 @@ export class SiteJudge {
   onConfiguration(configuration: XmlElement): void {
     const rules = readRules(configuration, this.#ports.provider);
     this.#versions.push({ sinceMs: this.#ports.now(), rules });
-    if (mayAttractPromotion(rules)) this.#forbidsStops = false;
+    if (mayAttractPromotion(rules) || mayRepelPromotion(rules)) this.#forbidsStops = false;
   }
 
   onBegin(call: Call): void {
