@@ -18,6 +18,11 @@ import { addInternalColocations, applyCriteria } from "./assign/initial-scores.t
 import { orderRemoteActions, disableGuestToContainerOrderings } from "./order/remote-orderings.ts";
 import { readConstraints } from "./constraints/read-constraints.ts";
 import type { Cluster } from "./model/cluster.ts";
+import {
+  type AbsentPrimary,
+  banAbsentPrimaries,
+  newAbsentPrimaries,
+} from "./order/absent-primaries.ts";
 import { applyStoredOrderings, orderProbes } from "./order/apply-stored-orderings.ts";
 import { addInternalOrderings } from "./order/internal-orderings.ts";
 import { breakLoadLoops } from "./order/migration-deadlocks.ts";
@@ -52,11 +57,24 @@ export function schedule(
   ranked: "all" | "acted" | "none" = "all",
   { ignoresStickiness = false }: { readonly ignoresStickiness?: boolean } = {},
 ): Decision {
+  return decide(cib, nowMs, { ranked, ignoresStickiness, absent: [] });
+}
+
+interface RunOptions {
+  readonly ranked: "all" | "acted" | "none";
+  readonly ignoresStickiness: boolean;
+  readonly absent: readonly AbsentPrimary[];
+}
+
+/** Each repetition bans a clone from at least one more node, so their number is bounded. */
+function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
+  const { ranked, ignoresStickiness, absent } = options;
   const { cluster, histories } = readCluster(cib, nowMs, ignoresStickiness);
   const state = reportState(cluster);
 
   readConstraints(cluster, child(child(cib.root, "configuration") ?? cib.root, "constraints"));
   applyCriteria(cluster);
+  banAbsentPrimaries(cluster, absent);
   for (const resource of cluster.resources) addInternalColocations(cluster, resource);
   for (const resource of cluster.resources) addInternalOrderings(cluster, resource);
   planDefinitionChanges(cluster, histories);
@@ -74,6 +92,8 @@ export function schedule(
   planFencingAndShutdown(cluster);
 
   order(cluster);
+  const more = newAbsentPrimaries(cluster, absent);
+  if (more.length > 0) return decide(cib, nowMs, { ...options, absent: [...absent, ...more] });
   recordLocks(cluster);
   recordDevices(cluster);
   planNotifications(cluster);
