@@ -200,6 +200,16 @@ describe("a former member", () => {
   });
 
   test.each([
+    [["n1"], "out"],
+    [["n1", "n5"], "member new"],
+  ])("of five whose new boot is heard by %j is %s", (heardBy, want) => {
+    const bench = cluster({ record: { condition: "fenced" }, n3: { bootId: "new", heardBy } });
+    const { peers } = bench.report;
+    peers.push({ ...peers[0], node: "n4" }, { ...peers[0], node: "n5" });
+    expect(verdict(bench, answered("new"))).toBe(want);
+  });
+
+  test.each([
     ["that a majority suspects", { majoritySuspects: true, suspectedBy: ["n2", "n4"] }],
     ["that is silent", SILENT],
     ["that is unseen", UNSEEN],

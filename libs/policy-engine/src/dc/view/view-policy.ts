@@ -132,8 +132,25 @@ function judgeBoot(input: ViewInput, subject: Subject, bootId: BootId): Verdict 
   if (isKeptOut(replica, { node, bootId })) return { kind: "out" };
   if (entry?.bootId === bootId || !isReady(input, peer!)) return null;
   // The cluster waits for an expected node anyway. Its claim in the new view is the round trip
-  const mayJoin = entry !== undefined || isExpected(record) || input.answered.get(node) === bootId;
-  return { kind: mayJoin ? "member" : "candidate", member: { node, bootId } };
+  const member = { node, bootId };
+  if (entry !== undefined || isExpected(record)) return { kind: "member", member };
+  if (isUnheardByMajority(input, peer!)) return null;
+  return { kind: input.answered.get(node) === bootId ? "member" : "candidate", member };
+}
+
+/**
+ * Suspicions do not count against a new boot at first, because they may concern the previous one.
+ * A boot that a majority does not hear would be admitted in that time, and then be lost and fenced.
+ */
+function isUnheardByMajority({ replica, report }: ViewInput, peer: PeerReport): boolean {
+  const { node: subject, heardBy } = peer;
+  if (heardBy === undefined) return false;
+  const others = report.peers.filter(({ node }) => replica.roster?.members[node]?.votes !== false);
+  const unaware = others.filter(
+    ({ node, mutual }) => mutual && node !== subject && !heardBy.includes(node),
+  );
+  // The DC is a voter too
+  return 2 * unaware.length > others.length + 1;
 }
 
 /** True if the node is connected both ways, its services run, and its last boot is over. */
