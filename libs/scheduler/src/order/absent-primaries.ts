@@ -13,7 +13,7 @@ import { INFINITY } from "../model/score.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
 
-/** A node on which a dependent of the clone would start without an instance of it. */
+/** A node to which an instance of the clone was assigned, but on which it cannot start. */
 export interface AbsentPrimary {
   readonly clone: ResourceId;
   readonly node: NodeName;
@@ -25,17 +25,13 @@ export function newAbsentPrimaries(
   known: readonly AbsentPrimary[],
 ): readonly AbsentPrimary[] {
   return resources
-    .filter(({ kind }) => kind === "clone")
-    .flatMap((clone) => {
-      const needed = new Set(asPrimary(clone).flatMap(nodesOfStarts));
-      for (const leaf of leavesOf(clone)) if (willRun(leaf)) needed.delete(leaf.assigned!);
-      return [...needed].map(({ name }) => ({ clone: clone.id, node: name }));
-    })
+    .filter((one) => one.kind === "clone" && asPrimary(one).some(isMandatoryOnNode))
+    .flatMap((clone) => blockedNodes(clone).map(({ name }) => ({ clone: clone.id, node: name })))
     .filter(({ clone, node }) => !known.some((one) => one.clone === clone && one.node === node));
 }
 
 export function banAbsentPrimaries(cluster: Cluster, absent: readonly AbsentPrimary[]): void {
-  const term = ban("order", "an order keeps it from starting there");
+  const term = ban("order", "its start there is blocked");
   for (const { clone, node } of absent) {
     const resource = cluster.resources.find(({ id }) => id === clone)!;
     const { index } = cluster.nodes.find(({ name }) => name === node)!;
@@ -43,24 +39,36 @@ export function banAbsentPrimaries(cluster: Cluster, absent: readonly AbsentPrim
   }
 }
 
-/** Returns the nodes on which the dependent is about to take the role that needs the primary. */
-function nodesOfStarts(colocation: Colocation): readonly Node[] {
-  const { score, attribute, dependent, dependentRole } = colocation;
-  if (score < INFINITY || attribute !== "#uname") return [];
-  const task = dependentRole === "Promoted" ? "promote" : "start";
-  return leavesOf(dependent).flatMap((leaf) =>
-    leaf.assigned !== null && isPlanned(leaf, task, leaf.assigned) ? [leaf.assigned] : [],
+function isMandatoryOnNode({ score, attribute }: Colocation): boolean {
+  return score >= INFINITY && attribute === "#uname";
+}
+
+/**
+ * The result must not depend on where the dependents are, or each decision could undo the previous
+ * one. It is empty if no instance will run, because `blockColocated` then blocks all dependents.
+ */
+function blockedNodes(clone: Resource): readonly Node[] {
+  const served = new Set(
+    leavesOf(clone)
+      .filter(willRun)
+      .map(({ assigned }) => assigned),
   );
+  if (served.size === 0) return [];
+  // A ban does not move an instance that has an unmanaged member
+  const instances = clone.children
+    .map(leavesOf)
+    .filter((one) => one.every(({ managed }) => managed));
+  const starts = instances
+    .flat()
+    .flatMap(({ actions }) => actions.filter(({ task }) => task === "start"));
+  const nodes = starts.flatMap(({ runnable, node }) => (runnable || node === null ? [] : [node]));
+  return [...new Set(nodes)].filter((node) => !served.has(node));
 }
 
 function willRun(leaf: Resource): boolean {
   const node = leaf.assigned;
   if (node === null) return false;
-  const stays = leaf.runningOn.includes(node) && !isPlanned(leaf, "stop", node);
+  const stop = findAction(leaf, "stop", node);
+  const stays = leaf.runningOn.includes(node) && (stop === null || stop.optional || !stop.runnable);
   return stays || findAction(leaf, "start", node)?.runnable !== false;
-}
-
-function isPlanned(leaf: Resource, task: string, node: Node): boolean {
-  const action = findAction(leaf, task, node);
-  return action !== null && action.runnable && !action.optional;
 }
