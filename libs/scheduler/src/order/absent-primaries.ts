@@ -21,11 +21,14 @@ export interface AbsentPrimary {
 
 /** Returns those that are not in `known`. Call after the orderings have been propagated. */
 export function newAbsentPrimaries(
-  { resources }: Cluster,
+  { resources, haveQuorum, options }: Cluster,
   known: readonly AbsentPrimary[],
 ): readonly AbsentPrimary[] {
+  // What stops now could not start again
+  if (!haveQuorum && options.noQuorumPolicy === "freeze") return [];
+  // With several instances on a node, the ban could move a blocked one beside a running dependent
   return resources
-    .filter((one) => one.kind === "clone" && asPrimary(one).some(isMandatoryOnNode))
+    .filter((one) => one.clone?.nodeMax === 1 && asPrimary(one).some(isMandatoryOnNode))
     .flatMap((clone) => blockedNodes(clone).map(({ name }) => ({ clone: clone.id, node: name })))
     .filter(({ clone, node }) => !known.some((one) => one.clone === clone && one.node === node));
 }

@@ -143,8 +143,9 @@ function judgeBoot(input: ViewInput, subject: Subject, bootId: BootId): Verdict 
  * A boot that a majority does not hear would be admitted in that time, and then be lost and fenced.
  */
 function isUnheardByMajority({ replica, report }: ViewInput, peer: PeerReport): boolean {
-  const { node: subject, heardBy } = peer;
-  if (heardBy === undefined) return false;
+  const { node: subject, heardBy = [] } = peer;
+  // The membership service of 0.1.0 does not report this
+  if (heardBy.length === 0) return false;
   const others = report.peers.filter(({ node }) => replica.roster?.members[node]?.votes !== false);
   const unaware = others.filter(
     ({ node, mutual }) => mutual && node !== subject && !heardBy.includes(node),

@@ -35,6 +35,7 @@ const NO_RULES: Rules = {
   primitives: new Map(),
   ties: [],
   banned: new Set(),
+  promotionFollowers: new Set(),
   nodesInMaintenance: new Set(),
 };
 
