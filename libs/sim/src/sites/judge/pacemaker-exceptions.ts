@@ -97,6 +97,28 @@ export function lacksPrimaryRole({ primaries, primaryRole }: Tie, { primitives }
 }
 
 /**
+ * `promotion-outlasts-primary`, confirmed with 2.1.5: a primary that stops because of its own order
+ * does not demote a dependent that is only colocated with it.
+ */
+export function outlastsPrimary(tie: Tie, { ties }: Rules, active: readonly Copy[]): boolean {
+  const isDown = (ids: readonly string[]): boolean =>
+    !active.some(({ primitive }) => ids.includes(primitive));
+  const orders = ties.filter(({ kind, primaries }) => kind === "after" && isDown(primaries));
+  const isOrdered = ties.some(
+    ({ kind, dependent, primaries }) =>
+      kind === "stops-before" &&
+      dependent === tie.dependent &&
+      tie.primaries.includes(primaries[0]!),
+  );
+  return (
+    tie.dependentRole === "promoted" &&
+    !isOrdered &&
+    isDown(tie.primaries) &&
+    orders.some(({ dependent }) => tie.primaries.includes(dependent))
+  );
+}
+
+/**
  * `blocked-promotion` and `blocked-promotion-of-promoted`: an instance that would be promoted after
  * a primary that is stopped gets no monitor.
  */
