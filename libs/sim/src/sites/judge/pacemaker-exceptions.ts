@@ -98,21 +98,14 @@ export function lacksPrimaryRole({ primaries, primaryRole }: Tie, { primitives }
 
 /**
  * `promotion-outlasts-primary`, confirmed with 2.1.5: a primary that stops because of its own order
- * does not demote a dependent that is only colocated with it.
+ * does not demote a dependent, whether or not an order ties the promotion to it.
  */
 export function outlastsPrimary(tie: Tie, { ties }: Rules, active: readonly Copy[]): boolean {
   const isDown = (ids: readonly string[]): boolean =>
     !active.some(({ primitive }) => ids.includes(primitive));
   const orders = ties.filter(({ kind, primaries }) => kind === "after" && isDown(primaries));
-  const isOrdered = ties.some(
-    ({ kind, dependent, primaries }) =>
-      kind === "stops-before" &&
-      dependent === tie.dependent &&
-      tie.primaries.includes(primaries[0]!),
-  );
   return (
     tie.dependentRole === "promoted" &&
-    !isOrdered &&
     isDown(tie.primaries) &&
     orders.some(({ dependent }) => tie.primaries.includes(dependent))
   );
