@@ -15,7 +15,7 @@ import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
-import { withCompleteCloneStops } from "../state-queries/clone-stops.ts";
+import { withCloneCompletion } from "../state-queries/clone-completion.ts";
 import { tiedPrimitives } from "../state-queries/related-resources.ts";
 import { SelfFencing } from "./self-fencing.ts";
 
@@ -136,7 +136,7 @@ export class NoQuorumController {
     if (token !== this.#token) return;
     this.#token = null;
     this.#round += 1;
-    const graph = withCompleteCloneStops(decision.graph, { cib: this.#planned!, index: null });
+    const graph = withCloneCompletion(decision.graph, "stop", { cib: this.#planned!, index: null });
     this.#walk = new Walk(restrictToNode(graph, this.#config.node));
     this.#perform(this.#walk.begin(), time);
   }

@@ -5,7 +5,7 @@
  */
 import type { Replica } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
-import { withCompleteCloneStops } from "../../state-queries/clone-stops.ts";
+import { withCloneCompletion } from "../../state-queries/clone-completion.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
@@ -65,7 +65,20 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "If a member of a cloned group cannot stop, the scheduler does not wait for the others. " +
       "A disk underneath would fail to stop.",
-    apply: (plan, { replica }) => ({ ...plan, graph: withCompleteCloneStops(plan.graph, replica) }),
+    apply: (plan, { replica }) => ({
+      ...plan,
+      graph: withCloneCompletion(plan.graph, "stop", replica),
+    }),
+  },
+  {
+    name: "complete the start of a clone",
+    reason:
+      "If a member of a cloned group cannot start, the scheduler does not wait for the others. " +
+      "A dependent would start before its disk.",
+    apply: (plan, { replica }) => ({
+      ...plan,
+      graph: withCloneCompletion(plan.graph, "start", replica),
+    }),
   },
   {
     name: "wait for probes",
