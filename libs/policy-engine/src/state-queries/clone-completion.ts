@@ -4,6 +4,7 @@
  * ordered before the clone would fail to stop, and its healthy node would be fenced. Likewise, the
  * clone counts as running while the other members are still starting.
  */
+import { groupBy } from "@quorate/health";
 import { type Replica, resourceIndex } from "@quorate/replica";
 import { type Action, type Graph, withPredecessors } from "@quorate/transition";
 import { topOf } from "./related-resources.ts";
@@ -22,11 +23,12 @@ export function withCloneCompletion(
   const ends = graph.actions.filter((one) => one.task === COMPLETIONS[task] && isClonedGroup(one));
   if (ends.length === 0) return graph;
   const operations = graph.actions.filter((one) => one.kind === "rsc" && one.task === task);
+  const byClone = groupBy(operations, ({ resource }) => topOf(replica, resource!));
   const actions = [...graph.actions];
   for (const end of ends) {
     const awaited = withPredecessors(actions, [end]);
-    const missing = operations
-      .filter((one) => !awaited.has(one.id) && topOf(replica, one.resource!) === end.resource)
+    const missing = (byClone.get(end.resource!) ?? [])
+      .filter((one) => !awaited.has(one.id))
       .filter((one) => !withPredecessors(actions, [one]).has(end.id))
       .map(({ id }) => id);
     actions[end.id] = { ...end, after: [...end.after, ...missing].sort((a, b) => a - b) };

@@ -39,11 +39,21 @@ export interface GraphPass {
 }
 
 /**
- * The order matters. Holding actions back renumbers them, so it precedes the adoption, which
- * records action ids. The last pass changes `pendingNotifications`, so it runs only for a decision
- * that is not outdated.
+ * The order matters. The waits for fencing are judged once the starts of clones are complete.
+ * Holding actions back renumbers them, so it precedes the adoption, which records action ids. The
+ * last pass changes `pendingNotifications`, so it runs only for a decision that is not outdated.
  */
 export const GRAPH_PASSES: readonly GraphPass[] = [
+  {
+    name: "complete the start of a clone",
+    reason:
+      "If a member of a cloned group cannot start, the scheduler does not wait for the others. " +
+      "A dependent would start before its disk.",
+    apply: (plan, { replica }) => ({
+      ...plan,
+      graph: withCloneCompletion(plan.graph, "start", replica),
+    }),
+  },
   {
     name: "drop needless waits for fencing",
     reason:
@@ -68,16 +78,6 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     apply: (plan, { replica }) => ({
       ...plan,
       graph: withCloneCompletion(plan.graph, "stop", replica),
-    }),
-  },
-  {
-    name: "complete the start of a clone",
-    reason:
-      "If a member of a cloned group cannot start, the scheduler does not wait for the others. " +
-      "A dependent would start before its disk.",
-    apply: (plan, { replica }) => ({
-      ...plan,
-      graph: withCloneCompletion(plan.graph, "start", replica),
     }),
   },
   {
