@@ -19,7 +19,7 @@ const WATCHED_MS = 25_000;
 export function confirmDuringAttempt(attempt: SlowAttempt, options: Partial<WorldOptions>): void {
   const edit = (cib: string): string => withLongAttempts(cib, attempt);
   const stage = new Stage({ ...options, edit });
-  const { power } = stage.world;
+  const { power, network } = stage.world;
   const [victim, survivor] = [stage.node("n1"), stage.node("n2")];
   const others = stage.nodes.filter((node) => node !== victim);
   const isAttempting = (): boolean =>
@@ -35,9 +35,13 @@ export function confirmDuringAttempt(attempt: SlowAttempt, options: Partial<Worl
   stage.await("g0 has not moved", 2_000, () => others.some((node) => groupsOn(node) > 0));
 
   power.healAll();
+  // The admission of the new boot would withdraw the fencing too
+  const names = stage.nodes.map(({ name }) => name);
+  if (options.twoNodes !== true) network.part(new Set([victim.name]), names);
   victim.powerOn();
   const sent = power.commands.length;
   stage.forbid("a command reaches the repaired n1", WATCHED_MS, () => power.commands.length > sent);
+  network.heal();
   stage.await("n1 does not run g0 again", FAILOVER_MS, () => groupsOn(victim) > 0);
 }
 

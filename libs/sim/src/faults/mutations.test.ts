@@ -58,7 +58,7 @@ const FOUND = [
   { mutation: "executor-answers-early", seed: 1, want: /^invariant 4: n\d answers a claim for/ },
   {
     mutation: "executor-loses-input",
-    seed: 2,
+    seed: 1,
     want: /^invariant 7: no convergence: .* on 0 nodes/,
   },
   { mutation: "gateway-answers-early", seed: 1, want: /^off of n\d before it is in the ledger/ },
@@ -151,7 +151,7 @@ const FOUND = [
   {
     mutation: "lease-needs-leader",
     seed: 393006156,
-    timingSeed: 36,
+    timingSeed: 123,
     want: /^invariant 8: the watchdog of n3/,
   },
   {
