@@ -11,7 +11,7 @@ import { topOf } from "./related-resources.ts";
 
 const COMPLETIONS = { start: "running", stop: "stopped" } as const;
 
-/** Orders the end of each clone's `task` after that task of all members, unless that makes a cycle. */
+/** Makes each clone's start or stop wait for all its members, unless that makes a cycle. */
 export function withCloneCompletion(
   graph: Graph,
   task: keyof typeof COMPLETIONS,

@@ -19,12 +19,12 @@ export interface AbsentPrimary {
   readonly node: NodeName;
 }
 
-/** Returns those that are not in `known`. Call after the orderings have been propagated. */
+/** Returns the absent primaries that `known` lacks. Call after propagating the orderings. */
 export function newAbsentPrimaries(
   { resources, haveQuorum, options }: Cluster,
   known: readonly AbsentPrimary[],
 ): readonly AbsentPrimary[] {
-  // What stops now could not start again
+  // While frozen, a resource that the ban stops could not start elsewhere
   if (!haveQuorum && options.noQuorumPolicy === "freeze") return [];
   // With several instances on a node, the ban could move a blocked one beside a running dependent
   return resources

@@ -27,8 +27,8 @@ const FENCING = /^fencing\.(?:started|failed|succeeded|confirmed)$/;
 
 /**
  * The cluster closes an incident after an hour. This gives later fencing attempts, and the failover
- * or rejoin that follows them, the incident of the node's loss. Problems other than outages are left out.
- * `all` is in log order.
+ * or rejoin that follows them, the incident of the node's loss. Problems other than outages are
+ * left out. `all` is in log order.
  */
 export function withLongIncidents(all: readonly ClusterEvent[]): readonly ClusterEvent[] {
   const lost = new Map<string | null, string | undefined>();
