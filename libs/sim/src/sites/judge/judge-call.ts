@@ -1,7 +1,7 @@
 /** Decides whether an agent may be called now, under one configuration. */
 import { type Call, describe, primitiveOf } from "./call.ts";
 import { type Copy, ENDS, GAINS } from "./copies.ts";
-import { EARLY_STARTS, EARLY_STOPS, isBlocked } from "./pacemaker-exceptions.ts";
+import { EARLY_STARTS, EARLY_STOPS, isBlocked, mayFollow } from "./pacemaker-exceptions.ts";
 import { type Role, type Rules, type Tie, withDependents } from "./rules.ts";
 
 export interface Situation {
@@ -101,7 +101,7 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
       tie,
       isLocal: isHere,
       isPrimaryOrdered: isOrdered(id, rules),
-      isPrimaryColocated: rules.ties.some((one) => one.kind === "with" && one.dependent === id),
+      mayPrimaryFollow: mayFollow(id, rules),
       hasPromotionFailed: own.failedTask === "promote",
       primary: rules.primitives.get(id)!,
       dependent: rules.primitives.get(dependent)!,

@@ -4,7 +4,7 @@
  * name in ../../../testdata/pacemaker.
  */
 import type { Copy } from "./copies.ts";
-import { type Primitive, type Rules, type Tie, withDependents } from "./rules.ts";
+import { type Primitive, type Role, type Rules, type Tie, withDependents } from "./rules.ts";
 
 /** A primary is stopped or demoted under a dependent that still has its role. */
 export interface EarlyStop {
@@ -16,8 +16,8 @@ export interface EarlyStop {
   readonly user: Copy;
   /** True if the primary itself starts after another resource. */
   readonly isPrimaryOrdered: boolean;
-  /** True if the primary itself must run beside another resource. */
-  readonly isPrimaryColocated: boolean;
+  /** True if a colocation can move an instance of the primary to a node that has none. */
+  readonly mayPrimaryFollow: boolean;
   readonly hasPromotionFailed: boolean;
   readonly isUserManaged: boolean;
   /** True if the dependent cannot stop, because one of its own dependents cannot. */
@@ -64,13 +64,10 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   // The restart of a clone does not reach a dependent on a node without an instance
   "clone-restarts-elsewhere": ({ primary, isUserBesidePrimary }) =>
     primary.isCloned && !primary.isHeldDown && !isUserBesidePrimary,
-  // Nor one on the node that the instance leaves. Confirmed with 2.1.5
-  "clone-follows-primary": ({ primary, isLocal, isPrimaryColocated }) =>
-    primary.isCloned &&
-    primary.most.started < Infinity &&
-    !primary.isHeldDown &&
-    isPrimaryColocated &&
-    !isLocal,
+  // Nor one on the node that the instance leaves. Confirmed with 2.1.5, as is
+  // `clone-follows-primitive`, in which the colocation limits the clone instead of `clone-max`
+  "clone-follows-primary": ({ primary, isLocal, mayPrimaryFollow }) =>
+    primary.isCloned && !primary.isHeldDown && mayPrimaryFollow && !isLocal,
   "interleaved-primary-restarts": ({ primary, dependent }) =>
     primary.isInterleaved && !dependent.isInterleaved && !primary.isHeldDown,
   // A restart that another order causes does not reach the dependents of the promotion
@@ -83,6 +80,17 @@ export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>>
   "promoted-instance-moves": ({ tie, isLocal, primary }) =>
     !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,
 };
+
+export function mayFollow(id: string, { ties, primitives }: Rules): boolean {
+  const isLimited = (one: string, role: Role): boolean =>
+    primitives.get(one)!.most[role] < Infinity;
+  return ties.some(
+    ({ kind, dependent, primaries, primaryRole }) =>
+      kind === "with" &&
+      dependent === id &&
+      (isLimited(id, "started") || isLimited(primaries[0]!, primaryRole)),
+  );
+}
 
 export function isBlocked({ failedTask }: Copy, { mayBlock }: Primitive): boolean {
   return failedTask === "stop" || (failedTask !== null && mayBlock);
