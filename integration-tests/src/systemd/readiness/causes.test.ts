@@ -100,6 +100,8 @@ describe.each([3, 2])("%i nodes", { timeout: 300_000 }, (machines) => {
 
   test("all reports agree, name the cause once, and notice the repair by themselves", async () => {
     const kinds = async () => (await site.cluster.status()).problems?.map(({ kind }) => kind);
+    // The problem that an earlier test caused names that test's fault
+    await expect.poll(kinds, WAIT).toEqual([]);
     await withFault(FAULTS[0]!, async () => {
       const { code, stdout } = await quorate("readiness");
       expect([code, stdout.match(/cannot start/g)?.length], stdout).toEqual([2, 1]);
