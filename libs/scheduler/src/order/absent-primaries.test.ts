@@ -1,5 +1,6 @@
 import { parseCib } from "@quorate/cib";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import * as sketch from "../../conformance/sketch-cib.ts";
 import { schedule } from "../schedule.ts";
 
 const primitive = (id) => `<primitive id="${id}" class="ocf" provider="test" type="Dummy"/>`;
@@ -40,4 +41,119 @@ test("the clone avoids that node wherever its dependent is, so that decisions ag
   const home = `<rsc_location id="fs-home" rsc="mounts" node="n1" score="50"/>`;
   const limit = `<nvpair id="max" name="clone-max" value="2"/>`;
   expect(starts(ban + away + home, limit)).toEqual(["app n2", "fs n2", "fs n3"]);
+});
+
+const operations = (xml) =>
+  schedule(parseCib(xml).value.cib, 0).graph.actions.flatMap(({ kind, task, resource, node }) =>
+    kind === "rsc" ? [`${task} ${resource} ${node}`] : [],
+  );
+
+describe("a database that is promoted on a disk", () => {
+  const site = (n1, poolMeta = "target-role=Stopped") =>
+    sketch.sketchCib({
+      resources: [
+        sketch.primitive("pool", poolMeta),
+        sketch.primitive("disk"),
+        sketch.clone("dbs", sketch.primitive("db"), "promotable=true"),
+      ],
+      constraints: [
+        sketch.location("disk", "n1", 100),
+        sketch.order("pool", "disk"),
+        `<rsc_order id="o" first="disk" then="dbs" then-action="promote"/>`,
+        sketch.colocation("dbs:Promoted", "disk", "INFINITY"),
+      ],
+      nodes: { n1, n2: "db" },
+      attributes: { n1: "master-db=10", n2: "master-db=5" },
+    });
+
+  test("is demoted before an order stops the disk", () => {
+    const { actions } = schedule(parseCib(site("pool disk db:promote")).value.cib, 0).graph;
+    const before = ({ after }) => after.flatMap((id) => [actions[id], ...before(actions[id])]);
+    const stop = actions.find(({ task, resource }) => task === "stop" && resource === "disk");
+    expect(before(stop)).toContainEqual(expect.objectContaining({ kind: "rsc", task: "demote" }));
+  });
+
+  test("is demoted if the disk has already stopped", () => {
+    expect(operations(site("db:promote"))).toEqual(["demote db n1"]);
+  });
+
+  test("stays promoted while the disk can start", () => {
+    expect(operations(site("pool disk db:promote", "resource-stickiness=1"))).not.toContain(
+      "demote db n1",
+    );
+  });
+
+  test("stays promoted until the disk has been probed", () => {
+    const cleaned = site("db:promote").replaceAll(
+      /<lrm_resource id="disk".*?<\/lrm_resource>/gs,
+      "",
+    );
+    expect(operations(cleaned)).toEqual(["monitor disk n1", "monitor disk n2"]);
+  });
+});
+
+test("no ban stops a dependent while the cluster is frozen", () => {
+  const xml = sketch.sketchCib({
+    options: "stonith-enabled=false no-quorum-policy=freeze",
+    resources: [
+      sketch.clone("locks", sketch.primitive("dlm"), "interleave=true"),
+      sketch.clone("mounts", sketch.primitive("fs"), "interleave=true"),
+      sketch.primitive("app"),
+    ],
+    constraints: [
+      sketch.order("locks", "mounts"),
+      sketch.colocation("app", "mounts", "INFINITY"),
+      sketch.location("locks", "n1", "-INFINITY"),
+      sketch.location("app", "n1", 50),
+    ],
+    nodes: { n1: "app fs", n2: "dlm fs" },
+  });
+  expect(operations(xml)).toContain("stop app n1");
+  expect(operations(xml.replace('have-quorum="1"', 'have-quorum="0"'))).not.toContain(
+    "stop app n1",
+  );
+});
+
+describe("a running dependent is not restarted for an instance that cannot start", () => {
+  const app = sketch.primitive("app");
+
+  test("on its node, because of an order", () => {
+    const xml = sketch.sketchCib({
+      resources: [
+        sketch.clone("locks", sketch.primitive("dlm"), "interleave=true"),
+        sketch.clone("mounts", sketch.primitive("fs"), "interleave=true"),
+        app,
+      ],
+      constraints: [
+        sketch.order("locks", "mounts"),
+        sketch.order("mounts", "app"),
+        sketch.location("locks", "n1", "-INFINITY"),
+        sketch.location("app", "n1", 50),
+      ],
+      nodes: { n1: "app", n2: "dlm fs" },
+    });
+    expect(operations(xml)).toEqual([]);
+  });
+
+  test("beside another instance, until a pending node has been probed", () => {
+    const meta = "globally-unique=true clone-max=2 clone-node-max=2";
+    const xml = sketch
+      .sketchCib({
+        options: "stonith-enabled=true",
+        resources: [
+          `<primitive class="stonith" type="fence_test" id="power"/>`,
+          sketch.clone("addresses", sketch.primitive("ip"), meta),
+          app,
+        ],
+        constraints: [
+          sketch.order("addresses", "app"),
+          sketch.colocation("app", "addresses", "INFINITY"),
+        ],
+        nodes: { n1: "app ip", n2: "" },
+        states: { n2: 'in_ccm="true" crmd="online" join="pending" expected="member"' },
+      })
+      .replace('<lrm_resource id="ip"', '<lrm_resource id="ip:0"')
+      .replace(/<lrm id="n2">.*?<\/lrm>/s, "");
+    expect(operations(xml)).toEqual(["monitor power n1", "monitor ip:1 n1"]);
+  });
 });

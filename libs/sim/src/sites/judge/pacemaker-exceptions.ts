@@ -105,21 +105,6 @@ export function lacksPrimaryRole({ primaries, primaryRole }: Tie, { primitives }
 }
 
 /**
- * `promotion-outlasts-primary`, confirmed with 2.1.5: a primary that stops because of its own order
- * does not demote a dependent, whether or not an order ties the promotion to it.
- */
-export function outlastsPrimary(tie: Tie, { ties }: Rules, active: readonly Copy[]): boolean {
-  const isDown = (ids: readonly string[]): boolean =>
-    !active.some(({ primitive }) => ids.includes(primitive));
-  const orders = ties.filter(({ kind, primaries }) => kind === "after" && isDown(primaries));
-  return (
-    tie.dependentRole === "promoted" &&
-    isDown(tie.primaries) &&
-    orders.some(({ dependent }) => tie.primaries.includes(dependent))
-  );
-}
-
-/**
  * `blocked-promotion` and `blocked-promotion-of-promoted`: an instance that would be promoted after
  * a primary that is stopped gets no monitor.
  */
