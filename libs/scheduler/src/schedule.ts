@@ -22,6 +22,7 @@ import {
   type AbsentPrimary,
   banAbsentPrimaries,
   newAbsentPrimaries,
+  unassignAbsentPrimaries,
 } from "./order/absent-primaries.ts";
 import { applyStoredOrderings, orderProbes } from "./order/apply-stored-orderings.ts";
 import { addInternalOrderings } from "./order/internal-orderings.ts";
@@ -66,7 +67,7 @@ interface RunOptions {
   readonly absent: readonly AbsentPrimary[];
 }
 
-/** Each repetition bans a clone from at least one more node, so their number is bounded. */
+/** Each repetition corrects one more pair of resource and node, so their number is bounded. */
 function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
   const { ranked, ignoresStickiness, absent } = options;
   const { cluster, histories } = readCluster(cib, nowMs, ignoresStickiness);
@@ -82,6 +83,7 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
   const configured = [...cluster.resources];
   const utilization = watchUtilization(cluster);
   assignAll(cluster);
+  unassignAbsentPrimaries(cluster, absent);
   for (const check of cluster.deferred) check();
 
   replanAwaitedStarts(cluster);

@@ -157,3 +157,50 @@ describe("a running dependent is not restarted for an instance that cannot start
     expect(operations(xml)).toEqual(["monitor power n1", "monitor ip:1 n1"]);
   });
 });
+
+test("a blocked instance does not move because an ordered dependent runs", () => {
+  const xml = sketch.sketchCib({
+    resources: [
+      sketch.clone("locks", sketch.primitive("dlm"), "interleave=true"),
+      sketch.clone("mounts", sketch.primitive("fs"), "interleave=true clone-max=2"),
+      sketch.primitive("app"),
+    ],
+    constraints: [
+      sketch.order("locks", "mounts"),
+      sketch.order("mounts", "app"),
+      // A move to n3 would stop the dependent, and the next decision would undo the move
+      sketch.colocation("app", "mounts", "-INFINITY"),
+      sketch.location("locks", "n1", "-INFINITY"),
+      sketch.location("mounts", "n1", 100),
+      sketch.location("mounts", "n2", 50),
+    ],
+    nodes: { n1: "", n2: "dlm fs", n3: "dlm app" },
+  });
+  expect(operations(xml)).toEqual([]);
+});
+
+test.each([
+  ["on all nodes", "target-role=Stopped", [], ["demote db n1"]],
+  [
+    "on its node",
+    "",
+    [sketch.location("pools", "n1", "-INFINITY")],
+    ["demote db n1", "promote db n2"],
+  ],
+])("a database is demoted if an order stops its cloned disk %s", (_, meta, bans, expected) => {
+  const xml = sketch.sketchCib({
+    resources: [
+      sketch.clone("pools", sketch.primitive("pool"), meta),
+      sketch.clone("disks", sketch.primitive("disk"), "interleave=true"),
+      sketch.clone("dbs", sketch.primitive("db"), "promotable=true"),
+    ],
+    constraints: [
+      sketch.order("pools", "disks"),
+      sketch.colocation("dbs:Promoted", "disks", "INFINITY"),
+      ...bans,
+    ],
+    nodes: { n1: "pool disk db:promote", n2: "pool disk db" },
+    attributes: { n1: "master-db=10", n2: "master-db=5" },
+  });
+  expect(operations(xml).filter((one) => one.includes(" db "))).toEqual(expected);
+});

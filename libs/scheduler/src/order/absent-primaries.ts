@@ -3,69 +3,87 @@
  * placed the dependents by then, and so
  *
  * - starts a dependent beside a clone instance that is missing, such as a server without its mount;
- * - restarts, in every transition, a dependent that is ordered after that clone;
+ * - restarts, at every decision, a dependent that is ordered after that clone;
  * - leaves an instance promoted although the primary of its promoted role stops.
  *
- * The scheduler instead decides again, with the instance or the promotion banned from that node
- * (see libs/scheduler/rules/3-actions.md U20).
+ * The scheduler instead decides again, with a correction for each such primary (see
+ * libs/scheduler/rules/3-actions.md U20).
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 import { findAction } from "../actions/find-or-create-action.ts";
+import { loseNode } from "../assign/finalize-assignment.ts";
 import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { leavesOf, topOf } from "../model/resource.ts";
-import { INFINITY } from "../model/score.ts";
 import { DISCOVERY } from "../model/score-table.ts";
+import { INFINITY } from "../model/score.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
 
-/** A role that a clone must not have on a node, because a primary cannot start there. */
+/** A primary that cannot start on a node. */
 export interface AbsentPrimary {
-  /** A clone, or one instance. */
+  readonly correction: "ban-clone" | "ban-promotion" | "unassign-instance";
+  /** The clone or instance to which the correction applies. */
   readonly resource: ResourceId;
   readonly node: NodeName;
-  /** The primary that the clone's promotion needs; null if the clone is itself the primary. */
-  readonly needed: ResourceId | null;
+  readonly primary: ResourceId;
 }
 
-/** Returns the absent primaries that `banned` lacks. Call after propagating the orderings. */
+/** Returns the absent primaries that `corrected` lacks. Call after propagating the orderings. */
 export function newAbsentPrimaries(
   cluster: Cluster,
-  banned: readonly AbsentPrimary[],
+  corrected: readonly AbsentPrimary[],
 ): readonly AbsentPrimary[] {
-  const { resources, haveQuorum, options, known } = cluster;
-  // While frozen, a resource that the ban stops could not start elsewhere
+  const { resources, haveQuorum, options } = cluster;
+  // While frozen, a resource that a ban stops could not start elsewhere
   if (!haveQuorum && options.noQuorumPolicy === "freeze") return [];
-  const isNew = ({ resource, node, needed }: AbsentPrimary): boolean =>
-    !banned.some((one) => one.resource === resource && one.node === node && one.needed === needed);
-  // A ban of instances may move the primary of a promotion to a node where it can start
+  const keys = new Set(corrected.map(keyOf));
+  const isNew = (one: AbsentPrimary): boolean => !keys.has(keyOf(one));
+  // The ban of a clone may move the primary of a promotion to a node where it can start
   const instances = resources.flatMap(blockedInstances).filter(isNew);
   if (instances.length > 0) return instances;
-  return resources.flatMap((one) => blockedPromotions(one, known)).filter(isNew);
+  return resources.flatMap((one) => blockedPromotions(cluster, one)).filter(isNew);
 }
 
+/** Call before the assignment. */
 export function banAbsentPrimaries(cluster: Cluster, absent: readonly AbsentPrimary[]): void {
-  for (const { resource: id, node: name, needed } of absent) {
-    const resource = cluster.allResources.find((one) => one.id === id)!;
+  for (const { correction, resource: id, node: name, primary } of absent) {
+    if (correction === "unassign-instance") continue;
+    const resource = cluster.resources.find((one) => one.id === id)!;
     const node = cluster.nodes.find((one) => one.name === name)!;
-    if (needed === null)
+    if (correction === "ban-clone")
       addNodeScore(cluster, resource, node.index, ban("order", "its start there is blocked"));
     else
       cluster.locations.push({
-        id: needed,
+        id: primary,
         resource,
         scores: [{ node, score: -INFINITY }],
         role: "Promoted",
         discovery: DISCOVERY.always,
-        text: `the start of ${needed} is blocked`,
+        text: `${primary} cannot run there`,
       });
   }
 }
 
+/** Call after the assignment, so that nothing else moves. */
+export function unassignAbsentPrimaries(cluster: Cluster, absent: readonly AbsentPrimary[]): void {
+  for (const { correction, resource: id, node, primary } of absent) {
+    if (correction !== "unassign-instance") continue;
+    const clone = cluster.resources.find((one) => one.id === primary)!;
+    const instance = clone.children.find((one) => one.id === id)!;
+    if (leavesOf(instance).some(({ assigned }) => assigned?.name === node))
+      loseNode(instance, `its start on ${node} is blocked`);
+  }
+}
+
+function keyOf({ correction, resource, node }: AbsentPrimary): string {
+  return `${correction} ${resource} ${node}`;
+}
+
 /**
- * The result must not depend on where the dependents are, or each decision could undo the previous
- * one. It is empty if no instance will run, because all dependents are then blocked anyway.
+ * A ban must not depend on where the dependents are, or each decision could undo the previous one.
+ * If no instance will run, all dependents are blocked without a correction.
  */
 function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
   if (clone.kind !== "clone") return [];
@@ -73,20 +91,21 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
     const node = blockedNode(instance);
     return node === null ? [] : [{ instance, node }];
   });
-  if (blocked.length === 0 || !leavesOf(clone).some(willRun)) return [];
+  if (blocked.length === 0) return [];
+  const running = leavesOf(clone).filter(willRun);
+  const served = new Set(running.map(({ assigned }) => assigned));
+  if (served.size === 0) return [];
   const isColocated = asPrimary(clone).some(isMandatoryOnNode);
-  if (!isColocated && !hasActiveOrderedDependent(clone)) return [];
-  return (
-    blocked
-      // As in Pacemaker, the stop of an instance restarts the ordered dependents once
-      .filter(({ instance, node }) => isColocated || !instance.runningOn.includes(node))
-      .map(({ instance, node }) => ({
-        // If only the instance were banned, each decision would put another one on the node
-        resource: (clone.clone?.nodeMax === 1 ? clone : instance).id,
-        node: node.name,
-        needed: null,
-      }))
-  );
+  const isOrdered = hasActiveOrderedDependent(clone);
+  return blocked.flatMap(({ instance, node }): readonly AbsentPrimary[] => {
+    const about = { node: node.name, primary: clone.id };
+    if (isColocated && !served.has(node))
+      return [{ correction: "ban-clone", resource: clone.id, ...about }];
+    // As in Pacemaker, the stop of an instance restarts the ordered dependents once
+    if (isOrdered && !instance.runningOn.includes(node))
+      return [{ correction: "unassign-instance", resource: instance.id, ...about }];
+    return [];
+  });
 }
 
 /** Reads the node from the start, because an interleaved order also removes the assignment. */
@@ -108,35 +127,39 @@ function hasActiveOrderedDependent(clone: Resource): boolean {
   );
 }
 
-function blockedPromotions(clone: Resource, known: Cluster["known"]): readonly AbsentPrimary[] {
+function blockedPromotions(cluster: Cluster, clone: Resource): readonly AbsentPrimary[] {
   if (clone.clone?.promotable !== true) return [];
+  const leaves = leavesOf(clone);
+  const all = [...new Set(leaves.flatMap(({ assigned }) => assigned ?? []))];
+  const promoted = leaves.flatMap(({ managed, nextRole, assigned }) =>
+    managed && nextRole === "Promoted" ? (assigned ?? []) : [],
+  );
   return asDependent(clone)
     .filter((one) => isMandatoryOnNode(one) && one.dependentRole === "Promoted")
     .flatMap(({ primary }) => {
-      const nodes = nodesWithout(primary, known);
-      const isAffected = leavesOf(clone).some(
-        ({ managed, nextRole, assigned }) =>
-          managed && nextRole === "Promoted" && nodes.includes(assigned!),
-      );
-      // Banning all these nodes at once saves a decision for each
-      return isAffected
-        ? nodes.map(({ name }) => ({ resource: clone.id, node: name, needed: primary.id }))
-        : [];
+      const lacksPrimary = (node: Node): boolean => isAbsent(cluster, primary, node);
+      const about = {
+        correction: "ban-promotion",
+        resource: clone.id,
+        primary: primary.id,
+      } as const;
+      // Banning all such nodes at once saves a decision for each
+      const nodes = promoted.some(lacksPrimary) ? all.filter(lacksPrimary) : [];
+      return nodes.map(({ name }) => ({ ...about, node: name }));
     });
 }
 
-/** Returns the nodes to which the primary is assigned, but on which it is certain not to run. */
-function nodesWithout(primary: Resource, known: Cluster["known"]): readonly Node[] {
-  if (primary.kind === "bundle") return [];
+/** True if the primary is certain not to run on a node that the assignment has accepted. */
+function isAbsent({ known }: Cluster, primary: Resource, node: Node): boolean {
+  if (primary.kind === "bundle") return false;
+  const isClone = primary.kind === "clone";
   // A mandatory colocation with a group needs its last member
-  const leaves = (primary.kind === "clone" ? primary.children : [primary]).flatMap((instance) =>
-    leavesOf(instance).slice(-1),
-  );
+  const leaves = (isClone ? primary.children : [primary]).flatMap((one) => leavesOf(one).slice(-1));
+  const assigned = leaves.filter((leaf) => leaf.assigned === node);
+  if (assigned.some(willRun) || (assigned.length === 0 && !isClone)) return false;
   // Until it has been probed, as after a cleanup, the primary may well be running
-  const isAbsent = (leaf: Resource, node: Node): boolean => known.has(leaf, node) && !willRun(leaf);
-  return [...new Set(leaves.flatMap(({ assigned }) => assigned ?? []))].filter((node) =>
-    leaves.every((leaf) => leaf.assigned !== node || isAbsent(leaf, node)),
-  );
+  const isProbed = (leaf: Resource): boolean => known.has(leaf, node);
+  return primary.unique ? leaves.every(isProbed) : leaves.some(isProbed);
 }
 
 function isMandatoryOnNode({ score, attribute }: Colocation): boolean {
