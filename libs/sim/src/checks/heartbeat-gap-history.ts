@@ -153,7 +153,10 @@ export class Silences {
     const workedMs = isWorking ? queue.nowMs - this.#sampledAtMs : 0;
     for (const node of nodes.values()) {
       const isSilent = this.#isSilent(node, voters);
-      const seemsCrashed = isSilent && kernelLogs.unrefutedAtMs(node.name) === queue.nowMs;
+      // For its peers, a silence lasts until the first heartbeat after it
+      const sinceSilenceMs = queue.nowMs - (this.of(node.name).silence?.lastAtMs ?? NEVER);
+      const seemsSilent = isSilent || sinceSilenceMs <= MEASURING_ERROR_MS;
+      const seemsCrashed = seemsSilent && kernelLogs.unrefutedAtMs(node.name) === queue.nowMs;
       const hasFailed = this.#hasFailed(node) || isRegrouped || seemsCrashed;
       this.#record(node, { hasFailed, isSilent, workedMs });
     }
