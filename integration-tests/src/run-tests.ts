@@ -124,6 +124,10 @@ function startVitest(files: readonly string[]): ChildProcess {
 }
 
 function makeMachineImages(files: readonly string[]): void {
+  if (files.every(needsRpm) && !isInstalled("rpmbuild")) {
+    process.stdout.write("Skipped: the RPM, which needs rpmbuild (apt install rpm).\n");
+    return;
+  }
   if (!makeGroupOfRun(basename(dir))) {
     process.stdout.write("Skipped: machines under systemd, which need a writable cgroup2.\n");
     return;
