@@ -17,7 +17,7 @@ Runs all suites on the current commit, as root. Run it again to resume.
   SUITE...   run only these now; see npm test -- list
   --all      run all repetitions, instead of a third of them
   --seed N   choose the repetitions (default: derived from the commit)
-  --jobs N   suites at a time (default: one more than the number of cores)
+  --jobs N   suites at a time (default: the number of cores)
   --status   print the table, and run nothing
   --restart  discard all results of this commit first
 
@@ -30,8 +30,8 @@ const OUTCOMES = {
 };
 
 const write = (text) => void process.stdout.write(text);
-// A running cluster mostly waits, so there is room for more clusters than cores
-const defaultJobs = process.getuid?.() === 0 ? Math.min(availableParallelism() + 1, JOBS_MAX) : 1;
+// One suite for each core already keeps the machine busy, and more starve the clusters
+const defaultJobs = process.getuid?.() === 0 ? Math.min(availableParallelism(), JOBS_MAX) : 1;
 const { values, positionals } = orUsage(() =>
   parseArgs({
     allowPositionals: true,
