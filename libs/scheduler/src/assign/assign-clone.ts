@@ -137,13 +137,16 @@ function staysOn(cluster: Cluster, plan: Distribution, instance: Resource, curre
     if (node === current) return true;
     const better = nodesBefore(cluster, instance, current);
     // As in Pacemaker, the members of a group get no second attempt if there was no node at all.
-    // They keep the scores that explain this.
-    restoreTables(node === null ? saved.slice(0, 1) : saved);
-    if (node === null) {
+    // They keep the scores that explain this. Unlike in Pacemaker, a reserved node still counts:
+    // if every instance left it to another one, the clone would run nowhere.
+    if (node === null && plan.reserved.size === 0) {
+      restoreTables(saved.slice(0, 1));
       instance.provisional = true;
       return false;
     }
+    restoreTables(saved);
     undoAssignment(instance);
+    if (node === null) return false;
     for (const { index } of better.length > 0 ? better : [node]) {
       plan.reserved.set(index, (plan.reserved.get(index) ?? 0) + 1);
       left--;
