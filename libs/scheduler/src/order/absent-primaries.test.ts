@@ -204,3 +204,27 @@ test.each([
   });
   expect(operations(xml).filter((one) => one.includes(" db "))).toEqual(expected);
 });
+
+const [DISK, DISABLED] = [sketch.primitive("disk"), sketch.primitive("x", "target-role=Stopped")];
+
+test.each([
+  [
+    "runs without an assignment",
+    sketch.clone("disks", DISK, "maintenance=true clone-max=0"),
+    "disk",
+  ],
+  ["was stopped during its maintenance", sketch.clone("disks", DISK, "maintenance=true"), ""],
+  [
+    "has a disabled last member",
+    sketch.clone("disks", sketch.group("g", [DISK, DISABLED])),
+    "disk",
+  ],
+])("a database stays promoted if its cloned disk %s", (_, disks, running) => {
+  const xml = sketch.sketchCib({
+    resources: [disks, sketch.clone("dbs", sketch.primitive("db"), "promotable=true")],
+    constraints: [sketch.colocation("dbs:Promoted", "disks", "INFINITY")],
+    nodes: { n1: `${running} db:promote`, n2: "disk db" },
+    attributes: { n1: "master-db=10", n2: "master-db=5" },
+  });
+  expect(operations(xml)).toEqual([]);
+});

@@ -151,10 +151,12 @@ function blockedPromotions(cluster: Cluster, clone: Resource): readonly AbsentPr
 
 /** True if the primary is certain not to run on a node that the assignment has accepted. */
 function isAbsent({ known }: Cluster, primary: Resource, node: Node): boolean {
-  if (primary.kind === "bundle") return false;
   const isClone = primary.kind === "clone";
-  // A mandatory colocation with a group needs its last member
-  const leaves = (isClone ? primary.children : [primary]).flatMap((one) => leavesOf(one).slice(-1));
+  // A mandatory colocation needs the last member of a group, but any member of a cloned group
+  const leaves = isClone ? leavesOf(primary) : leavesOf(primary).slice(-1);
+  if (primary.kind === "bundle" || leaves.every(({ managed }) => !managed)) return false;
+  // An unmanaged instance keeps running even without an assignment
+  if (leaves.some(({ managed, runningOn }) => !managed && runningOn.includes(node))) return false;
   const assigned = leaves.filter((leaf) => leaf.assigned === node);
   if (assigned.some(willRun) || (assigned.length === 0 && !isClone)) return false;
   // Until it has been probed, as after a cleanup, the primary may well be running
