@@ -12,7 +12,7 @@ const OS_RELEASES = {
   suse: 'ID="sles"\nID_LIKE="suse"\nVERSION_ID="15.6"\n',
 };
 const BASE_PROVIDES = [
-  "/bin/sh, /usr/bin/perl, perl(Fcntl), perl(POSIX), perl(strict), perl(warnings)",
+  "/bin/sh, /bin/bash, /usr/bin/perl, perl(Fcntl), perl(POSIX), perl(strict), perl(warnings)",
   "systemd = 239, psmisc, util-linux, coreutils, diffutils, findutils, grep, sed",
 ];
 
