@@ -112,9 +112,11 @@ test("three servers are upgraded one at a time, and rolled back together", async
   const filler = randomBytes(700_000).toString("base64");
   for (let sent = 0; sent < 12; sent += 1) await ask("event", { filler });
 
-  for (const at of [0, 1]) await stop(at);
+  for (const at of [0, 1, 2]) await stop(at);
+  const rolledBackAt = log.length;
   for (const at of [2, 0]) await restart(at, OLD);
-  await ask("$JS.API.STREAM.INFO.E", {});
+  // Otherwise the two older replicas could elect one of themselves
+  await expect.poll(() => log.slice(rolledBackAt), POLL).toContain("new stream leader");
   await restart(1, OLD);
   await expectArchive(count - 1);
   await publish(count);
