@@ -11,7 +11,7 @@
  *   elsewhere. So this DC may start only resources that were running elsewhere, or that no DC
  *   can have sent to that node (absence-proof.ts).
  */
-import { type Cib, attribute, child, makeElement, withChild } from "@quorate/cib";
+import { type Cib, type XmlElement, attribute, child, makeElement, withChild } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Action, Graph } from "@quorate/transition";
 import {
@@ -140,8 +140,19 @@ export class UnresponsiveNodes {
 
   #runningElsewhere({ cib, members }: Baseline): ReadonlySet<ResourceId> {
     const others = members.filter((node) => !this.has(node));
-    return new Set(others.flatMap((node) => historyAt(cib, node).filter(isHealthy).map(idOf)));
+    const running = others.flatMap((node) => historyAt(cib, node).filter(isHealthy).map(idOf));
+    // The previous DC may have started another instance, even if the clone is removed later
+    const cloned = clonedPrimitives(cib);
+    return new Set(running.filter((id) => !cloned.has(id)));
   }
+}
+
+function clonedPrimitives({ root }: Cib): ReadonlySet<ResourceId> {
+  const tops = child(child(root, "configuration") ?? root, "resources")?.children ?? [];
+  const primitivesIn = (element: XmlElement): readonly ResourceId[] =>
+    element.name === "primitive" ? [idOf(element)] : element.children.flatMap(primitivesIn);
+  const isCloned = ({ name }: XmlElement): boolean => name !== "primitive" && name !== "group";
+  return new Set(tops.filter(isCloned).flatMap(primitivesIn));
 }
 
 /**
