@@ -8,7 +8,8 @@ import {
   createReplica,
 } from "@quorate/replica";
 import { expect, test } from "vitest";
-import { AbsenceProof, UNSETTLED_REVISIONS_MAX } from "./absence-proof.ts";
+import { AbsenceProof } from "./absence-proof.ts";
+import { UNSETTLED_REVISIONS_MAX } from "./unsettled-configurations.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const AGENT = { class: "ocf", provider: "heartbeat", type: "Dummy" };

@@ -7,26 +7,22 @@
  * is enough that the history shows no copy on the node, and that this revision and all later ones
  * confine the resource to other nodes.
  */
-import { type XmlElement, child, configurationOf, withChild } from "@quorate/cib";
+import { type XmlElement, child, configurationOf } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import {
   type Replica,
-  SETTLED_REVISION_DOCUMENT,
   configuredId,
   historyOf,
   lastKnownCib,
   mayBeActive,
   resourceIndex,
-  revisionsOf,
 } from "@quorate/replica";
+import type { Indexed } from "./constrained-resources.ts";
 import { type ExclusiveNodes, exclusiveNodes } from "./exclusive-nodes.ts";
 import { tiedTo, topOf } from "./related-resources.ts";
+import { queryUnsettled } from "./unsettled-configurations.ts";
 
-/** Each revision is rebuilt and read in the DC's own thread. With more, nothing is proved. */
-export const UNSETTLED_REVISIONS_MAX = 32;
-
-/** The last result of `possibleNodes`, which many decisions in a row need. */
-const CACHE = new WeakMap<Replica, { readonly key: string; readonly nodes: ExclusiveNodes }>();
+const nodesSinceSettled = queryUnsettled(allowedInAny);
 
 /** Valid until the replica applies its next entry. */
 export class AbsenceProof {
@@ -45,12 +41,7 @@ export class AbsenceProof {
 
   /** Returns the nodes on which any DC may have started each primitive since the settled revision. */
   possibleNodes(replica: Replica): ExclusiveNodes {
-    const settled = replica.documents.get(SETTLED_REVISION_DOCUMENT)?.text;
-    if (settled === undefined) return new Map();
-    const key = `${settled} ${replica.cibHistory.at(-1)?.index}`;
-    if (CACHE.get(replica)?.key !== key)
-      CACHE.set(replica, { key, nodes: nodesSince(replica, Number(settled)) });
-    return CACHE.get(replica)!.nodes;
+    return nodesSinceSettled(replica) ?? new Map();
   }
 
   #absentFrom(node: NodeName): ReadonlySet<ResourceId> {
@@ -71,19 +62,11 @@ export class AbsenceProof {
   }
 }
 
-/** `settled` is the log index of a revision, or 0 for the initial CIB. */
-function nodesSince(replica: Replica, settled: number): ExclusiveNodes {
-  const { cib, cibHistory } = replica;
-  const recent = cibHistory.slice(-UNSETTLED_REVISIONS_MAX - 1);
-  const isComplete =
-    recent.length === 0 ? settled === 0 : recent.some(({ index }) => index === settled);
-  if (!isComplete) return new Map();
+function allowedInAny(replica: Replica, configurations: Iterable<Indexed>): ExclusiveNodes {
   let nodes = exclusiveNodes(replica);
-  if ((recent.at(-1)?.index ?? 0) === settled) return nodes;
   const { elementOf } = resourceIndex(replica);
-  for (const { revision, before } of revisionsOf(replica)) {
-    if (revision.index === settled) break;
-    const earlier = { cib: { ...cib, root: withChild(cib.root, before) }, index: replica.index };
+  for (const earlier of configurations) {
+    if (nodes.size === 0) break;
     const allowed = exclusiveNodes(earlier);
     // A deleted primitive may still be starting, and any other may have taken its place
     const deleted = [...resourceIndex(earlier).elementOf]

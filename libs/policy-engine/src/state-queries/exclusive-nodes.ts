@@ -38,7 +38,7 @@ export function exclusiveNodes(replica: Indexed): ExclusiveNodes {
   );
 }
 
-export function exclusiveLocations({ cib }: Indexed): readonly XmlElement[] {
+function exclusiveLocations({ cib }: Indexed): readonly XmlElement[] {
   const constraints = child(configurationOf(cib.root), "constraints")?.children ?? [];
   return constraints.filter(
     ({ attributes }) => parseWord(attributes["resource-discovery"], ["exclusive"]) !== null,

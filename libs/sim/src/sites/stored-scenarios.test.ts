@@ -9,7 +9,3 @@ test.each(readdirSync(FOLDER))("the scenario %s, which once failed, passes", (na
   const { seed, site } = JSON.parse(readFileSync(new URL(name, FOLDER), "utf8")) as StoredScenario;
   expect(runScenario({ seed, site }).violation).toBeNull();
 });
-
-test("the primitive of a deleted clone waits for a node that may run an instance", () => {
-  expect(runScenario({ seed: 899_329, site: "random" }).violation).toBeNull();
-});

@@ -1,11 +1,10 @@
 /**
  * Records the settled revision: a revision of the configuration such that every command that was
  * planned from an earlier one has ended, with its result in the log. That stays true under any
- * later DC, so a record that is late or lost only makes absence-proof.ts prove less.
+ * later DC, so a record that is late or lost only makes more starts wait for a silent node.
  */
 import { SETTLED_REVISION_LEVEL, type Time } from "@quorate/core";
 import { type Command, type Replica, SETTLED_REVISION_DOCUMENT } from "@quorate/replica";
-import { exclusiveLocations } from "../../state-queries/exclusive-nodes.ts";
 
 /** An instance lasts for one leadership term. */
 export class SettledRevision {
@@ -33,7 +32,6 @@ export class SettledRevision {
     const requestId = `${this.#name}/settled/${text}/${expected}`;
     if (requestId === this.#lastRequestId || !isSettled()) return null;
     this.#lastRequestId = requestId;
-    if (exclusiveLocations(this.#replica).length === 0) return null;
     return { kind: "document", atMs, requestId, name, expected, text, by: "the cluster" };
   }
 }

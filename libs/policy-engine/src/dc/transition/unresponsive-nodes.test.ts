@@ -3,7 +3,7 @@ import { type Cib, child, configurationOf, parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { applyCommand, createReplica } from "@quorate/replica";
+import { SETTLED_REVISION_DOCUMENT, applyCommand, createReplica } from "@quorate/replica";
 import { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -20,6 +20,8 @@ interface Case {
   readonly isClaimed: boolean;
   /** A resource whose history on n3 was erased. */
   readonly cleanedUp?: string;
+  /** False if the log has no settled revision, as below feature level 7. */
+  readonly isSettled?: boolean;
 }
 
 function result(resource: string, isRunning: boolean): OperationResult {
@@ -43,7 +45,8 @@ function constraintCount({ root }: Cib): number {
   return child(configurationOf(root), "constraints")!.children.length;
 }
 
-function plan({ constraints = "", resources, running, isClaimed, cleanedUp }: Case): string {
+function plan(given: Case): string {
+  const { constraints = "", resources, running, isClaimed, cleanedUp, isSettled = true } = given;
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="false"/><nvpair id="ps" name="placement-strategy" value="balanced"/></cluster_property_set></crm_config><nodes/><resources>${resources ?? primitive("a") + primitive("b")}</resources><constraints>${constraints}</constraints><rsc_defaults><meta_attributes id="d"><nvpair id="k" name="resource-stickiness" value="10"/></meta_attributes></rsc_defaults></configuration><status/></cib>`,
   );
@@ -60,6 +63,7 @@ function plan({ constraints = "", resources, running, isClaimed, cleanedUp }: Ca
     const cleanup = { requestId: "c", resource: cleanedUp, node: "n3", by: "root" };
     applyCommand(replica, replica.applied + 1, { kind: "cleanup", atMs: 1, ...cleanup });
   }
+  if (isSettled) replica.documents.set(SETTLED_REVISION_DOCUMENT, { version: 1, text: "0" });
   const unresponsive = new UnresponsiveNodes(replica);
   unresponsive.noteUnclaimed(isClaimed ? [] : ["n3"]);
   unresponsive.update(["n3"]);
@@ -85,6 +89,16 @@ test.each([
     given: { constraints: prefers("b", "n1", 100), running: { a: "n3", b: "n2" } },
     claimed: "start b n1, stop b n2",
     unclaimed: "start b n1, stop b n2",
+  },
+  {
+    name: "without a settled revision, a running resource may have been a clone",
+    given: {
+      constraints: prefers("b", "n1", 100),
+      running: { a: "n3", b: "n2" },
+      isSettled: false,
+    },
+    claimed: "start b n1, stop b n2",
+    unclaimed: "",
   },
   {
     name: "a running resource is not moved to the node",

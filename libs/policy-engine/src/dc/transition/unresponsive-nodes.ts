@@ -7,11 +7,11 @@
  *   resources tied to them by constraints. No resource is stopped if its restart would be held
  *   back. An optional order after a held action is dropped.
  * - An executor that has not accepted this DC may still obey a start from the previous DC. The
- *   previous DC can only have started resources that the committed state showed as not running
- *   elsewhere. So this DC may start only resources that were running elsewhere, or that no DC
- *   can have sent to that node (absence-proof.ts).
+ *   previous DC can only have started clone instances, and resources that the committed state
+ *   showed as not running elsewhere. So this DC may start only uncloned resources that were
+ *   running elsewhere, or that no DC can have sent to that node (absence-proof.ts).
  */
-import { type Cib, type XmlElement, attribute, child, makeElement, withChild } from "@quorate/cib";
+import { type Cib, attribute, child, makeElement, withChild } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Action, Graph } from "@quorate/transition";
 import {
@@ -23,8 +23,10 @@ import {
   resourceIndex,
 } from "@quorate/replica";
 import { AbsenceProof } from "../../state-queries/absence-proof.ts";
+import type { Indexed } from "../../state-queries/constrained-resources.ts";
 import { exclusiveNodes } from "../../state-queries/exclusive-nodes.ts";
 import { isSingle, topOf } from "../../state-queries/related-resources.ts";
+import { queryUnsettled } from "../../state-queries/unsettled-configurations.ts";
 import { type HeldPlan, holdBack } from "./hold-back.ts";
 
 /**
@@ -37,6 +39,8 @@ interface Baseline {
 }
 
 const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
+
+const clonedSinceSettled = queryUnsettled(clonedInAny);
 
 export class UnresponsiveNodes {
   readonly #replica: Replica;
@@ -130,29 +134,29 @@ export class UnresponsiveNodes {
     if (unclaimed.length === 0 || starts.length === 0) return [];
     const known = unclaimed.map(([node, since]) => ({ node, ran: this.#runningElsewhere(since) }));
     const absence = new AbsenceProof(this.#replica);
+    // While one instance ran, the previous DC may have started or promoted another. That command
+    // outlasts the removal of the clone
+    const cloned = clonedSinceSettled(this.#replica);
+    if (cloned === null) return starts;
     const isSafe = (resource: ResourceId): boolean =>
-      // Clones are never safe: while one instance runs, the previous DC may have started or
-      // promoted another instance
       isSingle(this.#replica, topOf(this.#replica, resource)) &&
+      !cloned.has(resource) &&
       known.every(({ node, ran }) => ran.has(resource) || absence.covers(resource, node));
     return starts.filter(({ resource }) => resource === null || !isSafe(resource));
   }
 
   #runningElsewhere({ cib, members }: Baseline): ReadonlySet<ResourceId> {
     const others = members.filter((node) => !this.has(node));
-    const running = others.flatMap((node) => historyAt(cib, node).filter(isHealthy).map(idOf));
-    // The previous DC may have started another instance, even if the clone is removed later
-    const cloned = clonedPrimitives(cib);
-    return new Set(running.filter((id) => !cloned.has(id)));
+    return new Set(others.flatMap((node) => historyAt(cib, node).filter(isHealthy).map(idOf)));
   }
 }
 
-function clonedPrimitives({ root }: Cib): ReadonlySet<ResourceId> {
-  const tops = child(child(root, "configuration") ?? root, "resources")?.children ?? [];
-  const primitivesIn = (element: XmlElement): readonly ResourceId[] =>
-    element.name === "primitive" ? [idOf(element)] : element.children.flatMap(primitivesIn);
-  const isCloned = ({ name }: XmlElement): boolean => name !== "primitive" && name !== "group";
-  return new Set(tops.filter(isCloned).flatMap(primitivesIn));
+function clonedInAny(_replica: Replica, earlier: Iterable<Indexed>): ReadonlySet<ResourceId> {
+  const cloned = new Set<ResourceId>();
+  for (const configuration of earlier)
+    for (const [id, top] of resourceIndex(configuration).topOf)
+      if (!isSingle(configuration, top)) cloned.add(id);
+  return cloned;
 }
 
 /**
