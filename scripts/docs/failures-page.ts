@@ -80,8 +80,8 @@ promoted, and no healthy node is switched off unless the table says so.
 
 The *active* node runs the service. A *restart* leaves the service on its node, and a *failover* moves it after a fencing.
 A fault of a witness delays nothing. Network faults affect the traffic between the nodes; the fence devices and the
-recipients remain reachable. With SBD, the fence device is the shared disks. An executor that answers the DC after each
-crash, but never lives long enough to finish a monitor, is not fenced: it raises [the problem \`executor\`](problems.md) instead.
+recipients remain reachable. With SBD, the fence device is the shared disks. A program *keeps crashing* if no process lives for 5 s.
+An executor that restarts less often only raises [the problem \`executor\`](problems.md), even if a slow monitor never finishes.
 
 The times are upper limits from the crash, for a service that is monitored every 10 s and starts at once. Add your
 service's own stop and start. [benchmarks.md](../benchmarks.md#failover) has typical times, and \`quorate budget\` the limits of

@@ -1,6 +1,6 @@
 /**
- * Reports an executor in a crash loop. Each new process answers the DC, so the node is not lost,
- * but the DC may never get an operation through between two restarts.
+ * Reports an executor that keeps restarting. Its node is not lost if each process lives for a few
+ * seconds, or if fencing is disabled, but a slow operation may never finish between two restarts.
  */
 import type { MonotonicMs, SessionId } from "@quorate/core";
 import { type Finding, finding } from "@quorate/health";

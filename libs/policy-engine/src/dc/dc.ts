@@ -404,9 +404,9 @@ export class Dc {
     if (command.gone.some(({ how }) => how === "lost"))
       this.#transitions.abort(reasonOf(command.gone), time);
     this.#transitions.onView(this.#context(leading));
+    leading.readmission.onView(command.gone, this.#replica, leading.executors.links.values());
     leading.executors.onView(index, command.members, time);
     leading.clusterStop.onView();
-    leading.readmission.onView(command.gone, this.#replica);
     this.#want(reasonOf(command.gone));
   }
 

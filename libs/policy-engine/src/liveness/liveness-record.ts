@@ -13,6 +13,8 @@ import type { BootId } from "@quorate/core";
 export const DISK_HOLD_MS = 120_000;
 /** An announced restart of the membership service (15 s), and the time for the others to follow. */
 const RESTART_HOLD_MS = 25_000;
+/** Shorter, because a DC needs several restarts to recognise a crash loop. */
+const CRASH_LOOP_HOLD_MS = 15_000;
 
 /**
  * Why a node gets more time than `pause-tolerance`. The first three also excuse missing heartbeats.
@@ -21,12 +23,21 @@ const RESTART_HOLD_MS = 25_000;
  * - `outage`: the node has not been reached since this node regained quorum.
  * - `pause`: its heartbeats have only just resumed.
  * - `restart`: its services are starting.
+ * - `crash-loop`: its executor keeps restarting, and the next process may be stable.
  * - `disk`: it reports a stalled data disk.
  * - `handover`: another DC may be able to reach it.
  * - `election`: it is one of two nodes, and sends heartbeats, but nothing can be committed.
  */
 export type HoldReason = "announcement" | ObservedHold;
-type ObservedHold = "boot" | "outage" | "pause" | "restart" | "disk" | "handover" | "election";
+export type ObservedHold =
+  | "boot"
+  | "outage"
+  | "pause"
+  | "restart"
+  | "crash-loop"
+  | "disk"
+  | "handover"
+  | "election";
 
 /** All times are on the clock of liveness.ts. */
 export interface Limits {
@@ -171,6 +182,8 @@ export class LivenessRecord {
       case "restart":
       case "handover":
         return fromMs + RESTART_HOLD_MS;
+      case "crash-loop":
+        return fromMs + CRASH_LOOP_HOLD_MS;
       case "disk":
         return fromMs + DISK_HOLD_MS;
       case "election": {

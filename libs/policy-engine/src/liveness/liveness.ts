@@ -14,7 +14,12 @@ import { usesCrashReports } from "../state-queries/crash-reports-enabled.ts";
 import { DrillTimer } from "../state-queries/drill-hold.ts";
 import { ExpectedPauses } from "../state-queries/expected-pause.ts";
 import { LivenessClock } from "./liveness-clock.ts";
-import { type HoldReason, type Limits, LivenessRecord } from "./liveness-record.ts";
+import {
+  type HoldReason,
+  type Limits,
+  LivenessRecord,
+  type ObservedHold,
+} from "./liveness-record.ts";
 import { isApart, isStarting, isWaitingForDisk } from "./peer-symptoms.ts";
 import { QuorumLoss } from "./quorum-loss.ts";
 
@@ -41,6 +46,7 @@ export interface Suspect {
   /** True if the node is not silent, and neither a pause, a restart nor its disk explains it. */
   readonly isUnexplained: boolean;
   readonly isWaitingForDisk: boolean;
+  readonly isInCrashLoop: boolean;
 }
 
 /** How long one state of the replica lets a node be silent. */
@@ -64,6 +70,8 @@ export interface LivenessOptions {
   readonly stores: { hasSentSince(node: NodeName, sinceMs: MonotonicMs): boolean };
 }
 
+const EXPLANATIONS: readonly ObservedHold[] = ["pause", "restart", "crash-loop", "disk"];
+
 export class Liveness {
   readonly expectedPauses: ExpectedPauses;
   readonly drillTimer: DrillTimer = new DrillTimer();
@@ -77,6 +85,8 @@ export class Liveness {
   readonly #owing = new Set<NodeName>();
   /** The owing nodes without another symptom. Their records are frozen until the next request. */
   readonly #dormant = new Set<NodeName>();
+  /** The nodes whose last answer came from an executor in a crash loop. */
+  readonly #inCrashLoop = new Set<NodeName>();
   #report: MembershipReport | null = null;
   #peers: ReadonlyMap<NodeName, PeerReport> = new Map();
   #inView: { readonly view: Replica["view"]; readonly nodes: ReadonlySet<NodeName> } | null = null;
@@ -144,13 +154,21 @@ export class Liveness {
     this.#update(node);
   }
 
-  onAnswer(node: NodeName): void {
+  /**
+   * An executor in a crash loop may never finish an operation, so its answer is no round trip.
+   * Without fencing it is one, because the loss would start its resources a second time.
+   */
+  onAnswer(node: NodeName, isInCrashLoop: boolean = false): void {
     this.#quorumLoss.onAnswer(node);
-    this.withdrawRequests(node);
+    if (!isInCrashLoop || !isFencingEnabled(this.#options.replica.cib.root))
+      return this.withdrawRequests(node);
+    this.#inCrashLoop.add(node);
+    this.#update(node);
   }
 
   /** Forgets the node's unanswered requests, for example because it has answered another DC. */
   withdrawRequests(node: NodeName): void {
+    this.#inCrashLoop.delete(node);
     const wasOwing = this.#owing.delete(node);
     if (this.#asked.delete(node) || wasOwing) this.#update(node);
   }
@@ -190,8 +208,7 @@ export class Liveness {
     const silentMs = nowMs - (silentSinceMs ?? record.sinceMs);
     // Use the same sum as the deadline, or rounding could let the deadline pass before a handover
     const isLate = record.sinceMs + (this.#asked.get(node) ?? limits.commandDeadTimeMs) <= nowMs;
-    const explains = (reason: "pause" | "restart" | "disk"): boolean =>
-      record.isExplainedBy(reason, limits, nowMs);
+    const explains = (reason: ObservedHold): boolean => record.isExplainedBy(reason, limits, nowMs);
     const otherSymptom = this.#isAbsent(node) ? "absent" : "unanswered";
     const crash = isSilent ? this.#crashOf(node) : null;
     return {
@@ -204,8 +221,9 @@ export class Liveness {
       endedBy,
       ...(crash === null ? {} : { kernelLog: crash.lines.join("\n") }),
       isUnresponsive: isSilent || isLate,
-      isUnexplained: !explains("pause") && !explains("restart") && !explains("disk"),
+      isUnexplained: !EXPLANATIONS.some(explains),
       isWaitingForDisk: explains("disk"),
+      isInCrashLoop: this.#inCrashLoop.has(node),
     };
   }
 
@@ -326,7 +344,7 @@ export class Liveness {
     const silentSinceMs = isSilent === true ? nowMs - rules.deadTimeMs : null;
     const sinceMs = silentSinceMs ?? (isHung ? nowMs - rules.commandDeadTimeMs : nowMs);
     const record = this.#recordOf(node, { bootId: peer?.bootId ?? null, sinceMs });
-    const note = (reason: "boot" | "restart" | "disk" | "election", isPresent: boolean): void =>
+    const note = (reason: ObservedHold, isPresent: boolean): void =>
       record.noteCause(reason, isPresent ? nowMs : null, nowMs);
     record.noteSilence(silentSinceMs, nowMs);
     record.noteCrash(this.#crashEvidence(node));
@@ -334,7 +352,8 @@ export class Liveness {
     note("boot", isUnseen || (isAbsent && !this.#isInView(node)));
     // Only heartbeats tell whether the other causes last
     if (isSilent === true || peer === undefined) return;
-    note("restart", isStarting(peer));
+    note("restart", isStarting(peer) && !this.#inCrashLoop.has(node));
+    note("crash-loop", this.#inCrashLoop.has(node));
     note("disk", isWaitingForDisk(peer));
     note("election", owesVote);
   }

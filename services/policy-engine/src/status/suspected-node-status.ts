@@ -16,6 +16,7 @@ const HOLD_TEXTS: Readonly<Record<HoldReason, string>> = {
   outage: "the network has only just returned",
   pause: "its heartbeats have only just resumed",
   restart: "its services are starting",
+  "crash-loop": "its executor may stop crashing",
   disk: "it waits for its data disk",
   handover: "another DC may reach it",
   election: "its policy-engine may return",

@@ -8,6 +8,7 @@ import {
   type Authority,
   type MonotonicMs,
   type NodeName,
+  STABLE_UPTIME_MS,
   type SessionId,
   compareAuthority,
 } from "@quorate/core";
@@ -73,6 +74,8 @@ const RESEND_MS = 300;
 const CLAIM_RESEND = { perResourceMs: 1, maxMs: 1_500 };
 const PING_MS = 1_000;
 const CLOSE_REQUESTS_KEPT = 16;
+/** This many processes in a row, of which none has been stable, are a crash loop. */
+const CRASH_LOOP_PROCESSES = 3;
 
 interface Pending {
   readonly sequence: number;
@@ -86,6 +89,8 @@ export class ExecutorLink {
   #session: SessionId | null = null;
   /** The executor process that last accepted this DC, or null if none has yet. */
   #lastSession: SessionId | null = null;
+  /** The processes that accepted this DC since one was stable, and when the last of them did. */
+  #unstable = { processes: 0, sinceMs: 0 };
   #nextSequence = 1;
   #pending: Pending[] = [];
   #reportSequence = 0;
@@ -150,6 +155,16 @@ export class ExecutorLink {
    */
   isAnsweredBy(reply: ExecutorReply): boolean {
     return reply.kind !== "accepted" || reply.sequence >= (this.#pending[0]?.sequence ?? 0);
+  }
+
+  /** True if the executor's process has answered for `STABLE_UPTIME_MS`. */
+  get isStable(): boolean {
+    return this.claimed && this.#unstable.processes === 0;
+  }
+
+  /** True after repeated restarts, until one process is stable. */
+  get isInCrashLoop(): boolean {
+    return this.#unstable.processes >= CRASH_LOOP_PROCESSES;
   }
 
   /**
@@ -306,6 +321,7 @@ export class ExecutorLink {
       case "claimed":
         return this.#onClaimed(reply, nowMs);
       case "accepted": {
+        this.#noteUptime(nowMs);
         const tags = this.#pending
           .filter(({ sequence }) => sequence <= reply.sequence)
           .map(({ tag }) => tag);
@@ -315,8 +331,14 @@ export class ExecutorLink {
         return { events: [...taken, ...closed], send: this.#release(nowMs) };
       }
       case "refused":
+        if (reply.session === this.#lastSession) this.#noteUptime(nowMs);
         return this.#onRefused(reply, nowMs);
     }
+  }
+
+  /** Call for an answer of the process that last accepted this DC. */
+  #noteUptime(nowMs: MonotonicMs): void {
+    if (nowMs - this.#unstable.sinceMs >= STABLE_UPTIME_MS) this.#unstable.processes = 0;
   }
 
   #release(nowMs: MonotonicMs): OutgoingRequest[] {
@@ -333,8 +355,12 @@ export class ExecutorLink {
       return { events: [], send: [] };
     const restarted = this.#lastSession !== null && this.#lastSession !== reply.session;
     if (restarted) this.#pending = [];
-    // each executor process numbers its reports from 1
-    if (this.#lastSession !== reply.session) this.#reportSequence = 0;
+    if (this.#lastSession !== reply.session) {
+      // each executor process numbers its reports from 1
+      this.#reportSequence = 0;
+      this.#unstable = { processes: this.#unstable.processes + 1, sinceMs: nowMs };
+    }
+    this.#noteUptime(nowMs);
     this.#session = reply.session;
     this.#lastSession = reply.session;
     this.#firstToken = this.#nextToken();

@@ -184,8 +184,9 @@ export class Executors {
   ): void {
     const link = this.links.get(node);
     if (link === undefined) return;
-    if (link.isAnsweredBy(reply)) this.#options.liveness.onAnswer(node);
+    const isAnswer = link.isAnsweredBy(reply);
     const { events, send } = link.receive(token, reply, time.nowMs);
+    if (isAnswer) this.#options.liveness.onAnswer(node, link.isInCrashLoop);
     this.#request(send);
     for (const item of events) this.#onLinkEvent(link, item, time);
   }

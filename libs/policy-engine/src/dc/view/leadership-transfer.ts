@@ -171,7 +171,8 @@ export class LeadershipTransfer {
 
   #isUnresponsive(node: NodeName): boolean {
     const suspect = this.#options.liveness.of(node);
-    return suspect?.isUnresponsive === true && suspect.symptom !== "absent";
+    if (suspect === null || suspect.symptom === "absent") return false;
+    return suspect.isUnresponsive || suspect.isInCrashLoop;
   }
 
   #isWitness({ node }: PeerReport): boolean {

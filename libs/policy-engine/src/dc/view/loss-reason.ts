@@ -39,10 +39,13 @@ export function describeLoss(evidence: LossEvidence): LostNode {
   return { ...lost(reason.join("; ")), ...more, ...(kernelLog === undefined ? {} : { kernelLog }) };
 }
 
-function describeFailedRoundTrip({ symptom, silentMs, isWaitingForDisk }: Suspect): string {
+function describeFailedRoundTrip(suspect: Suspect): string {
+  const { symptom, silentMs, isWaitingForDisk, isInCrashLoop } = suspect;
   const durationMs = Math.round(silentMs);
   if (isWaitingForDisk)
     return `its executor has waited for its data disk for ${secondsText(silentMs)}`;
+  if (symptom === "unanswered" && isInCrashLoop)
+    return `its executor kept restarting for ${secondsText(silentMs)}`;
   if (symptom === "unanswered") return `its executor did not answer for ${durationMs} ms`;
   return `it sent heartbeats, but was not ready for commands within ${durationMs} ms`;
 }

@@ -1,6 +1,8 @@
 /**
  * The round trip that a former member must pass to rejoin the view: its executor accepts this DC's
- * claim, which needs the bus and the node's disk. Source: docs/adr/0034-liveness-record.md.
+ * claim, which needs the bus and the node's disk. After a crash loop, the executor must also stay
+ * up, or the node would take resources back and be fenced after every boot. Source:
+ * docs/adr/0034-liveness-record.md.
  */
 import type { Authority, BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { ExecutorReply } from "@quorate/executor";
@@ -13,6 +15,9 @@ export class Readmission {
   readonly #dc: NodeName;
   readonly #nextToken: () => number;
   readonly #links = new Map<NodeName, ExecutorLink>();
+  /** The boots whose executors have accepted the claims of these links. */
+  readonly #bootIds = new WeakMap<ExecutorLink, BootId>();
+  readonly #wasInCrashLoop = new Set<NodeName>();
   /** Boots whose loss the scheduler has yet to see. They must not outrun their fencing. */
   readonly #undecided = new Map<NodeName, BootId | null>();
 
@@ -21,8 +26,12 @@ export class Readmission {
     this.#nextToken = nextToken;
   }
 
-  onView(gone: readonly LostNode[], { nodes }: Replica): void {
+  /** `links` are those of the previous view's members. */
+  onView(gone: readonly LostNode[], { nodes }: Replica, links: Iterable<ExecutorLink>): void {
     this.#links.clear();
+    for (const { node, isInCrashLoop } of links)
+      if (isInCrashLoop) this.#wasInCrashLoop.add(node);
+      else this.#wasInCrashLoop.delete(node);
     for (const { node, how } of gone)
       if (how === "lost") this.#undecided.set(node, nodes.get(node)?.bootId ?? null);
   }
@@ -40,8 +49,8 @@ export class Readmission {
   ): readonly OutgoingRequest[] {
     const due = candidates.filter(({ node, bootId }) => this.#undecided.get(node) !== bootId);
     this.answered.clear();
-    for (const [node, { claimed }] of this.#links)
-      if (claimed || !due.some((one) => one.node === node)) this.#links.delete(node);
+    for (const [node, link] of this.#links)
+      if (this.#hasPassed(link) || !due.some((one) => one.node === node)) this.#links.delete(node);
     return due.flatMap(({ node }) => {
       const known = this.#links.get(node);
       if (known !== undefined) return known.tick(this.#dc, nowMs);
@@ -52,7 +61,16 @@ export class Readmission {
   }
 
   onReply(node: NodeName, token: number, reply: ExecutorReply, nowMs: MonotonicMs): void {
-    for (const event of this.#links.get(node)?.receive(token, reply, nowMs).events ?? [])
-      if (event.kind === "claimed") this.answered.set(node, event.reply.bootId);
+    const link = this.#links.get(node);
+    if (link === undefined) return;
+    for (const event of link.receive(token, reply, nowMs).events) {
+      if (event.kind === "claimed") this.#bootIds.set(link, event.reply.bootId);
+      if (event.kind === "restarted") link.forgetCommands();
+    }
+    if (this.#hasPassed(link)) this.answered.set(node, this.#bootIds.get(link)!);
+  }
+
+  #hasPassed({ node, claimed, isStable }: ExecutorLink): boolean {
+    return this.#wasInCrashLoop.has(node) ? isStable : claimed;
   }
 }

@@ -1,0 +1,69 @@
+/** An executor that answers the DC after each crash, but never lives to finish a monitor. */
+import { expect, test } from "vitest";
+import { prefer, primitive } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+
+const LIFETIME_MS = 1_500;
+
+/** app runs on n1. */
+function runningSite({ dc, ...options }) {
+  const site = new ScriptedSite({
+    resources: primitive("app"),
+    constraints: prefer("app", "n1", 50),
+    ...options,
+  });
+  site.need("app", () => site.on("app").includes("n1"));
+  site.lead(site.node(dc));
+  site.run(10_000);
+  site.takesMs = ({ task }) => (task === "monitor" ? 2 * LIFETIME_MS : 50);
+  site.calls.length = 0;
+  return site;
+}
+
+function crashLoop(site, lastsMs, lifetimeMs = LIFETIME_MS) {
+  const { services } = site.node("n1");
+  for (const endMs = site.now + lastsMs; site.now < endMs;) {
+    services.kill("executor");
+    site.run(100);
+    services.start("executor");
+    site.run(lifetimeMs);
+  }
+}
+
+const LAYOUTS = [2, 3].flatMap((nodes) => ["n1", "n2"].map((dc) => ({ nodes, dc })));
+
+test.each(LAYOUTS)("its node is fenced once, and stays out until the loop ends: %o", (layout) => {
+  const site = runningSite(layout);
+  site.node("n1").agents.lose("app");
+  crashLoop(site, 35_000);
+  expect([site.offs, site.on("app").length]).toEqual([["n1"], 1]);
+  const loss = site.world.recipients.received.find(({ event }) => event.type === "node.lost");
+  expect(loss.event.message).toContain("its executor kept restarting");
+
+  const condition = () => site.dc.engine.replica.nodes.get("n1").condition;
+  crashLoop(site, 90_000);
+  expect([site.offs, site.node("n1").powered, condition()]).toEqual([["n1"], true, "fenced"]);
+  site.run(10_000);
+  expect(condition()).toBe("member");
+});
+
+test.each(LAYOUTS)("10 s of restarts harm nothing, even without a tolerance: %o", (layout) => {
+  const site = runningSite({ ...layout, properties: { "pause-tolerance": "0" } });
+  for (let round = 0; round < 3; round++) {
+    crashLoop(site, 10_000);
+    site.run(10_000);
+  }
+  expect([site.offs, site.changes(0)]).toEqual([[], []]);
+});
+
+test("restarts that are 8 s apart are no crash loop", () => {
+  const site = runningSite({ nodes: 5, dc: "n2" });
+  crashLoop(site, 120_000, 8_000);
+  expect([site.offs, site.changes(0)]).toEqual([[], []]);
+});
+
+test("without fencing the node stays a member, so that its service does not run twice", () => {
+  const site = runningSite({ dc: "n2", properties: { "stonith-enabled": false } });
+  crashLoop(site, 60_000);
+  expect(site.changes(0)).toEqual([]);
+});
