@@ -56,6 +56,18 @@ test("a primitive that was uncloned while all executors answered does not wait",
   expect(site.on("app")).toEqual(["n2"]);
 });
 
+test("the first edit of the initial CIB does not hold a running primitive", () => {
+  const site = new ScriptedSite({
+    resources: primitive("app"),
+    constraints: prefer("app", "n1", 20),
+    properties: { "pause-tolerance": "60s" },
+  });
+  site.need("app", () => site.on("app").includes("n1"));
+  site.lead(site.node("n1"));
+  for (const step of [hangExecutor, changeDc, moveToN2]) step(site);
+  expect(site.on("app")).toEqual(["n2"]);
+});
+
 test("a cleanup of a clone moves no dependent while a rebooted node is pending", () => {
   const site = new ScriptedSite({
     resources: clone("fs", { interleave: true }) + primitive("app"),

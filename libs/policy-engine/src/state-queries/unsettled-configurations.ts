@@ -2,7 +2,7 @@
  * The configurations from which a DC may have planned a command that has not ended: the settled
  * revision and all later ones. Source: decision "Suspects".
  */
-import { withChild } from "@quorate/cib";
+import { type CibVersion, withChild } from "@quorate/cib";
 import { type Replica, SETTLED_REVISION_DOCUMENT, revisionsOf } from "@quorate/replica";
 import type { Indexed } from "./constrained-resources.ts";
 
@@ -28,14 +28,23 @@ export function queryUnsettled<T>(query: Query<T>): (replica: Replica) => T | nu
   };
 }
 
+/** Returns the text that records the current revision as settled. */
+export function currentRevisionName({ cib, cibHistory }: Replica): string {
+  return String(cibHistory.at(-1)?.index ?? initialName(cib.version));
+}
+
+/** The initial CIB has no log index. Its version shows whether the history still reaches it. */
+function initialName({ adminEpoch, epoch }: CibVersion): string {
+  return `initial-${adminEpoch}.${epoch}`;
+}
+
 /** Returns the log index of a recent revision, 0 for the initial CIB, or else null. */
-function settledRevision({ documents, cibHistory }: Replica): number | null {
-  const text = documents.get(SETTLED_REVISION_DOCUMENT)?.text;
-  if (text === undefined) return null;
-  const settled = Number(text);
+function settledRevision({ cib, documents, cibHistory }: Replica): number | null {
+  const name = documents.get(SETTLED_REVISION_DOCUMENT)?.text;
+  const isShort = cibHistory.length <= UNSETTLED_REVISIONS_MAX;
+  if (isShort && name === initialName(cibHistory[0]?.previous ?? cib.version)) return 0;
   const recent = cibHistory.slice(-UNSETTLED_REVISIONS_MAX - 1);
-  const isKnown = recent.length === 0 ? settled === 0 : recent.some((one) => one.index === settled);
-  return isKnown ? settled : null;
+  return recent.find(({ index }) => String(index) === name)?.index ?? null;
 }
 
 function* earlierConfigurations(replica: Replica, settled: number): Generator<Indexed, void> {

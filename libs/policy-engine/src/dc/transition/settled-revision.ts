@@ -5,6 +5,7 @@
  */
 import { SETTLED_REVISION_LEVEL, type Time } from "@quorate/core";
 import { type Command, type Replica, SETTLED_REVISION_DOCUMENT } from "@quorate/replica";
+import { currentRevisionName } from "../../state-queries/unsettled-configurations.ts";
 
 /** An instance lasts for one leadership term. */
 export class SettledRevision {
@@ -22,9 +23,9 @@ export class SettledRevision {
    * the DC knows that no executor has an unfinished command.
    */
   record(isSettled: () => boolean, { wallMs: atMs }: Time): Command | null {
-    const { featureLevel, cibHistory, documents, lastChange } = this.#replica;
+    const { featureLevel, documents, lastChange } = this.#replica;
     const name = SETTLED_REVISION_DOCUMENT;
-    const text = String(cibHistory.at(-1)?.index ?? 0);
+    const text = currentRevisionName(this.#replica);
     const { version: expected = 0, text: recorded } = documents.get(name) ?? {};
     if (featureLevel < SETTLED_REVISION_LEVEL || recorded === text) return null;
     // The initial CIB is no revision, so it must not come after the record

@@ -4,6 +4,7 @@ import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import { SETTLED_REVISION_DOCUMENT, applyCommand, createReplica } from "@quorate/replica";
+import { currentRevisionName } from "../../state-queries/unsettled-configurations.ts";
 import { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -63,7 +64,11 @@ function plan(given: Case): string {
     const cleanup = { requestId: "c", resource: cleanedUp, node: "n3", by: "root" };
     applyCommand(replica, replica.applied + 1, { kind: "cleanup", atMs: 1, ...cleanup });
   }
-  if (isSettled) replica.documents.set(SETTLED_REVISION_DOCUMENT, { version: 1, text: "0" });
+  if (isSettled)
+    replica.documents.set(SETTLED_REVISION_DOCUMENT, {
+      version: 1,
+      text: currentRevisionName(replica),
+    });
   const unresponsive = new UnresponsiveNodes(replica);
   unresponsive.noteUnclaimed(isClaimed ? [] : ["n3"]);
   unresponsive.update(["n3"]);
