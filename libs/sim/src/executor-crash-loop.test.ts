@@ -20,12 +20,12 @@ function runningSite({ dc, ...options }) {
   return site;
 }
 
-function crashLoop(site, lastsMs, lifetimeMs = LIFETIME_MS) {
-  const { services } = site.node("n1");
+function crashLoop(site, lastsMs, { lifetimeMs = LIFETIME_MS, names = ["n1"] } = {}) {
+  const nodes = names.map((name) => site.node(name));
   for (const endMs = site.now + lastsMs; site.now < endMs;) {
-    services.kill("executor");
+    for (const { services } of nodes) services.kill("executor");
     site.run(100);
-    services.start("executor");
+    for (const { services } of nodes) services.start("executor");
     site.run(lifetimeMs);
   }
 }
@@ -58,7 +58,7 @@ test.each(LAYOUTS)("10 s of restarts harm nothing, even without a tolerance: %o"
 
 test("restarts that are 8 s apart are no crash loop", () => {
   const site = runningSite({ nodes: 5, dc: "n2" });
-  crashLoop(site, 120_000, 8_000);
+  crashLoop(site, 120_000, { lifetimeMs: 8_000 });
   expect([site.offs, site.changes(0)]).toEqual([[], []]);
 });
 
@@ -66,4 +66,33 @@ test("without fencing the node stays a member, so that its service does not run 
   const site = runningSite({ dc: "n2", properties: { "stonith-enabled": false } });
   crashLoop(site, 60_000);
   expect(site.changes(0)).toEqual([]);
+});
+
+test("three quick restarts leave the executor its time for a slow one", () => {
+  const site = runningSite({ dc: "n2" });
+  crashLoop(site, 9_000, { lifetimeMs: 3_000 });
+  site.node("n1").services.kill("executor");
+  site.run(20_000);
+  site.node("n1").services.start("executor");
+  site.run(30_000);
+  expect([site.offs, site.changes(0)]).toEqual([[], []]);
+});
+
+test.each([
+  { nodes: 2, names: ["n1", "n2"] },
+  { nodes: 3, names: ["n2", "n3"] },
+  { nodes: 3, names: ["n1", "n2", "n3"] },
+])("loops on several nodes cause no fencing and no election: %o", ({ nodes, names }) => {
+  const site = runningSite({ nodes, dc: "n1" });
+  const { term } = site.dc.engine.raftStatus;
+  crashLoop(site, 60_000, { names });
+  expect([site.offs, site.changes(0), site.dc.engine.raftStatus.term]).toEqual([[], [], term]);
+});
+
+test("a node is not fenced for a crash loop if the quorum needs it", () => {
+  const site = runningSite({ dc: "n2" });
+  site.split(site.node("n3"));
+  site.run(30_000);
+  crashLoop(site, 60_000);
+  expect([site.offs, site.changes(0)]).toEqual([["n3"], []]);
 });

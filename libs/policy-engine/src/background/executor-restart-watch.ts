@@ -1,6 +1,6 @@
 /**
  * Reports an executor that keeps restarting. Its node is not lost if each process lives for a few
- * seconds, or if fencing is disabled, but a slow operation may never finish between two restarts.
+ * seconds, or if a failover would not help, but an operation may never finish between restarts.
  */
 import type { MonotonicMs, SessionId } from "@quorate/core";
 import { type Finding, finding } from "@quorate/health";

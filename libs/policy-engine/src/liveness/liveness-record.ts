@@ -13,8 +13,8 @@ import type { BootId } from "@quorate/core";
 export const DISK_HOLD_MS = 120_000;
 /** An announced restart of the membership service (15 s), and the time for the others to follow. */
 const RESTART_HOLD_MS = 25_000;
-/** Shorter, because a DC needs several restarts to recognise a crash loop. */
-const CRASH_LOOP_HOLD_MS = 15_000;
+/** The time for one more executor process to start, and to prove stable. */
+const CRASH_LOOP_HOLD_MS = 12_000;
 
 /**
  * Why a node gets more time than `pause-tolerance`. The first three also excuse missing heartbeats.

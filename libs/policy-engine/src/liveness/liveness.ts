@@ -154,14 +154,10 @@ export class Liveness {
     this.#update(node);
   }
 
-  /**
-   * An executor in a crash loop may never finish an operation, so its answer is no round trip.
-   * Without fencing it is one, because the loss would start its resources a second time.
-   */
+  /** An executor in a crash loop may never finish an operation, so its answer is no round trip. */
   onAnswer(node: NodeName, isInCrashLoop: boolean = false): void {
     this.#quorumLoss.onAnswer(node);
-    if (!isInCrashLoop || !isFencingEnabled(this.#options.replica.cib.root))
-      return this.withdrawRequests(node);
+    if (!isInCrashLoop || !this.#canSpare(node)) return this.withdrawRequests(node);
     this.#inCrashLoop.add(node);
     this.#update(node);
   }
@@ -260,6 +256,18 @@ export class Liveness {
     const toleranceMs = this.#asSilenceMs(this.#pauseToleranceMs);
     const limits = { toleranceMs, announcedMs, deadTimeMs: rules.deadTimeMs };
     return this.#quorumLoss.waitLeftMs(replica, limits);
+  }
+
+  /** False if the node's loss would cost quorum, or start its resources without a fencing. */
+  #canSpare(node: NodeName): boolean {
+    const { node: self, replica } = this.#options;
+    if (!isFencingEnabled(replica.cib.root)) return false;
+    const voters = [self, ...this.#peers.keys()].filter(
+      (name) => replica.roster?.members[name]?.votes !== false,
+    );
+    const connected = voters.filter((name) => name === self || this.#peer(name)?.mutual === true);
+    const remaining = connected.filter((name) => name !== node);
+    return this.#pair !== null || 2 * remaining.length > voters.length;
   }
 
   /** Without quorum, the fault may be in this node's own link. */

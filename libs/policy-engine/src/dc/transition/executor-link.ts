@@ -63,6 +63,8 @@ export interface ExecutorLinkOptions {
   readonly mayBePaused?: () => boolean;
   /** Returns the number of resources that the answer to a claim will list. Default: 0. */
   readonly historySize?: () => number;
+  /** The executor process that the log names. It does not count as new. */
+  readonly knownSession?: SessionId | null;
 }
 
 export const REQUEST_TIMEOUT_MS = 1_000;
@@ -74,8 +76,6 @@ const RESEND_MS = 300;
 const CLAIM_RESEND = { perResourceMs: 1, maxMs: 1_500 };
 const PING_MS = 1_000;
 const CLOSE_REQUESTS_KEPT = 16;
-/** This many processes in a row, of which none has been stable, are a crash loop. */
-const CRASH_LOOP_PROCESSES = 3;
 
 interface Pending {
   readonly sequence: number;
@@ -89,8 +89,8 @@ export class ExecutorLink {
   #session: SessionId | null = null;
   /** The executor process that last accepted this DC, or null if none has yet. */
   #lastSession: SessionId | null = null;
-  /** The processes that accepted this DC since one was stable, and when the last of them did. */
-  #unstable = { processes: 0, sinceMs: 0 };
+  /** The count of unstable processes, the newest process, and when it first accepted this DC. */
+  #unstable: { processes: number; session: SessionId | null; sinceMs: MonotonicMs };
   #nextSequence = 1;
   #pending: Pending[] = [];
   #reportSequence = 0;
@@ -129,12 +129,14 @@ export class ExecutorLink {
     nextToken,
     mayBePaused = () => false,
     historySize = () => 0,
+    knownSession = null,
   }: ExecutorLinkOptions) {
     this.node = node;
     this.#authority = authority;
     this.#nextToken = nextToken;
     this.#mayBePaused = mayBePaused;
     this.#historySize = historySize;
+    this.#unstable = { processes: 0, session: knownSession, sinceMs: 0 };
   }
 
   get claimed(): boolean {
@@ -157,14 +159,9 @@ export class ExecutorLink {
     return reply.kind !== "accepted" || reply.sequence >= (this.#pending[0]?.sequence ?? 0);
   }
 
-  /** True if the executor's process has answered for `STABLE_UPTIME_MS`. */
-  get isStable(): boolean {
-    return this.claimed && this.#unstable.processes === 0;
-  }
-
-  /** True after repeated restarts, until one process is stable. */
-  get isInCrashLoop(): boolean {
-    return this.#unstable.processes >= CRASH_LOOP_PROCESSES;
+  /** The number of new processes since one has answered for `STABLE_UPTIME_MS`. */
+  get unstableProcesses(): number {
+    return this.#unstable.processes;
   }
 
   /**
@@ -274,7 +271,8 @@ export class ExecutorLink {
 
   /** True if no `tick` is needed in idle mode, where pings are `factor` times rarer. */
   skipsPing(factor: number, nowMs: MonotonicMs): boolean {
-    return !this.#awaitsReply && nowMs - this.#sentAtMs < factor * PING_MS;
+    if (this.#awaitsReply || this.unstableProcesses > 0) return false;
+    return nowMs - this.#sentAtMs < factor * PING_MS;
   }
 
   get #claimResendMs(): number {
@@ -355,11 +353,11 @@ export class ExecutorLink {
       return { events: [], send: [] };
     const restarted = this.#lastSession !== null && this.#lastSession !== reply.session;
     if (restarted) this.#pending = [];
-    if (this.#lastSession !== reply.session) {
-      // each executor process numbers its reports from 1
-      this.#reportSequence = 0;
-      this.#unstable = { processes: this.#unstable.processes + 1, sinceMs: nowMs };
-    }
+    // each executor process numbers its reports from 1
+    if (this.#lastSession !== reply.session) this.#reportSequence = 0;
+    const { session } = reply;
+    if (session !== this.#unstable.session)
+      this.#unstable = { processes: this.unstableProcesses + 1, session, sinceMs: nowMs };
     this.#noteUptime(nowMs);
     this.#session = reply.session;
     this.#lastSession = reply.session;

@@ -21,6 +21,7 @@ import {
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
+import { isLoneCrashLoop } from "./crash-loop.ts";
 import { resultsForLevel } from "./degraded-primary.ts";
 import {
   type CommandBody,
@@ -186,7 +187,8 @@ export class Executors {
     if (link === undefined) return;
     const isAnswer = link.isAnsweredBy(reply);
     const { events, send } = link.receive(token, reply, time.nowMs);
-    if (isAnswer) this.#options.liveness.onAnswer(node, link.isInCrashLoop);
+    const { liveness, node: dc } = this.#options;
+    if (isAnswer) liveness.onAnswer(node, isLoneCrashLoop(link, this.links, dc));
     this.#request(send);
     for (const item of events) this.#onLinkEvent(link, item, time);
   }
@@ -241,6 +243,7 @@ export class Executors {
       nextToken: ports.nextToken,
       mayBePaused,
       historySize,
+      knownSession: replica.nodes.get(node)?.session ?? null,
     });
   }
 

@@ -29,8 +29,8 @@ export class Readmission {
   /** `links` are those of the previous view's members. */
   onView(gone: readonly LostNode[], { nodes }: Replica, links: Iterable<ExecutorLink>): void {
     this.#links.clear();
-    for (const { node, isInCrashLoop } of links)
-      if (isInCrashLoop) this.#wasInCrashLoop.add(node);
+    for (const { node, unstableProcesses } of links)
+      if (unstableProcesses > 1) this.#wasInCrashLoop.add(node);
       else this.#wasInCrashLoop.delete(node);
     for (const { node, how } of gone)
       if (how === "lost") this.#undecided.set(node, nodes.get(node)?.bootId ?? null);
@@ -70,7 +70,7 @@ export class Readmission {
     if (this.#hasPassed(link)) this.answered.set(node, this.#bootIds.get(link)!);
   }
 
-  #hasPassed({ node, claimed, isStable }: ExecutorLink): boolean {
-    return this.#wasInCrashLoop.has(node) ? isStable : claimed;
+  #hasPassed({ node, claimed, unstableProcesses }: ExecutorLink): boolean {
+    return claimed && (unstableProcesses === 0 || !this.#wasInCrashLoop.has(node));
   }
 }
