@@ -307,3 +307,19 @@ test("a drain ends without a promotion if no failover is expected", () => {
   site.need("the reboot", () => run()?.turn?.phase !== "drain", 30_000);
   expect([run()?.state, site.on("db", "promoted")]).toEqual(["running", []]);
 });
+
+test("the fencing of a node that has already returned hides no outage", () => {
+  const { site } = database();
+  const returned = site.nodes.find((node) => node !== site.dc && !node.active.has("ip"));
+  site.attribute(returned.name, "terminate", "true");
+  // The gateway never reads "off", and keeps polling
+  site.need("the off", () => !returned.powered, 10_000, 0.5);
+  returned.powerOn();
+  site.run(5_000);
+  for (const { name } of site.nodes) site.attribute(name, "pingd", "0");
+  site.run(15_000);
+  expect(site.on("db")).toEqual([]);
+  expect(conditionsOn(site.dc)).toContainEqual(
+    expect.objectContaining({ resource: "db-clone", severity: "critical" }),
+  );
+});

@@ -230,10 +230,12 @@ export class Dc {
     return this.#leading?.schedulerTrigger.hasFailed === true;
   }
 
-  /** True if a fencing is in progress, or an operation that `counts`. */
+  /** True if a node has yet to be fenced, or an operation that `counts` is in progress. */
   isWorking(counts: (node: NodeName, resource: string) => boolean): boolean {
-    const { fencingIdle, runningOperations } = this.#transitions;
-    return !fencingIdle || runningOperations.some(({ node, resource }) => counts(node, resource));
+    const { isFencingNeeded, runningOperations } = this.#transitions;
+    return (
+      isFencingNeeded || runningOperations.some(({ node, resource }) => counts(node, resource))
+    );
   }
 
   /** Null unless this node is the DC, and has decided on every change that it has applied. */

@@ -121,6 +121,11 @@ export class DcFencing {
     this.#withdrawn.clear();
   }
 
+  /** True if a fencing is due or in progress, and its target has not returned by itself. */
+  get isNeeded(): boolean {
+    return this.#waiting.length > 0 || this.#fencings.some(({ hasRebooted }) => !hasRebooted);
+  }
+
   get idle(): boolean {
     return this.#fencings.length === 0 && this.#waiting.length === 0;
   }

@@ -131,6 +131,10 @@ export class TransitionController {
     return this.#fencing.idle;
   }
 
+  get isFencingNeeded(): boolean {
+    return this.#fencing.isNeeded;
+  }
+
   /** The number that the next transition will get. */
   get nextTransition(): number {
     return 1 + Math.max(this.#transition, this.#options.replica.transition);
