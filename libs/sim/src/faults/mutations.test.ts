@@ -9,7 +9,12 @@ import { MUTATIONS } from "./mutation.ts";
 
 const FOUND = [
   { mutation: "vote-not-synced", seed: 5, want: /^invariant 1: n\d voted for n\d and for n\d in/ },
-  { mutation: "stale-term-obeyed", seed: 3, want: /^invariant 4: .* claimed is term \d+ view/ },
+  {
+    mutation: "stale-term-obeyed",
+    seed: 3,
+    timingSeed: 1,
+    want: /^invariant 4: .* claimed is term \d+ view/,
+  },
   {
     mutation: "fence-timeout-is-success",
     seed: 3,
@@ -31,7 +36,12 @@ const FOUND = [
     seed: 2,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
-  { mutation: "fenced-is-off", seed: 3, want: /^invariant 3: n\d survived its fencing/ },
+  {
+    mutation: "fenced-is-off",
+    seed: 3,
+    timingSeed: 2,
+    want: /^invariant 3: n\d survived its fencing/,
+  },
   { mutation: "start-before-claim", seed: 1, want: /^invariant 4: .* claimed is term 0 view 0/ },
   { mutation: "view-by-minority", seed: 12, want: /^view by minority: n\d was declared lost on/ },
   { mutation: "transition-first", seed: 55, want: /^invariant 9: n\d was lost, and not fenced/ },
@@ -53,6 +63,7 @@ const FOUND = [
   {
     mutation: "engine-loses-input",
     seed: 9,
+    timingSeed: 10,
     want: /^invariant 7: no convergence: .* runs on 0 nodes/,
   },
   { mutation: "executor-answers-early", seed: 1, want: /^invariant 4: n\d answers a claim for/ },
@@ -75,6 +86,7 @@ const FOUND = [
   {
     mutation: "watchdog-counted-early",
     seed: 3,
+    timingSeed: 1,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "bad-config-ends-service", seed: 15, want: /^invariant 7: no convergence: / },
@@ -151,12 +163,13 @@ const FOUND = [
   {
     mutation: "lease-needs-leader",
     seed: 393006156,
-    timingSeed: 123,
+    timingSeed: 21,
     want: /^invariant 8: the watchdog of n3/,
   },
   {
     mutation: "lease-without-majority",
     seed: 6,
+    timingSeed: 1,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
@@ -187,7 +200,12 @@ const FOUND = [
   { mutation: "sbd-message-not-rechecked", seed: 158, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-copy-trusted", seed: 4591, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-one-write-is-enough", seed: 54, want: /^invariant 3: .* but it still runs/ },
-  { mutation: "sbd-one-read-is-enough", seed: 1780, want: /^invariant 3: .* but it still runs/ },
+  {
+    mutation: "sbd-one-read-is-enough",
+    seed: 1780,
+    timingSeed: 8,
+    want: /^invariant 3: .* but it still runs/,
+  },
   { mutation: "sbd-read-never-expires", seed: 301, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-message-ignored", seed: 380, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-stop-disarms", seed: 50, want: /^invariant 3: .* but it still runs/ },
@@ -206,6 +224,7 @@ const FOUND = [
   {
     mutation: "sbd-uncommitted-notice-counts",
     seed: 2264,
+    timingSeed: 2,
     want: /^invariant 3: .* but it still runs/,
   },
   {
