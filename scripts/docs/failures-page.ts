@@ -82,7 +82,7 @@ The *active* node runs the service. A *restart* leaves the service on its node, 
 A fault of a witness delays nothing. Network faults affect the traffic between the nodes; the fence devices and the
 recipients remain reachable. With SBD, the fence device is the shared disks. A program *keeps crashing* if no process lives for 5 s.
 An executor that restarts less often only raises [the problem \`executor\`](problems.md), even if a slow monitor never finishes.
-So do crash loops on several nodes, or on a node that the quorum needs.
+So do crash loops on several nodes, in maintenance, or on a node that the quorum needs or whose peers are all in standby.
 
 The times are upper limits from the crash, for a service that is monitored every 10 s and starts at once. Add your
 service's own stop and start. [benchmarks.md](../benchmarks.md#failover) has typical times, and \`quorate budget\` the limits of

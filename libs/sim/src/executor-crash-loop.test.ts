@@ -1,6 +1,6 @@
 /** An executor that answers the DC after each crash, but never lives to finish a monitor. */
 import { expect, test } from "vitest";
-import { prefer, primitive } from "./directed/scripted-cib.ts";
+import { pairs, prefer, primitive } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
 const LIFETIME_MS = 1_500;
@@ -28,6 +28,10 @@ function crashLoop(site, lastsMs, { lifetimeMs = LIFETIME_MS, names = ["n1"] } =
     for (const { services } of nodes) services.start("executor");
     site.run(lifetimeMs);
   }
+}
+
+function setProperty(site, name, value) {
+  site.modify("crm_config", pairs("cluster_property_set", "opt", { [name]: value }));
 }
 
 const LAYOUTS = [2, 3].flatMap((nodes) => ["n1", "n2"].map((dc) => ({ nodes, dc })));
@@ -62,9 +66,24 @@ test("restarts that are 8 s apart are no crash loop", () => {
   expect([site.offs, site.changes(0)]).toEqual([[], []]);
 });
 
-test("without fencing the node stays a member, so that its service does not run twice", () => {
-  const site = runningSite({ dc: "n2", properties: { "stonith-enabled": false } });
-  crashLoop(site, 60_000);
+test.each([
+  { name: "fencing is disabled", prepare: (site) => setProperty(site, "stonith-enabled", false) },
+  { name: "maintenance is on", prepare: (site) => setProperty(site, "maintenance-mode", true) },
+  {
+    name: "its peer is in standby",
+    nodes: 2,
+    prepare: (site) => site.attribute("n2", "standby", "on"),
+  },
+  {
+    name: "the witness cannot vote",
+    world: { witnesses: ["n3"] },
+    prepare: (site) => site.node("n3").services.processOf("policy-engine").hang(),
+  },
+])("the node stays a member if $name", ({ prepare, nodes, world }) => {
+  const site = runningSite({ dc: "n2", nodes, world });
+  prepare(site);
+  crashLoop(site, 40_000);
+  expect([site.dc.engine.replica.nodes.get("n1").condition, site.offs]).toEqual(["member", []]);
   expect(site.changes(0)).toEqual([]);
 });
 

@@ -13,6 +13,7 @@ import type { LivenessRules } from "../io/engine-config.ts";
 import { usesCrashReports } from "../state-queries/crash-reports-enabled.ts";
 import { DrillTimer } from "../state-queries/drill-hold.ts";
 import { ExpectedPauses } from "../state-queries/expected-pause.ts";
+import { canSpare } from "./can-spare.ts";
 import { LivenessClock } from "./liveness-clock.ts";
 import {
   type HoldReason,
@@ -258,16 +259,10 @@ export class Liveness {
     return this.#quorumLoss.waitLeftMs(replica, limits);
   }
 
-  /** False if the node's loss would cost quorum, or start its resources without a fencing. */
   #canSpare(node: NodeName): boolean {
-    const { node: self, replica } = this.#options;
-    if (!isFencingEnabled(replica.cib.root)) return false;
-    const voters = [self, ...this.#peers.keys()].filter(
-      (name) => replica.roster?.members[name]?.votes !== false,
-    );
-    const connected = voters.filter((name) => name === self || this.#peer(name)?.mutual === true);
-    const remaining = connected.filter((name) => name !== node);
-    return this.#pair !== null || 2 * remaining.length > voters.length;
+    const [report, isPair] = [this.#report, this.#pair !== null];
+    const isResponsive = (other: NodeName): boolean => this.of(other)?.isUnresponsive !== true;
+    return report !== null && canSpare(node, { ...this.#options, report, isPair, isResponsive });
   }
 
   /** Without quorum, the fault may be in this node's own link. */
