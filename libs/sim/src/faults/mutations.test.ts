@@ -176,7 +176,7 @@ const FOUND = [
   {
     mutation: "expiry-erases-renewal",
     seed: 399410636,
-    timingSeed: 16,
+    timingSeed: 264,
     want: /^invariant 10: .* announced pause/,
   },
   {
