@@ -1,5 +1,6 @@
 /** Builds and caches a minimal Debian root with only Debian's `npm` and `git` added. */
 import { spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -39,7 +40,7 @@ export async function debianRoot(): Promise<string> {
       ...process.env,
       DEBIAN_FRONTEND: "noninteractive",
     });
-    const unfinished = `${archive}.${process.pid}`;
+    const unfinished = `${archive}.${randomUUID()}`;
     const content = ["--exclude=./proc/*", "--exclude=./sys/*", "--directory", root, "."];
     mustRun("tar", ["--create", "--file", unfinished, ...content]);
     renameSync(unfinished, archive);
