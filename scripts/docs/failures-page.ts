@@ -80,9 +80,12 @@ promoted, and no healthy node is switched off unless the table says so.
 
 The *active* node runs the service. A *restart* leaves the service on its node, and a *failover* moves it after a fencing.
 A fault of a witness delays nothing. Network faults affect the traffic between the nodes; the fence devices and the
-recipients remain reachable. With SBD, the fence device is the shared disks. A program *keeps crashing* if no process lives for 5 s.
-An executor that restarts less often only raises [the problem \`executor\`](problems.md), even if a slow monitor never finishes.
-So do crash loops on several nodes, in maintenance, or on a node that the quorum needs or whose peers are all in standby.
+recipients remain reachable. With SBD, the fence device is the shared disks.
+
+A program that *keeps crashing* lives for up to 3 s. The node of such an executor is lost 12 s, or T if that is longer, after the fifth
+restart; the DC's node after the eighth. With a short T or slow restarts, that can exceed the limit below. There is only
+[the problem \`executor\`](problems.md) if each process lives for 5 s, if several nodes are affected, or if
+[no failover is possible](../adr/0034-liveness-record.md).
 
 The times are upper limits from the crash, for a service that is monitored every 10 s and starts at once. Add your
 service's own stop and start. [benchmarks.md](../benchmarks.md#failover) has typical times, and \`quorate budget\` the limits of
