@@ -34,7 +34,7 @@ export function demandAlarm(world: World, workload: SiteWorkload): void {
   let objection: string | null = null;
   for (let quietMs = 0; quietMs <= limitMs && world.queue.nowMs < endMs; quietMs += POLL_MS) {
     world.run(world.queue.nowMs + POLL_MS);
-    if (!judge.isQuiet) quietMs = 0;
+    if (!judge.isQuiet || judge.hasHungMonitor) quietMs = 0;
     const [missing] = judge.missingServices;
     const nodes = [...world.nodes.values()].filter((node) => node.reachableEngine !== null);
     const verdicts = new Map(nodes.map((node) => [node.name, verdictOf(conditionsOn(node))]));

@@ -25,6 +25,8 @@ export interface Copy {
   wasDemoted: boolean;
   /** The call in progress, unless that is a recurring monitor. */
   busyWith: Call | null;
+  /** When the recurring monitor that is in progress began. */
+  monitoringSinceMs: number | null;
   /** When each recurring monitor last began, by its interval. */
   readonly monitoredAtMs: Map<number, number>;
 }
@@ -61,6 +63,7 @@ export class Copies {
       hasMigrated: false,
       wasDemoted: false,
       busyWith: null,
+      monitoringSinceMs: null,
       monitoredAtMs: new Map(),
     };
     this.#copies.set(key, copy);
@@ -71,6 +74,7 @@ export class Copies {
     const { node, task, intervalMs, orderedAtMs } = call;
     const copy = this.of(call);
     copy.busyWith = intervalMs > 0 ? null : call;
+    copy.monitoringSinceMs = intervalMs > 0 ? nowMs : null;
     if (intervalMs > 0) return void copy.monitoredAtMs.set(intervalMs, nowMs);
     for (const other of this.#copies.values())
       if (other.node === node && orderedAtMs !== null)
@@ -88,6 +92,7 @@ export class Copies {
     const { task, intervalMs, resource, target } = call;
     const copy = this.of(call);
     copy.busyWith = null;
+    copy.monitoringSinceMs = null;
     if (intervalMs === 0) copy.isStray = false;
     if (task === "promote") copy.wasDemoted = false;
     if (rc === RC.error) copy.failedTask = task;
@@ -114,6 +119,7 @@ export class Copies {
     for (const copy of this.all.filter((one) => one.node === node)) {
       lose(copy, nowMs + this.#noticedMs);
       copy.busyWith = null;
+      copy.monitoringSinceMs = null;
       copy.failedTask = null;
       copy.hasMigrated = false;
     }

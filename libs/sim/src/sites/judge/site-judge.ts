@@ -30,6 +30,7 @@ const NOTICED_MS = { calm: 5_000, faults: 60_000 };
 /** A node that loses power may be fenced this much later, even if it has booted meanwhile. */
 const FENCED_WITHIN_MS = 10_000;
 const QUIET_MS = 500;
+const HUNG_MONITOR_MS = 10_000;
 const DISRUPTIVE: ReadonlySet<string> = new Set(["stop", "demote", "migrate_to"]);
 const NO_RULES: Rules = {
   primitives: new Map(),
@@ -62,6 +63,12 @@ export class SiteJudge {
   get isQuiet(): boolean {
     const isBusy = this.#copies.all.some(({ busyWith }) => busyWith !== null);
     return !isBusy && this.#ports.now() - this.#lastWorkAtMs >= QUIET_MS;
+  }
+
+  /** True if a recurring monitor hangs. A stop of its resource waits for it. */
+  get hasHungMonitor(): boolean {
+    const limitMs = this.#ports.now() - HUNG_MONITOR_MS;
+    return this.#copies.all.some((copy) => (copy.monitoringSinceMs ?? Infinity) <= limitMs);
   }
 
   get missingServices(): readonly string[] {
