@@ -21,10 +21,11 @@ const UNITS = [
   "notifier",
   "nats-server",
 ];
+/** The resource agent is named nginx too, and a standby runs it to check its readiness. */
 const LIST_PROCESSES = `for unit in ${UNITS.join(" ")}; do
   echo "$unit $(systemctl show --value --property MainPID quorate-$unit)"
 done
-echo "nginx $(pgrep --oldest --exact nginx)"`;
+echo "nginx $(pgrep --oldest --full '^nginx: master')"`;
 /** Events that must not result from a disturbance that the cluster is meant to ride out. */
 const HARM =
   /^(node\.lost|fencing\.(started|succeeded|failed)|resource\.(started|stopped|failed)|group\.)/;
@@ -52,6 +53,8 @@ export async function beginTrial(cluster: ObservedCluster): Promise<Trial> {
   const after = cluster.events.mark();
   const commandCount = cluster.power.commands.length;
   const processes = await listProcesses(cluster);
+  const servers = [...processes].filter(([name, id]) => name.endsWith("nginx") && id !== "");
+  expect(servers, "running web servers").toHaveLength(1);
   const trial: Trial = {
     events: (filter = {}) => cluster.events.find({ ...filter, after }),
     async waitFor(filter) {
