@@ -406,6 +406,7 @@ export class Dc {
     if (command.gone.some(({ how }) => how === "lost"))
       this.#transitions.abort(reasonOf(command.gone), time);
     this.#transitions.onView(this.#context(leading));
+    // First, because `executors.onView` drops the links of lost nodes
     leading.readmission.onView(command.gone, this.#replica, leading.executors.links.values());
     leading.executors.onView(index, command.members, time);
     leading.clusterStop.onView();

@@ -17,7 +17,7 @@ export interface ClusterCondition {
   readonly isResponsive: (node: NodeName) => boolean;
 }
 
-/** True if the node would be fenced, the quorum would last, and another member takes resources. */
+/** True if fencing is enabled, the quorum would last, and another member takes resources. */
 export function canSpare(node: NodeName, cluster: ClusterCondition): boolean {
   const { cib, view } = cluster.replica;
   if (!isFencingEnabled(cib.root) || clusterValue(cib, "maintenance-mode")) return false;

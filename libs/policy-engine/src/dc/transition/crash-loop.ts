@@ -2,11 +2,11 @@
 import type { NodeName } from "@quorate/core";
 import type { ExecutorLink } from "./executor-link.ts";
 
-/** The DC's own executor needs fewer: the DC only hands over, and its successor counts again. */
+/** Short-lived processes that make a loop. The DC's own limit is lower, as it only hands over. */
 const PROCESSES_MIN = { own: 3, peer: 5 };
 
 /**
- * True if the executor keeps restarting, and no other does. Otherwise the cause is probably shared,
+ * True if the executor keeps restarting, and no other does. Several loops probably share a cause,
  * such as a bad upgrade, and a failover would not help.
  */
 export function isLoneCrashLoop(
