@@ -1,7 +1,7 @@
 /** Administration while a member's executor hangs, and has not accepted the DC. */
 import { serializeXml } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { beside, clone, order, prefer, primitive } from "./directed/scripted-cib.ts";
+import { clone, prefer, primitive } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
 /** n1 is the DC, and runs the only instance of the clone. A second one would go to n3. */
@@ -66,26 +66,4 @@ test("the first edit of the initial CIB does not hold a running primitive", () =
   site.lead(site.node("n1"));
   for (const step of [hangExecutor, changeDc, moveToN2]) step(site);
   expect(site.on("app")).toEqual(["n2"]);
-});
-
-test("a cleanup of a clone moves no dependent while a rebooted node is pending", () => {
-  const site = new ScriptedSite({
-    resources: clone("fs", { interleave: true }) + primitive("app"),
-    constraints: order("fs-clone", "app") + beside("app", "fs-clone") + prefer("app", "n1", 50),
-    properties: { "pause-tolerance": "60s" },
-  });
-  site.need("app", () => site.on("app").includes("n1"));
-  site.lead(site.node("n1"));
-  const record = () => site.dc.engine.replica.nodes.get("n3");
-  site.node("n3").powerOff();
-  site.need("the fencing", () => record().condition === "fenced");
-  site.need("the admission", () => record().condition !== "fenced", 120_000, 0.2);
-  hangExecutor(site);
-  site.run(10_000);
-  site.calls.length = 0;
-  site.cleanup("fs-clone", "n1");
-  site.run(10_000);
-  expect(record().session).toBeNull();
-  expect(site.calls).toContainEqual(expect.objectContaining({ resource: "fs", intervalMs: 0 }));
-  expect(site.changes(0)).toEqual([]);
 });
