@@ -4,7 +4,8 @@
  * downgraded with its data; afterwards none can. A new cluster starts at the highest level that all
  * its nodes support.
  *
- * Release 0.2.0 supports level 2, 0.3.0 level 4, 0.4.0 level 5, 0.5.0 level 6, and 0.6.0 level 7.
+ * Release 0.2.0 supports level 2, 0.3.0 level 4, 0.4.0 level 5, 0.5.0 level 6, 0.6.0 level 7, and
+ * 0.7.0 level 8.
  *
  * 1. The first release, 0.1.0.
  * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs a snapshot. Also
@@ -33,13 +34,14 @@
  *    A replacement of the CIB is logged as a patch, which may span several entries.
  *    The removal of a node raises the epoch.
  *    A fencing that ends without success after its target has rebooted raises no event.
+ * 8. The holder ledger records where each resource may be active.
  */
 
 /**
  * The highest feature level that this version supports. Raise it whenever anything is added to the
  * replicated state, because nodes at the same level must have identical states.
  */
-export const FEATURE_LEVEL = 7;
+export const FEATURE_LEVEL = 8;
 /** The feature level that is assumed for a node that reports none. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
@@ -126,3 +128,5 @@ export const ROLLING_LEVEL = 6;
 export const DEGRADED_PRIMARY_LEVEL = 7;
 /** From this feature level on, a failure counts even if only an executor's history has it. */
 export const UNREPORTED_FAILURES_LEVEL = 7;
+/** From this feature level on, a start is granted in the holder ledger before it is sent. */
+export const INTERLOCK_LEVEL = 8;
