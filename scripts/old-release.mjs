@@ -10,6 +10,7 @@ const RELEASES = [
   { commit: "134c066b", version: "0.3.0" },
   { commit: "8ea0fa07", version: "0.4.0" },
   { commit: "6ce7c0d3", version: "0.5.0" },
+  { commit: "1c426f77", version: "0.6.0" },
 ];
 
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];
