@@ -31,6 +31,10 @@ function replayWithoutDrills(log) {
   return state;
 }
 
+test.each(logsOf("0.6.0"))("a log of 0.6.0 replays to exactly its state: $profile", (log) => {
+  expect({ ...replay(log), stagedPatches: {} }).toEqual(log.state);
+});
+
 test.each(logsOf("0.5.0"))("a log of 0.5.0 replays to exactly its state: $profile", (log) => {
   expect(replay(log)).toEqual(log.state);
 });
