@@ -1,12 +1,11 @@
 /** The command line of `npm run bench -- failover`. */
-import { spawnSync } from "node:child_process";
 import {
   oneOf,
   readToolOptions,
   usage,
   whole,
 } from "../../../../scripts/parse-dev-script-options.ts";
-import { installation } from "@quorate/fixtures/installation";
+import { commitOf } from "./packages.ts";
 import type { Plan } from "./rounds.ts";
 import { ROWS, ROW_FAMILIES, type Row, VICTIMS, selectRows } from "./rows.ts";
 import type { Column } from "./samples.ts";
@@ -123,14 +122,6 @@ function toleranceOf(text: string): number {
   if (count >= TOLERANCE_S_MIN && count <= TOLERANCE_S_MAX) return count * 1_000;
   const range = `from ${TOLERANCE_S_MIN}s to ${TOLERANCE_S_MAX}s`;
   return usage(`--pause-tolerance is whole seconds ${range}; not "${text}"`);
-}
-
-/** Resolves a revision to its short hash, so that a branch that has moved gets a fresh build. */
-function commitOf(name: string): string {
-  const words = ["rev-parse", "--verify", "--short=8", "--end-of-options", `${name}^{commit}`];
-  const { status, stdout } = spawnSync("git", words, { cwd: installation.root, encoding: "utf8" });
-  if (status === 0) return stdout.trim();
-  return usage(`--against: this clone has no commit "${name}"; try git fetch --unshallow`);
 }
 
 function warn(text: string): void {

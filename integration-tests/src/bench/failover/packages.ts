@@ -1,9 +1,18 @@
 /** Builds the images of machines with this checkout's package, or with that of a commit. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { usage } from "../../../../scripts/parse-dev-script-options.ts";
 import { makeImages, packProject } from "../../systemd/machines/images.ts";
 import { installation } from "@quorate/fixtures/installation";
+
+/** Resolves a revision to its short hash, so that a branch that has moved gets a fresh build. */
+export function commitOf(name: string): string {
+  const words = ["rev-parse", "--verify", "--short=8", "--end-of-options", `${name}^{commit}`];
+  const { status, stdout } = spawnSync("git", words, { cwd: installation.root, encoding: "utf8" });
+  if (status === 0) return stdout.trim();
+  return usage(`--against: this clone has no commit "${name}"; try git fetch --unshallow`);
+}
 
 /** Returns the environment in which machines have that package installed. */
 export function installPackage(runDir: string, commit: string | null): NodeJS.ProcessEnv {

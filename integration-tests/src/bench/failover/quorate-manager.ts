@@ -1,4 +1,5 @@
 /** Sets Quorate up as its guide does, with `quorate init` and `quorate join`, and observes it. */
+import { CRASH_REPORTS_LEVEL } from "@quorate/core";
 import { initAndJoin } from "../../systemd/machines/init-and-join.ts";
 import type { ObservedCluster } from "../../systemd/machines/observed-cluster.ts";
 import { until } from "../../testbed/until.ts";
@@ -32,8 +33,12 @@ export async function startQuorate(
       await until("the group to move", async () => (await settle()).active === node, WAIT);
       await quorate("resource clear web");
     },
-    // `quorate crash-reports enable` sets this too, but fails without the netconsole module
-    enableCrashReports: () => quorate("property set crash-reports=true"),
+    async enableCrashReports() {
+      // The commit of `--against` may be older than this feature
+      if ((await cluster.status()).featureLevel < CRASH_REPORTS_LEVEL) return;
+      // `quorate crash-reports enable` sets this too, but fails without the netconsole module
+      await quorate("property set crash-reports=true");
+    },
     cleanUp: (resource) => quorate(`resource cleanup ${resource}`),
     addDevice: ({ id, definition }) => quorate(`fence create ${id} ${definition}`),
     removeDevice: ({ id }) => quorate(`resource delete ${id}`),

@@ -77,8 +77,7 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
         for (const device of configured) await manager.removeDevice(device);
         configured = wanted;
       }
-      // The commit may be older than this feature
-      if (row.fault === "panic" && system !== "against") await manager.enableCrashReports?.();
+      if (row.fault === "panic") await manager.enableCrashReports?.();
       const { dc, active } = await manager.settle();
       const fits = (node: string): boolean =>
         row.victim === null || (node === dc) === (row.victim === "dc");

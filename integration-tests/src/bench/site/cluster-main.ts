@@ -14,7 +14,7 @@ const POLL_MS = 100;
 const REST_MS = 1_000;
 
 const { system, targets: size, rows, limitMs, isEased } = JSON.parse(process.argv[2] ?? "") as Plan;
-const isQuorate = system === "quorate";
+const isQuorate = system !== "pacemaker";
 const rack = await startRack();
 const { machines, devices } = rack;
 const manager = await (isQuorate ? startQuorateSite(rack) : startPacemakerSite(rack));

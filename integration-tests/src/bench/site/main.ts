@@ -15,10 +15,10 @@ import {
 } from "../../../../scripts/parse-dev-script-options.ts";
 import { cleanUpAfter } from "../../clean-up.ts";
 import { currentGroupOfRun, makeGroupOfRun } from "../../systemd/machines/control-group.ts";
-import { installPackage } from "../failover/packages.ts";
+import { commitOf, installPackage } from "../failover/packages.ts";
 import { runBenchmarkProgram } from "../run-in-namespaces.ts";
 import { type Plan, ROWS, type Sample, type Selection, easedPlan, plansOf } from "./plan.ts";
-import { goalLines, renderTable, sampleText } from "./table.ts";
+import { goalLines, renderComparison, renderTable, sampleText } from "./table.ts";
 
 const HELP = `npm run bench -- site [OPTIONS]
 
@@ -29,6 +29,7 @@ const HELP = `npm run bench -- site [OPTIONS]
   --limit S      seconds after which a time counts as "more than" (default: 180);
                  a size above --targets gets proportionally more
   --no-peer      measure only Quorate
+  --against REV  also measure the package of that commit, in turns with this one
 
 If Pacemaker does not start all targets within the limit, it gets less work,
 which the table marks as "eased": it fails over with only the victim's targets
@@ -44,6 +45,7 @@ const values = readToolOptions({
   runs: { type: "string", default: "1" },
   limit: { type: "string", default: "180" },
   "no-peer": { type: "boolean", default: false },
+  against: { type: "string" },
   help: { type: "boolean", default: false },
 });
 if (values.help) {
@@ -56,6 +58,7 @@ const selection: Selection = {
   largest: whole("--largest", values.largest, TARGETS_MIN),
   limitMs: 1_000 * whole("--limit", values.limit, 1),
   withPeer: !values["no-peer"],
+  commit: values.against === undefined ? null : commitOf(values.against),
 };
 const runs = whole("--runs", values.runs, 1);
 if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
@@ -73,15 +76,18 @@ try {
 }
 const machine = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
 const goals = goalLines(samples, selection).join("\n");
-process.stdout.write(`\n${machine}\n\n${renderTable(samples)}\n\n${goals}\n`);
+const comparison = selection.commit === null ? [] : [renderComparison(samples, selection.commit)];
+process.stdout.write(`\n${[machine, renderTable(samples), ...comparison, goals].join("\n\n")}\n`);
 
 async function measureAll(): Promise<void> {
   if (!makeGroupOfRun(basename(runDir))) usage("this benchmark needs a writable cgroup2");
   const group = currentGroupOfRun();
   say("building and installing the package");
-  installPackage(runDir, null);
-  const plans = Array.from({ length: runs }, () => plansOf(selection)).flat();
+  const envOfCommit = selection.commit === null ? {} : installPackage(runDir, selection.commit);
+  const envOfCheckout = installPackage(runDir, null);
+  const plans = Array.from({ length: runs }, (_, run) => plansOf(selection, run)).flat();
   for (const [at, plan] of plans.entries()) {
+    Object.assign(process.env, plan.system === "against" ? envOfCommit : envOfCheckout);
     const eased = easedPlan(plan, await measure(plan, join(group, `cluster-${at}`)));
     if (eased !== null) await measure(eased, join(group, `eased-${at}`));
   }

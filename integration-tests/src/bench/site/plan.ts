@@ -3,7 +3,8 @@
 export const NODES = 5;
 export const ROWS = ["load", "edit", "failover", "cold", "growth"] as const;
 export type Row = (typeof ROWS)[number];
-export type System = "quorate" | "pacemaker";
+/** `against` is Quorate at the commit of `--against`. */
+export type System = "quorate" | "against" | "pacemaker";
 
 /** Every cluster loads its targets, whatever its rows are. */
 export interface Plan {
@@ -48,13 +49,17 @@ export interface Selection {
   readonly largest: number;
   readonly limitMs: number;
   readonly withPeer: boolean;
+  /** The short hash of `--against`. */
+  readonly commit: string | null;
 }
 
 export function tenthOf(targets: number): number {
   return Math.round(targets / 10);
 }
 
-export function plansOf({ rows, targets, largest, limitMs, withPeer }: Selection): readonly Plan[] {
+/** The commit and the checkout take turns to go first, so that a drift favours neither. */
+export function plansOf(selection: Selection, run: number): readonly Plan[] {
+  const { rows, targets, largest, limitMs, withPeer, commit } = selection;
   const compared = ROWS.filter((row) => row !== "growth");
   const plan = (system: System, size: number, its: readonly Row[]): Plan => {
     const selected = its.filter((row) => rows.includes(row));
@@ -69,12 +74,19 @@ export function plansOf({ rows, targets, largest, limitMs, withPeer }: Selection
   const ofGrowth = rows.includes("growth")
     ? [plan("quorate", tenthOf(largest), ["growth"]), plan("quorate", largest, ["growth", "edit"])]
     : [];
+  const withCommit = (ours: Plan): readonly Plan[] => {
+    if (commit === null || ours.system !== "quorate") return [ours];
+    const theirs: Plan = { ...ours, system: "against" };
+    return run % 2 === 0 ? [theirs, ours] : [ours, theirs];
+  };
   return [
     plan("quorate", tenthOf(targets), ["edit"]),
     plan("quorate", targets, compared),
     plan("pacemaker", targets, withPeer ? compared : []),
     ...ofGrowth,
-  ].filter((one) => one.rows.length > 0);
+  ]
+    .filter((one) => one.rows.length > 0)
+    .flatMap(withCommit);
 }
 
 /** Returns the plan for the rows that Pacemaker missed because its load did not end, or null. */

@@ -24,9 +24,8 @@ export function sampleText(sample: Sample): string {
 }
 
 export function renderTable(samples: readonly Sample[]): string {
-  const sizes = [...new Set(samples.map(({ targets }) => targets))].toSorted((a, b) => a - b);
   const rows = (Object.keys(TITLES) as Figure[]).flatMap((figure) =>
-    sizes.flatMap((size) => {
+    sizesOf(samples).flatMap((size) => {
       const ours = summaryOf(samples, figure, size);
       const theirs = summaryOf(samples, figure, size, "pacemaker");
       if (ours === null && theirs === null) return [];
@@ -34,6 +33,23 @@ export function renderTable(samples: readonly Sample[]): string {
     }),
   );
   return ["| | targets | Quorate | Pacemaker |", "| --- | --- | --- | --- |", ...rows].join("\n");
+}
+
+/** Compares the checkout with the commit of `--against`. A bound has no ratio. */
+export function renderComparison(samples: readonly Sample[], commit: string): string {
+  const rows = (Object.keys(TITLES) as Figure[]).flatMap((figure) =>
+    sizesOf(samples).flatMap((size) => {
+      const base = summaryOf(samples, figure, size, "against");
+      const ours = summaryOf(samples, figure, size);
+      if (base === null || ours === null) return [];
+      const isBound = base.unfinished !== undefined || ours.unfinished !== undefined;
+      const ratio = isBound ? "unknown" : (ours.value / base.value).toFixed(2);
+      const cells = [base, ours].map((one) => cellOf(one) + rangeOf(runsOf(samples, one)));
+      return `| ${TITLES[figure]} | ${size} | ${cells.join(" | ")} | ${ratio} |`;
+    }),
+  );
+  const head = [`| | targets | ${commit} | Quorate | ratio |`, "| --- | --- | --- | --- | --- |"];
+  return [...head, ...rows].join("\n");
 }
 
 /** Returns one line for each goal whose figures were measured. */
@@ -50,7 +66,9 @@ export function goalLines(
       most,
     );
   const within = (figure: Figure, most: number): readonly string[] => {
-    const values = samples.filter((one) => one.figure === figure).map(({ value }) => value);
+    const values = samples
+      .filter((one) => one.figure === figure && one.system === "quorate")
+      .map(({ value }) => value);
     if (values.length === 0) return [];
     const verdict = Math.max(...values) <= most ? "met" : "MISSED";
     return [`${verdict}: ${TITLES[figure]}: ${Math.round(Math.max(...values))} (goal ${most})`];
@@ -87,14 +105,30 @@ function summaryOf(
   targets: number,
   system: System = "quorate",
 ): Sample | null {
-  const same = samples.filter(
-    (one) => one.figure === figure && one.targets === targets && one.system === system,
-  );
+  const same = runsOf(samples, { figure, targets, system });
   const weakest = same.find((one) => one.unfinished !== undefined) ?? same[0];
   if (weakest === undefined) return null;
   const values = same.map(({ value }) => value);
   const value = figure.endsWith("Ms") ? median(values) : Math.max(...values);
   return { ...weakest, value, isEased: same.some(({ isEased }) => isEased) };
+}
+
+function runsOf(
+  samples: readonly Sample[],
+  { figure, targets, system }: Pick<Sample, "figure" | "targets" | "system">,
+): readonly Sample[] {
+  return samples.filter(
+    (one) => one.figure === figure && one.targets === targets && one.system === system,
+  );
+}
+
+function sizesOf(samples: readonly Sample[]): readonly number[] {
+  return [...new Set(samples.map(({ targets }) => targets))].toSorted((a, b) => a - b);
+}
+
+function rangeOf(runs: readonly Sample[]): string {
+  const sorted = runs.toSorted((a, b) => a.value - b.value);
+  return runs.length < 2 ? "" : ` (${cellOf(sorted[0]!)} - ${cellOf(sorted.at(-1)!)})`;
 }
 
 function cellOf(sample: Sample | null): string {
