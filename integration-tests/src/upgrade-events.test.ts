@@ -11,13 +11,16 @@ import { type MailSink, startMailSink } from "@quorate/fixtures/mail-sink";
 import { type WebhookSink, startWebhookSink } from "@quorate/fixtures/webhook-sink";
 import { type Arrival, checkArrivals } from "./chaos-notify/check-delivered-events.ts";
 import { readEventCopy } from "./chaos-notify/jetstream-events.ts";
-import { installation } from "@quorate/fixtures/installation";
 import { type Layout, NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
-import type { ProgramName, Release } from "./testbed/machine.ts";
+import {
+  NEW_RELEASE,
+  OLD,
+  RESTART_ORDER,
+  oldRelease,
+  restartService,
+} from "./testbed/rolling-upgrade.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
-/** The directory of the built old release, or "" if there is none. */
-const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
 /** The version of the old release, such as "0.3.0". */
 const OLD_VERSION = process.env["QUORATE_OLD_VERSION"] ?? "";
 /** How the status shows the releases that do not report their own version. */
@@ -27,20 +30,6 @@ const MISREPORTED_VERSIONS: Readonly<Record<string, string>> = {
   "0.3.0": "0.1.0",
 };
 const NODES = ["node1", "node2", "node3"];
-const ORDER: readonly ProgramName[] = [
-  "policy-engine",
-  "membership",
-  "executor",
-  "fencing-gateway",
-  "notifier",
-];
-/**
- * Longer timeouts, because a busy machine may start a process more slowly than the defaults allow.
- */
-const LONG_TIMEOUTS = {
-  QUORATE_MEMBERSHIP_DEAD_TIME_MS: "15000",
-  QUORATE_MEMBERSHIP_COMMAND_DEAD_TIME_MS: "30000",
-};
 const TYPE = "test.note";
 const EVENT_EVERY_MS = 100;
 const RETRY_MS = 100;
@@ -54,11 +43,7 @@ const old = new Set(NODES);
 
 describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
   beforeAll(async () => {
-    const released: Release = {
-      program: (name) => join(OLD, "services", name, "dist", "main.js"),
-      env: { ...LONG_TIMEOUTS, QUORATE_PATHS_OCF_AGENTS: join(OLD, "deploy", "ocf") },
-    };
-    const present: Release = { program: (name) => installation.program(name), env: LONG_TIMEOUTS };
+    const released = oldRelease({ QUORATE_PATHS_OCF_AGENTS: join(OLD, "deploy", "ocf") });
     // The layout that all releases have; systemd/bus/upgrade upgrades an encrypted cluster
     cluster = await startTestCluster({
       secure: false,
@@ -66,7 +51,7 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
       groups: 0,
       programs: "services",
       logLevel: "info",
-      releaseOf: (node) => (old.has(node) ? released : present),
+      releaseOf: (node) => (old.has(node) ? released : NEW_RELEASE),
       sinks,
     });
     const servers = cluster.layout.nodes.map(({ address }) => `nats://${address}:${NATS_PORT}`);
@@ -131,17 +116,8 @@ async function sinks({ hostAddress: address }: Layout): Promise<readonly object[
  * may leave the cluster without a DC, and the notifier could then not record a completed delivery.
  */
 async function restart(node: string): Promise<void> {
-  const machine = cluster.machine(node);
-  await machine.stopProgram("notifier");
-  for (const program of ORDER) {
-    if (machine.isRunning(program)) await machine.stopProgram(program);
-    machine.startProgram(program);
-    await cluster.until(
-      `${node} to rejoin after restarting its ${program}`,
-      () => isHealthyMember(node),
-      STEP_TIMEOUT_MS,
-    );
-  }
+  await cluster.machine(node).stopProgram("notifier");
+  for (const program of RESTART_ORDER) await restartService(cluster, node, program);
 }
 
 /** Checks the status while only node1 is upgraded. */
@@ -152,14 +128,6 @@ async function expectMixedVersions(): Promise<void> {
   await expect.poll(status, { timeout: STEP_TIMEOUT_MS, interval: 500 }).toContain(line);
   const { stdout } = await cluster.cli("node1", "status", "--output-as", "json");
   expect(JSON.parse(stdout)).toMatchObject({ node: "node1", version: programVersion() });
-}
-
-async function isHealthyMember(node: string): Promise<boolean> {
-  const other = NODES.find((name) => name !== node);
-  const own = await cluster.status(node);
-  const seen = (await cluster.status(other)).nodes.find(({ name }) => name === node);
-  const isReachable = seen !== undefined && seen.online && seen.links.every(({ up }) => up);
-  return isReachable && own.haveQuorum && own.votes.present === NODES.length;
 }
 
 /** Raises events continuously, on each node in turn. */

@@ -10,7 +10,13 @@ import { openStore, programVersion } from "@quorate/runtime";
 import { createLogStore } from "@quorate/service-policy-engine";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { installation } from "@quorate/fixtures/installation";
-import type { ProgramName, Release } from "./testbed/machine.ts";
+import {
+  NEW_RELEASE,
+  OLD,
+  RESTART_ORDER,
+  oldRelease,
+  restartService,
+} from "./testbed/rolling-upgrade.ts";
 import { type Server, serversOf } from "./testbed/double-active-resource-detector.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 import {
@@ -20,31 +26,10 @@ import {
   startTestCluster,
 } from "./testbed/test-cluster.ts";
 
-/** The directory of the built old release, or "" if there is none. */
-const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
 const NODES = ["node1", "node2", "node3"];
-/**
- * The restart order. Services restart one at a time, so that the policy-engine can send heartbeats
- * while membership is down.
- */
-const ORDER: readonly ProgramName[] = [
-  "policy-engine",
-  "membership",
-  "executor",
-  "fencing-gateway",
-  "notifier",
-];
 /** A wait that exceeds the timeout for an unresponsive executor. */
 const QUIET_PERIOD_MS = 6_000;
 const WRITE_EVERY_MS = 200;
-/**
- * Timeouts that are longer than the defaults, because a busy machine may start a process slowly.
- * services.test.ts tests the default timeouts.
- */
-const LONG_TIMEOUTS = {
-  QUORATE_MEMBERSHIP_DEAD_TIME_MS: "15000",
-  QUORATE_MEMBERSHIP_COMMAND_DEAD_TIME_MS: "30000",
-};
 /** Enough events to trigger a snapshot. */
 const EVENTS = 10_000;
 const EVENTS_AT_ONCE = 200;
@@ -58,11 +43,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * STEP_TI
   beforeAll(async () => {
     const ocfRoot = (await findResourceAgents(installation.cacheDir)) ?? "/usr/lib/ocf";
     const agents = [join(OLD, "deploy", "ocf"), join(ocfRoot, "resource.d")];
-    const released: Release = {
-      program: (name) => join(OLD, "services", name, "dist", "main.js"),
-      env: { ...LONG_TIMEOUTS, QUORATE_PATHS_OCF_AGENTS: agents.join(",") },
-    };
-    const present: Release = { program: (name) => installation.program(name), env: LONG_TIMEOUTS };
+    const released = oldRelease({ QUORATE_PATHS_OCF_AGENTS: agents.join(",") });
     // The first releases had no other layout
     cluster = await startTestCluster({
       secure: false,
@@ -71,7 +52,7 @@ describe.runIf(OLD !== "")("a cluster of version 0.1.0", { timeout: 20 * STEP_TI
       programs: "services",
       agents: "heartbeat",
       serverMonitorSeconds: 1,
-      releaseOf: (node) => (old.has(node) ? released : present),
+      releaseOf: (node) => (old.has(node) ? released : NEW_RELEASE),
     });
     writer = startWriter();
   }, 5 * STEP_TIMEOUT_MS);
@@ -159,28 +140,11 @@ async function change(node: string, to: "old" | "new"): Promise<void> {
   const startedMs = Date.now();
   if (to === "old") old.add(node);
   else old.delete(node);
-  for (const program of ORDER) {
-    await cluster.machine(node).stopProgram(program);
-    cluster.machine(node).startProgram(program);
-    await cluster.until(
-      `${node} to rejoin after restarting its ${program}`,
-      () => isHealthyMember(node),
-      STEP_TIMEOUT_MS,
-    );
-  }
+  for (const program of RESTART_ORDER) await restartService(cluster, node, program);
   measured(`${node} runs the ${to} version`, Date.now() - startedMs);
   await sleep(QUIET_PERIOD_MS);
   await cluster.settled();
   expectUntouched(mark, before);
-}
-
-/** True if the node has quorum, sees all votes, and is reachable on all links. */
-async function isHealthyMember(node: string): Promise<boolean> {
-  const other = NODES.find((name) => name !== node);
-  const own = await cluster.status(node);
-  const seen = (await cluster.status(other)).nodes.find(({ name }) => name === node);
-  const isReachable = seen !== undefined && seen.online && seen.links.every(({ up }) => up);
-  return isReachable && own.haveQuorum && own.votes.present === NODES.length;
 }
 
 const servers = (): Server[] => serversOf(cluster).sort((a, b) => a.group - b.group);

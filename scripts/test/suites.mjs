@@ -126,7 +126,12 @@ const CI = [
     ...clusters("short-upgrade", "a rolling upgrade from the last release", 120, [
       "upgrade-events",
     ]),
-    command: () => ["node", "scripts/test-upgrade.mjs", selectReleases([]).at(-1).version],
+    command: () => [
+      "node",
+      "scripts/test-upgrade.mjs",
+      "--short",
+      selectReleases([]).at(-1).version,
+    ],
     partOf: "upgrade",
   },
   machines("debian-package", "the Debian package and its page", 190, ["systemd/debian-package"]),
@@ -369,7 +374,9 @@ const SYSTEM = [
     isExclusive: true,
   },
   {
-    ...clusters("upgrade", "rolling upgrades from every release", 480, ["upgrade{,-events}"]),
+    ...clusters("upgrade", "rolling upgrades from every release", 680, [
+      "upgrade{,-events,-starts}",
+    ]),
     command: () => ["node", "scripts/test-upgrade.mjs"],
   },
 ].map((suite) => ({ ...suite, tier: "system" }));
