@@ -213,6 +213,7 @@ export {
 export { UNVERIFIED_ATTRIBUTE } from "./unverified-attribute.ts";
 export { UNREPORTED_WORK } from "./dc-work.ts";
 export type { DcWork } from "./dc-work.ts";
+export { interleaveWarnings } from "./check/interleave-warnings.ts";
 export { orderCycle, orderCycleWarnings } from "./check/order-cycle.ts";
 export { CHANGE_LENGTH_MAX, requireLoadableSize } from "./check/change-size.ts";
 export { isKnownValid } from "./check/incremental-check.ts";

@@ -12,6 +12,7 @@ import {
   runtimeWarnings,
   timeZoneErrors,
   timeZoneWarnings,
+  interleaveWarnings,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { type AgentReadings, fencingErrors, fencingWarnings } from "@quorate/fencing-gateway";
@@ -51,7 +52,11 @@ export function checkText(
   const ofLive = live
     ? [...errors, ...liveWarnings(cib.root), ...timeZoneWarnings(cib.root, machineZone)]
     : [];
-  const warnings = [...runtimeWarnings(cib.root), ...fencingWarnings(cib.root, readings)];
+  const warnings = [
+    ...runtimeWarnings(cib.root),
+    ...interleaveWarnings(cib),
+    ...fencingWarnings(cib.root, readings),
+  ];
   const ofValues = [...pauseToleranceErrors(cib.root), ...timeZoneErrors(cib.root)];
   const written = [...issues, ...abbreviatedZoneWarnings(cib.root)];
   return { cib, issues: [...written, ...ofValues, ...warnings, ...ofLive], written };

@@ -5,7 +5,7 @@
 import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { parseBoolean } from "../values.ts";
-import { attribute, child, children } from "../xml/element.ts";
+import { attribute, child, children, withAttribute } from "../xml/element.ts";
 import { liveIssue } from "./issue-for-element.ts";
 
 export interface OrderCycle {
@@ -45,6 +45,14 @@ export function orderCycleWarnings(root: XmlElement): readonly Issue[] {
         "each other, and cannot start or fail over",
     ),
   );
+}
+
+/** Returns the pairs of resources whose starts an order puts after each other, as written. */
+export function orderedStarts(order: XmlElement): readonly (readonly [string, string])[] {
+  return orderEdges(withAttribute(order, "symmetrical", "false")).flatMap(({ from, to }) => {
+    const [[first, task], [then, next]] = [from.split(" "), to.split(" ")];
+    return task === "start" && next === "start" ? [[first!, then!] as const] : [];
+  });
 }
 
 function findCycle(configuration: XmlElement): OrderCycle | null {
