@@ -16,7 +16,7 @@ import { isLastingFailure, withoutMarks } from "./lasting-failure.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
 import { isolationStops } from "./isolation-stops.ts";
-import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
+import { type Job, ResourceQueues, type Run, isOverdue } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
 import { ResourceWatches } from "./resource-watches.ts";
 import { RestartPermits, isRestartStep } from "./restart-permits.ts";
@@ -669,11 +669,12 @@ class Core implements ExecutorCore {
   }
 
   #expire(time: Time): void {
-    const late = this.#queues.remove(
-      ({ expiresAtMs }) => expiresAtMs !== null && expiresAtMs <= time.nowMs,
-    );
-    for (const job of late)
+    for (const job of this.#queues.remove((one) => this.#hasExpired(one, time)))
       this.#drop(job, "the operation timed out in the queue before it could start", time);
+    // An overdue notification holds up its transition, whereas a monitor will run again
+    for (const run of this.#queues.runs())
+      if (run.repeat && this.#queues.hasOverdue(run.operation.resource, time.nowMs))
+        this.#kill(run);
     // A process stuck on a dead disk may never exit. Report the run after its timeout so that the
     // DC can continue and fence this node if needed. No new operation starts for the resource until
     // the process exits.
@@ -684,10 +685,19 @@ class Core implements ExecutorCore {
     }
   }
 
+  /**
+   * The DC plans a dropped operation again, but not a notification. So a notification outwaits the
+   * runs before it, which all have timeouts, and expires only behind processes that do not exit.
+   */
+  #hasExpired(job: Job, { nowMs }: Time): boolean {
+    const { task, resource } = job.operation;
+    return isOverdue(job, nowMs) && (task !== "notify" || this.#queues.isBlocked(resource));
+  }
+
   #startRunnable(time: Time): void {
     for (let job = this.#queues.takeNext(); job !== null; job = this.#queues.takeNext()) {
       const { operation } = job;
-      if (job.expiresAtMs !== null && job.expiresAtMs <= time.nowMs)
+      if (this.#hasExpired(job, time))
         this.#drop(job, "the operation timed out in the queue before it could start", time);
       else if (!this.mayBegin(operation, time.nowMs)) this.#drop(job, QUORUM_LOST, time);
       else

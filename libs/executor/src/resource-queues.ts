@@ -13,7 +13,7 @@ import type { Operation } from "./types.ts";
 export interface Job {
   readonly operation: Operation;
   readonly acceptedAtMs: MonotonicMs;
-  /** The command is dropped if it has not started by this time. Null means no deadline. */
+  /** The time by which the command should have started. Null means no deadline. */
   readonly expiresAtMs: MonotonicMs | null;
 }
 
@@ -88,6 +88,10 @@ export class ResourceQueues {
 
   hasWaiting(resource: ResourceId): boolean {
     return (this.#queues.get(resource)?.waiting.length ?? 0) > 0;
+  }
+
+  hasOverdue(resource: ResourceId, nowMs: MonotonicMs): boolean {
+    return this.#queues.get(resource)?.waiting.some(({ job }) => isOverdue(job, nowMs)) ?? false;
   }
 
   add(job: Job): void {
@@ -197,4 +201,8 @@ export class ResourceQueues {
     )
       this.#queues.delete(resource);
   }
+}
+
+export function isOverdue({ expiresAtMs }: Job, nowMs: MonotonicMs): boolean {
+  return expiresAtMs !== null && expiresAtMs <= nowMs;
 }

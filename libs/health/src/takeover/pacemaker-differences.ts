@@ -68,6 +68,11 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     text: 'an agent that has worked is retried if it reports "not installed"',
   },
   {
+    id: "slow-monitor",
+    text: "a slow monitor is interrupted for a notification",
+    concerns: /"notify"/,
+  },
+  {
     id: "exit-codes",
     text: 'an unknown exit code is kept, and "degraded" is shown while it lasts',
   },

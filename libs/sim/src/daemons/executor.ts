@@ -30,6 +30,7 @@ export interface SimExecutor {
 
 /** The longest time that a killed agent takes to exit. */
 const REAPED_MS = 50;
+const STUCK_MS = 10_000;
 const TIMED_OUT: RunOutcome = { status: "timeout", rc: 1, exitReason: "timed out" };
 
 export function startExecutor({
@@ -134,9 +135,10 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
           if (!losesInput()) onEnded({ status: "done", rc, exitReason: "", ...support }, false);
         });
       });
-      // Only a probe may be slow. Other agents end by themselves
+      // Only probes and stuck monitors need the kill. Other agents soon end by themselves
+      const stuckAtMs = world.queue.nowMs + STUCK_MS;
       const kill = (): void => {
-        if (!isProbe(operation)) return;
+        if (!isProbe(operation) && world.queue.nowMs < stuckAtMs) return;
         agents.kill(operation.resource, key);
         process.after(0, () => onEnded(TIMED_OUT, false));
       };
