@@ -2,7 +2,14 @@
  * Finds the resources that constraints tie together, directly or transitively. An optional order
  * only links its resources: the state of one never changes the actions that the other needs.
  */
-import { type XmlElement, child, configurationOf, parseScore, parseWord } from "@quorate/cib";
+import {
+  INFINITY_SCORE,
+  type XmlElement,
+  child,
+  configurationOf,
+  parseScore,
+  parseWord,
+} from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { configuredId, resourceIndex } from "@quorate/replica";
 import { type Indexed, constrainedResources } from "./constrained-resources.ts";
@@ -11,6 +18,7 @@ import { type Indexed, constrainedResources } from "./constrained-resources.ts";
 type Partition = (top: ResourceId) => ResourceId;
 
 interface Partitions {
+  readonly mandatory: Partition;
   readonly tied: Partition;
   readonly linked: Partition;
 }
@@ -49,6 +57,11 @@ export function tiedSets(replica: Indexed): Partition {
   return partitionsOf(replica).tied;
 }
 
+/** Partitions the top-level resources by their ties, except colocations with a finite score. */
+export function mandatorySets(replica: Indexed): Partition {
+  return partitionsOf(replica).mandatory;
+}
+
 /** Partitions the top-level resources by their ties and their optional orders. */
 export function linkedSets(replica: Indexed): Partition {
   return partitionsOf(replica).linked;
@@ -81,7 +94,9 @@ function partitionsOf(replica: Indexed): Partitions {
   );
   const linked = partition(links.map(({ tops }) => tops));
   const isAllTied = ties.length === links.length || setsRestartType(configuration);
-  const partitions = { linked, tied: isAllTied ? linked : partition(ties.map(({ tops }) => tops)) };
+  const tied = isAllTied ? linked : partition(ties.map(({ tops }) => tops));
+  const binding = (isAllTied ? links : ties).filter(({ element }) => !isFiniteColocation(element));
+  const partitions = { linked, tied, mandatory: partition(binding.map(({ tops }) => tops)) };
   PARTITIONS.set(configuration, partitions);
   return partitions;
 }
@@ -94,6 +109,15 @@ function isOptionalOrder({ name, attributes: { kind, score }, children }: XmlEle
     !("id-ref" in set);
   if (name !== "rsc_order" || !children.every(staysOptional)) return false;
   return kind === undefined ? score !== undefined && parseScore(score) === 0 : isOptional(kind);
+}
+
+function isFiniteColocation(constraint: XmlElement): boolean {
+  const hasFiniteScore = ({ attributes }: XmlElement): boolean => {
+    const score = parseScore(attributes["score"] ?? constraint.attributes["score"] ?? "INFINITY");
+    return Math.abs(score) < INFINITY_SCORE && !("id-ref" in attributes);
+  };
+  const { name, children } = constraint;
+  return name === "rsc_colocation" && [constraint, ...children].every(hasFiniteScore);
 }
 
 function setsRestartType({ attributes, children }: XmlElement): boolean {

@@ -9,7 +9,8 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import { type OperationResult, isProbe } from "@quorate/executor";
 import { type Replica, historiesOf, historyOf, mayBeActive, nodeState } from "@quorate/replica";
 import { type Action, type ActionId, type Graph, withPredecessors } from "@quorate/transition";
-import { tiedSets, topOf } from "../../state-queries/related-resources.ts";
+import { mandatorySets, tiedSets, topOf } from "../../state-queries/related-resources.ts";
+import { recoveredResources } from "./recovered-resources.ts";
 
 const NOT_RUNNING = 7;
 
@@ -25,23 +26,34 @@ export function outdatesPlan({ status, rc, operation }: OperationResult): boolea
 /**
  * Orders every operation after the probes of the resources that are tied to its own, and a node's
  * departure after the probes on that node. The actions that a fencing, an unfencing or a probe
- * depends on do not wait.
+ * depends on do not wait. A finite colocation only affects the choice of a node, so it holds up the
+ * move of a healthy resource, but not a recovery.
  */
 export function withProbesFirst(graph: Graph, replica: Replica): Graph {
   const probes = graph.actions.filter((action) => action.kind === "rsc" && isProbe(action));
   if (probes.length === 0) return graph;
-  const setOf = tiedSets(replica);
-  const keyOf = ({ resource }: Action): ResourceId => setOf(topOf(replica, resource!));
-  // One pseudo action for each set of tied resources keeps the number of edges linear
-  const barriers = new Map<ResourceId, Action & { readonly after: ActionId[] }>();
-  for (const probe of probes) {
-    const key = keyOf(probe);
-    const id = graph.actions.length + barriers.size;
-    const point = { id, kind: "pseudo", task: "probed", key: `${key}_probed_0` } as const;
-    if (!barriers.has(key))
-      barriers.set(key, { ...probe, ...point, node: null, agent: null, after: [] });
-    barriers.get(key)!.after.push(probe.id);
-  }
+  const [tied, mandatory] = [tiedSets(replica), mandatorySets(replica)];
+  const top = ({ resource }: Action): ResourceId => topOf(replica, resource!);
+  const recovering = new Set(
+    recoveredResources(graph, replica).map((id) => mandatory(topOf(replica, id))),
+  );
+  const tiedKey = (action: Action): string => `${tied(top(action))}_probed_0`;
+  const keyOf = (action: Action): string => {
+    const set = mandatory(top(action));
+    return recovering.has(set) ? `${set}_probed_for_recovery_0` : tiedKey(action);
+  };
+  const awaitedKeys = new Set(graph.actions.filter(({ kind }) => kind === "rsc").map(keyOf));
+  // One pseudo action for each set of resources keeps the number of edges linear
+  const barriers = new Map<string, Action & { readonly after: ActionId[] }>();
+  for (const probe of probes)
+    for (const key of new Set([keyOf(probe), tiedKey(probe)])) {
+      if (!awaitedKeys.has(key)) continue;
+      const id = graph.actions.length + barriers.size;
+      const point = { id, kind: "pseudo", task: "probed", key } as const;
+      if (!barriers.has(key))
+        barriers.set(key, { ...probe, ...point, node: null, agent: null, after: [] });
+      barriers.get(key)!.after.push(probe.id);
+    }
   const fencings = graph.actions.filter(({ kind }) => kind === "fence");
   const exempt = withPredecessors(graph.actions, [...probes, ...fencings]);
   const awaitedBy = (action: Action): readonly Action[] => {
