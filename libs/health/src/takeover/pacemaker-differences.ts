@@ -73,6 +73,11 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     concerns: /"notify"/,
   },
   {
+    id: "stopped-device",
+    text: "a stopped node is not fenced for a fence device that it ran",
+    concerns: FENCING,
+  },
+  {
     id: "exit-codes",
     text: 'an unknown exit code is kept, and "degraded" is shown while it lasts',
   },

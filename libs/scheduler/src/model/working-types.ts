@@ -40,6 +40,11 @@ export interface Node {
   standbyOnFail: boolean;
   maintenance: boolean;
   shutdown: boolean;
+  /**
+   * True if a running Quorate wrote the node's status. The deliberate differences from Pacemaker's
+   * decisions apply only then, alike for the DC and for every client that predicts its decisions.
+   */
+  isRecordedByQuorate: boolean;
   /** Null unless the node takes part in a rolling run. */
   rolling: RollingMarks | null;
   /** True if the node has no `node_state` entry, so the cluster has never seen it. */

@@ -98,6 +98,7 @@ export function createNode(
     standbyOnFail: false,
     maintenance: false,
     shutdown: false,
+    isRecordedByQuorate: false,
     rolling: null,
     unseen: true,
     connection: null,
@@ -185,6 +186,7 @@ export function askedToLeave(node: Node): boolean {
 function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void {
   node.unseen = false;
   node.unclean = false;
+  node.isRecordedByQuorate = entry.attributes["crm-debug-origin"] === "quorate";
   node.rolling = readRollingMarks(entry);
   node.standby = isTrue(node.attributes.get("standby")) || node.rolling?.isDrained === true;
   node.maintenance = isTrue(node.attributes.get("maintenance"));

@@ -220,6 +220,10 @@ function rememberMonitors(
 function conclude(replay: Replay): void {
   const { cluster, resource, node } = replay;
   if (replay.role !== "Unknown") markKnown(cluster, resource, node);
+  if (hasEndedWithNode(replay)) {
+    replay.role = "Stopped";
+    replay.onFail = "ignore";
+  }
   const active = rank(replay.role) > rank("Stopped");
   if (active && !node.online && !node.maintenance && resource.managed)
     loseActive(cluster, resource, node);
@@ -237,6 +241,15 @@ function conclude(replay: Replay): void {
     makeStopsOptional(resource, node);
   }
   applyTargetRole(resource);
+}
+
+/**
+ * A started fence device is only a monitor in the node's executor, so a node that has left cleanly
+ * does not run it any more. Pacemaker would fence that node.
+ */
+function hasEndedWithNode({ resource, node, role }: Replay): boolean {
+  const hasLeft = node.isRecordedByQuorate && !node.online && !node.unclean;
+  return hasLeft && resource.agent.class === "stonith" && rank(role) > rank("Stopped");
 }
 
 function makeStopsOptional(resource: Resource, node: Node): void {
