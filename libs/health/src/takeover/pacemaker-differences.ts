@@ -78,6 +78,11 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     concerns: FENCING,
   },
   {
+    id: "unmanaged-dependent",
+    text: "unmanaging a colocated resource does not move a primary",
+    concerns: /"promotable"|<master /,
+  },
+  {
     id: "exit-codes",
     text: 'an unknown exit code is kept, and "degraded" is shown while it lasts',
   },

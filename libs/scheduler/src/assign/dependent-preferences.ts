@@ -17,6 +17,7 @@ import {
   noteDifference,
   seesHost,
 } from "./colocation-scores.ts";
+import { unpinnedScores } from "./unpinned-scores.ts";
 
 export interface MergeFlags {
   /** If true, the merged scores are discarded when they would leave no usable node. */
@@ -190,9 +191,10 @@ function addPreferences(
   factor: number,
 ): Change | null {
   const { cluster, flags, work } = walk;
+  const given = mayPin(walk, factor) ? source.scores : unpinnedScores(source);
   const scores = isNamedLaterMember(source, colocation)
-    ? withGroupLocations(cluster, source)
-    : source.scores;
+    ? withGroupLocations(cluster, source, given)
+    : given;
   const shared = mayShareValues(walk, source, colocation)
     ? sharedPreference(walk, source, scores, colocation)
     : null;
@@ -214,6 +216,15 @@ function addPreferences(
     change = { node: index, was: own, previous: change };
   }
   return change;
+}
+
+/**
+ * A promotable clone's own scores rank its instances for promotion. An unmanaged dependent may
+ * dictate that ranking only through mandatory colocations with the promoted role, which are those
+ * that the clone considers while it chooses roles.
+ */
+function mayPin({ target }: Walk, factor: number): boolean {
+  return target.clone?.promotable !== true || (target.choosesRoles && Math.abs(factor) >= 1);
 }
 
 /**

@@ -243,8 +243,12 @@ export function applyLocations(cluster: Cluster): void {
 }
 
 /** Returns the scores that a later group member would have if it got its group's constraints. */
-export function withGroupLocations(cluster: Cluster, member: Resource): ScoreTable {
-  const scores = member.scores.copy();
+export function withGroupLocations(
+  cluster: Cluster,
+  member: Resource,
+  own: ScoreTable,
+): ScoreTable {
+  const scores = own.copy();
   for (const { resource, role, scores: given } of cluster.locations.toReversed()) {
     if (resource !== member.parent || (role !== "Unknown" && role !== member.nextRole)) continue;
     for (const { node, score } of given) scores.add(node.index, score, 0);

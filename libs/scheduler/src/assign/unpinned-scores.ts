@@ -1,0 +1,24 @@
+/**
+ * An unmanaged resource has the score INFINITY on its node. Pacemaker passes that score on to the
+ * choice of a primary through any colocation, so that unmanaging a resource can cause a switchover.
+ * Source: `unmanaged-dependent` in docs/reference/pacemaker-differences.md.
+ */
+import type { ScoreTable } from "../model/score-table.ts";
+import { INFINITY, addScores } from "../model/score.ts";
+import type { Resource } from "../model/working-types.ts";
+
+/** Returns the scores that the resource would have on Quorate's nodes if it were managed. */
+export function unpinnedScores(resource: Resource): ScoreTable {
+  let { scores } = resource;
+  for (const { index, baseScore, isRecordedByQuorate } of resource.runningOn) {
+    if (!isRecordedByQuorate || scores.get(index) < INFINITY) continue;
+    const terms = resource.terms.flatMap(({ node, term }) => (node === index ? [term] : []));
+    const others = terms.filter(({ source }) => source !== "unmanaged");
+    if (others.length === terms.length) continue;
+    const stickiness = resource.managed ? 0 : Math.max(resource.settings.stickiness, 0);
+    const sum = others.reduce((total, { score }) => addScores(total, score), baseScore);
+    scores = scores.copy();
+    scores.set(index, addScores(sum, stickiness));
+  }
+  return scores;
+}
