@@ -506,6 +506,7 @@ export const OF_NODE = {
     summary: "{node}: its executor keeps restarting, so resources there may not be recovered",
     remedy: "Run `{command}`, and read `journalctl -u quorate-executor` there",
     command: "quorate node standby {node}",
+    delayMs: 0,
   },
   scheduler: {
     severity: "critical",

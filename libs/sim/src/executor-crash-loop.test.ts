@@ -1,6 +1,7 @@
 /** An executor that answers the DC after each crash, but never lives to finish a monitor. */
-import { expect, test } from "vitest";
-import { pairs, prefer, primitive } from "./directed/scripted-cib.ts";
+import { ExecutorLoop } from "@quorate/executor";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { clone, order, pairs, prefer, primitive, promotable } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
 const LIFETIME_MS = 1_500;
@@ -114,4 +115,127 @@ test("a node is not fenced for a crash loop if the quorum needs it", () => {
   site.run(30_000);
   crashLoop(site, 60_000);
   expect([site.offs, site.changes(0)]).toEqual([["n3"], []]);
+});
+
+const onlyOnN1 = (id, more) => ["n2", "n3"].map((n) => prefer(id, n, "-INFINITY", more)).join("");
+const PRIMARY_ON_N1 = prefer("app-clone", "n1", 500, 'role="Promoted"');
+const conditionOfN1 = (site) => site.dc.engine.replica.nodes.get("n1").condition;
+
+test.each([
+  { name: "app may run nowhere else", constraints: onlyOnN1("app") },
+  { name: "app may run nowhere else, and it is the DC", constraints: onlyOnN1("app"), dc: "n1" },
+  { name: "app is in maintenance", prepare: (site) => site.meta("app", { maintenance: true }) },
+  {
+    name: "no replica can be promoted",
+    resources: promotable("app"),
+    constraints: onlyOnN1("app-clone", 'role="Promoted"'),
+  },
+  {
+    name: "it runs the only replica",
+    nodes: 2,
+    resources: promotable("app"),
+    constraints: prefer("app-clone", "n2", 500, 'role="Promoted"'),
+  },
+  {
+    name: "an order would block the start of app",
+    resources: primitive("app") + primitive("disk", { "target-role": "Stopped" }),
+    prepare: (site) =>
+      site.modify("constraints", order("disk", "app").replace("/>", ' symmetrical="false"/>')),
+  },
+  {
+    name: "no device can fence it",
+    constraints: prefer("app", "n1", 50) + onlyOnN1("bmc-n1"),
+  },
+])("the node keeps serving if $name", ({ prepare, ...options }) => {
+  const site = runningSite({ dc: "n2", ...options });
+  prepare?.(site);
+  site.run(2_000);
+  crashLoop(site, 40_000);
+  expect([conditionOfN1(site), site.offs, site.changes(0)]).toEqual(["member", [], []]);
+});
+
+test.each([
+  { name: "a clone runs elsewhere", resources: clone("app"), constraints: "" },
+  { name: "a replica takes over", resources: promotable("app"), constraints: PRIMARY_ON_N1 },
+])("the node is fenced if $name", (options) => {
+  const site = runningSite({ dc: "n2", ...options });
+  crashLoop(site, 35_000);
+  expect(site.offs).toEqual(["n1"]);
+});
+
+test("the alarm comes with the fifth restart", () => {
+  const site = runningSite({ dc: "n2", constraints: onlyOnN1("app") });
+  crashLoop(site, 5 * LIFETIME_MS);
+  site.run(1_000);
+  const alarm = site.world.recipients.received.find((one) => one.event.data.problem === "executor");
+  expect(alarm?.event).toMatchObject({ severity: "critical", node: "n1" });
+});
+
+test("maintenance saves the node while its executor is between two processes", () => {
+  const site = runningSite({ dc: "n2" });
+  crashLoop(site, 15_000);
+  site.node("n1").services.kill("executor");
+  site.meta("app", { maintenance: true });
+  site.run(8_000);
+  crashLoop(site, 20_000);
+  expect(site.offs).toEqual([]);
+});
+
+test("a failed service is recovered, even if another can run only on that node", () => {
+  const site = runningSite({
+    dc: "n2",
+    resources: primitive("app") + primitive("local"),
+    constraints: prefer("app", "n1", 50) + onlyOnN1("local"),
+    defaults: { "migration-threshold": 1 },
+  });
+  // The executor reports the failure, but never gets to run the stop
+  const { prototype } = ExecutorLoop;
+  const original = Object.getOwnPropertyDescriptor(prototype, "request").value;
+  const spy = vi.spyOn(prototype, "request").mockImplementation(function (request, ...rest) {
+    if (request.operation?.task !== "stop") original.call(this, request, ...rest);
+  });
+  onTestFinished(() => spy.mockRestore());
+  site.takesMs = () => 50;
+  crashLoop(site, 30_000);
+  expect(site.offs).toEqual([]);
+  site.node("n1").agents.lose("app");
+  crashLoop(site, 30_000);
+  expect([site.offs, site.on("app").length]).toEqual([["n1"], 1]);
+  expect(site.dc.engine.replica.fences[0].reason).toContain("kept restarting");
+});
+
+test("one node an hour is fenced, also under a new DC", () => {
+  const site = runningSite({ dc: "n2" });
+  crashLoop(site, 35_000);
+  site.need("the return of n1", () => conditionOfN1(site) === "member");
+  site.lead(site.node("n1"));
+  site.run(20_000);
+  const names = site.on("app");
+  crashLoop(site, 60_000, { names });
+  expect(site.offs).toEqual(["n1"]);
+
+  site.run(3_500_000);
+  crashLoop(site, 60_000, { names });
+  expect(site.offs).toEqual(["n1", ...names]);
+}, 120_000);
+
+test("a silent executor gets its node fenced within that hour", () => {
+  const site = runningSite({ dc: "n2", nodes: 5 });
+  crashLoop(site, 35_000);
+  site.need("the return of n1", () => conditionOfN1(site) === "member");
+  site.run(20_000);
+  crashLoop(site, 20_000, { names: ["n3"] });
+  site.node("n3").services.kill("executor");
+  site.run(40_000);
+  expect(site.offs).toEqual(["n1", "n3"]);
+});
+
+test("a new DC does not readmit the node while the loop lasts", () => {
+  const site = runningSite({ dc: "n2" });
+  const names = ["n3"];
+  crashLoop(site, 35_000, { names });
+  site.dc.onInput({ kind: "resign" });
+  crashLoop(site, 90_000, { names });
+  const { condition } = site.dc.engine.replica.nodes.get("n3");
+  expect([site.dc.name, site.offs, condition]).toEqual(["n1", names, "fenced"]);
 });

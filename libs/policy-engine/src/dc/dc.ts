@@ -39,6 +39,7 @@ import { Executors } from "./transition/executors.ts";
 import { FencedNodeMonitor } from "./fencing/fenced-node-monitor.ts";
 import { LeadershipTransfer } from "./view/leadership-transfer.ts";
 import { ClusterStop, type DcActivity } from "./view/cluster-stop.ts";
+import { CrashLoops } from "./view/crash-loops.ts";
 import { Readmission } from "./view/readmission.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
 import { SettledRevision } from "./transition/settled-revision.ts";
@@ -69,6 +70,7 @@ interface Leading {
   readonly executors: Executors;
   readonly schedulerTrigger: SchedulerTrigger;
   readonly transfer: LeadershipTransfer;
+  readonly crashLoops: CrashLoops;
   readonly readmission: Readmission;
   readonly clusterStop: ClusterStop;
   readonly dampening: AttributeDampening;
@@ -173,13 +175,22 @@ export class Dc {
     const recentChecks = this.#recentChecks;
     const name = this.#transitions.nameOf(term);
     const nextToken = (): number => ++this.#requestToken;
-    const ports = { emit, want: this.#want, transitions: this.#transitions, nextToken };
+    const isGivenUp = (one: NodeName): boolean => this.#leading?.crashLoops.givesUp(one) === true;
+    const ports = { emit, want: this.#want, transitions: this.#transitions, nextToken, isGivenUp };
     const executors = new Executors({ node, term, replica, liveness, rules, ports });
     this.#leading = {
       term,
       sinceMs: time.nowMs,
       executors,
       clusterStop: new ClusterStop({ name, replica, executors, rules, emit }),
+      crashLoops: new CrashLoops({
+        node,
+        replica,
+        liveness,
+        links: executors.links,
+        emit,
+        nextToken: () => ++this.#token,
+      }),
       readmission: new Readmission(node, nextToken),
       suspectMembers: new SuspectMembers({
         node,
@@ -310,6 +321,7 @@ export class Dc {
 
   onScheduled(token: number, decision: DecisionInBrief, time: Time): void {
     const leading = this.#leading;
+    leading?.crashLoops.onScheduled(token, decision.graph, time);
     const trigger = leading?.schedulerTrigger.onDecision(token, decision) ?? null;
     if (leading === null || trigger === null) return;
     this.#transitions.renewDelays();
@@ -324,6 +336,7 @@ export class Dc {
   }
 
   onScheduleFailed(token: number, why: string, time: Time): void {
+    this.#leading?.crashLoops.onScheduled(token, null, time);
     this.#leading?.schedulerTrigger.onFailure(token, why, time);
   }
 
@@ -453,6 +466,7 @@ export class Dc {
     suspectMembers.unresponsive.noteUnclaimed(unclaimed);
     if (report === null || !report.connectedQuorum || liveness.clock.isReportStale) return;
     liveness.update();
+    leading.crashLoops.update(time);
     const emptyView = clusterStop.advance(report, this.#activity(leading), time);
     if (clusterStop.needsSuccessor(report)) leading.transfer.handOverStart(report, time);
     if (emptyView !== null) return void this.#changeView(leading, emptyView, time);
@@ -462,6 +476,7 @@ export class Dc {
       report,
       liveness,
       storeOf: (node) => this.#stores.of(node, time.nowMs),
+      isUndecided: (node) => leading.crashLoops.isUndecided(node),
       ownView: executors.authority !== null,
       answered: readmission.answered,
       contradicted: this.#fencedNodes.contradicted,

@@ -13,7 +13,6 @@ import type { LivenessRules } from "../io/engine-config.ts";
 import { usesCrashReports } from "../state-queries/crash-reports-enabled.ts";
 import { DrillTimer } from "../state-queries/drill-hold.ts";
 import { ExpectedPauses } from "../state-queries/expected-pause.ts";
-import { canSpare } from "./can-spare.ts";
 import { LivenessClock } from "./liveness-clock.ts";
 import {
   type HoldReason,
@@ -23,6 +22,7 @@ import {
 } from "./liveness-record.ts";
 import { isApart, isStarting, isWaitingForDisk } from "./peer-symptoms.ts";
 import { QuorumLoss } from "./quorum-loss.ts";
+import { hasQuorumWithout } from "./quorum-without.ts";
 
 /** The state of an open record. */
 export interface Suspect {
@@ -158,7 +158,7 @@ export class Liveness {
   /** An executor in a crash loop may never finish an operation, so its answer is no round trip. */
   onAnswer(node: NodeName, isInCrashLoop: boolean = false): void {
     this.#quorumLoss.onAnswer(node);
-    if (!isInCrashLoop || !this.#canSpare(node)) return this.withdrawRequests(node);
+    if (!isInCrashLoop) return this.withdrawRequests(node);
     this.#inCrashLoop.add(node);
     this.#update(node);
   }
@@ -259,10 +259,16 @@ export class Liveness {
     return this.#quorumLoss.waitLeftMs(replica, limits);
   }
 
-  #canSpare(node: NodeName): boolean {
-    const [report, isPair] = [this.#report, this.#pair !== null];
-    const isResponsive = (other: NodeName): boolean => this.of(other)?.isUnresponsive !== true;
-    return report !== null && canSpare(node, { ...this.#options, report, isPair, isResponsive });
+  /** The nodes whose last answer did not count. */
+  get inCrashLoop(): ReadonlySet<NodeName> {
+    return this.#inCrashLoop;
+  }
+
+  /** In two-node mode, either voter may continue alone. */
+  hasQuorumWithout(node: NodeName): boolean {
+    const report = this.#report;
+    if (report === null) return false;
+    return this.#pair !== null || hasQuorumWithout(node, { ...this.#options, report });
   }
 
   /** Without quorum, the fault may be in this node's own link. */

@@ -21,7 +21,6 @@ import {
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
-import { isLoneCrashLoop } from "./crash-loop.ts";
 import { resultsForLevel } from "./degraded-primary.ts";
 import {
   type CommandBody,
@@ -41,6 +40,8 @@ export interface ExecutorsPorts {
     TransitionController,
     "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken"
   >;
+  /** True if the answers of the node's executor do not count, because of a crash loop. */
+  readonly isGivenUp: (node: NodeName) => boolean;
   /** Returns a request token that is unique across all leadership terms of this process. */
   readonly nextToken: () => number;
 }
@@ -187,8 +188,8 @@ export class Executors {
     if (link === undefined) return;
     const isAnswer = link.isAnsweredBy(reply);
     const { events, send } = link.receive(token, reply, time.nowMs);
-    const { liveness, node: dc } = this.#options;
-    if (isAnswer) liveness.onAnswer(node, isLoneCrashLoop(link, this.links, dc));
+    const { liveness, ports } = this.#options;
+    if (isAnswer) liveness.onAnswer(node, ports.isGivenUp(node));
     this.#request(send);
     for (const item of events) this.#onLinkEvent(link, item, time);
   }

@@ -5,6 +5,7 @@ import type { LostNode } from "@quorate/replica";
 import type { ViewRules } from "../../io/engine-config.ts";
 import { secondsText } from "../../liveness/format-seconds.ts";
 import type { Suspect } from "../../liveness/liveness.ts";
+import { CRASH_LOOP_REASON } from "../../state-queries/crash-loop-losses.ts";
 
 export interface LossEvidence {
   readonly suspect: Suspect;
@@ -45,7 +46,7 @@ function describeFailedRoundTrip(suspect: Suspect): string {
   if (isWaitingForDisk)
     return `its executor has waited for its data disk for ${secondsText(silentMs)}`;
   if (symptom === "unanswered" && isInCrashLoop)
-    return `its executor kept restarting for ${secondsText(silentMs)}`;
+    return `${CRASH_LOOP_REASON} for ${secondsText(silentMs)}`;
   if (symptom === "unanswered") return `its executor did not answer for ${durationMs} ms`;
   return `it sent heartbeats, but was not ready for commands within ${durationMs} ms`;
 }

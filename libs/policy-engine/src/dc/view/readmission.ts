@@ -8,6 +8,7 @@ import type { Authority, BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { ExecutorReply } from "@quorate/executor";
 import type { LostNode, Replica, ViewMember } from "@quorate/replica";
 import type { OutgoingRequest } from "../../io/effects.ts";
+import { isForCrashLoop } from "../../state-queries/crash-loop-losses.ts";
 import { ExecutorLink } from "../transition/executor-link.ts";
 
 export class Readmission {
@@ -32,6 +33,7 @@ export class Readmission {
     for (const { node, unstableProcesses } of links)
       if (unstableProcesses > 1) this.#wasInCrashLoop.add(node);
       else this.#wasInCrashLoop.delete(node);
+    for (const [node, record] of nodes) if (isForCrashLoop(record)) this.#wasInCrashLoop.add(node);
     for (const { node, how } of gone)
       if (how === "lost") this.#undecided.set(node, nodes.get(node)?.bootId ?? null);
   }

@@ -25,6 +25,8 @@ export interface ViewInput {
   readonly liveness: Pick<Liveness, "of" | "isCondemned" | "isColdStart" | "clock">;
   /** Whether a peer uses the store that the member list names, or null before its first packet. */
   readonly storeOf: (node: NodeName) => "known" | "other" | null;
+  /** True while the loss of a condemned node waits for the scheduler's forecast. */
+  readonly isUndecided?: (node: NodeName) => boolean;
   /** True if this DC committed the current view, and so has seen the view's members. */
   readonly ownView: boolean;
   /** The boots outside the view whose executors have answered this DC. */
@@ -109,7 +111,7 @@ function judge(input: ViewInput, subject: Subject): Verdict {
   const isInDoubt = bootId === null ? !isVouchedFor(input, peer) : hasRebooted(input, subject);
   if (entry !== undefined && !input.ownView && liveness.isColdStart && isInDoubt)
     return { kind: "awaited" };
-  if (!liveness.isCondemned(node))
+  if (!liveness.isCondemned(node) || input.isUndecided?.(node) === true)
     return entry === undefined ? { kind: "awaited" } : { kind: "member", member: entry };
   const reportAgeMs = liveness.clock.nowMs - liveness.clock.reportedAtMs;
   const evidence = { report, reportAgeMs, featureLevel: replica.featureLevel, rules };
