@@ -12,6 +12,7 @@ const SOURCE = join(import.meta.dirname, "../../libs/policy-engine/src");
 const LAYERS = [
   "io",
   "state-queries",
+  "planning",
   "liveness",
   "device-checks",
   "problems",

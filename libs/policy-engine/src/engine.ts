@@ -189,6 +189,11 @@ export class Engine {
     return this.#parts.dc.work;
   }
 
+  /** The actions that the interlock holds. Empty unless this node is the DC. */
+  get refusals(): Dc["refusals"] {
+    return this.#parts.dc.refusals;
+  }
+
   get isDcUndecided(): boolean {
     return this.#parts.dc.isUndecided;
   }

@@ -37,13 +37,27 @@ export { votersOf } from "./state/member-list.ts";
 export type { MemberList, Roster } from "./state/member-list.ts";
 export { cleanupRefusal } from "./apply/apply-cleanup.ts";
 export { type KnownState, lastKnownCib } from "./state/local-marks.ts";
-export { interruptedMigrations, migrationsFromLostNodes } from "./state/interrupted-migrations.ts";
+export {
+  allHolders,
+  grantFor,
+  holdersOf,
+  isArrival,
+  isObserved,
+  needsGrant,
+} from "./state/holder-ledger.ts";
+export type { Grant, Holder } from "./state/holder-ledger.ts";
+export { seedLedger } from "./state/seed-ledger.ts";
 export { historiesOf } from "./state/reported-history.ts";
-export { isUnverified, mayBeActive } from "./state/unverified-history.ts";
+export {
+  asUnverified,
+  isUnverified,
+  mayBeActive,
+  presumedActive,
+} from "./state/unverified-history.ts";
 export { recordResult } from "./state/operation-history.ts";
 export {
-  DECISIONS_PER_RESOURCE_MAX,
   createReplica,
+  isLost,
   newNodeRecord,
   replicaDigest,
   resetNodes,
@@ -59,13 +73,7 @@ export type {
   Replica,
   View,
 } from "./state/replica.ts";
-export {
-  activeOn,
-  hasFailedStart,
-  isActive,
-  isHealthy,
-  isStartedOn,
-} from "./state/resource-activity.ts";
+export { activeOn, hasFailedStart, isActive, isStartedOn } from "./state/resource-activity.ts";
 export { configuredId, resourceIndex } from "./state/resource-index.ts";
 export { withRunMarks } from "./state/rolling-marks.ts";
 export {

@@ -46,3 +46,4 @@ export type { Execution, SimulationReport } from "./simulation-report.ts";
 export { withAssumedDigests } from "./masked-digests.ts";
 export { cloneMetaOf, startCalls } from "./start-calls.ts";
 export { withConstraint, withoutConstraint } from "./why/cib-edits.ts";
+export type { Amendment } from "./actions/amendments.ts";

@@ -7,6 +7,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
+import { type Amendment, applyAmendments } from "./actions/amendments.ts";
 import { replanAwaitedStarts } from "./actions/awaited-starts.ts";
 import { planActions } from "./actions/collective-actions.ts";
 import { clearOrphanFailCounts, planDefinitionChanges } from "./actions/definition-changes.ts";
@@ -56,22 +57,27 @@ export function schedule(
   cib: Cib,
   nowMs: number,
   ranked: "all" | "acted" | "none" = "all",
-  { ignoresStickiness = false }: { readonly ignoresStickiness?: boolean } = {},
+  { ignoresStickiness = false, amendments = [] }: Partial<Variations> = {},
 ): Decision {
-  return decide(cib, nowMs, { ranked, ignoresStickiness, absent: [] });
+  return decide(cib, nowMs, { ranked, ignoresStickiness, amendments, absent: [] });
 }
 
-interface RunOptions {
-  readonly ranked: "all" | "acted" | "none";
+interface Variations {
   readonly ignoresStickiness: boolean;
+  readonly amendments: readonly Amendment[];
+}
+
+interface RunOptions extends Variations {
+  readonly ranked: "all" | "acted" | "none";
   readonly absent: readonly AbsentPrimary[];
 }
 
 /** Each repetition corrects one more pair of resource and node, so their number is bounded. */
 function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
-  const { ranked, ignoresStickiness, absent } = options;
+  const { ranked, ignoresStickiness, amendments, absent } = options;
   const { cluster, histories } = readCluster(cib, nowMs, ignoresStickiness);
   const state = reportState(cluster);
+  applyAmendments(cluster, amendments);
 
   readConstraints(cluster, child(child(cib.root, "configuration") ?? cib.root, "constraints"));
   applyCriteria(cluster);

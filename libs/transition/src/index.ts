@@ -4,3 +4,4 @@ export { restrictToNode, withoutActions } from "./restrict-graph.ts";
 export { Walk } from "./walk.ts";
 export type { WalkEffect } from "./walk.ts";
 export { AWAITED_ATTRIBUTE } from "./graph.ts";
+export { type Edge, withEdges } from "./add-edges.ts";

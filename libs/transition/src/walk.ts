@@ -145,6 +145,10 @@ export class Walk {
     return ["inFlight", "early", "succeeded"].includes(this.#state[id] ?? "");
   }
 
+  hasSucceeded(id: ActionId): boolean {
+    return this.#state[id] === "early" || this.#state[id] === "succeeded";
+  }
+
   /** Returns the actions in id order. */
   inFlight(): readonly Action[] {
     return [...this.#inFlight].sort((a, b) => a.id - b.id);

@@ -108,6 +108,7 @@ function cutOff(replica: Replica, name: NodeName, { atMs }: Recovery): void {
   const why = reasonFields(replica, reason, "other");
   const lost = { condition: "lost", ...why, sinceMs: atMs, isCutOff: true } as const;
   replica.nodes.set(name, { ...known, ...lost });
+  replica.ledger.covered.delete(name);
   replica.cib = changeNodeState(replica.cib, name, (state) => withoutNotice(asLost(state, reason)));
 }
 

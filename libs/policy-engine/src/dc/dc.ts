@@ -8,21 +8,18 @@
  * entry is applied. `#advance` runs after every input and calls the parts in view/, transition/ and
  * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
-import { CLUSTER_STOP_DOCUMENT, type DcWork } from "@quorate/cib";
+import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork } from "@quorate/cib";
 import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
-import type { Graph } from "@quorate/transition";
-import type { HeldPlan } from "./transition/hold-back.ts";
+import type { Refusal } from "@quorate/interlock";
 import {
   type Command,
   type CommandOutcome,
-  type KnownState,
   type LostNode,
   type Replica,
   hasFenceIntent,
-  interruptedMigrations,
 } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import type { Liveness } from "../liveness/liveness.ts";
@@ -42,7 +39,6 @@ import { ClusterStop, type DcActivity } from "./view/cluster-stop.ts";
 import { CrashLoops } from "./view/crash-loops.ts";
 import { Readmission } from "./view/readmission.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
-import { SettledRevision } from "./transition/settled-revision.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { isPrivateNote } from "../state-queries/private-attributes.ts";
@@ -79,7 +75,6 @@ interface Leading {
   readonly deviceRetries: DeviceRetries;
   readonly powerOns: PowerOnRetries;
   readonly failureDates: FailureDates;
-  readonly settledRevision: SettledRevision;
   viewProposedAtMs: number | null;
 }
 
@@ -101,8 +96,8 @@ export class Dc {
   #token = 0;
   #requestToken = 0;
   #awaited: readonly NodeName[] = [];
-  /** The state as of the previous applied entry. Updated only while this node is the leader. */
-  #stateBefore: KnownState;
+  /** The CIB as of the previous applied entry. Updated only while this node is the leader. */
+  #cibBefore: Cib;
 
   constructor(options: {
     config: DcConfig;
@@ -117,7 +112,7 @@ export class Dc {
     this.#stores = options.stores;
     this.#liveness = options.liveness;
     this.#isUpgraded = options.isUpgraded;
-    this.#stateBefore = knownStateOf(options.replica);
+    this.#cibBefore = options.replica.cib;
     const { node, session, nodeActionLimit } = options.config;
     this.#transitions = new TransitionController({
       node,
@@ -158,6 +153,10 @@ export class Dc {
     );
   }
 
+  get refusals(): readonly Refusal[] {
+    return this.#transitions.refusals;
+  }
+
   get leading(): boolean {
     return this.#leading !== null;
   }
@@ -169,7 +168,7 @@ export class Dc {
     const { node, session } = this.#config;
     const replica = this.#replica;
     const emit = this.#emit;
-    this.#stateBefore = knownStateOf(replica);
+    this.#cibBefore = replica.cib;
     const liveness = this.#liveness;
     const rules = this.#config;
     const recentChecks = this.#recentChecks;
@@ -205,7 +204,6 @@ export class Dc {
       deviceRetries: new DeviceRetries({ name, replica }),
       powerOns: new PowerOnRetries({ node, name, replica, emit }),
       failureDates: new FailureDates(),
-      settledRevision: new SettledRevision({ name, replica }),
       schedulerTrigger: new SchedulerTrigger({ session, emit, nextToken: () => ++this.#token }),
       transfer: new LeadershipTransfer({ session, replica, liveness, rules, emit }),
       dampening: new AttributeDampening(),
@@ -276,8 +274,6 @@ export class Dc {
     const proposedAtMs = leading.viewProposedAtMs ?? time.nowMs;
     if (time.nowMs - proposedAtMs > PROPOSAL_TIMEOUT_MS) leading.viewProposedAtMs = null;
     this.#advance(time);
-    const command = leading.settledRevision.record(() => this.#hasAllResults(leading), time);
-    if (command !== null) this.#emit({ kind: "propose", command });
   }
 
   onExecutorReply(
@@ -328,8 +324,8 @@ export class Dc {
     // Discard the decision if the state changed while the scheduler was running
     if (leading.schedulerTrigger.wanted === null) {
       const { term, suspectMembers } = leading;
-      const restrict = (graph: Graph): HeldPlan => suspectMembers.unresponsive.restrict(graph);
-      this.#transitions.start({ decision, trigger, term, restrict }, time);
+      const { unresponsive } = suspectMembers;
+      this.#transitions.start({ decision, trigger, term, unresponsive }, time);
       leading.readmission.onDecision();
     }
     this.#advance(time);
@@ -345,14 +341,9 @@ export class Dc {
     const leading = this.#leading;
     if (leading === null) return;
     leading.powerOns.onApplied(command, outcome, this.#powerOnContext(leading), time);
-    const before = this.#stateBefore;
-    this.#stateBefore = knownStateOf(this.#replica);
-    if (interruptedMigrations(this.#replica, command, before).some((one) => !one.isInPlan)) {
-      // The transition would start the resource beside the copy on the target
-      const why = "a migration was interrupted";
-      this.#transitions.abort(why, time);
-      this.#want(why);
-    }
+    const before = this.#cibBefore;
+    this.#cibBefore = this.#replica.cib;
+    this.#transitions.onApplied(command, time);
     switch (command.kind) {
       case "view":
         this.#onView(leading, index, command, time);
@@ -375,6 +366,7 @@ export class Dc {
         this.#onChange(leading, command, outcome, time);
         break;
       case "featureLevel":
+        leading.executors.reclaimUncovered();
         this.#want("the feature level was raised");
         break;
       case "cibPatch":
@@ -389,7 +381,7 @@ export class Dc {
         if (isPrivateNote(command)) break;
         const change = { ...command, dampenMs: command.dampenMs ?? 0 };
         const isStored = outcome.error === null;
-        if (isStored && leading.dampening.note(change, before.cib, time.nowMs)) break;
+        if (isStored && leading.dampening.note(change, before, time.nowMs)) break;
         this.#onChange(leading, command, outcome, time);
         break;
       }
@@ -398,7 +390,7 @@ export class Dc {
           this.#want(`${command.by} ${command.text === "" ? "started" : "stopped"} the cluster`);
         break;
       case "rolling":
-        if (this.#replica.cib !== before.cib) this.#want("the rolling run advanced");
+        if (this.#replica.cib !== before) this.#want("the rolling run advanced");
         break;
       case "drill":
       case "transitionStarted":
@@ -463,7 +455,6 @@ export class Dc {
     const { schedulerTrigger, executors, suspectMembers, readmission, clusterStop } = leading;
     const liveness = this.#liveness;
     const { unclaimed } = executors;
-    suspectMembers.unresponsive.noteUnclaimed(unclaimed);
     if (report === null || !report.connectedQuorum || liveness.clock.isReportStale) return;
     liveness.update();
     leading.crashLoops.update(time);
@@ -549,12 +540,6 @@ export class Dc {
     return isDecided && executors.unclaimed.length === 0 ? "idle" : "deciding";
   }
 
-  /** True if no executor has an unfinished command of any DC. That of a lost node may have one. */
-  #hasAllResults(leading: Leading): boolean {
-    const isIdle = !this.#transitions.running && this.#activity(leading) === "idle";
-    return isIdle && this.hasClaimedAll && !leading.executors.isUrgent;
-  }
-
   #context({ term, executors, suspectMembers }: Leading): RunContext {
     const { authority } = executors;
     return {
@@ -588,8 +573,4 @@ function reasonOf(gone: readonly LostNode[]): string {
   const lost = gone.filter(({ how }) => how === "lost").map(({ node }) => node);
   if (lost.length > 0) return `${lost.join(", ")} ${lost.length > 1 ? "were" : "was"} lost`;
   return gone.length > 0 ? `${gone.map(({ node }) => node).join(", ")} left` : "a new view";
-}
-
-function knownStateOf({ cib, localMarks }: Replica): KnownState {
-  return { cib, localMarks };
 }

@@ -1,6 +1,6 @@
 /** Converts an action of the transition graph into an operation for an executor. */
 import type { Operation } from "@quorate/executor";
-import { assert } from "@quorate/core";
+import { type NodeName, type ResourceId, assert } from "@quorate/core";
 import type { Action } from "@quorate/transition";
 
 /**
@@ -8,6 +8,17 @@ import type { Action } from "@quorate/transition";
  * operations.
  */
 const TIMEOUT_DEFAULT_MS = 20_000;
+
+/** An action that an executor performs. */
+export type OperationAction = Action & { readonly resource: ResourceId; readonly node: NodeName };
+
+export function isOperation(action: Action): action is OperationAction {
+  return action.kind === "rsc" && action.resource !== null && action.node !== null;
+}
+
+export function isLowering({ task }: Pick<Action, "task">): boolean {
+  return task === "stop" || task === "demote";
+}
 
 /**
  * `session` identifies the DC's process and term, so that a result from another DC's transition

@@ -6,10 +6,13 @@ import type { NodeName, WallMs } from "@quorate/core";
 import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { Decision } from "@quorate/scheduler";
 import type { Command, CommandOutcome } from "@quorate/replica";
+import type { Refusal } from "@quorate/interlock";
 import type { ExecutorRequest, LocalRequest } from "@quorate/executor";
 
 /** The part of a scheduler decision that the engine needs. The rest is only for display. */
-export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings">;
+export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings"> & {
+  readonly refusals?: readonly Refusal[];
+};
 
 /**
  * The context of a scheduler run on the DC, for the decision history. Scheduler runs on a node

@@ -18,6 +18,8 @@ import {
 } from "@quorate/replica";
 
 export const LEAVE_REQUEST = "shutdown";
+/** Marks a leave as part of the operating system's shutdown, which nothing can hold up. */
+export const SYSTEM_SHUTDOWN = "#system-shutdown";
 
 const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
 
@@ -27,6 +29,10 @@ const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
  */
 export function isAskedToLeave(cib: Cib, node: NodeName): boolean {
   return (valueOf(cib, node, LEAVE_REQUEST) ?? "0") !== "0";
+}
+
+export function isAtSystemShutdown(cib: Cib, node: NodeName): boolean {
+  return isAskedToLeave(cib, node) && valueOf(cib, node, SYSTEM_SHUTDOWN) !== undefined;
 }
 
 /** True if this boot has left, and may not return until the request is withdrawn. */

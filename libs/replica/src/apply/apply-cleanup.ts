@@ -2,6 +2,7 @@
 import { type XmlElement, attribute } from "@quorate/cib";
 import {
   CLEANED_HISTORY_LEVEL,
+  INTERLOCK_LEVEL,
   type NodeName,
   type ResourceId,
   UNVERIFIED_LEVEL,
@@ -12,8 +13,9 @@ import { withoutFailedStarts } from "../state/drill-state.ts";
 import { draft } from "../state/event-draft.ts";
 import { failedResource } from "../state/failed-monitors.ts";
 import { forgetFailures } from "../state/failure-streaks.ts";
+import { type Holder, holdersOf, removeHolders } from "../state/holder-ledger.ts";
 import { markLocally } from "../state/local-marks.ts";
-import type { Applied, Replica } from "../state/replica.ts";
+import { type Applied, type Replica, isLost } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
 import { withoutLock } from "../state/shutdown-locks.ts";
 import {
@@ -41,14 +43,23 @@ export function applyCleanup(replica: Replica, command: Cleanup): Applied {
   const { topOf } = resourceIndex(replica);
   const names = [...replica.nodes.keys()];
   const hasHistory = (name: NodeName): boolean => coveredOn(replica, name, command).length > 0;
-  if (!topOf.has(resource) && !names.some(hasHistory))
+  const ended = endsHolders(replica, command) ? coveredHolders(replica, command) : [];
+  removeHolders(
+    replica.ledger,
+    ended.filter(({ grant }) => grant === undefined),
+  );
+  const wasHeld = replica.featureLevel >= INTERLOCK_LEVEL && ended.length > 0;
+  if (!topOf.has(resource) && !names.some(hasHistory) && !wasHeld)
     return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
   forgetFailures(replica, (id) => covers(replica, command, id), node);
   const top = topOf.get(resource) ?? resource;
   replica.drills = withoutFailedStarts(replica.drills, { resource: top, node });
   for (const name of node === null ? names : [node])
     if (nodeState(replica.cib, name) !== null) cleanUpNode(replica, name, command);
-  const message = `${by} cleaned up ${resource} on ${node ?? "all nodes"}`;
+  const what = command.confirmsStop
+    ? `confirmed that ${resource} is stopped`
+    : `cleaned up ${resource}`;
+  const message = `${by} ${what} on ${node ?? "all nodes"}`;
   const about = { resource, ...(node === null ? {} : { node }), data: {} };
   return { events: [draft("resource.cleaned-up", "info", atMs, message, about)], error: null };
 }
@@ -58,6 +69,7 @@ export function applyCleanup(replica: Replica, command: Cleanup): Applied {
  * the only record of a resource that still runs on a stopped node.
  */
 export function cleanupRefusal(replica: Replica, command: Cleanup): string | null {
+  if (command.confirmsStop === true) return confirmationRefusal(replica, command);
   if (replica.featureLevel >= UNVERIFIED_LEVEL || !keepsState(replica, command)) return null;
   for (const [node, { condition }] of replica.nodes) {
     if (condition !== "left" || (command.node ?? node) !== node) continue;
@@ -72,6 +84,30 @@ export function cleanupRefusal(replica: Replica, command: Cleanup): string | nul
   return null;
 }
 
+function confirmationRefusal(replica: Replica, command: Cleanup): string | null {
+  const { resource, node } = command;
+  if (node === null) return `name the node on which ${resource} is stopped`;
+  if (isLost(replica, node))
+    return (
+      `${node} is lost, and may still start ${resource}. ` +
+      `Power it off, then run \`quorate fence confirm ${node}\``
+    );
+  const granted = coveredHolders(replica, command).find(({ grant }) => grant !== undefined);
+  if (granted === undefined) return null;
+  return `${granted.resource} is being started on ${node}. Check again when that has ended`;
+}
+
+function endsHolders(replica: Replica, { resource, confirmsStop }: Cleanup): boolean {
+  return confirmsStop === true || !resourceIndex(replica).topOf.has(configuredId(resource));
+}
+
+function coveredHolders(replica: Replica, command: Cleanup): readonly Holder[] {
+  const { resource, node } = command;
+  return (resourceIndex(replica).primitivesOf.get(resource) ?? [resource])
+    .flatMap((id) => holdersOf(replica.ledger, id))
+    .filter((one) => (node ?? one.node) === one.node && covers(replica, command, one.resource));
+}
+
 function cleanUpNode(replica: Replica, node: NodeName, command: Cleanup): void {
   const { featureLevel } = replica;
   const record = replica.nodes.get(node)!;
@@ -84,8 +120,12 @@ function cleanUpNode(replica: Replica, node: NodeName, command: Cleanup): void {
   markLocally(replica, node, erased.map(withoutRecurring), isForgotten);
   // The executor may have an old failure that the CIB has dropped. Once a probe has replaced the
   // start that followed it, that failure would look unrecovered
+  const isConfirmed = featureLevel >= INTERLOCK_LEVEL && command.confirmsStop === true;
   const marked = [...covered].filter(
-    (one) => lastFailureOf(one) !== null || (replicated.has(one) && mayBeActive(one)),
+    (one) =>
+      (isConfirmed && hasEntries(one)) ||
+      lastFailureOf(one) !== null ||
+      (replicated.has(one) && mayBeActive(one)),
   );
   if (featureLevel >= CLEANED_HISTORY_LEVEL)
     replica.nodes.set(node, withCleanupMarks(record, marked, featureLevel));

@@ -2,10 +2,11 @@
  * Tracks the feature levels that peers support, and raises the cluster's level (see
  * libs/core/src/feature-level.ts).
  */
-import { DOCUMENTS_LEVEL, FIRST_LEVEL, type NodeName } from "@quorate/core";
+import { DOCUMENTS_LEVEL, FIRST_LEVEL, INTERLOCK_LEVEL, type NodeName } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
+import { seedLedger } from "../state/seed-ledger.ts";
 
 /**
  * The id of the request that sets a new cluster's feature level. All leaders use the same id, so
@@ -42,7 +43,10 @@ export class KnownLevels {
 export function applyFeatureLevel(replica: Replica, command: RaiseLevel): Applied {
   const { level, by, atMs, requestId } = command;
   if (level <= replica.featureLevel) return { events: [], error: null };
+  const hadOwnLedger = replica.featureLevel < INTERLOCK_LEVEL;
   replica.featureLevel = level;
+  // The ledgers of the processes may differ, so all begin anew from the replicated state
+  if (hadOwnLedger && level >= INTERLOCK_LEVEL) seedLedger(replica);
   const isNew = requestId === FIRST_LEVEL_REQUEST && level >= DOCUMENTS_LEVEL;
   if (isNew) replica.founding = atMs.toString(36);
   const message = `The cluster is now at feature level ${level} (${by}). Nodes can no longer be downgraded`;

@@ -23,6 +23,7 @@ import {
 } from "../state/replica.ts";
 import { fenceIntentKey } from "../state/fence-intents.ts";
 import { trimLedger } from "../state/ledger-trim.ts";
+import { releaseNode } from "../state/ledger-updates.ts";
 import { changeNodeState, clearHistory, setNodeStatus } from "../state/status-section.ts";
 
 export function applyFenceStarted(
@@ -207,6 +208,7 @@ function settleFenced(
   const { order: _done, absent: _known, isCutOff: _settled, isIsolated: _was, ...rest } = record;
   const ended = { condition: "fenced", session: null, reportSequence: 0, sinceMs: atMs } as const;
   replica.nodes.set(target, { ...rest, ...ended, ...(isIsolated === true ? { isIsolated } : {}) });
+  releaseNode(replica, target);
   replica.cib = changeNodeState(replica.cib, target, (state) =>
     setNodeStatus(clearHistory(state), "down"),
   );

@@ -5,6 +5,7 @@ import { clearCaughtUpMark } from "../state/caught-up-mark.ts";
 import type { Command, MemberChange } from "../state/command.ts";
 import { withoutResultsOf } from "../state/drill-state.ts";
 import { draft } from "../state/event-draft.ts";
+import { releaseNode } from "../state/ledger-updates.ts";
 import { type Applied, type Replica, newNodeRecord } from "../state/replica.ts";
 import { changeNodeState, setNodeStatus, withoutNode } from "../state/status-section.ts";
 
@@ -51,6 +52,8 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
     replica.drills = withoutResultsOf(replica.drills, node);
   if (change === "remove") {
     replica.nodes.delete(node);
+    releaseNode(replica, node);
+    replica.ledger.covered.delete(node);
     replica.unreached.delete(node);
     replica.cib = withoutNode(
       changeNodeState(replica.cib, node, () => null),
@@ -72,6 +75,7 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
  */
 function addNodeRecord(replica: Replica, node: NodeName): void {
   replica.nodes.set(node, { ...newNodeRecord(), condition: "left" });
+  replica.ledger.covered.add(node);
   replica.cib = changeNodeState(replica.cib, node, (state) => setNodeStatus(state, "down"));
 }
 

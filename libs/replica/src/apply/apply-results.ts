@@ -25,6 +25,7 @@ import {
   withoutRecoveredFailures,
 } from "../state/failed-monitors.ts";
 import { applyFenceRequest } from "../state/fence-request.ts";
+import { recordLedgerResult } from "../state/ledger-updates.ts";
 import { dropRecurring, isStateless, recordResult } from "../state/operation-history.ts";
 import type { Applied, Displaced, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
@@ -74,6 +75,7 @@ function applyResult(
   atMs: WallMs,
 ): EventDraft[] {
   const { resource, task, intervalMs } = result.operation;
+  recordLedgerResult(replica, node, result);
   if (result.status === "cancelled") {
     if (intervalMs > 0)
       replica.cib = changeNodeState(replica.cib, node, (state) =>

@@ -1,9 +1,10 @@
 /**
  * Records each transition and its outcome, so that `quorate why` can answer from the replicated
- * state.
+ * state. A transition opens its grants, and revokes those that it has not used.
  */
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
+import { addHolder, allHolders, removeHolders } from "../state/holder-ledger.ts";
 import { type Applied, DECISIONS_PER_RESOURCE_MAX, type Replica } from "../state/replica.ts";
 
 export function applyTransitionStarted(
@@ -11,6 +12,10 @@ export function applyTransitionStarted(
   command: Extract<Command, { kind: "transitionStarted" }>,
 ): Applied {
   replica.transition = command.transition;
+  // A node may have left the view since the decision
+  for (const grant of command.grants ?? [])
+    if (replica.nodes.get(grant.source ?? grant.node)?.condition === "member")
+      addHolder(replica.ledger, grant);
   for (const reason of command.reasons) {
     const before = replica.decisions.get(reason.resource) ?? [];
     const record = {
@@ -25,10 +30,16 @@ export function applyTransitionStarted(
 }
 
 export function applyTransitionEnded(
-  _replica: Replica,
+  { ledger }: Replica,
   command: Extract<Command, { kind: "transitionEnded" }>,
 ): Applied {
   const { transition, outcome, detail, atMs } = command;
+  const revoked = new Set<string | undefined>(command.revoked);
+  if (revoked.size > 0)
+    removeHolders(
+      ledger,
+      allHolders(ledger).filter(({ grant }) => revoked.has(grant)),
+    );
   const severity = outcome === "failed" ? "warning" : "info";
   const word = outcome === "complete" ? "completed" : outcome;
   return {

@@ -13,6 +13,7 @@ import {
 import {
   CLUSTER_STOP_LEVEL,
   CRASH_REPORTS_LEVEL,
+  INTERLOCK_LEVEL,
   type LogIndex,
   type NodeName,
   MONITOR_FAILURE_LEVEL,
@@ -45,7 +46,9 @@ import {
   newNodeRecord,
 } from "../state/replica.ts";
 import { hasFenceIntent } from "../state/fence-intents.ts";
+import { closeNode, recordClaim, releaseNode } from "../state/ledger-updates.ts";
 import { votersOf } from "../state/member-list.ts";
+import { seedMigrations } from "../state/seed-ledger.ts";
 import { withLocksOf } from "../state/shutdown-locks.ts";
 import { resourceIndex } from "../state/resource-index.ts";
 import {
@@ -66,6 +69,7 @@ export function applyView(
 ): Applied {
   const events: EventDraft[] = [];
   const before = replica.view;
+  if (replica.featureLevel < INTERLOCK_LEVEL && before.dc !== command.dc) seedMigrations(replica);
   replica.cib = withConfiguredNodes(replica.cib, [...replica.nodes.keys()]);
   for (const gone of command.gone) events.push(...removeNode(replica, gone, command.atMs));
   for (const member of command.members) events.push(...admitNode(replica, member, command.atMs));
@@ -116,7 +120,7 @@ export function applyJoined(
   replica: Replica,
   command: Extract<Command, { kind: "joined" }>,
 ): Applied {
-  const { node, bootId, session, atMs } = command;
+  const { node, bootId, session, atMs, inProgress } = command;
   const record = replica.nodes.get(node);
   if (record === undefined || record.condition !== "member" || record.bootId !== bootId) {
     return {
@@ -132,6 +136,7 @@ export function applyJoined(
     session,
     reportSequence: rejoined ? record.reportSequence : 0,
   });
+  recordClaim(replica, node, { history: command.history, current: current.history, inProgress });
   const failures = takeUnreportedFailures(replica, node, current.history).map((failure) => {
     noteResult(replica, failure, { node, atMs, failed: true });
     return countFailure(replica, node, failure, atMs);
@@ -206,6 +211,7 @@ function admitNode(
   };
   replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });
   // A new boot id proves that the previous boot's resources have stopped, even without fencing.
+  if (newLife && record.bootId !== null) releaseNode(replica, node);
   replica.cib = changeNodeState(replica.cib, node, (state) =>
     setNodeStatus(
       newLife ? withLocksOf(state, clearHistory(state), replica.featureLevel) : state,
@@ -246,6 +252,7 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
   replica.nodes.set(node, { ...record, condition: how, ...why, sinceMs: atMs, ...absent });
   replica.unreached.delete(node);
   if (how === "lost") markDisplaced(replica, node, atMs, silentMs);
+  else closeNode(replica, node);
   const stand = (state: XmlElement): XmlElement =>
     how === "lost" ? asLost(state, reason) : setNodeStatus(state, "down");
   replica.cib = changeNodeState(replica.cib, node, stand);
@@ -303,6 +310,7 @@ function markContradicted(
 ): EventDraft[] {
   const why = reasonFields(replica, reason, "other");
   replica.nodes.set(node, { ...record, condition: "lost", ...why, sinceMs: atMs });
+  replica.ledger.covered.delete(node);
   replica.cib = changeNodeState(replica.cib, node, (state) => asLost(state, reason));
   const wrong = replica.fences.filter(
     (fence) =>

@@ -2,7 +2,7 @@
  * Applies one log command to the replica. Applying is deterministic, and no other code changes a
  * `Replica`. All events are derived here (decision "Events").
  */
-import type { ClusterEvent, LogIndex } from "@quorate/core";
+import { type ClusterEvent, INTERLOCK_LEVEL, type LogIndex } from "@quorate/core";
 import { INITIAL_CIB_REQUEST, applyCibCommand } from "./apply-cib.ts";
 import { applyCibPatch, pruneStagedPatches } from "./apply-cib-patch.ts";
 import { applyDrill } from "./apply-drill.ts";
@@ -27,6 +27,7 @@ import { withMiswiring } from "../events/miswiring.ts";
 import { noteReach } from "../state/unreachable-nodes.ts";
 import { markInterruptedMigrations } from "../state/interrupted-migrations.ts";
 import { pruneLocalMarks } from "../state/local-marks.ts";
+import { presumeArrivals } from "../state/presumed-arrivals.ts";
 import { trimOutbox } from "../events/outbox-trim.ts";
 import { type Applied, REQUESTS_REMEMBERED_MAX, type Replica } from "../state/replica.ts";
 
@@ -42,7 +43,8 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   const step = replica.run?.state === "running" ? replica.run.turn?.step : undefined;
   const { events: drafts, error } = dispatch(replica, index, command);
   if (replica.cib !== cib) pruneLocalMarks(replica);
-  markInterruptedMigrations(replica, command, { cib, localMarks });
+  if (replica.featureLevel >= INTERLOCK_LEVEL) presumeArrivals(replica, command, cib);
+  else markInterruptedMigrations(replica, command, { cib, localMarks });
   // The history begins after the initial CIB
   if (lastChange.atMs !== 0 && replica.cib !== cib && "atMs" in command) {
     const by = "by" in command ? command.by : "the cluster";

@@ -18,6 +18,7 @@ import type { FenceAction } from "@quorate/fencing-gateway";
 import type { OperationResult } from "@quorate/executor";
 import type { PatchPart } from "./cib-patch.ts";
 import type { DrillChange } from "./drill-state.ts";
+import type { Grant } from "./holder-ledger.ts";
 import type { MemberList } from "./member-list.ts";
 import type { RunChange } from "./rolling-run.ts";
 
@@ -94,6 +95,8 @@ export type Command =
       readonly bootId: BootId;
       readonly session: SessionId;
       readonly history: readonly OperationResult[];
+      /** The grants that stay open. Absent if the DC's release has no holder ledger. */
+      readonly inProgress?: readonly Grant[];
     }
   | {
       readonly kind: "results";
@@ -176,6 +179,7 @@ export type Command =
       readonly transition: number;
       readonly trigger: string;
       readonly reasons: readonly ResourceReason[];
+      readonly grants?: readonly Grant[];
     }
   | {
       readonly kind: "transitionEnded";
@@ -183,6 +187,8 @@ export type Command =
       readonly transition: number;
       readonly outcome: "complete" | "aborted" | "failed";
       readonly detail: string;
+      /** The transition keys of the granted operations that were never sent. */
+      readonly revoked?: readonly string[];
     }
   /** Clears a resource's failures, and makes its probes due. A null `node` means all nodes. */
   | {
@@ -192,8 +198,10 @@ export type Command =
       readonly resource: ResourceId;
       readonly node: NodeName | null;
       readonly by: string;
-      /** Also deletes the last known state. Only transitions set this. */
+      /** Also deletes the last known state. */
       readonly deletesHistory?: true;
+      /** An administrator has checked that the resource is stopped. Needs `deletesHistory`. */
+      readonly confirmsStop?: true;
     }
   /**
    * Sets a transient node attribute, or removes the attribute if `value` is null. `order` describes

@@ -1,9 +1,10 @@
 /**
- * Finds the resources that cannot be active on a node that is leaving the view. These resources can
- * be started without waiting for that node's fencing.
+ * Finds the resources that run elsewhere when a node leaves the view. They need not wait for its
+ * fencing, if the holder ledger also shows that it has no copy of them.
  */
 import { type XmlElement, attribute, child, children, parseBoolean } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
+import { INTERLOCK_LEVEL, type NodeName, type ResourceId } from "@quorate/core";
+import { allHolders, isObserved } from "./holder-ledger.ts";
 import { isActive } from "./resource-activity.ts";
 import type { Replica } from "./replica.ts";
 import { resourceIndex } from "./resource-index.ts";
@@ -12,26 +13,28 @@ import { isUnverified } from "./unverified-history.ts";
 
 const COPIED: ReadonlySet<string> = new Set(["clone", "master", "bundle"]);
 
-/**
- * Returns the sorted ids of the primitives that are certainly not active on the node `lost`, which
- * is leaving the view now.
- */
+/** Returns the sorted ids of the uncloned primitives that run on other nodes than `lost`. */
 export function absentFrom(replica: Replica, lost: NodeName): readonly ResourceId[] {
   const { topOf, elementOf } = resourceIndex(replica);
   const here = new Set(
     idsOn(replica, lost, (history) => isActive(history) || isUnverified(history)),
   );
-  const elsewhere = new Set(
-    [...replica.nodes.keys()]
-      .filter((node) => node !== lost)
-      .flatMap((node) => idsOn(replica, node, isActive)),
-  );
+  const elsewhere = new Set(runningBeside(replica, lost));
   if (mayMigrateByDefault(replica)) return [];
   const isSingle = (id: ResourceId): boolean => {
     const top = elementOf.get(topOf.get(id) ?? "");
     return top !== undefined && !COPIED.has(top.name) && !mayMigrate(top);
   };
   return [...elsewhere].filter((id) => !here.has(id) && isSingle(id)).sort();
+}
+
+function runningBeside(replica: Replica, lost: NodeName): readonly ResourceId[] {
+  if (replica.featureLevel >= INTERLOCK_LEVEL)
+    return allHolders(replica.ledger)
+      .filter((one) => isObserved(one) && one.node !== lost)
+      .map(({ resource }) => resource);
+  const others = [...replica.nodes.keys()].filter((node) => node !== lost);
+  return others.flatMap((node) => idsOn(replica, node, isActive));
 }
 
 function idsOn(

@@ -1,18 +1,18 @@
 /**
- * Until `migrate_from` has run, only the source's history shows a migration. A fencing, a reboot, a
- * cleanup or a stop replaces that history, although the resource may have reached the target.
- * It is then presumed active there, until a new probe or a stop.
+ * Infers unfinished migrations from the recorded decisions, as releases without the holder ledger
+ * do. From `INTERLOCK_LEVEL` on, presumed-arrivals.ts takes the place of this file.
  */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import { type NodeName, type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
-import { withCleanupMarks } from "./cleaned-history.ts";
 import type { Command } from "./command.ts";
 import { type KnownState, lastKnownCib, markLocally } from "./local-marks.ts";
 import { isOrderedWithoutQuorum } from "./no-quorum-operations.ts";
-import type { DecisionRecord, Replica } from "./replica.ts";
+import { addArrival } from "./holder-ledger.ts";
+import { storePresumption } from "./presumed-arrivals.ts";
+import { type DecisionRecord, type Replica, isLost } from "./replica.ts";
 import { configuredId } from "./resource-index.ts";
-import { changeNodeState, changeResourceHistory, resourceHistory } from "./status-section.ts";
+import { resourceHistory } from "./status-section.ts";
 import {
   lastOperationOf,
   mayBeActive,
@@ -38,8 +38,6 @@ export interface OpenMigration {
   readonly hasDeparted: boolean;
   /** True if the scheduler reads from the two histories that the guest may be on the target. */
   readonly isInPlan: boolean;
-  /** The number of decisions about the resource since. */
-  readonly laterDecisions: number;
 }
 
 /** Call after every command, with the state before it. */
@@ -48,27 +46,23 @@ export function markInterruptedMigrations(
   command: Command,
   before: KnownState,
 ): void {
-  const { featureLevel, nodes, transition } = replica;
+  const { featureLevel, ledger, transition } = replica;
   const unseen = [
     ...interruptedMigrations(replica, command, before),
     ...departuresToUnprobedNodes(replica, command),
   ];
-  for (const { resource, to, source } of unseen) {
+  for (const { resource, from, to, source } of unseen) {
     const target = historyOn(replica.cib, to, resource);
     const presumed = presumedActive(source, target, transition);
-    if (featureLevel < UNVERIFIED_LEVEL) {
-      markLocally(replica, to, [presumed]);
-      continue;
-    }
-    nodes.set(to, withCleanupMarks(nodes.get(to)!, [presumed], featureLevel));
-    replica.cib = changeNodeState(replica.cib, to, (state) =>
-      changeResourceHistory(state, attribute(presumed, "id")!, () => presumed),
-    );
+    if (featureLevel < UNVERIFIED_LEVEL) markLocally(replica, to, [presumed]);
+    else storePresumption(replica, to, presumed);
+    const arrival = { resource: attribute(presumed, "id")!, node: to, source: from };
+    addArrival(ledger, arrival, transition);
   }
 }
 
 /** Returns the open migrations whose last trace in the histories the command has removed. */
-export function interruptedMigrations(
+function interruptedMigrations(
   replica: Replica,
   command: Command,
   before: KnownState,
@@ -87,11 +81,8 @@ export function interruptedMigrations(
   });
 }
 
-/** Returns the open migrations that may continue unseen until their source is fenced. */
-export function migrationsFromLostNodes(replica: Replica): readonly OpenMigration[] {
-  if (![...replica.nodes.keys()].some((node) => isLost(replica, node))) return [];
-  const open = openMigrations(replica, replica, [...replica.decisions.keys()]);
-  return open.filter(({ from }) => isLost(replica, from));
+export function decidedMigrations(replica: Replica): readonly OpenMigration[] {
+  return openMigrations(replica, replica, [...replica.decisions.keys()]);
 }
 
 /** The scheduler overlooks the target of a `migrate_to` if it has no history. */
@@ -137,7 +128,7 @@ function openMigration(
     ? transitionOf(lastOperationOf(target)) > transitionOf(departure)
     : !runs(source) || (!hasDeparted && later.some((one) => bringsTo(one, from)));
   if (isOver || hasRestarted) return null;
-  return { resource, from, to, source, hasDeparted, isInPlan, laterDecisions: later.length };
+  return { resource, from, to, source, hasDeparted, isInPlan };
 }
 
 function isDeparture(entry: XmlElement): boolean {
@@ -170,11 +161,6 @@ function cibOf({ featureLevel }: Replica, state: KnownState): Cib {
 
 function mayRunResources(replica: Replica, node: NodeName): boolean {
   return replica.nodes.get(node)?.condition === "member" || isLost(replica, node);
-}
-
-function isLost({ nodes }: Replica, node: NodeName): boolean {
-  const condition = nodes.get(node)?.condition;
-  return condition === "lost" || condition === "fencing";
 }
 
 function historyOn(cib: Cib, node: NodeName, resource: ResourceId): XmlElement | null {

@@ -20,6 +20,7 @@ import type { StagedPatch } from "./cib-patch.ts";
 import type { CommandOutcome, FenceOrder, ResourceReason, ViewMember, OffTime } from "./command.ts";
 import { type DrillState, NO_DRILLS } from "./drill-state.ts";
 import type { EventDraft } from "./event-draft.ts";
+import { type HolderLedger, emptyLedger } from "./holder-ledger.ts";
 import type { Roster } from "./member-list.ts";
 import type { ResourceIndex } from "./resource-index.ts";
 import type { RollingRun } from "./rolling-run.ts";
@@ -63,7 +64,7 @@ export interface NodeRecord {
   readonly sinceMs: WallMs;
   /** A manual fence request that has not been carried out yet. */
   readonly order?: FenceOrder;
-  /** For a lost node, the primitives that were certainly not active there (inactive-on-lost-node.ts). */
+  /** For a lost node, the primitives that ran elsewhere at its loss (inactive-on-lost-node.ts). */
   readonly absent?: readonly ResourceId[];
   /**
    * Set by `quorate recover` on every other node. The node stays lost until it is confirmed off
@@ -205,6 +206,8 @@ export interface Replica {
   readonly stagedPatches: Map<string, StagedPatch>;
   view: View;
   readonly nodes: Map<NodeName, NodeRecord>;
+  /** Where each resource may be active: see holder-ledger.ts. */
+  ledger: HolderLedger;
   readonly fences: FenceRecord[];
   /** The boots that have a fence intent, oldest first: see fence-intents.ts. */
   readonly fencedBootIds: Set<string>;
@@ -253,6 +256,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     stagedPatches: new Map(),
     view: { id: 0, dc: null, members: [], atMs: 0 },
     nodes: new Map(),
+    ledger: emptyLedger(),
     fences: [],
     fencedBootIds: new Set(),
     drills: NO_DRILLS,
@@ -291,6 +295,12 @@ export function newNodeRecord(): NodeRecord {
     reason: "",
     sinceMs: 0,
   };
+}
+
+/** True if the node has yet to be fenced. */
+export function isLost({ nodes }: Pick<Replica, "nodes">, node: NodeName): boolean {
+  const condition = nodes.get(node)?.condition;
+  return condition === "lost" || condition === "fencing";
 }
 
 /** The result of applying one command. */

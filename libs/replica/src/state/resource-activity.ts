@@ -17,16 +17,6 @@ export function isActive(history: XmlElement): boolean {
 }
 
 /**
- * True if the newest entry of a resource's history shows the resource as running, with no stop or
- * migration begun.
- */
-export function isHealthy(history: XmlElement): boolean {
-  const newest = newestOperation(history);
-  if (newest === undefined || attribute(newest, "rc-code") !== "0") return false;
-  return !["stop", "migrate_to"].includes(attribute(newest, "operation") ?? "");
-}
-
-/**
  * True if the resource's last operation on the node was a failed start. `ids` lists the ids under
  * which the resource's history may be stored.
  */

@@ -4,9 +4,10 @@
  * accept older snapshots.
  */
 import { makeCib } from "@quorate/cib";
-import { QuorateError } from "@quorate/core";
+import { INTERLOCK_LEVEL, QuorateError } from "@quorate/core";
 import { NO_DRILLS, isEmpty } from "./drill-state.ts";
 import type { Replica } from "./replica.ts";
+import { seedLedger } from "./seed-ledger.ts";
 import { type Tree, elementOf, treeOf } from "./tree-patch.ts";
 
 type Entries<M> = M extends ReadonlyMap<infer K, infer V> ? readonly (readonly [K, V])[] : never;
@@ -42,6 +43,11 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly stagedPatches?: Entries<Replica["stagedPatches"]>;
   /** Absent before the first rolling run. */
   readonly run?: NonNullable<Replica["run"]>;
+  /** Absent before feature level 8. */
+  readonly ledger?: {
+    readonly holders: Entries<Replica["ledger"]["holders"]>;
+    readonly covered: readonly string[];
+  };
 };
 
 const FORMAT = 1;
@@ -53,6 +59,7 @@ const FORMAT = 1;
 export function stateOf(replica: Replica): ReplicaState {
   const { applied, featureLevel, roster, view, fences, outbox, transition, lastChange } = replica;
   const { founding, deadLetters, cibHistory, stagedPatches, run } = replica;
+  const ledger = { holders: [...replica.ledger.holders], covered: [...replica.ledger.covered] };
   return {
     format: FORMAT,
     applied,
@@ -77,6 +84,7 @@ export function stateOf(replica: Replica): ReplicaState {
     ...(cibHistory.length === 0 ? {} : { cibHistory }),
     ...(stagedPatches.size === 0 ? {} : { stagedPatches: [...stagedPatches] }),
     ...(run === null ? {} : { run }),
+    ...(featureLevel < INTERLOCK_LEVEL ? {} : { ledger }),
     transition,
     lastChange,
     requests: [...replica.requests],
@@ -124,6 +132,9 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
   refill(replica.incidents, state.incidents ?? []);
   reset(replica.fencedBootIds, state.fencedBootIds);
   reset(replica.unreached, state.unreached);
+  const { ledger } = state;
+  if (ledger === undefined) seedLedger(replica);
+  else replica.ledger = { holders: new Map(ledger.holders), covered: new Set(ledger.covered) };
 }
 
 function refill<K, V>(map: Map<K, V>, entries: readonly (readonly [K, V])[]): void {

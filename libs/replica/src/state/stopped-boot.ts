@@ -6,6 +6,7 @@ import { CLUSTER_STOP_LEVEL } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { Command } from "./command.ts";
 import { hasFenceIntent } from "./fence-intents.ts";
+import { releaseNode } from "./ledger-updates.ts";
 import { type Replica, newNodeRecord } from "./replica.ts";
 import { withLocksOf } from "./shutdown-locks.ts";
 import { changeNodeState, clearHistory, setNodeStatus } from "./status-section.ts";
@@ -25,6 +26,7 @@ export function recordStoppedBoot(
   if (!isOver || isCutOff === true || record.bootId === null) return;
   const left = { condition: "left", bootId, reason: "it was stopped", sinceMs: atMs } as const;
   replica.nodes.set(node, { ...newNodeRecord(), ...left });
+  releaseNode(replica, node);
   replica.cib = changeNodeState(cib, node, (state) =>
     setNodeStatus(withLocksOf(state, clearHistory(state), featureLevel), "down"),
   );

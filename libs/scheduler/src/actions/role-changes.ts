@@ -70,7 +70,7 @@ function neededSteps(
   resource: Resource,
   { moving, forced }: { readonly moving: boolean; readonly forced: boolean },
 ): Need {
-  if (moving || forced) return { stop: true, promote: false };
+  if (moving || forced || resource.amended === "stop") return { stop: true, promote: false };
   if (resource.failed)
     return {
       stop: resource.mustStop,
@@ -88,7 +88,7 @@ function neededSteps(
       node: resource.assigned,
       optional: true,
     });
-    return { stop: !start.optional, promote: false };
+    return { stop: !start.optional, promote: resource.amended === "demote" };
   }
   return { stop: false, promote: false };
 }

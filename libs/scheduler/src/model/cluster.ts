@@ -183,5 +183,7 @@ export function markForFencing(node: Node, reason: string, cause: string | null 
 
 /** True if any resource is managed. A managed group or clone counts even if its members are not. */
 export function anyManaged(resources: readonly Resource[]): boolean {
-  return resources.some((resource) => resource.managed || anyManaged(resource.children));
+  return resources.some(
+    ({ managed, amended, children }) => managed || amended === "pin" || anyManaged(children),
+  );
 }

@@ -252,6 +252,8 @@ export interface Resource {
   /** For a clone with notify=true, the tasks that its instances are notified of. */
   readonly notifiedTasks: NotifiedTask[];
   reload: boolean;
+  /** What the caller demands of this copy: see amendments.ts. */
+  amended: "stop" | "demote" | "pin" | null;
   stopUnexpected: boolean;
   restarting: boolean;
 }

@@ -187,6 +187,7 @@ export function createResource(
     actions: [],
     notifiedTasks: [],
     reload: false,
+    amended: null,
     stopUnexpected: false,
     restarting: false,
   };

@@ -16,6 +16,7 @@ import {
   type RecordChange,
   type RequestCommand,
   RosterPublisher,
+  planTransition,
   serviceOutlook,
 } from "@quorate/policy-engine";
 import type { Command, ReplicaState } from "@quorate/replica";
@@ -29,7 +30,6 @@ import {
 } from "@quorate/core";
 import type { Position } from "@quorate/notifier";
 import type { LocalRequest } from "@quorate/executor";
-import { schedule } from "@quorate/scheduler";
 import { checkTicksCoalesced } from "../checks/bounded-queues.ts";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
@@ -348,7 +348,7 @@ export class PolicyEngine {
     const { world } = this.#host;
     const decide = (): void => {
       if (world.mutated("transition-first") && world.busy) return this.process.after(50, decide);
-      const decision = schedule(cib, wallMs);
+      const decision = planTransition(cib, wallMs);
       if (about !== undefined) this.#tasks?.problems.onDecision(serviceOutlook(decision));
       this.post({ kind: "scheduled", token, decision });
     };

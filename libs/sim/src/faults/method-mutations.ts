@@ -12,6 +12,7 @@ import {
   DeviceRetries,
   ExpectedPauses,
   GatewayProbes,
+  Grants,
   LeaseQuorum,
   NetworkSync,
   PowerChecks,
@@ -19,7 +20,6 @@ import {
   ProxyHeartbeats,
   QuorumLoss,
   RaftDriver,
-  UnresponsiveNodes,
 } from "@quorate/policy-engine";
 import { type Mutation, faultOf } from "./mutation.ts";
 import { withoutHold, withoutTolerance } from "./liveness-patches.ts";
@@ -56,7 +56,8 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
     ),
   "command-waits-in-pause": () => pin(Liveness, "allowsPauses", false),
   "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
-  "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
+  "unclaimed-node-ignored": () =>
+    replace(Grants, "counts", () => (holder) => holder.grant === undefined),
   "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),
   "lease-needs-leader": () => replace(LeaseQuorum, "request", () => () => false),
   "lease-without-majority": () =>

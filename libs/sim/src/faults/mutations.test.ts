@@ -275,8 +275,7 @@ const FOUND = [
   { mutation: "rejoin-not-probed", seed: 215, want: /: one too many: app2 is started on/ },
   { mutation: "cleanup-erases-state", seed: 65, want: /^site: one promotion too many/ },
   { mutation: "deletion-unordered", seed: 125, want: /^site: a healthy node is switched off/ },
-  { mutation: "current-constraints-trusted", seed: 45, want: /^site: one copy too many/ },
-  { mutation: "revision-settled-early", seed: 291, want: /^site: one copy too many/ },
+  { mutation: "grants-ignored", seed: 45, want: /^site: one copy too many/ },
 ] as const;
 
 test("every mutation has a seed here", () => {

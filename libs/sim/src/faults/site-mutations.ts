@@ -1,10 +1,5 @@
 /** The deliberate bugs that only the commands of a site expose. */
-import {
-  AbsenceProof,
-  GRAPH_PASSES,
-  SettledRevision,
-  exclusiveNodes,
-} from "@quorate/policy-engine";
+import { GRAPH_PASSES, Grants } from "@quorate/policy-engine";
 import type { Command, Replica } from "@quorate/replica";
 import { type Undo, replace } from "./patch-methods.ts";
 
@@ -14,8 +9,7 @@ export type SiteMutation =
   | "rejoin-not-probed"
   | "cleanup-erases-state"
   | "deletion-unordered"
-  | "current-constraints-trusted"
-  | "revision-settled-early";
+  | "grants-ignored";
 
 interface SiteFault {
   readonly fault: string;
@@ -42,22 +36,16 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
   "rejoin-not-probed": { ...OF_SITES, fault: "a node that had left is not probed when it rejoins" },
   "cleanup-erases-state": { ...OF_SITES, fault: "a cleanup forgets what runs on a stopped node" },
   "deletion-unordered": { ...OF_SITES, fault: "resources are deleted without being stopped first" },
-  "current-constraints-trusted": {
+  "grants-ignored": {
     ...OF_PAIRS,
-    fault: "a resource counts as absent from a silent node that the current constraints exclude",
-    patch: () => replace(AbsenceProof, "possibleNodes", () => exclusiveNodes),
-  },
-  "revision-settled-early": {
-    ...OF_PAIRS,
-    fault: "a revision counts as settled while commands from earlier ones may be running",
+    fault: "a start that has no result yet does not count as a holder",
     patch: () =>
       replace(
-        SettledRevision,
-        "record",
-        (original) =>
-          function (this: SettledRevision, _isSettled, time) {
-            return original.call(this, () => true, time);
-          },
+        Grants,
+        "counts",
+        () =>
+          ({ grant }) =>
+            grant === undefined,
       ),
   },
 };

@@ -10,6 +10,7 @@ import {
   type ResultsProto,
   type ViewProto,
 } from "../gen/quorate/policy/v1/command.ts";
+import { grantFromProto, grantToProto } from "./grant.ts";
 import { operationResultFromProto, operationResultToProto } from "../services/operation.ts";
 import { count, count32, enumTable, fieldsOf, text } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
@@ -66,15 +67,18 @@ export function viewFromProto(proto: ViewProto, atMs: WallMs): View {
 }
 
 export function joinedToProto(command: Joined): JoinedProto {
+  const grants = command.inProgress?.map(grantToProto);
   return {
     node: text(command.node, inJoined("node")),
     bootId: text(command.bootId, inJoined("boot_id")),
     session: text(command.session, inJoined("session")),
     history: command.history.map(operationResultToProto),
+    inProgress: grants === undefined ? null : { grants },
   };
 }
 
 export function joinedFromProto(proto: JoinedProto, atMs: WallMs): Joined {
+  const inProgress = proto.inProgress?.grants.map(grantFromProto);
   return {
     kind: "joined",
     atMs,
@@ -82,6 +86,7 @@ export function joinedFromProto(proto: JoinedProto, atMs: WallMs): Joined {
     bootId: text(proto.bootId, inJoined("boot_id")),
     session: text(proto.session, inJoined("session")),
     history: proto.history.map(operationResultFromProto),
+    ...(inProgress === undefined ? {} : { inProgress }),
   };
 }
 

@@ -90,6 +90,7 @@ export function cleanupToProto(command: Cleanup): CleanupHistoryProto {
     node,
     by,
     deletesHistory: command.deletesHistory === true,
+    confirmsStop: command.confirmsStop === true,
   };
 }
 
@@ -102,6 +103,7 @@ export function cleanupFromProto(proto: CleanupHistoryProto, atMs: WallMs): Clea
     node: proto.node ?? null,
     by: proto.by,
     ...(proto.deletesHistory ? { deletesHistory: true } : {}),
+    ...(proto.confirmsStop ? { confirmsStop: true } : {}),
   };
 }
 

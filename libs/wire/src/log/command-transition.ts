@@ -7,6 +7,7 @@ import {
   type TransitionEndedProto,
   type TransitionStartedProto,
 } from "../gen/quorate/policy/v1/command.ts";
+import { grantFromProto, grantToProto } from "./grant.ts";
 import { count, enumTable, fieldsOf, text } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
 
@@ -28,6 +29,7 @@ export function transitionStartedToProto(command: TransitionStarted): Transition
     transition: count(command.transition, inStarted("transition")),
     trigger: command.trigger,
     reasons: command.reasons.map(reasonToProto),
+    grants: (command.grants ?? []).map(grantToProto),
   };
 }
 
@@ -41,6 +43,7 @@ export function transitionStartedFromProto(
     transition: proto.transition,
     trigger: proto.trigger,
     reasons: proto.reasons.map(reasonFromProto),
+    ...(proto.grants.length === 0 ? {} : { grants: proto.grants.map(grantFromProto) }),
   };
 }
 
@@ -49,6 +52,7 @@ export function transitionEndedToProto(command: TransitionEnded): TransitionEnde
     transition: count(command.transition, inEnded("transition")),
     outcome: outcomes.toProto(command.outcome, inEnded("outcome")),
     detail: command.detail,
+    revoked: command.revoked ?? [],
   };
 }
 
@@ -63,6 +67,7 @@ export function transitionEndedFromProto(
     transition: proto.transition,
     outcome,
     detail: proto.detail,
+    ...(proto.revoked.length === 0 ? {} : { revoked: proto.revoked }),
   };
 }
 

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { parseCib } from "@quorate/cib";
-import { applyCommand, createReplica } from "@quorate/replica";
+import { applyCommand, createReplica, stateOf } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { plainState } from "../../../../scripts/golden-logs/plain-state.mjs";
 import { decodeCommand } from "../index.ts";
@@ -20,7 +20,9 @@ function replay({ nodes, emptyCib, entries }) {
   const replica = createReplica(nodes, parseCib(emptyCib).value.cib);
   for (const [index, hex] of entries)
     applyCommand(replica, index, decodeCommand(Buffer.from(hex, "hex")));
-  const { stagedPatches, ...state } = plainState(replica);
+  // Below feature level 8, the holder ledger is not part of the replicated state
+  expect(stateOf(replica)).not.toHaveProperty("ledger");
+  const { stagedPatches, ledger: _local, ...state } = plainState(replica);
   expect(stagedPatches).toEqual({});
   return state;
 }

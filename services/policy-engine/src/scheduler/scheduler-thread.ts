@@ -8,11 +8,12 @@ import {
   type DecisionAbout,
   type DecisionInBrief,
   type ServiceOutlook,
+  type Plan,
   decisionInBrief,
+  planTransition,
   serviceOutlook,
 } from "@quorate/policy-engine";
 import { compactHeapWhenIdle } from "@quorate/runtime";
-import { type Decision, schedule } from "@quorate/scheduler";
 import { type DecisionRecord, recordDecision } from "../store/decision-record.ts";
 import { tuneGarbageCollector } from "./gc-tuning.ts";
 import { createWarmUp } from "./warm-up.ts";
@@ -87,9 +88,9 @@ function receive({ difference, version }: CibMessage): Cib {
   return { root, version };
 }
 
-function decide(cib: Cib, wallMs: number): Decision | { readonly problem: string } {
+function decide(cib: Cib, wallMs: number): Plan | { readonly problem: string } {
   try {
-    return schedule(cib, wallMs, "acted");
+    return planTransition(cib, wallMs, "acted");
   } catch (error) {
     return {
       problem:

@@ -3,7 +3,14 @@ import { parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
+import {
+  type Command,
+  type Replica,
+  allHolders,
+  applyCommand,
+  createReplica,
+} from "@quorate/replica";
+import { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
 import { withoutNeedlessFencing } from "./fencing-dependencies.ts";
 
 const NODES = ["n1", "n2", "n3", "n4", "n5"];
@@ -24,7 +31,7 @@ function resultOf(resource: string, task: string, callId: number): OperationResu
 }
 
 /** r2 ran on n2 and r3 on n3; both nodes are lost, n2 first. `free` was never started. */
-function lostTwo({ option = "", meta = "" } = {}): Replica {
+function lostTwo({ option = "", meta = "", entries = [] } = {}): Replica {
   const primitive = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${meta}</primitive>`.replaceAll(
       "ID",
@@ -52,11 +59,20 @@ function lostTwo({ option = "", meta = "" } = {}): Replica {
   const joined = (node: string): Command => {
     const runs = { n2: "r2", n3: "r3" }[node];
     const history = runs === undefined ? [] : [resultOf(runs, "start", 1)];
-    return { kind: "joined", atMs: 0, node, bootId: `boot-${node}`, session: "x", history };
+    return {
+      kind: "joined",
+      atMs: 0,
+      node,
+      bootId: `boot-${node}`,
+      session: "x",
+      history,
+      inProgress: [],
+    };
   };
   const log = [
     view(NODES, []),
     ...NODES.map(joined),
+    ...entries,
     view(["n1", "n3", "n4", "n5"], ["n2"]),
     view(["n1", "n4", "n5"], ["n3"]),
   ];
@@ -66,7 +82,8 @@ function lostTwo({ option = "", meta = "" } = {}): Replica {
 
 /** `r2<n2` means: the start of r2 waits for the fencing of n2. */
 function waits(replica: Replica): string {
-  const { actions } = withoutNeedlessFencing(schedule(replica.cib, 0).graph, replica);
+  const absence = new LedgerAbsence(replica, allHolders(replica.ledger));
+  const { actions } = withoutNeedlessFencing(schedule(replica.cib, 0).graph, replica, absence);
   const fenced = (ids: readonly number[]): string =>
     ids.flatMap((id) => (actions[id]!.kind === "fence" ? [actions[id]!.node] : [])).join();
   return actions
@@ -79,6 +96,20 @@ function waits(replica: Replica): string {
 
 test("a resource from one lost node does not wait for the fencing of another", () => {
   expect(waits(lostTwo())).toBe("free<n2,n3 n2< n3< r2<n2 r3<n3");
+});
+
+test("a start waits for a lost node that has a grant for the resource", () => {
+  const grants = [{ resource: "r2", node: "n3", role: "started", grant: "1:2:0:s" }];
+  const entries = [{ kind: "transitionStarted", atMs: 0, transition: 2, reasons: [], grants }];
+  expect(waits(lostTwo({ entries }))).toBe("free<n2,n3 n2< n3< r2<n2,n3 r3<n3");
+});
+
+test.each([
+  ["a DC without grants has claimed", {}],
+  ["holds a deleted resource", { inProgress: [], history: [resultOf("old", "start", 2)] }],
+])("every start waits for a lost node that %s", (_, more) => {
+  const joined = { kind: "joined", atMs: 0, node: "n3", bootId: "boot-n3", session: "x" };
+  expect(waits(lostTwo({ entries: [{ ...joined, history: [], ...more }] }))).toContain("r2<n2,n3");
 });
 
 test("fencings wait for each other when concurrent-fencing is off", () => {

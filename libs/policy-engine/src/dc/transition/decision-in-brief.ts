@@ -1,5 +1,5 @@
 /** Trims a decision to what the DC needs, before it is copied out of the scheduler's thread. */
-import type { Assignment, Decision } from "@quorate/scheduler";
+import type { Assignment } from "@quorate/scheduler";
 import type { DecisionInBrief } from "../../io/effects.ts";
 import { firstAlternative } from "./last-node-marks.ts";
 
@@ -7,8 +7,8 @@ import { firstAlternative } from "./last-node-marks.ts";
 const CANDIDATES_MAX = 4_096;
 const CANDIDATES_EACH_MIN = 2;
 
-export function decisionInBrief(decision: Decision): DecisionInBrief {
-  const { graph, assignments, actions, warnings } = decision;
+export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
+  const { graph, assignments, actions, warnings, refusals = [] } = decision;
   const acted = new Set(actions.map(({ resource }) => resource));
   const each = Math.max(CANDIDATES_EACH_MIN, Math.floor(CANDIDATES_MAX / acted.size));
   const trimmed = (assignment: Assignment): Assignment => {
@@ -21,5 +21,6 @@ export function decisionInBrief(decision: Decision): DecisionInBrief {
     assignments: assignments.filter(({ resource }) => acted.has(resource)).map(trimmed),
     actions,
     warnings,
+    refusals,
   };
 }

@@ -159,6 +159,11 @@ export class ExecutorLink {
     return reply.kind !== "accepted" || reply.sequence >= (this.#pending[0]?.sequence ?? 0);
   }
 
+  /** The operations that the executor has not accepted yet. */
+  get unaccepted(): readonly Operation[] {
+    return this.#pending.flatMap(({ body }) => (body.kind === "execute" ? [body.operation] : []));
+  }
+
   /** The number of new processes since one has answered for `STABLE_UPTIME_MS`. */
   get unstableProcesses(): number {
     return this.#unstable.processes;

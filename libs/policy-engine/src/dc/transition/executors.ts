@@ -10,12 +10,14 @@ import {
   type SessionId,
   type Time,
 } from "@quorate/core";
-import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
+import type { ExecutorReply, ExecutorReport, OperationResult } from "@quorate/executor";
 import {
   type NodeCondition,
   type Replica,
   type ViewMember,
+  grantFor,
   historyOf,
+  needsGrant,
   nodeState,
 } from "@quorate/replica";
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
@@ -28,6 +30,7 @@ import {
   type LinkEvent,
   REQUEST_TIMEOUT_MS,
 } from "./executor-link.ts";
+import { withoutInconclusiveProbes } from "./holder-probes.ts";
 import type { TransitionController } from "./transition-controller.ts";
 import { withoutStaleAbsences } from "./unverified-states.ts";
 
@@ -82,6 +85,8 @@ export class Executors {
   readonly #joined = new Set<NodeName>();
   readonly #joining = new Set<NodeName>();
   readonly #reportsProposed = new Map<NodeName, SeenReport>();
+  /** Nodes whose next claim is committed in any case, to correct their grants in the ledger. */
+  readonly #outdated = new Set<NodeName>();
   #needsView = false;
 
   constructor(options: ExecutorsOptions) {
@@ -134,6 +139,15 @@ export class Executors {
       this.links.set(node, link);
       this.closed.delete(node);
       this.#request([link.claim(authority, dc, time.nowMs)]);
+    }
+  }
+
+  /** Call when the feature level has changed, which may have begun a new holder ledger. */
+  reclaimUncovered(): void {
+    for (const node of this.#joined) {
+      if (this.#options.replica.ledger.covered.has(node)) continue;
+      this.#outdated.add(node);
+      this.#needsView = true;
     }
   }
 
@@ -212,7 +226,7 @@ export class Executors {
     this.#reportsProposed.set(node, { session, sequence });
     // Earlier results are already committed or proposed
     const fresh = report.results.slice(-Math.min(report.results.length, sequence - highest));
-    const results = resultsForLevel(fresh, replica.featureLevel);
+    const results = this.#forLog(node, fresh);
     const command = { atMs: time.wallMs, node, session, reportSequence: sequence, results };
     ports.emit({ kind: "propose", command: { kind: "results", ...command } });
   }
@@ -274,6 +288,7 @@ export class Executors {
         this.#needsView = true;
         return;
       case "refused":
+        this.#outdated.add(link.node);
         for (const tag of events.tags) ports.transitions.onRefused(tag, events.message, time);
         return;
       case "restarted":
@@ -321,20 +336,25 @@ export class Executors {
     const { bootId, session } = reply;
     if (replica.view.members.find((member) => member.node === node)?.bootId !== bootId) return;
     const known = replica.nodes.get(node)?.session === session;
-    if (known && this.#joined.has(node)) return;
+    if (known && this.#joined.has(node) && !this.#outdated.has(node)) return;
     // The fence device may still power off the rebooted node, so start nothing on the node until
     // the fencing ends
     if (ports.transitions.isFencing(node)) return link.reclaimLater(time.nowMs);
-    ports.transitions.onFound(node, reply.inFlight);
+    ports.transitions.onFound(node, reply.inFlight, time);
+    this.#outdated.delete(node);
     this.#joined.delete(node);
     this.#joining.add(node);
-    const history = withoutStaleAbsences(
-      resultsForLevel(reply.history, replica.featureLevel),
-      replica,
-      node,
-    );
-    const command = { kind: "joined", atMs: time.wallMs, node, bootId, session, history } as const;
-    ports.emit({ kind: "propose", command });
+    const history = withoutStaleAbsences(this.#forLog(node, reply.history), replica, node);
+    const inProgress = [...reply.inFlight, ...link.unaccepted]
+      .filter(needsGrant)
+      .map((operation) => grantFor(node, operation));
+    const command = { atMs: time.wallMs, node, bootId, session, history, inProgress };
+    ports.emit({ kind: "propose", command: { kind: "joined", ...command } });
+  }
+
+  #forLog(node: NodeName, results: readonly OperationResult[]): readonly OperationResult[] {
+    const { replica } = this.#options;
+    return withoutInconclusiveProbes(resultsForLevel(results, replica.featureLevel), replica, node);
   }
 
   #request(requests: readonly OutgoingRequest[]): void {

@@ -3,9 +3,12 @@
  * from the CIB alone, as Pacemaker's does; these passes add what only the DC knows.
  * docs/architecture.md shows the same list, and a test keeps the two equal.
  */
-import type { Replica } from "@quorate/replica";
+import { isProbe } from "@quorate/executor";
+import type { Refusal } from "@quorate/interlock";
+import type { Holder } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { withCloneCompletion } from "../../state-queries/clone-completion.ts";
+import { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
@@ -13,11 +16,17 @@ import type { OpenOperation } from "./in-flight-operations.ts";
 import { withoutTargetsLeaving } from "./migration-targets.ts";
 import { withoutOptionalFencingWaits } from "./optional-orders.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
-import type { HeldPlan } from "./hold-back.ts";
+import { type HeldPlan, holdBack } from "./hold-back.ts";
+import { type HolderContext, withoutBlockedStarts } from "./unreachable-holders.ts";
 import { withProbesFirst } from "./unverified-states.ts";
 
-export interface PassContext {
-  readonly replica: Replica;
+export interface AdaptedPlan extends Reconciled {
+  readonly refusals: readonly Refusal[];
+}
+
+export interface PassContext extends HolderContext {
+  /** The unconfirmed holders whose next probe must wait. */
+  readonly pausedProbes: readonly Pick<Holder, "resource" | "node">[];
   /** The operations of earlier transitions that the scheduler took to be in progress. */
   readonly open: readonly OpenOperation[];
   /** The operations in `open` that ended while the scheduler was running. */
@@ -35,7 +44,7 @@ export interface Outdated {
 export interface GraphPass {
   readonly name: string;
   readonly reason: string;
-  readonly apply: (plan: Reconciled, context: PassContext) => Outdated | Reconciled;
+  readonly apply: (plan: AdaptedPlan, context: PassContext) => Outdated | AdaptedPlan;
 }
 
 /**
@@ -58,12 +67,13 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     name: "drop needless waits for fencing",
     reason:
       "The scheduler orders every start after every fencing. A start does not wait for a node " +
-      "on which the log proves the resource inactive, and fencings run in parallel unless " +
+      "on which the ledger shows the resource inactive, and fencings run in parallel unless " +
       "`concurrent-fencing` is false, so one hung device does not block all recovery.",
-    apply: (plan, { replica }) => ({
-      ...plan,
-      graph: withoutOptionalFencingWaits(withoutNeedlessFencing(plan.graph, replica), replica),
-    }),
+    apply(plan, { replica, grants }) {
+      const absence = new LedgerAbsence(replica, grants.holders);
+      const graph = withoutNeedlessFencing(plan.graph, replica, absence);
+      return { ...plan, graph: withoutOptionalFencingWaits(graph, replica, absence) };
+    },
   },
   {
     name: "add implied unfencing",
@@ -81,6 +91,23 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     }),
   },
   {
+    name: "hold back unconfirmed holders",
+    reason:
+      'An agent that answers "not installed" for a running copy would also fail to stop it. ' +
+      "The resource, and all that is tied to it, is left alone until the next probe.",
+    apply(plan, { replica, pausedProbes }) {
+      const actions = pausedProbes.flatMap(({ resource, node }) =>
+        plan.graph.actions.filter(
+          (one) => isProbe(one) && one.resource === resource && one.node === node,
+        ),
+      );
+      if (actions.length === 0) return plan;
+      const resources = actions.map(({ resource }) => resource!);
+      const hold = { resources, actions, followers: "overtake" } as const;
+      return withHold(plan, holdBack(plan.graph, hold, replica));
+    },
+  },
+  {
     name: "wait for probes",
     reason:
       "The scheduler assumes the result of every probe. A resource, and all that constraints tie " +
@@ -92,15 +119,20 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "A node must not leave while a guest may still arrive there. Its history shows the guest " +
       "only later.",
-    apply: (plan, { replica, open }) => ({
+    apply: (plan, { replica, grants }) => ({
       ...plan,
-      graph: withoutTargetsLeaving(plan.graph, open, replica),
+      graph: withoutTargetsLeaving(plan.graph, grants, replica),
     }),
   },
   {
     name: "hold back actions for unresponsive nodes",
     reason: "The rest of the cluster keeps working while the DC waits for a paused node.",
-    apply: (plan, { restrict }) => ({ ...plan, ...restrict(plan.graph) }),
+    apply: (plan, { restrict }) => withHold(plan, restrict(plan.graph)),
+  },
+  {
+    name: "hold back starts for unreachable holders",
+    reason: "A start that the interlock refuses after its stop would leave the service down.",
+    apply: (plan, context) => withHold(plan, withoutBlockedStarts(plan.graph, context)),
   },
   {
     name: "adopt running operations",
@@ -114,7 +146,7 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
         (one) => ended.includes(one) && decidesState(one.operation),
       );
       if (outdatedBy !== undefined) return { outdatedBy };
-      return { ...fitted, held: new Set([...fitted.held, ...plan.held]) };
+      return withHold(plan, fitted);
     },
   },
   {
@@ -134,12 +166,16 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
 ];
 
 /** Applies the passes in order, and stops at one that finds the decision outdated. */
-export function applyGraphPasses(graph: Graph, context: PassContext): Outdated | Reconciled {
-  let plan: Reconciled = { graph, adopted: new Map(), left: [], held: new Set() };
+export function applyGraphPasses(graph: Graph, context: PassContext): Outdated | AdaptedPlan {
+  let plan: AdaptedPlan = { graph, adopted: new Map(), left: [], held: new Set(), refusals: [] };
   for (const { apply } of GRAPH_PASSES) {
     const next = apply(plan, context);
     if ("outdatedBy" in next) return next;
     plan = next;
   }
   return plan;
+}
+
+function withHold(plan: AdaptedPlan, rest: HeldPlan & Partial<AdaptedPlan>): AdaptedPlan {
+  return { ...plan, ...rest, held: new Set([...plan.held, ...rest.held]) };
 }

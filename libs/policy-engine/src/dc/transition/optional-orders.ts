@@ -6,7 +6,7 @@
 import type { ResourceId } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import type { Action, ActionId, Graph } from "@quorate/transition";
-import { AbsenceProof } from "../../state-queries/absence-proof.ts";
+import type { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
 import { linkedSets, tiedSets, tiedTo, topOf } from "../../state-queries/related-resources.ts";
 
 type Held = ReadonlySet<ResourceId>;
@@ -26,13 +26,16 @@ export function withoutOptionalWaits(
 }
 
 /** Lets a resource that is confined to other nodes overtake those that await a node's fencing. */
-export function withoutOptionalFencingWaits(graph: Graph, replica: Replica): Graph {
+export function withoutOptionalFencingWaits(
+  graph: Graph,
+  replica: Replica,
+  absence: LedgerAbsence,
+): Graph {
   const fencings = graph.actions.filter(({ kind, task }) => kind === "fence" && task !== "on");
-  const absence = new AbsenceProof(replica);
-  if (fencings.length === 0 || absence.possibleNodes(replica).size === 0) return graph;
+  if (fencings.length === 0) return graph;
   const waits = fencings.map(({ id, node }) => ({
     waiting: withSuccessors(graph, [id]),
-    isAbsent: ({ resource }: Action) => absence.covers(resource!, node!),
+    isAbsent: ({ resource }: Action) => absence.isConfined(resource!, node!),
   }));
   return withoutOptionalEdges(graph, replica, (first, next) =>
     waits.some(

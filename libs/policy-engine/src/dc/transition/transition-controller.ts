@@ -13,15 +13,9 @@ import {
   hasDelayedFirstRun,
 } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
+import type { Refusal } from "@quorate/interlock";
 import type { Action, Graph } from "@quorate/transition";
-import {
-  type Command,
-  DECISIONS_PER_RESOURCE_MAX,
-  type Replica,
-  configuredId,
-  migrationsFromLostNodes,
-  resourceIndex,
-} from "@quorate/replica";
+import { type Command, type Replica, configuredId, resourceIndex } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import { clearedFailure } from "./cleared-failure.ts";
 import type { CommandBody } from "./executor-link.ts";
@@ -47,7 +41,9 @@ import { unmonitoredPromotion } from "./unmonitored-promotion.ts";
 import { TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications } from "./pending-notifications.ts";
-import type { HeldPlan } from "./hold-back.ts";
+import { DcInterlock } from "./dc-interlock.ts";
+import { isInconclusive } from "./holder-probes.ts";
+import type { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
 export interface TransitionControllerPorts {
@@ -83,8 +79,8 @@ export interface NewRun {
   readonly decision: DecisionInBrief;
   readonly trigger: string;
   readonly term: number;
-  /** Removes the actions that must wait for unresponsive nodes. By default none are removed. */
-  readonly restrict?: (graph: Graph) => HeldPlan;
+  /** By default all members respond. */
+  readonly unresponsive?: Pick<UnresponsiveNodes, "has" | "restrict">;
 }
 
 export class TransitionController {
@@ -97,6 +93,7 @@ export class TransitionController {
   readonly #readingWait = new ReadingWait();
   readonly #pendingNotifications: PendingNotifications;
   readonly #publisher: PendingPublisher;
+  #interlock: DcInterlock;
   #run: TransitionRun | null = null;
   /** Running operations that are not part of the current transition. */
   #leftover: readonly OpenOperation[] = [];
@@ -118,12 +115,17 @@ export class TransitionController {
   constructor(options: TransitionControllerOptions) {
     this.#options = options;
     this.#publisher = new PendingPublisher(options.replica);
+    this.#interlock = new DcInterlock(options.replica);
     this.#planned = options.replica.cib;
     this.#pendingNotifications = new PendingNotifications(options.replica);
   }
 
   get running(): boolean {
     return this.#run !== null;
+  }
+
+  get refusals(): readonly Refusal[] {
+    return this.#interlock.refusals;
   }
 
   /** True if no fencing is queued or in progress. */
@@ -195,6 +197,7 @@ export class TransitionController {
     this.#asked = false;
     this.#transition = 0;
     this.#held = new Set();
+    this.#interlock = new DcInterlock(this.#options.replica);
     this.#fencing.abandon();
     this.#unfencing.abandon();
     this.#fenceDelays.forget();
@@ -207,7 +210,7 @@ export class TransitionController {
     this.#ended = [];
     const { replica } = this.#options;
     this.#planned = replica.cib;
-    return withPending(schedulerInput(replica), this.#leftover, wallMs);
+    return withPending(this.#interlock.onInput(schedulerInput(replica)), this.#leftover, wallMs);
   }
 
   /** Call for every new scheduler decision, even if the decision is discarded. */
@@ -223,22 +226,24 @@ export class TransitionController {
     return `${this.#options.session}-${term}`;
   }
 
-  start({ decision, trigger, term, restrict }: NewRun, time: Time): void {
+  start({ decision, trigger, term, unresponsive }: NewRun, time: Time): void {
     const { replica, ports, nodeActionLimit } = this.#options;
     const ended = this.#ended;
     this.#ended = [];
     this.#asked = false;
     if (this.#overlooksOwnFencing(decision.graph)) return;
     const plan = applyGraphPasses(decision.graph, {
-      replica,
+      ...this.#interlock.passContext,
       open: [...this.#leftover, ...ended],
       ended,
-      restrict: restrict ?? ((graph) => ({ graph, held: new Set() })),
+      isUnresponsive: (node) => unresponsive?.has(node) === true,
+      restrict: (graph) => unresponsive?.restrict(graph) ?? { graph, held: new Set() },
       pendingNotifications: this.#pendingNotifications,
     });
     if ("outdatedBy" in plan) return ports.want(`${textOf(plan.outdatedBy.operation)} ended`);
     const { graph } = plan;
     this.#held = plan.held;
+    this.#interlock.onPlan([...(decision.refusals ?? []), ...plan.refusals]);
     if (!graph.actions.some(({ kind }) => kind !== "pseudo")) {
       if (plan.held.size === 0) this.#lastFailure = null;
       return;
@@ -247,7 +252,15 @@ export class TransitionController {
     this.#transition = this.nextTransition;
     const transition = this.#transition;
     const reasons = newReasons(decision, plan, replica);
-    const command = { atMs: time.wallMs, transition, trigger, reasons };
+    const session = this.nameOf(term);
+    const grants = this.#interlock.openGrants(plan, { transition, session });
+    const command = {
+      atMs: time.wallMs,
+      transition,
+      trigger,
+      reasons,
+      ...(grants.length > 0 && { grants }),
+    };
     ports.emit({ kind: "propose", command: { kind: "transitionStarted", ...command } });
     const run = new TransitionRun({
       transition,
@@ -255,17 +268,22 @@ export class TransitionController {
       graph: withLastNodeMarks(graph, decision.assignments),
       adopted: plan.adopted,
       nodeActionLimit,
-      session: this.nameOf(term),
+      session,
       replica,
       ports: {
-        command: ports.command,
-        leave: ports.leave,
+        check: (action, key) => this.#interlock.check(action, key),
+        command: (node, tag, body, now) => {
+          if (body.kind === "execute") this.#interlock.onSent(body.operation);
+          ports.command(node, tag, body, now);
+        },
+        leave: (node, now) => this.#leave(node, now),
         fence: (action) => this.#fence(action),
         emit: ports.emit,
         waitMs: (action, now) => this.#waitMs(action, now),
       },
     });
     this.#run = run;
+    this.#interlock.guard(run, () => this.#leftover);
     run.begin(time);
     for (const [id, one] of plan.adopted) if (ended.includes(one)) run.actionSucceeded(id, time);
   }
@@ -293,6 +311,8 @@ export class TransitionController {
     const open = (): readonly OpenOperation[] => [...this.#leftover, ...(run?.open ?? [])];
     for (const command of this.#publisher.tick(this.nameOf(context.term), open, time))
       ports.emit({ kind: "propose", command });
+    const doubt = this.#interlock.advance(time);
+    if (doubt !== null) this.#decideAgain(doubt, time);
     if (run === null || run.end === null) return;
     const { outcome, detail, hasCycle = false } = run.end;
     const isRepeated = outcome === "failed" && detail === this.#lastFailure;
@@ -318,8 +338,22 @@ export class TransitionController {
     this.#close({ outcome: "aborted", detail: why }, time);
   }
 
+  /** A transition that has just ended keeps its outcome. */
+  #decideAgain(why: string, time: Time): void {
+    this.#options.ports.want(why);
+    if (this.#run?.end === null) this.abort(why, time);
+  }
+
+  /** Call for every applied entry, before the DC acts on it. */
+  onApplied(command: Command, time: Time): void {
+    const why = this.#interlock.onApplied(command, time);
+    if (why !== null) this.#decideAgain(why, time);
+  }
+
   /** Records the operations that an executor is still running when it accepts this DC. */
-  onFound(node: NodeName, operations: readonly Operation[]): void {
+  onFound(node: NodeName, operations: readonly Operation[], time: Time): void {
+    // The entry of the claim ends the node's grants, so none may be used before it is applied
+    if (this.#run !== null) this.#decideAgain(`${node} joined`, time);
     const known = [...this.#leftover, ...(this.#run?.open ?? [])];
     const found = operations.map((operation) => ({ node, operation, tag: null }));
     const completions = found.filter((one) => !known.some((other) => isSame(one, other)));
@@ -331,7 +365,7 @@ export class TransitionController {
     const { replica } = this.#options;
     const { want } = this.#options.ports;
     const what = `${textOf(result.operation)} on ${node}`;
-    if (outdatesPlan(result)) {
+    if (outdatesPlan(result) || isInconclusive(result)) {
       const why = `${result.operation.resource} was probed on ${node}`;
       want(why);
       this.abort(why, time);
@@ -466,16 +500,22 @@ export class TransitionController {
     const transition = this.#run?.transition ?? 0;
     if (this.#run !== null) this.#pendingNotifications.onEnd(this.#run);
     this.#run = null;
-    const command = { kind: "transitionEnded", atMs, transition, outcome, detail } as const;
-    this.#options.ports.emit({ kind: "propose", command });
+    const revoked = this.#interlock.closeGrants();
+    const command = { atMs, transition, outcome, detail, ...(revoked.length > 0 && { revoked }) };
+    this.#options.ports.emit({ kind: "propose", command: { kind: "transitionEnded", ...command } });
+  }
+
+  #leave(node: NodeName, time: Time): void {
+    const { ports } = this.#options;
+    const doubt = this.#interlock.doubtBeforeLeave(node);
+    if (doubt === null) ports.leave(node, time);
+    else ports.want(doubt);
   }
 
   #waitMs(action: Action, time: Time): number {
     const { replica, ports } = this.#options;
     const context = { replica, time, emit: ports.emit };
     if (action.kind === "fence") return this.#fenceDelays.before(action, context);
-    // Only the transition's entry names the target if the source fails, so poll until it is applied
-    if (action.task === "migrate_to" && replica.transition < this.#transition) return 1;
     const pauseMs = this.#pauses.before(action, context);
     // A reading changes a node attribute, so a new transition then replaces this one
     const devices = devicesBefore(action, replica);
@@ -546,9 +586,6 @@ function newReasons(
 ): ReturnType<typeof reasonsOf> {
   const changes = [...adopted.values()].filter(({ operation }) => changesState(operation.task));
   const known = new Set(changes.map(({ operation }) => operation.resource));
-  // The record of a migration must outlast any number of attempts to fence its source
-  for (const { resource, laterDecisions } of migrationsFromLostNodes(replica))
-    if (laterDecisions >= DECISIONS_PER_RESOURCE_MAX / 2) known.add(resource);
   return reasonsOf(decision).filter(
     ({ resource }) => !known.has(resource) && !held.has(topOf(replica, resource)),
   );

@@ -134,6 +134,7 @@ function trace(graph: string, script = "", replica = known()): string {
       };
       output.push(`${what.task}(${what.resource} on ${node} as ${tag})`);
     },
+    check: () => "allowed",
     fence: (action: Action): void => void output.push(`fence(${action.node})`),
     emit: (effect: { kind: string; command?: Command }): void =>
       void output.push(effect.command === undefined ? effect.kind : proposalText(effect.command)),
@@ -263,6 +264,7 @@ describe("operations", () => {
     const bodies: unknown[] = [];
     const ports = {
       command: (_node: string, _tag: string, body: unknown): void => void bodies.push(body),
+      check: () => "allowed",
       fence: (): void => {},
       emit: (): void => {},
       leave: (): void => {},
@@ -307,6 +309,7 @@ describe("start-delay", () => {
         _tag: string,
         body: { kind: string; operation?: { task: string; resource: string } },
       ): void => void output.push(`${body.operation?.task} ${body.operation?.resource}`),
+      check: () => "allowed",
       fence: (): void => {},
       emit: (): void => {},
       leave: (): void => {},
@@ -387,6 +390,7 @@ describe("fencing", () => {
     const output: string[] = [];
     const ports = {
       command: (): void => void output.push("start"),
+      check: () => "allowed",
       fence: ({ node }: Action): void => void output.push(`fence ${node}`),
       emit: (): void => {},
       leave: (): void => {},
@@ -493,6 +497,7 @@ test("thousands of actions can wait at once, as for a fence agent's metadata", (
     replica: known(),
     ports: {
       command: (_node, tag) => void sent.push(tag),
+      check: () => "allowed",
       fence: () => {},
       emit: () => {},
       leave: () => {},

@@ -5,17 +5,27 @@
 import { attribute } from "@quorate/cib";
 import { type NodeName, type Time, assert } from "@quorate/core";
 import { type OperationResult, isFailure, hasDelayedFirstRun } from "@quorate/executor";
+import { type Refusal, type Step, refusalText } from "@quorate/interlock";
 import { type Action, type Graph, Walk, type WalkEffect } from "@quorate/transition";
 import { type Command, type Replica, nodeState, transientAttributes } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
+import type { Verdict } from "./action-gate.ts";
 import type { CommandBody } from "./executor-link.ts";
-import { actionIdOf, operationOf } from "../../io/action-to-operation.ts";
+import {
+  type OperationAction,
+  actionIdOf,
+  isOperation,
+  operationOf,
+  transitionKey,
+} from "../../io/action-to-operation.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { withThresholdMark } from "./threshold-mark.ts";
 
 /** The effects that a transition needs, implemented by the DC. */
 export interface RunPorts {
   command(node: NodeName, tag: string, body: CommandBody, time: Time): void;
+  /** Asks the interlock whether the operation with this transition key may be sent now. */
+  check(action: OperationAction, key: string): Verdict;
   fence(action: Action): void;
   emit(effect: DcEffect): void;
   /** Lets a node leave the cluster. The action completes when the node is out of the view. */
@@ -49,6 +59,11 @@ export class TransitionRun {
   readonly #waiting = new Map<number, number>();
   /** Operations that were already running when this transition began, by action id. */
   readonly #adopted: ReadonlyMap<number, OpenOperation>;
+  /** The operations that the interlock has not allowed yet. */
+  readonly #gated = new Map<OperationAction, Exclude<Verdict, "allowed">>();
+  /** The log index at which they were last checked. */
+  #checkedAt = 0;
+  readonly #sent = new Set<number>();
   #end: RunEnd | null = null;
 
   constructor(options: {
@@ -83,6 +98,20 @@ export class TransitionRun {
     return this.#walk.hasBegun(id);
   }
 
+  hasSucceeded(id: number): boolean {
+    return this.#walk.hasSucceeded(id);
+  }
+
+  get refusals(): readonly Refusal[] {
+    return [...this.#gated.values()].filter((verdict) => verdict !== "ungranted");
+  }
+
+  /** Like `open`, but without the operations that are about to be checked. */
+  get inProgress(): readonly Step[] {
+    const operations = this.#walk.inFlight().filter(isOperation);
+    return operations.filter(({ id }) => this.#sent.has(id) || this.#adopted.has(id));
+  }
+
   /** The actions that are in flight, or still to come. */
   get unfinished(): readonly Action[] {
     return [...this.#walk.inFlight(), ...this.graph.actions.filter(({ id }) => !this.hasBegun(id))];
@@ -108,13 +137,33 @@ export class TransitionRun {
     this.#perform(this.#walk.begin(), time);
   }
 
-  /** Starts the actions whose delay has ended. */
+  /** Starts the actions whose delay has ended, and those that the interlock now allows. */
   tick(time: Time): void {
     for (const [id, dueAtMs] of this.#waiting) {
       if (dueAtMs > time.nowMs) continue;
       this.#waiting.delete(id);
       this.#perform(this.#walk.resume(id), time);
     }
+    if (this.#gated.size === 0 || this.#end !== null) return;
+    if (this.#checkedAt !== this.#replica.applied) this.#checkAgain(time);
+    const { refusals } = this;
+    const isStuck = this.#walk.inFlight().length === 0 && this.#waiting.size === 0;
+    if (isStuck && refusals.length > 0 && refusals.length === this.#gated.size)
+      this.#end ??= { outcome: "aborted", detail: refusalText(refusals[0]!) };
+  }
+
+  #checkAgain(time: Time): void {
+    this.#checkedAt = this.#replica.applied;
+    for (const action of Array.from(this.#gated.keys()))
+      if (this.#passesGate(action)) this.#perform(this.#walk.resume(action.id), time);
+  }
+
+  #passesGate(action: OperationAction): boolean {
+    const key = transitionKey(action, { transition: this.transition, session: this.#session });
+    const verdict = this.#ports.check(action, key);
+    if (verdict === "allowed") this.#gated.delete(action);
+    else this.#gated.set(action, verdict);
+    return verdict === "allowed";
   }
 
   /** Returns true if the result belongs to this transition. */
@@ -195,13 +244,14 @@ export class TransitionRun {
     }
   }
 
-  /** Returns the effects of postponing the action, if it is not due yet. */
+  /** Returns the effects of postponing the action, if it is not due or not allowed yet. */
   #start(action: Action, time: Time): readonly WalkEffect[] {
     const waitMs = action.kind === "cluster" ? 0 : (this.#ports.waitMs?.(action, time) ?? 0);
     if (waitMs > 0) {
       this.#waiting.set(action.id, time.nowMs + waitMs);
       return this.#walk.postpone(action.id);
     }
+    if (isOperation(action) && !this.#passesGate(action)) return this.#walk.postpone(action.id);
     if (action.kind === "cluster") this.#startClusterAction(action, time);
     if (action.kind === "fence") this.#ports.fence(action);
     if (action.kind === "rsc") this.#startOperation(action, time);
@@ -212,6 +262,7 @@ export class TransitionRun {
     const { node, resource } = action;
     assert(node !== null && resource !== null, `action ${action.key} has no node or resource`);
     const tag = this.#tagOf(action);
+    this.#sent.add(action.id);
     const command = (body: CommandBody): void => this.#ports.command(node, tag, body, time);
     if (action.task === "cancel") {
       const task = action.meta["operation"] ?? "monitor";

@@ -3,8 +3,9 @@ import { type Cib, child, configurationOf, parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { SETTLED_REVISION_DOCUMENT, applyCommand, createReplica } from "@quorate/replica";
-import { currentRevisionName } from "../../state-queries/unsettled-configurations.ts";
+import { applyCommand, createReplica } from "@quorate/replica";
+import { Grants } from "./grants.ts";
+import { withoutBlockedStarts } from "./unreachable-holders.ts";
 import { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -21,8 +22,8 @@ interface Case {
   readonly isClaimed: boolean;
   /** A resource whose history on n3 was erased. */
   readonly cleanedUp?: string;
-  /** False if the log has no settled revision, as below feature level 7. */
-  readonly isSettled?: boolean;
+  /** The resources whose starts the previous DC has granted on n3. Null if it knows no grants. */
+  readonly granted?: readonly string[] | null;
 }
 
 function result(resource: string, isRunning: boolean): OperationResult {
@@ -47,7 +48,7 @@ function constraintCount({ root }: Cib): number {
 }
 
 function plan(given: Case): string {
-  const { constraints = "", resources, running, isClaimed, cleanedUp, isSettled = true } = given;
+  const { constraints = "", resources, running, isClaimed, cleanedUp, granted = [] } = given;
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config><cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="false"/><nvpair id="ps" name="placement-strategy" value="balanced"/></cluster_property_set></crm_config><nodes/><resources>${resources ?? primitive("a") + primitive("b")}</resources><constraints>${constraints}</constraints><rsc_defaults><meta_attributes id="d"><nvpair id="k" name="resource-stickiness" value="10"/></meta_attributes></rsc_defaults></configuration><status/></cib>`,
   );
@@ -58,23 +59,24 @@ function plan(given: Case): string {
   for (const node of NODES) {
     const history = ["a", "b"].map((id) => result(id, running[id] === node));
     const joined = { kind: "joined", atMs: 1, node, bootId: node, session: node, history } as const;
-    applyCommand(replica, replica.applied + 1, joined);
+    const open = node === "n3" && !isClaimed ? granted : [];
+    const inProgress = open?.map((resource) => ({ resource, node, role: "started", grant: "9:9" }));
+    applyCommand(replica, replica.applied + 1, { ...joined, inProgress });
   }
   if (cleanedUp !== undefined) {
     const cleanup = { requestId: "c", resource: cleanedUp, node: "n3", by: "root" };
     applyCommand(replica, replica.applied + 1, { kind: "cleanup", atMs: 1, ...cleanup });
   }
-  if (isSettled)
-    replica.documents.set(SETTLED_REVISION_DOCUMENT, {
-      version: 1,
-      text: currentRevisionName(replica),
-    });
   const unresponsive = new UnresponsiveNodes(replica);
-  unresponsive.noteUnclaimed(isClaimed ? [] : ["n3"]);
   unresponsive.update(["n3"]);
   const input = unresponsive.withBans(replica.cib);
   expect(constraintCount(input)).toBeLessThanOrEqual(constraintCount(replica.cib) + 1);
-  const { graph } = unresponsive.restrict(schedule(input, 1).graph);
+  const { graph } = withoutBlockedStarts(unresponsive.restrict(schedule(input, 1).graph).graph, {
+    replica,
+    configuration: configurationOf(replica.cib.root),
+    grants: new Grants(replica),
+    isUnresponsive: (node) => unresponsive.has(node),
+  });
   const operations = graph.actions.filter(({ kind }) => kind === "rsc");
   return operations
     .map(({ task, resource, node }) => `${task} ${resource} ${node}`)
@@ -96,11 +98,11 @@ test.each([
     unclaimed: "start b n1, stop b n2",
   },
   {
-    name: "without a settled revision, a running resource may have been a clone",
+    name: "a node that the ledger does not cover may hold anything",
     given: {
       constraints: prefers("b", "n1", 100),
       running: { a: "n3", b: "n2" },
-      isSettled: false,
+      granted: null,
     },
     claimed: "start b n1, stop b n2",
     unclaimed: "",
@@ -113,7 +115,11 @@ test.each([
   },
   {
     name: "a stopped resource starts elsewhere, unless the previous DC may have sent it to the node",
-    given: { constraints: prefers("b", "n3", 100) + prefers("b", "n1", 50), running: { a: "n3" } },
+    given: {
+      constraints: prefers("b", "n3", 100) + prefers("b", "n1", 50),
+      running: { a: "n3" },
+      granted: ["b"],
+    },
     claimed: "start b n1",
     unclaimed: "",
   },
@@ -136,8 +142,9 @@ test.each([
     unclaimed: "start b n1, stop b n2",
   },
   {
-    name: "a clone gets no further instance while the node is unclaimed",
+    name: "a clone gets no further instance while the node has a grant",
     given: {
+      granted: ["b"],
       resources: `${primitive("a")}<clone id="c"><meta_attributes id="m"><nvpair id="x" name="clone-max" value="2"/></meta_attributes>${primitive("b")}</clone>`,
       running: { a: "n3", b: "n2" },
     },

@@ -1,0 +1,59 @@
+/** The interlock's answer to an action that must not be sent now. */
+import type { NodeName, ResourceId } from "@quorate/core";
+
+export type Role = "started" | "promoted";
+
+export interface PossibleCopy {
+  /** An instance of a unique clone has its number. */
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly role: Role;
+  /**
+   * Why the copy may exist: a result has shown it, its operation may have been sent, its probe is
+   * due, or the ledger does not cover the node.
+   */
+  readonly basis: "active" | "granted" | "unprobed" | "uncovered";
+}
+
+export interface Refusal {
+  /** `unconfirmed`: a probe could not tell whether a holder still runs. */
+  readonly rule: "copies" | "users" | "unconfirmed";
+  readonly task: string;
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  /** The copies that are in the way. */
+  readonly holders: readonly PossibleCopy[];
+}
+
+const NAMED_HOLDERS_MAX = 3;
+
+export function refusalText({ rule, task, resource, node, holders }: Refusal): string {
+  if (rule === "unconfirmed")
+    return `${resource} may still run on ${node}, and its agent there cannot check that`;
+  const describe = (one: PossibleCopy): string =>
+    rule === "copies" ? copyText(one, task) : useText(one, task);
+  const reasons = [...new Set(holders.map(describe))];
+  const more = reasons.length - NAMED_HOLDERS_MAX;
+  const named = [...reasons.slice(0, NAMED_HOLDERS_MAX), ...(more > 0 ? [`and ${more} more`] : [])];
+  const why = named.length === 0 ? "the configuration does not allow it" : named.join(", ");
+  return `the ${task} of ${resource} on ${node} is held: ${why}`;
+}
+
+function useText({ resource }: PossibleCopy, task: string): string {
+  const isLowering = task === "stop" || task === "demote";
+  return isLowering ? `${resource} uses it there` : `${resource} is being stopped or demoted there`;
+}
+
+function copyText({ resource, node, role, basis }: PossibleCopy, task: string): string {
+  const isPromotion = task === "promote" && role === "promoted";
+  switch (basis) {
+    case "active":
+      return `${resource} may still ${isPromotion ? "be promoted" : "run"} on ${node}`;
+    case "granted":
+      return `a ${isPromotion ? "promotion" : "start"} of ${resource} may have begun on ${node}`;
+    case "unprobed":
+      return `${resource} has yet to be probed on ${node}`;
+    case "uncovered":
+      return `the resources on ${node} are unknown`;
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * Reads which primitives use which. B uses A if a group, or a mandatory symmetrical order, puts it
+ * after A. The relation joins roles: an order after A's promotion uses only that role.
+ */
+import {
+  type XmlElement,
+  child,
+  children,
+  descendants,
+  findTag,
+  memoized,
+  parseBoolean,
+  parseScore,
+} from "@quorate/cib";
+import type { ResourceId } from "@quorate/core";
+import type { Role } from "./refusal.ts";
+import { possibleMeta, resolved, resourcePath } from "./settings.ts";
+
+export interface Use {
+  /** The role in which the primitive is used. */
+  readonly role: Role;
+  readonly users: readonly ResourceId[];
+  /** The role in which the users need it. */
+  readonly userRole: Role;
+  /** With `require-all=false`: the primitives of which one other copy, on any node, is enough. */
+  readonly alternatives: readonly ResourceId[];
+}
+
+/** One side of an order. */
+interface Side {
+  /** The primitives of each resource. */
+  readonly members: readonly (readonly ResourceId[])[];
+  readonly action: string;
+  readonly isAnyEnough: boolean;
+}
+
+type Pair = readonly [first: Side, then: Side];
+
+const GAINS: Readonly<Record<string, Role>> = { start: "started", promote: "promoted" };
+const ENDS: Readonly<Record<string, Role>> = { stop: "started", demote: "promoted" };
+
+export function usesOf(configuration: XmlElement, primitive: ResourceId): readonly Use[] {
+  const ordered = usesByOrders(configuration).get(primitive) ?? [];
+  return [...usesInGroup(configuration, primitive), ...ordered];
+}
+
+function usesInGroup(configuration: XmlElement, primitive: ResourceId): readonly Use[] {
+  const group = resourcePath(configuration, primitive).at(-2);
+  if (group?.name !== "group") return [];
+  if (possibleMeta(configuration, idOf(group), "ordered").includes(false)) return [];
+  const members = primitivesIn(group);
+  const users = members.slice(members.indexOf(primitive) + 1);
+  return Object.values(GAINS).map((role) => ({ role, users, userRole: role, alternatives: [] }));
+}
+
+const usesByOrders = memoized((configuration): ReadonlyMap<ResourceId, readonly Use[]> => {
+  const pairs = children(child(configuration, "constraints") ?? configuration, "rsc_order")
+    // Whether an order with a lifetime applies depends on the time
+    .filter((order) => child(order, "lifetime") === null)
+    .flatMap((order) => pairsOf(configuration, resolved(configuration, order)));
+  const uses = new Map<ResourceId, Use[]>();
+  for (const [primitive, use] of pairs.flatMap(usesOfPair)) {
+    if (!uses.has(primitive)) uses.set(primitive, []);
+    uses.get(primitive)!.push(use);
+  }
+  return uses;
+});
+
+function usesOfPair([first, then]: Pair): readonly (readonly [ResourceId, Use])[] {
+  // "Stop B, then stop A" is the same symmetrical order as "start A, then start B"
+  const [used, user, roles] = first.action in GAINS ? [first, then, GAINS] : [then, first, ENDS];
+  const [role, userRole] = [roles[used.action], roles[user.action]];
+  if (role === undefined || userRole === undefined) return [];
+  const users = user.members.flat();
+  return used.members.flatMap((member) => {
+    // A group serves while its last member does
+    const others = used.isAnyEnough ? used.members.filter((one) => one !== member) : null;
+    return member.map((id) => {
+      const alternatives = others === null ? [] : [id, ...others.flatMap((one) => one.slice(-1))];
+      return [id, { role, users, userRole, alternatives }] as const;
+    });
+  });
+}
+
+function pairsOf(configuration: XmlElement, order: XmlElement): readonly Pair[] {
+  const sets = children(order, "resource_set");
+  if (sets.length > 0) return pairsOfSets(configuration, order, sets);
+  if (!isBinding(order.attributes)) return [];
+  const { first = "", then = "", "first-action": action = "start" } = order.attributes;
+  const isAnyEnough = isFalse(order.attributes["require-all"]);
+  const next = { action: order.attributes["then-action"] ?? action, isAnyEnough: false };
+  return [
+    [
+      { members: membersOf(configuration, first), action, isAnyEnough },
+      { members: membersOf(configuration, then), ...next },
+    ],
+  ];
+}
+
+function pairsOfSets(
+  configuration: XmlElement,
+  order: XmlElement,
+  sets: readonly XmlElement[],
+): readonly Pair[] {
+  const sides = sets.map(({ attributes, children: references }): Side => ({
+    members: references.flatMap((one) => membersOf(configuration, idOf(one))),
+    action: attributes["action"] ?? "start",
+    isAnyEnough: isFalse(attributes["require-all"]),
+  }));
+  return sets.flatMap(({ attributes }, at) => {
+    const [side, next] = [sides[at]!, sides[at + 1]];
+    const singles = side.members.map((one) => ({ ...side, members: [one], isAnyEnough: false }));
+    const isChain =
+      !isFalse(attributes["sequential"]) && isBinding({ ...order.attributes, ...attributes });
+    const chain = isChain ? singles.slice(1).map((one, n): Pair => [singles[n]!, one]) : [];
+    if (next === undefined || !isBinding(order.attributes)) return chain;
+    const last = isChain && !side.isAnyEnough ? singles.at(-1) : undefined;
+    return [...chain, [last ?? side, next]];
+  });
+}
+
+function isBinding({ kind, score, symmetrical }: XmlElement["attributes"]): boolean {
+  if (isFalse(symmetrical)) return false;
+  if (kind !== undefined) return kind.toLowerCase() === "mandatory";
+  return score === undefined || parseScore(score) !== 0;
+}
+
+/** A name stands for a resource, the members of a tag, or the primitives of a template. */
+function membersOf(configuration: XmlElement, name: string): Side["members"] {
+  const path = resourcePath(configuration, name);
+  if (path[0]?.name === "template")
+    return [...descendants(configuration)]
+      .filter(({ attributes }) => attributes["template"] === name)
+      .map(primitivesIn);
+  const ids = path.length > 0 ? [name] : (findTag(configuration, name) ?? []);
+  return ids.flatMap((id) => resourcePath(configuration, id).slice(-1)).map(primitivesIn);
+}
+
+function primitivesIn(element: XmlElement): readonly ResourceId[] {
+  return element.name === "primitive" ? [idOf(element)] : element.children.flatMap(primitivesIn);
+}
+
+function idOf({ attributes }: XmlElement): string {
+  return attributes["id"] ?? "";
+}
+
+function isFalse(text: string | undefined): boolean {
+  return parseBoolean(text ?? null) === false;
+}

@@ -1,0 +1,77 @@
+/**
+ * The one place where the DC asks the interlock, just before it sends an operation. An instance
+ * lasts for one transition. Source: docs/internals/interlock.md.
+ */
+import type { XmlElement } from "@quorate/cib";
+import type { ResourceId } from "@quorate/core";
+import { isProbe } from "@quorate/executor";
+import { groupBy } from "@quorate/health";
+import { Interlock, type PossibleCopy, type Refusal, type Step } from "@quorate/interlock";
+import { type Replica, configuredId, isLost, needsGrant } from "@quorate/replica";
+import type { Action, Graph } from "@quorate/transition";
+import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
+import { isAtSystemShutdown } from "../../state-queries/leave-request.ts";
+import type { Grants } from "./grants.ts";
+
+/** `ungranted`: the operation's grant is not committed yet. */
+export type Verdict = "allowed" | "ungranted" | Refusal;
+
+export interface GateOptions {
+  readonly replica: Replica;
+  /** The configuration from which the transition was planned. */
+  readonly configuration: XmlElement;
+  readonly graph: Graph;
+  readonly grants: Grants;
+  /** Returns the operations of all transitions that were sent, and have no result yet. */
+  readonly inProgress: () => readonly Step[];
+  readonly hasSucceeded: (action: Action) => boolean;
+}
+
+export class ActionGate {
+  readonly #options: GateOptions;
+  readonly #interlock: Interlock;
+  /** The planned probes, stops and demotions, by primitive. */
+  readonly #evidence: ReadonlyMap<ResourceId, readonly OperationAction[]>;
+
+  constructor(options: GateOptions) {
+    const { replica, configuration, graph, grants, inProgress } = options;
+    this.#options = options;
+    this.#evidence = groupBy(
+      graph.actions.filter(isOperation).filter((one) => isProbe(one) || isLowering(one)),
+      ({ resource }) => configuredId(resource),
+    );
+    this.#interlock = new Interlock({
+      configuration,
+      copiesOf: (primitive) => [...grants.copiesOf(primitive), ...this.#unprobed(primitive)],
+      ending: () => inProgress().filter(isLowering),
+      isLost: (node) => isLost(replica, node),
+    });
+  }
+
+  /** `key` is the transition key with which the operation would be sent. */
+  check(action: OperationAction, key: string): Verdict {
+    const { replica, grants } = this.#options;
+    if (action.agent?.class === "stonith") return "allowed";
+    if (needsGrant(action) && !grants.isCommitted(action.resource, key)) return "ungranted";
+    const refusal = this.#interlock.check(action);
+    if (refusal === null) return "allowed";
+    // The machine goes down regardless, so only a user that is going to stop is awaited
+    const mustEnd = isLowering(action) && isAtSystemShutdown(replica.cib, action.node);
+    return mustEnd && !refusal.holders.some((one) => this.isAddressed(one)) ? "allowed" : refusal;
+  }
+
+  /** True if the transition has yet to probe, stop or demote the copy. */
+  isAddressed({ resource, node }: PossibleCopy): boolean {
+    return this.#awaited(configuredId(resource)).some((one) => one.node === node);
+  }
+
+  #unprobed(primitive: ResourceId): readonly PossibleCopy[] {
+    return this.#awaited(primitive)
+      .filter(isProbe)
+      .map(({ resource, node }) => ({ resource, node, role: "promoted", basis: "unprobed" }));
+  }
+
+  #awaited(primitive: ResourceId): readonly OperationAction[] {
+    return (this.#evidence.get(primitive) ?? []).filter((one) => !this.#options.hasSucceeded(one));
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * Connects the DC's transitions to the interlock: opens their grants, checks their operations, and
+ * has the holders probed that a plan has overlooked. An instance lasts for one leadership term.
+ * Source: docs/internals/interlock.md.
+ */
+import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
+import { type NodeName, type Time, assert } from "@quorate/core";
+import type { Operation } from "@quorate/executor";
+import type { Refusal } from "@quorate/interlock";
+import {
+  type Command,
+  type Grant,
+  type Holder,
+  type Replica,
+  grantFor,
+  isActive,
+  isArrival,
+  needsGrant,
+  resourceHistory,
+} from "@quorate/replica";
+import { type OperationAction, isOperation, operationOf } from "../../io/action-to-operation.ts";
+import { ActionGate, type Verdict } from "./action-gate.ts";
+import type { Reconciled } from "./adopt-running-operations.ts";
+import { Grants } from "./grants.ts";
+import type { PassContext } from "./graph-passes.ts";
+import { HolderProbes } from "./holder-probes.ts";
+import type { OpenOperation } from "./in-flight-operations.ts";
+import type { TransitionRun } from "./transition-run.ts";
+
+export class DcInterlock {
+  readonly #replica: Replica;
+  readonly #grants: Grants;
+  readonly #probes: HolderProbes;
+  #configuration: XmlElement;
+  /** The actions that the last plan has left out. */
+  #foreseen: readonly Refusal[] = [];
+  /** The actions that were refused when the transition of the last plan ended. */
+  #remaining: readonly Refusal[] = [];
+  #guarded: { readonly run: TransitionRun; readonly gate: ActionGate } | null = null;
+
+  constructor(replica: Replica) {
+    this.#replica = replica;
+    this.#grants = new Grants(replica);
+    this.#probes = new HolderProbes(replica);
+    this.#configuration = configurationOf(replica.cib.root);
+  }
+
+  get refusals(): readonly Refusal[] {
+    return [...this.#probes.refusals, ...this.#foreseen, ...this.#gated];
+  }
+
+  get #gated(): readonly Refusal[] {
+    return this.#guarded?.run.refusals ?? this.#remaining;
+  }
+
+  get passContext(): Pick<PassContext, "replica" | "configuration" | "grants" | "pausedProbes"> {
+    return {
+      replica: this.#replica,
+      configuration: this.#configuration,
+      grants: this.#grants,
+      pausedProbes: this.#probes.paused,
+    };
+  }
+
+  /** Call before every scheduler run. Returns the input to use. */
+  onInput(input: Cib): Cib {
+    this.#configuration = configurationOf(input.root);
+    return this.#probes.withDueProbes(input);
+  }
+
+  onPlan(refusals: readonly Refusal[]): void {
+    this.#foreseen = refusals;
+    this.#remaining = [];
+  }
+
+  /** Returns the grants that the transition's first entry must have. */
+  openGrants(
+    { graph, adopted }: Reconciled,
+    key: Parameters<typeof operationOf>[1],
+  ): readonly Grant[] {
+    const grants = graph.actions
+      .filter(isOperation)
+      .filter((action) => needsGrant(action) && !adopted.has(action.id))
+      .map((action) => grantFor(action.node, operationOf(action, key)));
+    this.#grants.open(grants);
+    return grants;
+  }
+
+  /** Call before the transition begins. `leftover` returns the operations of earlier ones. */
+  guard(run: TransitionRun, leftover: () => readonly OpenOperation[]): void {
+    const gate = new ActionGate({
+      ...this.passContext,
+      graph: run.graph,
+      inProgress: () => [
+        ...run.inProgress,
+        ...leftover().map(({ node, operation }) => ({ ...operation, node })),
+      ],
+      hasSucceeded: ({ id }) => run.hasSucceeded(id),
+    });
+    this.#guarded = { run, gate };
+  }
+
+  check(action: OperationAction, key: string): Verdict {
+    assert(this.#guarded !== null, `${action.key} belongs to no transition`);
+    return this.#guarded.gate.check(action, key);
+  }
+
+  onSent({ transitionKey }: Operation): void {
+    this.#grants.forget([transitionKey]);
+  }
+
+  /** Call when the transition ends. Returns the keys that its last entry must revoke. */
+  closeGrants(): readonly string[] {
+    // A transition that was cut short might still have ended the holders
+    this.#remaining = this.#guarded?.run.end?.outcome === "aborted" ? this.#gated : [];
+    this.#guarded = null;
+    return this.#grants.close();
+  }
+
+  /** Call for every applied entry. Returns the reason for a new decision, or null. */
+  onApplied(command: Command, { nowMs }: Time): string | null {
+    if (command.kind === "transitionEnded") this.#grants.forget(command.revoked ?? []);
+    if (command.kind === "cleanup") this.#probes.endPauses();
+    if (command.kind === "results")
+      for (const result of command.results) this.#probes.onResult(command.node, result, nowMs);
+    if (command.kind !== "fenceEnded") return null;
+    const { nodes, transition } = this.#replica;
+    const isInterrupted = (one: Holder): boolean =>
+      isArrival(one) &&
+      one.missedUntil! >= transition &&
+      nodes.get(one.source!)?.condition === "fenced";
+    return this.#grants.holders.some(isInterrupted) ? "a migration was interrupted" : null;
+  }
+
+  /** Call at every step. Returns the reason for a new decision, or null. */
+  advance({ nowMs }: Time): string | null {
+    const due = this.#probes.tick(nowMs);
+    if (due !== null) return `the next probe of ${due} is due`;
+    const overlooked = this.#gated
+      .flatMap(({ holders }) => holders)
+      .filter((one) => one.basis === "active" && this.#guarded?.gate.isAddressed(one) !== true);
+    return this.#dispute(overlooked);
+  }
+
+  /**
+   * Returns the reason why the node must be probed before it leaves, or null. A holder that the
+   * history shows as stopped would otherwise delay starts until the node returns.
+   */
+  doubtBeforeLeave(node: NodeName): string | null {
+    const seemsStopped = ({ resource }: Holder): boolean => {
+      const history = resourceHistory(this.#replica.cib, node, resource);
+      return history !== null && !isActive(history);
+    };
+    return this.#dispute(
+      this.#grants.holders.filter((one) => one.node === node && seemsStopped(one)),
+    );
+  }
+
+  #dispute(holders: readonly Pick<Holder, "resource" | "node">[]): string | null {
+    const [first] = holders.filter((one) => this.#probes.dispute(one));
+    return first === undefined ? null : `${first.resource} may still run on ${first.node}`;
+  }
+}

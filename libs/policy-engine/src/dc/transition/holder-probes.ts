@@ -1,0 +1,155 @@
+/**
+ * Probes the holders whose state is in doubt, with a back-off. A holder is *disputed* if it keeps an
+ * action from being sent, although the plan does nothing about it. It is *unconfirmed* while its
+ * probe answers "not installed" or "invalid parameter". An instance lasts for one leadership term.
+ */
+import type { Cib, XmlElement } from "@quorate/cib";
+import type { MonotonicMs, NodeName, ResourceId } from "@quorate/core";
+import { type OperationResult, isProbe } from "@quorate/executor";
+import type { Refusal } from "@quorate/interlock";
+import {
+  type Holder,
+  type Replica,
+  asUnverified,
+  changeNodeState,
+  changeResourceHistory,
+  configuredId,
+  holdersOf,
+  mayBeActive,
+  presumedActive,
+} from "@quorate/replica";
+
+type Place = Pick<Holder, "resource" | "node">;
+
+interface Doubt extends Place {
+  /** `answered`: a probe has ended the doubt, and the record remains for its back-off. */
+  state: "disputed" | "unconfirmed" | "answered";
+  pauseMs: number;
+  /** Null once the next probe may run. */
+  pausedUntilMs: MonotonicMs | null;
+}
+
+const PAUSE = { minMs: 1_000, maxMs: 60_000 };
+/** The exit codes of a probe that the scheduler reads as "stopped", although they prove nothing. */
+const INCONCLUSIVE: ReadonlySet<number> = new Set([2, 5]);
+
+export class HolderProbes {
+  readonly #replica: Replica;
+  readonly #doubts = new Map<string, Doubt>();
+
+  constructor(replica: Replica) {
+    this.#replica = replica;
+  }
+
+  get refusals(): readonly Refusal[] {
+    return this.#current("unconfirmed").map(({ resource, node }) => {
+      const { role } = holderAt(this.#replica, { resource, node })!;
+      const holders = [{ resource, node, role, basis: "active" } as const];
+      return { rule: "unconfirmed", task: "monitor", resource, node, holders };
+    });
+  }
+
+  /** The unconfirmed holders whose next probe must wait. */
+  get paused(): readonly Place[] {
+    return this.#current("unconfirmed").filter(({ pausedUntilMs }) => pausedUntilMs !== null);
+  }
+
+  /** Makes a holder's probe due, unless it is due already or must wait. Returns true if it did. */
+  dispute({ resource, node }: Place): boolean {
+    if (!this.#canProbe({ resource, node })) return false;
+    const doubt = this.#doubtAt({ resource, node });
+    if (doubt.state !== "answered" || doubt.pausedUntilMs !== null) return false;
+    doubt.state = "disputed";
+    return true;
+  }
+
+  /** Call for every committed result. */
+  onResult(node: NodeName, result: OperationResult, nowMs: MonotonicMs): void {
+    const place = { resource: result.operation.resource, node };
+    const isUnconfirmed = isInconclusive(result) && this.#canProbe(place);
+    if (!isUnconfirmed && !this.#doubts.has(keyOf(place))) return;
+    if (!this.#canProbe(place)) return void this.#doubts.delete(keyOf(place));
+    if (!isProbe(result.operation) || (result.status === "cancelled" && !isUnconfirmed)) return;
+    const doubt = this.#doubtAt(place);
+    doubt.state = isUnconfirmed ? "unconfirmed" : "answered";
+    doubt.pausedUntilMs = nowMs + doubt.pauseMs;
+    doubt.pauseMs = Math.min(2 * doubt.pauseMs, PAUSE.maxMs);
+  }
+
+  /** A cleanup asks for probes at once. */
+  endPauses(): void {
+    for (const doubt of this.#doubts.values()) doubt.pausedUntilMs = null;
+  }
+
+  /** Returns the resource of an unconfirmed holder whose pause has just ended, or null. */
+  tick(nowMs: MonotonicMs): ResourceId | null {
+    let due: ResourceId | null = null;
+    for (const [key, doubt] of this.#doubts) {
+      if (!this.#canProbe(doubt)) this.#doubts.delete(key);
+      if (doubt.pausedUntilMs === null || nowMs < doubt.pausedUntilMs) continue;
+      doubt.pausedUntilMs = null;
+      if (doubt.state === "unconfirmed") due = doubt.resource;
+    }
+    return due;
+  }
+
+  /** Marks the holders in doubt for the scheduler. Where it never probes, it stops them instead. */
+  withDueProbes(input: Cib): Cib {
+    const marked = (history: XmlElement | null): XmlElement | null => {
+      if (history === null) return null;
+      if (mayBeActive(history)) return asUnverified(history);
+      return presumedActive(history, history, this.#replica.transition);
+    };
+    return this.#current("disputed", "unconfirmed").reduce(
+      (cib, { resource, node }) =>
+        changeNodeState(cib, node, (state) => changeResourceHistory(state, resource, marked)),
+      input,
+    );
+  }
+
+  #current(...states: readonly Doubt["state"][]): readonly Doubt[] {
+    const doubts = [...this.#doubts.values()];
+    return doubts.filter((one) => states.includes(one.state) && this.#canProbe(one));
+  }
+
+  #canProbe(place: Place): boolean {
+    const isMember = this.#replica.nodes.get(place.node)?.condition === "member";
+    return isMember && holderAt(this.#replica, place) !== undefined;
+  }
+
+  #doubtAt(place: Place): Doubt {
+    const initial = { state: "answered", pauseMs: PAUSE.minMs, pausedUntilMs: null } as const;
+    if (!this.#doubts.has(keyOf(place))) this.#doubts.set(keyOf(place), { ...place, ...initial });
+    return this.#doubts.get(keyOf(place))!;
+  }
+}
+
+/**
+ * Returns the results with each inconclusive probe of a holder marked as cancelled. No release
+ * records a cancelled operation, so the last known state stands, and the probe stays due.
+ */
+export function withoutInconclusiveProbes(
+  results: readonly OperationResult[],
+  replica: Replica,
+  node: NodeName,
+): readonly OperationResult[] {
+  return results.map((result) => {
+    const { resource } = result.operation;
+    const isKept = !isInconclusive(result) || holderAt(replica, { resource, node }) === undefined;
+    return isKept ? result : { ...result, status: "cancelled" };
+  });
+}
+
+export function isInconclusive({ operation, rc }: OperationResult): boolean {
+  return isProbe(operation) && INCONCLUSIVE.has(rc);
+}
+
+function holderAt({ ledger }: Replica, { resource, node }: Place): Holder | undefined {
+  return holdersOf(ledger, resource)
+    .filter((one) => one.node === node && one.grant === undefined)
+    .find((one) => [one.resource, configuredId(one.resource)].includes(resource));
+}
+
+function keyOf({ resource, node }: Place): string {
+  return `${resource} ${node}`;
+}
