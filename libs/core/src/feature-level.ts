@@ -101,7 +101,7 @@ export const POWER_ON_LEVEL = 7;
 export const ENDED_BOOT_LEVEL = 7;
 /** From this feature level on, a full fencing ledger keeps the records that are still needed. */
 export const LEDGER_TRIM_LEVEL = 7;
-/** From this feature level on, the DC records the settled revision (decision "Suspects"). */
+/** From this feature level on, the document `settled-revision` changes without an event. */
 export const SETTLED_REVISION_LEVEL = 7;
 /** From this feature level on, every node applies the request of `crm_resource --fail`. */
 export const FAILURE_REQUEST_LEVEL = 6;

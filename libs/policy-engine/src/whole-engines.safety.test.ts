@@ -373,14 +373,26 @@ test("reports that arrive during a failed transfer are all committed in order", 
   expect(RESOURCES.filter((resource) => !activeOn(replica, resource).includes(other))).toEqual([]);
 });
 
+test("a DC that cannot commit its grant sends no start", () => {
+  const cluster = ready(new Cluster(decided([], 30_000)));
+  const { leader } = cluster;
+  cluster.runUntil(() => cluster.nowMs >= 28_900);
+  cluster.cut.add(leader);
+  cluster.decision = decided([startAction(0, leader)], null);
+  cluster.runUntil(() => cluster.nowMs >= 29_300);
+  expect(cluster.engines.get(leader).dcWork.resources).toHaveLength(1);
+  expect(cluster.ordered).toEqual([]);
+});
+
 test("a re-elected DC never reuses a transition key", () => {
   const cluster = ready(new Cluster(decided([], 30_000)));
   const { leader } = cluster;
-  const starting = decided([startAction(0, leader)], null);
+  // Unlike a start, a stop is sent before its transition is committed
+  const stopping = decided([{ ...startAction(0, leader), task: "stop" }], null);
   cluster.runUntil(() => cluster.nowMs >= 28_900);
   // the leader's new entries will be lost, but its commands still reach executors
   cluster.cut.add(leader);
-  cluster.decision = starting;
+  cluster.decision = stopping;
   cluster.runUntil(() => cluster.ordered.length > 0);
   const before = cluster.ordered[0]!;
   cluster.decision = NOTHING;
@@ -393,7 +405,7 @@ test("a re-elected DC never reuses a transition key", () => {
     cluster.runUntil(() => cluster.leader !== now);
   }
   cluster.mute.clear();
-  cluster.decision = starting;
+  cluster.decision = stopping;
   cluster.ordered.length = 0;
   cluster.runUntil(() => cluster.ordered.length > 0);
   const after = cluster.ordered[0]!;

@@ -59,7 +59,7 @@ const slowProbesOn =
   (call) =>
     isProbe(call) && call.node === node ? slowMs : 30;
 
-describe.each([6, 7])("at feature level %i", (level) => {
+describe.each([6, 7, 8])("at feature level %i", (level) => {
   test("a cleanup promotes no second primary beside a node in maintenance", () => {
     const site = settled(level, { nodes: 2, ...DATABASE });
     const [primary] = site.on("db", "promoted");
@@ -282,7 +282,7 @@ describe.each([6, 7])("at feature level %i", (level) => {
 });
 
 test("a cleanup lets a migration finish", () => {
-  const site = settled(7, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  const site = settled(8, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
   site.takesMs = ({ task }) => (task === "migrate_to" ? 2_000 : 30);
   site.modify("constraints", prefer("app", "n2", "INFINITY"));
   site.run(1_000);
@@ -292,7 +292,7 @@ test("a cleanup lets a migration finish", () => {
 });
 
 test.each([1, 2, 5])("a primary whose probe exits with %i still counts as promoted", (rc) => {
-  const site = settled(7, { nodes: 2, ...DATABASE });
+  const site = settled(8, { nodes: 2, ...DATABASE });
   site.attribute("n1", "maintenance", "true");
   site.exitCode = (call) => (isProbe(call) && call.node === "n1" ? rc : null);
   site.cleanup("db-clone");
@@ -304,14 +304,14 @@ test.each([1, 2, 5])("a primary whose probe exits with %i still counts as promot
 });
 
 test("maintenance just after a cleanup cancels the monitors", () => {
-  const site = settled(7, APP);
+  const site = settled(8, APP);
   site.cleanup("app");
   site.meta("app", { maintenance: true });
   site.run(15_000);
   expect(site.calls.filter(({ intervalMs }) => intervalMs > 0)).toEqual([]);
 });
 
-describe.each([6, 7])("the target of an interrupted migration, at feature level %i", (level) => {
+describe.each([6, 7, 8])("the target of an interrupted migration, at feature level %i", (level) => {
   test.each([
     { fault: "loses power", strike: (site) => site.node("n1").powerOff() },
     {
@@ -438,7 +438,7 @@ describe.each([6, 7])("the target of an interrupted migration, at feature level 
 });
 
 test("a migration is in the log before it begins, also after an adopted probe", () => {
-  const site = settled(7, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  const site = settled(8, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
   site.lead(site.node("n1"));
   const recorded = [];
   site.takesMs = (call) => {
@@ -454,7 +454,7 @@ test("a migration is in the log before it begins, also after an adopted probe", 
 });
 
 test("a DC that cannot commit its transition begins no migration", () => {
-  const site = settled(7, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
+  const site = settled(8, { ...APP, resources: primitive("app", { "allow-migrate": true }) });
   const n1 = site.node("n1");
   site.lead(n1);
   const { lastChange } = n1.engine.replica;

@@ -19,7 +19,7 @@ import type { Applied, Replica } from "../state/replica.ts";
 
 type ChangeDocument = Extract<Command, { kind: "document" }>;
 
-/** Written by the DC alone: see settled-revision.ts in @quorate/policy-engine. */
+/** Written and read only by a DC of release 0.6.0. */
 export const SETTLED_REVISION_DOCUMENT = "settled-revision";
 
 const NAME = /^[a-z][a-z-]{0,31}$/;

@@ -19,13 +19,14 @@ function known(): ReturnType<typeof createReplica> {
   const order = `<rsc_order id="o" first="db-clone" first-action="promote" then="address"/>`;
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>` +
-      `<clone id="db-clone">${primitive("db")}</clone>${primitive("address")}</resources>` +
+      `<master id="db-clone">${primitive("db")}</master>${primitive("address")}</resources>` +
       `<constraints>${order}</constraints></configuration><status/></cib>`,
   );
   if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   const members = ["a", "b"].map((node) => ({ node, bootId: node }));
   applyCommand(replica, 1, { kind: "view", atMs: 0, dc: "a", members, gone: [] });
+  for (const { node } of members) replica.ledger.covered.add(node);
   return replica;
 }
 
@@ -68,13 +69,16 @@ interface Harness {
 function harness(want = (_why: string): void => {}): Harness {
   const ordered = new Map<string, OperationResult["operation"]>();
   let output: string[] = [];
+  const replica = known();
   const transitions = new TransitionController({
     node: "a",
     session: "s",
     nodeActionLimit: 9,
-    replica: known(),
+    replica,
     ports: {
-      emit: () => {},
+      emit(effect) {
+        if (effect.kind === "propose") applyCommand(replica, replica.applied + 1, effect.command);
+      },
       want,
       leave: () => {},
       command(node, _tag, body) {

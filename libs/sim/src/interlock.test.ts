@@ -1,0 +1,228 @@
+/** Tests both rules of the interlock in whole clusters, also before `upgrade finish`. */
+import { serializeXml } from "@quorate/cib";
+import { FEATURE_LEVEL } from "@quorate/core";
+import { describe, expect, test } from "vitest";
+import {
+  beside,
+  clone,
+  group,
+  order,
+  prefer,
+  primitive,
+  promotable,
+} from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+
+const SLOW_START = '<op id="app-s" name="start" interval="0" timeout="60s"/>';
+const ON_DISK = order("disk", "app") + beside("app", "disk") + prefer("disk", "n1", 50);
+
+const refusals = (site) =>
+  site.dc.engine.refusals.map(
+    ({ rule, task, resource, node }) => `${rule} ${task} ${resource}@${node}`,
+  );
+
+/** The stop or demotion of `used` fails while `user` runs on its node. */
+function keepBusy(site, used, user) {
+  site.takesMs = ({ resource, task }) => (resource === user && task !== "monitor" ? 2_000 : 50);
+  site.exitCode = ({ resource, task, node }) =>
+    resource === used && ["stop", "demote"].includes(task) && site.on(user).includes(node)
+      ? 1
+      : null;
+}
+
+function inTurn(site, ...steps) {
+  for (const step of steps) {
+    step();
+    site.run(8_000);
+  }
+}
+
+describe.each([FEATURE_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (featureLevel) => {
+  function create(options) {
+    const site = new ScriptedSite({ ...options, world: { foundingLevel: featureLevel } });
+    site.world.power.slowness = ({ action }) => (action === "off" ? 5_000 : 0);
+    return site;
+  }
+
+  function settled(options) {
+    const site = create(options);
+    site.need("app", () => site.on("app").length > 0);
+    site.run(3_000);
+    expect(site.dc.engine.replica.featureLevel).toBe(featureLevel);
+    site.calls.length = 0;
+    return site;
+  }
+
+  /** app runs on n1, where its agent answers every call with `rc`. It is managed again. */
+  function unconfirmed(rc) {
+    const site = settled({ resources: primitive("app"), constraints: prefer("app", "n1", 50) });
+    inTurn(site, () => site.meta("app", { maintenance: true }));
+    site.exitCode = ({ node, resource }) => (node === "n1" && resource === "app" ? rc : null);
+    inTurn(
+      site,
+      () => site.cleanup("app"),
+      () => site.meta("app", { maintenance: false }),
+    );
+    return site;
+  }
+
+  test("a probe's error on another node does not let a start skip a fencing", () => {
+    const site = create({
+      resources: primitive("app", {}, SLOW_START),
+      constraints: prefer("app", "n3", 50),
+    });
+    site.exitCode = ({ node, resource }) => (node === "n1" && resource === "app" ? 2 : null);
+    site.takesMs = ({ node, task }) => (node === "n3" && task === "start" ? 40_000 : 50);
+    site.need("the start", () => site.changes(0).includes("start app@n3"));
+    site.split(site.node("n3"));
+    site.need("the failover", () => site.changes(0).includes("start app@n2"));
+    expect(site.node("n3").powered).toBe(false);
+  });
+
+  test("a former clone waits for the fencing of a node that was starting an instance", () => {
+    const site = settled({
+      resources: clone("app", { "clone-max": 1 }),
+      constraints: prefer("app-clone", "n1", 20) + prefer("app-clone", "n3", 10),
+    });
+    site.lead(site.node("n1"));
+    site.takesMs = () => 500;
+    site.meta("app-clone", { "clone-max": 2 });
+    site.need("the second start", () => site.changes(0).includes("start app@n3"));
+    site.node("n3").services.processOf("executor").hang();
+    const xml = serializeXml(site.dc.engine.replica.cib.root)
+      .replace(/<clone .*<\/clone>/s, primitive("app"))
+      .replaceAll(/<rsc_location [^>]*>/g, "");
+    site.send({ kind: "cib", operation: { kind: "replace", section: "all", xml, force: false } });
+    site.run(1_000);
+    site.modify("constraints", prefer("app", "n2", "INFINITY"));
+    site.need("the move", () => site.on("app").includes("n2"));
+    expect(site.on("app")).toEqual(["n2"]);
+  });
+
+  test.each([2, 5])("a probe that exits with %i is repeated, and ends no running copy", (rc) => {
+    const site = unconfirmed(rc);
+    expect([site.changes(0), site.offs]).toEqual([[], []]);
+    site.lead(site.nodes.find((node) => node !== site.dc));
+    site.calls.length = 0;
+    site.run(30_000);
+    expect(site.calls.length).toBeLessThan(6);
+    expect(refusals(site)).toEqual(["unconfirmed monitor app@n1"]);
+    site.exitCode = () => null;
+    site.need("the monitor", () => site.calls.some(({ intervalMs }) => intervalMs > 0));
+    expect([site.changes(0), refusals(site)]).toEqual([[], []]);
+  });
+
+  test("the administrator's word ends a holder that no probe can check", () => {
+    const site = unconfirmed(5);
+    site.node("n1").agents.lose("app");
+    expect(site.changes(0)).toEqual([]);
+    const confirmation = { resource: "app", node: "n1", deletesHistory: true, confirmsStop: true };
+    inTurn(site, () => site.send({ kind: "cleanup", ...confirmation }));
+    expect([site.on("app").length, site.offs, refusals(site)]).toEqual([1, [], []]);
+    site.lead(site.nodes.find((node) => node !== site.dc));
+    expect(refusals(site)).toEqual([]);
+  });
+
+  test("a mount stops before its device restarts for a returning spare", () => {
+    const site = settled({
+      nodes: 2,
+      resources: clone("link") + promotable("db", { notify: true }) + group("g", "fs", "app"),
+      constraints:
+        order("link-clone", "db-clone") +
+        order("db-clone", "g", "promote") +
+        beside("g", "db-clone", "Promoted"),
+    });
+    keepBusy(site, "db", "fs");
+    const spare = site.on("app").includes("n1") ? "n2" : "n1";
+    inTurn(
+      site,
+      () => site.attribute(spare, "standby", "on"),
+      () => site.attribute(spare, "standby", null),
+    );
+    site.run(10_000);
+    const steps = site.changes(0).map((change) => change.split("@")[0]);
+    expect(steps.filter((step) => /fs|mote/.test(step))).toEqual([
+      "stop fs",
+      "demote db",
+      "promote db",
+      "start fs",
+    ]);
+    expect([site.offs, site.on("app")]).toEqual([[], site.on("db", "promoted")]);
+  });
+
+  test.each(["standby", "shutdown"])("an unmanaged user holds its disk during %s", (attribute) => {
+    const site = settled({ resources: primitive("disk") + primitive("app"), constraints: ON_DISK });
+    keepBusy(site, "disk", "app");
+    inTurn(
+      site,
+      () => site.meta("app", { "is-managed": false }),
+      () => site.attribute("n1", attribute, "1"),
+    );
+    expect([site.changes(0), site.offs]).toEqual([[], []]);
+    expect(refusals(site)).toEqual(["users stop disk@n1"]);
+    inTurn(site, () => site.meta("app", { "is-managed": true }));
+    expect(site.changes(0).slice(0, 2)).toEqual(["stop app@n1", "stop disk@n1"]);
+    expect([site.on("app").length, site.offs, refusals(site)]).toEqual([1, [], []]);
+  });
+
+  test("an unmanaged user that was stopped by hand holds nothing", () => {
+    const site = settled({ resources: primitive("disk") + primitive("app"), constraints: ON_DISK });
+    inTurn(site, () => site.meta("app", { "is-managed": false }));
+    site.node("n1").agents.lose("app");
+    site.run(11_000);
+    inTurn(site, () => site.attribute("n1", "standby", "on"));
+    expect(site.changes(0)).toContain("stop disk@n1");
+  });
+
+  test("a blocked user holds the promotion of its device", () => {
+    const monitor = '<op id="app-m" name="monitor" interval="5s" on-fail="block"/>';
+    const site = settled({
+      resources: promotable("db") + `<group id="g">${primitive("app", {}, monitor)}</group>`,
+      constraints: order("db-clone", "g", "promote") + beside("g", "db-clone", "Promoted"),
+    });
+    const [home] = site.on("app");
+    site.exitCode = ({ resource, intervalMs }) => (resource === "app" && intervalMs > 0 ? 1 : null);
+    site.run(6_000);
+    inTurn(site, () => site.attribute(home, "standby", "on"));
+    expect(site.changes(0)).toEqual([]);
+  });
+
+  test("storage stops only after the stop that completes a guest's migration", () => {
+    const site = settled({
+      resources: clone("disk") + primitive("app", { "allow-migrate": true }),
+      constraints:
+        order("disk-clone", "app") + beside("app", "disk-clone") + prefer("app", "n1", 50),
+    });
+    site.takesMs = ({ resource }) => (resource === "app" ? 1_000 : 50);
+    site.modify("constraints", prefer("app", "n2", 500));
+    site.need("the migration", () => site.changes(0).includes("migrate_from app@n2"));
+    inTurn(site, () => site.attribute("n1", "standby", "on"));
+    const stopOf = (id) =>
+      site.calls.find((one) => one.task === "stop" && one.resource === id && one.node === "n1");
+    expect(stopOf("disk").atMs - stopOf("app").atMs).toBeGreaterThanOrEqual(1_000);
+  });
+
+  test("an instance that its demotion found stopped does not delay the next promotion", () => {
+    const site = settled({ resources: promotable("app") });
+    const [home] = site.on("app", "promoted");
+    site.node(home).agents.lose("app");
+    inTurn(site, () => site.attribute(home, "shutdown", "1"));
+    expect(site.on("app", "promoted")).toHaveLength(1);
+  });
+});
+
+test("a start that is in progress at `upgrade finish` stays a holder", () => {
+  const site = new ScriptedSite({
+    resources: primitive("app", {}, SLOW_START),
+    constraints: prefer("app", "n3", 50),
+    world: { foundingLevel: FEATURE_LEVEL - 1 },
+  });
+  site.takesMs = ({ task }) => (task === "start" ? 20_000 : 50);
+  site.need("the start", () => site.changes(0).includes("start app@n3"));
+  inTurn(site, () => site.send({ kind: "featureLevel", level: FEATURE_LEVEL }));
+  const { featureLevel, ledger } = site.dc.engine.replica;
+  expect([featureLevel, ledger.covered.size]).toEqual([FEATURE_LEVEL, 3]);
+  expect(ledger.holders.get("app")).toMatchObject([{ node: "n3", grant: expect.any(String) }]);
+  site.run(20_000);
+  expect(site.changes(0)).toEqual(["start app@n3"]);
+});
