@@ -7,6 +7,7 @@ import {
   clone,
   group,
   order,
+  pairs,
   prefer,
   primitive,
   promotable,
@@ -187,20 +188,23 @@ describe.each([FEATURE_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (featur
     expect(site.changes(0)).toEqual([]);
   });
 
-  test("storage stops only after the stop that completes a guest's migration", () => {
-    const site = settled({
-      resources: clone("disk") + primitive("app", { "allow-migrate": true }),
-      constraints:
-        order("disk-clone", "app") + beside("app", "disk-clone") + prefer("app", "n1", 50),
-    });
-    site.takesMs = ({ resource }) => (resource === "app" ? 1_000 : 50);
-    site.modify("constraints", prefer("app", "n2", 500));
-    site.need("the migration", () => site.changes(0).includes("migrate_from app@n2"));
-    inTurn(site, () => site.attribute("n1", "standby", "on"));
-    const stopOf = (id) =>
-      site.calls.find((one) => one.task === "stop" && one.resource === id && one.node === "n1");
-    expect(stopOf("disk").atMs - stopOf("app").atMs).toBeGreaterThanOrEqual(1_000);
-  });
+  test.each(["migrate_to app@n1", "migrate_from app@n2"])(
+    "storage that restarts during %s stops its guest first",
+    (step) => {
+      const site = settled({
+        resources: clone("disk") + primitive("app", { "allow-migrate": true }),
+        constraints:
+          order("disk-clone", "app") + beside("app", "disk-clone") + prefer("app", "n1", 50),
+      });
+      keepBusy(site, "disk", "app");
+      site.modify("constraints", prefer("app", "n2", 500));
+      site.need("the migration", () => site.changes(0).includes(step));
+      inTurn(site, () =>
+        site.modify("resources", pairs("instance_attributes", "disk-p", { size: 1 })),
+      );
+      expect([site.offs, site.on("app")]).toEqual([[], ["n2"]]);
+    },
+  );
 
   test("an instance that its demotion found stopped does not delay the next promotion", () => {
     const site = settled({ resources: promotable("app") });

@@ -300,7 +300,8 @@ test.each([1, 2, 5])("a primary whose probe exits with %i still counts as promot
   site.dc.onInput({ kind: "resign" });
   site.run(5_000);
   expect(site.on("db", "promoted")).toEqual(["n1"]);
-  expect(site.calls.filter(isProbe)).toHaveLength(2);
+  // An inconclusive probe is repeated with a back-off, which a new DC begins anew
+  expect(site.calls.filter(isProbe)).toHaveLength(rc === 1 ? 2 : 6);
 });
 
 test("maintenance just after a cleanup cancels the monitors", () => {

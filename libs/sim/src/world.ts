@@ -189,6 +189,7 @@ export class World implements Environment {
   /** The site that the cluster runs beside its groups. */
   workload: Workload | null = null;
   readonly #foundingLevel: number | undefined;
+  readonly #checksInvariants: boolean;
   readonly #mutation: Mutation | null;
   readonly #health: Health;
   #number = 0;
@@ -210,6 +211,7 @@ export class World implements Environment {
     this.prng = new Prng(seed);
     this.#mutation = mutation;
     this.#foundingLevel = options.foundingLevel;
+    this.#checksInvariants = options.checksInvariants ?? true;
     this.groups = groups;
     this.initialNodes = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.names = this.initialNodes;
@@ -442,8 +444,8 @@ export class World implements Environment {
   }
 
   sendPacket(from: NodeName, to: NodeName, original: Packet): void {
-    const packet =
-      this.checker.entries === 0 ? withFoundingLevel(original, this.#foundingLevel) : original;
+    const isNew = !this.#checksInvariants || this.checker.entries === 0;
+    const packet = isNew ? withFoundingLevel(original, this.#foundingLevel) : original;
     this.checker.sent(packet);
     const { storeId: _, ...unsigned } = packet;
     const sent = this.mutated("any-store-votes") ? (unsigned as Packet) : packet;
