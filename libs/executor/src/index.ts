@@ -13,7 +13,7 @@ export type {
 } from "./executor-loop.ts";
 export { isDefinite, isDegradedPrimary, isFailure, isFailureAtLevel } from "./failure.ts";
 export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
-export { CANCELLED_BY_DC, changesState, isProbe, isReload } from "./history.ts";
+export { CANCELLED_BY_DC, History, changesState, isProbe, isReload } from "./history.ts";
 export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";
 export { recordedAuthority } from "./store-records.ts";
 export type {

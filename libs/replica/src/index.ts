@@ -46,6 +46,7 @@ export {
   needsGrant,
 } from "./state/holder-ledger.ts";
 export type { Grant, Holder } from "./state/holder-ledger.ts";
+export { recordClaim, recordLedgerResult, releaseNode } from "./state/ledger-updates.ts";
 export { seedLedger } from "./state/seed-ledger.ts";
 export { historiesOf } from "./state/reported-history.ts";
 export {
