@@ -87,7 +87,8 @@ function pairsOf(configuration: XmlElement, order: XmlElement): readonly Pair[] 
   if (sets.length > 0) return pairsOfSets(configuration, order, sets);
   if (!isBinding(order.attributes)) return [];
   const { first = "", then = "", "first-action": action = "start" } = order.attributes;
-  const isAnyEnough = isFalse(order.attributes["require-all"]);
+  const isCloned = ["clone", "master"].includes(resourcePath(configuration, first)[0]?.name ?? "");
+  const isAnyEnough = isCloned && isFalse(order.attributes["require-all"]);
   const next = { action: order.attributes["then-action"] ?? action, isAnyEnough: false };
   return [
     [
@@ -110,12 +111,12 @@ function pairsOfSets(
   return sets.flatMap(({ attributes }, at) => {
     const [side, next] = [sides[at]!, sides[at + 1]];
     const singles = side.members.map((one) => ({ ...side, members: [one], isAnyEnough: false }));
-    const isChain =
-      !isFalse(attributes["sequential"]) && isBinding({ ...order.attributes, ...attributes });
+    // The score of a set has no effect on an order
+    const rule = { ...order.attributes, ...attributes, score: order.attributes["score"] ?? "1" };
+    const isChain = !isFalse(attributes["sequential"]) && isBinding(rule);
     const chain = isChain ? singles.slice(1).map((one, n): Pair => [singles[n]!, one]) : [];
     if (next === undefined || !isBinding(order.attributes)) return chain;
-    const last = isChain && !side.isAnyEnough ? singles.at(-1) : undefined;
-    return [...chain, [last ?? side, next]];
+    return [...chain, [side, next]];
   });
 }
 

@@ -13,6 +13,7 @@ export interface PacemakerDifference {
 }
 
 const FENCING = /class="stonith"/;
+const ORDERS = /<group |<rsc_order /;
 const ALERTS = /<alert /;
 
 export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
@@ -81,6 +82,16 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     id: "unmanaged-dependent",
     text: "unmanaging a colocated resource does not move a primary",
     concerns: /"promotable"|<master /,
+  },
+  {
+    id: "users-first",
+    text: "a resource is stopped or demoted only after its users on the same node",
+    concerns: ORDERS,
+  },
+  {
+    id: "unmanaged-user",
+    text: "a resource keeps running under an unmanaged or blocked user",
+    concerns: ORDERS,
   },
   {
     id: "exit-codes",

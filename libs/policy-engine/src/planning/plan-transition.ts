@@ -7,8 +7,8 @@ import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Refusal } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
-import { type Graph, withoutActions } from "@quorate/transition";
 import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
+import { withoutHeldShutdowns, withoutUsersOfFailed } from "./held-actions.ts";
 import { type Conflict, orderUsersFirst } from "./user-orderings.ts";
 
 export interface Plan extends Decision {
@@ -21,17 +21,21 @@ export function planTransition(
   nowMs: number,
   ranked: "all" | "acted" | "none" = "all",
 ): Plan {
+  const configuration = configurationOf(cib.root);
   const pins = new Map<string, Refusal>();
   const stops = new Map<string, Amendment>();
   for (;;) {
     const amendments = [...[...pins.values()].map(pinOf), ...stops.values()];
     const decision = schedule(cib, nowMs, ranked, { amendments });
-    const { graph, conflicts } = orderUsersFirst(decision, configurationOf(cib.root));
-    const canStop = ({ user, isManaged }: Conflict): boolean =>
-      isManaged && !pins.has(keyOf(user)) && !stops.has(`${user.role} ${keyOf(user)}`);
+    const { graph, conflicts, upcoming } = orderUsersFirst(decision, configuration);
+    const stays = ({ user, isManaged }: Conflict): boolean => !isManaged || pins.has(keyOf(user));
+    const canStop = (one: Conflict): boolean =>
+      !stays(one) && !stops.has(`${one.user.role} ${keyOf(one.user)}`);
     const mayHold = (node: NodeName): boolean =>
       decision.state.haveQuorum && !isAtSystemShutdown(cib, node);
-    const held = conflicts.filter((one) => !canStop(one) && mayHold(one.step.node));
+    // Without `upcoming`, other users would stop for a step, and start again once it is refused
+    const lasting = [...conflicts.filter((one) => !canStop(one)), ...upcoming.filter(stays)];
+    const held = lasting.filter(({ step }) => mayHold(step.node));
     const unpinned = held.filter(({ step }) => !pins.has(keyOf(step)));
     const stoppable = conflicts.filter(canStop);
     if (unpinned.length > 0) {
@@ -42,7 +46,8 @@ export function planTransition(
       for (const one of stoppable) stops.set(`${one.user.role} ${keyOf(one.user)}`, stopOf(one));
     } else {
       const refusals = [...pins.values()];
-      return { ...decision, graph: withoutHeld(graph, refusals), refusals };
+      const safe = withoutUsersOfFailed({ ...decision, graph }, refusals, configuration);
+      return { ...decision, graph: withoutHeldShutdowns(safe, refusals), refusals };
     }
   }
 }
@@ -61,13 +66,6 @@ function pinOf({ resource, node, holders }: Refusal): Amendment {
 function stopOf({ step, user: { resource, node, role } }: Conflict): Amendment {
   const reason = `required ${step.resource} ${step.task}`;
   return { kind: role === "promoted" ? "demote" : "stop", resource, node, reason };
-}
-
-/** A node that left with a managed resource still running would be fenced. */
-function withoutHeld(graph: Graph, refusals: readonly Refusal[]): Graph {
-  const nodes = new Set<NodeName | null>(refusals.map(({ node }) => node));
-  const held = graph.actions.filter(({ task, node }) => task === "do_shutdown" && nodes.has(node));
-  return withoutActions(graph, new Set(held.map(({ id }) => id)));
 }
 
 function keyOf({ resource, node }: Pick<Refusal, "resource" | "node">): string {

@@ -18,6 +18,8 @@ export interface Conflict {
 export interface OrderedGraph {
   readonly graph: Graph;
   readonly conflicts: readonly Conflict[];
+  /** The users under which the scheduler wants a step that it cannot put into the graph yet. */
+  readonly upcoming: readonly Conflict[];
 }
 
 interface PlannedCopy extends PossibleCopy {
@@ -27,28 +29,67 @@ interface PlannedCopy extends PossibleCopy {
 /** Returns the operations of a primitive, or of the instances of its clone. */
 type OperationsOf = (resource: ResourceId) => readonly OperationAction[];
 
+/** The operation with which each kind of change ends a role. */
+const ENDING_TASKS: Readonly<Record<string, string>> = {
+  Stop: "stop",
+  Move: "stop",
+  Recover: "stop",
+  Restart: "stop",
+  Demote: "demote",
+  "Re-promote": "demote",
+};
+
 export function orderUsersFirst(decision: Decision, configuration: XmlElement): OrderedGraph {
   const { graph, state } = decision;
   const operations = graph.actions.filter(isOperation).filter(({ task }) => task !== "monitor");
   const ending = operations.filter((one) => isLowering(one) && one.agent?.class !== "stonith");
-  if (ending.length === 0) return { graph, conflicts: [] };
   const operationsOf = byPrimitive(operations);
+  const blocked = blockedSteps(decision, operationsOf);
+  if (ending.length + blocked.length === 0) return { graph, conflicts: [], upcoming: [] };
   const copiesOf = byPrimitive(copiesIn(decision, ending));
   const lost = new Set(state.nodes.filter((one) => one.unclean).map(({ name }) => name));
   const isLost = (node: string): boolean => lost.has(node);
   const interlock = new Interlock({ configuration, copiesOf, ending: () => ending, isLost });
 
+  const conflictOf = (step: Step, user: PossibleCopy): Conflict => ({
+    step,
+    user,
+    isManaged: copiesOf(user.resource).some((one) => isSame(one, user) && one.isManaged),
+  });
   const users = ending.flatMap((step) =>
     interlock.usersOf(step).map((user) => {
-      const isManaged = copiesOf(user.resource).some((one) => isSame(one, user) && one.isManaged);
       const end = endOf(user, operationsOf);
-      return { step, user, isManaged, edge: end && { first: end.id, next: step.id } };
+      return { ...conflictOf(step, user), edge: end && { first: end.id, next: step.id } };
     }),
   );
   const returns = ending.flatMap((step) => returnEdges(step, interlock, operationsOf));
   const ordered = withEdges(graph, [...users.flatMap(({ edge }) => edge ?? []), ...returns]);
   const conflicts = users.filter(({ edge }) => edge === undefined || ordered.rejected.has(edge));
-  return { graph: ordered.graph, conflicts };
+  // A user that would migrate onto the node before the step must stop on its source instead
+  const arrivals = [...ordered.rejected].flatMap(({ first, next }) => {
+    const [step, move] = [graph.actions[first]!, graph.actions[next]!];
+    if (!isOperation(step) || !isLowering(step)) return [];
+    if (!isOperation(move) || move.task !== "migrate_to") return [];
+    return conflictOf(step, { ...gainOf(move)!, node: move.node, basis: "active" });
+  });
+  const upcoming = blocked.flatMap((step) =>
+    interlock.usersOf(step).map((user) => conflictOf(step, user)),
+  );
+  return { graph: ordered.graph, conflicts: [...conflicts, ...arrivals], upcoming };
+}
+
+/** Returns the stops and demotions on healthy nodes that are wanted, but not in the graph. */
+function blockedSteps({ actions, state }: Decision, operationsOf: OperationsOf): readonly Step[] {
+  const healthy = new Set(
+    state.nodes.filter((one) => one.online && !one.unclean).map(({ name }) => name),
+  );
+  const statesOf = groupBy(state.resources, ({ id }) => id);
+  return actions.flatMap(({ task: change, resource: id, from: node }) => {
+    const [task, copy] = [ENDING_TASKS[change], statesOf.get(id)?.[0]];
+    if (task === undefined || copy === undefined || node === null || !healthy.has(node)) return [];
+    const step = { task, resource: copy.anonymous ? copy.configId : id, node };
+    return operationsOf(id).some((one) => one.task === task && isSame(one, step)) ? [] : [step];
+  });
 }
 
 /**
@@ -108,6 +149,6 @@ function byPrimitive<T extends { readonly resource: ResourceId }>(
   return (resource) => groups.get(configuredId(resource)) ?? [];
 }
 
-function isSame(a: Pick<Step, "resource" | "node">, b: PossibleCopy): boolean {
+function isSame(a: Pick<Step, "resource" | "node">, b: Pick<Step, "resource" | "node">): boolean {
   return a.resource === b.resource && a.node === b.node;
 }

@@ -7,7 +7,7 @@ import type { Cluster } from "../model/cluster.ts";
 import { groupedBy } from "../model/group-by.ts";
 import { displayId } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
-import type { Node, Resource } from "../model/working-types.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { addNodeScore } from "../read/resources.ts";
 import { requestAction } from "./find-or-create-action.ts";
 
@@ -27,17 +27,43 @@ export interface Amendment {
 export function applyAmendments(cluster: Cluster, amendments: readonly Amendment[]): void {
   if (amendments.length === 0) return;
   const byId = groupedBy(cluster.allResources, displayId);
+  const pinned = new Map<Resource, readonly Node[]>();
   for (const amendment of amendments)
     for (const resource of byId.get(amendment.resource) ?? []) {
       const nodes = [...resource.runningOn, ...resource.danglingSources];
       const node = nodes.find(({ name }) => name === amendment.node);
-      if (node !== undefined) amend(cluster, resource, node, amendment);
+      if (node === undefined) continue;
+      amend(cluster, resource, node, amendment);
+      if (amendment.kind === "pin") pinned.set(resource, [...(pinned.get(resource) ?? []), node]);
     }
+  for (const [resource, nodes] of pinned) stopOtherCopies(cluster, resource, nodes);
+}
+
+/** True for the one kind of operation that changes a pinned resource. */
+export function stopsUnpinnedCopy({ resource, task, node, dangling }: PlannedAction): boolean {
+  if (resource?.amended !== "pin" || task !== "stop" || node === null) return false;
+  return !dangling && !resource.runningOn.includes(node);
+}
+
+/** A pin must not keep a resource active on several nodes. */
+function stopOtherCopies(cluster: Cluster, resource: Resource, pinned: readonly Node[]): void {
+  const { runningOn, partialMigration, role } = resource;
+  // After a migration the other copy is the real one, and a primary would have to be demoted first
+  if (partialMigration !== null || role === "Promoted") return;
+  if (!pinned.some((node) => runningOn.includes(node))) return;
+  for (const node of runningOn.filter((one) => one.online && !one.unclean)) {
+    if (pinned.includes(node)) continue;
+    runningOn.splice(runningOn.indexOf(node), 1);
+    const stop = requestAction(cluster, { resource, task: "stop", node, optional: false });
+    // `requestAction` makes the actions of an unmanaged resource optional
+    stop.optional = false;
+    stop.reason = "being multiply active";
+  }
 }
 
 function amend(cluster: Cluster, resource: Resource, node: Node, amendment: Amendment): void {
   const { kind, reason } = amendment;
-  if (resource.amended !== "stop") resource.amended = kind;
+  if (kind === "pin" || [null, "demote"].includes(resource.amended)) resource.amended = kind;
   if (kind === "pin") {
     resource.managed = false;
     const term = { source: "unmanaged", id: "", score: INFINITY, text: reason };

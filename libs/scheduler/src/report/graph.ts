@@ -5,6 +5,7 @@
 import type { Action, ActionKind, Graph } from "@quorate/transition";
 import { actionKey } from "../actions/find-or-create-action.ts";
 import { ORDER } from "../model/action.ts";
+import { stopsUnpinnedCopy } from "../actions/amendments.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { nodeContext } from "../model/cluster.ts";
 import type { Ordering, PlannedAction, Resource } from "../model/working-types.ts";
@@ -120,6 +121,7 @@ function isEmitted(action: PlannedAction): boolean {
   if (
     resource !== null &&
     !resource.managed &&
+    !stopsUnpinnedCopy(action) &&
     action.task !== "monitor" &&
     action.intervalMs === 0
   )

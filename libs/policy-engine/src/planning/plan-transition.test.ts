@@ -1,0 +1,103 @@
+import { makeCib, parseXml } from "@quorate/cib";
+import { simulateGraph } from "@quorate/scheduler";
+import { expect, test } from "vitest";
+import {
+  clone,
+  group,
+  location,
+  order,
+  primitive,
+  sketchCib,
+} from "../../../scheduler/conformance/sketch-cib.ts";
+import { isOperation } from "../io/action-to-operation.ts";
+import { planTransition } from "./plan-transition.ts";
+import { SYSTEM_SHUTDOWN } from "../state-queries/leave-request.ts";
+
+const [DISK, APP] = [primitive("disk"), primitive("app")];
+const UNMANAGED_DB = primitive("db", "is-managed=false");
+const STACK = { resources: [DISK, UNMANAGED_DB], constraints: [order("disk", "db")] };
+
+/** Plans with n2 as the DC, and checks that the next plan changes no resource. */
+function plan(sketch) {
+  const cib = makeCib(parseXml(sketchCib(sketch).replace("<cib ", '<cib dc-uuid="n2" ')).value);
+  const first = planTransition(cib, 0);
+  const { executed, after } = simulateGraph(cib, first);
+  expect(operationsOf(planTransition(after, 0))).toEqual([]);
+  const nodesOf = (task) =>
+    first.graph.actions.filter((one) => one.task === task).map(({ node }) => node);
+  return {
+    steps: executed.filter((line) => operationsOf(first).includes(line)),
+    refused: first.refusals.map(lineOf),
+    leaving: nodesOf("do_shutdown"),
+  };
+}
+
+function operationsOf({ graph }) {
+  return graph.actions.filter(isOperation).map(lineOf);
+}
+
+function lineOf({ resource, task, node }) {
+  return `${resource} ${task} ${node}`;
+}
+
+test("a managed user is down while its local instance restarts", () => {
+  const { steps } = plan({
+    resources: [clone("disks", DISK), APP],
+    constraints: [order("disks", "app"), location("app", "n1", 100)],
+    nodes: { n1: "disk disk:monitor=1 app", n2: "disk" },
+  });
+  expect(steps).toEqual(["app stop n1", "disk stop n1", "disk start n1", "app start n1"]);
+});
+
+test("a user does not migrate onto a node where its resource has yet to stop", () => {
+  const { steps } = plan({
+    resources: ["a", "b"].map((id) => primitive(id, "allow-migrate=true")),
+    constraints: [order("a", "b"), location("a", "n2", 100), location("b", "n1", 100)],
+    nodes: { n1: "a", n2: "b" },
+  });
+  expect(steps.slice(-2)).toEqual(["a stop n1", "b start n1"]);
+});
+
+test("the rest of a partly unmanaged group does not stop for a refused stop", () => {
+  const result = plan({
+    resources: [primitive("disk", "target-role=Stopped"), group("users", [UNMANAGED_DB, APP])],
+    constraints: [order("disk", "users")],
+    nodes: { n1: "disk db app" },
+  });
+  expect(result).toMatchObject({ steps: [], refused: ["disk stop n1"] });
+});
+
+test("no user starts on a failed resource that is pinned", () => {
+  const result = plan({
+    resources: [DISK, UNMANAGED_DB, APP],
+    constraints: [order("disk", "db"), order("disk", "app")],
+    nodes: { n1: "disk disk:monitor=1 db" },
+  });
+  expect(result).toMatchObject({ steps: [], refused: ["disk stop n1"] });
+});
+
+test("a pin does not keep a second copy running", () => {
+  const { steps } = plan({
+    ...STACK,
+    nodes: { n1: "disk db", n2: "disk" },
+  });
+  expect(steps).toEqual(["disk stop n2"]);
+});
+
+test("a node with a pinned resource stays, and the DC leaves without it", () => {
+  const result = plan({
+    ...STACK,
+    nodes: { n1: "disk db", n2: "", n3: "" },
+    attributes: { n1: "shutdown=1", n2: "shutdown=1" },
+  });
+  expect(result).toMatchObject({ steps: [], refused: ["disk stop n1"], leaving: ["n2"] });
+});
+
+test("an unmanaged user holds nothing at the operating system's shutdown", () => {
+  const result = plan({
+    ...STACK,
+    nodes: { n1: "disk db" },
+    attributes: { n1: `shutdown=1 ${SYSTEM_SHUTDOWN}=1` },
+  });
+  expect(result).toMatchObject({ steps: ["disk stop n1"], refused: [], leaving: ["n1"] });
+});
