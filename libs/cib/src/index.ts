@@ -212,6 +212,7 @@ export {
 } from "./cluster-stop.ts";
 export { UNVERIFIED_ATTRIBUTE } from "./unverified-attribute.ts";
 export { UNREPORTED_WORK } from "./dc-work.ts";
+export { RESTORED_PREFIX } from "./secrets/find-secrets.ts";
 export type { DcWork } from "./dc-work.ts";
 export { interleaveWarnings } from "./check/interleave-warnings.ts";
 export { orderCycle, orderCycleWarnings } from "./check/order-cycle.ts";

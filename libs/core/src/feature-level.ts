@@ -35,6 +35,7 @@
  *    The removal of a node raises the epoch.
  *    A fencing that ends without success after its target has rebooted raises no event.
  * 8. The holder ledger records where each resource may be active.
+ *    The last definition of a deleted primitive is kept until its last holder has ended.
  */
 
 /**

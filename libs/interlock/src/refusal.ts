@@ -16,8 +16,11 @@ export interface PossibleCopy {
 }
 
 export interface Refusal {
-  /** `unconfirmed`: a probe could not tell whether a holder still runs. */
-  readonly rule: "copies" | "users" | "unconfirmed";
+  /**
+   * `unconfirmed`: a probe could not tell whether a holder still runs.
+   * `deleted`: the resource may be a new name for a deleted one that has not stopped.
+   */
+  readonly rule: "copies" | "users" | "unconfirmed" | "deleted";
   readonly task: string;
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -30,8 +33,11 @@ const NAMED_HOLDERS_MAX = 3;
 export function refusalText({ rule, task, resource, node, holders }: Refusal): string {
   if (rule === "unconfirmed")
     return `${resource} may still run on ${node}, and its agent there cannot check that`;
-  const describe = (one: PossibleCopy): string =>
-    rule === "copies" ? copyText(one, task) : useText(one, task);
+  const describe = (one: PossibleCopy): string => {
+    if (rule === "deleted")
+      return `the deleted resource ${one.resource} may still run on ${one.node}`;
+    return rule === "copies" ? copyText(one, task) : useText(one, task);
+  };
   const reasons = [...new Set(holders.map(describe))];
   const more = reasons.length - NAMED_HOLDERS_MAX;
   const named = [...reasons.slice(0, NAMED_HOLDERS_MAX), ...(more > 0 ? [`and ${more} more`] : [])];

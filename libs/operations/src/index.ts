@@ -36,7 +36,14 @@ export { ChangeRefused, FORCE_ADVICE, warningOf } from "./change-refused.ts";
 export { ATTEMPTS_MAX, detailsOf, enablesTwoNode } from "./perform.ts";
 export { changeFailureOf } from "./failure-details.ts";
 export { awaitMaintenance, performChange } from "./perform-in-order.ts";
-export { deletionOf, deletionStep, stopsBefore, stopsFirst } from "./ordered-deletion.ts";
+export { refuseBlockedStops, removesAll } from "./deleted-stops.ts";
+export {
+  deletionOf,
+  deletionStep,
+  sparesUsers,
+  stopsBefore,
+  stopsFirst,
+} from "./ordered-deletion.ts";
 export { renameObstacle } from "./rename-obstacle.ts";
 export type { Deletion, DeletionStep } from "./ordered-deletion.ts";
 export type { LiveCluster } from "./live-cluster.ts";

@@ -137,7 +137,7 @@ export interface DeleteIntent {
   readonly ids: readonly string[];
   /** Refuses an id of anything else. */
   readonly only?: "constraints";
-  /** If false, running resources are deleted at once. They then stop in any order. */
+  /** If false, the change does not wait, and no remaining resource stops for the deleted ones. */
   readonly stops?: boolean;
   /** How long to wait for running resources to stop. */
   readonly waitSeconds?: number;

@@ -1,7 +1,7 @@
 /**
- * Decides when resources may be deleted. Pure. A deleted resource has no constraints, so it would
- * stop in any order: a disk under its database, for example, which fails and gets the node fenced.
- * Resources are therefore disabled first, and deleted once they have stopped.
+ * Decides when resources may be deleted. Pure. Below feature level 8 a deleted resource has no
+ * constraints, so it would stop in any order: a disk under its database, for example, which fails
+ * and gets the node fenced. Resources are then disabled first, and deleted once they have stopped.
  */
 import {
   type CibOperation,
@@ -31,6 +31,12 @@ export type DeletionStep =
 export function stopsFirst(intent: Intent): boolean {
   if (intent.kind === "define") return intent.statements.some(({ kind }) => kind === "delete");
   return intent.kind === "delete" && intent.only === undefined && intent.stops !== false;
+}
+
+/** True if the intents delete only with `--no-stop`, so that no remaining resource stops. */
+export function sparesUsers(intents: readonly Intent[]): boolean {
+  const isAsked = intents.some((intent) => intent.kind === "delete" && intent.stops === false);
+  return isAsked && !intents.some(stopsFirst);
 }
 
 /** Returns the operations that disable resources before the change, for its preview. */

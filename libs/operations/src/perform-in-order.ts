@@ -1,11 +1,12 @@
 /**
- * Adds the waits of a running cluster to a change: before a deletion or a renaming, and after
+ * Adds the waits of a running cluster to a change: around a deletion, before a renaming, and after
  * maintenance begins.
  */
 import type { Cib } from "@quorate/cib";
 import { type Issue, QuorateError, isQuorateError, stopWaitSeconds } from "@quorate/core";
 import { failedAs } from "./failure-details.ts";
 import { warningOf } from "./change-refused.ts";
+import { refuseBlockedStops, removesAll, unfinishedStop } from "./deleted-stops.ts";
 import type { Intent } from "./intent.ts";
 import { type LiveCluster, type Observation, pollLive } from "./live-cluster.ts";
 import { asksForMaintenance, maintenanceProgress } from "./maintenance.ts";
@@ -13,6 +14,7 @@ import {
   type Deletion,
   deletionOf,
   deletionStep,
+  sparesUsers,
   stopsBefore,
   stopsFirst,
 } from "./ordered-deletion.ts";
@@ -54,11 +56,13 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
   if (request.dryRun) {
     const tried = await performAtOnce(request, host);
     const change = { before: tried.before.root, after: tried.root };
-    return { ...tried, stops: stopsBefore(request.intents, change, host.factsOf(tried.before)) };
+    const stops = stopsBefore(request.intents, change, host.factsOf(tried.before));
+    const ordersDeletions = !sparesUsers(request.intents) && (await live.ordersDeletions());
+    return { ...tried, stops, ordersDeletions };
   }
   await awaitRenameable(request.intents, { ...host, live });
   const done = await (request.intents.some(stopsFirst)
-    ? stopAndDelete(request, { ...host, live })
+    ? deleteAndWait(request, { ...host, live })
     : performAtOnce(request, host));
   return { ...done, issues: [...done.issues, ...(await awaitMaintenance(request.intents, host))] };
 }
@@ -108,12 +112,52 @@ async function awaitRenameable(intents: readonly Intent[], host: LiveHost): Prom
   );
 }
 
+/** Makes one write where the cluster allows it, so that an interruption leaves nothing disabled. */
+async function deleteAndWait(request: ChangeRequest, host: LiveHost): Promise<Performed> {
+  if (!(await host.live.ordersDeletions())) return stopAndDelete(request, host);
+  let deletion: Deletion = new Map();
+  const requireStoppable = async (prepared: Prepared): Promise<void> => {
+    const { before, root } = prepared;
+    const facts = host.factsOf(before);
+    deletion = deletionOf(before.root, root, facts) ?? new Map();
+    if (deletion.size === 0) return;
+    if (!removesAll(deletion, root)) throw new NotStopped(deletion);
+    await host.live.authorize(prepared);
+    refuseBlockedStops(deletion, { before: before.root, after: root }, facts);
+  };
+  try {
+    const done = await performAtOnce(request, host, requireStoppable);
+    if (deletion.size > 0) await awaitStops(deletion, secondsOf(request), host);
+    return done;
+  } catch (error) {
+    if (error instanceof NotStopped) return stopAndDelete(request, host);
+    throw error;
+  }
+}
+
+async function awaitStops(deletion: Deletion, seconds: number, host: LiveHost): Promise<void> {
+  const failure = (code: "QUORATE_UNSAFE" | "QUORATE_TIMEOUT", text: string): QuorateError => {
+    const message = `the deletion is stored, but ${text}. See \`quorate status\``;
+    return new QuorateError(code, message, failedAs("failed-wait"));
+  };
+  let why = "the cluster does not answer";
+  const hasStopped = async (): Promise<boolean> => {
+    const stop = unfinishedStop(deletion, await observe(host));
+    if (stop === null) return true;
+    if (stop.isFinal) throw failure("QUORATE_UNSAFE", stop.why);
+    ({ why } = stop);
+    return false;
+  };
+  if (!(await pollLive(host.live, host.live.nowMs() + seconds * 1_000, hasStopped)))
+    throw failure("QUORATE_TIMEOUT", `after ${seconds} s, ${why}`);
+}
+
 async function stopAndDelete(request: ChangeRequest, host: LiveHost): Promise<Performed> {
   // The first attempt validates the change, so that a mistake leaves nothing disabled
   const first = await deleteIfStopped(request, host, null);
   if (!(first instanceof NotStopped)) return first;
   const { deletion } = first;
-  const seconds = Math.max(...request.intents.filter(stopsFirst).map(secondsOf));
+  const seconds = secondsOf(request);
   const written: WrittenPair[] = [];
   let hasDisabled = false;
   let why = "the cluster does not answer";
@@ -181,8 +225,11 @@ async function observe(host: LiveHost, given?: Cib): Promise<Observation> {
   return { cib, facts: host.factsOf(cib), work: await host.live.work() };
 }
 
-function secondsOf(intent: Intent): number {
-  return stopWaitSeconds(intent.kind === "delete" ? intent.waitSeconds : STATEMENT_SECONDS);
+function secondsOf({ intents }: ChangeRequest): number {
+  const limits = intents
+    .filter(stopsFirst)
+    .map((one) => stopWaitSeconds(one.kind === "delete" ? one.waitSeconds : STATEMENT_SECONDS));
+  return Math.max(...limits);
 }
 
 function notDeleted(

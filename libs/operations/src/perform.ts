@@ -29,6 +29,7 @@ import { ChangeRefused, warningOf } from "./change-refused.ts";
 import { changesBetween } from "./describe-changes.ts";
 import type { Intent } from "./intent.ts";
 import type { LiveCluster } from "./live-cluster.ts";
+import { sparesUsers } from "./ordered-deletion.ts";
 import { type Plan, edit, plan, replacementBy } from "./plan.ts";
 import type { Facts } from "./planning.ts";
 import { metaMistakes } from "./set-attributes.ts";
@@ -63,6 +64,8 @@ export interface Performed extends Prepared {
   readonly version: CibVersion | null;
   /** In a dry run, the operations that would stop resources before they are deleted. */
   readonly stops?: readonly CibOperation[];
+  /** In a dry run, true if the cluster would order the stops of deleted resources. */
+  readonly ordersDeletions?: boolean;
 }
 
 export interface ChangeHost {
@@ -88,6 +91,7 @@ export interface ChangeHost {
     changes: readonly CibOperation[],
     transient: Plan["transient"],
     root?: XmlElement,
+    options?: { readonly sparesUsers: boolean },
   ): Promise<CibVersion | null>;
 }
 
@@ -119,7 +123,9 @@ export async function performAtOnce(
       await beforeStoring?.(last);
       const version = request.dryRun
         ? null
-        : await host.store(last.changes, last.transient, last.root);
+        : await host.store(last.changes, last.transient, last.root, {
+            sparesUsers: sparesUsers(request.intents),
+          });
       return { ...last, version };
     } catch (error) {
       if (!isQuorateError(error) || error.code !== "QUORATE_CIB_STALE") throw error;

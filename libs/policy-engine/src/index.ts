@@ -149,7 +149,7 @@ export type {
 export { alarmPorts } from "./alarm-ports.ts";
 export type { MissingRecipient } from "./background/recipient-coverage.ts";
 export { failedPeerFencings } from "./state-queries/failed-peer-fencings.ts";
-export { schedulerInput } from "./state-queries/scheduler-input.ts";
+export { editableInput, schedulerInput } from "./state-queries/scheduler-input.ts";
 export { type PendingOperation, pendingOperations } from "./state-queries/pending-operations.ts";
 export { readinessWarnings } from "./preview/readiness-warnings.ts";
 export {

@@ -30,6 +30,12 @@ export interface Pair {
   readonly holder: XmlElement;
 }
 
+/**
+ * Begins the id of every element that the scheduler's input has for a deleted resource. All such
+ * parameters count as secret, because the uses that made them secret may be gone.
+ */
+export const RESTORED_PREFIX = "quorate-deleted-";
+
 const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 
 export function findSecretUses(root: XmlElement, privateOf: PrivateParameters): SecretUses {
@@ -39,6 +45,11 @@ export function findSecretUses(root: XmlElement, privateOf: PrivateParameters): 
     void contexts.set(element, { ...contexts.get(element), ...context });
 
   for (const element of descendants(root)) {
+    if (
+      element.name === "instance_attributes" &&
+      attribute(element, "id")?.startsWith(RESTORED_PREFIX)
+    )
+      for (const pair of children(element, "nvpair")) mark(pair, { isPrivate: true });
     if (element.name !== "nvpair" || attribute(element, "id-ref") === null) continue;
     const { name, holder } = pairOf(element, resolve);
     // A pair whose target is not in the document has no known name

@@ -22,6 +22,8 @@ export type Plan =
       readonly goal?: XmlElement;
       /** If set, the wait is only for the actions of these primitives. */
       readonly awaited?: readonly string[];
+      /** Replaces this step and the next in a cluster that stops deleted resources in order. */
+      readonly deletion?: Extract<Intent, { kind: "delete" }>;
     }
   /** Run one `quorate` command line. */
   | { readonly kind: "run"; readonly args: readonly string[]; readonly next?: Step }

@@ -99,6 +99,7 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
   },
   { id: "recovered-failure", text: "a demote does not revive a failure that was recovered" },
   { id: "stop-parameters", text: "the stop after a failed start gets that start's parameters" },
+  { id: "deleted-resource", text: "a deleted resource stops in order, under its last definition" },
   {
     id: "attributes",
     text: "transient attributes are stored without dampening, and last until the node reboots",

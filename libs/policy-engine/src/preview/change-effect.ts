@@ -2,7 +2,11 @@
 import { type Cib, type CibOperation, type MoveInForce, movesInForce } from "@quorate/cib";
 import { type Decision, readState, schedule } from "@quorate/scheduler";
 import { readinessWarnings } from "./readiness-warnings.ts";
-import { type SimulatedReplica, simulatedReplica } from "./simulated-replica.ts";
+import {
+  type DeletionSteps,
+  type SimulatedReplica,
+  simulatedReplica,
+} from "./simulated-replica.ts";
 import { type FencingStep, type Step, stepsOf } from "./transition-steps.ts";
 
 export interface ChangeEffect {
@@ -16,9 +20,7 @@ export interface ChangeEffect {
   readonly warnings: readonly string[];
 }
 
-export interface PlannedChange {
-  /** The operations that stop resources before `changes` delete them. */
-  readonly stops?: readonly CibOperation[];
+export interface PlannedChange extends DeletionSteps {
   readonly changes: readonly CibOperation[];
   /** The transient attributes that are removed. */
   readonly transient: readonly { readonly node: string; readonly name: string }[];
@@ -27,7 +29,7 @@ export interface PlannedChange {
 /** Returns null if no node is online, as in a CIB file that no cluster has used yet. */
 export function predictEffect(cib: Cib, nowMs: number, change: PlannedChange): ChangeEffect | null {
   if (!readState(cib, nowMs).nodes.some(({ online }) => online)) return null;
-  const simulated = simulatedReplica(cib, nowMs, change.stops);
+  const simulated = simulatedReplica(cib, nowMs, change);
   for (const operation of change.changes)
     simulated.apply((header) => ({ kind: "cib", ...header, by: "preview", operation }));
   for (const setting of change.transient)

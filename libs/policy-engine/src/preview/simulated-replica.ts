@@ -3,12 +3,21 @@ import {
   type Cib,
   type CibOperation,
   child,
+  configurationOf,
   makeCib,
   withAttribute,
   withSection,
 } from "@quorate/cib";
 import { QuorateError, type QuorateErrorCode } from "@quorate/core";
-import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
+import {
+  type Command,
+  type Replica,
+  applyCommand,
+  createReplica,
+  pruneDeletions,
+  rememberDeletion,
+  seedLedger,
+} from "@quorate/replica";
 import {
   type Decision,
   type ResourceState,
@@ -18,6 +27,7 @@ import {
   simulateGraph,
 } from "@quorate/scheduler";
 import { orderedAction } from "../state-queries/manual-fencing.ts";
+import { withDeleted } from "../state-queries/with-deleted.ts";
 
 export interface SimulatedReplica {
   readonly replica: Replica;
@@ -41,11 +51,17 @@ interface CommandHeader {
   readonly requestId: string;
 }
 
-/** `stops` disable resources that are about to be deleted. They take effect before any command. */
+export interface DeletionSteps {
+  /** Disable resources that are about to be deleted. They take effect before any command. */
+  readonly stops?: readonly CibOperation[];
+  /** True if the cluster stops deleted resources under their last definition. */
+  readonly ordersDeletions?: boolean;
+}
+
 export function simulatedReplica(
   start: Cib,
   nowMs: number,
-  stops: readonly CibOperation[] = [],
+  { stops = [], ordersDeletions = false }: DeletionSteps = {},
 ): SimulatedReplica {
   const replica = replicaOf(start, nowMs);
   const decisions: Decision[] = [];
@@ -54,31 +70,48 @@ export function simulatedReplica(
     index += 1;
     const command = commandOf({ atMs: nowMs, requestId: `dry-run/${index}` });
     const known = command.kind === "cleanup" ? readState(replica.cib, nowMs).resources : null;
+    const before = replica.cib;
+    // Simulated actions change only the history
+    seedLedger(replica);
     const { error } = applyCommand(replica, index, command);
     if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
+    if (ordersDeletions) rememberDeletion(replica, before, false);
     if (known !== null) replica.cib = afterReprobe(replica.cib, known, nowMs);
   };
-  const settle = (): void => {
-    if (index === 0) return;
-    const decision = schedule(replica.cib, nowMs, "acted");
+  const transition = (): void => {
+    const input = withDeleted(replica.cib, replica);
+    const decision = schedule(input, nowMs, "acted");
     const fencing = decision.fencing.map((one) => {
       const op = orderedAction(replica, one.node, one.op);
       return op === "off" || op === "reboot" ? { ...one, op } : one;
     });
     decisions.push({ ...decision, fencing });
-    replica.cib = simulateGraph(replica.cib, decision, nowMs).after;
+    const { root } = simulateGraph(input, decision, nowMs).after;
+    replica.cib = makeCib(withSection(root, configurationOf(replica.cib.root)));
+  };
+  const stopDeleted = (): void => {
+    transition();
+    // Dependents are blocked only until the deleted resources are gone
+    const stop = decisions.pop()!;
+    const actions = stop.actions.filter(({ task, blocked }) => !blocked || task === "Stop");
+    decisions.push({ ...stop, actions });
+  };
+  const settle = (): void => {
+    if (index === 0) return;
+    const { deletions } = replica;
+    if (deletions.length > 0) {
+      stopDeleted();
+      seedLedger(replica);
+      pruneDeletions(replica);
+      if (replica.deletions === deletions) return;
+    }
+    transition();
   };
   if (stops.length > 0) {
     const { root } = replica.cib;
     for (const operation of stops)
       apply((header) => ({ kind: "cib", ...header, by: "preview", operation }));
-    settle();
-    // Dependents are blocked only until the deletion
-    const stop = decisions.pop()!;
-    decisions.push({
-      ...stop,
-      actions: stop.actions.filter(({ task, blocked }) => !blocked || task === "Stop"),
-    });
+    stopDeleted();
     // The deletion was planned for the original version
     replica.cib = makeCib(withSection(root, child(replica.cib.root, "status")!));
   }

@@ -9,10 +9,17 @@ import { type Replica, asLost, changeNodeState, lastKnownCib } from "@quorate/re
 import { withoutFailedLeaving, withoutLeaveRequest } from "./leave-request.ts";
 import { withoutPrivateAttributes } from "./private-attributes.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
+import type { DeletionState } from "./deleted-holders.ts";
+import { withDeleted } from "./with-deleted.ts";
 
-export function schedulerInput(
-  replica: Pick<Replica, "cib" | "nodes" | "featureLevel" | "localMarks">,
-): Cib {
+type InputState = Pick<Replica, "cib" | "nodes" | "featureLevel" | "localMarks">;
+
+export function schedulerInput(replica: InputState & DeletionState): Cib {
+  return withDeleted(editableInput(replica), replica);
+}
+
+/** Returns the input without deleted resources, for a client who reads it or tries changes on it. */
+export function editableInput(replica: InputState): Cib {
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   return withTimeZoneInForce(known, replica.featureLevel);
 }

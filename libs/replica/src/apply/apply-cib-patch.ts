@@ -34,7 +34,10 @@ export function applyCibPatch(
   }
   const patch = JSON.parse([...earlier, text].join("")) as CibPatch;
   const about = { atMs, by, operation: patch, details: changes === "" ? {} : { changes } };
-  return storeChangedCib(replica, patchedCib(replica.cib, patch), about);
+  return storeChangedCib(replica, patchedCib(replica.cib, patch), {
+    ...about,
+    sparesUsers: patch.sparesUsers === true,
+  });
 }
 
 /** Drops the unfinished patches that are outdated or abandoned. Call after every command. */

@@ -12,8 +12,9 @@ import {
   formatVersion,
   withChild,
 } from "@quorate/cib";
-import { CHANGE_DETAILS_LEVEL, type WallMs } from "@quorate/core";
+import { CHANGE_DETAILS_LEVEL, INTERLOCK_LEVEL, type WallMs } from "@quorate/core";
 import type { Command } from "../state/command.ts";
+import { rememberDeletion } from "../state/deletions.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 import { withConfiguredNodes } from "../state/status-section.ts";
@@ -64,14 +65,17 @@ interface ChangeFacts {
   readonly operation: Pick<CibOperation, "kind" | "section">;
   /** Further data for the event. */
   readonly details: { readonly changes?: string };
+  readonly sparesUsers?: boolean;
 }
 
 export function storeChangedCib(
   replica: Replica,
   changed: Cib,
-  { atMs, by, operation: { kind, section }, details }: ChangeFacts,
+  { atMs, by, operation: { kind, section }, details, sparesUsers = false }: ChangeFacts,
 ): Applied {
+  const before = replica.cib;
   replica.cib = withConfiguredNodes(keepStatus(changed, replica.cib), [...replica.nodes.keys()]);
+  if (replica.featureLevel >= INTERLOCK_LEVEL) rememberDeletion(replica, before, sparesUsers);
   replica.lastChange = { atMs, by };
   const version = formatVersion(changed.version);
   const message = `${by} changed ${section} (${kind}); the CIB is now ${version}`;

@@ -18,6 +18,7 @@ import type { FenceAction } from "@quorate/fencing-gateway";
 import type { CibRevision } from "./cib-history.ts";
 import type { StagedPatch } from "./cib-patch.ts";
 import type { CommandOutcome, FenceOrder, ResourceReason, ViewMember, OffTime } from "./command.ts";
+import type { PendingDeletion } from "./pending-deletion.ts";
 import { type DrillState, NO_DRILLS } from "./drill-state.ts";
 import type { EventDraft } from "./event-draft.ts";
 import { type HolderLedger, emptyLedger } from "./holder-ledger.ts";
@@ -204,6 +205,8 @@ export interface Replica {
   readonly cibHistory: CibRevision[];
   /** The parts of unfinished patches, by patch id: see apply-cib-patch.ts. */
   readonly stagedPatches: Map<string, StagedPatch>;
+  /** The deletions whose resources have yet to stop, oldest first: see deletions.ts. */
+  deletions: readonly PendingDeletion[];
   view: View;
   readonly nodes: Map<NodeName, NodeRecord>;
   /** Where each resource may be active: see holder-ledger.ts. */
@@ -254,6 +257,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     cib,
     cibHistory: [],
     stagedPatches: new Map(),
+    deletions: [],
     view: { id: 0, dc: null, members: [], atMs: 0 },
     nodes: new Map(),
     ledger: emptyLedger(),

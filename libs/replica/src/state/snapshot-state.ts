@@ -41,6 +41,8 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly cibHistory?: Replica["cibHistory"];
   /** Absent unless a patch is unfinished. */
   readonly stagedPatches?: Entries<Replica["stagedPatches"]>;
+  /** Absent unless a deleted resource has a holder. */
+  readonly deletions?: Replica["deletions"];
   /** Absent before the first rolling run. */
   readonly run?: NonNullable<Replica["run"]>;
   /** Absent before feature level 8. */
@@ -83,6 +85,7 @@ export function stateOf(replica: Replica): ReplicaState {
     ...(deadLetters.length === 0 ? {} : { deadLetters }),
     ...(cibHistory.length === 0 ? {} : { cibHistory }),
     ...(stagedPatches.size === 0 ? {} : { stagedPatches: [...stagedPatches] }),
+    ...(replica.deletions.length === 0 ? {} : { deletions: replica.deletions }),
     ...(run === null ? {} : { run }),
     ...(featureLevel < INTERLOCK_LEVEL ? {} : { ledger }),
     transition,
@@ -114,6 +117,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
     index: null,
     localMarks: new Map(),
   });
+  replica.deletions = state.deletions ?? [];
   replica.drills = state.drills ?? NO_DRILLS;
   replica.fences.splice(0, Infinity, ...state.fences);
   replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));

@@ -22,8 +22,9 @@ function replay({ nodes, emptyCib, entries }) {
     applyCommand(replica, index, decodeCommand(Buffer.from(hex, "hex")));
   // Below feature level 8, the holder ledger is not part of the replicated state
   expect(stateOf(replica)).not.toHaveProperty("ledger");
-  const { stagedPatches, ledger: _local, ...state } = plainState(replica);
+  const { stagedPatches, deletions, ledger: _local, ...state } = plainState(replica);
   expect(stagedPatches).toEqual({});
+  expect(deletions).toEqual([]);
   return state;
 }
 

@@ -18,10 +18,11 @@ import {
   awaitMaintenance,
   performChange,
   replacementBy,
+  sparesUsers,
   stopsBefore,
   stopsFirst,
 } from "@quorate/operations";
-import { schedulerInput } from "@quorate/policy-engine";
+import { editableInput } from "@quorate/policy-engine";
 import { type RpcService, rpcHandler } from "@quorate/runtime";
 import {
   type ActionProto,
@@ -129,9 +130,17 @@ export function createActionService(parts: ActionParts): RpcService {
       { before: cib.root, after: document },
       host.factsOf(cib),
     );
-    const job = { stops, operation: isGuess ? operation : admitted, statuses, checksReadiness };
+    const ordersDeletions =
+      !sparesUsers(request?.intents ?? []) && (await host.live?.ordersDeletions()) === true;
+    const job = {
+      stops,
+      ordersDeletions,
+      operation: isGuess ? operation : admitted,
+      statuses,
+      checksReadiness,
+    };
     const { nodes, featureLevel, localMarks } = replica;
-    const input = schedulerInput({ cib: real, nodes, featureLevel, localMarks });
+    const input = editableInput({ cib: real, nodes, featureLevel, localMarks });
     const predicted = await analyst.run(
       "predict",
       isGuess ? await host.readable(input) : input,
@@ -180,7 +189,10 @@ export function createActionService(parts: ActionParts): RpcService {
         await performChange({ ...change, dryRun: false }, host);
         return { version: cibVersionToProto(replica.cib.version) };
       }
-      if (operation !== null) await host.store([operation], []);
+      if (operation !== null)
+        await host.store([operation], [], undefined, {
+          sparesUsers: sparesUsers(change?.intents ?? []),
+        });
       const atMs = clock.wallMs();
       for (const status of statuses)
         await requests.submit((requestId) => statusCommand(status, { atMs, requestId, by }));

@@ -16,7 +16,7 @@ import {
   serializeXml,
   touchedPart,
 } from "@quorate/cib";
-import { QuorateError, SECRET_MASK } from "@quorate/core";
+import { INTERLOCK_LEVEL, QuorateError, SECRET_MASK } from "@quorate/core";
 import type { ChangeHost, LiveCluster } from "@quorate/operations";
 import { type PlannedChange, withoutPrivateAttributes } from "@quorate/policy-engine";
 import type { QuorateConfig } from "@quorate/runtime";
@@ -90,6 +90,7 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
     caller,
     live: {
       work: parts.dcWork,
+      ordersDeletions: async () => replica.featureLevel >= INTERLOCK_LEVEL,
       authorize,
       nowMs: () => clock.nowMs(),
       async pause(ms) {
@@ -151,12 +152,16 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       const mask = await withoutSecrets(after);
       return findings.map((finding) => ({ ...finding, message: mask(finding.message) }));
     },
-    async store(changes, transient, root) {
+    async store(changes, transient, root, options) {
       if (changes.length + transient.length === 0) return null;
       // A change must not be refused after its first part is stored
       if (changes.length + transient.length > 1) await authorize({ changes, transient });
       for (const operation of changes)
-        await changeCib(operation, { by, caller }, replacesDocument(operation) ? root : undefined);
+        await changeCib(
+          operation,
+          { by, caller, ...options },
+          replacesDocument(operation) ? root : undefined,
+        );
       for (const status of transientRemovals(transient)) {
         authorizeStatusChange(status, caller, replica.cib);
         const atMs = clock.wallMs();

@@ -7,7 +7,7 @@ import {
   performChange,
   readIntents,
 } from "@quorate/operations";
-import { type ChangeEffect, schedulerInput } from "@quorate/policy-engine";
+import { type ChangeEffect, editableInput } from "@quorate/policy-engine";
 import {
   type PerformRequestProto,
   type PerformResponseProto,
@@ -34,7 +34,7 @@ export async function perform(
   const intents = readIntents(request.intents);
   const host = nodeHost(parts, call, by);
   // A dry run needs no quorum
-  const local = { read: () => host.readable(schedulerInput(parts.engine.replica)) };
+  const local = { read: () => host.readable(editableInput(parts.engine.replica)) };
   let done: Performed;
   try {
     done = await performChange({ intents, refuses, dryRun }, dryRun ? { ...host, ...local } : host);
@@ -55,9 +55,9 @@ export async function perform(
 async function predict(
   { analyst }: PerformParts,
   host: NodeHost,
-  { before, changes, transient, stops = [] }: Performed,
+  { before, changes, transient, stops = [], ordersDeletions = false }: Performed,
 ): Promise<ChangeEffect | null> {
   if (changes.length + transient.length === 0) return null;
   await host.check({ changes, transient });
-  return analyst.run("effect", before, { changes, transient, stops });
+  return analyst.run("effect", before, { changes, transient, stops, ordersDeletions });
 }

@@ -6,6 +6,7 @@ import { type StatusChange, statusCommand } from "./status-changes.ts";
 export interface PredictionJob {
   /** The operations that stop resources before `operation` deletes them. */
   readonly stops: readonly CibOperation[];
+  readonly ordersDeletions: boolean;
   readonly operation: CibOperation | null;
   readonly statuses: readonly StatusChange[];
   /** The readiness check runs the scheduler once for each node. */
@@ -19,7 +20,7 @@ export interface Prediction {
 
 export function predictAction(cib: Cib, nowMs: number, job: PredictionJob): Prediction {
   const { operation, statuses, checksReadiness } = job;
-  const { replica, decisions, apply, settle } = simulatedReplica(cib, nowMs, job.stops);
+  const { replica, decisions, apply, settle } = simulatedReplica(cib, nowMs, job);
   const by = "preview";
   if (operation !== null) apply((header) => ({ kind: "cib", ...header, by, operation }));
   for (const status of statuses) apply((header) => statusCommand(status, { ...header, by }));

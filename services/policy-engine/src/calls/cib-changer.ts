@@ -41,7 +41,12 @@ export interface CibChangerParts {
  */
 export type ChangeCib = (
   asked: CibOperation,
-  who: { readonly by: string; readonly caller: Caller; readonly isCancelled?: () => boolean },
+  who: {
+    readonly by: string;
+    readonly caller: Caller;
+    readonly isCancelled?: () => boolean;
+    readonly sparesUsers?: boolean;
+  },
   edited?: XmlElement,
 ) => Promise<void>;
 

@@ -13,6 +13,7 @@ import {
 import { type LogIndex, QuorateError, isQuorateError } from "@quorate/core";
 import { ATTEMPTS_MAX } from "@quorate/operations";
 import {
+  type CibPatch,
   PATCH_PART_LENGTH,
   type Replica,
   changedAttributes,
@@ -46,6 +47,8 @@ interface StoreContext extends CheckContext {
   readonly clock: Clock;
   readonly by: string;
   readonly isCancelled?: () => boolean;
+  /** See `CibPatch`. */
+  readonly sparesUsers?: boolean;
 }
 
 /** In resources. The check of a restricted user's rights reads the whole CIB several times. */
@@ -124,15 +127,18 @@ export async function authorizeChange(
 async function commit(
   { json, changed }: PreparedPatch,
   base: LogIndex,
-  { requests, clock, agentSecrets, by, isCancelled }: StoreContext,
+  { requests, clock, agentSecrets, by, isCancelled, sparesUsers = false }: StoreContext,
 ): Promise<boolean> {
   const changes =
     typeof changed === "number"
       ? `${changed} resources, constraints and other entries`
       : await describeEntries(changed, agentSecrets);
   const patch = { kind: "cibPatch", patchId: randomUUID(), base, by, changes } as const;
+  const text = sparesUsers
+    ? JSON.stringify({ ...(JSON.parse(json) as CibPatch), sparesUsers })
+    : json;
   try {
-    for (const part of patchParts(json)) {
+    for (const part of patchParts(text)) {
       if (isCancelled?.() === true)
         throw new QuorateError("QUORATE_DISCONNECTED", "the caller has stopped waiting");
       await requests.submit((requestId) => ({

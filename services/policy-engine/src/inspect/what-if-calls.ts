@@ -1,7 +1,7 @@
 /** The InspectService calls that run the scheduler: Budget, Simulate and Explain. */
 import { type Caller, isRestricted, readableCib } from "@quorate/access";
 import { type Cib, makeCib } from "@quorate/cib";
-import { type Engine, nodeRaceDelays, schedulerInput } from "@quorate/policy-engine";
+import { type Engine, nodeRaceDelays, editableInput } from "@quorate/policy-engine";
 import { type Logger, type QuorateConfig, detectionTimers, rpcHandler } from "@quorate/runtime";
 import {
   type ExplainRequestProto,
@@ -36,7 +36,7 @@ export function whatIfCalls(
   /** A hypothetical rule could otherwise be used to guess a secret. */
   async function cibFor(call: object): Promise<Cib> {
     const source = engine.replica.cib;
-    const cib = schedulerInput(engine.replica);
+    const cib = editableInput(engine.replica);
     const caller = callerOf(call);
     if (!isRestricted(cib, caller)) return cib;
     const privateParameters = await agentSecrets(cib.root);
@@ -50,7 +50,7 @@ export function whatIfCalls(
       const timers = detectionTimers(config);
       const raceDelays = nodeRaceDelays(engine.replica, timers.deadTimeMs);
       const settings = { ...timers, raceDelays, isTwoNode: engine.twoNodes !== null };
-      const budget = await analyst.run("budget", schedulerInput(engine.replica), settings);
+      const budget = await analyst.run("budget", editableInput(engine.replica), settings);
       return {
         noticeMs: budget.noticeMs,
         fencing: (budget.fencing ?? []).map(({ node, steps, maxMs }) => ({

@@ -114,7 +114,7 @@ describe("deleting", () => {
     expect((await cluster.run("crm configure delete --force disk typo")).code).toBe(105);
     expect(cluster.steps()).toEqual([]);
     await done("crm configure delete --force disk");
-    expect(cluster.steps().slice(0, 2).join()).toMatch(/^stop disk .*,stop db /);
+    expect(cluster.steps().slice(0, 2).join()).toMatch(/^stop db .*,stop disk /);
     expect(xmlOf("disk")).toBeNull();
   });
 

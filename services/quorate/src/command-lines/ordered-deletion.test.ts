@@ -1,7 +1,9 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { findResource, serializeCib } from "@quorate/cib";
 import { type SimulatedCluster, startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
 import { metaIntent } from "@quorate/operations";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
 const by = "test";
 const SITE = `primitive disk ocf:test:Service
@@ -15,10 +17,11 @@ let cluster: SimulatedCluster;
 
 beforeAll(async () => void (cluster = await startSimulatedCluster()));
 afterAll(() => cluster.stop());
-beforeEach(() => {
-  Object.assign(cluster, { isOld: false, role: "administrator", busyWith: () => [] });
+
+function loadAt(featureLevel: number): void {
+  Object.assign(cluster, { featureLevel, isOld: false, role: "administrator", busyWith: () => [] });
   cluster.load(SITE);
-});
+}
 
 const exists = (id: string): boolean => findResource(cluster.cib().root, id) !== null;
 const isAnyDisabled = (): boolean => serializeCib(cluster.cib()).includes('value="Stopped"');
@@ -36,169 +39,224 @@ async function throughConsole(): Promise<void> {
   await cluster.client.applyAction({ action, fingerprint, by });
 }
 
-test.each([
-  { name: "the command", act: () => done("resource delete disk") },
-  { name: "the command on an older node", act: () => done("resource delete disk"), isOld: true },
-  { name: "crmsh", act: () => done("crm configure delete disk") },
-  { name: "the API", act: () => cluster.client.perform({ intents, by }) },
-  { name: "the console", act: throughConsole },
-])(
-  "$name stops a dependent for the deletion, and lets it return",
-  async ({ act, isOld = false }) => {
-    cluster.isOld = isOld;
-    await act();
-    expect(cluster.steps().filter((step) => !step.includes("blocked"))).toEqual(IN_ORDER);
-    expect(exists("disk")).toBe(false);
-  },
-);
-
-test("a dry run shows the dependent's outage", async () => {
-  expect(await done("resource delete disk --dry-run")).toMatch(/stop db[^]*start db/);
-  expect(isAnyDisabled()).toBe(false);
-});
-
-test("a start or probe that only the DC knows of holds the deletion, within the bound", async () => {
-  await done("resource disable disk");
-  cluster.busyWith = () => ["disk"];
-  const { code, text } = await cluster.run("resource delete disk --wait 0");
-  expect(text).toMatch(/nothing was deleted: after 0 s, disk has an unfinished action/);
-  expect([code, exists("disk")]).toEqual([124, true]);
-  cluster.busyWith = () => ["db"];
-  await done("resource delete disk");
-});
-
-test("an enable during the wait cancels the deletion", async () => {
-  cluster.busyWith = () => ["disk"];
-  const deleting = cluster.run("resource delete disk");
-  await expect.poll(isAnyDisabled, { timeout: 30_000 }).toBe(true);
-  await cluster.client.perform({
-    intents: [metaIntent(["disk"], ["target-role", "Started"])],
-    refuses: "unchecked",
-    by,
-  });
-  expect(await deleting).toEqual({ code: 107, text: expect.stringContaining("enabled again") });
-  expect(cluster.nodesOf("disk")).toEqual(["oak"]);
-});
-
-test("a resource under an unmanaged dependent is kept, unless --no-stop is given", async () => {
-  cluster.load(SITE.replace("order first Mandatory:", "group both"));
-  await done("resource set-meta db is-managed false");
-  expect((await cluster.run("resource delete disk")).text).toContain("cannot stop disk on oak");
-  await done("resource delete disk --no-stop");
-});
-
-test("a resource is not renamed while its start may be running", async () => {
-  await done("resource disable db");
-  cluster.steps();
-  cluster.busyWith = () => ["db"];
-  expect(await cluster.run("configure rename db other")).toEqual({
-    code: 107,
-    text: expect.stringContaining("db has an unfinished action"),
-  });
-  const action = { kind: "intents", intents: [{ kind: "rename", id: "db", to: "other" }] };
-  const { fingerprint } = await cluster.client.previewAction(action);
-  await expect(cluster.client.applyAction({ action, fingerprint, by })).rejects.toThrow(
-    "unfinished",
-  );
-  await done("configure rename first order-1");
-  cluster.busyWith = () => ["disk"];
-  await done("configure rename db other");
-});
-
-test("in maintenance, only a clone with running unique instances is kept", async () => {
-  cluster.load(`primitive web ocf:test:Service
-    primitive cache ocf:test:Service
-    clone webs web meta globally-unique=true
-    clone caches cache`);
-  await done("property set maintenance-mode=true");
-  await done("resource delete caches");
-  expect(await cluster.run("resource delete webs")).toEqual({
-    code: 107,
-    text: expect.stringMatching(/unique instances of web run unmanaged/),
-  });
-  expect([exists("webs"), isAnyDisabled()]).toEqual([true, false]);
-  await done("resource delete webs --no-stop");
-});
-
 const tiedBy = (statements: string): string =>
   SITE.replace("order first Mandatory: disk db", statements);
 
-test.each([
-  "order first Mandatory: disk db",
-  "order first Mandatory: db:stop disk:stop",
-  "order first Mandatory: disk ( db )",
-  "tag disks disk\norder first Mandatory: disks db",
-  "group both disk db",
-])("an unmanaged resource is kept while its orphan would stop under another: %s", async (tie) => {
-  cluster.load(tiedBy(tie));
-  await done("resource set-meta disk is-managed false");
-  expect(await cluster.run("resource delete disk")).toEqual({
-    code: 107,
-    text: expect.stringMatching(/stopped at once,\s+under\s+db/),
+describe.each([7, 8])("at feature level %i", (level) => {
+  beforeEach(() => loadAt(level));
+
+  test.each([
+    { name: "the command", act: () => done("resource delete disk") },
+    { name: "the command on an older node", act: () => done("resource delete disk"), isOld: true },
+    { name: "crmsh", act: () => done("crm configure delete disk") },
+    { name: "the API", act: () => cluster.client.perform({ intents, by }) },
+    { name: "the console", act: throughConsole },
+  ])(
+    "$name stops a dependent for the deletion, and lets it return",
+    async ({ act, isOld = false }) => {
+      cluster.isOld = isOld;
+      await act();
+      expect(cluster.steps().filter((step) => !step.includes("blocked"))).toEqual(
+        // The steps are in CIB order, with deleted resources last
+        level === 8 && !isOld ? [IN_ORDER[1], IN_ORDER[0], IN_ORDER[2]] : IN_ORDER,
+      );
+      expect(exists("disk")).toBe(false);
+    },
+  );
+
+  test("a dry run shows the dependent's outage", async () => {
+    expect(await done("resource delete disk --dry-run")).toMatch(/stop db[^]*start db/);
+    expect(isAnyDisabled()).toBe(false);
   });
-  expect([exists("disk"), isAnyDisabled()]).toEqual([true, false]);
-  await done("resource delete disk db");
-});
 
-test.each([
-  "order first Mandatory: db disk",
-  "order first Optional: disk db",
-  "order first Mandatory: disk db symmetrical=false",
-  "order first Mandatory: ( disk db )",
-  "group both disk db meta ordered=false",
-])("an unmanaged resource is deleted at once after: %s", async (tie) => {
-  cluster.load(tiedBy(tie));
-  await done("resource set-meta disk is-managed false");
-  cluster.busyWith = () => ["disk"];
-  await done("resource delete disk");
-});
-
-test("an unmanaged resource is kept while its dependent may be starting", async () => {
-  cluster.load(`${SITE}\nlocation never db rule -inf: defined #uname`);
-  await done("resource set-meta disk is-managed false");
-  expect((await cluster.run("resource delete disk")).code).toBe(107);
-  await done("resource disable db");
-  await done("resource delete disk");
-});
-
-test.each([
-  "property set maintenance-mode=true",
-  "node maintenance oak",
-  "configure rsc_defaults is-managed=false",
-  "property set stop-orphan-resources=false",
-])("after %s, the deletion does not wait", async (line) => {
-  await done(line);
-  cluster.busyWith = () => ["disk"];
-  await done("resource delete disk");
-});
-
-test("a deletion that is refused disables nothing", async () => {
-  expect((await cluster.run("resource delete disk typo")).code).toBe(105);
-  cluster.role = "operator";
-  const request = { intents, refuses: "unchecked", by } as const;
-  await expect(cluster.client.perform(request)).rejects.toMatchObject({
-    code: "QUORATE_FORBIDDEN",
+  test("a resource under an unmanaged dependent is kept, unless --no-stop is given", async () => {
+    cluster.load(SITE.replace("order first Mandatory:", "group both"));
+    await done("resource set-meta db is-managed false");
+    expect((await cluster.run("resource delete disk")).text).toContain("cannot stop disk on oak");
+    await done("resource delete disk --no-stop");
   });
-  expect(isAnyDisabled()).toBe(false);
+
+  test("in maintenance, only a clone with running unique instances is kept", async () => {
+    cluster.load(`primitive web ocf:test:Service
+    primitive cache ocf:test:Service
+    clone webs web meta globally-unique=true
+    clone caches cache`);
+    await done("property set maintenance-mode=true");
+    await done("resource delete caches");
+    expect(await cluster.run("resource delete webs")).toEqual({
+      code: 107,
+      text: expect.stringMatching(/unique instances of web run unmanaged/),
+    });
+    expect([exists("webs"), isAnyDisabled()]).toEqual([true, false]);
+    await done("resource delete webs --no-stop");
+  });
+
+  test.each([
+    "order first Mandatory: disk db",
+    "order first Mandatory: db:stop disk:stop",
+    "order first Mandatory: disk ( db )",
+    "tag disks disk\norder first Mandatory: disks db",
+    "group both disk db",
+  ])("an unmanaged resource is kept while its orphan would stop under another: %s", async (tie) => {
+    cluster.load(tiedBy(tie));
+    await done("resource set-meta disk is-managed false");
+    expect(await cluster.run("resource delete disk")).toEqual({
+      code: 107,
+      text: expect.stringMatching(/stopped at once,\s+under\s+db/),
+    });
+    expect([exists("disk"), isAnyDisabled()]).toEqual([true, false]);
+    await done("resource delete disk db");
+  });
+
+  test.each([
+    "order first Mandatory: db disk",
+    "order first Optional: disk db",
+    "order first Mandatory: disk db symmetrical=false",
+    "order first Mandatory: ( disk db )",
+    "group both disk db meta ordered=false",
+  ])("an unmanaged resource is deleted at once after: %s", async (tie) => {
+    cluster.load(tiedBy(tie));
+    await done("resource set-meta disk is-managed false");
+    cluster.busyWith = () => ["disk"];
+    await done("resource delete disk");
+  });
+
+  test("an unmanaged resource is kept while its dependent may be starting", async () => {
+    cluster.load(`${SITE}\nlocation never db rule -inf: defined #uname`);
+    await done("resource set-meta disk is-managed false");
+    expect((await cluster.run("resource delete disk")).code).toBe(107);
+    await done("resource disable db");
+    await done("resource delete disk");
+  });
+
+  test.each([
+    "property set maintenance-mode=true",
+    "node maintenance oak",
+    "configure rsc_defaults is-managed=false",
+    "property set stop-orphan-resources=false",
+  ])("after %s, the deletion does not wait", async (line) => {
+    await done(line);
+    cluster.busyWith = () => ["disk"];
+    await done("resource delete disk");
+  });
+
+  test("a deletion that is refused disables nothing", async () => {
+    expect((await cluster.run("resource delete disk typo")).code).toBe(105);
+    cluster.role = "operator";
+    const request = { intents, refuses: "unchecked", by } as const;
+    await expect(cluster.client.perform(request)).rejects.toMatchObject({
+      code: "QUORATE_FORBIDDEN",
+    });
+    expect(isAnyDisabled()).toBe(false);
+  });
+
+  test("the member of a deleted clone stops everywhere, and then runs once", async () => {
+    cluster.load("primitive web ocf:test:Service\nclone webs web");
+    await done("resource delete webs");
+    expect(cluster.steps().at(-1)).toMatch(/^start web/);
+    expect(cluster.nodesOf("web")).toHaveLength(1);
+  });
+
+  test.each(["resource delete disk --no-stop", "pcs resource delete disk --no-stop"])(
+    "%s leaves the dependent running",
+    async (line) => {
+      await done(line);
+      expect(cluster.steps()).toEqual([expect.stringMatching(/stop disk/)]);
+    },
+  );
+
+  test("the dry run of a pushed text shows the dependent's outage, if the cluster causes one", async () => {
+    const file = join(cluster.agents, "pushed.crm");
+    const text = await done("configure show");
+    writeFileSync(file, text.replaceAll(/^.*\bdisk\b.*\n/gm, ""));
+    const steps = await done(`configure load push ${file} --dry-run`);
+    expect([/stop disk/.test(steps), /stop db[^]*start db/.test(steps)]).toEqual([
+      true,
+      level === 8,
+    ]);
+  });
 });
 
-test("the member of a deleted clone stops everywhere, and then runs once", async () => {
-  cluster.load("primitive web ocf:test:Service\nclone webs web");
-  await done("resource delete webs");
-  expect(cluster.steps().at(-1)).toMatch(/^start web/);
-  expect(cluster.nodesOf("web")).toHaveLength(1);
+describe("with steps, below feature level 8", () => {
+  beforeEach(() => loadAt(7));
+
+  test("a start or probe that only the DC knows of holds the deletion, within the bound", async () => {
+    await done("resource disable disk");
+    cluster.busyWith = () => ["disk"];
+    const { code, text } = await cluster.run("resource delete disk --wait 0");
+    expect(text).toMatch(/nothing was deleted: after 0 s, disk has an unfinished action/);
+    expect([code, exists("disk")]).toEqual([124, true]);
+    cluster.busyWith = () => ["db"];
+    await done("resource delete disk");
+  });
+
+  test("an enable during the wait cancels the deletion", async () => {
+    cluster.busyWith = () => ["disk"];
+    const deleting = cluster.run("resource delete disk");
+    await expect.poll(isAnyDisabled, { timeout: 30_000 }).toBe(true);
+    await cluster.client.perform({
+      intents: [metaIntent(["disk"], ["target-role", "Started"])],
+      refuses: "unchecked",
+      by,
+    });
+    expect(await deleting).toEqual({ code: 107, text: expect.stringContaining("enabled again") });
+    expect(cluster.nodesOf("disk")).toEqual(["oak"]);
+  });
+
+  test("pcs deletes a stopped resource after its own actions, and waits for no others", async () => {
+    await done("resource disable db");
+    const answers = [["db", "disk"], ["db", "disk"], ["disk"]];
+    cluster.busyWith = () => answers.shift() ?? [];
+    await done("pcs resource delete db");
+    expect([exists("db"), answers]).toEqual([false, []]);
+
+    await done("resource disable disk");
+    const others = [["other"], ["other"]];
+    cluster.busyWith = () => others.shift() ?? [];
+    await done("pcs resource delete disk");
+    expect([exists("disk"), others.length]).toEqual([false, 1]);
+  });
 });
 
-test("pcs deletes a stopped resource after its own actions, and waits for no others", async () => {
-  await done("resource disable db");
-  const answers = [["db", "disk"], ["db", "disk"], ["disk"]];
-  cluster.busyWith = () => answers.shift() ?? [];
-  await done("pcs resource delete db");
-  expect([exists("db"), answers]).toEqual([false, []]);
+describe("with one write", () => {
+  beforeEach(() => loadAt(8));
 
-  await done("resource disable disk");
-  const others = [["other"], ["other"]];
-  cluster.busyWith = () => others.shift() ?? [];
-  await done("pcs resource delete disk");
-  expect([exists("disk"), others.length]).toEqual([false, 1]);
+  test("a wait that runs out leaves nothing disabled", async () => {
+    cluster.busyWith = () => ["disk"];
+    const { code, text } = await cluster.run("resource delete disk --wait 0");
+    expect(text).toMatch(/the deletion is stored, but after 0 s, the stop of disk on oak/);
+    expect([code, exists("disk"), isAnyDisabled()]).toEqual([124, false, false]);
+    expect(cluster.nodesOf("db")).toEqual(["oak"]);
+  });
+
+  test.each([
+    "resource delete",
+    "crm configure delete",
+    "crm configure delete --force",
+    "pcs resource delete",
+  ])("%s waits for the DC", async (command) => {
+    const { epoch } = cluster.cib().version;
+    const answers = [["disk"], ["disk"]];
+    cluster.busyWith = () => answers.shift() ?? [];
+    await done(`${command} disk`);
+    expect([cluster.cib().version.epoch, answers]).toEqual([epoch + 1, []]);
+  });
+
+  test("a resource is not renamed while its start may be running", async () => {
+    await done("resource disable db");
+    cluster.steps();
+    cluster.busyWith = () => ["db"];
+    expect(await cluster.run("configure rename db other")).toEqual({
+      code: 107,
+      text: expect.stringContaining("db has an unfinished action"),
+    });
+    const action = { kind: "intents", intents: [{ kind: "rename", id: "db", to: "other" }] };
+    const { fingerprint } = await cluster.client.previewAction(action);
+    await expect(cluster.client.applyAction({ action, fingerprint, by })).rejects.toThrow(
+      "unfinished",
+    );
+    await done("configure rename first order-1");
+    cluster.busyWith = () => ["disk"];
+    await done("configure rename db other");
+  });
 });

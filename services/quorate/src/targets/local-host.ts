@@ -14,7 +14,13 @@ import {
 } from "@quorate/cib";
 import { type Cli, CommandFailure, exitOfCode, fetchCib, writeWarnings } from "@quorate/cli";
 import type { ChangeCheck, QuorateClient } from "@quorate/client";
-import { type Issue, type QuorateError, isQuorateError, isUnknownCall } from "@quorate/core";
+import {
+  type Issue,
+  INTERLOCK_LEVEL,
+  type QuorateError,
+  isQuorateError,
+  isUnknownCall,
+} from "@quorate/core";
 import {
   type ChangeHost,
   type Facts,
@@ -119,9 +125,20 @@ export function dcWorkOf(client: QuorateClient): Promise<DcWork | null> {
   });
 }
 
+/** A user who may not read the status gets the steps that work at every feature level. */
+export async function ordersDeletions(client: QuorateClient): Promise<boolean> {
+  try {
+    return (await client.status()).featureLevel >= INTERLOCK_LEVEL;
+  } catch (error) {
+    if (isQuorateError(error) && error.code === "QUORATE_FORBIDDEN") return false;
+    throw error;
+  }
+}
+
 function liveCluster(client: QuorateClient): LiveCluster {
   return {
     work: () => dcWorkOf(client),
+    ordersDeletions: () => ordersDeletions(client),
     authorize: ({ changes }) => checkChanges(client, { operations: changes, calls: [] }),
     nowMs: () => performance.now(),
     pause: (ms) => sleep(ms),

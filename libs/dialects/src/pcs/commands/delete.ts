@@ -1,4 +1,5 @@
 /** `pcs resource delete` and `pcs stonith delete`. */
+import { clusterValue, makeCib } from "@quorate/cib";
 import { edit, metaIntent, pairsIn, refuse } from "@quorate/operations";
 import { agentNameOf } from "../agents.ts";
 import type { Call, Commands, Plan } from "../call.ts";
@@ -14,8 +15,8 @@ export const DELETE_COMMANDS: Commands = {
 };
 
 /**
- * Running resources are stopped first, while their constraints still order the stops. Deleted
- * resources would be stopped as orphans, in any order.
+ * Running resources are stopped first, while their constraints still order the stops. Below
+ * feature level 8, deleted resources would be stopped as orphans, in any order.
  */
 function stopAndDelete(call: Call): Plan {
   refuseRepeated(call.words);
@@ -27,13 +28,22 @@ function stopAndDelete(call: Call): Plan {
       refuse("unsafe", `${primitive.id} is a remote node; use \`quorate configure delete\``);
   }
   const mustStop = call.world.isLive && !call.has("--force") && !call.has("--no-stop");
-  if (!mustStop) return remove(call);
+  const deletion = { kind: "delete", ids: call.words, style: "pcs", stops: mustStop } as const;
+  if (!mustStop) return { ...remove(call), deletion };
+  // Unlike the intent, pcs deletes no resource that keeps running
+  const stopsAnyway =
+    clusterValue(makeCib(call.root), "stop-orphan-resources") &&
+    call.facts
+      .state()
+      .resources.filter(({ configId }) => primitives.some(({ id }) => id === configId))
+      .every(({ managed, agent }) => managed && agent.class !== "stonith");
   const seemsStopped = call.words.every((id) => runningOn(call, id).length === 0);
   // A resource that seems stopped may be starting
   call.apply(metaIntent(call.words, ["target-role", "Stopped"]));
   return {
     kind: "edit",
-    goal: edit(call.root, [{ kind: "delete", ids: call.words, style: "pcs" }], call.facts).root,
+    goal: edit(call.root, [deletion], call.facts).root,
+    ...(stopsAnyway ? { deletion } : {}),
     // The cluster may never settle, for example until a broken fence device is replaced
     ...(seemsStopped ? { awaited: primitives.map(({ id }) => id) } : {}),
     next(later) {
@@ -43,7 +53,7 @@ function stopAndDelete(call: Call): Plan {
   };
 }
 
-function remove(call: Call): Plan {
+function remove(call: Call): Extract<Plan, { kind: "edit" }> {
   call.apply({ kind: "delete", ids: call.words, style: "pcs" });
   return { kind: "edit" };
 }

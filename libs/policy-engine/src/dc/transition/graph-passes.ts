@@ -9,6 +9,7 @@ import type { Holder } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { withCloneCompletion } from "../../state-queries/clone-completion.ts";
 import { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
+import { asScheduled } from "../../state-queries/with-deleted.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
@@ -18,6 +19,7 @@ import { withoutOptionalFencingWaits } from "./optional-orders.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
 import { type HeldPlan, holdBack } from "./hold-back.ts";
 import { type HolderContext, withoutBlockedStarts } from "./unreachable-holders.ts";
+import { withoutWaitingSuccessors } from "./successor-wait.ts";
 import { withProbesFirst } from "./unverified-states.ts";
 
 export interface AdaptedPlan extends Reconciled {
@@ -87,8 +89,15 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
       "A disk underneath would fail to stop.",
     apply: (plan, { replica }) => ({
       ...plan,
-      graph: withCloneCompletion(plan.graph, "stop", replica),
+      graph: withCloneCompletion(plan.graph, "stop", asScheduled(replica)),
     }),
+  },
+  {
+    name: "hold back the successors of deleted resources",
+    reason:
+      "A new resource may be a deleted one under a new name. It is neither probed nor started " +
+      "until the deleted one has stopped.",
+    apply: (plan, { replica }) => withHold(plan, withoutWaitingSuccessors(plan.graph, replica)),
   },
   {
     name: "hold back unconfirmed holders",
@@ -104,7 +113,7 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
       if (actions.length === 0) return plan;
       const resources = actions.map(({ resource }) => resource!);
       const hold = { resources, actions, followers: "overtake" } as const;
-      return withHold(plan, holdBack(plan.graph, hold, replica));
+      return withHold(plan, holdBack(plan.graph, hold, asScheduled(replica)));
     },
   },
   {
@@ -112,7 +121,10 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "The scheduler assumes the result of every probe. A resource, and all that constraints tie " +
       "to it, is left alone until its probes have confirmed that assumption.",
-    apply: (plan, { replica }) => ({ ...plan, graph: withProbesFirst(plan.graph, replica) }),
+    apply: (plan, { replica }) => ({
+      ...plan,
+      graph: withProbesFirst(plan.graph, asScheduled(replica)),
+    }),
   },
   {
     name: "keep the target of a migration",
@@ -141,7 +153,7 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
       "operations that it contains, and holds back the resources that the others are changing. " +
       "If one of those others has just ended, the DC schedules again.",
     apply(plan, { replica, open, ended }) {
-      const fitted = reconcile(plan.graph, open, replica);
+      const fitted = reconcile(plan.graph, open, asScheduled(replica));
       const outdatedBy = fitted.left.find(
         (one) => ended.includes(one) && decidesState(one.operation),
       );
@@ -154,7 +166,10 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "An agent would take the pre-notification of an adopted operation as the announcement " +
       "of another one.",
-    apply: (plan, { replica }) => ({ ...plan, graph: withoutLateNotices(plan, replica) }),
+    apply: (plan, { replica }) => ({
+      ...plan,
+      graph: withoutLateNotices(plan, asScheduled(replica)),
+    }),
   },
   {
     name: "add pending notifications",
@@ -177,5 +192,6 @@ export function applyGraphPasses(graph: Graph, context: PassContext): Outdated |
 }
 
 function withHold(plan: AdaptedPlan, rest: HeldPlan & Partial<AdaptedPlan>): AdaptedPlan {
-  return { ...plan, ...rest, held: new Set([...plan.held, ...rest.held]) };
+  const refusals = [...plan.refusals, ...(rest.refusals ?? [])];
+  return { ...plan, ...rest, refusals, held: new Set([...plan.held, ...rest.held]) };
 }

@@ -46,7 +46,7 @@ export function holdBack(graph: Graph, hold: Hold, replica: Replica): HeldPlan {
  * Returns the primitives that `rest` would stop or demote, without the start or promotion that was
  * planned to follow. A clone that only grows more slowly is not among them.
  */
-function strandedPrimitives(planned: Graph, rest: Graph): readonly ResourceId[] {
+export function strandedPrimitives(planned: Graph, rest: Graph): readonly ResourceId[] {
   return REVERSALS.flatMap(([lower, raise]) => {
     const [due, kept] = [count(raise, planned), count(raise, rest)];
     return [...count(lower, rest)]

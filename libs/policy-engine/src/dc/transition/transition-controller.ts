@@ -42,6 +42,7 @@ import { TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications } from "./pending-notifications.ts";
 import { DcInterlock } from "./dc-interlock.ts";
+import { DeletionWatch } from "./deletion-watch.ts";
 import { isInconclusive } from "./holder-probes.ts";
 import type { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
@@ -92,6 +93,7 @@ export class TransitionController {
   readonly #fenceDelays = new FenceDelays();
   readonly #readingWait = new ReadingWait();
   readonly #pendingNotifications: PendingNotifications;
+  readonly #deletions: DeletionWatch;
   readonly #publisher: PendingPublisher;
   #interlock: DcInterlock;
   #run: TransitionRun | null = null;
@@ -114,6 +116,7 @@ export class TransitionController {
 
   constructor(options: TransitionControllerOptions) {
     this.#options = options;
+    this.#deletions = new DeletionWatch(options.replica);
     this.#publisher = new PendingPublisher(options.replica);
     this.#interlock = new DcInterlock(options.replica);
     this.#planned = options.replica.cib;
@@ -209,6 +212,7 @@ export class TransitionController {
     this.#asked = true;
     this.#ended = [];
     const { replica } = this.#options;
+    this.#deletions.onInput();
     this.#planned = replica.cib;
     return withPending(this.#interlock.onInput(schedulerInput(replica)), this.#leftover, wallMs);
   }
@@ -313,6 +317,7 @@ export class TransitionController {
       ports.emit({ kind: "propose", command });
     const doubt = this.#interlock.advance(time);
     if (doubt !== null) this.#decideAgain(doubt, time);
+    if (this.#deletions.outdatesPlan(run?.end === null)) ports.want("a deleted resource stopped");
     if (run === null || run.end === null) return;
     const { outcome, detail, hasCycle = false } = run.end;
     const isRepeated = outcome === "failed" && detail === this.#lastFailure;

@@ -1,4 +1,5 @@
 /** `quorate configure`: shows and changes the configuration in crmsh syntax. */
+import { clusterValue } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
@@ -19,7 +20,7 @@ import { applyStatements, changeCib } from "./change-cib.ts";
 import { runSession } from "./session.ts";
 import { verifyCib } from "./cib.ts";
 import { getProperty, show } from "./configure-queries.ts";
-import { planIntents } from "../../targets/local-host.ts";
+import { factsOf, ordersDeletions, planIntents } from "../../targets/local-host.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 
 /**
@@ -179,7 +180,14 @@ function loadOf(words: readonly string[]): { readonly mode: ChangeMode; readonly
 /** As in crmsh, running resources stop first, while their constraints still order the stops. */
 async function stopBeforeDeleting(cli: Cli, target: Target, ids: readonly string[]): Promise<void> {
   const cib = await fetchCib(target.client);
-  const running = ids.filter((id) => activityOf(cli, cib, [id]).active.length > 0);
+  const isOrdered =
+    clusterValue(cib, "stop-orphan-resources") && (await ordersDeletions(target.client));
+  const { resources } = factsOf(cli, cib).state();
+  const stopsAnyway = (id: string): boolean =>
+    isOrdered && resources.some(({ configId, managed }) => configId === id && managed);
+  const running = ids.filter(
+    (id) => !stopsAnyway(id) && activityOf(cli, cib, [id]).active.length > 0,
+  );
   if (running.length === 0) return;
   // A mistake in the ids must not leave resources stopped
   planIntents(cli, cib, [{ kind: "delete", ids }]);

@@ -109,14 +109,9 @@ export function addUpdateCommands(resource: Command, cli: Cli): void {
   });
   const remove = resource
     .command("delete <resource...>")
-    .description("stop resources in order, then delete them and their constraints")
-    .option(
-      "--wait <seconds>",
-      "how long to wait for the stop; after that, or if interrupted, they stay disabled",
-      parseSeconds,
-      600,
-    )
-    .option("--no-stop", "delete at once; running resources then stop in any order");
+    .description("delete resources and their constraints, and stop the resources in order")
+    .option("--wait <seconds>", "how long to wait for the stop", parseSeconds, 600)
+    .option("--no-stop", "do not wait, and leave the resources that depend on them running");
   // An older node refuses these fields, and the command then stops the resources by itself
   addTypedChange(
     cli,

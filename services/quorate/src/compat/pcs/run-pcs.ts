@@ -75,7 +75,7 @@ async function perform(
   let step: PcsStep | undefined;
   let isSettled = true;
   for (;;) {
-    const plan = await runStep(cli, { target, line, facts, step, isSettled });
+    const plan = await runStep(cli, { target, line, facts, step, isSettled, waitSeconds });
     if (plan.kind === "print") {
       for (const text of plan.lines) cli.printLine(text);
       return plan.exit ?? EXIT.ok;

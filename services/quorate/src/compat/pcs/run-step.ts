@@ -9,11 +9,18 @@ import {
 } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type PcsLine, type PcsStep, type PcsStepResult, planPcsStep } from "@quorate/dialects";
-import { ATTEMPTS_MAX, type Refusal, changesBetween, enablesTwoNode } from "@quorate/operations";
+import {
+  ATTEMPTS_MAX,
+  ChangeRefused,
+  type Refusal,
+  changesBetween,
+  enablesTwoNode,
+} from "@quorate/operations";
 import { visibleLine } from "@quorate/terminal";
 import { introducedIssues, refusals } from "@quorate/agent-discovery";
 import type { Issue } from "@quorate/core";
-import { refuseIfForbidden, replaceCib } from "../../targets/local-host.ts";
+import { ordersDeletions, refuseIfForbidden, replaceCib } from "../../targets/local-host.ts";
+import { perform } from "../../targets/perform-intents.ts";
 import type { Target } from "../../targets/cib-target.ts";
 import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.ts";
 import { type MachineFacts, MissingFact } from "./machine-facts.ts";
@@ -33,6 +40,7 @@ export interface StepInput {
   /** Undefined for the first step. */
   readonly step: PcsStep | undefined;
   readonly isSettled: boolean;
+  readonly waitSeconds: number;
 }
 
 /**
@@ -54,6 +62,15 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     const { plan, root, warnings } = await planned(cli, before, input);
     for (const text of warnings) say(`warning: ${text}`);
     if (plan.kind !== "edit") return plan;
+    if (plan.deletion !== undefined && isLive && (await ordersDeletions(target.client))) {
+      const intents = [{ ...plan.deletion, waitSeconds: input.waitSeconds }];
+      const request = { intents, refuses: "nothing", dryRun: false } as const;
+      const { summary, version, issues } = await perform(cli, target, request).catch(asPcsFailure);
+      for (const { message } of issues) say(`warning: ${message}`);
+      for (const text of summary) cli.printLine(`  * ${text}`);
+      if (version !== null) cli.print(`CIB version is now ${formatVersion(version)}`);
+      return { kind: "edit" };
+    }
     if (root === before) {
       cli.print("No changes needed");
       return plan;
@@ -89,6 +106,14 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     return plan;
   }
   throw new CommandFailure(EXIT.error, "other clients keep modifying the CIB. Try again");
+}
+
+/** pcs has one exit code for a resource that does not stop, whatever the reason. */
+function asPcsFailure(error: unknown): never {
+  if (error instanceof ChangeRefused)
+    throw new CommandFailure(EXIT.error, error.toRemote().message, "QUORATE_CIB_INVALID");
+  const isLate = error instanceof CommandFailure && error.exit === EXIT.timeout;
+  throw isLate ? new CommandFailure(EXIT.unsafe, error.message, "QUORATE_UNSAFE") : error;
 }
 
 async function planned(cli: Cli, root: XmlElement, input: StepInput): Promise<PcsStepResult> {

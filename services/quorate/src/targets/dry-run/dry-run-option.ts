@@ -11,7 +11,7 @@ import {
 } from "@quorate/cli";
 import { effectOf } from "@quorate/policy-engine";
 import { effectJson, effectLines } from "../../output/render-effect.ts";
-import { checkChanges } from "../local-host.ts";
+import { checkChanges, ordersDeletions } from "../local-host.ts";
 import { inMemoryCluster } from "./in-memory-cluster.ts";
 
 interface DryRunOptions {
@@ -62,7 +62,7 @@ async function tryChange(
   const real = await cli.client();
   const before = await fetchCib(real);
   const nowMs = cli.environment.wallMs();
-  const tried = inMemoryCluster(real, before, nowMs);
+  const tried = inMemoryCluster(real, before, nowMs, await ordersDeletions(real));
   const say = (): void => {};
   const silent = { print: say, printText: say, printLine: say, printJson: say };
   const exit = await change({ ...cli, ...silent, client: async () => tried.client });

@@ -31,8 +31,13 @@ export interface InMemoryCluster {
   readonly simulated: SimulatedReplica;
 }
 
-export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number): InMemoryCluster {
-  const simulated = simulatedReplica(start, nowMs);
+export function inMemoryCluster(
+  real: QuorateClient,
+  start: Cib,
+  nowMs: number,
+  ordersDeletions: boolean = false,
+): InMemoryCluster {
+  const simulated = simulatedReplica(start, nowMs, { ordersDeletions });
   const { replica, apply, settle } = simulated;
   const operations: CibOperation[] = [];
   const calls: ChangeCheck["calls"][number][] = [];

@@ -1,0 +1,100 @@
+/**
+ * A resource that was created with or after a deletion may be the deleted one under a new name. Its
+ * probe would find the old copy, and the old name's stop would then end that copy unnoticed. So it
+ * is neither probed nor started until that stop. Source: docs/internals/deleted-resources.md.
+ */
+import type { ResourceId } from "@quorate/core";
+import { isProbe } from "@quorate/executor";
+import type { Refusal } from "@quorate/interlock";
+import { type PendingDeletion, configuredId } from "@quorate/replica";
+import { type Action, type Graph, withPredecessors, withoutActions } from "@quorate/transition";
+import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
+import {
+  type DeletionState,
+  awaitedHolders,
+  waitingSuccessors,
+} from "../../state-queries/deleted-holders.ts";
+import { type HeldPlan, strandedPrimitives } from "./hold-back.ts";
+
+export function withoutWaitingSuccessors(
+  graph: Graph,
+  replica: DeletionState,
+): HeldPlan & { readonly refusals: readonly Refusal[] } {
+  const waiting = waitingSuccessors(replica);
+  if (waiting.size === 0) return { graph, held: new Set(), refusals: [] };
+  const postponed = graph.actions
+    .filter(isOperation)
+    .filter((one) => waiting.has(primitiveOf(one)) && !isLowering(one))
+    // A broken fence device must be replaceable while the stop waits for a fencing
+    .filter(({ agent }) => agent?.class !== "stonith");
+  // The scheduler orders stops after these probes, and the awaited stop may be among them
+  const probes = new Set(postponed.filter(isProbe).map(({ id }) => id));
+  const actions = graph.actions.map((one) => ({
+    ...one,
+    after: one.after.filter((id) => !probes.has(id)),
+  }));
+  const rest = withoutActions({ ...graph, actions }, new Set(postponed.map(({ id }) => id)));
+  return {
+    graph: withoutStrandingStops(graph, rest, replica),
+    held: new Set(postponed.map(primitiveOf)),
+    refusals: replica.deletions.flatMap((deletion) => {
+      const holders = unaddressedHolders(deletion, rest, replica);
+      if (holders.length === 0) return [];
+      const own = postponed.filter((one) => waiting.get(primitiveOf(one)) === deletion);
+      return onePerPrimitive(own).map(({ task, resource, node }) => ({
+        rule: "deleted",
+        task,
+        resource,
+        node,
+        holders,
+      }));
+    }),
+  };
+}
+
+/** A resource whose start must wait keeps running, unless a deleted one needs its stop. */
+function withoutStrandingStops(planned: Graph, rest: Graph, replica: DeletionState): Graph {
+  const stranded = new Set(strandedPrimitives(planned, rest).map(configuredId));
+  const deleted = new Set(replica.deletions.flatMap((one) => one.primitives.map(({ id }) => id)));
+  const isGoal = (one: Action): boolean =>
+    one.kind === "fence" || one.task === "do_shutdown" || deleted.has(primitiveOf(one));
+  const needed = withPredecessors(rest.actions, rest.actions.filter(isGoal));
+  const spared = rest.actions.filter(
+    (one) => stranded.has(primitiveOf(one)) && !needed.has(one.id),
+  );
+  if (spared.length === 0) return rest;
+  return withoutStrandingStops(
+    planned,
+    withoutActions(rest, new Set(spared.map(({ id }) => id))),
+    replica,
+  );
+}
+
+/** The wait for a planned stop is no refusal, however long that stop takes. */
+function unaddressedHolders(
+  { primitives }: PendingDeletion,
+  { actions }: Graph,
+  replica: DeletionState,
+): Refusal["holders"] {
+  const stops = actions.filter(isOperation).filter(({ task }) => task === "stop");
+  const planned = new Set(stops.map(({ resource, node }) => `${resource} ${node}`));
+  return primitives
+    .flatMap((primitive) => awaitedHolders(replica, primitive))
+    .filter(({ resource, node }) => !planned.has(`${resource} ${node}`))
+    .map(({ resource, node, role, grant }) => ({
+      resource,
+      node,
+      role,
+      basis: grant === undefined ? "active" : "granted",
+    }));
+}
+
+/** Prefers a start to a probe. */
+function onePerPrimitive(actions: readonly OperationAction[]): readonly OperationAction[] {
+  const ranked = [...actions.filter(isProbe), ...actions.filter(({ task }) => task === "start")];
+  return [...new Map(ranked.map((one) => [primitiveOf(one), one])).values()];
+}
+
+function primitiveOf({ resource }: Action): ResourceId {
+  return configuredId(resource ?? "");
+}

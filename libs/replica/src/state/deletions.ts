@@ -1,0 +1,177 @@
+/**
+ * Remembers the last definition of a deleted primitive for as long as it has a holder, so that it
+ * stops under that definition. The definitions contain secrets, and no client may read them.
+ * Source: docs/internals/deleted-resources.md.
+ */
+import {
+  type Cib,
+  type XmlElement,
+  attribute,
+  configurationOf,
+  pathTo,
+  withAttributes,
+  withChildren,
+} from "@quorate/cib";
+import type { ResourceId } from "@quorate/core";
+import { definitionCopier } from "./last-definition.ts";
+import { type OrderLink, orderLinks } from "./order-links.ts";
+import type { DeletedPrimitive, PendingDeletion } from "./pending-deletion.ts";
+import type { Replica } from "./replica.ts";
+import { type ResourceIndex, configuredId, resourceIndex } from "./resource-index.ts";
+import { changeNodeState, historyOf, nodeState, withHistory } from "./status-section.ts";
+import { treeOf } from "./tree-patch.ts";
+import { asUnverified, lastOperationOf, mayBeActive } from "./unverified-history.ts";
+
+/** Call when the configuration has changed from that of `before`. */
+export function rememberDeletion(replica: Replica, before: Cib, sparesUsers: boolean): void {
+  const { holders } = replica.ledger;
+  const old = resourceIndex({ cib: before, index: replica.index });
+  const now = resourceIndex(replica);
+  if (old.source === now.source) return;
+  const created = primitivesOnlyIn(now, old);
+  const deleted = primitivesOnlyIn(old, now);
+  changeActiveHistories(
+    replica,
+    deleted.filter((id) => !holders.has(id)),
+    withStopAccepted,
+  );
+  const earlier = replica.deletions.map((one) => ({
+    ...one,
+    primitives: one.primitives.filter(({ id }) => !isPrimitive(now, id)),
+    successors: [...one.successors.filter((id) => isPrimitive(now, id)), ...created],
+  }));
+  const primitives = lastDefinitions(
+    deleted.filter((id) => holders.has(id)),
+    before,
+    old,
+  );
+  const links = primitives.length === 0 ? [] : linksOf(new Set(deleted), before, replica);
+  const latest = { index: replica.applied, primitives, links, successors: created, sparesUsers };
+  const complete = replica.deletions.reduce((one, older) => withReturned(one, older, now), latest);
+  replica.deletions = [...earlier, complete].filter((one) => one.primitives.length > 0);
+}
+
+/** Forgets the deleted primitives whose last holder has ended. Call after every command. */
+export function pruneDeletions(replica: Replica): void {
+  const isHeld = ({ id }: DeletedPrimitive): boolean => replica.ledger.holders.has(id);
+  const changed = replica.deletions.filter(({ primitives }) => !primitives.every(isHeld));
+  if (changed.length === 0) return;
+  const ended = changed.flatMap(({ primitives }) => primitives.filter((one) => !isHeld(one)));
+  changeActiveHistories(
+    replica,
+    ended.map(({ id }) => id),
+    withStopAccepted,
+  );
+  // A successor is active already if the deleted resource was left running for a time, for example
+  // in maintenance. If it is a new name, the stop of the old name has just ended it
+  const successors = changed.flatMap((one) => one.successors);
+  changeActiveHistories(
+    replica,
+    successors.filter((id) => replica.ledger.holders.has(id)),
+    asUnverified,
+  );
+  replica.deletions = replica.deletions
+    .map((one) => ({ ...one, primitives: one.primitives.filter(isHeld) }))
+    .filter(({ primitives }) => primitives.length > 0);
+}
+
+/**
+ * A change may bring back primitives that still run, and delete their neighbours. Neither its old
+ * nor its new configuration has both, so only the older deletion knows their order.
+ */
+function withReturned(
+  latest: PendingDeletion,
+  older: PendingDeletion,
+  now: ResourceIndex,
+): PendingDeletion {
+  const returned = older.primitives.filter(({ id }) => isPrimitive(now, id));
+  if (returned.length === 0) return latest;
+  const links = new Map([...latest.links, ...older.links].map((one) => [JSON.stringify(one), one]));
+  const primitives = latest.primitives.map((one) => {
+    const known = returned.find(({ clone }) => clone?.members.includes(one.id))?.clone?.members;
+    if (one.clone === undefined || known === undefined) return one;
+    const [before, after] = [
+      known.slice(0, known.indexOf(one.id)),
+      known.slice(known.indexOf(one.id)),
+    ];
+    const { members } = one.clone;
+    const all = new Set([...before.filter((id) => !members.includes(id)), ...members, ...after]);
+    return { ...one, clone: { ...one.clone, members: [...all] } };
+  });
+  return { ...latest, primitives, links: [...links.values()] };
+}
+
+function changeActiveHistories(
+  replica: Replica,
+  primitives: readonly ResourceId[],
+  change: (history: XmlElement) => XmlElement,
+): void {
+  if (primitives.length === 0) return;
+  const ids = new Set(primitives);
+  const isChanged = (history: XmlElement): boolean =>
+    ids.has(configuredId(attribute(history, "id") ?? "")) && mayBeActive(history);
+  for (const node of replica.nodes.keys()) {
+    const state = nodeState(replica.cib, node);
+    if (state === null || !historyOf(state).some(isChanged)) continue;
+    const histories = historyOf(state).map((one) => (isChanged(one) ? change(one) : one));
+    replica.cib = changeNodeState(replica.cib, node, () => withHistory(state, histories));
+  }
+}
+
+/**
+ * A failed stop without a holder had `on-fail=ignore`. Without the definition, the scheduler would
+ * fence the node for it.
+ */
+function withStopAccepted(history: XmlElement): XmlElement {
+  const last = lastOperationOf(history);
+  if (last === undefined || attribute(last, "operation") !== "stop") return history;
+  return withChildren(history, [withAttributes(last, { "rc-code": "0", "op-status": "0" })]);
+}
+
+function lastDefinitions(
+  ids: readonly ResourceId[],
+  before: Cib,
+  { source, topOf, primitivesOf }: ResourceIndex,
+): readonly DeletedPrimitive[] {
+  const copy = definitionCopier(configurationOf(before.root));
+  return ids.flatMap((id) => {
+    const [primitive, ...ancestors] = pathTo(source, id)!.toReversed();
+    const top = ancestors.at(-1);
+    if (top?.name === "bundle") return [];
+    const definition = treeOf(copy(primitive!, ancestors));
+    if (top === undefined || top.name === "group") return [{ id, definition }];
+    const clone = { definition: treeOf(copy(top, [])), members: primitivesOf.get(topOf.get(id)!)! };
+    return [{ id, definition, clone }];
+  });
+}
+
+function linksOf(
+  deleted: ReadonlySet<ResourceId>,
+  before: Cib,
+  { ledger }: Replica,
+): readonly OrderLink[] {
+  const { topOf } = resourceIndex({ cib: before, index: null });
+  const tops = new Set([...deleted].map((id) => topOf.get(id)));
+  const isAffected = ({ kind, providers, users }: OrderLink): boolean =>
+    [...providers.ids, ...users.ids].some((id) =>
+      kind === "group" ? tops.has(topOf.get(id)) : deleted.has(id),
+    );
+  const staysActive = (id: ResourceId): boolean =>
+    !tops.has(topOf.get(id)) && ledger.holders.has(id);
+  return orderLinks(before)
+    .filter(isAffected)
+    .map((link) => {
+      if (link.kind !== "any") return link;
+      return { ...link, kind: link.providers.ids.some(staysActive) ? "optional" : "mandatory" };
+    });
+}
+
+function primitivesOnlyIn(index: ResourceIndex, other: ResourceIndex): readonly ResourceId[] {
+  return [...index.elementOf.keys()].filter(
+    (id) => isPrimitive(index, id) && !isPrimitive(other, id),
+  );
+}
+
+function isPrimitive({ elementOf }: ResourceIndex, id: ResourceId): boolean {
+  return elementOf.get(id)?.name === "primitive";
+}
