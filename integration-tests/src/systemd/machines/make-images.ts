@@ -1,5 +1,13 @@
 /** Builds the missing images from the list in `images.ts`. Runs in private namespaces. */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { SITE_NATS_DIRECTORY } from "@quorate/core";
 import { selectedDebian } from "@quorate/fixtures/debian-release";
@@ -114,8 +122,11 @@ async function installQuorate(archive: string): Promise<void> {
 /usr/lib/quorate-versions/new/bin/quorate install
 printf 'offline=true\\naudit=false\\nfund=false\\nupdate-notifier=false\\n' > /root/.npmrc`,
   );
-  for (const old of readdirSync(dirname(archive))) {
-    if (old.endsWith(".tar")) rmSync(join(dirname(archive), old));
-  }
+  // The newest one stays, because a benchmark with `--against` installs two packages
+  const others = readdirSync(dirname(archive))
+    .filter((name) => name.endsWith(".tar"))
+    .map((name) => join(dirname(archive), name))
+    .toSorted((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs);
+  for (const old of others.slice(1)) rmSync(old);
   run("tar", ["--create", "--xattrs", "--file", archive, "--directory", join(disk, LAYER), "."]);
 }
