@@ -160,6 +160,7 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
     line: "fence confirm node2 --yes-i-have-checked-that-it-is-off",
     refusal: /node2 is a member|heard|reachable|heartbeat/,
   },
+  { line: "resource confirm-stopped none --node node2", refusal: /no resource none/ },
   "fence node node3",
   "wait healthy",
   "fence node3",

@@ -337,6 +337,7 @@ test("each call is allowed for the expected roles", () => {
     PolicyService FenceHistory: observer operator administrator node
     PolicyService RehearseFencing: administrator node
     PolicyService Cleanup: operator administrator node
+    PolicyService ConfirmStopped: administrator node
     PolicyService SetAttribute: operator administrator node
     PolicyService RaiseAlarm: administrator node
     PolicyService ChangeNode: administrator node

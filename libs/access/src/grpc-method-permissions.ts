@@ -59,6 +59,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     FenceHistory: "observe",
     RehearseFencing: "administer",
     Cleanup: "cleanUp",
+    ConfirmStopped: "administer",
     SetAttribute: "setAttribute",
     RaiseAlarm: "administer",
     ChangeNode: "administer",

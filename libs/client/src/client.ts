@@ -197,6 +197,8 @@ export interface QuorateClient
    */
   fenceNode(request: FenceRequest): Promise<FenceAnswer>;
   confirmFence(request: { node: NodeName; by: string }): Promise<void>;
+  /** Confirms that a resource is stopped on a node, so that it may start elsewhere. Since 0.7.0. */
+  confirmStopped(request: { resource: string; node: NodeName; by: string }): Promise<void>;
   /**
    * Adds, removes or replaces a cluster member, and resolves when the change is committed. A new
    * node votes only after it has caught up with the Raft log.
@@ -341,6 +343,7 @@ type PolicyCalls = Pick<
   | "changeNode"
   | "finishUpgrade"
   | "confirmFence"
+  | "confirmStopped"
   | "rehearseFencing"
   | "fenceHistory"
   | "cleanup"
@@ -380,6 +383,9 @@ function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCal
     },
     async confirmFence({ node, by }) {
       await unaryCall(client, "confirmFence", { node, by }, limits.change);
+    },
+    async confirmStopped({ resource, node, by }) {
+      await unaryCall(client, "confirmStopped", { resource, node, by }, limits.change);
     },
     async rehearseFencing({ device = null } = {}) {
       const { proofs } = await unaryCall(client, "rehearseFencing", { device }, limits.fence);

@@ -103,6 +103,60 @@ export const OF_DC = {
     command: "quorate preflight",
     delayMs: 0,
   },
+  "resource-unconfirmed": {
+    severity: "critical",
+    summary:
+      "{resource} may still run on {node}, but its agent there cannot check that, so it is not moved or recovered",
+    remedy:
+      "Repair its program or parameters there: see `{command}`. Or stop it by hand, then run `quorate resource confirm-stopped {resource} --node {node}`",
+    command: "quorate resource log {resource}",
+    delayMs: 0,
+    blocksWork: true,
+    legacy: "none",
+  },
+  "action-held/copy": {
+    about: "a start or promotion could make one copy too many; critical if the service is down",
+    summary: "{cause}",
+    remedy:
+      "Make sure that {id} is stopped on {peer}, then run `quorate resource confirm-stopped {id} --node {peer}`",
+    command: "quorate why {resource}",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "action-held/unmanaged": {
+    about:
+      "a stop or demotion waits for an unmanaged user on its node; critical if that prevents a recovery",
+    summary: "{cause}",
+    remedy: "{id} is unmanaged. To let it stop: {command}",
+    command: "quorate resource manage {id}",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "action-held/maintenance": {
+    about: "the same, for a user in maintenance",
+    summary: "{cause}",
+    remedy: "{id} is in maintenance. To let it stop: {command}",
+    command: "quorate resource set-meta {id} maintenance false",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "action-held/blocked": {
+    about: "the same, for a blocked user",
+    summary: "{cause}",
+    remedy: "{id} is blocked. Repair it or stop it by hand, then run: {command}",
+    command: "quorate resource cleanup {id}",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "action-held/other": {
+    about: "any other action that stays held; critical if the service is down",
+    summary: "{cause}",
+    remedy:
+      "To check the resources on {node} again, run `quorate resource cleanup RESOURCE --node {node}` for each",
+    command: "quorate why {resource}",
+    blocksWork: true,
+    legacy: "none",
+  },
   "resource-banned": {
     summary: "{id} is banned from {node}: {cause}",
     remedy: "After fixing the cause, run: {command}",

@@ -99,3 +99,4 @@ export {
 } from "./preflight/prerequisites.ts";
 export type { Prerequisite } from "./preflight/prerequisites.ts";
 export { isLargeCluster } from "./large-cluster.ts";
+export { holdFinding, isHeldByUser, isHold } from "./rules/held-actions.ts";

@@ -62,7 +62,7 @@ export function healthOf(snapshot: StatusSnapshot): HealthReport {
     ...failCountFindings(state),
     ...snapshot.notes.map((advice) => finding("note", { advice })),
   ];
-  const recorded = currentProblems(snapshot.recorded, state);
+  const recorded = currentProblems(snapshot.recorded, state, snapshot.engine.replica);
   return healthReport({ node, found, recorded, replica, wallMs });
 }
 

@@ -87,7 +87,7 @@ export {
 export type { JoinToken, JoinTokens } from "./requests/join-tokens.ts";
 export { RosterPublisher } from "./member-list-publisher.ts";
 export { ExpectedPauses } from "./state-queries/expected-pause.ts";
-export { isAskedToLeave } from "./state-queries/leave-request.ts";
+export { LEAVE_REQUEST, SYSTEM_SHUTDOWN, isAskedToLeave } from "./state-queries/leave-request.ts";
 export { GRAPH_PASSES } from "./dc/transition/graph-passes.ts";
 export { fenceRequest, whyNotFenced } from "./state-queries/manual-fencing.ts";
 export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
@@ -163,7 +163,11 @@ export { isSettled } from "./preview/settled-layout.ts";
 export { sharedNodeFindings } from "./preview/shared-nodes.ts";
 export { effectOf, predictEffect } from "./preview/change-effect.ts";
 export type { ChangeEffect, PlannedChange } from "./preview/change-effect.ts";
-export { type SimulatedReplica, simulatedReplica } from "./preview/simulated-replica.ts";
+export {
+  type SimulatedReplica,
+  holdWarnings,
+  simulatedReplica,
+} from "./preview/simulated-replica.ts";
 export { describeSteps, fencingText, stepTexts, stepsOf } from "./preview/transition-steps.ts";
 export type { Step } from "./preview/transition-steps.ts";
 export type {
@@ -191,3 +195,6 @@ export { workingPeers } from "./state-queries/working-peers.ts";
 export { dueProbes } from "./explain/due-probes.ts";
 export { type Plan, planTransition } from "./planning/plan-transition.ts";
 export { Grants } from "./dc/transition/grants.ts";
+export { explainWithHolds } from "./explain/explain-with-holds.ts";
+export { leaveHolds } from "./preview/leave-holds.ts";
+export { knownHolds, plannedHolds } from "./problems/held-actions.ts";

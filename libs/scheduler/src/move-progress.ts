@@ -2,9 +2,8 @@
  * Determines from the scheduler's decision whether a resource move is complete, in progress or
  * impossible. Pure.
  */
-import type { Cib, MoveSpec } from "@quorate/cib";
-import { schedule } from "./schedule.ts";
-import type { Assignment, ClusterState, ResourceTree } from "./types.ts";
+import type { MoveSpec } from "@quorate/cib";
+import { type Assignment, type ClusterState, type ResourceTree, type Decision } from "./types.ts";
 
 export type MoveGoal = Omit<MoveSpec, "endMs">;
 
@@ -23,8 +22,10 @@ export interface MoveOutlook {
   readonly progress: string;
 }
 
-export function moveOutlook(cib: Cib, nowMs: number, goal: MoveGoal): MoveOutlook {
-  const { state, assignments, actions } = schedule(cib, nowMs, "acted");
+export function moveOutlook(
+  { state, assignments, actions }: Decision,
+  goal: MoveGoal,
+): MoveOutlook {
   const parts = partsOf(state.tree, goal.resource);
   const all = assignments.filter(({ resource }) => parts.has(resource));
   const own = goal.role === "Promoted" ? promotedOf(all, state) : all;

@@ -95,6 +95,7 @@ class OutboxPeer {
       why: unused,
       fenceNode: unused,
       confirmFence: unused,
+      confirmStopped: unused,
       fenceHistory: unused,
       cleanup: unused,
       setAttribute: unused,

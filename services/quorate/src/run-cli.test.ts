@@ -631,14 +631,14 @@ describe("nodes", () => {
   test("online updates the existing attribute and deletes a transient override", async () => {
     expect(await run(["node", "online", "node2"])).toBe(0);
     expect(serializeCib(cib)).toContain(`<nvpair id="mine-1" name="standby" value="off"/>`);
-    expect(changes()).toStrictEqual(["apply modify nodes by root@node1"]);
+    expect(changes()).toStrictEqual(["apply modify nodes by root@node1", "status"]);
     expect(await run(["node", "online", "node1"])).toBe(0);
-    expect(changes().at(-1)).toBe("attribute node1 standby=null");
+    expect(changes().at(-2)).toBe("attribute node1 standby=null");
   });
 
   test("--for-reboot sets a transient attribute", async () => {
     expect(await run(["node", "standby", "node1", "--for-reboot", "yes"])).toBe(0);
-    expect(changes()).toStrictEqual(["attribute node1 standby=on"]);
+    expect(changes()).toStrictEqual(["attribute node1 standby=on", "status"]);
   });
 
   describe("stop and start", () => {
@@ -731,7 +731,7 @@ describe("nodes", () => {
     test("start always clears the connected node's shutdown request", async () => {
       nodes({}, {});
       expect(await run(["node", "start"])).toBe(0);
-      expect(changes()).toStrictEqual(["status", "attribute node1 shutdown=null"]);
+      expect(changes()).toStrictEqual(["status", "attribute node1 shutdown=null", "status"]);
       expect(out).toBe("node1 is online\n");
     });
 

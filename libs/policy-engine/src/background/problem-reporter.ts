@@ -36,6 +36,7 @@ import {
   type ServiceOutlook,
   ServiceWatch,
 } from "../problems/service-watch.ts";
+import { lastingHolds, withHolds } from "../problems/held-actions.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
 /**
@@ -134,10 +135,11 @@ export class ProblemReporter {
     const { unready, shared, storeless, progress } = this.#sources;
     const { announced } = dc;
     const { wallMs } = time;
+    const services = dc.services.findings(replica, time, { progress, announced });
     const found = [
       ...ownProblems(replica),
       ...this.#own,
-      ...dc.services.findings(replica, time, { progress, announced }),
+      ...withHolds(services, lastingHolds(engine, progress, wallMs), replica),
       ...clusterFindings(replica, wallMs),
       ...voteFindings(replica, storeless()),
       ...(unready() ?? announced.filter(({ kind }) => OF_READINESS.has(kind))),

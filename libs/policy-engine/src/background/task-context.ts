@@ -4,8 +4,9 @@
 import type { Log, NodeName, Time, Timers } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
-import type { CommandOutcome, Replica } from "@quorate/replica";
+import type { CommandOutcome } from "@quorate/replica";
 import type { CommandDraft } from "../io/request-command.ts";
+import type { RefusalSource } from "../problems/held-actions.ts";
 
 /** The error with which a submitted command failed, or null if the command was applied. */
 export type SubmitError = CommandOutcome["error"];
@@ -14,8 +15,7 @@ export type { CommandDraft };
 
 export interface TaskContext {
   readonly node: NodeName;
-  readonly engine: {
-    readonly replica: Replica;
+  readonly engine: RefusalSource & {
     readonly raftStatus: Pick<RaftStatus, "role" | "leader">;
     readonly connectedQuorum: boolean;
     readonly isInTransition?: boolean;

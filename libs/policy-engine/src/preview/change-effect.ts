@@ -1,13 +1,15 @@
 /** Computes the actions that a change would cause, without those that are already planned. Pure. */
 import { type Cib, type CibOperation, type MoveInForce, movesInForce } from "@quorate/cib";
-import { type Decision, readState, schedule } from "@quorate/scheduler";
+import { type Decision, readState } from "@quorate/scheduler";
 import { readinessWarnings } from "./readiness-warnings.ts";
 import {
   type DeletionSteps,
   type SimulatedReplica,
   simulatedReplica,
+  holdWarnings,
 } from "./simulated-replica.ts";
 import { type FencingStep, type Step, stepsOf } from "./transition-steps.ts";
+import { planTransition } from "../planning/plan-transition.ts";
 
 export interface ChangeEffect {
   readonly fencing: readonly FencingStep[];
@@ -16,7 +18,7 @@ export interface ChangeEffect {
   readonly dropped: readonly Step[];
   /** The move constraints that the change would add. */
   readonly moves: readonly MoveInForce[];
-  /** One for each node whose failover the change would break. */
+  /** One for each held action, and for each node whose failover the change would break. */
   readonly warnings: readonly string[];
 }
 
@@ -43,9 +45,9 @@ export function effectOf(before: Cib, simulated: SimulatedReplica, nowMs: number
   const { decisions, replica } = simulated;
   const known = new Set(movesInForce(before.root).map((move) => JSON.stringify(move)));
   return {
-    ...difference(schedule(before, nowMs, "acted"), decisions),
+    ...difference(planTransition(before, nowMs, "acted"), decisions),
     moves: movesInForce(replica.cib.root).filter((move) => !known.has(JSON.stringify(move))),
-    warnings: readinessWarnings(before, replica.cib, nowMs),
+    warnings: [...holdWarnings(simulated), ...readinessWarnings(before, replica.cib, nowMs)],
   };
 }
 

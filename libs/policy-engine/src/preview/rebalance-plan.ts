@@ -14,6 +14,7 @@ import {
   withoutConstraint,
 } from "@quorate/scheduler";
 import { type Layout, isSettled, serversByNode, settledLayout } from "./settled-layout.ts";
+import { planTransition } from "../planning/plan-transition.ts";
 
 export interface Relocation {
   /** A top-level resource. */
@@ -91,7 +92,7 @@ export function stepState(decision: Decision, step: Relocation): "moving" | "don
 
 /** True if the step has promoted its target, and only its constraint keeps the primary there. */
 export function wouldRevert(cib: Cib, nowMs: number, step: RebalanceStep): boolean {
-  const decision = schedule(withoutConstraint(moveId(step.move))(cib), nowMs, "none");
+  const decision = planTransition(withoutConstraint(moveId(step.move))(cib), nowMs, "none");
   const placements = placementsOf(decision);
   const isPromoted = ({ resource, to }: Relocation): boolean =>
     decision.state.resources.some(
@@ -165,7 +166,7 @@ function tryMove(
   const also = relocations(before.placements, after.placements).filter(
     (one) => one.resource !== resource || one.role !== role,
   );
-  const restarts = schedule(begun, nowMs, "none").actions.flatMap((one) =>
+  const restarts = planTransition(begun, nowMs, "none").actions.flatMap((one) =>
     one.task === "Restart" ? one.resource : [],
   );
   return { steps: [{ ...step, also, restarts }], skipped: [], after };

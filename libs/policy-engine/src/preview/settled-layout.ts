@@ -6,9 +6,9 @@ import {
   type Placements,
   nodesOf,
   placementsOf,
-  schedule,
   simulateGraph,
 } from "@quorate/scheduler";
+import { planTransition } from "../planning/plan-transition.ts";
 
 export interface Layout {
   readonly cib: Cib;
@@ -24,7 +24,7 @@ const TRANSITIONS_MAX = 4;
 export function settledLayout(start: Cib, nowMs: number): Layout {
   let cib = start;
   for (let round = 0; ; round += 1) {
-    const decision = schedule(cib, nowMs, "none");
+    const decision = planTransition(cib, nowMs, "none");
     if (round === TRANSITIONS_MAX || decision.actions.every(({ blocked }) => blocked))
       return { cib, decision, placements: placementsOf(decision) };
     cib = simulateGraph(cib, decision, nowMs).after;

@@ -18,21 +18,16 @@ import {
   rememberDeletion,
   seedLedger,
 } from "@quorate/replica";
-import {
-  type Decision,
-  type ResourceState,
-  injectOperation,
-  readState,
-  schedule,
-  simulateGraph,
-} from "@quorate/scheduler";
+import { type ResourceState, injectOperation, readState, simulateGraph } from "@quorate/scheduler";
 import { orderedAction } from "../state-queries/manual-fencing.ts";
 import { withDeleted } from "../state-queries/with-deleted.ts";
+import { type Plan, planTransition } from "../planning/plan-transition.ts";
+import { knownHolds } from "../problems/held-actions.ts";
 
 export interface SimulatedReplica {
   readonly replica: Replica;
   /** The scheduler's decisions so far. */
-  readonly decisions: readonly Decision[];
+  readonly decisions: readonly Plan[];
   /** @throws QuorateError if the state machine rejects the command */
   apply(this: void, commandOf: (about: CommandHeader) => Command): void;
   /**
@@ -64,7 +59,7 @@ export function simulatedReplica(
   { stops = [], ordersDeletions = false }: DeletionSteps = {},
 ): SimulatedReplica {
   const replica = replicaOf(start, nowMs);
-  const decisions: Decision[] = [];
+  const decisions: Plan[] = [];
   let index = 0;
   const apply = (commandOf: (about: CommandHeader) => Command): void => {
     index += 1;
@@ -80,7 +75,7 @@ export function simulatedReplica(
   };
   const transition = (): void => {
     const input = withDeleted(replica.cib, replica);
-    const decision = schedule(input, nowMs, "acted");
+    const decision = planTransition(input, nowMs, "acted");
     const fencing = decision.fencing.map((one) => {
       const op = orderedAction(replica, one.node, one.op);
       return op === "off" || op === "reboot" ? { ...one, op } : one;
@@ -116,6 +111,17 @@ export function simulatedReplica(
     replica.cib = makeCib(withSection(root, child(replica.cib.root, "status")!));
   }
   return { replica, decisions, apply, settle };
+}
+
+/** Describes the actions that stay held after the last simulated transition. */
+export function holdWarnings({
+  replica,
+  decisions,
+}: Pick<SimulatedReplica, "replica" | "decisions">): string[] {
+  return decisions
+    .slice(-1)
+    .flatMap((plan) => knownHolds(replica.cib, plan))
+    .map(({ text }) => text);
 }
 
 /**

@@ -3,8 +3,10 @@
  * that alerts do not flap. The status must not show such a problem beside a resource state that
  * contradicts the problem.
  */
-import type { Recorded } from "@quorate/health";
+import { type Recorded, isHeldByUser, isHold } from "@quorate/health";
 import type { ClusterState } from "@quorate/scheduler";
+import { type Replica, configuredId } from "@quorate/replica";
+import { INTERLOCK_LEVEL } from "@quorate/core";
 import {
   type ResourceFamily,
   familyOf,
@@ -17,10 +19,19 @@ import {
 export function currentProblems(
   problems: readonly Recorded[],
   state: ClusterState,
+  { ledger, featureLevel }: Pick<Replica, "ledger" | "featureLevel">,
 ): readonly Recorded[] {
   return problems.flatMap((problem) => {
     const { resource, isFlapping = false } = problem;
     if (resource === null) return [problem];
+    if (problem.kind === "resource-unconfirmed") {
+      const holders = ledger.holders.get(configuredId(resource)) ?? [];
+      // Below that level, this node's ledger may lack a holder that the DC knows
+      const isEnded =
+        featureLevel >= INTERLOCK_LEVEL && !holders.some(({ node }) => node === problem.node);
+      return isEnded ? [] : [problem];
+    }
+    if (isHold(problem)) return isUserReleased(problem, state) ? [] : [problem];
     const family = familyOf(state, resource);
     if (family === null) return [];
     if (holds(problem, family, state)) return [problem];
@@ -29,6 +40,11 @@ export function currentProblems(
     const remedy = "`quorate events` shows the failures";
     return [{ ...problem, summary, remedy, text: `${summary}. ${remedy}` }];
   });
+}
+
+function isUserReleased(hold: Recorded, { resources }: ClusterState): boolean {
+  const users = resources.filter(({ configId }) => configId === hold.facts["id"]);
+  return isHeldByUser(hold) && users.every(({ managed, blocked }) => managed && !blocked);
 }
 
 function holds(

@@ -122,7 +122,7 @@ export function knownProblems(replica: Source, lastRecorder: NodeName | null): r
   ]);
 }
 
-function announcedBy(cib: Replica["cib"], node: NodeName): readonly Recorded[] {
+export function announcedBy(cib: Replica["cib"], node: NodeName): readonly Recorded[] {
   return readProblems(transientAttribute(cib, node, ANNOUNCED_PROBLEMS));
 }
 

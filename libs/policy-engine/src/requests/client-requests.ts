@@ -11,6 +11,7 @@ import {
   SNAPSHOTS_LEVEL,
   type Time,
   isQuorateError,
+  INTERLOCK_LEVEL,
 } from "@quorate/core";
 import type { Ready } from "@quorate/raft";
 import type { RaftDriver } from "../consensus/raft-driver.ts";
@@ -338,6 +339,9 @@ export class ClientRequests {
     if (command.kind === "members") return levels.objection(SNAPSHOTS_LEVEL, [leader]);
     if (command.kind === "document" || command.kind === "letters")
       return levels.objection(DOCUMENTS_LEVEL, [leader]);
+    // An older leader would commit it as a plain cleanup, without its checks
+    if (command.kind === "cleanup" && command.confirmsStop === true)
+      return levels.objection(INTERLOCK_LEVEL, [leader]);
     if (command.kind === "rolling") return levels.objection(ROLLING_LEVEL, [leader]);
     return command.kind === "featureLevel" ? levels.objection(command.level, [leader]) : null;
   }

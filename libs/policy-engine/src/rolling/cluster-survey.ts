@@ -5,13 +5,13 @@ import { type Finding, blocksWork, decisionFindings } from "@quorate/health";
 import { configuredId } from "@quorate/replica";
 import {
   type ClusterState,
-  type Decision,
   type ResourceTree,
   type FailedOperation,
   nodesOf,
   placementsOf,
-  schedule,
 } from "@quorate/scheduler";
+import { planTransition, type Plan } from "../planning/plan-transition.ts";
+import { knownHolds } from "../problems/held-actions.ts";
 
 /** A top-level resource, other than a fence device. */
 export interface Service {
@@ -52,10 +52,10 @@ export interface Failure {
 type OperationFailure = Failure & Pick<FailedOperation, "resource" | "node" | "task">;
 
 export function surveyCluster(cib: Cib, nowMs: number): ClusterSurvey {
-  return surveyOf(cib, schedule(cib, nowMs, "none"));
+  return surveyOf(cib, planTransition(cib, nowMs, "none"));
 }
 
-export function surveyOf(cib: Cib, decision: Decision): ClusterSurvey {
+export function surveyOf(cib: Cib, decision: Plan): ClusterSurvey {
   const { state, graph } = decision;
   const action = graph.actions.find(({ kind }) => kind !== "pseudo");
   const kinds = new Map(state.tree.map(({ id, kind }) => [id, kind]));
@@ -78,7 +78,7 @@ export function surveyOf(cib: Cib, decision: Decision): ClusterSurvey {
     ),
     failures: state.failedOperations.map(failureOf),
     enabled: enabledNames(state),
-    blockers: decisionFindings(decision).filter(blocksWork),
+    blockers: [...knownHolds(cib, decision), ...decisionFindings(decision).filter(blocksWork)],
     inStandby: state.nodes.flatMap(({ name, standby }) => (standby ? name : [])),
     inMaintenance: state.nodes.flatMap(({ name, maintenance }) =>
       maintenance || clusterValue(cib, "maintenance-mode") ? name : [],

@@ -1,6 +1,6 @@
 /** The phases of a turn that are the same for every kind of run. */
 import type { NodeName } from "@quorate/core";
-import { acceptanceOf } from "@quorate/health";
+import { acceptanceOf, isHold } from "@quorate/health";
 import { namesText } from "../explain/readiness-report.ts";
 import { activeOnNode, missingInstances } from "./cluster-survey.ts";
 import { ENDING_BOOT, type TurnContext, type Verdict } from "./run-kind.ts";
@@ -117,6 +117,8 @@ function redundancyVerdict(
 
 function calmVerdict({ cluster }: TurnContext): Verdict | null {
   if (cluster === null) return wait("");
+  const hold = cluster.blockers.find(isHold);
+  if (hold !== undefined) return wait(`a hold to end. ${hold.text}`);
   return cluster.busy === null ? null : wait(`the ${cluster.busy}`);
 }
 

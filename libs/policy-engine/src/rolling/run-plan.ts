@@ -2,7 +2,8 @@
 import type { Cib } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { type RunNode, configuredId, withRunMarks } from "@quorate/replica";
-import { schedule, simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
+import { simulateGraph, withoutNegativeProbes } from "@quorate/scheduler";
+import { isHold } from "@quorate/health";
 import { namesText } from "../explain/readiness-report.ts";
 import {
   type ClusterSurvey,
@@ -13,6 +14,7 @@ import {
   surveyOf,
 } from "./cluster-survey.ts";
 import { nextNode } from "./run-nodes.ts";
+import { planTransition } from "../planning/plan-transition.ts";
 
 export interface RunPlan {
   /** In the expected order. */
@@ -98,7 +100,7 @@ export function calmedAt(start: Cib, nowMs: number, { nodes, pending, turn }: Po
   let cib = withRunMarks(start, { state: "running", nodes: outcomes, turn });
   const started = new Set<string>();
   for (let decisions = 1; ; decisions += 1) {
-    const decision = schedule(cib, nowMs, "none");
+    const decision = planTransition(cib, nowMs, "none");
     const survey = surveyOf(cib, decision);
     if (survey.busy === null || decisions === DECISIONS_MAX)
       return { cib, survey, started: [...started] };
@@ -113,6 +115,8 @@ export function calmedAt(start: Cib, nowMs: number, { nodes, pending, turn }: Po
 }
 
 function obstaclesOf(node: NodeName, before: ClusterSurvey, during: ClusterSurvey): string[] {
+  const holds = during.blockers.filter((one) => isHold(one) && one.node === node);
+  if (holds.length > 0) return [`${node} cannot be drained. ${holds[0]!.text}`];
   const remaining = activeOnNode(during, node);
   const missing = missingInstances(expectedInstances(before), during, node);
   const stuck = `${namesText(remaining)} would not leave ${node}: it is unmanaged or blocked`;

@@ -17,7 +17,7 @@ import type {
   ResourceTree,
   SummaryAction,
 } from "../types.ts";
-import type { ChangeContext } from "./suggested-change-types.ts";
+import { type ChangeContext, type Planner } from "./suggested-change-types.ts";
 import { didYouMean } from "./did-you-mean.ts";
 import { notesOf, obstaclesOf } from "./obstacles.ts";
 import { type Relations, isPartOf, plainId, relationsOf } from "./related-resources.ts";
@@ -38,6 +38,22 @@ export interface WhyQuestion {
   readonly lostNode?: string;
   /** Nodes that do not respond, although the CIB does not show them as lost yet. */
   readonly silent?: readonly string[];
+}
+
+/** A resource on which the cluster does not act, whatever the scheduler decides. */
+export interface Hold {
+  readonly resource: string;
+  readonly node: string;
+  readonly summary: string;
+  readonly remedy: string;
+  readonly command: string | null;
+}
+
+/** A caller's own decision for the CIB, and the function that made it. */
+export interface GivenPlan {
+  readonly decision: Decision;
+  readonly plan: Planner;
+  readonly holds: readonly Hold[];
 }
 
 export interface ResourceExplanation {
@@ -74,6 +90,8 @@ export interface ResourceExplanation {
    * already runs as requested, the list holds informational notes instead.
    */
   readonly obstacles: readonly string[];
+  /** The holds of the resource and of those tied to it. Absent if there are none. */
+  readonly holds?: readonly Hold[];
   readonly failures: readonly FailedOperation[];
   readonly failCounts: readonly FailCount[];
   /** The suggested changes; null if none is needed or the search is disabled. */
@@ -88,8 +106,12 @@ export function explainResource(
   cib: Cib,
   nowMs: number,
   { resource, node: given, trialsMax, lostNode, silent = [] }: WhyQuestion,
+  { decision: scheduled, plan, holds: allHolds }: GivenPlan = {
+    decision: schedule(cib, nowMs),
+    plan: schedule,
+    holds: [],
+  },
 ): Result<ResourceExplanation, string> {
-  const scheduled = schedule(cib, nowMs);
   const decision = lostNode === undefined ? scheduled : withoutNode(scheduled, lostNode);
   const { state } = decision;
   const nodes = state.nodes.map(({ name }) => name);
@@ -99,19 +121,23 @@ export function explainResource(
   if (node !== null && !nodes.includes(node))
     return err(`the CIB has no node ${node}${didYouMean(node, nodes)}`);
   const relations = relationsOf(cib, resource);
-  if (relations === null) return explainOrphan(decision, resource);
+  if (relations === null) return explainOrphan(decision, resource, allHolds);
   if (
     relations.instance !== "" &&
     !state.resources.some(({ id }) => isPartOf(relations, id) && id.endsWith(relations.instance))
   )
     return err(noInstanceText(decision, relations));
-  const { context, answer } = answerOf({ cib, decision, relations, node }, nowMs);
+  const { context, answer: unheld } = answerOf({ cib, decision, plan, relations, node }, nowMs);
   const inIt = (id: string): boolean => isPartOf(relations, id);
   const tied = new Set(relations.tied.flatMap(({ primitives }) => primitives));
   const annotate = ruleAnnotator(relations.constraints);
   const now = nowOf(state, relations);
   const unknown = silent.filter((name) => now.some((one) => one.nodes.includes(name)));
+  const holds = allHolds.filter((one) => inIt(one.resource) || tied.has(plainId(one.resource)));
+  const isHeld = holds.some((one) => inIt(one.resource));
+  const answer = isHeld && unheld === "coming" ? "no" : unheld;
   return ok({
+    ...(holds.length === 0 ? {} : { holds }),
     ...(unknown.length === 0 ? {} : { silent: unknown }),
     resource,
     kind: relations.kind,
@@ -132,7 +158,8 @@ export function explainResource(
       (one) => inIt(one.resource) || tied.has(plainId(one.resource)),
     ),
     failCounts: state.failCounts.filter((one) => inIt(one.resource)),
-    change: answer === "no" && trialsMax !== 0 ? findChanges(context, nowMs, trialsMax) : null,
+    change:
+      answer === "no" && !isHeld && trialsMax !== 0 ? findChanges(context, nowMs, trialsMax) : null,
     warnings: decision.warnings,
   });
 }
@@ -227,6 +254,7 @@ function staysThere(
 function explainOrphan(
   { state, actions, fencing, warnings, assignments }: Decision,
   resource: string,
+  allHolds: readonly Hold[],
 ): Result<ResourceExplanation, string> {
   const left = state.resources.filter(
     ({ id, configId, orphan }) => orphan && (id === resource || configId === resource),
@@ -235,7 +263,9 @@ function explainOrphan(
     return err(
       `the CIB has no resource ${resource}${didYouMean(plainId(resource), namesIn(state.tree))}`,
     );
+  const holds = allHolds.filter((one) => plainId(one.resource) === resource);
   return ok({
+    ...(holds.length === 0 ? {} : { holds }),
     resource,
     kind: "primitive",
     node: null,

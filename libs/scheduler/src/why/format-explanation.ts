@@ -22,10 +22,23 @@ export function publishedExplanation(explanation: ResourceExplanation): Publishe
 export function explanationLines(explanation: ResourceExplanation): string[] {
   const { resource, answer, obstacles, assignments, node, promoted } = explanation;
   if (explanation.silent !== undefined) return silentLines(explanation, explanation.silent);
+  const { holds = [], now } = explanation;
+  const held = section(
+    "Held:",
+    shortened(holds.map(({ summary, remedy }) => `    * ${summary}. ${remedy}`)),
+  );
+  // The scores and the plan do not apply while the resource itself is held
+  if (holds.some((hold) => now.some((one) => plainId(one.resource) === plainId(hold.resource))))
+    return [
+      `${resource}: ${nowText(explanation)}, and is held`,
+      ...held,
+      ...section("Failures:", failureLines(explanation)),
+    ];
   const [cause, ...others] = answer === "no" ? obstacles : ["", ...obstacles];
   const title = { there: "Notes:", coming: "Obstacles:", no: "Other obstacles:" }[answer];
   return [
     `${resource}: ${nowText(explanation)}${causeText(explanation, cause ?? "")}`,
+    ...held,
     ...planLines(explanation),
     ...section(
       title,

@@ -15,10 +15,14 @@ export interface Change {
   readonly edit: Edit;
 }
 
+export type Planner = (cib: Cib, nowMs: number, ranked: "all") => Decision;
+
 export interface ChangeContext {
   readonly cib: Cib;
   /** The decision for the unchanged CIB. */
   readonly decision: Decision;
+  /** Decides on a changed CIB. Default: the scheduler alone. */
+  readonly plan?: Planner;
   readonly relations: Relations;
   /** The node that the resource should run on; null means any node. */
   readonly node: string | null;

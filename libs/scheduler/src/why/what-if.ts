@@ -84,7 +84,7 @@ function decideWith(
   { context, nowMs }: { readonly context: ChangeContext; readonly nowMs: number },
 ): Decision | null {
   const changed = edits.reduce((cib, edit) => edit(cib), context.cib);
-  const decision = schedule(changed, nowMs);
+  const decision = (context.plan ?? schedule)(changed, nowMs, "all");
   return isPlaced(decision, context) && comesToRun(changed, decision, { context, nowMs })
     ? decision
     : null;
@@ -175,7 +175,7 @@ export function comesToRun(
     at = simulateGraph(at, next, nowMs).after;
     if (runs(readState(at, nowMs), context)) return true;
     if (next.graph.actions.length === 0) return false;
-    next = schedule(at, nowMs);
+    next = (context.plan ?? schedule)(at, nowMs, "all");
   }
   return false;
 }

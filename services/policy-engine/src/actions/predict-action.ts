@@ -1,6 +1,11 @@
 /** Predicts what the cluster would do after an action. Pure; runs in the analysis thread. */
 import type { Cib, CibOperation } from "@quorate/cib";
-import { describeSteps, readinessWarnings, simulatedReplica } from "@quorate/policy-engine";
+import {
+  describeSteps,
+  readinessWarnings,
+  simulatedReplica,
+  holdWarnings,
+} from "@quorate/policy-engine";
 import { type StatusChange, statusCommand } from "./status-changes.ts";
 
 export interface PredictionJob {
@@ -27,6 +32,9 @@ export function predictAction(cib: Cib, nowMs: number, job: PredictionJob): Pred
   settle();
   return {
     steps: decisions.flatMap(describeSteps),
-    warnings: checksReadiness ? readinessWarnings(cib, replica.cib, nowMs) : [],
+    warnings: [
+      ...holdWarnings({ replica, decisions }),
+      ...(checksReadiness ? readinessWarnings(cib, replica.cib, nowMs) : []),
+    ],
   };
 }

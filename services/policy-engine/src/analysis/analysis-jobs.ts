@@ -19,6 +19,7 @@ import {
   budgetOf,
   evaluateReadiness,
   predictEffect,
+  explainWithHolds,
 } from "@quorate/policy-engine";
 import {
   type NodeNeed,
@@ -33,8 +34,6 @@ import {
   NO_INJECTION,
   type PublishedExplanation,
   type WhyQuestion,
-  explainResource,
-  publishedExplanation,
   inject,
   schedule,
   simulateCib,
@@ -140,8 +139,8 @@ export const JOBS: Jobs = {
     return { fencing, actions, assignments, warnings, json };
   },
   explain(cib, nowMs, question) {
-    const explained = explainResource(withAssumedDigests(cib, nowMs), nowMs, question);
+    const explained = explainWithHolds(withAssumedDigests(cib, nowMs), nowMs, question);
     if (!explained.ok) throw new QuorateError("QUORATE_NOT_FOUND", explained.error);
-    return publishedExplanation(explained.value);
+    return explained.value;
   },
 };

@@ -9,6 +9,7 @@ import {
   type ChangeNodeRequestProto,
   type CleanupRequestProto,
   type ConfirmFenceRequestProto,
+  type ConfirmStoppedRequestProto,
   type FenceHistoryRequestProto,
   type PolicyServiceServer,
   type SetAttributeRequestProto,
@@ -100,6 +101,21 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
         resource,
         node: node ?? null,
         by,
+      }));
+      return {};
+    }, log),
+    confirmStopped: rpcHandler(async ({ resource, node, by }: ConfirmStoppedRequestProto) => {
+      if (resource === "" || node === "")
+        throw new QuorateError("QUORATE_USAGE", "a confirmation needs a resource and a node");
+      await requests.submit((requestId) => ({
+        kind: "cleanup",
+        atMs: clock.wallMs(),
+        requestId,
+        resource,
+        node,
+        by,
+        deletesHistory: true,
+        confirmsStop: true,
       }));
       return {};
     }, log),

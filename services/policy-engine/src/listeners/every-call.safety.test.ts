@@ -137,6 +137,7 @@ test("each call is allowed only for the expected callers", async () => {
     PolicyService FenceHistory: observer, operator, administrator, node
     PolicyService RehearseFencing: administrator, node
     PolicyService Cleanup: operator, administrator, node
+    PolicyService ConfirmStopped: administrator, node
     PolicyService SetAttribute: administrator, node
     PolicyService RaiseAlarm: administrator, node
     PolicyService ChangeNode: administrator, node

@@ -36,6 +36,7 @@ import { type ClusterState, readState } from "@quorate/scheduler";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 import type { Target } from "./cib-target.ts";
 import { hasNode } from "./planned-by-command.ts";
+import { warnOfHolds } from "./held-actions.ts";
 
 /** With `validates`, the agents of a running cluster validate the parameters that have changed. */
 export function localHost(
@@ -77,6 +78,7 @@ export function planIntents(cli: Cli, cib: Cib, intents: readonly Intent[]): Pla
 export async function storePlan(cli: Cli, planned: Plan): Promise<void> {
   await store(cli, await cli.client(), planned);
   writeWarnings(cli, planned.warnings);
+  await warnOfHolds(cli, await cli.client());
 }
 
 /**

@@ -18,8 +18,10 @@ import {
 } from "@quorate/operations";
 import { type ChangeEffect, predictEffect } from "@quorate/policy-engine";
 import { visibleLine } from "@quorate/terminal";
+import type { Finding } from "@quorate/health";
 import type { Target } from "./cib-target.ts";
 import { checkChanges, failureOf, localHost } from "./local-host.ts";
+import { warnOfHolds } from "./held-actions.ts";
 
 export interface ChangeReport extends ChangeDetails {
   /** Null if nothing was stored. */
@@ -44,12 +46,12 @@ export async function performRoutine(
   cli: Cli,
   intents: readonly Intent[],
   given?: Target,
-): Promise<ChangeReport> {
+): Promise<ChangeReport & { readonly holds: readonly Finding[] }> {
   const target = given ?? { client: await cli.client(), file: null };
   const report = await perform(cli, target, { intents, refuses: "unchecked", dryRun: false });
   for (const { message } of report.issues)
     cli.environment.writeError(`warning: ${visibleLine(message)}\n`);
-  return report;
+  return { ...report, holds: await warnOfHolds(cli, target.client) };
 }
 
 /** @throws CommandFailure, ChangeRefused, StatementsRefused, or the cluster's errors */

@@ -15,6 +15,7 @@ import { effectJson, effectLines } from "../../output/render-effect.ts";
 import type { Target } from "../../targets/cib-target.ts";
 import { type ChangeReport, perform } from "../../targets/perform-intents.ts";
 import { twoNodeWarnings } from "./two-node-warnings.ts";
+import { warnOfHolds } from "../../targets/held-actions.ts";
 
 export interface ChangeOptions {
   /** The name of the input, for messages. */
@@ -91,6 +92,7 @@ export async function changeCib(
   else cli.print(`CIB version is now ${formatVersion(version)}`);
   if (enablesTwoNode && !dryRun && target.file === null)
     writeWarnings(cli, await twoNodeWarnings(target.client));
+  if (version !== null) await warnOfHolds(cli, target.client);
   return EXIT.ok;
 }
 

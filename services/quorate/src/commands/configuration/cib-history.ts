@@ -6,6 +6,7 @@ import { localTimeText, visibleLine } from "@quorate/terminal";
 import type { Revision } from "@quorate/wire";
 import { type Command, InvalidArgumentError } from "commander";
 import { type Preview, addChange } from "../../targets/dry-run/dry-run-option.ts";
+import { warnOfHolds } from "../../targets/held-actions.ts";
 
 /** A version as typed. `adminEpoch` is null if the user gave only the epoch. */
 interface TypedVersion {
@@ -127,6 +128,7 @@ async function revert(
   cli.note({ cib: formatVersion(version) });
   cli.printText(`Reverted to version ${epochText(target)}, as new version ${epochText(version)}:`);
   for (const change of changes) cli.printLine(`  ${configChangeText(change)}`);
+  await warnOfHolds(cli, client);
   return EXIT.ok;
 }
 

@@ -50,6 +50,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "resource ban": { lines: ["web node2", "web --lifetime 8h"], pacemaker: "pcs resource ban" },
   "resource clear": { lines: ["web"], pacemaker: "crm_resource --clear" },
   "resource cleanup": { lines: ["", "web --node node2"], pacemaker: "crm_resource --cleanup" },
+  "resource confirm-stopped": { lines: ["db --node node2"] },
   "resource log": { lines: ["web", "web --failed"] },
   "resource create": {
     lines: [

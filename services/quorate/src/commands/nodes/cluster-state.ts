@@ -51,10 +51,13 @@ export function stopObstacles(status: ClusterStatus): readonly string[] {
   const unfenced = (status.problems ?? []).filter(
     ({ kind, severity }) => kind === "fencing" && severity === "critical",
   );
+  const unconfirmed =
+    status.conditions?.filter(({ kind }) => kind === "resource-unconfirmed") ?? [];
   const unmanaged = active.filter((one) => one.unmanaged && !one.blocked).map(({ id }) => id);
   return [
     ...active.filter(({ blocked }) => blocked).map((one) => blockedText(status, one)),
     ...(unmanaged.length === 0 ? [] : [unmanagedText([...new Set(unmanaged.map(configId))])]),
+    ...unconfirmed.map(({ text }) => text),
     ...unfenced.map(({ text }) => text),
   ];
 }

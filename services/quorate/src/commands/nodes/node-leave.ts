@@ -23,12 +23,8 @@ import {
   quorumWarning,
 } from "./cluster-state.ts";
 import { leftRunningText } from "./left-running.ts";
+import { refuseIfHeld, requestLeave, withdrawLeave } from "./leave-request.ts";
 
-/**
- * The name of the node attribute that requests a shutdown, as in Pacemaker. The attribute's value
- * is the time of the request.
- */
-const REQUEST = "shutdown";
 const WAIT_SECONDS = 600;
 /**
  * The number of consecutive polls in which a node must be offline before it counts as stopped.
@@ -42,6 +38,10 @@ interface Waiting {
   readonly wait: number;
 }
 
+interface StopOptions extends Waiting {
+  readonly systemShutdown?: boolean;
+}
+
 export function addLeaveCommands(node: Command, cli: Cli): void {
   const wait = (): Option =>
     new Option("--wait <seconds>", "how long to wait; 0 returns at once")
@@ -53,7 +53,11 @@ export function addLeaveCommands(node: Command, cli: Cli): void {
       "move all resources off a node and take it out of the cluster, so that it can be " +
         "powered off (default: the connected node)",
     )
-    .addOption(wait());
+    .addOption(wait())
+    .option(
+      "--system-shutdown",
+      "the node's services end regardless: also stop resources that an unmanaged one uses",
+    );
   addChangeAction(cli, leave, stop);
   const startCommand = node
     .command("start [node]")
@@ -62,7 +66,8 @@ export function addLeaveCommands(node: Command, cli: Cli): void {
   addChangeAction(cli, startCommand, start);
 }
 
-async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
+async function stop(cli: Cli, wanted: string | undefined, options: StopOptions): Promise<number> {
+  const { wait, systemShutdown = false } = options;
   const client = await cli.client();
   const startedMs = performance.now();
   const before = await awaitPeerFailover(cli, await client.status(), wait);
@@ -75,8 +80,8 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   const target = nodeOf(before, wanted);
   const { name, online, unclean, pending } = target;
   if (isStopped(before) && !isWitness(target)) {
-    const now = before.haveQuorum ? await leaveStoppedCluster(cli, name) : before;
-    if (!isStopped(now)) return stop(cli, name, { wait });
+    const now = before.haveQuorum ? await leaveStoppedCluster(cli, target) : before;
+    if (!isStopped(now)) return stop(cli, name, options);
     // If the start came first, the DC may be admitting the node right now
     if (!now.haveQuorum || (await isRequested(cli))) {
       if (now.haveQuorum) await awaitDisarmed(cli, now, { name, seconds: wait });
@@ -86,6 +91,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       return EXIT.ok;
     }
   }
+  if (online && before.haveQuorum && !systemShutdown) await refuseIfHeld(cli, before, name);
   const warning = isReachable(before, target) ? quorumWarning(before, name) : null;
   if (warning !== null) cli.environment.writeError(`warning: ${warning}\n`);
   if (isWitness(target)) return reportWitness(cli, target);
@@ -101,7 +107,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       return EXIT.ok;
     }
   }
-  await requestLeave(cli, name);
+  await requestLeave(cli, target, systemShutdown);
   if (wait === 0) {
     cli.printText(`${name} will leave as soon as its resources have moved`);
     return EXIT.ok;
@@ -148,16 +154,11 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   return EXIT.ok;
 }
 
-async function requestLeave(cli: Cli, name: string): Promise<void> {
-  const value = String(Math.floor(cli.environment.wallMs() / 1000));
-  await (await cli.client()).setAttribute({ node: name, name: REQUEST, value });
-}
-
 /** Keeps the node out when the cluster starts, and returns the status after that. */
-async function leaveStoppedCluster(cli: Cli, name: string): Promise<ClusterStatus> {
+async function leaveStoppedCluster(cli: Cli, target: NodeStatus): Promise<ClusterStatus> {
   const client = await cli.client();
   try {
-    await requestLeave(cli, name);
+    await requestLeave(cli, target);
   } catch (error) {
     // The other nodes may be shutting down at the same time
     if ((await client.status()).haveQuorum) throw error;
@@ -177,16 +178,13 @@ async function awaitSafeToStop(
 }
 
 async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
-  const client = await cli.client();
   const before = await waitForBootstrap(cli, wanted, wait);
   const target = nodeOf(before, wanted);
   if (isWitness(target)) return reportWitness(cli, target);
   const { name, shutdown, online } = target;
   // If the target is the node to which this command is connected, clear the shutdown request even
   // if the status shows none. Just after a node starts, its status may not show the request yet
-  if (shutdown || name === before.node) {
-    await client.setAttribute({ node: name, name: REQUEST, value: null });
-  }
+  if (shutdown || name === before.node) await withdrawLeave(cli, name);
   if (isStopped(before) && (!before.haveQuorum || (await isRequested(cli)))) {
     cli.printText(`${name} joins when the cluster starts. To start it: quorate cluster start`);
     return EXIT.ok;

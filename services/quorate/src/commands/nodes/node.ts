@@ -4,12 +4,14 @@ import { plural, textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { nodeIntent } from "@quorate/operations";
+import type { Finding } from "@quorate/health";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { addExpectPauseCommand } from "./expect-pause.ts";
 import { removeFromNetwork } from "./remove-from-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 import { alignColumns } from "../../output/align-columns.ts";
+import { warnOfHolds } from "../../targets/held-actions.ts";
 
 export function addNodeCommands(program: Command, cli: Cli): void {
   const node = program.command("node").description("list and manage nodes");
@@ -46,12 +48,16 @@ async function standby(
   name: string,
   { forReboot }: { readonly forReboot: "yes" | "no" },
 ): Promise<number> {
-  if (forReboot === "yes")
-    await (await cli.client()).setAttribute({ node: name, name: "standby", value: "on" });
-  else await performRoutine(cli, [nodeIntent(name, "standby", "on")]);
+  let holds: readonly Finding[];
+  if (forReboot === "yes") {
+    const client = await cli.client();
+    await client.setAttribute({ node: name, name: "standby", value: "on" });
+    holds = await warnOfHolds(cli, client);
+  } else ({ holds } = await performRoutine(cli, [nodeIntent(name, "standby", "on")]));
+  const except = holds.some(({ node }) => node === name) ? ", except the held ones" : "";
   cli.print(
     `${name} is going into standby${forReboot === "yes" ? " until it reboots" : ""}: ` +
-      `its resources will move to other nodes. To undo: quorate node online ${name}`,
+      `its resources will move to other nodes${except}. To undo: quorate node online ${name}`,
   );
   return EXIT.ok;
 }

@@ -24,15 +24,7 @@ import { localMomentText } from "@quorate/terminal";
 import { placeOfMove } from "@quorate/status-view";
 import { isQuorateError } from "@quorate/core";
 import { blocksWork, decisionFindings } from "@quorate/health";
-import {
-  type MoveOutlook,
-  explainResource,
-  explanationLines,
-  moveOutlook,
-  nodesOf,
-  placementsOf,
-  schedule,
-} from "@quorate/scheduler";
+import { type MoveOutlook, moveOutlook, nodesOf, placementsOf } from "@quorate/scheduler";
 import {
   Draft,
   type Intent,
@@ -40,6 +32,7 @@ import {
   promotionScores,
   promotionVeto,
 } from "@quorate/operations";
+import { planTransition, explainWithHolds } from "@quorate/policy-engine";
 import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 import { hasNode } from "../../targets/planned-by-command.ts";
@@ -81,10 +74,11 @@ export async function moveAndWait(
   const [request, withConstraint] = [planned.moves[0]!, makeCib(planned.root)];
   const move = { cli, client, request };
   if (seconds > 0 && !force) refuseIfVetoed(move, withConstraint);
-  const { kind } = moveOutlook(withConstraint, environment.wallMs(), request);
+  const { kind } = outlookOf(move, withConstraint);
   if (kind === "refused") {
     const why = whyNot(withConstraint, move);
-    if (request.kind === "ban") throw new CommandFailure(EXIT.error, `${why}\nNothing was changed`);
+    if (request.kind === "ban" || (seconds > 0 && isHeld(withConstraint, move)))
+      throw new CommandFailure(EXIT.error, `${why}\nNothing was changed`);
     // Set the constraint although the resource cannot move yet. Scripts often request the move
     // first, and then take the node out of standby
     await send(move);
@@ -152,6 +146,10 @@ function leave(move: Move, kind: MoveOutlook["kind"]): number {
   return EXIT.ok;
 }
 
+function outlookOf({ cli, request }: Pick<Move, "cli" | "request">, cib: Cib): MoveOutlook {
+  return moveOutlook(planTransition(cib, cli.environment.wallMs(), "acted"), request);
+}
+
 interface Found {
   readonly cib: Cib;
   readonly outlook: MoveOutlook;
@@ -160,7 +158,7 @@ interface Found {
 /** Returns the primitive that the move promotes, also through a colocation, or else the moved one. */
 function switchedResource({ cli, request }: Move, cib: Cib): string {
   if (request.role === "Promoted") return request.resource;
-  const { state, assignments } = schedule(cib, cli.environment.wallMs(), "all");
+  const { state, assignments } = planTransition(cib, cli.environment.wallMs(), "all");
   const next = new Set(assignments.flatMap((one) => (one.role === "Promoted" ? one.resource : [])));
   const promoted = state.resources.find(({ id, role }) => role !== "Promoted" && next.has(id));
   return promoted?.configId ?? request.resource;
@@ -211,7 +209,7 @@ export async function whyNoStandby(
   cib: Cib,
 ): Promise<string | null> {
   const nowMs = cli.environment.wallMs();
-  const decision = schedule(cib, nowMs, "none");
+  const decision = planTransition(cib, nowMs, "none");
   const [top, placement] =
     [...placementsOf(decision)].find(
       ([id, { primitives }]) => id === primary || primitives.has(primary),
@@ -231,7 +229,7 @@ function movePoller({ cli, client, request }: Move): () => Promise<Found | null>
   let printed = "";
   return async () => {
     const cib = await fetchCib(client);
-    const outlook = moveOutlook(cib, cli.environment.wallMs(), request);
+    const outlook = outlookOf({ cli, request }, cib);
     if (outlook.kind !== "coming") return { cib, outlook };
     const { progress } = outlook;
     if (cli.environment.isTerminal && progress !== printed) {
@@ -261,7 +259,7 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
     throw new CommandFailure(EXIT.error, `${whyNot(cib, move)}\nThe move constraint was removed`);
   }
   const cleared = makeCib(planIntents(cli, cib, [removal]).root);
-  const later = moveOutlook(cleared, cli.environment.wallMs(), request);
+  const later = outlookOf(move, cleared);
   if (later.kind === "there") {
     await remove(cli, removal);
     cli.printText(`${runs} on ${places}, and stays there`);
@@ -312,10 +310,18 @@ function isOurs(constraint: XmlElement | null, { node, endMs }: MoveSpec): boole
 function whyNot(cib: Cib, { cli, request }: Move): string {
   const { resource, kind, node } = request;
   const question = { resource, node: kind === "ban" ? null : node, trialsMax: 0 };
-  const explained = explainResource(cib, cli.environment.wallMs(), question);
-  const [why = ""] = explained.ok ? explanationLines(explained.value) : [explained.error];
+  const explained = explainWithHolds(cib, cli.environment.wallMs(), question);
+  const [why = ""] = explained.ok ? explained.value.lines : [explained.error];
+  const [hold] = (explained.ok && explained.value.holds) || [];
+  if (hold !== undefined) return `${hold.summary}.\n${hold.remedy}`;
   const more = `quorate why ${resource}${kind === "ban" ? "" : ` --node ${node}`}`;
   return `${why}.\nFor details: ${more}`;
+}
+
+function isHeld(cib: Cib, { cli, request: { resource } }: Move): boolean {
+  const question = { resource, node: null, trialsMax: 0 };
+  const explained = explainWithHolds(cib, cli.environment.wallMs(), question);
+  return explained.ok && explained.value.holds !== undefined;
 }
 
 function directionOf({ kind, node }: MoveSpec): string {

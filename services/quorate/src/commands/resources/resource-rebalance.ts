@@ -24,9 +24,10 @@ import {
   planRebalance,
   stepState,
   wouldRevert,
+  planTransition,
 } from "@quorate/policy-engine";
 import { isOpenRun, runCommand, runTitle } from "@quorate/replica";
-import { type ClusterState, readState, schedule } from "@quorate/scheduler";
+import { type ClusterState, readState } from "@quorate/scheduler";
 import type { Command } from "commander";
 import { checkChanges, dcWorkOf, factsOf } from "../../targets/local-host.ts";
 import { MoveLease, refuseClockSkew } from "./move-lease.ts";
@@ -89,7 +90,7 @@ async function rebalance(cli: Cli, { wait: seconds }: RebalanceOptions): Promise
       const cib = await waitFor("the cluster to settle", options, async () => {
         const [read, nowMs] = [await fetchCib(client, { latest: true }), environment.wallMs()];
         await refuseOtherWork(client, read, nowMs);
-        return isSettled(schedule(read, nowMs, "none")) ? read : null;
+        return isSettled(planTransition(read, nowMs, "none")) ? read : null;
       });
       const { steps: next, skipped } = nextRebalanceStep(cib, environment.wallMs(), steps);
       const [step] = next;
@@ -131,7 +132,7 @@ async function performStep(
   const poll = async (): Promise<Cib | null> => {
     const cib = await fetchCib(client, { latest: true });
     if (!lease.isHeldIn(cib)) throw failure("the move was changed or cleared, or has expired");
-    const decision = schedule(cib, environment.wallMs(), "none");
+    const decision = planTransition(cib, environment.wallMs(), "none");
     const state = stepState(decision, step);
     if (state === "diverted") {
       isDecided = true;

@@ -11,7 +11,7 @@ import {
 } from "@quorate/cli";
 import { isQuorateError } from "@quorate/core";
 import { Draft, metaIntent, undoIntents, withTagsExpanded } from "@quorate/operations";
-import { schedule } from "@quorate/scheduler";
+import { planTransition, knownHolds } from "@quorate/policy-engine";
 import type { Command } from "commander";
 import { addChange } from "../../targets/dry-run/dry-run-option.ts";
 import { planIntents } from "../../targets/local-host.ts";
@@ -78,10 +78,14 @@ function refuseUnlessStopping(
   disabled: Cib,
   { id, active }: { readonly id: string; readonly active: readonly string[] },
 ): void {
-  const { actions } = schedule(disabled, cli.environment.wallMs(), "none");
-  const stopping = actions
+  const plan = planTransition(disabled, cli.environment.wallMs(), "none");
+  const stopping = plan.actions
     .filter(({ task, blocked }) => task === "Stop" && !blocked)
     .map(({ resource }) => resource.replace(/:\d+$/, ""));
+  const hold = knownHolds(disabled, plan).find(({ resource }) =>
+    active.includes(resource!.replace(/:\d+$/, "")),
+  );
+  if (hold !== undefined) throw new CommandFailure(EXIT.error, `nothing was changed. ${hold.text}`);
   const stays = active.find((one) => !stopping.includes(one));
   if (active.length > 0 && stays === undefined) return;
   const why = stays === undefined ? `${id} is not running` : `the cluster would not stop ${stays}`;

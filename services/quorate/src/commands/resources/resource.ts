@@ -25,6 +25,7 @@ import { addRebalanceCommand } from "./resource-rebalance.ts";
 import { addRestartCommand } from "./resource-restart.ts";
 import { addOperationCommands } from "./resource-operations.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
+import { addConfirmStoppedCommand } from "./confirm-stopped.ts";
 
 export function addResourceCommands(program: Command, cli: Cli): void {
   const resource = program.command("resource").description("manage resources, groups and clones");
@@ -60,6 +61,7 @@ export function addResourceCommands(program: Command, cli: Cli): void {
     .description("clear the failures of a resource, or of all, and probe again")
     .option("--node <node>", "on this node only");
   addChange(cli, cleanup, cleanUp);
+  addConfirmStoppedCommand(resource, cli);
   addRestartCommand(resource, cli);
   addMoveCommands(resource, cli);
   addRebalanceCommand(resource, cli);

@@ -16,9 +16,9 @@ import {
   type OutlineDifference,
   compareOutlines,
   outlineOf,
-  schedule,
 } from "@quorate/scheduler";
 import type { KeptDecision } from "@quorate/wire";
+import { planTransition } from "@quorate/policy-engine";
 import type { Command } from "commander";
 
 const LISTED = 20;
@@ -124,7 +124,7 @@ function printOutline(cli: Cli, outline: DecisionOutline): void {
  * result. Differences can occur only if a different Quorate version made the stored decision.
  */
 function replayDecision({ cib, decision, outline }: FetchedDecision): OutlineDifference[] {
-  return compareOutlines(outline, outlineOf(schedule(cib, decision.atMs)));
+  return compareOutlines(outline, outlineOf(planTransition(cib, decision.atMs)));
 }
 
 async function replay(cli: Cli, id: number, { outputAs }: OutputOption): Promise<number> {

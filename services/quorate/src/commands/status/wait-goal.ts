@@ -1,7 +1,7 @@
 /** Evaluates the conditions that `quorate wait` waits for. Pure. */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { isSameNode } from "@quorate/core";
-import { blocksWork } from "@quorate/health";
+import { blocksWork, isHeldByUser, isHold } from "@quorate/health";
 import {
   type ClusterStatus,
   type NodeStatus,
@@ -37,7 +37,7 @@ export function unmetCondition(goal: WaitGoal, status: ClusterStatus): string | 
   }
   if (goal.kind === "resource") {
     const resource = findResource(status.resources, goal.name);
-    if (resource !== null) return unmetResourceCondition(resource);
+    if (resource !== null) return holdOf(resource, status) ?? unmetResourceCondition(resource);
     throw new CommandFailure(EXIT.notFound, `the CIB has no resource ${goal.name}`);
   }
   const away = status.nodes.find((node) => !isUp(node));
@@ -47,10 +47,20 @@ export function unmetCondition(goal: WaitGoal, status: ClusterStatus): string | 
   if (phase !== "off" && phase !== "ready") return message;
   const wanted = status.resources.filter((one) => !isDisabled(one));
   const unmet =
+    status.conditions?.find(isHold)?.text ??
     wanted.map(unmetResourceCondition).find((text) => text !== null) ??
     status.conditions?.find(blocksWork)?.summary;
   // A resource is shown as started until its stop has ended
   return unmet ?? (status.isInTransition ? "actions are still in progress" : null);
+}
+
+/** A resource whose stop is held still runs, which is all that `wait resource` asks. */
+function holdOf(resource: ResourceStatus, status: ClusterStatus): string | undefined {
+  const names = [resource.id, resource.id.replace(/:\d+$/, "")];
+  const own = status.conditions?.find(
+    (one) => isHold(one) && !isHeldByUser(one) && names.includes(one.resource!),
+  );
+  return own?.text ?? resource.children.map((one) => holdOf(one, status)).find((text) => text);
 }
 
 function unmetResourceCondition(resource: ResourceStatus): string | null {

@@ -5,6 +5,7 @@ import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { unacceptedBlockers } from "./wait-blockers.ts";
 import { type WaitGoal, unmetCondition } from "./wait-goal.ts";
+import { fetchHolds } from "../../targets/held-actions.ts";
 
 const TIMEOUT_MS = 60_000;
 /** `reboot` returns at once, and the node announces its leave only a moment later. */
@@ -79,7 +80,10 @@ async function waitFor(cli: Cli, goalOf: GoalOf, times: Times): Promise<number> 
     try {
       const status = await (await cli.client()).status();
       goal ??= goalOf(status);
-      const found = unmetCondition(goal, status) ?? (await whyUnpromotable(cli, goal, status));
+      const found =
+        unmetCondition(goal, status) ??
+        (await whyHeld(cli, goal, status)) ??
+        (await whyUnpromotable(cli, goal, status));
       metSinceMs = found === null ? (metSinceMs ?? performance.now()) : null;
       if (found === null) return performance.now() - metSinceMs! >= stableMs || null;
       lack = found;
@@ -101,6 +105,16 @@ async function waitFor(cli: Cli, goalOf: GoalOf, times: Times): Promise<number> 
   // The timeout cuts `--stable` short
   if (metSinceMs !== null) return EXIT.ok;
   throw new CommandFailure(EXIT.timeout, `timed out after ${timeoutMs / 1000} s: ${lack}`);
+}
+
+async function whyHeld(
+  cli: Cli,
+  { kind }: WaitGoal,
+  status: ClusterStatus,
+): Promise<string | null> {
+  if (kind === "node" || kind === "resource") return null;
+  const [hold] = await fetchHolds(await cli.client(), status);
+  return hold?.text ?? null;
 }
 
 /** The status lists an unpromotable standby only after a delay, so this asks the scheduler. */

@@ -18,11 +18,8 @@ import {
 } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { isQuorateError } from "@quorate/core";
-import {
-  type PublishedExplanation,
-  explainResource,
-  publishedExplanation,
-} from "@quorate/scheduler";
+import type { PublishedExplanation } from "@quorate/scheduler";
+import { explainWithHolds } from "@quorate/policy-engine";
 import { type Command, InvalidArgumentError } from "commander";
 
 interface Options {
@@ -88,9 +85,9 @@ async function readAnswer(cli: Cli, resource: string, options: Options): Promise
   const { node, xmlFile, transition, trials } = options;
   const explain = (cib: Cib, nowMs = cli.environment.wallMs()): PublishedExplanation => {
     const limit = trials === undefined ? {} : { trialsMax: trials };
-    const explained = explainResource(cib, nowMs, { resource, node: node ?? null, ...limit });
+    const explained = explainWithHolds(cib, nowMs, { resource, node: node ?? null, ...limit });
     if (!explained.ok) throw new CommandFailure(EXIT.notFound, explained.error);
-    return publishedExplanation(explained.value);
+    return explained.value;
   };
   if (xmlFile !== undefined) {
     const { cib, atMs } = await readCibFile(cli, xmlFile);

@@ -25,6 +25,7 @@ import type { Target } from "../../targets/cib-target.ts";
 import { twoNodeWarnings } from "../../commands/configuration/two-node-warnings.ts";
 import { type MachineFacts, MissingFact } from "./machine-facts.ts";
 import { pcsWorld } from "./world.ts";
+import { warnOfHolds } from "../../targets/held-actions.ts";
 
 /** The most agents and files that one step may ask for. */
 const FACTS_MAX = 100;
@@ -103,6 +104,7 @@ export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult
     cli.print(`CIB version is now ${formatVersion(version)}`);
     const more = isLive && enablesTwoNode(before, root) ? await twoNodeWarnings(target.client) : [];
     for (const text of more) say(`warning: ${text}`);
+    await warnOfHolds(cli, target.client);
     return plan;
   }
   throw new CommandFailure(EXIT.error, "other clients keep modifying the CIB. Try again");

@@ -3,7 +3,8 @@ import { type XmlElement, makeCib } from "@quorate/cib";
 import { endOfLifetime } from "@quorate/cli";
 import { ok } from "@quorate/core";
 import type { PcsWorld } from "@quorate/dialects";
-import { type ClusterState, readState, schedule, simulateGraph } from "@quorate/scheduler";
+import { type ClusterState, readState, simulateGraph } from "@quorate/scheduler";
+import { planTransition } from "@quorate/policy-engine";
 import { applyPatch } from "../pacemaker/diff/apply-patch.ts";
 import { makePatch } from "../pacemaker/diff/make-patch.ts";
 import type { MachineFacts } from "./machine-facts.ts";
@@ -25,7 +26,7 @@ export function pcsWorld(
     },
     simulate(root) {
       const cib = makeCib(root);
-      const decision = schedule(cib, nowMs, "acted");
+      const decision = planTransition(cib, nowMs, "acted");
       const actions = decision.actions.filter(({ blocked }) => !blocked);
       return { actions, after: simulateGraph(cib, decision, nowMs).after.root };
     },

@@ -16,6 +16,7 @@ import { type Issue, QuorateError } from "@quorate/core";
 import type { CibOperation } from "@quorate/wire";
 import { checkText } from "@quorate/agent-discovery";
 import { changeWarnings } from "./change-warnings.ts";
+import { warnOfHolds } from "../held-actions.ts";
 
 export interface ChangeSource {
   /** The file name or other label of the input, for error messages. */
@@ -50,6 +51,7 @@ export async function sendChange(
   }
   const client = await cli.client();
   const { version } = await client.cibApply(sent, cli.environment.user);
+  await warnOfHolds(cli, client);
   return version;
 }
 

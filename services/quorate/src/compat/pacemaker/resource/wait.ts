@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import type { ResourceStatus } from "@quorate/client";
-import { schedule } from "@quorate/scheduler";
+import { planTransition, knownHolds } from "@quorate/policy-engine";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { dcWorkOf } from "../../../targets/local-host.ts";
 import type { ToolContext } from "../tool.ts";
@@ -39,8 +39,12 @@ const LISTED_MAX = 5;
 async function tasksLeft({ cli, cibFile }: ToolContext): Promise<string[]> {
   const client = await cli.client();
   const work = cibFile === null ? await dcWorkOf(client) : null;
-  const { graph } = schedule(await fetchCib(client), cli.environment.wallMs(), "acted");
-  const planned = graph.actions.filter(({ kind }) => kind !== "pseudo").map(({ key }) => key);
+  const cib = await fetchCib(client);
+  const plan = planTransition(cib, cli.environment.wallMs(), "acted");
+  const planned = [
+    ...knownHolds(cib, plan).map(({ text }) => text),
+    ...plan.graph.actions.filter(({ kind }) => kind !== "pseudo").map(({ key }) => key),
+  ];
   if (cibFile !== null) return planned;
   const { pendingFencing, resources } = await client.status();
   const fencing = pendingFencing.map(({ action, target }) => `${action} of ${target}`);

@@ -1,0 +1,28 @@
+/** Answers `quorate why` with the plan that the DC executes, and with the actions that it holds. */
+import type { Cib } from "@quorate/cib";
+import { type Result, ok } from "@quorate/core";
+import {
+  type PublishedExplanation,
+  type WhyQuestion,
+  explainResource,
+  publishedExplanation,
+} from "@quorate/scheduler";
+import { planTransition } from "../planning/plan-transition.ts";
+import { knownHolds } from "../problems/held-actions.ts";
+
+export function explainWithHolds(
+  cib: Cib,
+  nowMs: number,
+  question: WhyQuestion,
+): Result<PublishedExplanation, string> {
+  const decision = planTransition(cib, nowMs, "all");
+  const holds = knownHolds(cib, decision).map(({ resource, node, summary, remedy, command }) => {
+    return { resource: resource!, node: node!, summary, remedy, command };
+  });
+  const explained = explainResource(cib, nowMs, question, {
+    decision,
+    holds,
+    plan: planTransition,
+  });
+  return explained.ok ? ok(publishedExplanation(explained.value)) : explained;
+}

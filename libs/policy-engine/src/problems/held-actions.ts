@@ -1,0 +1,103 @@
+/** Turns the interlock's refusals into findings, for the DC's alarms and for predictions. */
+import { type Cib, attribute } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import { type Finding, distinct, holdFinding, isHeldByUser, isHold } from "@quorate/health";
+import { type Refusal, refusalText } from "@quorate/interlock";
+import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
+import { type ClusterState, readState } from "@quorate/scheduler";
+import { schedulerInput } from "../state-queries/scheduler-input.ts";
+import type { ProgressQuery } from "./service-watch.ts";
+import { announcedBy } from "./store-problems-in-attributes.ts";
+
+interface Plan {
+  readonly refusals: readonly Refusal[];
+  readonly state: ClusterState;
+}
+
+export interface RefusalSource {
+  readonly replica: Replica;
+  readonly refusals?: readonly Refusal[];
+  readonly suspects?: readonly { readonly node: NodeName }[];
+}
+
+const OUTAGES: ReadonlySet<string> = new Set([
+  "resource-stopped",
+  "resource-unpromoted",
+  "resource-failed",
+]);
+/** A hold may last for days, and the DC judges it every second. */
+const states = new WeakMap<Cib, ClusterState>();
+
+/** Returns one finding for each resource and node with a refused action. */
+export function plannedHolds({ refusals, state }: Plan): readonly Finding[] {
+  const stops = new Map(
+    refusals.filter(({ rule }) => rule === "users").map((one) => [keyOf(one), one]),
+  );
+  const findings = refusals.map((one) => {
+    // A user may itself be held, and the remedy concerns the last one of that chain
+    const chain = new Set(one.holders);
+    for (const user of one.rule === "users" ? chain : [])
+      for (const next of stops.get(keyOf(user))?.holders ?? []) chain.add(next);
+    return holdFinding({ ...one, holders: [...chain], cause: refusalText(one) }, state);
+  });
+  return distinct(findings);
+}
+
+/** Adds the holds that only the DC can find, and that it has recorded in the CIB. */
+export function knownHolds(cib: Cib, plan: Plan): readonly Finding[] {
+  // A client's CIB lacks the orders of a deleted resource, so its plan cannot show that hold
+  const isDeleted = ({ resource }: Finding): boolean =>
+    plan.state.resources.some(
+      (one) => one.orphan && one.configId === resource && one.runningOn.length > 0,
+    );
+  const recorded = announcedBy(cib, attribute(cib.root, "dc-uuid") ?? "").filter(
+    (one) => isHold(one) && (!isHeldByUser(one) || isDeleted(one)) && one.isMasked !== true,
+  );
+  return distinct([...plannedHolds(plan), ...recorded]);
+}
+
+/**
+ * On the DC, returns the holds that need an administrator. The others wait for an operation, or
+ * for a node or a holder that has an alarm of its own.
+ */
+export function lastingHolds(
+  { replica, refusals: all = [], suspects = [] }: RefusalSource,
+  progress: ProgressQuery,
+  wallMs: number,
+): readonly Finding[] {
+  if (all.length === 0) return [];
+  const silent = new Set([progress().paused, ...suspects.map(({ node }) => node)]);
+  const unconfirmed = all.filter(({ rule }) => rule === "unconfirmed");
+  const isAwaited = ({ resource, node }: Refusal["holders"][number]): boolean =>
+    silent.has(node) ||
+    ["pending", "lost", "fencing"].includes(replica.nodes.get(node)?.condition ?? "") ||
+    unconfirmed.some((one) => one.resource === resource && one.node === node) ||
+    progress((id) => id === configuredId(resource)).state === "working";
+  const refusals = all.filter((one) => one.rule === "unconfirmed" || !one.holders.some(isAwaited));
+  if (refusals.length === 0) return [];
+  if (!states.has(replica.cib)) states.set(replica.cib, readState(schedulerInput(replica), wallMs));
+  const holds = plannedHolds({ refusals, state: states.get(replica.cib)! });
+  // One user may hold a whole stack of resources, which needs only one warning
+  const isFirst = (one: Finding): boolean =>
+    holds.find(({ node, command }) => node === one.node && command === one.command) === one;
+  return holds.filter((one) => one.severity === "critical" || isFirst(one));
+}
+
+/** Adds the holds to the services' findings. A critical one replaces the outage that it causes. */
+export function withHolds(
+  services: readonly Finding[],
+  holds: readonly Finding[],
+  replica: Replica,
+): readonly Finding[] {
+  if (holds.length === 0) return services;
+  const { topOf } = resourceIndex(replica);
+  const critical = holds.filter(({ severity }) => severity === "critical");
+  const held = new Set(critical.map(({ resource }) => topOf.get(configuredId(resource!))));
+  const isCaused = ({ kind, resource }: Finding): boolean =>
+    OUTAGES.has(kind) && held.has(resource!);
+  return [...holds, ...services.filter((one) => !isCaused(one))];
+}
+
+function keyOf({ resource, node }: Pick<Refusal, "resource" | "node">): string {
+  return `${resource} ${node}`;
+}
