@@ -6,7 +6,7 @@
  * [--production] [--random-options] [--lasting-fault NAME|random] [--kernel-crashes]
  * [--slow-bmcs]
  * [--rolling] [--planned drill|cluster-stop] [--watches] [--workload sites|pairs|groups]
- * [--site FILE] [--shrink] [--verbose]`
+ * [--lying-scheduler] [--site FILE] [--shrink] [--verbose]`
  * runs one simulation per seed.
  * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
@@ -81,6 +81,7 @@ const values = readToolOptions({
   "random-options": { type: "boolean", default: false },
   "lasting-fault": { type: "string" },
   workload: { type: "string" },
+  "lying-scheduler": { type: "boolean", default: false },
   site: { type: "string" },
   shrink: { type: "boolean", default: false },
   verbose: { type: "boolean", default: false },
@@ -166,6 +167,7 @@ function shrink(): number {
 function chooseSite(): Exclude<ScenarioOptions["site"], undefined> {
   if (stored !== null) return stored.site;
   const needed = mutation === null ? true : (faultOf(mutation).sites ?? "groups");
+  if (values["lying-scheduler"] || needed === "lying") return "lying";
   const workload = oneOf("--workload", values.workload, ["sites", "pairs", "groups"]) ?? needed;
   if (workload === "groups") return null;
   if (workload === "pairs") return "pairs";
@@ -222,6 +224,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
     values.workload === undefined ? "" : ` --workload ${values.workload}`,
     values.site === undefined ? "" : ` --site ${values.site}`,
     values.profile === undefined ? "" : ` --profile ${values.profile}`,
+    values["lying-scheduler"] ? " --lying-scheduler" : "",
     isPair ? " --two-nodes" : "",
     hasSbd ? " --sbd" : "",
     values.isolation ? " --isolation" : "",

@@ -25,6 +25,7 @@ import { UnhealedFault } from "./faults/unhealed-fault.ts";
 import type { Standing } from "./matrix/judge.ts";
 import type { FaultId } from "./matrix/table.ts";
 import { calmWorld, runCalmly } from "./sites/calm-run.ts";
+import { drawLyingSite } from "./sites/draw-lying-site.ts";
 import { drawPairedSite, isPairedSeed } from "./sites/draw-paired-site.ts";
 import { drawCalmSite, drawSite } from "./sites/draw-site.ts";
 import { withSite } from "./sites/site-cib.ts";
@@ -65,9 +66,9 @@ export interface ScenarioOptions {
   /**
    * The site to run. `random` draws one, and leaves out the random faults in two runs of three;
    * `with-faults` never does. `pairs` draws servers in pairs, as `random` sometimes does. Runs that
-   * expect a fixed outcome have no site. Default: none.
+   * expect a fixed outcome have no site. `lying` draws one whose scheduler lies. Default: none.
    */
-  readonly site?: Site | "random" | "with-faults" | "pairs" | null;
+  readonly site?: Site | "random" | "with-faults" | "pairs" | "lying" | null;
   /** The fault profile. If null, the profile is chosen at random from the seed. */
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */
@@ -160,16 +161,23 @@ export const NO_EXTRAS: Extras = {
 export function runScenario(options: ScenarioOptions): ScenarioResult {
   const undo = applyPatch(options.mutation ?? null);
   try {
-    const { seed, mutation = null } = options;
     const given = chooseSite(options);
     if (given === null) return play(options);
-    if (given.kind === "faults") return play({ ...options, site: given, nodes: given.nodes });
-    const world = calmWorld(given, seed, mutation);
-    const outcome = outcomeOf(world, () => runCalmly(world, given));
-    return { seed, profile: given.kind, site: given, standing: null, ...outcome };
+    if (given.hasLyingScheduler !== true) return playSite(options, given);
+    // Lies may keep a service down, so convergence is not demanded
+    const result = playSite({ ...options, ...NO_EXTRAS }, given);
+    return result.violation?.startsWith("invariant 7") ? { ...result, violation: null } : result;
   } finally {
     undo();
   }
+}
+
+function playSite(options: ScenarioOptions, site: Site): ScenarioResult {
+  if (site.kind === "faults") return play({ ...options, site, nodes: site.nodes });
+  const { seed, mutation = null } = options;
+  const world = calmWorld(site, seed, mutation);
+  const outcome = outcomeOf(world, () => runCalmly(world, site));
+  return { seed, profile: site.kind, site, standing: null, ...outcome };
 }
 
 /** Returns null if the run has no site, or draws it together with its faults. */
@@ -177,6 +185,7 @@ function chooseSite({ seed, site = null, twoNodes, nodes }: ScenarioOptions): Si
   const size = twoNodes === true ? 2 : nodes;
   if (site === "pairs" || (site === "random" && size === undefined && isPairedSeed(seed)))
     return drawPairedSite(seed, nodes);
+  if (site === "lying") return drawLyingSite(seed, size);
   if (site === "random") return drawCalmSite(seed, size);
   return site === "with-faults" ? null : site;
 }

@@ -2,6 +2,7 @@
 import type { NodeName } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
+import type { Graph } from "@quorate/transition";
 import type { AgentWork } from "./daemons/agents.ts";
 import type { Machine } from "./machine.ts";
 
@@ -12,6 +13,10 @@ export interface Workload {
   beginAgent(node: Machine, operation: Operation): AgentWork | null;
   /** Called whenever a DC sends the operation to an executor. */
   onOrder(operation: Operation): void;
+  /** Called when a restarted executor finds an operation that has no result. */
+  onInterrupted(node: NodeName, operation: Operation): void;
+  /** Returns the graph that the DC gets from its scheduler. */
+  onScheduled(graph: Graph): Graph;
   afterEngineStep(engine: Engine): void;
   /** Called before a fence device switches a running machine off. */
   onSwitchOff(node: NodeName): void;

@@ -146,6 +146,7 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
     },
     /** Kills an agent that a previous executor process left running. */
     reap({ operation, session, callId }, onGone) {
+      world.workload?.onInterrupted(node.name, operation);
       agents.kill(operation.resource, `${session}/${callId}`);
       process.after(world.prng.below(REAPED_MS), onGone);
     },

@@ -350,7 +350,12 @@ export class PolicyEngine {
       if (world.mutated("transition-first") && world.busy) return this.process.after(50, decide);
       const decision = planTransition(cib, wallMs);
       if (about !== undefined) this.#tasks?.problems.onDecision(serviceOutlook(decision));
-      this.post({ kind: "scheduled", token, decision });
+      const graph = world.workload?.onScheduled(decision.graph) ?? decision.graph;
+      this.post({
+        kind: "scheduled",
+        token,
+        decision: graph === decision.graph ? decision : { ...decision, graph },
+      });
     };
     this.process.after(2 + world.prng.below(10), decide);
   }

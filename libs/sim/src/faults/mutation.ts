@@ -18,8 +18,8 @@ interface Fault {
   readonly twoNodes?: true;
   /** True if the bug needs SBD in a profile other than `sbd`. */
   readonly sbd?: true;
-  /** Set if the bug shows only with sites as the workload, or only with servers in pairs. */
-  readonly sites?: true | "pairs";
+  /** Set if the bug shows only with sites as the workload, or only with one kind of site. */
+  readonly sites?: true | "pairs" | "lying";
   /** Injects the bug, unless method-mutations.ts or the simulated world does. */
   readonly patch?: () => Undo;
 }

@@ -53,7 +53,7 @@ export function runCalmly(world: World, site: Site): Convergence {
   const beganAtMs = world.queue.nowMs;
   world.run(beganAtMs + workload.play());
   const convergence = settle();
-  if (convergence.violation !== null) return convergence;
+  if (convergence.violation !== null || site.hasLyingScheduler === true) return convergence;
   if (isHealthy) demandSilence(world, beganAtMs);
   // A harmless run forbids stops, so no outage may be added to it
   else if (site.kind !== "harmless" || workload.judge.missingServices.length > 0)

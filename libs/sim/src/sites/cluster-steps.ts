@@ -47,6 +47,12 @@ export const CLUSTER_STEPS: Readonly<Record<string, Step>> = {
     scope,
     sequels: [["node-stop NODE", "cleanup $1", "unmaintain $1", "node-start NODE"]],
   },
+  "unmanage-for-standby": {
+    ...RESOURCE_STEPS["unmanage"]!,
+    scope,
+    sequels: [["standby NODE", "manage $1", "unstandby NODE"]],
+  },
+  /** Acts like the shutdown of the operating system, which nothing can refuse. */
   "node-stop": {
     weight: 3,
     takes: ["node"],

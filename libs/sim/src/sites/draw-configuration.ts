@@ -36,6 +36,7 @@ const SHAPES = [
   "database",
   "database",
   "clone",
+  "cloned-disk",
   "cloned-group",
   "ping",
 ];
@@ -56,23 +57,7 @@ export function drawConfiguration(
     ];
   });
   if (hasSet) constraints.push(...drawSets(dice, resources.slice(0, 3)));
-  return { resources: resources.map((one) => drawInterleave(dice, one, constraints)), constraints };
-}
-
-/**
- * Only a clone with a mandatory colocation is interleaved. Otherwise Pacemaker ignores constraints,
- * or restarts dependents forever: see testdata/pacemaker/interleave-*.xml.
- */
-function drawInterleave(
-  dice: Dice,
-  resource: SiteResource,
-  constraints: readonly string[],
-): SiteResource {
-  const isColocated = constraints.some(
-    (xml) => xml.includes(`id='with-${resource.id}'`) && xml.includes("score='INFINITY'"),
-  );
-  if (!isClone(resource) || !isColocated || dice.percent(30)) return resource;
-  return { ...resource, meta: { ...resource.meta, interleave: "true" } };
+  return { resources, constraints };
 }
 
 function drawResource(dice: Dice, number: number, { kind, nodes }: Shape): SiteResource {
@@ -84,8 +69,12 @@ function drawResource(dice: Dice, number: number, { kind, nodes }: Shape): SiteR
     meta: { ...dice.someOf(8, META), ...meta },
     onFail: drawOnFail(dice, agent),
   });
+  const guest = (): SitePrimitive => primitive("vm", "Guest", { "allow-migrate": "true" });
   const group = (): SiteResource => {
-    const members = [primitive("disk", "Disk"), primitive("app", "Service")];
+    const members = [
+      primitive("disk", "Disk"),
+      dice.percent(12) ? guest() : primitive("app", "Service"),
+    ];
     if (dice.percent(25)) members.push(primitive("ip", "Service"));
     return { id: `group${number}`, kind: "group", members };
   };
@@ -94,7 +83,7 @@ function drawResource(dice: Dice, number: number, { kind, nodes }: Shape): SiteR
     kind: "clone",
     members: [member],
     meta: {
-      ...dice.someOf(50, { notify: ["true"] }),
+      ...dice.someOf(50, { notify: ["true"], interleave: ["true"] }),
       ...dice.someOf(15, { ordered: ["true"] }),
       ...dice.someOf(nodes > 3 ? 60 : 15, { "clone-max": ["2"] }),
       ...meta,
@@ -104,17 +93,17 @@ function drawResource(dice: Dice, number: number, { kind, nodes }: Shape): SiteR
     case "disk":
       return primitive("disk", "Disk");
     case "guest":
-      return primitive("vm", "Guest", { "allow-migrate": "true" });
+      return guest();
     case "group":
       return group();
     case "database": {
       const second = dice.someOf(10, { "promoted-max": ["2"] });
-      // Maintenance could move dependents: see testdata/pacemaker/unmanaged-dependent-attracts.xml
-      const meta = { promotable: "true", ...(kind === "harmless" ? {} : second) };
-      return clone(primitive("db", "Database"), meta);
+      return clone(primitive("db", "Database"), { promotable: "true", ...second });
     }
     case "clone":
       return clone(primitive("web", "Service"), dice.someOf(25, { "globally-unique": ["true"] }));
+    case "cloned-disk":
+      return clone(primitive("disk", "Disk"));
     case "cloned-group":
       return clone(group());
     case "ping":
@@ -139,8 +128,9 @@ function drawTies(dice: Dice, primary: SiteResource, dependent: SiteResource): r
   const { id } = dependent;
   if (inner?.agent === "Ping")
     return [ruleXml(`reach-${id}`, id, "-INFINITY", `'${inner.id}' operation='not_defined'`)];
-  const followsRole = inner?.agent === "Database" && !isClone(dependent) && dice.percent(80);
-  const leadsRole = dependent.meta?.["promotable"] === "true" && !isClone(primary);
+  const followsRole = inner?.agent === "Database" && dice.percent(isClone(dependent) ? 30 : 80);
+  const leadsRole =
+    dependent.meta?.["promotable"] === "true" && dice.percent(isClone(primary) ? 30 : 80);
   const actions = `${followsRole ? " first-action='promote'" : ""} then-action='${leadsRole ? "promote" : "start"}'`;
   const roles = `${followsRole ? " with-rsc-role='Promoted'" : ""}${leadsRole ? " rsc-role='Promoted'" : ""}`;
   const order = (more = ""): string =>

@@ -1,12 +1,15 @@
 /** The administrator's commands for resources and constraints. */
-import { child, configurationOf, leasedConstraint, ownMeta, putConstraint } from "@quorate/cib";
+import { child, configurationOf, leasedConstraint, putConstraint } from "@quorate/cib";
+import { INTERLOCK_LEVEL } from "@quorate/core";
 import { type Intent, constraintIntent, metaIntent } from "@quorate/operations";
 import { nextRebalanceStep, schedulerInput } from "@quorate/policy-engine";
+import { RENAMED, primitiveOf } from "./judge/call.ts";
 import { PROVIDER } from "./site-cib.ts";
 import { isPing } from "./site.ts";
 import type { Step, Terminal } from "./step.ts";
 
 const STYLES = ["native", "pcs"];
+const INTERRUPTED_MS = ["0", "300", "2000"];
 
 export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
   cleanup: {
@@ -34,7 +37,11 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     ...setsMeta("is-managed", "false"),
     weight: 2,
     isHarmless: true,
-    sequels: [["manage $1"], ["cleanup $1", "manage $1"]],
+    sequels: [
+      ["manage $1"],
+      ["cleanup $1", "manage $1"],
+      ["restart-resource PRIMITIVE", "manage $1"],
+    ],
   },
   manage: { ...setsMeta("is-managed", null), weight: 0, isHarmless: true },
   maintain: {
@@ -116,23 +123,54 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     takes: ["top"],
     perform(at, resource) {
       const clone = { id: undefined, suffix: "clone", meta: new Map() };
-      // A guest cannot migrate to a node that runs it already
-      if (!isGuest(resource)) at.change({ kind: "clone", resource, clone });
+      at.change({ kind: "clone", resource, clone });
     },
   },
   delete: { weight: 2, takes: [STYLES, "resource"], perform: deletes() },
   "delete-both": { weight: 1, takes: [STYLES, "two-tops"], perform: deletes() },
+  "delete-interrupted": {
+    weight: 1,
+    takes: ["resource", INTERRUPTED_MS],
+    sequels: [[], ["delete native $1"], ["revert 1"]],
+    perform(at, id, delayMs) {
+      at.interruptAfter(Number(delayMs));
+      at.change({ kind: "delete", ids: [id] });
+    },
+  },
+  "restart-resource": { weight: 3, takes: ["resource"], perform: (at, id) => at.restart(id) },
+  "restart-interrupted": {
+    weight: 1,
+    takes: ["resource", INTERRUPTED_MS],
+    sequels: [[], ["enable $1"]],
+    perform(at, id, delayMs) {
+      at.interruptAfter(Number(delayMs));
+      at.restart(id);
+    },
+  },
+  /** The administrator's word is true. Among random faults it could arrive when it no longer is. */
+  "confirm-stopped": {
+    weight: 2,
+    takes: ["primitive", "node"],
+    scope: "machine",
+    isHarmless: true,
+    perform(at, resource, node) {
+      const { nodes } = at.world;
+      const isActive = [...nodes.get(node)!.active].some((id) => primitiveOf(id) === resource);
+      const isChanging = [...nodes.values()].some((one) => one.runningOn(resource) !== null);
+      if (!isActive && !isChanging && at.replica.featureLevel >= INTERLOCK_LEVEL)
+        at.request({ kind: "stopConfirmed", resource, node });
+    },
+  },
   rename: {
     weight: 0,
     takes: ["resource"],
-    perform: (at, id) => at.change({ kind: "rename", id, to: `${id}-renamed` }),
+    perform: (at, id) => at.change({ kind: "rename", id, to: `${id}${RENAMED}` }),
   },
   group: {
     weight: 1,
     takes: ["primitive"],
     perform(at, id) {
-      // Pacemaker would ignore the group's orders: see testdata/pacemaker/guest-in-group.xml
-      if (!isGuest(id)) at.change({ kind: "group", group: `${id}-group`, members: [id] });
+      at.change({ kind: "group", group: `${id}-group`, members: [id] });
     },
   },
   ungroup: {
@@ -199,8 +237,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
         ["first", first],
         ["then", second],
       ]);
-      if (mayTie(at, first, second))
-        at.change({ kind: "add-constraint", type: "order", attributes });
+      if (!isPing(second)) at.change({ kind: "add-constraint", type: "order", attributes });
     },
   },
   colocate: {
@@ -209,16 +246,13 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     perform(at, primary, rsc) {
       // The id is taken if the resource has a colocation, which this one might contradict
       const attributes = { id: `with-${rsc}`, rsc, "with-rsc": primary, score: "INFINITY" };
-      if (mayTie(at, primary, rsc)) at.change(constraintIntent("colocation", attributes));
+      if (!isPing(rsc)) at.change(constraintIntent("colocation", attributes));
     },
   },
   untie: {
     weight: 1,
     takes: [["order", "with", "place"], "top"],
     perform(at, kind, id) {
-      // Pacemaker can restart dependents forever: see testdata/pacemaker/interleave-after-untie.xml
-      const resource = at.parentOf(id)?.children.find(({ attributes }) => attributes["id"] === id);
-      if (kind === "with" && resource && ownMeta(resource, "interleave") === "true") return;
       at.change({ kind: "delete", ids: [`${kind}-${id}`] });
     },
   },
@@ -227,17 +261,6 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
 function cleanUp(at: Terminal, resource: string, node: string | null = null): void {
   if (at.parentOf(resource) === undefined) return;
   at.request({ kind: "cleanup", resource, node }, () => at.agents.onCleanedUp(resource));
-}
-
-/** Pacemaker ignores a tie inside a clone: see testdata/pacemaker/constraint-inside-clone.xml. */
-function mayTie(at: Terminal, primary: string, dependent: string): boolean {
-  return (
-    !isPing(dependent) && [primary, dependent].every((id) => at.parentOf(id)?.name !== "clone")
-  );
-}
-
-function isGuest(id: string): boolean {
-  return id.startsWith("vm");
 }
 
 function setsMeta(name: string, value: string | null): Step {

@@ -3,7 +3,8 @@ import { type XmlElement, configurationOf, leasedMoves } from "@quorate/cib";
 import { type NodeName, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
-import type { Replica } from "@quorate/replica";
+import { type Replica, transientAttribute } from "@quorate/replica";
+import type { Graph } from "@quorate/transition";
 import type { AgentWork } from "../daemons/agents.ts";
 import type { Machine } from "../machine.ts";
 import type { SimNode } from "../sim-node.ts";
@@ -11,6 +12,7 @@ import type { Workload } from "../workload.ts";
 import type { World } from "../world.ts";
 import { SiteJudge } from "./judge/site-judge.ts";
 import { leftoverFailures, leftoverSettings } from "./leftovers.ts";
+import { LyingScheduler } from "./lying-scheduler.ts";
 import { SiteAgents } from "./site-agents.ts";
 import { PROVIDER } from "./site-cib.ts";
 import { QUICK_MS, type Site, primitivesOf } from "./site.ts";
@@ -40,8 +42,12 @@ export class SiteWorkload implements Workload {
   /** When the configuration first changed during or after each transition. */
   readonly #outdatedAtMs = new Map<number, number>();
   /** The newest leader. */
-  #leader: { readonly term: number; readonly replica: Replica } | null = null;
+  #leader: { readonly term: number; readonly replica: Replica; readonly engine: Engine } | null =
+    null;
   #configuration: XmlElement | null = null;
+  /** Every configuration since the site was loaded, oldest first. */
+  readonly #configurations: XmlElement[] = [];
+  #liar: LyingScheduler | null;
   /** True if the script stops nodes. Otherwise a stopped node is another actor's business. */
   readonly #ownsNodes: boolean;
 
@@ -49,10 +55,12 @@ export class SiteWorkload implements Workload {
     this.#world = world;
     this.#site = site;
     this.#ownsNodes = site.script.some((line) => / (node-stop|rolling) /.test(line));
+    this.#liar = site.hasLyingScheduler === true ? new LyingScheduler(world) : null;
     const bootOf = (name: NodeName): string => world.nodes.get(name)!.bootId;
     this.judge = new SiteJudge({
       provider: PROVIDER,
       hasFaults: site.kind === "faults",
+      judgesOnlyHarm: site.hasLyingScheduler === true,
       now: () => world.queue.nowMs,
       isWrittenOff: (name) => world.power.liedAbout(bootOf(name)) || world.power.isBlocked(name),
       onFatalFailure: (name) => world.checker.fatalFailures.add(bootOf(name)),
@@ -77,7 +85,8 @@ export class SiteWorkload implements Workload {
       const [time, ...words] = line.split(" ");
       const atMs = Number(time);
       const isAwaited = words[0] === "rolling" && leastMs === 0;
-      lastMs = Math.max(lastMs, atMs + (isAwaited ? ROLLING_MS : 0));
+      const lastsMs = words[0] === "crash-loop" ? Number(words[2]) : 0;
+      lastMs = Math.max(lastMs, atMs + (isAwaited ? ROLLING_MS : lastsMs));
       queue.after(atMs, () => this.type(words.join(" "), atMs));
     }
     queue.after(lastMs + TIDY_MS, () => this.#tidy(0));
@@ -90,24 +99,49 @@ export class SiteWorkload implements Workload {
     return this.#agents.begin(node, operation, orderedAtMs);
   }
 
-  onOrder({ transitionKey }: Operation): void {
+  onOrder({ transitionKey, meta }: Operation): void {
     if (this.#orderedAtMs.has(transitionKey)) return;
+    const [cib, node = ""] = [this.#leader?.replica.cib, meta["on_node"]];
+    if (cib !== undefined && (transientAttribute(cib, node, "shutdown") ?? "0") !== "0")
+      this.judge.onShuttingDown(node);
     // If packets get lost, a command can outlast its transition in the queue to the executor
     const outdatedAtMs = this.#outdatedAtMs.get(Number(transitionKey.split(":")[1]));
     const queuedByMs = this.#site.kind === "faults" ? outdatedAtMs : undefined;
     this.#orderedAtMs.set(transitionKey, queuedByMs ?? this.#world.queue.nowMs);
   }
 
-  afterEngineStep({ raftStatus: { role, term }, replica }: Engine): void {
+  onInterrupted(node: NodeName, { resource, task, intervalMs }: Operation): void {
+    if (intervalMs === 0) this.judge.onFailure({ node, resource, task });
+  }
+
+  onScheduled(graph: Graph): Graph {
+    if (this.#liar === null || this.#leader === null) return graph;
+    const members = this.#leader.replica.view.members.map(({ node }) => node);
+    // A lie may get any node fenced, which breaks neither rule
+    for (const node of members) this.judge.onFenceRequest(node);
+    return this.#liar.corrupt(graph, members, this.judge.rules);
+  }
+
+  afterEngineStep(engine: Engine): void {
+    const { replica } = engine;
+    const { role, term } = engine.raftStatus;
     if (role !== "leader" || term < (this.#leader?.term ?? 0)) return;
     // A new leader may not have applied its log yet
     if (replica.applied < (this.#leader?.replica.applied ?? 0)) return;
-    this.#leader = { term, replica };
+    this.#leader = { term, replica, engine };
+    this.#followConfiguration(replica);
     for (const [name, { order, bootId, condition }] of replica.nodes) {
-      if (bootId !== this.#world.nodes.get(name)!.bootId) continue;
+      const machine = this.#world.nodes.get(name)!;
+      if (bootId !== machine.bootId) continue;
       if (order !== undefined) this.judge.onFenceRequest(name);
-      if (condition === "left") this.judge.onNodeStopped(name);
+      if (condition !== "left") continue;
+      this.judge.onNodeStopped(name);
+      // The judge does not see the plain group that runs beside a site among random faults
+      if ([...machine.active].some((id) => /^g\d/.test(id))) this.judge.onFenceRequest(name);
     }
+  }
+
+  #followConfiguration(replica: Replica): void {
     const configuration = configurationOf(replica.cib.root);
     if (configuration === this.#configuration) return;
     this.#configuration = configuration;
@@ -115,6 +149,8 @@ export class SiteWorkload implements Workload {
       this.#outdatedAtMs.set(replica.transition, this.#world.queue.nowMs);
     this.judge.onConfiguration(configuration);
     this.#agents.onConfiguration();
+    if (this.#configurations.length > 0 || this.judge.rules.primitives.size > 0)
+      this.#configurations.push(configuration);
   }
 
   onSwitchOff(node: NodeName): void {
@@ -130,11 +166,13 @@ export class SiteWorkload implements Workload {
     const [leased] = this.#leader === null ? [] : leasedMoves(this.#leader.replica.cib.root);
     if (leased !== undefined) return `a rebalancing has left ${leased.id}`;
     const [line] = this.#leftovers();
-    return line === undefined ? this.judge.whyUnsettled() : `the administrator repeats: ${line}`;
+    if (line !== undefined) return `the administrator repeats: ${line}`;
+    return this.judge.whyUnsettled(this.#leader?.engine.refusals);
   }
 
   #tidy(round: number): void {
-    this.#agents.repair();
+    this.#liar = null;
+    this.#agents.faults.repair();
     const isImpatient = round > 0 && round % PATIENT_ROUNDS === 0;
     for (const line of this.#leftovers(isImpatient)) this.type(line, round);
     this.#world.queue.after(TIDY_MS, () => this.#tidy(round + 1));
@@ -159,7 +197,7 @@ export class SiteWorkload implements Workload {
     const node = usable[choice % usable.length];
     if (node === undefined) return;
     world.note(`${node.name}# ${line}`);
-    step.perform(new NodeTerminal(world, this.#agents, node), ...words);
+    step.perform(new NodeTerminal(world, this.#agents, node, this.#configurations), ...words);
   }
 }
 

@@ -14,6 +14,8 @@ export interface Site {
   readonly featureLevel?: number;
   /** Default: 3 s. A run with random faults draws its own. */
   readonly pauseToleranceMs?: number;
+  /** If true, the graphs are corrupted until the script ends, and only harm is judged. */
+  readonly hasLyingScheduler?: boolean;
   readonly properties?: Pairs;
   readonly resources: readonly SiteResource[];
   /** As XML. */

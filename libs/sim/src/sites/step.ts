@@ -15,12 +15,20 @@ export type Request = Unsent<RequestCommand>;
 /** The node on which the administrator types a command. */
 export interface Terminal {
   readonly world: World;
-  readonly agents: Pick<SiteAgents, "onCleanedUp" | "spoil" | "startByHand" | "onExecutorExit">;
+  readonly agents: Pick<SiteAgents, "onCleanedUp" | "faults" | "startByHand" | "onCrashLoop">;
   readonly replica: Replica;
+  /** Every configuration of the site so far, oldest first. */
+  readonly configurations: readonly XmlElement[];
   readonly wallMs: number;
   /** Returns the element of the configuration that contains the one with this id. */
   parentOf(id: string): XmlElement | undefined;
   change(...intents: readonly Intent[]): void;
+  /** Stores a whole configuration section. */
+  replace(configuration: XmlElement): void;
+  /** Acts like `quorate resource restart`. */
+  restart(id: string): void;
+  /** Kills the command after this time, so that it takes no further step. */
+  interruptAfter(delayMs: number): void;
   request(request: Request, onAnswer?: () => void): void;
 }
 

@@ -1,6 +1,7 @@
 import { listedCalls } from "@quorate/access";
 import type { Intent } from "@quorate/operations";
 import { expect, test } from "vitest";
+import { AgentFaults } from "./agent-faults.ts";
 import { calmWorld } from "./calm-run.ts";
 import { drawPairedSite } from "./draw-paired-site.ts";
 import { drawSite } from "./draw-site.ts";
@@ -44,7 +45,6 @@ const EXCUSED: Readonly<Record<string, string>> = {
     ReportProgress Seed Leave Submit WatchResults Fence`,
   "faults/administrator.ts changes the members beside the site":
     "ChangeNode ConfirmFence Enter Admit",
-  "replaces the whole document, as the drawn intents do that change its structure": "Revert",
   "may lose acknowledged changes, and so has its own profile": "Recover",
   "only asks devices for their status, as the simulated device checks do": "RehearseFencing",
 };
@@ -73,7 +73,11 @@ test("every kind of intent is drawn", () => {
   const terminal: Terminal = {
     world,
     replica: world.nodes.get("n1")!.engine!.replica,
-    agents: { spoil() {}, startByHand() {}, onExecutorExit() {} },
+    agents: { faults: new AgentFaults(), startByHand() {}, onCleanedUp() {}, onCrashLoop() {} },
+    configurations: [],
+    replace() {},
+    restart() {},
+    interruptAfter() {},
     wallMs: 0,
     parentOf: () => undefined,
     change: (...intents) => intents.forEach(({ kind }) => kinds.add(kind)),

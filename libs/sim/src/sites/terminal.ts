@@ -1,5 +1,12 @@
 /** Carries out the administrator's commands on one node, as its gRPC handlers do. */
-import { type CibOperation, type XmlElement, configurationOf } from "@quorate/cib";
+import {
+  type CibOperation,
+  type XmlElement,
+  configurationOf,
+  replaceOperation,
+  revertedDocument,
+} from "@quorate/cib";
+import { INTERLOCK_LEVEL } from "@quorate/core";
 import {
   ATTEMPTS_MAX,
   type Deletion,
@@ -12,17 +19,18 @@ import {
   deletionOf,
   deletionStep,
   edit,
+  metaIntent,
   plan,
   renameObstacle,
   stopsFirst,
   undoIntents,
 } from "@quorate/operations";
 import { type RequestCommand, admitCibOperation, isLoggedAsPatch } from "@quorate/policy-engine";
-import { type Replica, createCibPatch, revisionIndex } from "@quorate/replica";
+import { type Replica, activeOn, createCibPatch, revisionIndex } from "@quorate/replica";
 import { readState } from "@quorate/scheduler";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
-import { descendants } from "./judge/elements.ts";
+import { descendants, idOf } from "./judge/elements.ts";
 import type { SiteAgents } from "./site-agents.ts";
 import type { Request, Terminal } from "./step.ts";
 
@@ -32,26 +40,35 @@ type OnAnswer = (code: string | null) => void;
 interface PendingDeletion {
   readonly intents: readonly Intent[];
   readonly deletion: Deletion;
-  readonly untilMs: number;
   /** The settings that have disabled the resources, or null until then. */
   readonly disabled: Plan["pairs"] | null;
 }
 
 const POLL_MS = 250;
-const DELETION_MS_MAX = 60_000;
+const COMMAND_MS_MAX = 60_000;
 
 export class NodeTerminal implements Terminal {
   readonly world: World;
   readonly agents: SiteAgents;
   readonly replica: Replica;
+  readonly configurations: readonly XmlElement[];
   readonly #node: SimNode;
+  /** When the command gives up, or is killed. */
+  #endsAtMs: number;
 
   /** The node's policy-engine must be running. */
-  constructor(world: World, agents: SiteAgents, node: SimNode) {
+  constructor(
+    world: World,
+    agents: SiteAgents,
+    node: SimNode,
+    configurations: readonly XmlElement[],
+  ) {
     this.world = world;
     this.agents = agents;
     this.replica = node.engine!.replica;
+    this.configurations = configurations;
     this.#node = node;
+    this.#endsAtMs = world.queue.nowMs + COMMAND_MS_MAX;
   }
 
   get wallMs(): number {
@@ -70,6 +87,34 @@ export class NodeTerminal implements Terminal {
     else this.world.note(`refused: ${obstacle}`);
   }
 
+  replace(configuration: XmlElement): void {
+    const { cib, featureLevel } = this.replica;
+    const kept = primitivesIn(configuration);
+    const deletes = primitivesIn(configurationOf(cib.root)).some((id) => !kept.includes(id));
+    // A known limit: until the upgrade is finished, only `delete` stops resources in their order
+    if (deletes && featureLevel < INTERLOCK_LEVEL) return;
+    this.#store([replaceOperation(revertedDocument(cib, configuration))], () => {});
+  }
+
+  restart(id: string): void {
+    const resource = this.parentOf(id)?.children.find((one) => idOf(one) === id);
+    const planned = this.#plan([metaIntent([id], ["target-role", "Stopped"])]);
+    if (resource === undefined || planned === null) return;
+    const enableOnceStopped = (): void => {
+      if (this.#hasEnded) return;
+      if (primitivesIn(resource).some((one) => activeOn(this.replica, one).length > 0))
+        this.world.queue.after(POLL_MS, enableOnceStopped);
+      else this.change(...undoIntents(planned.pairs));
+    };
+    this.#store(planned.changes, (code) => {
+      if (code === null) enableOnceStopped();
+    });
+  }
+
+  interruptAfter(delayMs: number): void {
+    this.#endsAtMs = this.world.queue.nowMs + delayMs;
+  }
+
   request(request: Request, onAnswer: OnAnswer = () => {}): void {
     const requestId = `site-${this.world.nextNumber()}`;
     const command = { ...request, atMs: this.#node.time().wallMs, requestId, by: "root" };
@@ -77,6 +122,10 @@ export class NodeTerminal implements Terminal {
       if (error !== null) this.world.note(`refused: ${error.message}`);
       onAnswer(error?.code ?? null);
     });
+  }
+
+  get #hasEnded(): boolean {
+    return this.world.queue.nowMs > this.#endsAtMs || this.#node.engine?.replica !== this.replica;
   }
 
   get #facts(): Facts {
@@ -116,8 +165,7 @@ export class NodeTerminal implements Terminal {
     }));
     if (decided === null) return;
     const { deletion } = decided;
-    const untilMs = this.world.queue.nowMs + DELETION_MS_MAX;
-    if (deletion !== null) return this.#delete({ intents, deletion, untilMs, disabled: null });
+    if (deletion !== null) return this.#delete({ intents, deletion, disabled: null });
     this.#store(planned.changes, (code) => {
       if (code === "QUORATE_CIB_STALE" && attempt < ATTEMPTS_MAX)
         this.#attempt(intents, attempt + 1);
@@ -125,9 +173,9 @@ export class NodeTerminal implements Terminal {
   }
 
   #delete(pending: PendingDeletion): void {
-    const { intents, deletion, untilMs, disabled } = pending;
+    const { intents, deletion, disabled } = pending;
     const { queue } = this.world;
-    if (queue.nowMs > untilMs || this.#node.engine?.replica !== this.replica) return;
+    if (this.#hasEnded) return;
     const poll = (next = pending): void => queue.after(POLL_MS, () => this.#delete(next));
     const step = deletionStep(deletion, { ...this.#observe(), hasDisabled: disabled !== null });
     if (step.kind === "wait") return poll();
@@ -159,4 +207,10 @@ export class NodeTerminal implements Terminal {
     const patch = { patchId: "site", base: revisionIndex(this.replica), changes: "" };
     this.request({ kind: "cibPatch", ...patch, part: 0, isLast: true, text }, next);
   }
+}
+
+function primitivesIn(element: XmlElement): readonly string[] {
+  return descendants(element)
+    .filter(({ name }) => name === "primitive")
+    .map(idOf);
 }

@@ -16,7 +16,32 @@ export interface Call {
 }
 
 /** The OCF exit codes. */
-export const RC = { ok: 0, error: 1, notRunning: 7, promoted: 8 } as const;
+export const RC = {
+  ok: 0,
+  error: 1,
+  notRunning: 7,
+  promoted: 8,
+  degraded: 190,
+  degradedPromoted: 191,
+} as const;
+
+/** The suffix of a resource's new name. Both names stand for the same disk or process. */
+export const RENAMED = "-renamed";
+
+export function originalName(resource: string): string {
+  return resource.replace(RENAMED, "");
+}
+
+export function isOtherName(resource: string, other: string): boolean {
+  return resource !== other && originalName(resource) === originalName(other);
+}
+
+/** Returns `ok`, `notRunning`, `promoted`, or `error` for a code that says nothing certain. */
+export function meaningOf({ task }: Pick<Call, "task">, rc: number): number {
+  if (rc === RC.ok || rc === RC.degraded) return RC.ok;
+  if (task === "monitor" && (rc === RC.promoted || rc === RC.degradedPromoted)) return RC.promoted;
+  return rc === RC.notRunning ? rc : RC.error;
+}
 
 export function primitiveOf(resource: string): string {
   return resource.split(":")[0]!;

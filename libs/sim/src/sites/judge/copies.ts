@@ -1,5 +1,5 @@
 /** The state of each resource on each node, as far as the agents' calls and the power show it. */
-import { type Call, RC, primitiveOf } from "./call.ts";
+import { type Call, RC, meaningOf, primitiveOf } from "./call.ts";
 import type { Role } from "./rules.ts";
 
 export interface Copy {
@@ -17,6 +17,8 @@ export interface Copy {
   visibleFromMs: number;
   /** True if it was started by hand or forgotten on request, and no call has found it since. */
   isStray: boolean;
+  /** True for a stray copy that was forgotten on request, or whose probe exited with 2, 5 or 6. */
+  isHidden: boolean;
   /** The last task that has failed since the last successful stop. */
   failedTask: string | null;
   /** True from a migration to another node until the stop that completes it. */
@@ -35,6 +37,9 @@ export const ROLES: readonly Role[] = ["started", "promoted"];
 /** The role that a task brings about, and the one that it ends. */
 export const GAINS: Readonly<Record<string, Role>> = { start: "started", promote: "promoted" };
 export const ENDS: Readonly<Record<string, Role>> = { stop: "started", demote: "promoted" };
+
+/** The codes with which an agent says that the resource cannot run on its node. */
+const CANNOT_RUN: ReadonlySet<number> = new Set([2, 5, 6]);
 
 export class Copies {
   readonly #copies = new Map<string, Copy>();
@@ -59,6 +64,7 @@ export class Copies {
       servesUntilMs: { started: -Infinity, promoted: -Infinity },
       visibleFromMs: -Infinity,
       isStray: false,
+      isHidden: false,
       failedTask: null,
       hasMigrated: false,
       wasDemoted: false,
@@ -88,28 +94,37 @@ export class Copies {
     if (task !== "notify") copy.monitoredAtMs.clear();
   }
 
-  onEnd(call: Call, rc: number, nowMs: number): void {
+  onEnd(call: Call, exitCode: number, nowMs: number): void {
+    const rc = meaningOf(call, exitCode);
     const { task, intervalMs, resource, target } = call;
     const copy = this.of(call);
     copy.busyWith = null;
     copy.monitoringSinceMs = null;
-    if (intervalMs === 0) copy.isStray = false;
+    if (intervalMs === 0) {
+      copy.isStray &&= task === "monitor" && CANNOT_RUN.has(exitCode);
+      copy.isHidden = copy.isStray;
+    }
+    if (task === "notify") return;
     if (task === "promote") copy.wasDemoted = false;
     if (rc === RC.error) copy.failedTask = task;
     else if (rc === RC.notRunning) {
-      if (copy.has.started) copy.failedTask ??= task;
+      if (task !== "monitor") copy.failedTask = task;
+      else if (copy.has.started) copy.failedTask ??= task;
       // With `on-fail=ignore` the cluster continues to rely on the resource
       lose(copy, intervalMs > 0 ? Infinity : nowMs + this.#noticedMs);
     } else if (task === "stop") {
       lose(copy, Infinity);
       copy.failedTask = null;
-      copy.hasMigrated = false;
     } else if (task === "demote") copy.has.promoted = false;
     else if (task === "migrate_to") {
       lose(copy, Infinity);
       copy.hasMigrated = true;
       this.of({ node: target!, resource }).has.started = true;
-    } else if (task !== "notify") {
+    } else {
+      if (task === "monitor" && rc === RC.ok && copy.has.promoted) {
+        copy.has.promoted = false;
+        copy.failedTask ??= task;
+      }
       copy.servesUntilMs.started = Infinity;
       if (task === "promote" || rc === RC.promoted) copy.servesUntilMs.promoted = Infinity;
     }
@@ -121,13 +136,15 @@ export class Copies {
       copy.busyWith = null;
       copy.monitoringSinceMs = null;
       copy.failedTask = null;
-      copy.hasMigrated = false;
     }
   }
 }
 
 function lose(copy: Copy, servesUntilMs: number): void {
   for (const role of ROLES) copy.has[role] = false;
+  copy.hasMigrated = false;
+  copy.isStray = false;
+  copy.isHidden = false;
   copy.visibleFromMs = -Infinity;
   endService(copy, ROLES, servesUntilMs);
 }

@@ -6,6 +6,28 @@ import type { Primitive, Rules, Tie } from "./rules.ts";
 /** A monitor may be late by its own duration, and by those of the resource's other monitors. */
 const MONITOR_SLACK_MS = 4_000;
 
+/** An action that the interlock refuses, and the copies that it gives as the reason. */
+export interface Refused {
+  readonly task: string;
+  readonly resource: string;
+  readonly node: string;
+  readonly holders: readonly { readonly resource: string; readonly node: string }[];
+}
+
+/** A false refusal is an outage. Returns an objection unless each holder really is in the way. */
+export function judgeRefusal(
+  refused: Refused,
+  active: readonly Copy[],
+  isHarmful: boolean,
+): readonly string[] {
+  const what = `unexplained refusal: ${refused.task} of ${refused.resource} on ${refused.node}`;
+  const absent = refused.holders.find(
+    ({ resource, node }) => !active.some((one) => one.resource === resource && one.node === node),
+  );
+  if (absent !== undefined) return [`${what}, but ${absent.resource} is not on ${absent.node}`];
+  return isHarmful ? [] : [`${what} would break no rule`];
+}
+
 /** Returns the objections to the state. `active` has the copies that run. */
 export function judgeRest(rules: Rules, active: readonly Copy[], nowMs: number): readonly string[] {
   const restricted = restrictedPrimitives(rules);

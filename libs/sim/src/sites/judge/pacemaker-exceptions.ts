@@ -1,26 +1,20 @@
 /**
- * The cases in which Pacemaker's own scheduler breaks a mandatory order. Ours must decide alike, so
- * the judge accepts them. Each was confirmed with `crm_simulate` 3.0.0, on the input of the same
- * name in ../../../testdata/pacemaker.
+ * The cases in which Pacemaker's own scheduler breaks the order of two starts, or of two stops on
+ * different nodes. Ours decides alike. None of them applies to the rules of judge-harm.ts. Each was
+ * confirmed with `crm_simulate` 3.0.0, on the input of the same name in ../../../testdata/pacemaker.
  */
 import type { Copy } from "./copies.ts";
-import { type Primitive, type Role, type Rules, type Tie, withDependents } from "./rules.ts";
+import type { Primitive, Role, Rules, Tie } from "./rules.ts";
 
-/** A primary is stopped or demoted under a dependent that still has its role. */
+/** A primary is stopped or demoted while a dependent on another node still has its role. */
 export interface EarlyStop {
   readonly tie: Tie;
-  /** True if the two must share a node. */
-  readonly isLocal: boolean;
   readonly primary: Primitive;
   readonly dependent: Primitive;
-  readonly user: Copy;
-  /** True if the primary itself starts after another resource. */
-  readonly isPrimaryOrdered: boolean;
   /** True if a colocation can move an instance of the primary to a node that has none. */
   readonly mayPrimaryFollow: boolean;
   readonly hasPromotionFailed: boolean;
-  readonly isUserManaged: boolean;
-  /** True if the dependent cannot stop, because one of its own dependents cannot. */
+  /** True if the dependent is unmanaged or blocked, or one of its own dependents is. */
   readonly isUserPinned: boolean;
   readonly isUserBesidePrimary: boolean;
 }
@@ -48,37 +42,28 @@ export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolea
 };
 
 export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>> = {
-  "unmanaged-dependent": ({ isUserManaged }) => !isUserManaged,
-  "blocked-dependent": ({ user, dependent }) => isBlocked(user, dependent),
+  // Also `unmanaged-dependent` and `blocked-dependent`
   "pinned-dependent": ({ isUserPinned }) => isUserPinned,
-  // If the primary restarts or moves, the dependent is promoted again without a demotion
-  "promoted-dependent": ({ tie, primary }) =>
-    tie.dependentRole === "promoted" && !primary.isHeldDown,
-  // The instance counts as unpromoted, so nothing waits for the stop that follows
-  "failed-demotion": ({ tie, user }) =>
-    tie.dependentRole === "promoted" && user.failedTask === "demote",
   // The restart after it does not reach the dependents of the clone's start
   "failed-promotion": ({ tie, primary, hasPromotionFailed }) =>
     hasPromotionFailed && tie.primaryRole === "started" && !primary.isHeldDown,
-  "promoted-without-colocation": ({ tie, isLocal }) => tie.dependentRole === "promoted" && !isLocal,
+  // Also `promoted-dependent` and `failed-demotion`
+  "promoted-without-colocation": ({ tie }) => tie.dependentRole === "promoted",
   // The restart of a clone does not reach a dependent on a node without an instance
   "clone-restarts-elsewhere": ({ primary, isUserBesidePrimary }) =>
     primary.isCloned && !primary.isHeldDown && !isUserBesidePrimary,
   // Nor one on the node that the instance leaves. Confirmed with 2.1.5, as is
   // `clone-follows-primitive`, in which the colocation limits the clone instead of `clone-max`
-  "clone-follows-primary": ({ primary, isLocal, mayPrimaryFollow }) =>
-    primary.isCloned && !primary.isHeldDown && mayPrimaryFollow && !isLocal,
+  "clone-follows-primary": ({ primary, mayPrimaryFollow }) =>
+    primary.isCloned && !primary.isHeldDown && mayPrimaryFollow,
   "interleaved-primary-restarts": ({ primary, dependent }) =>
     primary.isInterleaved && !dependent.isInterleaved && !primary.isHeldDown,
-  // A restart that another order causes does not reach the dependents of the promotion
-  "promoted-primary-restarts": ({ tie, primary, isPrimaryOrdered }) =>
-    tie.primaryRole === "promoted" && isPrimaryOrdered && !primary.isHeldDown,
-  // A switchover to an earlier instance does not reach a dependent that may stay where it is
-  "promotion-moves": ({ tie, isLocal, primary }) =>
-    !isLocal && tie.primaryRole === "promoted" && !primary.isHeldDown,
+  // A switchover to an earlier instance does not reach a dependent that may stay where it is.
+  // Nor does a restart that another order causes: `promoted-primary-restarts`
+  "promotion-moves": ({ tie, primary }) => tie.primaryRole === "promoted" && !primary.isHeldDown,
   // The promoted instance moves to a spare node
-  "promoted-instance-moves": ({ tie, isLocal, primary }) =>
-    !isLocal && tie.primaryRole === "promoted" && primary.most.started < Infinity,
+  "promoted-instance-moves": ({ tie, primary }) =>
+    tie.primaryRole === "promoted" && primary.most.started < Infinity,
 };
 
 export function mayFollow(id: string, { ties, primitives }: Rules): boolean {
@@ -90,10 +75,6 @@ export function mayFollow(id: string, { ties, primitives }: Rules): boolean {
       dependent === id &&
       (isLimited(id, "started") || isLimited(primaries[0]!, primaryRole)),
   );
-}
-
-export function isBlocked({ failedTask }: Copy, { mayBlock }: Primitive): boolean {
-  return failedTask === "stop" || (failedTask !== null && mayBlock);
 }
 
 /**
@@ -119,36 +100,5 @@ export function isPromotionBlocked(
       kind === "after" &&
       dependent === copy.primitive &&
       !active.some(({ primitive }) => primaries.includes(primitive)),
-  );
-}
-
-/**
- * `unmanaged-dependent-repels-promotion`, confirmed with 2.1.5: once a resource is unmanaged, its
- * finite colocation score moves the promotion instead of the resource.
- */
-export function mayRepelPromotion({ promotionFollowers, primitives }: Rules): boolean {
-  const isAnyPromotionManaged = [...primitives.values()].some(
-    ({ most, isManaged }) => most.promoted > 0 && isManaged,
-  );
-  return (
-    isAnyPromotionManaged && [...promotionFollowers].some((id) => !primitives.get(id)!.isManaged)
-  );
-}
-
-/**
- * `unmanaged-dependent-attracts-promotion`: a resource that may run beside any instance of a
- * promotable clone draws the promotion to its own node while it, or a dependent, is unmanaged.
- */
-export function mayAttractPromotion(rules: Rules): boolean {
-  const { primitives, ties, nodesInMaintenance } = rules;
-  return ties.some(
-    ({ kind, dependent, primaries, primaryRole }) =>
-      kind === "with" &&
-      primaryRole === "started" &&
-      primaries.some(
-        (id) => primitives.get(id)!.most.promoted > 0 && primitives.get(id)!.isManaged,
-      ) &&
-      (nodesInMaintenance.size > 0 ||
-        [...withDependents(dependent, "with", rules)].some((id) => !primitives.get(id)!.isManaged)),
   );
 }

@@ -13,12 +13,13 @@ export interface Primitive {
   readonly isUnique: boolean;
   readonly cloneMax: number | null;
   readonly isManaged: boolean;
+  readonly isDeleted: boolean;
   /** `target-role` keeps it from running, or from being promoted. */
   readonly isHeldDown: boolean;
   /** The number of copies that may have each role. For a unique clone, of each instance. */
   readonly most: Readonly<Record<Role, number>>;
   readonly monitors: readonly { readonly role: Role; readonly intervalMs: number }[];
-  /** The tasks that have `on-fail=fence`. */
+  /** The tasks that have `on-fail=fence`, as a stop has by default. */
   readonly fatalTasks: readonly string[];
   /** True if an operation has `on-fail=block`. */
   readonly mayBlock: boolean;
@@ -42,11 +43,11 @@ export interface Rules {
   readonly ties: readonly Tie[];
   /** The primitives that a negative score can keep from a role on some node. */
   readonly banned: ReadonlySet<string>;
-  /** The primitives that prefer to run with, or apart from, the promoted instance of a clone. */
-  readonly promotionFollowers: ReadonlySet<string>;
   /** All nodes, in `maintenance-mode`. */
   readonly nodesInMaintenance: ReadonlySet<string>;
 }
+
+const DEFAULT_STOP: XmlElement["attributes"] = { name: "stop", "on-fail": "fence" };
 
 type Inside = (id: string | undefined) => readonly string[];
 
@@ -68,28 +69,17 @@ export function readRules(configuration: XmlElement, provider: string): Rules {
   const bans = [...every("rsc_location"), ...promotions].filter((constraint) =>
     descendants(constraint).some(({ attributes }) => attributes["score"]?.startsWith("-")),
   );
-  const preferences = every("rsc_colocation").filter(
-    ({ attributes }) =>
-      roleOf(attributes["with-rsc-role"]) === "promoted" &&
-      attributes["score"]?.endsWith("INFINITY") === false,
-  );
   const maintained = every("node").filter(
     (node) => isMaintenanceMode || pairsOf(node, "instance_attributes")["maintenance"] === "true",
   );
   return {
     primitives: new Map(primitives.map((one) => [one.id, one])),
     ties: [
-      ...every("group").flatMap((group) =>
-        chain(
-          ["after", "stops-before", "with"],
-          inside(idOf(group)).map((id) => [id]),
-        ),
-      ),
+      ...every("group").flatMap((group) => readGroup(inside(idOf(group)))),
       ...every("rsc_order").flatMap((order) => readOrder(order, inside)),
       ...every("rsc_colocation").flatMap((colocation) => readColocation(colocation, inside)),
     ],
     banned: new Set(bans.flatMap(({ attributes }) => inside(attributes["rsc"]))),
-    promotionFollowers: new Set(preferences.flatMap(({ attributes }) => inside(attributes["rsc"]))),
     nodesInMaintenance: new Set(maintained.map(({ attributes }) => attributes["uname"]!)),
   };
 }
@@ -108,12 +98,14 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
   const operations = named(path.at(-1)!, "operations").flatMap(({ children }) =>
     children.map(({ attributes }) => attributes),
   );
+  const hasStopPolicy = operations.some((one) => one["name"] === "stop" && "on-fail" in one);
   return {
     id: idOf(path.at(-1)!),
     path: path.map(idOf),
     isCloned: clone !== null,
     isInterleaved: has("interleave", "true"),
     isUnique,
+    isDeleted: false,
     cloneMax: clone?.["clone-max"] === undefined ? null : Number(clone["clone-max"]),
     isManaged: !isMaintenanceMode && !has("is-managed", "false") && !has("maintenance", "true"),
     isHeldDown: has("target-role", "Stopped") || has("target-role", "Unpromoted"),
@@ -129,12 +121,24 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
       })),
     mayBlock: operations.some((one) => one["on-fail"] === "block"),
     // See testdata/pacemaker/demote-inherits-on-fail.xml
-    fatalTasks: operations
+    fatalTasks: [...operations, ...(hasStopPolicy ? [] : [DEFAULT_STOP])]
       .filter((one) => one["on-fail"] === "fence")
       .flatMap(({ name, role }) =>
         roleOf(role ?? name) === "promoted" ? [name!, "demote"] : [name!],
       ),
   };
+}
+
+/** A member uses every earlier one, even while those between them are down. */
+function readGroup(members: readonly string[]): readonly Tie[] {
+  const neighbours = chain(
+    ["after"],
+    members.map((id) => [id]),
+  );
+  const pairs = members.flatMap((id, at) =>
+    chain(["stops-before", "with"], [members.slice(0, at), [id]]),
+  );
+  return [...neighbours, ...pairs];
 }
 
 function readOrder(order: XmlElement, inside: Inside): readonly Tie[] {
@@ -154,13 +158,9 @@ function readOrder(order: XmlElement, inside: Inside): readonly Tie[] {
     if (set.attributes["sequential"] !== "false") return chain(kinds, [...members, next]);
     if (set.attributes["require-all"] !== "false") return chain(kinds, [members.flat(), next]);
     const primaries = members.flatMap((member) => member.slice(-1));
-    return next.map((dependent): Tie => ({
-      kind: "after",
-      dependent,
-      primaries,
-      isAnyOf: true,
-      ...STARTED,
-    }));
+    return next.flatMap((dependent) =>
+      kinds.map((kind): Tie => ({ kind, dependent, primaries, isAnyOf: true, ...STARTED })),
+    );
   });
 }
 

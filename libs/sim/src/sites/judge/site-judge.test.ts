@@ -18,37 +18,64 @@ const CONFIGURATION = `<configuration><crm_config/><resources>
 </constraints></configuration>`;
 const UP = "start db n1, start db n2, promote db n1, start disk n1, start app n1";
 
-/** Each event is `TASK RESOURCE NODE [RC]`, `off NODE` or `harmless`. Returns the first objection. */
-function verdictOf(events: string, constraint = ""): string {
+const EDITS = {
+  unmanage: (id) => [
+    `<primitive id="${id}" provider="p"/>`,
+    `<primitive id="${id}" provider="p"><meta_attributes><nvpair name="is-managed" value="false"/></meta_attributes></primitive>`,
+  ],
+  delete: (id) => [`<primitive id="${id}" provider="p"/>`, ""],
+  rename: (id) => [`id="${id}"`, `id="${id}-renamed"`],
+};
+
+/**
+ * Returns the first objection. Each event is `TASK RESOURCE NODE [RC]`, an edit with its resource,
+ * or one of `others`. With the code `busy`, a call only ends.
+ */
+function verdictOf(events: string, { constraint = "", refusals = [] } = {}): string {
   const objections: string[] = [];
   let nowMs = 0;
   const judge = new SiteJudge({
     provider: "p",
     hasFaults: false,
+    judgesOnlyHarm: false,
     now: () => nowMs,
     isWrittenOff: () => false,
     onFatalFailure() {},
     onViolation: ({ message }) => objections.push(message),
   });
-  const parsed = parseXml(CONFIGURATION.replace("<constraints>", `$&${constraint}`));
-  assert(parsed.ok, "the configuration is well-formed");
-  judge.onConfiguration(parsed.value);
+  const configure = (from: string, to: string): void => {
+    const parsed = parseXml(CONFIGURATION.replace(from, to));
+    assert(parsed.ok, "the configuration is well-formed");
+    judge.onConfiguration(parsed.value);
+  };
+  const others = {
+    harmless: () => judge.forbidStops(),
+    loop: (node) => judge.onCrashLoop(node),
+    left: (node) => judge.onNodeStopped(node),
+    "by-hand": (id, node) => judge.onStartByHand(node, id),
+    off(node) {
+      judge.onSwitchOff(node);
+      judge.onPowerLoss(node);
+    },
+  };
+  configure("<constraints>", `$&${constraint}`);
   for (const event of events.split(", ")) {
     nowMs += 100;
     const [task = "", resource = "", node = "", rc = "0"] = event.split(" ");
     const intervalMs = task === "monitor" ? 4_000 : 0;
     const call = { task, resource, node, intervalMs, target: null, orderedAtMs: nowMs };
-    if (task === "harmless") judge.forbidStops();
-    else if (task === "off") {
-      judge.onSwitchOff(resource);
-      judge.onPowerLoss(resource);
-    } else {
+    if (task === "probe") call.task = "monitor";
+    if (task === "stop-alone") Object.assign(call, { task: "stop", orderedAtMs: null });
+    if (task in EDITS) configure(...EDITS[task](resource));
+    else if (task in others) others[task](resource, node);
+    else if (rc === "busy") judge.onEnd(call, 1, true);
+    else {
       judge.onBegin(call);
       judge.onEnd(call, Number(rc));
     }
   }
   nowMs += 1_000;
-  return objections[0] ?? judge.whyUnsettled();
+  return objections[0] ?? judge.whyUnsettled(refusals);
 }
 
 test.each([
@@ -58,7 +85,24 @@ test.each([
   ["start ip n1, stop ip n1 1, start ip n2", /one copy too many/],
   [`${UP}, promote db n2`, /one promotion too many/],
   ["start db n1, start disk n1", /order: start of disk on n1 before db is promoted/],
-  [`${UP}, stop disk n1`, /order: stop of disk on n1 while app is started/],
+  [`${UP}, stop disk n1`, /under a user: stop of disk on n1 while app is started/],
+  [`${UP}, demote db n1`, /under a user: demote of db on n1 while disk is started/],
+  [`${UP}, stop db n1`, /under a user: stop of db on n1/],
+  [`${UP}, stop app n1 1, stop disk n1`, /under a user/],
+  [`${UP}, unmanage app, stop disk n1`, /under a user/],
+  [`${UP}, delete app, stop disk n1`, /under a user/],
+  [`${UP}, delete disk, stop disk n1`, /under a user/],
+  [`${UP}, stop-alone disk n1`, /under a user/],
+  [`${UP}, unmanage app, stop-alone disk n1`, /^colocation: app/],
+  ["start ip n1, rename ip, start ip-renamed n2", /one copy too many/],
+  ["start ip n1, rename ip, probe ip-renamed n1, stop ip n1", /under the name ip-renamed/],
+  ["start ip n1, probe ip n1 5, start ip n2", /one copy too many/],
+  ["by-hand ip n1, probe ip n1 1, start ip n2", /one copy too many/],
+  ["by-hand ip n1, probe ip n1 5, start ip n2", /^one too many/],
+  [`${UP}, stop disk n1 busy, off n1`, /n1 is fenced because our order made the stop of disk/],
+  [`${UP}, left n3, off n3`, /a healthy node is switched off: n3/],
+  [`${UP}, loop n2, off n2, loop n3, off n3`, /n3 is fenced for a crash loop, the second/],
+  [`${UP}, unmanage app, loop n1, off n1`, /although it runs an unmanaged service/],
   [`${UP}, stop app n1, start app n2`, /colocation: start of app on n2/],
   [`${UP}, start ip n2`, /colocation: ip is started on n2 without disk/],
   [`${UP}, off n2`, /a healthy node is switched off: n2/],
@@ -69,11 +113,22 @@ test.each([
   expect(verdictOf(events)).toMatch(want);
 });
 
-test("a demotion under a dependent is an offence only with a colocation, as in Pacemaker", () => {
-  const events = `${UP}, demote db n1`;
-  const tie = '<rsc_colocation rsc="g" with-rsc="dbs" with-rsc-role="Promoted" score="INFINITY"/>';
-  expect(verdictOf(events, tie)).toMatch(/order: demote of db on n1 while disk is started/);
-  expect(verdictOf(events)).toBe("db is promoted nowhere");
+test("with require-all=false, only the last active alternative is in use", () => {
+  const constraint = `<rsc_order>
+    <resource_set sequential="false" require-all="false"><resource_ref id="app"/><resource_ref id="disk"/></resource_set>
+    <resource_set><resource_ref id="ip"/></resource_set>
+  </rsc_order>`;
+  const events = `${UP}, start ip n1, stop app n1, stop disk n1`;
+  expect(verdictOf(events, { constraint })).toMatch(/stop of disk on n1 while ip is started/);
+});
+
+test.each([
+  ["ip", "n1", /^$/],
+  ["ip", "n2", /unexplained refusal: start of ip on n3, but ip is not on n2/],
+  ["db", "n1", /unexplained refusal: start of db on n3 would break no rule/],
+])("a start of %s that is refused for a holder on %s: %s", (resource, node, want) => {
+  const refusals = [{ task: "start", resource, node: "n3", holders: [{ resource, node }] }];
+  expect(verdictOf(`${UP}, start ip n1, monitor ip n1`, { refusals })).toMatch(want);
 });
 
 test("the judge imports no code of the product", () => {

@@ -4,19 +4,23 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import { Violation } from "../../checks/violation.ts";
-import { type Call, RC, describe, primitiveOf } from "./call.ts";
-import { Copies, type Copy } from "./copies.ts";
-import { isLocal, isManaged, judgeCall } from "./judge-call.ts";
+import { type Call, RC, describe, meaningOf, primitiveOf } from "./call.ts";
+import { Copies } from "./copies.ts";
+import { DeletedResources } from "./deleted-resources.ts";
+import { FencingGrounds } from "./fencing-grounds.ts";
+import { type Situation, isManaged, judgeHarm } from "./judge-harm.ts";
 import { missingServices } from "./judge-health.ts";
-import { judgeRest } from "./judge-rest.ts";
-import { mayAttractPromotion, mayRepelPromotion } from "./pacemaker-exceptions.ts";
-import { type Rules, readRules } from "./rules.ts";
+import { judgeOrder } from "./judge-order.ts";
+import { type Refused, judgeRefusal, judgeRest } from "./judge-rest.ts";
+import { type Rules, type Tie, readRules } from "./rules.ts";
 
 export interface JudgePorts {
   /** The provider of the agents that are judged. */
   readonly provider: string;
   /** True if the run has faults that the judge cannot see. Invariant 8 then judges the fencings. */
   readonly hasFaults: boolean;
+  /** True if only the rules of judge-harm.ts apply, because the scheduler lies. */
+  readonly judgesOnlyHarm: boolean;
   readonly now: () => number;
   /** True if the machine runs although a device has reported it off, or has isolated it. */
   readonly isWrittenOff: (node: string) => boolean;
@@ -27,8 +31,6 @@ export interface JudgePorts {
 
 /** The longest time until the DC learns that a node or resource is gone. */
 const NOTICED_MS = { calm: 5_000, faults: 60_000 };
-/** A node that loses power may be fenced this much later, even if it has booted meanwhile. */
-const FENCED_WITHIN_MS = 10_000;
 const QUIET_MS = 500;
 const HUNG_MONITOR_MS = 10_000;
 const DISRUPTIVE: ReadonlySet<string> = new Set(["stop", "demote", "migrate_to"]);
@@ -36,27 +38,30 @@ const NO_RULES: Rules = {
   primitives: new Map(),
   ties: [],
   banned: new Set(),
-  promotionFollowers: new Set(),
   nodesInMaintenance: new Set(),
 };
 
 export class SiteJudge {
   readonly #ports: JudgePorts;
   readonly #copies: Copies;
-  /** Every configuration so far, oldest first. */
+  /** Every configuration so far, oldest first, with the resources deleted until then. */
   readonly #versions: { readonly sinceMs: number; readonly rules: Rules }[] = [];
-  /** Until when each node may be switched off. */
-  readonly #fenceableUntilMs = new Map<string, number>();
+  readonly #deleted = new DeletedResources();
+  readonly #grounds: FencingGrounds;
+  /** When each node was last seen to shut down. */
+  readonly #shuttingDownAtMs = new Map<string, number>();
+  #rules = NO_RULES;
   #forbidsStops = false;
   #lastWorkAtMs = 0;
 
   constructor(ports: JudgePorts) {
     this.#ports = ports;
+    this.#grounds = new FencingGrounds(ports.now);
     this.#copies = new Copies(ports.hasFaults ? NOTICED_MS.faults : NOTICED_MS.calm);
   }
 
   get rules(): Rules {
-    return this.#versions.at(-1)?.rules ?? NO_RULES;
+    return this.#rules;
   }
 
   /** True if agents have lately been called for recurring monitors only. */
@@ -91,21 +96,19 @@ export class SiteJudge {
     this.#forbidsStops = true;
   }
 
-  /** Returns the primitives that must run on the resource's node for as long as it does. */
-  foundationsOf(resource: string): readonly string[] {
-    const { rules } = this;
-    return rules.ties
-      .filter(
-        ({ kind, dependent }) => kind === "stops-before" && dependent === primitiveOf(resource),
-      )
-      .filter((tie) => tie.dependentRole === "started" && isLocal(tie, rules))
-      .flatMap(({ primaries }) => primaries);
+  /** Returns the ties by which the resource uses others, if they run on its node. */
+  foundationsOf(resource: string): readonly Tie[] {
+    return (this.#versions.at(-1)?.rules.ties ?? []).filter(
+      ({ kind, dependent, isAnyOf }) =>
+        kind === "stops-before" && dependent === primitiveOf(resource) && isAnyOf !== true,
+    );
   }
 
   onConfiguration(configuration: XmlElement): void {
-    const rules = readRules(configuration, this.#ports.provider);
+    const before = this.#rules;
+    this.#rules = readRules(configuration, this.#ports.provider);
+    const rules = this.#deleted.onChange({ before, after: this.#rules });
     this.#versions.push({ sinceMs: this.#ports.now(), rules });
-    if (mayAttractPromotion(rules) || mayRepelPromotion(rules)) this.#forbidsStops = false;
   }
 
   onBegin(call: Call): void {
@@ -115,26 +118,34 @@ export class SiteJudge {
     this.#copies.onBegin(call, this.#ports.now());
   }
 
-  /** `users` are the resources that have made a stop fail, because they still ran. */
-  onEnd(call: Call, rc: number, users: readonly string[] = []): void {
-    const { node, resource, task, intervalMs } = call;
-    // The order of configured resources was judged when the call began
-    const isProvoked =
-      users.length > 0 &&
-      [resource, ...users].some((id) => !this.rules.primitives.has(primitiveOf(id)));
-    const hasFailed = rc === RC.error || (rc === RC.notRunning && intervalMs > 0);
-    const isFatal = ({ rules }: { rules: Rules }): boolean =>
-      task === "stop" ||
-      (rules.primitives.get(primitiveOf(resource))?.fatalTasks ?? []).includes(task);
-    if (hasFailed && !isProvoked && this.#versions.some(isFatal)) this.onFenceRequest(node);
-    if (intervalMs === 0) this.#lastWorkAtMs = this.#ports.now();
+  /** `wasBusy` is true if a stop or demotion has failed because a user still ran. */
+  onEnd(call: Call, rc: number, wasBusy = false): void {
+    if (wasBusy && this.#objection(call, judgeHarm) !== null)
+      this.#grounds.onProvokedFailure(call.node, describe(call));
+    else if (this.#isFailure(call, rc)) this.onFailure(call);
+    if (call.intervalMs === 0) this.#lastWorkAtMs = this.#ports.now();
     this.#copies.onEnd(call, rc, this.#ports.now());
+  }
+
+  /** Called if a restarted executor kills the agent. */
+  onKill(call: Call): void {
+    if (call.intervalMs === 0) this.onEnd(call, RC.error);
+    else this.#copies.of(call).monitoringSinceMs = null;
+  }
+
+  /** Also called for an operation whose result is lost with its executor. */
+  onFailure({ node, resource, task }: Pick<Call, "node" | "resource" | "task">): void {
+    const primitive = this.#versions.at(-1)?.rules.primitives.get(primitiveOf(resource));
+    if (primitive?.fatalTasks.includes(task) ?? task === "stop") this.onFenceRequest(node);
   }
 
   /** The cleanup of a deleted resource is the request to forget it, even if it runs. */
   onCleanedUp(id: string): void {
     if (this.rules.primitives.has(id)) return;
-    for (const copy of this.#copies.all) if (copy.primitive === id) copy.isStray = true;
+    for (const copy of this.#copies.all.filter(({ primitive }) => primitive === id)) {
+      copy.isStray = true;
+      copy.isHidden = true;
+    }
   }
 
   onStartByHand(node: string, resource: string): void {
@@ -144,67 +155,106 @@ export class SiteJudge {
     copy.isStray = true;
   }
 
+  /** Called when an operation is sent to a node whose operating system shuts down. */
+  onShuttingDown(node: string): void {
+    this.#shuttingDownAtMs.set(node, this.#ports.now());
+  }
+
   /**
-   * Called when `node stop` is done. If an unmanaged or blocked copy remains, Pacemaker fences the
-   * node once that is managed again: see active-on-stopped-node.xml among its exceptions.
+   * Called for as long as a node stays out after it has left. If it has left a copy running that is
+   * managed again, only a fencing can stop that copy: see active-on-stopped-node.xml.
    */
   onNodeStopped(node: string): void {
-    const remaining = this.#copies.all.filter((one) => one.node === node);
-    // One unmanaged copy holds all copies of a primitive: see migration-source-stopped.xml
-    const isHeld = (copy: Copy, rules: Rules): boolean =>
-      !isManaged(copy, rules) ||
-      (rules.primitives.get(copy.primitive)?.isCloned === false &&
-        this.#copies.all.some(
-          (one) => one.resource === copy.resource && one.has.started && !isManaged(one, rules),
-        ));
-    const isLeftBehind = (copy: Copy): boolean =>
-      copy.failedTask !== null ||
-      ((copy.has.started || copy.hasMigrated) &&
-        this.#versions.some(({ rules }) => isHeld(copy, rules)));
-    // Maintenance also leaves fence devices behind: see device-on-stopped-node.xml
-    if (
-      this.#versions.some(({ rules }) => rules.nodesInMaintenance.has(node)) ||
-      remaining.some(isLeftBehind)
-    )
-      this.onFenceRequest(node);
+    const isOutOfControl = this.#copies.all.some(
+      (copy) =>
+        copy.node === node && copy.has.started && !copy.isStray && isManaged(copy, this.rules),
+    );
+    if (!isOutOfControl) return;
+    this.#grounds.allowForNow(node);
+    this.#ports.onFatalFailure(node);
+  }
+
+  /** Called at each crash of an executor that keeps crashing. */
+  onCrashLoop(node: string): void {
+    this.#grounds.onCrashLoop(node);
+    this.#ports.onFatalFailure(node);
   }
 
   /** Allows the fencing of the node's current boot. */
   onFenceRequest(node: string): void {
-    this.#fenceableUntilMs.set(node, Infinity);
+    this.#grounds.allow(node);
     this.#ports.onFatalFailure(node);
   }
 
   onSwitchOff(node: string): void {
-    const { hasFaults, now } = this.#ports;
-    if (!hasFaults && now() > (this.#fenceableUntilMs.get(node) ?? 0))
-      this.#object(`a healthy node is switched off: ${node}`);
+    const { hasFaults, judgesOnlyHarm } = this.#ports;
+    if (judgesOnlyHarm) return;
+    const copies = this.#copies.all.filter((one) => one.node === node);
+    const load = {
+      hasFailedService: copies.some(({ failedTask }) => failedTask !== null),
+      hasUnmanagedService: copies.some(
+        (one) =>
+          one.has.started &&
+          !isManaged(one, this.rules) &&
+          !this.rules.primitives.get(one.primitive)?.isCloned,
+      ),
+    };
+    const objection =
+      this.#grounds.provocation(node) ?? (hasFaults ? null : this.#grounds.onSwitchOff(node, load));
+    if (objection !== null) this.#object(objection);
   }
 
   onPowerLoss(node: string): void {
-    this.#fenceableUntilMs.set(node, this.#ports.now() + FENCED_WITHIN_MS);
+    this.#grounds.onPowerLoss(node);
     this.#copies.onPowerLoss(node, this.#ports.now());
   }
 
   /** Returns the first reason why this cannot be the final state, or "" if it can. */
-  whyUnsettled(): string {
+  whyUnsettled(refusals: readonly Refused[] = []): string {
     if (!this.isQuiet) return "the site's agents are still being called";
+    if (this.#ports.judgesOnlyHarm) return "";
+    const nowMs = this.#ports.now();
     const active = this.#copies.all.filter(({ has }) => has.started);
-    return judgeRest(this.rules, active, this.#ports.now())[0] ?? "";
+    const unexplained = refusals.flatMap((refused) => {
+      const call = { ...refused, intervalMs: 0, target: null, orderedAtMs: nowMs };
+      return judgeRefusal(refused, active, this.#objection(call, judgeHarm) !== null);
+    });
+    return unexplained[0] ?? judgeRest(this.rules, active, nowMs)[0] ?? "";
+  }
+
+  #isFailure(call: Call, rc: number): boolean {
+    const meaning = meaningOf(call, rc);
+    if (call.task !== "monitor") return meaning !== RC.ok;
+    if (call.intervalMs === 0) return meaning === RC.error;
+    return meaning !== (this.#copies.of(call).has.promoted ? RC.promoted : RC.ok);
+  }
+
+  #judge(call: Call): void {
+    const objection =
+      this.#objection(call, judgeHarm) ??
+      (this.#ports.judgesOnlyHarm ? null : this.#objection(call, judgeOrder));
+    if (objection !== null) this.#object(objection);
   }
 
   /** A call is right if any configuration since its order allows it. */
-  #judge(call: Call): void {
+  #objection(
+    call: Call,
+    judge: (call: Call, situation: Situation) => string | null,
+  ): string | null {
     const orderedAtMs = call.orderedAtMs ?? 0;
     const copies = this.#copies.all;
     const known = copies.filter(
-      ({ node, visibleFromMs }) => visibleFromMs < orderedAtMs && !this.#ports.isWrittenOff(node),
+      ({ node, visibleFromMs, isHidden }) =>
+        visibleFromMs < orderedAtMs && !isHidden && !this.#ports.isWrittenOff(node),
     );
+    const cannotWait =
+      call.orderedAtMs === null ||
+      orderedAtMs <= (this.#shuttingDownAtMs.get(call.node) ?? -Infinity);
     const objections = this.#versions
       .filter((_, at) => (this.#versions[at + 1]?.sinceMs ?? Infinity) >= orderedAtMs)
-      .filter(({ rules }) => rules.primitives.size > 0 || rules === this.rules)
-      .map(({ rules }) => judgeCall(call, { rules, copies, known }));
-    if (!objections.includes(null)) this.#object(objections[0]!);
+      .filter(({ rules }) => rules.primitives.size > 0)
+      .map(({ rules }) => judge(call, { rules, copies, known, cannotWait }));
+    return objections.includes(null) ? null : (objections[0] ?? null);
   }
 
   #object(text: string): void {

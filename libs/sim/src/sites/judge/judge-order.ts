@@ -1,27 +1,21 @@
-/** Decides whether an agent may be called now, under one configuration. */
+/** Judges the order of starts, and that of stops on different nodes, under one configuration. */
 import { type Call, describe, primitiveOf } from "./call.ts";
 import { type Copy, ENDS, GAINS } from "./copies.ts";
-import { EARLY_STARTS, EARLY_STOPS, isBlocked, mayFollow } from "./pacemaker-exceptions.ts";
-import { type Role, type Rules, type Tie, withDependents } from "./rules.ts";
-
-export interface Situation {
-  readonly rules: Rules;
-  /** The copies before the call. */
-  readonly copies: readonly Copy[];
-  /** The copies that the cluster must take into account. */
-  readonly known: readonly Copy[];
-}
+import { type Situation, isManaged, isPinned } from "./judge-harm.ts";
+import { EARLY_STARTS, EARLY_STOPS, mayFollow } from "./pacemaker-exceptions.ts";
+import type { Role, Rules, Tie } from "./rules.ts";
 
 /** Returns the objection to the call, or null. */
-export function judgeCall(call: Call, situation: Situation): string | null {
+export function judgeOrder(call: Call, situation: Situation): string | null {
   const [gained, ended] = [GAINS[call.task], ENDS[call.task]];
-  if (gained !== undefined)
-    return oneTooMany(call, gained, situation) ?? tooEarly(call, gained, situation);
-  return ended === undefined ? null : stillNeeded(call, ended, situation);
+  if (gained !== undefined) return tooEarly(call, gained, situation);
+  // A node without quorum cannot stop anything elsewhere
+  if (ended === undefined || call.orderedAtMs === null) return null;
+  return neededElsewhere(call, ended, situation);
 }
 
 /** True if the order's two resources must also share a node. */
-export function isLocal(order: Tie, { ties }: Rules): boolean {
+function isLocal(order: Tie, { ties }: Rules): boolean {
   return ties.some(
     ({ kind, dependent, dependentRole, primaries, primaryRole }) =>
       kind === "with" &&
@@ -30,23 +24,6 @@ export function isLocal(order: Tie, { ties }: Rules): boolean {
       primaryRole === order.primaryRole &&
       primaries.join() === order.primaries.join(),
   );
-}
-
-export function isManaged({ primitive, node }: Copy, rules: Rules): boolean {
-  return (
-    rules.primitives.get(primitive)?.isManaged !== false && !rules.nodesInMaintenance.has(node)
-  );
-}
-
-function oneTooMany(call: Call, role: Role, { rules, known }: Situation): string | null {
-  const most = rules.primitives.get(primitiveOf(call.resource))?.most[role] ?? Infinity;
-  const others = known.filter(
-    ({ resource, node, has }) => resource === call.resource && node !== call.node && has[role],
-  );
-  if (others.length < most) return null;
-  const what = role === "started" ? "copy" : "promotion";
-  const nodes = others.map(({ node }) => node).join(", ");
-  return `one ${what} too many: ${describe(call)} while it is ${role} on ${nodes}`;
 }
 
 function tooEarly(call: Call, role: Role, { rules, copies }: Situation): string | null {
@@ -77,7 +54,8 @@ function tooEarly(call: Call, role: Role, { rules, copies }: Situation): string 
   return null;
 }
 
-function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation): string | null {
+function neededElsewhere(call: Call, role: Role, situation: Situation): string | null {
+  const { rules, copies, known } = situation;
   const id = primitiveOf(call.resource);
   const holders = copies.filter(({ primitive, has }) => primitive === id && has[role]);
   const own = holders.find(
@@ -87,20 +65,14 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
   for (const tie of rules.ties) {
     const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
     if (kind !== "stops-before" || primaries[0] !== id || primaryRole !== role) continue;
-    const isHere = isLocal(tie, rules);
-    const remaining = holders.filter((one) => one !== own && (!isHere || one.node === call.node));
-    if (remaining.some((one) => one.servesUntilMs[role] === Infinity)) continue;
-    // A node without quorum cannot stop anything elsewhere
-    const isInReach = (node: string): boolean =>
-      node === call.node || (!isHere && call.orderedAtMs !== null);
+    if (tie.isAnyOf === true || isLocal(tie, rules)) continue;
+    if (holders.some((one) => one !== own && one.servesUntilMs[role] === Infinity)) continue;
     const users = known.filter(
       ({ primitive, node, has }) =>
-        primitive === dependent && has[dependentRole] && isInReach(node),
+        primitive === dependent && has[dependentRole] && node !== call.node,
     );
     const about = {
       tie,
-      isLocal: isHere,
-      isPrimaryOrdered: isOrdered(id, rules),
       mayPrimaryFollow: mayFollow(id, rules),
       hasPromotionFailed: own.failedTask === "promote",
       primary: rules.primitives.get(id)!,
@@ -112,10 +84,8 @@ function stillNeeded(call: Call, role: Role, { rules, copies, known }: Situation
       );
       const stop = {
         ...about,
-        user: one,
         isUserBesidePrimary,
-        isUserPinned: isPinned(one, copies, rules),
-        isUserManaged: isManaged(one, rules),
+        isUserPinned: isPinned(one, situation),
       };
       return !Object.values(EARLY_STOPS).some((applies) => applies(stop));
     });
@@ -138,16 +108,4 @@ function isStuckTwice(id: string, copies: readonly Copy[], rules: Rules): boolea
     active.length > 1 &&
     active.some((copy) => !isManaged(copy, rules))
   );
-}
-
-/** True if an unmanaged or blocked copy on the same node must stop before this one. */
-function isPinned({ primitive, node }: Copy, copies: readonly Copy[], rules: Rules): boolean {
-  const above = withDependents(primitive, "stops-before", rules);
-  return copies
-    .filter((one) => one.node === node && one.primitive !== primitive && above.has(one.primitive))
-    .some(
-      (one) =>
-        isBlocked(one, rules.primitives.get(one.primitive)!) ||
-        (one.has.started && !isManaged(one, rules)),
-    );
 }

@@ -1,0 +1,101 @@
+/**
+ * The two rules that hold whatever the scheduler plans: no copy or primary too many, and no stop or
+ * demotion under a user on the same node. Nothing that Pacemaker does is an excuse here.
+ */
+import { type Call, describe, isOtherName, primitiveOf } from "./call.ts";
+import { type Copy, ENDS, GAINS } from "./copies.ts";
+import { type Role, type Rules, type Tie, withDependents } from "./rules.ts";
+
+export interface Situation {
+  /** Includes the last definitions of deleted resources. */
+  readonly rules: Rules;
+  /** The copies before the call. */
+  readonly copies: readonly Copy[];
+  /** The copies that the cluster must take into account. */
+  readonly known: readonly Copy[];
+  /** True if the call's node has no quorum, or its operating system shuts down. */
+  readonly cannotWait: boolean;
+}
+
+/** Returns the objection to the call, or null. */
+export function judgeHarm(call: Call, situation: Situation): string | null {
+  const gained = GAINS[call.task];
+  if (gained !== undefined) return oneTooMany(call, gained, situation);
+  if (!(call.task in ENDS)) return null;
+  return underLocalUser(call, situation) ?? underNewName(call, situation);
+}
+
+export function isManaged({ primitive, node }: Copy, rules: Rules): boolean {
+  return (
+    rules.primitives.get(primitive)?.isManaged !== false && !rules.nodesInMaintenance.has(node)
+  );
+}
+
+/** True if the cluster may not stop the copy, or one on its node that must stop before it. */
+export function isPinned({ primitive, node }: Copy, { copies, rules }: Situation): boolean {
+  const above = withDependents(primitive, "stops-before", rules);
+  return copies
+    .filter((one) => one.node === node && above.has(one.primitive))
+    .some((one) => isBlocked(one, rules) || (one.has.started && !isManaged(one, rules)));
+}
+
+function isBlocked({ primitive, failedTask }: Copy, { primitives }: Rules): boolean {
+  return failedTask === "stop" || (failedTask !== null && primitives.get(primitive)!.mayBlock);
+}
+
+function oneTooMany(call: Call, role: Role, { rules, known }: Situation): string | null {
+  const id = primitiveOf(call.resource);
+  const holders = known.filter(({ has }) => has[role]);
+  const others = holders.filter(
+    ({ resource, node }) =>
+      isOtherName(resource, call.resource) || (resource === call.resource && node !== call.node),
+  );
+  const what = `one ${role === "started" ? "copy" : "promotion"} too many: ${describe(call)}`;
+  if (others.length >= (rules.primitives.get(id)?.most[role] ?? Infinity))
+    return `${what} while it is ${role} on ${others.map(({ node }) => node).join(", ")}`;
+  // `clone-node-max` is 1 in every site
+  const neighbour = holders.find(
+    ({ primitive, resource, node }) =>
+      primitive === id && node === call.node && resource !== call.resource,
+  );
+  return neighbour === undefined ? null : `${what} beside ${neighbour.resource}`;
+}
+
+function underLocalUser(call: Call, situation: Situation): string | null {
+  const { rules, copies, known, cannotWait } = situation;
+  const own = copies.find(({ node, resource }) => node === call.node && resource === call.resource);
+  if (own === undefined) return null;
+  for (const tie of rules.ties) {
+    const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
+    if (kind !== "stops-before" || !primaries.includes(own.primitive)) continue;
+    const endsRole = own.has[primaryRole] && (call.task === "stop" || primaryRole === "promoted");
+    if (!endsRole || copies.some((other) => standsIn(other, call, tie))) continue;
+    const isUsed = known
+      .filter(({ primitive, node }) => primitive === dependent && node === call.node)
+      .filter(({ has, hasMigrated }) => has[dependentRole] || hasMigrated)
+      .some((user) => !(cannotWait && isPinned(user, situation)));
+    if (isUsed)
+      return `under a user: ${describe(call)} while ${dependent} is ${dependentRole} there`;
+  }
+  return null;
+}
+
+/** True for an active alternative of `require-all=false`, or another instance on the same node. */
+function standsIn(other: Copy, call: Call, { primaries, primaryRole }: Tie): boolean {
+  if (other.resource === call.resource || !primaries.includes(other.primitive)) return false;
+  if (other.primitive === primitiveOf(call.resource) && other.node !== call.node) return false;
+  const isActive = other.has[primaryRole] && other.busyWith?.task !== "stop";
+  return isActive || other.servesUntilMs[primaryRole] > (call.orderedAtMs ?? 0);
+}
+
+function underNewName(call: Call, { copies, rules }: Situation): string | null {
+  const renamed = copies.find(
+    ({ node, resource, primitive, servesUntilMs }) =>
+      node === call.node &&
+      isOtherName(resource, call.resource) &&
+      rules.primitives.get(primitive)?.isDeleted === false &&
+      servesUntilMs.started === Infinity,
+  );
+  if (renamed === undefined) return null;
+  return `under a user: ${describe(call)} while it counts as started under the name ${renamed.resource}`;
+}
