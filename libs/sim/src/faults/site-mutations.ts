@@ -1,4 +1,5 @@
 /** The deliberate bugs that only the commands of a site expose. */
+import { Interlock } from "@quorate/interlock";
 import { GRAPH_PASSES, Grants } from "@quorate/policy-engine";
 import type { Command, Replica } from "@quorate/replica";
 import { type Undo, replace } from "./patch-methods.ts";
@@ -9,17 +10,20 @@ export type SiteMutation =
   | "rejoin-not-probed"
   | "cleanup-erases-state"
   | "deletion-unordered"
-  | "grants-ignored";
+  | "grants-ignored"
+  | "copies-unchecked"
+  | "users-unchecked";
 
 interface SiteFault {
   readonly fault: string;
   readonly profile: null;
-  readonly sites: true | "pairs";
+  readonly sites: true | "pairs" | "lying";
   readonly patch?: () => Undo;
 }
 
 const OF_SITES = { profile: null, sites: true } as const;
 const OF_PAIRS = { profile: null, sites: "pairs" } as const;
+const OF_LIES = { profile: null, sites: "lying" } as const;
 const ERASING = ["unprobed-is-stopped", "stops-before-probes", "cleanup-erases-state"] as const;
 
 export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
@@ -47,6 +51,16 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
           ({ grant }) =>
             grant === undefined,
       ),
+  },
+  "copies-unchecked": {
+    ...OF_LIES,
+    fault: "the interlock allows a copy or primary too many",
+    patch: () => replace(Interlock, "checkCopies", () => () => null),
+  },
+  "users-unchecked": {
+    ...OF_LIES,
+    fault: "the interlock allows a stop or demotion under a user",
+    patch: () => replace(Interlock, "checkUsers", () => () => null),
   },
 };
 

@@ -3,11 +3,18 @@ import { CLUSTER_STOP_DOCUMENT } from "@quorate/cib";
 import { FEATURE_LEVEL } from "@quorate/core";
 import { nodeIntent } from "@quorate/operations";
 import { DEFAULT_RUN_OPTIONS, fenceRequest, whyNotFenced } from "@quorate/policy-engine";
-import { type RollingRun, type RunControl, isOpenRun } from "@quorate/replica";
+import {
+  type Replica,
+  type RollingRun,
+  type RunControl,
+  isOpenRun,
+  transientAttribute,
+} from "@quorate/replica";
 import { RESOURCE_STEPS } from "./resource-steps.ts";
 import type { Step, Terminal } from "./step.ts";
 
 const scope = "cluster";
+const SYSTEM_SHUTDOWN = "#system-shutdown";
 
 export const CLUSTER_STEPS: Readonly<Record<string, Step>> = {
   standby: {
@@ -50,23 +57,36 @@ export const CLUSTER_STEPS: Readonly<Record<string, Step>> = {
   "unmanage-for-standby": {
     ...RESOURCE_STEPS["unmanage"]!,
     scope,
-    sequels: [["standby NODE", "manage $1", "unstandby NODE"]],
+    sequels: [
+      ["standby NODE", "manage $1", "unstandby NODE"],
+      ["system-shutdown NODE", "node-start NODE", "manage $1"],
+    ],
   },
-  /** Acts like the shutdown of the operating system, which nothing can refuse. */
   "node-stop": {
     weight: 3,
     takes: ["node"],
     scope,
     sequels: [["node-start $1"], ["start-by-hand PRIMITIVE $1", "node-start $1"]],
+    perform: (at, node) => setForBoot(at, node, "shutdown"),
+  },
+  /** The leave with which the operating system's shutdown begins. No user can hold it up. */
+  "system-shutdown": {
+    weight: 1,
+    takes: ["node"],
+    scope,
+    sequels: [["node-start $1"]],
     perform(at, node) {
-      const { bootId } = at.world.nodes.get(node)!;
-      at.request({ kind: "attribute", node, name: "shutdown", value: "1", bootId });
+      for (const name of [SYSTEM_SHUTDOWN, "shutdown"]) setForBoot(at, node, name);
     },
   },
   "node-start": {
     weight: 0,
     takes: ["node"],
-    perform: (at, node) => at.request({ kind: "attribute", node, name: "shutdown", value: null }),
+    perform(at, node) {
+      at.request({ kind: "attribute", node, name: "shutdown", value: null });
+      if (isShuttingDown(at.replica, node))
+        at.request({ kind: "attribute", node, name: SYSTEM_SHUTDOWN, value: null });
+    },
   },
   "cluster-stop": {
     weight: 2,
@@ -137,6 +157,15 @@ export const CLUSTER_STEPS: Readonly<Record<string, Step>> = {
     perform: (at) => at.request({ kind: "featureLevel", level: FEATURE_LEVEL }),
   },
 };
+
+export function isShuttingDown({ cib }: Replica, node: string): boolean {
+  return transientAttribute(cib, node, SYSTEM_SHUTDOWN) === "1";
+}
+
+function setForBoot(at: Terminal, node: string, name: string): void {
+  const { bootId } = at.world.nodes.get(node)!;
+  at.request({ kind: "attribute", node, name, value: "1", bootId });
+}
 
 function setsOnNode(name: string, value: string | null): Step {
   const perform: Step["perform"] = (at, node) => at.change(nodeIntent(node, name, value));

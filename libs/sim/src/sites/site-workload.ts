@@ -3,13 +3,14 @@ import { type XmlElement, configurationOf, leasedMoves } from "@quorate/cib";
 import { type NodeName, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
-import { type Replica, transientAttribute } from "@quorate/replica";
+import type { Replica } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import type { AgentWork } from "../daemons/agents.ts";
 import type { Machine } from "../machine.ts";
 import type { SimNode } from "../sim-node.ts";
 import type { Workload } from "../workload.ts";
 import type { World } from "../world.ts";
+import { isShuttingDown } from "./cluster-steps.ts";
 import { SiteJudge } from "./judge/site-judge.ts";
 import { leftoverFailures, leftoverSettings } from "./leftovers.ts";
 import { LyingScheduler } from "./lying-scheduler.ts";
@@ -54,7 +55,9 @@ export class SiteWorkload implements Workload {
   constructor(world: World, site: Site) {
     this.#world = world;
     this.#site = site;
-    this.#ownsNodes = site.script.some((line) => / (node-stop|rolling) /.test(line));
+    this.#ownsNodes = site.script.some((line) =>
+      / (node-stop|system-shutdown|rolling) /.test(line),
+    );
     this.#liar = site.hasLyingScheduler === true ? new LyingScheduler(world) : null;
     const bootOf = (name: NodeName): string => world.nodes.get(name)!.bootId;
     this.judge = new SiteJudge({
@@ -101,8 +104,8 @@ export class SiteWorkload implements Workload {
 
   onOrder({ transitionKey, meta }: Operation): void {
     if (this.#orderedAtMs.has(transitionKey)) return;
-    const [cib, node = ""] = [this.#leader?.replica.cib, meta["on_node"]];
-    if (cib !== undefined && (transientAttribute(cib, node, "shutdown") ?? "0") !== "0")
+    const node = meta["on_node"] ?? "";
+    if (this.#leader !== null && isShuttingDown(this.#leader.replica, node))
       this.judge.onShuttingDown(node);
     // If packets get lost, a command can outlast its transition in the queue to the executor
     const outdatedAtMs = this.#outdatedAtMs.get(Number(transitionKey.split(":")[1]));
