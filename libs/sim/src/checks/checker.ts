@@ -96,6 +96,8 @@ export class Checker {
   lastinglyFaulty: NodeName | null = null;
   /** If true, no resource may start on a node before it is unfenced. */
   needsUnfencing = false;
+  /** True for a clone that a lying scheduler may start before a fencing. The judge counts its copies. */
+  mayStartEarly: (resource: string) => boolean = () => false;
   /** Called when a CIB change is committed. */
   onChange: (requestId: string, index: number) => void = () => {};
   /** Called when a sole voter's process ends before an entry has reached its disk. */
@@ -408,6 +410,7 @@ export class Checker {
     )
       return;
     const { resource } = request.operation;
+    if (this.mayStartEarly(resource)) return;
     for (const node of activeOn(replica, resource)) {
       const condition = replica.nodes.get(node)?.condition;
       if (node !== to && (condition === "lost" || condition === "fencing"))

@@ -158,7 +158,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
       const isActive = [...nodes.get(node)!.active].some((id) => primitiveOf(id) === resource);
       const isChanging = [...nodes.values()].some((one) => one.runningOn(resource) !== null);
       if (!isActive && !isChanging && at.replica.featureLevel >= INTERLOCK_LEVEL)
-        at.request({ kind: "stopConfirmed", resource, node });
+        at.request({ kind: "cleanup", resource, node, deletesHistory: true, confirmsStop: true });
     },
   },
   rename: {

@@ -77,6 +77,8 @@ export class SiteWorkload implements Workload {
       timeMs: HANG_MS + (calls / 2) * timesMs.reduce((sum, one) => sum + one, 0),
       transitions: calls * primitives.length,
     };
+    if (this.#liar !== null)
+      world.checker.mayStartEarly = (id) => this.judge.rules.primitives.get(id)?.isCloned === true;
     world.workload = this;
   }
 
