@@ -276,6 +276,8 @@ const FOUND = [
   { mutation: "cleanup-erases-state", seed: 65, want: /^site: one promotion too many/ },
   { mutation: "deletion-unordered", seed: 125, want: /^site: a healthy node is switched off/ },
   { mutation: "grants-ignored", seed: 45, want: /^site: one copy too many/ },
+  { mutation: "copies-unchecked", seed: 1, want: /^site: one (copy|promotion) too many/ },
+  { mutation: "users-unchecked", seed: 4, want: /^site: under a user/ },
 ] as const;
 
 test("every mutation has a seed here", () => {
