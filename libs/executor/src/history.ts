@@ -1,5 +1,6 @@
 /** The last result of each operation on this node, which shows which resources are active here. */
 import type { ResourceId, WallMs } from "@quorate/core";
+import { OCF_EXIT } from "@quorate/ocf";
 import { type StoredRecord } from "./effect.ts";
 import { isFailure } from "./failure.ts";
 import { historyRemoval, historyRecord, operationKey } from "./store-records.ts";
@@ -63,7 +64,7 @@ export class History {
    * Returns the results that determine resource state, in call id order. These are the latest
    * successful non-recurring result of each resource, plus all results of failed operations,
    * recurring operations and migrations (which come in pairs). A reload says nothing about the
-   * resource's role, so the result before it is kept too.
+   * resource's role, nor does a probe's "not installed", so the result before those is kept too.
    */
   relevant(): OperationResult[] {
     const passed = new Set<ResourceId>();
@@ -74,7 +75,7 @@ export class History {
         const isAlwaysKept = intervalMs > 0 || MIGRATIONS.has(task) || isFailure(result);
         if (!isAlwaysKept && passed.has(resource)) return false;
         if (isReload(task)) passed.delete(resource);
-        else if (!isAlwaysKept) passed.add(resource);
+        else if (!isAlwaysKept && result.rc !== OCF_EXIT.notInstalled) passed.add(resource);
         return true;
       });
     return kept.toReversed();

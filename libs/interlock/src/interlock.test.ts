@@ -67,6 +67,7 @@ test.each([
   ["migrate_to vm@n1", "vm@n1", "allowed"],
   ["migrate_from vm@n2", "vm@n1 vm@n2", "allowed"],
   ["migrate_to vm@n1", "vm@n1 vm@n3", "copies"],
+  ["migrate_from vm@n2", "vm@n1 vm@n2/granted", "copies"],
   ["start vm@n2", "vm@n1 vm@n2", "copies"],
   ["start db@n1", "db@n2* db@n2/granted", "allowed"],
   ["start db@n1", "db@n2 db@n3", "copies"],

@@ -82,7 +82,7 @@ export class Interlock {
 
   /** Returns the copies that leave no room for `gain`, or null if there is room. */
   #rivals({ task, meta }: Step, gain: PossibleCopy): readonly PossibleCopy[] | null {
-    const { configuration, copiesOf, isLost } = this.#facts;
+    const { configuration } = this.#facts;
     const primitive = primitiveOf(gain);
     const { isCloned, total, perNode } = limitOf(configuration, primitive, gain.role);
     const isUnique = gain.resource !== primitive;
@@ -94,9 +94,10 @@ export class Interlock {
     // The two ends of a migration count as one, but only for its own steps
     const isMigration = task.startsWith("migrate_");
     const own = [gain.node, ...(isMigration ? [meta?.["migrate_source"]] : [])];
-    const others = copiesOf(primitive)
-      .filter((one) => has(one, gain.role) && !(isSame(one) && own.includes(one.node)))
-      .filter((one) => !isLost(one.node) || requiresFencing(configuration, primitive))
+    const isOwn = (one: PossibleCopy): boolean =>
+      isSame(one) && own.includes(one.node) && !(isMigration && one.basis === "granted");
+    const others = this.#copiesOf(primitive)
+      .filter((one) => has(one, gain.role) && !isOwn(one))
       .filter((one) => one.basis !== "uncovered" || !isPingNode(configuration, one.node))
       .filter((one) => !isOrphan(one) || !leavesOrphansRunning(configuration));
     if (!isUnique) return countOf(others, "node") < total ? null : others;
@@ -134,9 +135,16 @@ export class Interlock {
     return own.some(({ role }) => role === "promoted") ? "promoted" : "started";
   }
 
+  #copiesOf(primitive: ResourceId): readonly PossibleCopy[] {
+    const { configuration, copiesOf, isLost } = this.#facts;
+    return copiesOf(primitive).filter(
+      ({ node, source }) => !isLost(source ?? node) || requiresFencing(configuration, primitive),
+    );
+  }
+
   /** Returns the copies that the ledger has. */
   #holdersOf(primitive: ResourceId): readonly PossibleCopy[] {
-    const copies = this.#facts.copiesOf(primitive);
+    const copies = this.#copiesOf(primitive);
     return copies.filter(({ basis }) => basis === "active" || basis === "granted");
   }
 }

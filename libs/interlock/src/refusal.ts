@@ -13,6 +13,8 @@ export interface PossibleCopy {
    * due, or the ledger does not cover the node.
    */
   readonly basis: "active" | "granted" | "unprobed" | "uncovered";
+  /** For the target of a `migrate_to` without a result, the node that runs the operation. */
+  readonly source?: NodeName;
 }
 
 export interface Refusal {

@@ -121,7 +121,50 @@ describe.each([FEATURE_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (featur
     inTurn(site, () => site.send({ kind: "cleanup", ...confirmation }));
     expect([site.on("app").length, site.offs, refusals(site)]).toEqual([1, [], []]);
     site.lead(site.nodes.find((node) => node !== site.dc));
-    expect(refusals(site)).toEqual([]);
+    expect(site.dc.engine.replica.ledger.holders.get("app")).toHaveLength(1);
+  });
+
+  test("an unconfirmed replica delays no failover, and gets no new user", () => {
+    const site = settled({
+      resources: promotable("db") + primitive("app"),
+      constraints:
+        order("db-clone", "app") +
+        beside("app", "db-clone") +
+        prefer("app", "n1", 50) +
+        prefer("app", "n3", 20) +
+        prefer("db-clone", "n1", 50, 'role="Promoted"'),
+    });
+    site.exitCode = ({ node, resource }) => (node === "n3" && resource === "db" ? 5 : null);
+    inTurn(
+      site,
+      () => site.cleanup("db"),
+      () => site.node("n1").powerOff(),
+    );
+    site.need(
+      "the failover",
+      () => site.on("app").length > 0 && site.on("db", "promoted").length > 0,
+      20_000,
+    );
+    expect([site.on("db", "promoted"), site.on("app")]).toEqual([["n2"], ["n2"]]);
+    expect(site.changes(0).filter((change) => change.endsWith("n3"))).toEqual([]);
+  });
+
+  test("without fencing, a migration from a lost node delays no later start", () => {
+    const site = settled({
+      resources: primitive("app", { "allow-migrate": true }),
+      constraints: prefer("app", "n1", 50),
+      properties: { "stonith-enabled": false },
+    });
+    site.takesMs = ({ task }) => (task === "migrate_to" ? 10_000 : 50);
+    inTurn(site, () => site.modify("constraints", prefer("app", "n2", 500)));
+    site.node("n1").powerOff();
+    site.need("the failover", () => site.on("app").includes("n2"));
+    inTurn(
+      site,
+      () => site.attribute("n2", "standby", "on"),
+      () => {},
+    );
+    expect(site.on("app")).toEqual(["n3"]);
   });
 
   test("a mount stops before its device restarts for a returning spare", () => {

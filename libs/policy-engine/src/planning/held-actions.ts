@@ -8,8 +8,16 @@ import { type Graph, withoutActions } from "@quorate/transition";
 import { isOperation } from "../io/action-to-operation.ts";
 
 /** A node that left with a managed resource still running would be fenced. */
-export function withoutHeldShutdowns(graph: Graph, refusals: readonly Refusal[]): Graph {
-  const nodes = new Set<NodeName | null>(refusals.map(({ node }) => node));
+export function withoutHeldShutdowns(
+  { graph, state }: Decision,
+  refusals: readonly Refusal[],
+): Graph {
+  const isManaged = ({ resource, node }: Refusal): boolean =>
+    !state.resources.some(
+      (one) =>
+        !one.managed && one.runningOn.includes(node) && one.configId === configuredId(resource),
+    );
+  const nodes = new Set<NodeName | null>(refusals.filter(isManaged).map(({ node }) => node));
   const held = graph.actions.filter(({ task, node }) => task === "do_shutdown" && nodes.has(node));
   if (held.length === 0) return graph;
   const ids = new Set(held.map(({ id }) => id));

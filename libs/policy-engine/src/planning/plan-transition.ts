@@ -9,6 +9,7 @@ import type { Refusal } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
 import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
 import { withoutHeldShutdowns, withoutUsersOfFailed } from "./held-actions.ts";
+import { unconfirmedIn } from "./unconfirmed-copies.ts";
 import { type Conflict, orderUsersFirst } from "./user-orderings.ts";
 
 export interface Plan extends Decision {
@@ -22,7 +23,7 @@ export function planTransition(
   ranked: "all" | "acted" | "none" = "all",
 ): Plan {
   const configuration = configurationOf(cib.root);
-  const pins = new Map<string, Refusal>();
+  const pins = new Map(unconfirmedIn(cib).map((one) => [keyOf(one), one]));
   const stops = new Map<string, Amendment>();
   for (;;) {
     const amendments = [...[...pins.values()].map(pinOf), ...stops.values()];
@@ -47,7 +48,11 @@ export function planTransition(
     } else {
       const refusals = [...pins.values()];
       const safe = withoutUsersOfFailed({ ...decision, graph }, refusals, configuration);
-      return { ...decision, graph: withoutHeldShutdowns(safe, refusals), refusals };
+      return {
+        ...decision,
+        graph: withoutHeldShutdowns({ ...decision, graph: safe }, refusals),
+        refusals,
+      };
     }
   }
 }
@@ -58,7 +63,9 @@ function refusalOf(step: Conflict["step"], conflicts: readonly Conflict[]): Refu
   return { rule: "users", task, resource, node, holders: users };
 }
 
-function pinOf({ resource, node, holders }: Refusal): Amendment {
+function pinOf({ rule, resource, node, holders }: Refusal): Amendment {
+  if (rule === "unconfirmed")
+    return { kind: "pin", resource, node, reason: "it may still run there" };
   const reason = `${holders[0]!.resource} uses it there, and cannot be stopped`;
   return { kind: "pin", resource, node, reason };
 }

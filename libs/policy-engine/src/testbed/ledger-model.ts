@@ -33,10 +33,7 @@ export type Rule =
   | "exit code 5 proves nothing"
   | "an older result ends no holder"
   | "an earlier probe ends no arrival"
-  // These three are assumptions about the DC, which the ledger does not enforce
-  | "a migration waits for open grants"
-  | "a probe waits for the results of its node"
-  | "a transition is committed before its operations";
+  | "a transition is committed before it touches a migration";
 
 export interface ModelOptions {
   readonly kind: "primitive" | "promotable" | "migrating";
@@ -188,11 +185,9 @@ export class LedgerModel {
     const { kind, operationsMax } = this.#options;
     const machine = state.machines[node]!;
     if (machine.link !== "claimed" || state.operations === operationsMax) return;
-    const mayProbe = isSettled(machine) || !this.#has("a probe waits for the results of its node");
     const peers = this.#nodes.filter((one) => one !== node);
     for (const task of TASKS[kind]) {
       const base = { task, node, transition: state.proposedTransition + 1, term: state.term };
-      if (task === "monitor" && !mayProbe) continue;
       if (state.granted !== null && grantsOf(base).length > 0) continue;
       const orders = task.startsWith("migrate") ? peers.map((peer) => ({ ...base, peer })) : [base];
       for (const order of orders) yield [`plan ${task} ${node}`, (next) => this.#plan(next, order)];
@@ -206,8 +201,10 @@ export class LedgerModel {
     next.proposedTransition = transition;
     if (grants.length > 0) next.granted = order;
     else send(next, order);
-    if (grants.length === 0 && !this.#has("a transition is committed before its operations"))
-      return;
+    const waits =
+      next.holders.some(({ source }) => source !== undefined) &&
+      this.#has("a transition is committed before it touches a migration");
+    if (grants.length === 0 && !waits) return;
     const entry = { kind: "transitionStarted", atMs: 0, trigger: "", reasons: [] } as const;
     applyCommand(this.#replica, 1, { ...entry, transition, grants });
   }
@@ -219,9 +216,6 @@ export class LedgerModel {
     grants.open(grantsOf(order));
     if (state.machines[order.node]!.link !== "claimed") return false;
     if (!grants.isCommitted(RESOURCE, operation.transitionKey)) return false;
-    const isEarly =
-      order.peer !== undefined && grants.holders.some(({ grant }) => grant !== undefined);
-    if (isEarly && this.#has("a migration waits for open grants")) return false;
     const interlock = new Interlock({
       configuration: this.#configuration,
       copiesOf: (id) => grants.copiesOf(id),

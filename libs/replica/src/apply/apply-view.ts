@@ -21,6 +21,7 @@ import {
   VIEW_VOTES_LEVEL,
   type WallMs,
 } from "@quorate/core";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
 import { isActive, isActiveOn } from "../state/resource-activity.ts";
 import { withoutCleanedResults } from "../state/cleaned-history.ts";
 import { noteResult } from "../state/failure-streaks.ts";
@@ -46,7 +47,12 @@ import {
   newNodeRecord,
 } from "../state/replica.ts";
 import { hasFenceIntent } from "../state/fence-intents.ts";
-import { closeNode, recordClaim, releaseNode } from "../state/ledger-updates.ts";
+import {
+  closeNode,
+  expectArrivalsFrom,
+  recordClaim,
+  releaseNode,
+} from "../state/ledger-updates.ts";
 import { votersOf } from "../state/member-list.ts";
 import { seedMigrations } from "../state/seed-ledger.ts";
 import { withLocksOf } from "../state/shutdown-locks.ts";
@@ -253,6 +259,7 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
   replica.unreached.delete(node);
   if (how === "lost") markDisplaced(replica, node, atMs, silentMs);
   else closeNode(replica, node);
+  if (!isFencingEnabled(replica.cib.root)) expectArrivalsFrom(replica, node);
   const stand = (state: XmlElement): XmlElement =>
     how === "lost" ? asLost(state, reason) : setNodeStatus(state, "down");
   replica.cib = changeNodeState(replica.cib, node, stand);

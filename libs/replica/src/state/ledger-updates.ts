@@ -71,7 +71,8 @@ export function recordLedgerResult(
 export function recordClaim(state: LedgerState, node: NodeName, answer: ClaimAnswer): void {
   const { ledger } = state;
   const { history, current, inProgress } = answer;
-  const [holders, newest] = [allHolders(ledger), newestCalls(history)];
+  const holders = allHolders(ledger);
+  const newest = newestCalls(history.filter((result) => evidenceOf(result) !== "none"));
   // A restarted executor may count its calls anew
   const copies = holders.filter((one) => one.node === node && isObserved(one));
   removeHolders(ledger, copies);
@@ -83,10 +84,19 @@ export function recordClaim(state: LedgerState, node: NodeName, answer: ClaimAns
   const hasDeparted = (one: Holder): boolean =>
     inProgress === undefined || departures.some((result) => isAnsweredBy(one, result));
   for (const grant of inProgress ?? []) addHolder(ledger, grant);
-  for (const result of current.toSorted((a, b) => a.callId - b.callId))
-    if (result.callId >= (newest.get(result.operation.resource) ?? 0))
+  // An earlier result without a grant is in the ledger already, or an administrator has overruled it
+  const last = newestCalls(history);
+  for (const result of current.toSorted((a, b) => a.callId - b.callId)) {
+    const { resource } = result.operation;
+    const isGranted = holdersOf(ledger, resource).some((one) => isAnsweredBy(one, result));
+    if (isGranted || result.callId >= (last.get(resource) ?? 0))
       recordLedgerResult(state, node, result);
+  }
   endMigrations(state, earlier.filter(hasDeparted));
+  restoreArrivals(
+    state,
+    holders.filter((one) => one.node === node && isArrival(one)),
+  );
   removeHolders(ledger, earlier);
   if (inProgress === undefined) ledger.covered.delete(node);
   else ledger.covered.add(node);
@@ -103,11 +113,28 @@ export function releaseNode(state: LedgerState, node: NodeName): void {
 
 /** Call when a node's executor can no longer begin an operation. */
 export function closeNode(state: LedgerState, node: NodeName): void {
-  const { ledger } = state;
-  const grants = allHolders(ledger).filter((one) => isGrantedTo(node, one));
-  endMigrations(state, grants);
-  removeHolders(ledger, grants);
-  ledger.covered.add(node);
+  expectArrivalsFrom(state, node);
+  removeHolders(state.ledger, grantsOf(state, node));
+  state.ledger.covered.add(node);
+}
+
+/** Call when the cluster no longer waits for the results of a node's migrations. */
+export function expectArrivalsFrom(state: LedgerState, node: NodeName): void {
+  endMigrations(state, grantsOf(state, node));
+}
+
+function grantsOf({ ledger }: LedgerState, node: NodeName): readonly Holder[] {
+  return allHolders(ledger).filter((one) => isGrantedTo(node, one));
+}
+
+/** An old "stopped" in an executor's history may have the number of an uncommitted transition. */
+function restoreArrivals({ ledger }: LedgerState, arrivals: readonly Holder[]): void {
+  for (const arrival of arrivals) {
+    const { resource, node } = arrival;
+    const left = holdersOf(ledger, resource).filter(({ grant }) => grant === undefined);
+    if (!left.some((one) => one.node === node && one.resource === resource))
+      addHolder(ledger, arrival);
+  }
 }
 
 function endMigrations(state: LedgerState, grants: readonly Holder[]): void {
@@ -133,11 +160,11 @@ function isOrderedAfter(transition: number, result: OperationResult): boolean {
   return Number(result.operation.transitionKey.split(":")[1]) > transition;
 }
 
-/** Returns the call id of each resource's last one-off operation that proves anything. */
+/** Returns the call id of each resource's last one-off operation. */
 function newestCalls(history: readonly OperationResult[]): ReadonlyMap<ResourceId, number> {
   return new Map(
     history
-      .filter((result) => result.operation.intervalMs === 0 && evidenceOf(result) !== "none")
+      .filter((result) => result.operation.intervalMs === 0)
       .toSorted((a, b) => a.callId - b.callId)
       .map(({ operation, callId }) => [operation.resource, callId]),
   );

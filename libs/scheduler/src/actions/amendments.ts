@@ -32,7 +32,7 @@ export function applyAmendments(cluster: Cluster, amendments: readonly Amendment
     for (const resource of byId.get(amendment.resource) ?? []) {
       const nodes = [...resource.runningOn, ...resource.danglingSources];
       const node = nodes.find(({ name }) => name === amendment.node);
-      if (node === undefined) continue;
+      if (node === undefined || (!resource.managed && resource.amended === null)) continue;
       amend(cluster, resource, node, amendment);
       if (amendment.kind === "pin") pinned.set(resource, [...(pinned.get(resource) ?? []), node]);
     }

@@ -20,6 +20,7 @@ import {
   ProxyHeartbeats,
   QuorumLoss,
   RaftDriver,
+  UnresponsiveNodes,
 } from "@quorate/policy-engine";
 import { type Mutation, faultOf } from "./mutation.ts";
 import { withoutHold, withoutTolerance } from "./liveness-patches.ts";

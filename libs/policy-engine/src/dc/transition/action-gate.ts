@@ -7,13 +7,14 @@ import type { ResourceId } from "@quorate/core";
 import { isProbe } from "@quorate/executor";
 import { groupBy } from "@quorate/health";
 import { Interlock, type PossibleCopy, type Refusal, type Step } from "@quorate/interlock";
-import { type Replica, configuredId, isLost, needsGrant } from "@quorate/replica";
+import { type Replica, configuredId, holdersOf, isLost, needsGrant } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
 import { isAtSystemShutdown } from "../../state-queries/leave-request.ts";
 import type { Grants } from "./grants.ts";
+import type { HolderProbes } from "./holder-probes.ts";
 
-/** `ungranted`: the operation's grant is not committed yet. */
+/** `ungranted`: the transition's first entry, which has its grants, is not committed yet. */
 export type Verdict = "allowed" | "ungranted" | Refusal;
 
 export interface GateOptions {
@@ -21,7 +22,9 @@ export interface GateOptions {
   /** The configuration from which the transition was planned. */
   readonly configuration: XmlElement;
   readonly graph: Graph;
+  readonly transition: number;
   readonly grants: Grants;
+  readonly probes: HolderProbes;
   /** Returns the operations of all transitions that were sent, and have no result yet. */
   readonly inProgress: () => readonly Step[];
   readonly hasSucceeded: (action: Action) => boolean;
@@ -34,10 +37,12 @@ export class ActionGate {
   readonly #evidence: ReadonlyMap<ResourceId, readonly OperationAction[]>;
 
   constructor(options: GateOptions) {
-    const { replica, configuration, graph, grants, inProgress } = options;
+    const { replica, configuration, graph, grants, probes, inProgress } = options;
     this.#options = options;
     this.#evidence = groupBy(
-      graph.actions.filter(isOperation).filter((one) => isProbe(one) || isLowering(one)),
+      graph.actions
+        .filter(isOperation)
+        .filter((one) => isLowering(one) || (isProbe(one) && !probes.isUnconfirmed(one))),
       ({ resource }) => configuredId(resource),
     );
     this.#interlock = new Interlock({
@@ -50,9 +55,14 @@ export class ActionGate {
 
   /** `key` is the transition key with which the operation would be sent. */
   check(action: OperationAction, key: string): Verdict {
-    const { replica, grants } = this.#options;
+    const { replica, grants, transition } = this.#options;
     if (action.agent?.class === "stonith") return "allowed";
     if (needsGrant(action) && !grants.isCommitted(action.resource, key)) return "ungranted";
+    // The ledger dates an arrival by transition numbers, and a new DC reuses uncommitted ones
+    const isMigrating = holdersOf(replica.ledger, action.resource).some(
+      (one) => one.source !== undefined,
+    );
+    if (isMigrating && replica.transition < transition) return "ungranted";
     const refusal = this.#interlock.check(action);
     if (refusal === null) return "allowed";
     // The machine goes down regardless, so only a user that is going to stop is awaited

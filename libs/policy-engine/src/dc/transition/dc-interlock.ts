@@ -6,7 +6,7 @@
 import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
 import { type NodeName, type Time, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
-import type { Refusal } from "@quorate/interlock";
+import type { PossibleCopy, Refusal } from "@quorate/interlock";
 import {
   type Command,
   type Grant,
@@ -46,19 +46,19 @@ export class DcInterlock {
   }
 
   get refusals(): readonly Refusal[] {
-    return [...this.#probes.refusals, ...this.#foreseen, ...this.#gated];
+    return [...this.#foreseen, ...this.#gated];
   }
 
   get #gated(): readonly Refusal[] {
     return this.#guarded?.run.refusals ?? this.#remaining;
   }
 
-  get passContext(): Pick<PassContext, "replica" | "configuration" | "grants" | "pausedProbes"> {
+  get passContext(): Pick<PassContext, "replica" | "configuration" | "grants" | "probes"> {
     return {
       replica: this.#replica,
       configuration: this.#configuration,
       grants: this.#grants,
-      pausedProbes: this.#probes.paused,
+      probes: this.#probes,
     };
   }
 
@@ -91,6 +91,7 @@ export class DcInterlock {
     const gate = new ActionGate({
       ...this.passContext,
       graph: run.graph,
+      transition: run.transition,
       inProgress: () => [
         ...run.inProgress,
         ...leftover().map(({ node, operation }) => ({ ...operation, node })),
@@ -121,8 +122,11 @@ export class DcInterlock {
   onApplied(command: Command, { nowMs }: Time): string | null {
     if (command.kind === "transitionEnded") this.#grants.forget(command.revoked ?? []);
     if (command.kind === "cleanup") this.#probes.endPauses();
-    if (command.kind === "results")
-      for (const result of command.results) this.#probes.onResult(command.node, result, nowMs);
+    if (command.kind === "results") {
+      const { node, results } = command;
+      const [first] = results.filter((result) => this.#probes.onResult(node, result, nowMs));
+      return first === undefined ? null : `${first.operation.resource} was probed on ${node}`;
+    }
     if (command.kind !== "fenceEnded") return null;
     const { nodes, transition } = this.#replica;
     const isInterrupted = (one: Holder): boolean =>
@@ -136,9 +140,11 @@ export class DcInterlock {
   advance({ nowMs }: Time): string | null {
     const due = this.#probes.tick(nowMs);
     if (due !== null) return `the next probe of ${due} is due`;
-    const overlooked = this.#gated
-      .flatMap(({ holders }) => holders)
-      .filter((one) => one.basis === "active" && this.#guarded?.gate.isAddressed(one) !== true);
+    const isSettling = (one: PossibleCopy): boolean =>
+      one.basis === "granted" || this.#guarded?.gate.isAddressed(one) === true;
+    const overlooked = this.#gated.flatMap(({ holders }) =>
+      holders.some(isSettling) ? [] : holders,
+    );
     return this.#dispute(overlooked);
   }
 

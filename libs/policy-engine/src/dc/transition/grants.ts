@@ -51,8 +51,9 @@ export class Grants {
   copiesOf(primitive: ResourceId): readonly PossibleCopy[] {
     const held = holdersOf(this.#replica.ledger, primitive)
       .filter((one) => this.counts(one))
-      .map(({ resource, node, role, grant }): PossibleCopy => {
-        return { resource, node, role, basis: grant === undefined ? "active" : "granted" };
+      .map(({ resource, node, role, grant, source }): PossibleCopy => {
+        if (grant === undefined) return { resource, node, role, basis: "active" };
+        return { resource, node, role, basis: "granted", ...(source !== undefined && { source }) };
       });
     const unknown = { resource: primitive, role: "promoted", basis: "uncovered" } as const;
     return [...held, ...this.uncovered.map((node) => ({ ...unknown, node }))];

@@ -3,9 +3,7 @@
  * from the CIB alone, as Pacemaker's does; these passes add what only the DC knows.
  * docs/architecture.md shows the same list, and a test keeps the two equal.
  */
-import { isProbe } from "@quorate/executor";
 import type { Refusal } from "@quorate/interlock";
-import type { Holder } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { withCloneCompletion } from "../../state-queries/clone-completion.ts";
 import { LedgerAbsence } from "../../state-queries/ledger-absence.ts";
@@ -17,7 +15,8 @@ import type { OpenOperation } from "./in-flight-operations.ts";
 import { withoutTargetsLeaving } from "./migration-targets.ts";
 import { withoutOptionalFencingWaits } from "./optional-orders.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
-import { type HeldPlan, holdBack } from "./hold-back.ts";
+import type { HeldPlan } from "./hold-back.ts";
+import type { HolderProbes } from "./holder-probes.ts";
 import { type HolderContext, withoutBlockedStarts } from "./unreachable-holders.ts";
 import { withoutWaitingSuccessors } from "./successor-wait.ts";
 import { withProbesFirst } from "./unverified-states.ts";
@@ -27,8 +26,7 @@ export interface AdaptedPlan extends Reconciled {
 }
 
 export interface PassContext extends HolderContext {
-  /** The unconfirmed holders whose next probe must wait. */
-  readonly pausedProbes: readonly Pick<Holder, "resource" | "node">[];
+  readonly probes: HolderProbes;
   /** The operations of earlier transitions that the scheduler took to be in progress. */
   readonly open: readonly OpenOperation[];
   /** The operations in `open` that ended while the scheduler was running. */
@@ -100,30 +98,13 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     apply: (plan, { replica }) => withHold(plan, withoutWaitingSuccessors(plan.graph, replica)),
   },
   {
-    name: "hold back unconfirmed holders",
-    reason:
-      'An agent that answers "not installed" for a running copy would also fail to stop it. ' +
-      "The resource, and all that is tied to it, is left alone until the next probe.",
-    apply(plan, { replica, pausedProbes }) {
-      const actions = pausedProbes.flatMap(({ resource, node }) =>
-        plan.graph.actions.filter(
-          (one) => isProbe(one) && one.resource === resource && one.node === node,
-        ),
-      );
-      if (actions.length === 0) return plan;
-      const resources = actions.map(({ resource }) => resource!);
-      const hold = { resources, actions, followers: "overtake" } as const;
-      return withHold(plan, holdBack(plan.graph, hold, asScheduled(replica)));
-    },
-  },
-  {
     name: "wait for probes",
     reason:
       "The scheduler assumes the result of every probe. A resource, and all that constraints tie " +
       "to it, is left alone until its probes have confirmed that assumption.",
-    apply: (plan, { replica }) => ({
+    apply: (plan, { replica, probes }) => ({
       ...plan,
-      graph: withProbesFirst(plan.graph, asScheduled(replica)),
+      graph: probes.besideProbes(plan.graph, (rest) => withProbesFirst(rest, asScheduled(replica))),
     }),
   },
   {

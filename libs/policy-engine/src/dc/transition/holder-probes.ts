@@ -6,7 +6,7 @@
 import type { Cib, XmlElement } from "@quorate/cib";
 import type { MonotonicMs, NodeName, ResourceId } from "@quorate/core";
 import { type OperationResult, isProbe } from "@quorate/executor";
-import type { Refusal } from "@quorate/interlock";
+import { groupBy } from "@quorate/health";
 import {
   type Holder,
   type Replica,
@@ -18,6 +18,9 @@ import {
   mayBeActive,
   presumedActive,
 } from "@quorate/replica";
+import type { Graph } from "@quorate/transition";
+import { isOperation } from "../../io/action-to-operation.ts";
+import { withUnconfirmed } from "../../planning/unconfirmed-copies.ts";
 
 type Place = Pick<Holder, "resource" | "node">;
 
@@ -41,17 +44,26 @@ export class HolderProbes {
     this.#replica = replica;
   }
 
-  get refusals(): readonly Refusal[] {
-    return this.#current("unconfirmed").map(({ resource, node }) => {
-      const { role } = holderAt(this.#replica, { resource, node })!;
-      const holders = [{ resource, node, role, basis: "active" } as const];
-      return { rule: "unconfirmed", task: "monitor", resource, node, holders };
-    });
+  isUnconfirmed(place: Place): boolean {
+    return this.#doubts.get(keyOf(place))?.state === "unconfirmed" && this.#canProbe(place);
   }
 
-  /** The unconfirmed holders whose next probe must wait. */
-  get paused(): readonly Place[] {
-    return this.#current("unconfirmed").filter(({ pausedUntilMs }) => pausedUntilMs !== null);
+  /**
+   * Applies `adapt` to the graph without the monitors of unconfirmed holders, and then adds their
+   * due probes. So no action waits for such a probe, which may stay inconclusive for ever.
+   */
+  besideProbes(graph: Graph, adapt: (rest: Graph) => Graph): Graph {
+    if (this.#doubts.size === 0) return adapt(graph);
+    const monitors = graph.actions
+      .filter(isOperation)
+      .filter((one) => one.task === "monitor" && this.isUnconfirmed(one));
+    const actions = [...graph.actions];
+    for (const one of monitors) actions[one.id] = { ...one, kind: "pseudo", task: "skipped" };
+    const rest = adapt({ ...graph, actions });
+    const probes = monitors
+      .filter((one) => isProbe(one) && this.#doubts.get(keyOf(one))!.pausedUntilMs === null)
+      .map((one, at) => ({ ...one, id: rest.actions.length + at, after: [], canFail: true }));
+    return { ...rest, actions: [...rest.actions, ...probes] };
   }
 
   /** Makes a holder's probe due, unless it is due already or must wait. Returns true if it did. */
@@ -63,9 +75,18 @@ export class HolderProbes {
     return true;
   }
 
-  /** Call for every committed result. */
-  onResult(node: NodeName, result: OperationResult, nowMs: MonotonicMs): void {
+  /** Call for every committed result. Returns true if it makes the plan outdated. */
+  onResult(node: NodeName, result: OperationResult, nowMs: MonotonicMs): boolean {
     const place = { resource: result.operation.resource, node };
+    const isMarked = (): boolean => this.#doubts.get(keyOf(place))?.state === "unconfirmed";
+    const wasMarked = isMarked();
+    this.#record(place, result, nowMs);
+    // The probe may fail without ending its transition, and must be repeated if it never ran
+    const isMissed = wasMarked && isProbe(result.operation) && !isInconclusive(result);
+    return isMissed || isMarked() !== wasMarked;
+  }
+
+  #record(place: Place, result: OperationResult, nowMs: MonotonicMs): void {
     const isUnconfirmed = isInconclusive(result) && this.#canProbe(place);
     if (!isUnconfirmed && !this.#doubts.has(keyOf(place))) return;
     if (!this.#canProbe(place)) return void this.#doubts.delete(keyOf(place));
@@ -90,6 +111,8 @@ export class HolderProbes {
       doubt.pausedUntilMs = null;
       if (doubt.state === "unconfirmed") due = doubt.resource;
     }
+    // One decision serves all probes
+    if (due !== null) for (const doubt of this.#current("unconfirmed")) doubt.pausedUntilMs = null;
     return due;
   }
 
@@ -100,10 +123,19 @@ export class HolderProbes {
       if (mayBeActive(history)) return asUnverified(history);
       return presumedActive(history, history, this.#replica.transition);
     };
-    return this.#current("disputed", "unconfirmed").reduce(
+    const due = this.#current("disputed", "unconfirmed").reduce(
       (cib, { resource, node }) =>
         changeNodeState(cib, node, (state) => changeResourceHistory(state, resource, marked)),
       input,
+    );
+    return [...groupBy(this.#current("unconfirmed"), ({ node }) => node)].reduce(
+      (cib, [node, doubts]) =>
+        withUnconfirmed(
+          cib,
+          node,
+          doubts.map(({ resource }) => resource),
+        ),
+      due,
     );
   }
 
@@ -140,7 +172,7 @@ export function withoutInconclusiveProbes(
   });
 }
 
-export function isInconclusive({ operation, rc }: OperationResult): boolean {
+function isInconclusive({ operation, rc }: OperationResult): boolean {
   return isProbe(operation) && INCONCLUSIVE.has(rc);
 }
 

@@ -43,7 +43,6 @@ import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications } from "./pending-notifications.ts";
 import { DcInterlock } from "./dc-interlock.ts";
 import { DeletionWatch } from "./deletion-watch.ts";
-import { isInconclusive } from "./holder-probes.ts";
 import type { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
@@ -370,7 +369,7 @@ export class TransitionController {
     const { replica } = this.#options;
     const { want } = this.#options.ports;
     const what = `${textOf(result.operation)} on ${node}`;
-    if (outdatesPlan(result) || isInconclusive(result)) {
+    if (outdatesPlan(result)) {
       const why = `${result.operation.resource} was probed on ${node}`;
       want(why);
       this.abort(why, time);

@@ -33,7 +33,8 @@ export function withoutBlockedStarts(
   if (unreachable.length === 0) return { graph, held: new Set(), refusals: [] };
   const interlock = new Interlock({
     configuration,
-    copiesOf: (id) => grants.copiesOf(id).filter(({ node }) => unreachable.includes(node)),
+    copiesOf: (id) =>
+      grants.copiesOf(id).filter(({ node, source }) => unreachable.includes(source ?? node)),
     ending: () => [],
     isLost: (node) => isLost(replica, node),
   });
