@@ -145,6 +145,14 @@ async function beginStarts(step: string): Promise<readonly Group[]> {
 async function upgrade(node: string, starting: readonly Group[]): Promise<void> {
   old.delete(node);
   for (const program of RESTART_ORDER) {
+    // `quorate upgrade restart` relies on the status to wait for this start
+    if (program === "executor") {
+      const busyNodes = async () =>
+        (await cluster.status(node)).resources
+          .flatMap(({ children }) => children)
+          .map(({ pendingNode }) => pendingNode);
+      await expect.poll(busyNodes, POLL).toContain(node);
+    }
     const restarted = restartService(cluster, node, program);
     if (program === "executor") release(starting.find((group) => group.node === node)!);
     await restarted;

@@ -90,3 +90,19 @@ test("a nats-server that does not come back ends the restarts", async () => {
   await expect(done).rejects.toThrow("nats-server does not answer");
   expect(calls).toEqual(["stop notifier", "restart nats-server", "restart notifier"]);
 });
+
+function startingOn(pendingNode: string): object {
+  const disk = { id: "disk", pendingTask: "Starting", pendingNode, children: [] };
+  return { node: "n1", resources: [{ id: "db", pendingTask: null, children: [disk] }] };
+}
+
+test.each(["executor", "node"])("quorate-%s is not restarted under a local start", async (name) => {
+  const { calls, done } = restart({ [name]: "outdated" }, {}, () => startingOn("n1"));
+  await expect(done).rejects.toThrow("disk (Starting)");
+  expect(calls).toEqual([]);
+});
+
+test("a start on another node does not hold up the restarts", async () => {
+  const { calls, done } = restart(OLD, {}, () => startingOn("n2"));
+  expect([await done, calls.length]).toEqual([0, 4]);
+});

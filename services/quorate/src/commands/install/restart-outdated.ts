@@ -1,10 +1,12 @@
 /** `quorate upgrade restart`: restarts this node's services that run an outdated version. */
 import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import { reasonOf } from "@quorate/core";
+import type { ResourceStatus } from "@quorate/wire";
 import { unmetCondition } from "../status/wait-goal.ts";
 import { BUS_UNIT, type LocalServices, type ServiceState } from "./local-services.ts";
 
 const NOTIFIER = "quorate-notifier.service";
+const AGENT_UNITS = ["quorate-executor.service", "quorate-node.service"];
 const ONLINE_SECONDS = 60;
 
 export interface RestartOptions {
@@ -58,6 +60,7 @@ async function restartInOrder(
   if (hasNotifier) await services.control("stop", NOTIFIER);
   try {
     for (const unit of units.filter((one) => one !== NOTIFIER)) {
+      if (AGENT_UNITS.includes(unit)) await awaitLocalOperations(services, seconds);
       await restart(unit);
       await awaitAllNodes(services, seconds);
     }
@@ -74,6 +77,27 @@ async function awaitBus(services: LocalServices, seconds: number): Promise<void>
     `nats-server does not answer ${seconds} s after its restart. Upgrade no other node yet. ` +
     `Check \`journalctl -u ${BUS_UNIT} -n 50\`, then run this command again`;
   throw new CommandFailure(EXIT.timeout, message);
+}
+
+/** An operation that outlasts its executor fails, and a failed stop gets the node fenced. */
+async function awaitLocalOperations(services: LocalServices, seconds: number): Promise<void> {
+  let running = "the status is unavailable";
+  const poll = async (): Promise<true | null> => {
+    const { node, resources } = await services.status();
+    running = operationsOn(node, resources).join(", ");
+    return running === "" || null;
+  };
+  if ((await pollUntil(poll, { seconds })) !== null) return;
+  const message =
+    `a restart of the executor would interrupt operations on this node: ${running}. ` +
+    "Run this command again when they have ended";
+  throw new CommandFailure(EXIT.timeout, message);
+}
+
+function operationsOn(node: string, resources: readonly ResourceStatus[]): readonly string[] {
+  return resources.flatMap(({ id, pendingNode, pendingTask, children }) =>
+    pendingNode === node ? [`${id} (${pendingTask})`] : operationsOn(node, children),
+  );
 }
 
 /** Waits until all nodes are online and vote, so that a restart cannot cost the quorum for long. */
