@@ -239,3 +239,16 @@ test("a new DC does not readmit the node while the loop lasts", () => {
   const { condition } = site.dc.engine.replica.nodes.get("n3");
   expect([site.dc.name, site.offs, condition]).toEqual(["n1", names, "fenced"]);
 });
+
+test("a primary is kept if its only replica is unconfirmed", () => {
+  const site = runningSite({
+    dc: "n2",
+    resources: promotable("app"),
+    constraints:
+      prefer("app-clone", "n1", 50, 'role="Promoted"') + prefer("app-clone", "n3", "-INFINITY"),
+  });
+  site.exitCode = ({ node, intervalMs }) => (node === "n2" && intervalMs === 0 ? 5 : null);
+  site.cleanup("app", "n2");
+  crashLoop(site, 35_000);
+  expect([site.offs, site.on("app", "promoted")]).toEqual([[], ["n1"]]);
+});

@@ -1,6 +1,6 @@
 /** Tests both rules of the interlock in whole clusters, also before `upgrade finish`. */
 import { serializeXml } from "@quorate/cib";
-import { FEATURE_LEVEL } from "@quorate/core";
+import { FEATURE_LEVEL, INTERLOCK_LEVEL } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import {
   beside,
@@ -38,7 +38,7 @@ function inTurn(site, ...steps) {
   }
 }
 
-describe.each([FEATURE_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (featureLevel) => {
+describe.each([INTERLOCK_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (featureLevel) => {
   function create(options) {
     const site = new ScriptedSite({ ...options, world: { foundingLevel: featureLevel } });
     site.world.power.slowness = ({ action }) => (action === "off" ? 5_000 : 0);
@@ -147,6 +147,34 @@ describe.each([FEATURE_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (featur
     );
     expect([site.on("db", "promoted"), site.on("app")]).toEqual([["n2"], ["n2"]]);
     expect(site.changes(0).filter((change) => change.endsWith("n3"))).toEqual([]);
+  });
+
+  test("the user of an unconfirmed disk neither moves nor starts", () => {
+    const site = settled({
+      resources: group("g", "disk", "app"),
+      constraints: prefer("g", "n1", 50),
+    });
+    site.exitCode = (call) => (call.resource === "disk" && call.intervalMs === 0 ? 5 : null);
+    inTurn(
+      site,
+      () => site.cleanup("disk", "n1"),
+      () => site.attribute("n1", "standby", "on"),
+    );
+    expect(site.changes(0)).toEqual([]);
+    inTurn(
+      site,
+      () => site.attribute("n1", "standby", null),
+      () => site.meta("app", { "target-role": "Stopped" }),
+      () => site.meta("app", { "target-role": "Started" }),
+    );
+    expect(site.changes(0)).toEqual(["stop app@n1"]);
+  });
+
+  test("an unconfirmed copy does not hold the system's shutdown", () => {
+    const site = unconfirmed(5);
+    site.attribute("n1", "#system-shutdown", "1");
+    inTurn(site, () => site.attribute("n1", "shutdown", "1"));
+    expect(site.changes(0)).toContain("stop app@n1");
   });
 
   test("without fencing, a migration from a lost node delays no later start", () => {
@@ -262,7 +290,7 @@ test("a start that is in progress at `upgrade finish` stays a holder", () => {
   const site = new ScriptedSite({
     resources: primitive("app", {}, SLOW_START),
     constraints: prefer("app", "n3", 50),
-    world: { foundingLevel: FEATURE_LEVEL - 1 },
+    world: { foundingLevel: INTERLOCK_LEVEL - 1 },
   });
   site.takesMs = ({ task }) => (task === "start" ? 20_000 : 50);
   site.need("the start", () => site.changes(0).includes("start app@n3"));

@@ -187,6 +187,7 @@ export class Dc {
         replica,
         liveness,
         links: executors.links,
+        input: () => this.#transitions.forecastInput(),
         emit,
         nextToken: () => ++this.#token,
       }),

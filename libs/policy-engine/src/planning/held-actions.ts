@@ -4,20 +4,19 @@ import type { NodeName } from "@quorate/core";
 import { type Refusal, gainOf, usesOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import type { Decision } from "@quorate/scheduler";
-import { type Graph, withoutActions } from "@quorate/transition";
-import { isOperation } from "../io/action-to-operation.ts";
+import { type Graph, withPredecessors, withoutActions } from "@quorate/transition";
+import { type OperationAction, isLowering, isOperation } from "../io/action-to-operation.ts";
+
+type Place = Pick<Refusal, "resource" | "node">;
 
 /** A node that left with a managed resource still running would be fenced. */
-export function withoutHeldShutdowns(
-  { graph, state }: Decision,
-  refusals: readonly Refusal[],
-): Graph {
-  const isManaged = ({ resource, node }: Refusal): boolean =>
+export function withoutHeldShutdowns({ graph, state }: Decision, pinned: readonly Place[]): Graph {
+  const isManaged = ({ resource, node }: Place): boolean =>
     !state.resources.some(
       (one) =>
         !one.managed && one.runningOn.includes(node) && one.configId === configuredId(resource),
     );
-  const nodes = new Set<NodeName | null>(refusals.filter(isManaged).map(({ node }) => node));
+  const nodes = new Set<NodeName | null>(pinned.filter(isManaged).map(({ node }) => node));
   const held = graph.actions.filter(({ task, node }) => task === "do_shutdown" && nodes.has(node));
   if (held.length === 0) return graph;
   const ids = new Set(held.map(({ id }) => id));
@@ -29,16 +28,17 @@ export function withoutHeldShutdowns(
   return withoutActions({ ...graph, actions }, ids);
 }
 
-/** A failed copy that cannot be recovered serves no new user: its disk may not be mounted. */
+/** A pinned copy that has failed or is unconfirmed serves no new user; it may not run. */
 export function withoutUsersOfFailed(
   { graph, state }: Decision,
   refusals: readonly Refusal[],
   configuration: XmlElement,
 ): Graph {
   const failed = state.resources.filter((one) => one.failed);
-  const held = refusals.flatMap(({ resource, node }) => {
+  const held = refusals.flatMap(({ rule, resource, node }) => {
     const id = configuredId(resource);
-    if (!failed.some((one) => one.configId === id && one.runningOn.includes(node))) return [];
+    const hasFailed = failed.some((one) => one.configId === id && one.runningOn.includes(node));
+    if (!hasFailed && rule !== "unconfirmed") return [];
     const uses = usesOf(configuration, id);
     return graph.actions.filter(isOperation).filter((action) => {
       const [gain, user] = [gainOf(action), configuredId(action.resource)];
@@ -52,4 +52,31 @@ export function withoutUsersOfFailed(
     });
   });
   return withoutActions(graph, new Set(held.map(({ id }) => id)));
+}
+
+/**
+ * Returns the stops of healthy resources whose start only the pins have removed from the original
+ * graph. A stop on which another resource's stop or a fencing depends is still needed.
+ */
+export function strandedStops(
+  original: Graph,
+  { graph, state }: Decision,
+): readonly OperationAction[] {
+  const startedBy = ({ actions }: Graph): ReadonlySet<string> =>
+    new Set(actions.filter(isOperation).flatMap((one) => gainOf(one)?.resource ?? []));
+  const [due, kept] = [startedBy(original), startedBy(graph)];
+  const healthy = new Set(
+    state.resources
+      .filter(({ failed, runningOn }) => !failed && runningOn.length === 1)
+      .map(({ id, runningOn }) => `${id} ${runningOn[0]}`),
+  );
+  const isStranded = ({ resource, node }: Place): boolean =>
+    healthy.has(`${resource} ${node}`) && due.has(resource) && !kept.has(resource);
+  const ending = graph.actions.filter(isOperation).filter(isLowering);
+  const fencings = graph.actions.filter(({ kind }) => kind === "fence");
+  const needed = withPredecessors(graph.actions, [
+    ...fencings,
+    ...ending.filter((one) => !isStranded(one)),
+  ]);
+  return ending.filter(({ id }) => !needed.has(id));
 }

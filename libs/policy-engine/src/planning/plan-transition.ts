@@ -5,10 +5,10 @@
  */
 import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import type { Refusal } from "@quorate/interlock";
+import type { Refusal, Step } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
 import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
-import { withoutHeldShutdowns, withoutUsersOfFailed } from "./held-actions.ts";
+import { strandedStops, withoutHeldShutdowns, withoutUsersOfFailed } from "./held-actions.ts";
 import { unconfirmedIn } from "./unconfirmed-copies.ts";
 import { type Conflict, orderUsersFirst } from "./user-orderings.ts";
 
@@ -23,17 +23,21 @@ export function planTransition(
   ranked: "all" | "acted" | "none" = "all",
 ): Plan {
   const configuration = configurationOf(cib.root);
-  const pins = new Map(unconfirmedIn(cib).map((one) => [keyOf(one), one]));
+  const original = schedule(cib, nowMs, ranked);
+  const mayHold = (node: NodeName): boolean =>
+    original.state.haveQuorum && !isAtSystemShutdown(cib, node);
+  const unconfirmed = unconfirmedIn(cib).filter(({ node }) => mayHold(node));
+  const pins = new Map(unconfirmed.map((one) => [keyOf(one), one]));
+  const spared = new Map<string, Amendment>();
   const stops = new Map<string, Amendment>();
   for (;;) {
-    const amendments = [...[...pins.values()].map(pinOf), ...stops.values()];
-    const decision = schedule(cib, nowMs, ranked, { amendments });
+    const amendments = [...[...pins.values()].map(pinOf), ...stops.values(), ...spared.values()];
+    const decision =
+      amendments.length === 0 ? original : schedule(cib, nowMs, ranked, { amendments });
     const { graph, conflicts, upcoming } = orderUsersFirst(decision, configuration);
     const stays = ({ user, isManaged }: Conflict): boolean => !isManaged || pins.has(keyOf(user));
     const canStop = (one: Conflict): boolean =>
       !stays(one) && !stops.has(`${one.user.role} ${keyOf(one.user)}`);
-    const mayHold = (node: NodeName): boolean =>
-      decision.state.haveQuorum && !isAtSystemShutdown(cib, node);
     // Without `upcoming`, other users would stop for a step, and start again once it is refused
     const lasting = [...conflicts.filter((one) => !canStop(one)), ...upcoming.filter(stays)];
     const held = lasting.filter(({ step }) => mayHold(step.node));
@@ -47,12 +51,20 @@ export function planTransition(
       for (const one of stoppable) stops.set(`${one.user.role} ${keyOf(one.user)}`, stopOf(one));
     } else {
       const refusals = [...pins.values()];
-      const safe = withoutUsersOfFailed({ ...decision, graph }, refusals, configuration);
-      return {
+      const safe = {
         ...decision,
-        graph: withoutHeldShutdowns({ ...decision, graph: safe }, refusals),
-        refusals,
+        graph: withoutUsersOfFailed({ ...decision, graph }, refusals, configuration),
       };
+      const stranded = (pins.size === 0 ? [] : strandedStops(original.graph, safe)).filter(
+        (one) => mayHold(one.node) && !spared.has(keyOf(one)) && !pins.has(keyOf(one)),
+      );
+      if (stranded.length === 0)
+        return {
+          ...safe,
+          graph: withoutHeldShutdowns(safe, [...refusals, ...spared.values()]),
+          refusals,
+        };
+      for (const one of stranded) spared.set(keyOf(one), sparingOf(one));
     }
   }
 }
@@ -68,6 +80,15 @@ function pinOf({ rule, resource, node, holders }: Refusal): Amendment {
     return { kind: "pin", resource, node, reason: "it may still run there" };
   const reason = `${holders[0]!.resource} uses it there, and cannot be stopped`;
   return { kind: "pin", resource, node, reason };
+}
+
+function sparingOf({ resource, node }: Step): Amendment {
+  return {
+    kind: "pin",
+    resource,
+    node,
+    reason: "its start would wait for a resource that is held",
+  };
 }
 
 function stopOf({ step, user: { resource, node, role } }: Conflict): Amendment {

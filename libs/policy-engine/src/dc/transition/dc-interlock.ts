@@ -68,6 +68,11 @@ export class DcInterlock {
     return this.#probes.withDueProbes(input);
   }
 
+  /** Marks the holders in doubt in the input of a forecast. */
+  withDoubts(input: Cib): Cib {
+    return this.#probes.withDueProbes(input);
+  }
+
   onPlan(refusals: readonly Refusal[]): void {
     this.#foreseen = refusals;
     this.#remaining = [];

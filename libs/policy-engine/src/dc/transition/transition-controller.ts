@@ -216,6 +216,11 @@ export class TransitionController {
     return withPending(this.#interlock.onInput(schedulerInput(replica)), this.#leftover, wallMs);
   }
 
+  /** Returns the input for a decision that will not be executed. */
+  forecastInput(): Cib {
+    return this.#interlock.withDoubts(schedulerInput(this.#options.replica));
+  }
+
   /** Call for every new scheduler decision, even if the decision is discarded. */
   renewDelays(): void {
     this.#delays.renew();

@@ -10,13 +10,17 @@ import { readState } from "@quorate/scheduler";
 import type { Graph } from "@quorate/transition";
 import type { DcEffect } from "../../io/effects.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
+import { unconfirmedIn } from "../../planning/unconfirmed-copies.ts";
 import {
   CRASH_LOOP_REASON,
   hasCrashLoopLossWithinHour,
 } from "../../state-queries/crash-loop-losses.ts";
-import { assumingLost, schedulerInput } from "../../state-queries/scheduler-input.ts";
+import { assumingLost } from "../../state-queries/scheduler-input.ts";
 import { canFence } from "../fencing/can-fence.ts";
 import type { ExecutorLink } from "../transition/executor-link.ts";
+import { Grants } from "../transition/grants.ts";
+import { withoutWaitingSuccessors } from "../transition/successor-wait.ts";
+import { withoutBlockedStarts } from "../transition/unreachable-holders.ts";
 import { forecastFailover } from "./failover-forecast.ts";
 
 /**
@@ -32,6 +36,8 @@ export interface CrashLoopsOptions {
   readonly replica: Replica;
   readonly liveness: Liveness;
   readonly links: ReadonlyMap<NodeName, ExecutorLink>;
+  /** Returns the scheduler's current input. */
+  readonly input: () => Cib;
   readonly emit: (effect: DcEffect) => void;
   /** Returns a token for a scheduler run. */
   readonly nextToken: () => number;
@@ -120,7 +126,7 @@ export class CrashLoops {
     const survivors = [...links.keys()].filter(
       (other) => other !== node && liveness.of(other)?.isUnresponsive !== true,
     );
-    const [token, input] = [nextToken(), schedulerInput(replica)];
+    const [token, input] = [nextToken(), this.#options.input()];
     this.#asked = { token, node, survivors, cib: replica.cib, input };
     const { root } = assumingLost(input, node, CRASH_LOOP_REASON);
     // A DC hands over before it is lost
@@ -130,8 +136,22 @@ export class CrashLoops {
 
   #objection({ node, survivors, input }: Question, graph: Graph, wallMs: WallMs): string | null {
     const { replica } = this.#options;
-    const loss = { node, survivors, state: readState(input, wallMs) };
-    const { isFailover, recoversFailure, stranded } = forecastFailover(loss, graph);
+    const loss = {
+      node,
+      survivors,
+      state: readState(input, wallMs),
+      unconfirmed: unconfirmedIn(input),
+    };
+    const { graph: possible } = withoutBlockedStarts(
+      withoutWaitingSuccessors(graph, replica).graph,
+      {
+        replica,
+        configuration: configurationOf(input.root),
+        grants: new Grants(replica),
+        isUnresponsive: () => false,
+      },
+    );
+    const { isFailover, recoversFailure, stranded } = forecastFailover(loss, possible);
     if (!isFailover) return "its loss would cause no failover";
     if (!canFence(replica, node, survivors)) return "it has no working fence device";
     if (recoversFailure) return null;

@@ -10,6 +10,8 @@ export interface AssumedLoss {
   readonly survivors: readonly NodeName[];
   /** The state before the loss. */
   readonly state: ClusterState;
+  /** The copies that may or may not serve. */
+  readonly unconfirmed: readonly { readonly resource: ResourceId; readonly node: NodeName }[];
 }
 
 export interface FailoverForecast {
@@ -23,11 +25,15 @@ export interface FailoverForecast {
 
 /** The graph has only actions that can run, so a blocked start does not count. */
 export function forecastFailover(loss: AssumedLoss, { actions }: Graph): FailoverForecast {
-  const { node, survivors, state } = loss;
+  const { node, survivors, state, unconfirmed } = loss;
   const services = state.resources.filter(({ agent }) => agent.class !== "stonith");
   const hosted = services.filter(({ runningOn }) => runningOn.includes(node));
   const operations = actions.filter((one) => one.kind === "rsc" && survivors.includes(one.node!));
-  const after = rolesAfter(services, operations, survivors);
+  const isConfirmed = (one: ResourceState): boolean =>
+    !unconfirmed.some(
+      (copy) => copy.resource === historyId(one) && one.runningOn.includes(copy.node),
+    );
+  const after = rolesAfter(services.filter(isConfirmed), operations, survivors);
   const raised = new Set(
     operations
       .filter(({ task }) => task === "start" || task === "promote")
