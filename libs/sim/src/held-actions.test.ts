@@ -1,5 +1,6 @@
 /** A refusal that lasts is one condition on every node, and its remedy ends it. */
 import { isFault, isHold } from "@quorate/health";
+import { explainWithHolds, schedulerInput } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import { conditionsOn } from "./checks/conditions.ts";
 import { beside, order, prefer, primitive } from "./directed/scripted-cib.ts";
@@ -14,6 +15,13 @@ function database(): ScriptedSite {
   site.lead(site.node("n1"));
   site.run(20_000);
   return site;
+}
+
+function why(site: ScriptedSite, resource: string): string {
+  const node = site.node("n3");
+  const cib = schedulerInput(node.engine!.replica);
+  const explained = explainWithHolds(cib, node.time().wallMs, { resource, node: null });
+  return explained.ok ? explained.value.lines.join("\n") : explained.error;
 }
 
 function expectFaults(site: ScriptedSite, ...faults: string[]): void {
@@ -38,6 +46,22 @@ test.each([
   expectFaults(site);
 });
 
+test("a stop under a blocked user asks for its cleanup", () => {
+  const site = database();
+  const stop = '<op id="db-stop" name="stop" interval="0" on-fail="block"/>';
+  site.modify("resources", `<primitive id="db"><operations>${stop}</operations></primitive>`);
+  site.run(3_000);
+  site.exitCode = ({ resource, task }) => (resource === "db" && task === "stop" ? 1 : null);
+  site.attribute("n2", "standby", "on");
+  site.run(30_000);
+  expect([site.on("disk"), site.offs]).toEqual([["n2"], []]);
+  expect(why(site, "disk")).toContain("quorate resource cleanup db");
+  site.exitCode = () => null;
+  site.cleanup("db");
+  site.run(20_000);
+  expectFaults(site);
+});
+
 test("a held recovery is critical", () => {
   const site = database();
   site.meta("db", { "is-managed": false });
@@ -56,6 +80,7 @@ test("an unconfirmed copy is critical under every DC, until it is confirmed stop
     expectFaults(site, "critical resource-unconfirmed db");
     if (round === 30) site.dc!.onInput({ kind: "resign" });
   }
+  expect(why(site, "db")).toContain("confirm-stopped db --node n2");
   site.node("n2").agents.lose("db");
   site.send({
     kind: "cleanup",
@@ -66,6 +91,7 @@ test("an unconfirmed copy is critical under every DC, until it is confirmed stop
   });
   site.run(3_000);
   expect(site.on("db")).toHaveLength(1);
+  expect(why(site, "db")).not.toContain("held");
   expect(conditionsOn(site.node("n3")).filter(isHold)).toEqual([]);
 });
 

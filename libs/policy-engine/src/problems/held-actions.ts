@@ -8,6 +8,7 @@ import { type ClusterState, readState } from "@quorate/scheduler";
 import { schedulerInput } from "../state-queries/scheduler-input.ts";
 import type { ProgressQuery } from "./service-watch.ts";
 import { announcedBy } from "./store-problems-in-attributes.ts";
+import { isNamed } from "./affected-primitives.ts";
 
 interface Plan {
   readonly refusals: readonly Refusal[];
@@ -45,13 +46,8 @@ export function plannedHolds({ refusals, state }: Plan): readonly Finding[] {
 
 /** Adds the holds that only the DC can find, and that it has recorded in the CIB. */
 export function knownHolds(cib: Cib, plan: Plan): readonly Finding[] {
-  // A client's CIB lacks the orders of a deleted resource, so its plan cannot show that hold
-  const isDeleted = ({ resource }: Finding): boolean =>
-    plan.state.resources.some(
-      (one) => one.orphan && one.configId === resource && one.runningOn.length > 0,
-    );
   const recorded = announcedBy(cib, attribute(cib.root, "dc-uuid") ?? "").filter(
-    (one) => isHold(one) && (!isHeldByUser(one) || isDeleted(one)) && one.isMasked !== true,
+    (one) => isHold(one) && one.isMasked !== true && stillApplies(one, plan.state),
   );
   return distinct([...plannedHolds(plan), ...recorded]);
 }
@@ -100,4 +96,14 @@ export function withHolds(
 
 function keyOf({ resource, node }: Pick<Refusal, "resource" | "node">): string {
   return `${resource} ${node}`;
+}
+
+/** A record outlasts its cause for some seconds. */
+function stillApplies(hold: Finding, { resources }: ClusterState): boolean {
+  const copy = resources.find(
+    (one) => isNamed(one, hold.resource!) && one.runningOn.includes(hold.node!),
+  );
+  // The plan shows these, except for a deleted resource, whose orders a client's CIB lacks
+  if (isHeldByUser(hold)) return copy?.orphan === true;
+  return hold.kind !== "resource-unconfirmed" || copy !== undefined;
 }

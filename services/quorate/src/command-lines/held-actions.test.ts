@@ -135,6 +135,27 @@ test("node stop refuses only on the node of an unconfirmed copy", async () => {
   expect((await run("node stop ash --wait 0")).code).toBe(0);
 });
 
+test("the log of an unconfirmed copy does not call its probe ok", async () => {
+  const probe = {
+    resource: "db",
+    node: "elm",
+    task: "monitor",
+    status: "done",
+    rc: 5,
+    intervalMs: 0,
+  };
+  const rest = {
+    startedAtMs: 0,
+    elapsedMs: 1,
+    exitReason: "",
+    evidence: [],
+    stdout: "",
+    stderr: "",
+  };
+  const resourceLog = async () => ({ records: [{ ...probe, ...rest }], silentNodes: [] }) as never;
+  expect((await run("resource log db", { resourceLog })).text).toContain("monitor: not installed");
+});
+
 test("rolling work does not begin", () => {
   const { obstacles } = planRun(cluster.cib(), Date.now(), { nodes: ["elm"], dc: "ash" });
   expect(obstacles).toEqual([expect.stringContaining(REMEDY)]);

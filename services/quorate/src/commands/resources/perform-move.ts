@@ -33,6 +33,7 @@ import {
   promotionVeto,
 } from "@quorate/operations";
 import { planTransition, explainWithHolds } from "@quorate/policy-engine";
+import { configuredId } from "@quorate/replica";
 import { dcWorkOf, factsOf, planIntents } from "../../targets/local-host.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
 import { hasNode } from "../../targets/planned-by-command.ts";
@@ -75,10 +76,11 @@ export async function moveAndWait(
   const move = { cli, client, request };
   if (seconds > 0 && !force) refuseIfVetoed(move, withConstraint);
   const { kind } = outlookOf(move, withConstraint);
+  if (seconds > 0 && kind !== "there" && isHeld(withConstraint, move))
+    throw new CommandFailure(EXIT.error, `${whyNot(withConstraint, move)}\nNothing was changed`);
   if (kind === "refused") {
     const why = whyNot(withConstraint, move);
-    if (request.kind === "ban" || (seconds > 0 && isHeld(withConstraint, move)))
-      throw new CommandFailure(EXIT.error, `${why}\nNothing was changed`);
+    if (request.kind === "ban") throw new CommandFailure(EXIT.error, `${why}\nNothing was changed`);
     // Set the constraint although the resource cannot move yet. Scripts often request the move
     // first, and then take the node out of standby
     await send(move);
@@ -321,7 +323,10 @@ function whyNot(cib: Cib, { cli, request }: Move): string {
 function isHeld(cib: Cib, { cli, request: { resource } }: Move): boolean {
   const question = { resource, node: null, trialsMax: 0 };
   const explained = explainWithHolds(cib, cli.environment.wallMs(), question);
-  return explained.ok && explained.value.holds !== undefined;
+  if (!explained.ok) return false;
+  const { holds = [], now } = explained.value;
+  const own = new Set(now.map((one) => configuredId(one.resource)));
+  return holds.some((one) => own.has(configuredId(one.resource)));
 }
 
 function directionOf({ kind, node }: MoveSpec): string {

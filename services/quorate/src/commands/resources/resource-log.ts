@@ -63,5 +63,8 @@ function resultText({ status, rc, isFailure }: OperationRecord): string {
   if (status === "timeout") return "TIMED OUT";
   if (status !== "done") return "FAILED";
   if (isFailure) return `FAILED with exit code ${rc}`;
+  // A probe with one of these answers is not recorded as a failure
+  if (rc === 2) return "invalid parameter (exit code 2)";
+  if (rc === 5) return "not installed (exit code 5)";
   return rc === 7 ? "not running" : "ok";
 }
