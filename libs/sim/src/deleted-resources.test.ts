@@ -234,6 +234,59 @@ test("an unmanaged user holds the stop, which keeps no other user down", () => {
   ]);
 });
 
+test.each(["in maintenance", "lost", "failing"])(
+  "a disk does not stop under its db while a deleted user's node is %s",
+  (state) => {
+    const site = settled({
+      resources: primitives("disk", "db", "web"),
+      constraints:
+        order("disk", "db") + order("disk", "web") + onN1("disk", "db") + prefer("web", "n2", 500),
+    });
+    site.lead(site.node("n1"));
+    const { exitCode } = site;
+    if (state === "failing")
+      site.exitCode = (call) =>
+        call.resource === "web" && call.task === "stop" ? 1 : exitCode(call);
+    if (state === "in maintenance") site.attribute("n2", "maintenance", "true");
+    site.run(1_000);
+    if (state === "lost") {
+      site.node("n2").powerOff();
+      site.need(
+        "the loss",
+        () => site.dc.engine.replica.nodes.get("n2").condition !== "member",
+        60_000,
+        1,
+      );
+    }
+    push(site, DB, 30_000);
+    expect(site.on("db")).toEqual(["n1"]);
+    site.attribute("n2", "maintenance", null);
+    site.run(15_000);
+    expect(site.offs).not.toContain("n1");
+    expect([site.on("disk"), site.on("db")]).toEqual([[], ["n1"]]);
+  },
+);
+
+test("a resource that a failed monitor has blocked is stopped", () => {
+  const monitor = '<op id="m" name="monitor" interval="5s" on-fail="block"/>';
+  const site = settled({
+    resources: primitive("disk", {}, monitor) + primitive("db"),
+    constraints: order("disk", "db") + onN1("disk", "db"),
+  });
+  site.exitCode = ({ resource, intervalMs }) => (resource === "disk" && intervalMs > 0 ? 1 : null);
+  site.run(8_000);
+  push(site, DB);
+  expectInTurn(site, "stop db, stop disk, start db");
+});
+
+test("a cleanup during a stop keeps the order", () => {
+  const site = settled(SHOP);
+  push(site, {}, 500);
+  site.cleanup("db");
+  site.run(15_000);
+  expectInTurn(site, "stop db, stop disk");
+});
+
 describe("a successor", () => {
   const ALONE = { resources: primitive("disk"), constraints: onN1("disk") };
   const RENAMED = { resources: primitive("data"), constraints: onN1("data") };
@@ -302,6 +355,49 @@ describe("a successor", () => {
       constraints: onN1("db") + prefer("data", "n2", 500),
     });
     expect(site.changes(0)).toEqual(["start data@n2"]);
+  });
+
+  test("that is active beside its old name stops first, after its own users", () => {
+    const site = settled(grouped("disk"));
+    setProperty(site, { "maintenance-mode": true });
+    site.run(1_000);
+    site.node("n1").agents.active.add("data").add("db");
+    push(site, grouped("data", "db"));
+    setProperty(site, { "maintenance-mode": false });
+    site.run(15_000);
+    expectInTurn(site, "stop db, stop data, stop disk, start data, start db");
+  });
+
+  test("that has been active can start again while the stop is blocked", () => {
+    const site = settled({ ...ALONE, resources: stopping("disk", 'on-fail="block"') });
+    site.attribute("n1", "maintenance", "true");
+    site.run(1_000);
+    push(site, { resources: primitive("app"), constraints: prefer("app", "n2", 500) });
+    site.exitCode = ({ task, resource }) => (task === "stop" && resource === "disk" ? 1 : null);
+    site.attribute("n1", "maintenance", null);
+    for (const role of ["Stopped", "Started"]) {
+      site.meta("app", { "target-role": role });
+      site.run(8_000);
+    }
+    expect(site.on("app")).toEqual(["n2"]);
+  });
+
+  test("waits for a copy on a stopped node only if it has the same parameters", () => {
+    const site = settled(ALONE);
+    for (const name of ["maintenance", "shutdown"]) {
+      site.attribute("n1", name, "1");
+      site.run(8_000);
+    }
+    const other = `<primitive id="web" class="ocf" provider="quorate" type="Simulated">
+      ${pairs("instance_attributes", "web-p", { port: 80 })}</primitive>`;
+    push(site, { resources: primitive("data") + other });
+    expect([site.on("data"), site.on("web").length]).toEqual([[], 1]);
+    expect(site.dc.engine.refusals).toMatchObject([
+      { rule: "deleted", resource: "data", holders: [{ resource: "disk", node: "n1" }] },
+    ]);
+    site.cleanup("disk");
+    site.run(3_000);
+    expect(site.on("data")).toHaveLength(1);
   });
 
   test("that was renamed in maintenance is started again after the old name's stop", () => {

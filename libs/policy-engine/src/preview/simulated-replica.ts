@@ -14,7 +14,7 @@ import {
   type Replica,
   applyCommand,
   createReplica,
-  pruneDeletions,
+  updateDeletions,
   rememberDeletion,
   seedLedger,
 } from "@quorate/replica";
@@ -97,7 +97,7 @@ export function simulatedReplica(
     if (deletions.length > 0) {
       stopDeleted();
       seedLedger(replica);
-      pruneDeletions(replica);
+      updateDeletions(replica);
       if (replica.deletions === deletions) return;
     }
     transition();

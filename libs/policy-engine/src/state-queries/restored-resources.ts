@@ -8,12 +8,18 @@ import {
   withAttribute,
   withChild,
   withChildren,
+  withSection,
 } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { type DeletedPrimitive, elementOf } from "@quorate/replica";
 
-/** As in Pacemaker, a deleted resource stops even if it was unmanaged. */
-const SWITCHES: ReadonlySet<string | null> = new Set(["target-role", "is-managed", "maintenance"]);
+/** As in Pacemaker, a deleted resource stops even if it was unmanaged or blocked. */
+const SWITCHES: ReadonlySet<string | null> = new Set([
+  "target-role",
+  "is-managed",
+  "maintenance",
+  "multiple-active",
+]);
 
 const RESTORED = new WeakMap<DeletedPrimitive["definition"], XmlElement>();
 
@@ -24,11 +30,12 @@ const RESTORED = new WeakMap<DeletedPrimitive["definition"], XmlElement>();
 export function withRestored(
   resources: XmlElement,
   newestFirst: readonly DeletedPrimitive[],
-  binding: ReadonlySet<ResourceId>,
+  { binding, unmanaged }: Readonly<Record<"binding" | "unmanaged", ReadonlySet<ResourceId>>>,
 ): XmlElement {
   const tops = [...resources.children];
   for (const { id, definition, clone } of newestFirst) {
-    const primitive = restored(definition, id);
+    const disabled = restored(definition, id);
+    const primitive = unmanaged.has(id) ? withMeta(disabled, "is-managed", "false") : disabled;
     if (clone === undefined) {
       tops.push(primitive);
       continue;
@@ -70,11 +77,39 @@ function restored(definition: DeletedPrimitive["definition"], id: ResourceId): X
       withAttribute(element, "id", `${RESTORED_PREFIX}${id}.${(count += 1)}`),
       element.children.filter((inner) => !isObsolete(inner, element)).map(copy),
     );
-  const role = copy(makeElement("nvpair", { name: "target-role", value: "Stopped" }));
-  const disabling = withChild(copy(makeElement("meta_attributes")), role);
-  const element = withAttribute(withChild(copy(elementOf(definition)), disabling), "id", id);
+  const named = withAttribute(copy(unblocked(elementOf(definition))), "id", id);
+  const element = withMeta(named, "target-role", "Stopped");
   RESTORED.set(definition, element);
   return element;
+}
+
+function withMeta(resource: XmlElement, name: string, value: string): XmlElement {
+  const id = `${RESTORED_PREFIX}${idOf(resource)}.${name}`;
+  const pair = makeElement("nvpair", { id: `${id}.value`, name, value });
+  return withChildren(resource, [
+    ...resource.children,
+    makeElement("meta_attributes", { id }, [pair]),
+  ]);
+}
+
+/** Only a failed stop blocks a deleted resource, whatever `op_defaults` says. */
+function unblocked(definition: XmlElement): XmlElement {
+  const operations = child(definition, "operations");
+  if (operations === null) return definition;
+  const missing = ["start", "promote"]
+    .filter((name) => !operations.children.some((one) => attribute(one, "name") === name))
+    .map((name) => makeElement("op", { name, interval: "0", "on-fail": "restart" }));
+  const own = operations.children.map((one) =>
+    attribute(one, "name") !== "stop" && blocks(one)
+      ? withAttribute(one, "on-fail", "restart")
+      : one,
+  );
+  return withSection(definition, withChildren(operations, [...own, ...missing]));
+}
+
+function blocks({ attributes, children }: XmlElement): boolean {
+  const value = attributes[attributes["name"] === "on-fail" ? "value" : "on-fail"];
+  return value === undefined ? children.some(blocks) : value.toLowerCase() === "block";
 }
 
 function isObsolete(element: XmlElement, parent: XmlElement): boolean {

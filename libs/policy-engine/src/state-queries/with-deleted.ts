@@ -19,7 +19,7 @@ import {
 import type { NodeName, ResourceId } from "@quorate/core";
 import { groupBy } from "@quorate/health";
 import { type DeletedPrimitive, type Replica, resourceIndex } from "@quorate/replica";
-import { type DeletionState, holdersOf, isStopping } from "./deleted-holders.ts";
+import { type DeletionState, holdersOf, isStopping, successorLinks } from "./deleted-holders.ts";
 import { type OrderPair, deletedPairs, isNeed, orderConstraints } from "./remembered-orders.ts";
 import { withRestored } from "./restored-resources.ts";
 
@@ -69,19 +69,31 @@ function restore(cib: Cib, replica: DeletionState): XmlElement {
     index: null,
   });
   const pairs = deletedPairs(
-    deletions.flatMap(({ links }) => links),
+    deletions.flatMap((one) => [...one.links, ...successorLinks(replica, one)]),
     (id) => {
       if (deleted.has(id)) return "deleted";
       return elementOf.get(id)?.name === "primitive" ? "configured" : "gone";
     },
   );
-  const binding = bindingPrimitives(replica, pairs);
-  const resources = withRestored(source, primitives, binding);
+  const spared = new Set(
+    deletions.flatMap((one) => (one.sparesUsers ? one.primitives.map(({ id }) => id) : [])),
+  );
+  const staying = stayingPrimitives(replica, pairs);
+  const binding = new Set([...deleted].filter((id) => !staying.has(id) && !spared.has(id)));
+  const isLoose = (pair: OrderPair): boolean =>
+    isNeed(pair) && !deleted.has(pair.user.id) && !binding.has(pair.provider.id);
+  const loosened = pairs.map((one): OrderPair =>
+    isLoose(one) ? { ...one, kind: "optional" } : one,
+  );
+  // An optional order protects no user, so the prediction that its provider stays is made true
+  const unmanaged = new Set(
+    pairs
+      .filter(isLoose)
+      .map(({ provider }) => provider.id)
+      .filter((id) => !spared.has(id)),
+  );
+  const resources = withRestored(source, primitives, { binding, unmanaged });
   const restored = withConfiguration(cib, withSection(configuration, resources));
-  const loosened = pairs.map((pair): OrderPair => {
-    const isKept = !isNeed(pair) || deleted.has(pair.user.id) || binding.has(pair.provider.id);
-    return isKept ? pair : { ...pair, kind: "optional" };
-  });
   const { topOf } = resourceIndex({ cib: restored, index: null });
   const bans = [...groupBy(primitives, ({ id }) => topOf.get(id)!)]
     .filter(([top]) => !elementOf.has(top))
@@ -100,10 +112,10 @@ function restore(cib: Cib, replica: DeletionState): XmlElement {
 }
 
 /**
- * Returns the deleted primitives for which remaining users stop. A stop that cannot happen now,
- * also because a deleted user cannot stop, must keep no resource down.
+ * Returns the primitives that cannot stop now, also because a deleted user cannot. They must keep
+ * no remaining user down.
  */
-function bindingPrimitives(
+function stayingPrimitives(
   replica: DeletionState,
   pairs: readonly OrderPair[],
 ): ReadonlySet<ResourceId> {
@@ -112,8 +124,7 @@ function bindingPrimitives(
   const byUser = groupBy(pairs.filter(isNeed), ({ user }) => user.id);
   for (const id of staying)
     for (const { provider } of byUser.get(id) ?? []) staying.add(provider.id);
-  const ordered = replica.deletions.flatMap((one) => (one.sparesUsers ? [] : one.primitives));
-  return new Set(ordered.map(({ id }) => id).filter((id) => !staying.has(id)));
+  return staying;
 }
 
 /** The constraints that kept probes away from unsuitable nodes were deleted too. */

@@ -27,6 +27,7 @@ import {
   withHistory,
   withTransientAttributes,
 } from "../state/status-section.ts";
+import { outlookOf } from "../state/stop-outlook.ts";
 import {
   asUnverified,
   mayBeActive,
@@ -46,7 +47,7 @@ export function applyCleanup(replica: Replica, command: Cleanup): Applied {
   const ended = endsHolders(replica, command) ? coveredHolders(replica, command) : [];
   removeHolders(
     replica.ledger,
-    ended.filter(({ grant }) => grant === undefined),
+    ended.filter((one) => one.grant === undefined && !awaitsStop(replica, command, one.node)),
   );
   const wasHeld = replica.featureLevel >= INTERLOCK_LEVEL && ended.length > 0;
   if (!topOf.has(resource) && !names.some(hasHistory) && !wasHeld)
@@ -101,6 +102,17 @@ function endsHolders(replica: Replica, { resource, confirmsStop }: Cleanup): boo
   return confirmsStop === true || !resourceIndex(replica).topOf.has(configuredId(resource));
 }
 
+/** The stop of a deleted resource may be running, so forgetting it would free its disk too early. */
+function awaitsStop(replica: Replica, command: Cleanup, node: NodeName): boolean {
+  const deleted = replica.deletions
+    .flatMap(({ primitives }) => primitives)
+    .find(({ id }) => id === configuredId(command.resource));
+  if (deleted === undefined || command.confirmsStop === true) return false;
+  return coveredHolders(replica, { ...command, node }).some(
+    (one) => outlookOf(replica, deleted, one) === "stopping",
+  );
+}
+
 function coveredHolders(replica: Replica, command: Cleanup): readonly Holder[] {
   const { resource, node } = command;
   return (resourceIndex(replica).primitivesOf.get(resource) ?? [resource])
@@ -112,11 +124,11 @@ function cleanUpNode(replica: Replica, node: NodeName, command: Cleanup): void {
   const { featureLevel } = replica;
   const record = replica.nodes.get(node)!;
   const covered = new Set(coveredOn(replica, node, command));
-  const kept = keepsState(replica, command) ? [...covered].filter(hasEntries) : [];
+  const keeps = keepsState(replica, command) || awaitsStop(replica, command, node);
+  const kept = keeps ? [...covered].filter(hasEntries) : [];
   const replicated = new Set(featureLevel >= UNVERIFIED_LEVEL ? kept : []);
   const erased = kept.filter((one) => !replicated.has(one)).map(lastKnown);
-  const isForgotten = (one: XmlElement): boolean =>
-    !keepsState(replica, command) && covers(replica, command, idOf(one));
+  const isForgotten = (one: XmlElement): boolean => !keeps && covers(replica, command, idOf(one));
   markLocally(replica, node, erased.map(withoutRecurring), isForgotten);
   // The executor may have an old failure that the CIB has dropped. Once a probe has replaced the
   // start that followed it, that failure would look unrecovered
@@ -145,7 +157,7 @@ function lastKnown(history: XmlElement): XmlElement {
   return asUnverified(withoutLock(withoutFailures(history)));
 }
 
-/** A deleted resource is never probed, so its cleanup is the request to forget it. */
+/** The cleanup of a deleted resource is the request to forget it, unless it `awaitsStop`. */
 function keepsState(replica: Replica, { resource, deletesHistory }: Cleanup): boolean {
   return deletesHistory !== true && resourceIndex(replica).topOf.has(configuredId(resource));
 }

@@ -15,7 +15,7 @@ import { applyTransitionEnded, applyTransitionStarted } from "./apply-transition
 import { applyJoined, applyView } from "./apply-view.ts";
 import { recordRevision } from "../state/cib-history.ts";
 import type { Command, CommandOutcome } from "../state/command.ts";
-import { pruneDeletions } from "../state/deletions.ts";
+import { updateDeletions } from "../state/deletions.ts";
 import { failCountEvents } from "../events/attribute-events.ts";
 import { applyLetters, keepDeadLetter } from "../events/dead-letters.ts";
 import { applyDocument } from "./apply-documents.ts";
@@ -52,7 +52,7 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
     recordRevision(replica, cib, { index, atMs: command.atMs, by });
   }
   pruneStagedPatches(replica);
-  pruneDeletions(replica);
+  updateDeletions(replica);
   // Remember each request's outcome, so that a duplicate gets the same answer. The exception is a
   // rejected initial CIB, which may be fixed and proposed again.
   if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))

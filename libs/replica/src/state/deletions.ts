@@ -39,6 +39,7 @@ export function rememberDeletion(replica: Replica, before: Cib, sparesUsers: boo
     ...one,
     primitives: one.primitives.filter(({ id }) => !isPrimitive(now, id)),
     successors: [...one.successors.filter((id) => isPrimitive(now, id)), ...created],
+    ...(one.served && { served: one.served.filter(({ id }) => isPrimitive(now, id)) }),
   }));
   const primitives = lastDefinitions(
     deleted.filter((id) => holders.has(id)),
@@ -51,8 +52,26 @@ export function rememberDeletion(replica: Replica, before: Cib, sparesUsers: boo
   replica.deletions = [...earlier, complete].filter((one) => one.primitives.length > 0);
 }
 
-/** Forgets the deleted primitives whose last holder has ended. Call after every command. */
-export function pruneDeletions(replica: Replica): void {
+/** Follows the ledger. Call after every command. */
+export function updateDeletions(replica: Replica): void {
+  pruneDeletions(replica);
+  const updated = replica.deletions.map((one) => withServed(one, replica));
+  if (updated.some((one, at) => one !== replica.deletions[at])) replica.deletions = updated;
+}
+
+function withServed(deletion: PendingDeletion, { ledger }: Replica): PendingDeletion {
+  const { successors, served = [] } = deletion;
+  const active = successors.flatMap((id) =>
+    (ledger.holders.get(id) ?? [])
+      .filter(({ grant }) => grant === undefined)
+      .map(({ node }) => ({ id, node })),
+  );
+  const all = new Map([...served, ...active].map((one) => [`${one.id} ${one.node}`, one]));
+  return all.size === served.length ? deletion : { ...deletion, served: [...all.values()] };
+}
+
+/** Forgets the deleted primitives whose last holder has ended. */
+function pruneDeletions(replica: Replica): void {
   const isHeld = ({ id }: DeletedPrimitive): boolean => replica.ledger.holders.has(id);
   const changed = replica.deletions.filter(({ primitives }) => !primitives.every(isHeld));
   if (changed.length === 0) return;

@@ -1,5 +1,5 @@
 /** The replicated record of deleted primitives that have yet to stop. deletions.ts maintains it. */
-import type { LogIndex, ResourceId } from "@quorate/core";
+import type { LogIndex, NodeName, ResourceId } from "@quorate/core";
 import type { OrderLink } from "./order-links.ts";
 import type { Tree } from "./tree-patch.ts";
 
@@ -19,6 +19,8 @@ export interface PendingDeletion {
   readonly links: readonly OrderLink[];
   /** The primitives that were created with or after the deletion. Any may be a new name. */
   readonly successors: readonly ResourceId[];
+  /** The successors that have been active since, once for each node. */
+  readonly served?: readonly { readonly id: ResourceId; readonly node: NodeName }[];
   /** True for `delete --no-stop`, which stops no remaining resource. */
   readonly sparesUsers: boolean;
 }

@@ -6,14 +6,10 @@
 import type { ResourceId } from "@quorate/core";
 import { isProbe } from "@quorate/executor";
 import type { Refusal } from "@quorate/interlock";
-import { type PendingDeletion, configuredId } from "@quorate/replica";
+import { type Holder, configuredId } from "@quorate/replica";
 import { type Action, type Graph, withPredecessors, withoutActions } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
-import {
-  type DeletionState,
-  awaitedHolders,
-  waitingSuccessors,
-} from "../../state-queries/deleted-holders.ts";
+import { type DeletionState, waitingSuccessors } from "../../state-queries/deleted-holders.ts";
 import { type HeldPlan, strandedPrimitives } from "./hold-back.ts";
 
 export function withoutWaitingSuccessors(
@@ -37,18 +33,7 @@ export function withoutWaitingSuccessors(
   return {
     graph: withoutStrandingStops(graph, rest, replica),
     held: new Set(postponed.map(primitiveOf)),
-    refusals: replica.deletions.flatMap((deletion) => {
-      const holders = unaddressedHolders(deletion, rest, replica);
-      if (holders.length === 0) return [];
-      const own = postponed.filter((one) => waiting.get(primitiveOf(one)) === deletion);
-      return onePerPrimitive(own).map(({ task, resource, node }) => ({
-        rule: "deleted",
-        task,
-        resource,
-        node,
-        holders,
-      }));
-    }),
+    refusals: refusalsOf(onePerPrimitive(postponed), waiting, rest),
   };
 }
 
@@ -71,22 +56,26 @@ function withoutStrandingStops(planned: Graph, rest: Graph, replica: DeletionSta
 }
 
 /** The wait for a planned stop is no refusal, however long that stop takes. */
-function unaddressedHolders(
-  { primitives }: PendingDeletion,
+function refusalsOf(
+  postponed: readonly OperationAction[],
+  waiting: ReadonlyMap<ResourceId, readonly Holder[]>,
   { actions }: Graph,
-  replica: DeletionState,
-): Refusal["holders"] {
+): readonly Refusal[] {
   const stops = actions.filter(isOperation).filter(({ task }) => task === "stop");
   const planned = new Set(stops.map(({ resource, node }) => `${resource} ${node}`));
-  return primitives
-    .flatMap((primitive) => awaitedHolders(replica, primitive))
-    .filter(({ resource, node }) => !planned.has(`${resource} ${node}`))
-    .map(({ resource, node, role, grant }) => ({
-      resource,
-      node,
-      role,
-      basis: grant === undefined ? "active" : "granted",
-    }));
+  return postponed.flatMap((action) => {
+    const holders: Refusal["holders"] = waiting
+      .get(primitiveOf(action))!
+      .filter(({ resource, node }) => !planned.has(`${resource} ${node}`))
+      .map(({ resource, node, role, grant }) => ({
+        resource,
+        node,
+        role,
+        basis: grant === undefined ? "active" : "granted",
+      }));
+    const { task, resource, node } = action;
+    return holders.length === 0 ? [] : [{ rule: "deleted", task, resource, node, holders }];
+  });
 }
 
 /** Prefers a start to a probe. */

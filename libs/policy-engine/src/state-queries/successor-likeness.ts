@@ -1,0 +1,56 @@
+/** Compares a configured primitive with a deleted one, whose new name it may be. */
+import {
+  type Cib,
+  type XmlElement,
+  child,
+  children,
+  configurationOf,
+  pathTo,
+  readNvpairs,
+} from "@quorate/cib";
+import type { ResourceId } from "@quorate/core";
+import { type DeletedPrimitive, definitionCopier, elementOf } from "@quorate/replica";
+
+interface Identity {
+  readonly agent: string;
+  readonly parameters: string;
+}
+
+const CONFIGURED = new WeakMap<XmlElement, Map<ResourceId, Identity>>();
+const DELETED = new WeakMap<DeletedPrimitive, Identity>();
+
+/** Returns what the two have in common. Equal parameters count only with an equal agent. */
+export function likenessOf(
+  cib: Cib,
+  id: ResourceId,
+  deleted: DeletedPrimitive,
+): "none" | "agent" | "parameters" {
+  const old = DELETED.get(deleted) ?? identityOf(elementOf(deleted.definition));
+  DELETED.set(deleted, old);
+  const { agent, parameters } = configuredIdentity(configurationOf(cib.root), id);
+  if (agent !== old.agent) return "none";
+  return parameters === old.parameters ? "parameters" : "agent";
+}
+
+function configuredIdentity(configuration: XmlElement, id: ResourceId): Identity {
+  const known = CONFIGURED.get(configuration) ?? new Map<ResourceId, Identity>();
+  CONFIGURED.set(configuration, known);
+  if (!known.has(id)) {
+    const [primitive, ...ancestors] = pathTo(child(configuration, "resources")!, id)!.toReversed();
+    known.set(id, identityOf(definitionCopier(configuration)(primitive!, ancestors)));
+  }
+  return known.get(id)!;
+}
+
+/** A copied definition lists its sets by precedence. Their rules are ignored. */
+function identityOf(definition: XmlElement): Identity {
+  const sets = children(definition, "instance_attributes").toReversed();
+  const values = new Map(sets.flatMap((set) => [...readNvpairs(set)]));
+  return {
+    agent: ["class", "provider", "type"].map((name) => definition.attributes[name] ?? "").join(":"),
+    parameters: [...values]
+      .map((pair) => JSON.stringify(pair))
+      .sort()
+      .join(),
+  };
+}
