@@ -2,7 +2,7 @@
 import { Interlock } from "@quorate/interlock";
 import { GRAPH_PASSES, Grants } from "@quorate/policy-engine";
 import type { Command, Replica } from "@quorate/replica";
-import { type Undo, replace } from "./patch-methods.ts";
+import { type Undo, replace, together } from "./patch-methods.ts";
 
 export type SiteMutation =
   | "unprobed-is-stopped"
@@ -30,7 +30,8 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
   "unprobed-is-stopped": {
     ...OF_SITES,
     fault: "after a cleanup, starts and promotions do not wait for the probes",
-    patch: () => withoutWaitForProbes(["start", "promote", "cancel", "notify"]),
+    patch: () =>
+      together(withoutCopyRule(), withoutWaitForProbes(["start", "promote", "cancel", "notify"])),
   },
   "stops-before-probes": {
     ...OF_SITES,
@@ -38,7 +39,11 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
     patch: () => withoutWaitForProbes(["stop", "demote", "cancel", "notify"]),
   },
   "rejoin-not-probed": { ...OF_SITES, fault: "a node that had left is not probed when it rejoins" },
-  "cleanup-erases-state": { ...OF_SITES, fault: "a cleanup forgets what runs on a stopped node" },
+  "cleanup-erases-state": {
+    ...OF_SITES,
+    fault: "a cleanup forgets what runs on a stopped node",
+    patch: withoutCopyRule,
+  },
   "deletion-unordered": { ...OF_SITES, fault: "resources are deleted without being stopped first" },
   "grants-ignored": {
     ...OF_PAIRS,
@@ -55,7 +60,7 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
   "copies-unchecked": {
     ...OF_LIES,
     fault: "the interlock allows a copy or primary too many",
-    patch: () => replace(Interlock, "checkCopies", () => () => null),
+    patch: withoutCopyRule,
   },
   "users-unchecked": {
     ...OF_LIES,
@@ -79,6 +84,11 @@ export function withSiteMutation(
     if (record?.condition === "left") nodes.set(node, { ...record, condition: "lost" });
   }
   return command;
+}
+
+/** Also accompanies the bugs that the interlock would make harmless. */
+function withoutCopyRule(): Undo {
+  return replace(Interlock, "checkCopies", () => () => null);
 }
 
 function withoutWaitForProbes(tasks: readonly string[]): Undo {

@@ -48,7 +48,10 @@ function undoingsOf(element: XmlElement): readonly string[] {
 
 function failedPrimitive({ attributes }: XmlElement): string {
   const { id = "", name = "", operation, interval, "rc-code": rc = "" } = attributes;
-  const isFinding = operation === "monitor" && interval === "0" && ["0", "7", "8"].includes(rc);
+  const isProbe = operation === "monitor" && interval === "0";
+  // "Not installed" bans the node without counting as a failure
+  if (isProbe && ["2", "5"].includes(rc)) return /^([^:]+)(?::\d+)?_last_/.exec(id)?.[1] ?? "";
+  const isFinding = isProbe && ["0", "7", "8"].includes(rc);
   const listed = isFinding ? null : /^([^:]+)(?::\d+)?_last_failure_0$/.exec(id);
   return (listed ?? /^fail-count-([^:#]+)/.exec(name))?.[1] ?? "";
 }

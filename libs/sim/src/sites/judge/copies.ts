@@ -1,5 +1,5 @@
 /** The state of each resource on each node, as far as the agents' calls and the power show it. */
-import { type Call, RC, meaningOf, primitiveOf } from "./call.ts";
+import { type Call, RC, isOtherName, meaningOf, primitiveOf } from "./call.ts";
 import type { Role } from "./rules.ts";
 
 export interface Copy {
@@ -19,6 +19,8 @@ export interface Copy {
   isStray: boolean;
   /** True for a stray copy that was forgotten on request, or whose probe exited with 2, 5 or 6. */
   isHidden: boolean;
+  /** True if a probe has found it, and it has since been stopped under its other name. */
+  isPhantom: boolean;
   /** The last task that has failed since the last successful stop. */
   failedTask: string | null;
   /** True from a migration to another node until the stop that completes it. */
@@ -65,6 +67,7 @@ export class Copies {
       visibleFromMs: -Infinity,
       isStray: false,
       isHidden: false,
+      isPhantom: false,
       failedTask: null,
       hasMigrated: false,
       wasDemoted: false,
@@ -85,6 +88,7 @@ export class Copies {
     for (const other of this.#copies.values())
       if (other.node === node && orderedAtMs !== null)
         other.visibleFromMs = Math.min(other.visibleFromMs, nowMs);
+    copy.isPhantom = false;
     if (task in GAINS) copy.has[GAINS[task]!] = true;
     if (task === "demote") copy.wasDemoted = true;
     if (task in ENDS) {
@@ -113,6 +117,7 @@ export class Copies {
       // With `on-fail=ignore` the cluster continues to rely on the resource
       lose(copy, intervalMs > 0 ? Infinity : nowMs + this.#noticedMs);
     } else if (task === "stop") {
+      if (copy.has.started) this.#stopOtherName(call);
       lose(copy, Infinity);
       copy.failedTask = null;
     } else if (task === "demote") copy.has.promoted = false;
@@ -138,6 +143,13 @@ export class Copies {
       copy.failedTask = null;
     }
   }
+
+  #stopOtherName({ node, resource }: Call): void {
+    const other = this.all.find((one) => one.node === node && isOtherName(one.resource, resource));
+    if (other?.servesUntilMs.started !== Infinity) return;
+    other.isPhantom = true;
+    endService(other, ROLES, -Infinity);
+  }
 }
 
 function lose(copy: Copy, servesUntilMs: number): void {
@@ -145,6 +157,7 @@ function lose(copy: Copy, servesUntilMs: number): void {
   copy.hasMigrated = false;
   copy.isStray = false;
   copy.isHidden = false;
+  copy.isPhantom = false;
   copy.visibleFromMs = -Infinity;
   endService(copy, ROLES, servesUntilMs);
 }

@@ -21,8 +21,7 @@ export interface Situation {
 export function judgeHarm(call: Call, situation: Situation): string | null {
   const gained = GAINS[call.task];
   if (gained !== undefined) return oneTooMany(call, gained, situation);
-  if (!(call.task in ENDS)) return null;
-  return underLocalUser(call, situation) ?? underNewName(call, situation);
+  return call.task in ENDS ? underLocalUser(call, situation) : null;
 }
 
 export function isManaged({ primitive, node }: Copy, rules: Rules): boolean {
@@ -67,7 +66,10 @@ function underLocalUser(call: Call, situation: Situation): string | null {
   if (own === undefined) return null;
   for (const tie of rules.ties) {
     const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
-    if (kind !== "stops-before" || !primaries.includes(own.primitive)) continue;
+    const isPrimary = primaries.some(
+      (id) => id === own.primitive || isOtherName(id, own.primitive),
+    );
+    if (kind !== "stops-before" || !isPrimary) continue;
     const endsRole = own.has[primaryRole] && (call.task === "stop" || primaryRole === "promoted");
     if (!endsRole || copies.some((other) => standsIn(other, call, tie))) continue;
     const isUsed = known
@@ -83,19 +85,8 @@ function underLocalUser(call: Call, situation: Situation): string | null {
 /** True for an active alternative of `require-all=false`, or another instance on the same node. */
 function standsIn(other: Copy, call: Call, { primaries, primaryRole }: Tie): boolean {
   if (other.resource === call.resource || !primaries.includes(other.primitive)) return false;
+  if (isOtherName(other.resource, call.resource)) return false;
   if (other.primitive === primitiveOf(call.resource) && other.node !== call.node) return false;
   const isActive = other.has[primaryRole] && other.busyWith?.task !== "stop";
   return isActive || other.servesUntilMs[primaryRole] > (call.orderedAtMs ?? 0);
-}
-
-function underNewName(call: Call, { copies, rules }: Situation): string | null {
-  const renamed = copies.find(
-    ({ node, resource, primitive, servesUntilMs }) =>
-      node === call.node &&
-      isOtherName(resource, call.resource) &&
-      rules.primitives.get(primitive)?.isDeleted === false &&
-      servesUntilMs.started === Infinity,
-  );
-  if (renamed === undefined) return null;
-  return `under a user: ${describe(call)} while it counts as started under the name ${renamed.resource}`;
 }

@@ -50,6 +50,7 @@ function verdictOf(events: string, { constraint = "", refusals = [] } = {}): str
   };
   const others = {
     harmless: () => judge.forbidStops(),
+    wait: () => (nowMs += 1_000),
     loop: (node) => judge.onCrashLoop(node),
     left: (node) => judge.onNodeStopped(node),
     "by-hand": (id, node) => judge.onStartByHand(node, id),
@@ -95,7 +96,10 @@ test.each([
   [`${UP}, stop-alone disk n1`, /under a user/],
   [`${UP}, unmanage app, stop-alone disk n1`, /^colocation: app/],
   ["start ip n1, rename ip, start ip-renamed n2", /one copy too many/],
-  ["start ip n1, rename ip, probe ip-renamed n1, stop ip n1", /under the name ip-renamed/],
+  [
+    "start ip n1, rename ip, probe ip-renamed n1, stop ip n1, wait, monitor ip-renamed n1",
+    /after the stop of its old name/,
+  ],
   ["start ip n1, probe ip n1 5, start ip n2", /one copy too many/],
   ["by-hand ip n1, probe ip n1 1, start ip n2", /one copy too many/],
   ["by-hand ip n1, probe ip n1 5, start ip n2", /^one too many/],

@@ -115,6 +115,10 @@ export class SiteJudge {
     if (this.#forbidsStops && DISRUPTIVE.has(call.task))
       this.#object(`harmless commands caused the ${describe(call)}`);
     if (call.intervalMs === 0 && !this.#ports.isWrittenOff(call.node)) this.#judge(call);
+    if (call.intervalMs > 0 && this.#isOverlooked(call))
+      this.#object(
+        `${call.resource} counts as started on ${call.node} after the stop of its old name`,
+      );
     this.#copies.onBegin(call, this.#ports.now());
   }
 
@@ -220,6 +224,12 @@ export class SiteJudge {
       return judgeRefusal(refused, active, this.#objection(call, judgeHarm) !== null);
     });
     return unexplained[0] ?? judgeRest(this.rules, active, nowMs)[0] ?? "";
+  }
+
+  /** True if the cluster has come to rest without probing a renamed resource again. */
+  #isOverlooked(call: Call): boolean {
+    const { hasFaults, judgesOnlyHarm } = this.#ports;
+    return this.#copies.of(call).isPhantom && !hasFaults && !judgesOnlyHarm && this.isQuiet;
   }
 
   #isFailure(call: Call, rc: number): boolean {
