@@ -243,6 +243,7 @@ test.each(["in maintenance", "lost", "failing"])(
         order("disk", "db") + order("disk", "web") + onN1("disk", "db") + prefer("web", "n2", 500),
     });
     site.lead(site.node("n1"));
+    site.takesMs = ({ resource }) => (resource === "web" ? 500 : 50);
     const { exitCode } = site;
     if (state === "failing")
       site.exitCode = (call) =>
