@@ -94,6 +94,11 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     concerns: ORDERS,
   },
   {
+    id: "interleaved-apart",
+    text: "an interleaved clone avoids all instances of a clone that it must not run with",
+    concerns: /"interleave".*<rsc_colocation [^>]*"-INFINITY"/s,
+  },
+  {
     id: "exit-codes",
     text: 'an unknown exit code is kept, and "degraded" is shown while it lasts',
   },
