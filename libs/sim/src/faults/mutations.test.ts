@@ -2,6 +2,7 @@
  * For each mutation (deliberate bug), one seed that detects the bug. `npm run sim -- --mutations`
  * searches for such seeds.
  */
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { runScenario } from "../scenario.ts";
 import { scenarioFor } from "./find-mutation.ts";
@@ -270,15 +271,26 @@ const FOUND = [
   { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
   { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
   { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
-  { mutation: "unprobed-is-stopped", seed: 506, want: /^site: one promotion too many/ },
+  {
+    mutation: "unprobed-is-stopped",
+    ...stored("cleanup-of-slow-primary"),
+    want: /^site: one promotion too many/,
+  },
   { mutation: "stops-before-probes", seed: 42, want: /^site: harmless commands caused/ },
-  { mutation: "rejoin-not-probed", seed: 215, want: /: one too many: app2 is started on/ },
-  { mutation: "cleanup-erases-state", seed: 65, want: /^site: one promotion too many/ },
+  { mutation: "rejoin-not-probed", seed: 402, want: /: colocation: db3 is started on/ },
+  { mutation: "cleanup-erases-state", seed: 37, want: /^site: one copy too many/ },
   { mutation: "deletion-unordered", seed: 680, want: /^site: under a user/ },
   { mutation: "grants-ignored", seed: 45, want: /^site: one copy too many/ },
   { mutation: "copies-unchecked", seed: 1, want: /^site: one (copy|promotion) too many/ },
   { mutation: "users-unchecked", seed: 4, want: /^site: under a user/ },
 ] as const;
+
+/** Reads a seed and its site, for a bug that few drawn sites expose. */
+function stored(name: string) {
+  const file = new URL(`../../testdata/sites/${name}.json`, import.meta.url);
+  const { seed, site } = JSON.parse(readFileSync(file, "utf8"));
+  return { seed, site };
+}
 
 test("every mutation has a seed here", () => {
   expect(FOUND.map(({ mutation }) => mutation)).toEqual(MUTATIONS);
@@ -293,7 +305,7 @@ const passed = new Set<string>();
 test.each(FOUND)(
   "$mutation: seed $seed fails as expected, and passes without the mutation",
   ({ mutation, want, ...seeds }) => {
-    const options = { ...seeds, ...scenarioFor(mutation) };
+    const options = { ...scenarioFor(mutation), ...seeds };
     expect(runScenario({ ...options, mutation }).violation).toMatch(want);
     const scenario = JSON.stringify(options);
     if (passed.has(scenario)) return;
