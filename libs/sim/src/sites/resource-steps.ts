@@ -153,6 +153,7 @@ export const RESOURCE_STEPS: Readonly<Record<string, Step>> = {
     takes: ["primitive", "node"],
     scope: "machine",
     isHarmless: true,
+    calls: ["ConfirmStopped"],
     perform(at, resource, node) {
       const { nodes } = at.world;
       const isActive = [...nodes.get(node)!.active].some((id) => primitiveOf(id) === resource);
