@@ -157,6 +157,14 @@ test.each([grouped, cloned])("an order holds for a user that is created again: %
   expectInTurn(site, "stop web, stop db, stop disk, start db");
 });
 
+test("a blocked stop raises an alarm that names the deleted resource", () => {
+  const site = settled({ resources: stopping("disk", 'on-fail="block"') });
+  site.exitCode = ({ task }) => (task === "stop" ? 1 : null);
+  push(site, {}, 90_000);
+  const alarms = site.dc.engine.replica.outbox.filter(({ severity }) => severity === "critical");
+  expect(alarms.map(({ message }) => message).join()).toMatch(/^disk is blocked/);
+});
+
 test("a resource that is deleted during its start stops before its disk", () => {
   const site = settled(grouped("disk"));
   site.takesMs = ({ task }) => (task === "monitor" ? 50 : 2_000);

@@ -279,7 +279,7 @@ const FOUND = [
   { mutation: "stops-before-probes", seed: 42, want: /^site: harmless commands caused/ },
   { mutation: "rejoin-not-probed", seed: 402, want: /: colocation: db3 is started on/ },
   { mutation: "cleanup-erases-state", seed: 37, want: /^site: one copy too many/ },
-  { mutation: "deletion-unordered", seed: 680, want: /^site: under a user/ },
+  { mutation: "deletion-unordered", seed: 9, want: /^site: under a user/ },
   { mutation: "grants-ignored", seed: 45, want: /^site: one copy too many/ },
   { mutation: "copies-unchecked", seed: 1, want: /^site: one (copy|promotion) too many/ },
   { mutation: "users-unchecked", seed: 4, want: /^site: under a user/ },

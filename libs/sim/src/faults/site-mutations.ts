@@ -44,7 +44,7 @@ export const SITE_FAULTS: Readonly<Record<SiteMutation, SiteFault>> = {
     fault: "a cleanup forgets what runs on a stopped node",
     patch: withoutCopyRule,
   },
-  "deletion-unordered": { ...OF_SITES, fault: "resources are deleted without being stopped first" },
+  "deletion-unordered": { ...OF_SITES, fault: "no remaining user stops for a deleted resource" },
   "grants-ignored": {
     ...OF_PAIRS,
     fault: "a start that has no result yet does not count as a holder",
@@ -77,6 +77,8 @@ export function withSiteMutation(
 ): Command {
   if (command.kind === "cleanup" && ERASING.some((name) => world.mutated(name)))
     return { ...command, deletesHistory: true };
+  if (command.kind === "cibPatch" && command.part === 0 && world.mutated("deletion-unordered"))
+    return { ...command, text: command.text.replace("{", '{"sparesUsers":true,') };
   if (command.kind !== "view" || !world.mutated("rejoin-not-probed")) return command;
   for (const { node } of command.members) {
     const record = nodes.get(node);

@@ -21,6 +21,8 @@ import {
   edit,
   metaIntent,
   plan,
+  refuseBlockedStops,
+  removesAll,
   renameObstacle,
   stopsFirst,
   undoIntents,
@@ -159,9 +161,8 @@ export class NodeTerminal implements Terminal {
   #attempt(intents: readonly Intent[], attempt: number): void {
     const planned = this.#plan(intents);
     if (planned === null) return;
-    const isOrdered = intents.some(stopsFirst) && !this.world.mutated("deletion-unordered");
     const decided = this.#unlessRefused(() => ({
-      deletion: isOrdered ? deletionOf(this.replica.cib.root, planned.root, this.#facts) : null,
+      deletion: intents.some(stopsFirst) ? this.#stepwiseDeletion(planned.root) : null,
     }));
     if (decided === null) return;
     const { deletion } = decided;
@@ -170,6 +171,16 @@ export class NodeTerminal implements Terminal {
       if (code === "QUORATE_CIB_STALE" && attempt < ATTEMPTS_MAX)
         this.#attempt(intents, attempt + 1);
     });
+  }
+
+  /** Returns null if the change is one write. */
+  #stepwiseDeletion(after: XmlElement): Deletion | null {
+    const { cib, featureLevel } = this.replica;
+    const deletion = deletionOf(cib.root, after, this.#facts);
+    if (deletion === null || featureLevel < INTERLOCK_LEVEL || !removesAll(deletion, after))
+      return deletion;
+    refuseBlockedStops(deletion, { before: cib.root, after }, this.#facts);
+    return null;
   }
 
   #delete(pending: PendingDeletion): void {
