@@ -3,6 +3,7 @@
  * method of a class for one simulation run, so production code needs no test switch.
  */
 import { CoreLoop } from "@quorate/core";
+import { Interlock } from "@quorate/interlock";
 import { Isolation, MembershipLoop } from "@quorate/membership";
 import {
   Liveness,
@@ -24,7 +25,7 @@ import {
 } from "@quorate/policy-engine";
 import { type Mutation, faultOf } from "./mutation.ts";
 import { withoutHold, withoutTolerance } from "./liveness-patches.ts";
-import { type Undo, pin, replace } from "./patch-methods.ts";
+import { type Undo, pin, replace, together } from "./patch-methods.ts";
 import { SBD_PATCHES } from "./sbd-patches.ts";
 
 const PATCHES: Partial<Record<Mutation, () => Undo>> = {
@@ -94,18 +95,21 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
         },
     ),
   "plan-skips-suspect": () =>
-    replace(
-      UnresponsiveNodes,
-      "restrict",
-      (original) =>
-        function (this: UnresponsiveNodes, graph) {
-          const actions = graph.actions.map((action) =>
-            action.kind === "rsc" && action.node !== null && this.has(action.node)
-              ? { ...action, kind: "pseudo" as const, node: null }
-              : action,
-          );
-          return original.call(this, { ...graph, actions });
-        },
+    together(
+      replace(Interlock, "checkCopies", () => () => null),
+      replace(
+        UnresponsiveNodes,
+        "restrict",
+        (original) =>
+          function (this: UnresponsiveNodes, graph) {
+            const actions = graph.actions.map((action) =>
+              action.kind === "rsc" && action.node !== null && this.has(action.node)
+                ? { ...action, kind: "pseudo" as const, node: null }
+                : action,
+            );
+            return original.call(this, { ...graph, actions });
+          },
+      ),
     ),
 };
 

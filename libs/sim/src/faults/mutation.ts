@@ -316,7 +316,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "outage",
   },
   "plan-skips-suspect": {
-    fault: "a transition skips the stops and probes that it needs on a suspect",
+    fault: "without rule 1, a transition skips the stops and probes that it needs on a suspect",
     profile: "pauses",
   },
   "no-proxy-heartbeats": {
