@@ -65,6 +65,12 @@ const { output } = await bundle.write({
   chunkFileNames: ({ moduleIds }) => `lib-${packageOf(moduleIds.at(-1) ?? "")}.js`,
 });
 await bundle.close();
+// A thread's entry module would answer the messages of any other thread that imports it
+for (const file of output) {
+  const thread = file.type === "chunk" && file.imports.find((name) => name.endsWith("-thread.js"));
+  if (thread)
+    throw new Error(`${file.fileName} imports ${thread}: is a whole package loaded with import()?`);
+}
 
 const pages = await buildPages({
   configFile: join(projectDir, "services/console/vite.config.js"),

@@ -40,7 +40,7 @@ const FOUND = [
   {
     mutation: "fenced-is-off",
     seed: 3,
-    timingSeed: 2,
+    timingSeed: 3,
     want: /^invariant 3: n\d survived its fencing/,
   },
   { mutation: "start-before-claim", seed: 1, want: /^invariant 4: .* claimed is term 0 view 0/ },
@@ -164,20 +164,20 @@ const FOUND = [
   {
     mutation: "lease-needs-leader",
     seed: 393006156,
-    timingSeed: 21,
+    timingSeed: 61,
     want: /^invariant 8: the watchdog of n3/,
   },
   {
     mutation: "lease-without-majority",
     seed: 6,
-    timingSeed: 1,
+    timingSeed: 2,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
   {
     mutation: "expiry-erases-renewal",
     seed: 399410636,
-    timingSeed: 264,
+    timingSeed: 16,
     want: /^invariant 10: .* announced pause/,
   },
   {

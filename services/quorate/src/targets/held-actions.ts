@@ -41,10 +41,8 @@ export async function fetchHolds(
       kind === "resource-unconfirmed" && severity === "critical" && node === (leaving ?? node),
   );
   if (!resources.some(mayHold)) return unconfirmed;
-  const { leaveHolds, planTransition, plannedHolds } = await import("@quorate/policy-engine");
-  const cib = await fetchCib(client);
-  if (leaving !== undefined) return [...unconfirmed, ...leaveHolds(cib, atMs, leaving)];
-  return [...unconfirmed, ...plannedHolds(planTransition(cib, atMs, "none"))];
+  const { predictHolds } = await import("./predict-holds.ts");
+  return [...unconfirmed, ...predictHolds(await fetchCib(client), atMs, leaving)];
 }
 
 export function holdTexts(holds: readonly Finding[]): readonly string[] {
