@@ -38,7 +38,7 @@ export function isOtherName(resource: string, other: string): boolean {
 
 /** Returns `ok`, `notRunning`, `promoted`, or `error` for a code that says nothing certain. */
 export function meaningOf({ task }: Pick<Call, "task">, rc: number): number {
-  if (rc === RC.ok || rc === RC.degraded) return RC.ok;
+  if (rc === RC.ok || (task === "monitor" && rc === RC.degraded)) return RC.ok;
   if (task === "monitor" && (rc === RC.promoted || rc === RC.degradedPromoted)) return RC.promoted;
   return rc === RC.notRunning ? rc : RC.error;
 }

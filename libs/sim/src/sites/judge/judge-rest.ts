@@ -1,6 +1,6 @@
 /** Judges the final state of a site, in which all nodes are online and everything is managed. */
 import { type Copy, ROLES } from "./copies.ts";
-import { isPairedInstead, isPromotionBlocked, lacksPrimaryRole } from "./pacemaker-exceptions.ts";
+import { isPromotionBlocked, lacksPrimaryRole } from "./pacemaker-exceptions.ts";
 import type { Primitive, Rules, Tie } from "./rules.ts";
 
 /** A monitor may be late by its own duration, and by those of the resource's other monitors. */
@@ -35,7 +35,7 @@ export function judgeRest(rules: Rules, active: readonly Copy[], nowMs: number):
   return [
     ...active.flatMap((copy) => surplus(copy, rules, active)),
     ...rules.ties
-      .filter((tie) => !lacksPrimaryRole(tie, rules) && !isPairedInstead(tie, rules))
+      .filter((tie) => !lacksPrimaryRole(tie, rules))
       .flatMap((tie) => brokenColocation(tie, active)),
     ...free.flatMap((primitive) => missingRoles(primitive, active)),
     ...active

@@ -85,18 +85,6 @@ export function lacksPrimaryRole({ primaries, primaryRole }: Tie, { primitives }
   return primaries.every((id) => primitives.get(id)!.most[primaryRole] === 0);
 }
 
-/** `interleave-anti-colocation`: an interleaved clone pairs its instances with those it should avoid. */
-export function isPairedInstead(
-  { kind, dependent, primaries }: Tie,
-  { primitives }: Rules,
-): boolean {
-  return (
-    kind === "apart" &&
-    primitives.get(dependent)!.isInterleaved &&
-    primitives.get(primaries[0]!)!.isCloned
-  );
-}
-
 /**
  * `blocked-promotion` and `blocked-promotion-of-promoted`: an instance that would be promoted after
  * a primary that is stopped gets no monitor.
