@@ -11,7 +11,7 @@ import {
   installCommand,
 } from "@quorate/core";
 import { localFamily } from "@quorate/machine/agents";
-import type { Platform } from "@quorate/health";
+import { type Platform, closedPortsText, listenersOf } from "@quorate/health";
 import { type Machine, localMachine } from "../import/local-machine.ts";
 import type { OwnAddress } from "./node-identity.ts";
 import {
@@ -136,7 +136,6 @@ function missingPrerequisites(): readonly string[] {
 
 async function firewallWarnings(network: ClusterNetwork, node: string): Promise<readonly string[]> {
   const { GATHER_MS, createInspector, firewallFacts } = await import("@quorate/machine");
-  const { closedPortsText, listenersOf } = await import("@quorate/health");
   const { runProcess } = await import("@quorate/runtime");
   const inspector = createInspector(runProcess, GATHER_MS);
   const closed = (await firewallFacts(inspector, listenersOf(network, node))) ?? [];

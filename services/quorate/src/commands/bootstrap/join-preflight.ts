@@ -2,7 +2,7 @@
 import type { ClusterDescription, JoinClient, PreflightFinding } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { type ClusterNetwork, isQuorateError } from "@quorate/core";
-import type { NodeAddresses, PreflightNeeds } from "@quorate/health";
+import { type NodeAddresses, type PreflightNeeds, listenersOf } from "@quorate/health";
 import { type Membership, pathsOf } from "./node-files.ts";
 
 export interface Inspection {
@@ -49,7 +49,6 @@ async function inspect(
 ): Promise<readonly PreflightFinding[]> {
   const { node, description, clock } = joiningNode;
   const { gatherFacts } = await import("@quorate/machine");
-  const { listenersOf } = await import("@quorate/health");
   const { runProcess } = await import("@quorate/runtime");
   const needs = JSON.parse(description.needs) as PreflightNeeds;
   const paths = await pathsOf(joiningNode);
