@@ -8,6 +8,7 @@
  * (repeated attempts) and store-records.ts (persistent state). Source: decision "Authority".
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
+import { OCF_EXIT } from "@quorate/ocf";
 import { tiedActivation, withoutTies } from "./activations.ts";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
@@ -612,7 +613,13 @@ class Core implements ExecutorCore {
   }
 
   #resultOf(run: Run, outcome: RunOutcome, time: Time): OperationResult {
-    const status = run.cancelled ? "cancelled" : outcome.status;
+    // Only a monitor can report "degraded"; the scheduler takes it for a failure of any other task
+    const isMisplaced =
+      outcome.status === "done" &&
+      outcome.rc === OCF_EXIT.degraded &&
+      changesState(run.operation.task);
+    const ended = isMisplaced ? "error" : outcome.status;
+    const status = run.cancelled ? "cancelled" : ended;
     const rc = status === "done" || status === "error" ? outcome.rc : 1;
     const last = run.operation.intervalMs > 0 ? this.#history.last(run.operation) : null;
     // If the DC resubmitted the operation, treat its result as changed. A repeated failure then

@@ -7,7 +7,7 @@
  * so their results are taken directly from the executor and added to the scheduler's copy of the
  * CIB.
  */
-import { type Cib, clusterValue } from "@quorate/cib";
+import { type Cib, clusterValue, configurationOf } from "@quorate/cib";
 import type { MonotonicMs, NodeName, ResourceId, SessionId, Time } from "@quorate/core";
 import { type OperationResult, isActivation, isFailure, withTies } from "@quorate/executor";
 import { type Action, Walk, type WalkEffect, restrictToNode } from "@quorate/transition";
@@ -15,6 +15,7 @@ import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
+import { withUsersStoppedFirst } from "../planning/user-orderings.ts";
 import { withCloneCompletion } from "../state-queries/clone-completion.ts";
 import { tiedPrimitives } from "../state-queries/related-resources.ts";
 import { SelfFencing } from "./self-fencing.ts";
@@ -137,7 +138,8 @@ export class NoQuorumController {
     this.#token = null;
     this.#round += 1;
     const graph = withCloneCompletion(decision.graph, "stop", { cib: this.#planned!, index: null });
-    this.#walk = new Walk(restrictToNode(graph, this.#config.node));
+    const own = restrictToNode(graph, this.#config.node);
+    this.#walk = new Walk(withUsersStoppedFirst(own, configurationOf(this.#planned!.root)));
     this.#perform(this.#walk.begin(), time);
   }
 

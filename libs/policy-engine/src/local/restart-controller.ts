@@ -6,7 +6,7 @@
  * An instance lasts for one period without quorum. It stores nothing: the executor repeats its
  * results on request, so a restarted policy-engine continues where the previous one ended.
  */
-import type { Cib } from "@quorate/cib";
+import { type Cib, configurationOf } from "@quorate/cib";
 import type { MonotonicMs, NodeName, ResourceId, SessionId, Time } from "@quorate/core";
 import {
   type OperationResult,
@@ -26,6 +26,7 @@ import {
 import { type ActionId, type Graph, Walk, type WalkEffect } from "@quorate/transition";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import type { EngineEffect } from "../io/engine-io.ts";
+import { withUsersStoppedFirst } from "../planning/user-orderings.ts";
 import { schedulerInput } from "../state-queries/scheduler-input.ts";
 import { OutageHistory } from "./outage-history.ts";
 import { restartsIn } from "./restart-graph.ts";
@@ -58,6 +59,8 @@ export class RestartController {
   /** When each action in flight is next sent to the executor. */
   readonly #sendAtMs = new Map<ActionId, MonotonicMs>();
   #token: number | null = null;
+  /** The CIB of the last scheduler run. */
+  #input: Cib | null = null;
   #walk: Walk | null = null;
   #round = 0;
   #planAtMs: MonotonicMs;
@@ -86,6 +89,7 @@ export class RestartController {
     const peers = [...logged.nodes.keys()].filter((other) => other !== node);
     const cib = peers.reduce(inMaintenance, known);
     this.#token = nextToken();
+    this.#input = cib;
     emit({ kind: "schedule", token: this.#token, cib, wallMs });
   }
 
@@ -101,7 +105,8 @@ export class RestartController {
       if (atMs > nowMs) this.#planAtMs = Math.min(this.#planAtMs, atMs);
       return atMs <= nowMs;
     };
-    const graph = restartsIn(planned, { node, mayRestart });
+    const ordered = withUsersStoppedFirst(planned, configurationOf(this.#input!.root));
+    const graph = restartsIn(ordered, { node, mayRestart });
     const recheckMs = Math.max(RESEND_MS, (planned.recheckAtMs ?? Infinity) - wallMs);
     this.#planAtMs = Math.min(this.#planAtMs, nowMs + recheckMs);
     for (const { task, resource, node: where } of planned.actions)

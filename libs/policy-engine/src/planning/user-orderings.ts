@@ -78,6 +78,30 @@ export function orderUsersFirst(decision: Decision, configuration: XmlElement): 
   return { graph: ordered.graph, conflicts: [...conflicts, ...arrivals], upcoming };
 }
 
+/**
+ * Orders the stops of a graph by rule 2, without trusting its edges. A node without quorum uses this
+ * in place of the DC's check, because it can commit nothing to the ledger.
+ */
+export function withUsersStoppedFirst(graph: Graph, configuration: XmlElement): Graph {
+  const operations = graph.actions.filter(isOperation);
+  const ending = operations.filter(isLowering);
+  const [operationsOf, copiesOf] = [byPrimitive(operations), byPrimitive(ending.map(endedCopy))];
+  const interlock = new Interlock({
+    configuration,
+    copiesOf,
+    ending: () => ending,
+    isLost: () => false,
+  });
+  const stops = ending.flatMap((step) =>
+    interlock
+      .usersOf(step)
+      .flatMap((user) => endOf(user, operationsOf) ?? [])
+      .map(({ id }) => ({ first: id, next: step.id })),
+  );
+  const returns = ending.flatMap((step) => returnEdges(step, interlock, operationsOf));
+  return withEdges(graph, [...stops, ...returns]).graph;
+}
+
 /** Returns the stops and demotions on healthy nodes that are wanted, but not in the graph. */
 function blockedSteps({ actions, state }: Decision, operationsOf: OperationsOf): readonly Step[] {
   const healthy = new Set(
@@ -106,10 +130,11 @@ function copiesIn({ state }: Decision, ending: readonly Step[]): readonly Planne
       const copy = { resource: anonymous ? configId : id, isManaged: managed };
       return runningOn.map((node) => plannedCopy({ ...copy, node }, isPromoted));
     });
-  const leaving = ending.map(({ resource, node, task }) =>
-    plannedCopy({ resource, node, isManaged: true }, task === "demote"),
-  );
-  return [...active, ...leaving];
+  return [...active, ...ending.map(endedCopy)];
+}
+
+function endedCopy({ resource, node, task }: Step): PlannedCopy {
+  return plannedCopy({ resource, node, isManaged: true }, task === "demote");
 }
 
 function plannedCopy(copy: Omit<PlannedCopy, "role" | "basis">, isPromoted: boolean): PlannedCopy {

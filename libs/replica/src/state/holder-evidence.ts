@@ -1,5 +1,5 @@
 /** Says what the result of one operation proves about the copy on its node. */
-import { type OperationResult, changesState, isFailure, isProbe } from "@quorate/executor";
+import { type OperationResult, changesState, isProbe } from "@quorate/executor";
 
 /** `active` leaves the role as it is, and `none` changes nothing at all. */
 export type Evidence = "stopped" | "unpromoted" | "active" | "promoted" | "none";
@@ -17,9 +17,10 @@ export function evidenceOf(result: OperationResult): Evidence {
   if (status === "cancelled" || agent.class === "stonith") return "none";
   if (isProbe(operation)) return evidenceOfProbe(rc);
   if (intervalMs > 0) return task === "monitor" ? evidenceOfMonitor(rc) : "none";
-  if (task === "stop" && (!isFailure(result) || meta["on_fail"] === "ignore")) return "stopped";
+  const hasSucceeded = status === "done" && rc === 0;
+  if (task === "stop" && (hasSucceeded || meta["on_fail"] === "ignore")) return "stopped";
   if (!changesState(task) || (status === "error" && rc === NEVER_RUN)) return "none";
-  if (task === "demote" && !isFailure(result)) return "unpromoted";
+  if (task === "demote" && hasSucceeded) return "unpromoted";
   return task === "promote" ? "promoted" : "active";
 }
 
