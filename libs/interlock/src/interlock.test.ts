@@ -5,7 +5,7 @@ import { refusalText } from "./refusal.ts";
 
 const pairs = (tag, values) =>
   `<${tag}>${Object.entries(values)
-    .map(([name, value]) => `<nvpair name="${name}" value="${value}"/>`)
+    .map(([name, value]) => `<nvpair name="${name}" value="${String(value)}"/>`)
     .join("")}</${tag}>`;
 const primitive = (id, meta = {}) =>
   `<primitive id="${id}">${pairs("meta_attributes", meta)}</primitive>`;

@@ -14,10 +14,12 @@ export class DeletedResources {
     for (const id of after.primitives.keys()) this.#definitions.delete(id);
     for (const [id, primitive] of before.primitives) {
       if (after.primitives.has(id)) continue;
-      const ties = before.ties.filter(
-        ({ kind, dependent, primaries }) =>
-          kind !== "after" && (dependent === id || primaries.includes(id)),
-      );
+      const ties = before.ties
+        .filter(
+          ({ kind, dependent, primaries }) =>
+            kind !== "after" && (dependent === id || primaries.includes(id)),
+        )
+        .map((tie) => (tie.dependent === id ? tie : { ...tie, onlyPrimary: id }));
       this.#definitions.set(id, { primitive: { ...primitive, isDeleted: true }, ties });
     }
     const primitives = new Map(after.primitives);

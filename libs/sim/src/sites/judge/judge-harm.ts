@@ -65,8 +65,8 @@ function underLocalUser(call: Call, situation: Situation): string | null {
   const own = copies.find(({ node, resource }) => node === call.node && resource === call.resource);
   if (own === undefined) return null;
   for (const tie of rules.ties) {
-    const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
-    const isPrimary = primaries.some(
+    const { kind, dependent, dependentRole, primaries, primaryRole, onlyPrimary } = tie;
+    const isPrimary = (onlyPrimary === undefined ? primaries : [onlyPrimary]).some(
       (id) => id === own.primitive || isOtherName(id, own.primitive),
     );
     if (kind !== "stops-before" || !isPrimary) continue;

@@ -36,6 +36,8 @@ export interface Tie {
   readonly primaryRole: Role;
   /** True if it comes from a set with `require-all=false`, which may have only one member. */
   readonly isAnyOf?: boolean;
+  /** The deleted primary for which the tie is remembered. Its alternatives follow today's orders. */
+  readonly onlyPrimary?: string;
 }
 
 export interface Rules {
