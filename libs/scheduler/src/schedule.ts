@@ -7,7 +7,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
-import { type Amendment, applyAmendments } from "./actions/amendments.ts";
+import { type Amendment, applyAmendments, avoidPinned } from "./actions/amendments.ts";
 import { replanAwaitedStarts } from "./actions/awaited-starts.ts";
 import { planActions } from "./actions/collective-actions.ts";
 import { clearOrphanFailCounts, planDefinitionChanges } from "./actions/definition-changes.ts";
@@ -82,6 +82,7 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
   readConstraints(cluster, child(child(cib.root, "configuration") ?? cib.root, "constraints"));
   applyCriteria(cluster);
   banAbsentPrimaries(cluster, absent);
+  avoidPinned(cluster);
   for (const resource of cluster.resources) addInternalColocations(cluster, resource);
   for (const resource of cluster.resources) addInternalOrderings(cluster, resource);
   planDefinitionChanges(cluster, histories);

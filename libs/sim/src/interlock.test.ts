@@ -237,6 +237,39 @@ describe.each([INTERLOCK_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (feat
     expect([site.on("app").length, site.offs, refusals(site)]).toEqual([1, [], []]);
   });
 
+  test.each([
+    {
+      name: "must avoid",
+      other: primitive("other"),
+      home: "n2",
+      constraints:
+        '<rsc_colocation id="apart" rsc="disk" with-rsc="other" score="-INFINITY"/>' +
+        prefer("other", "n2", 50) +
+        prefer("other", "n3", "-INFINITY"),
+    },
+    {
+      name: "must follow",
+      other: clone("other", { "clone-max": 1 }),
+      home: "n1",
+      constraints: beside("other-clone", "disk"),
+    },
+  ])(
+    "a resource that $name a held disk stays on its node in standby",
+    ({ other, home, constraints }) => {
+      const site = settled({
+        resources: primitive("disk") + primitive("app") + other,
+        constraints:
+          order("disk", "app") + prefer("disk", "n1", 50) + prefer("app", "n1", 50) + constraints,
+      });
+      inTurn(
+        site,
+        () => site.meta("app", { "is-managed": false }),
+        () => site.attribute(home, "standby", "on"),
+      );
+      expect([site.on("disk"), site.on("other")]).toEqual([["n1"], [home]]);
+    },
+  );
+
   test("an unmanaged user that was stopped by hand holds nothing", () => {
     const site = settled({ resources: primitive("disk") + primitive("app"), constraints: ON_DISK });
     inTurn(site, () => site.meta("app", { "is-managed": false }));

@@ -55,23 +55,30 @@ export function withoutUsersOfFailed(
 }
 
 /**
- * Returns the stops of healthy resources whose start only the pins have removed from the original
+ * Returns the stops of healthy resources whose role only the pins keep from returning in the
  * graph. A stop on which another resource's stop or a fencing depends is still needed.
  */
 export function strandedStops(
   original: Graph,
   { graph, state }: Decision,
 ): readonly OperationAction[] {
-  const startedBy = ({ actions }: Graph): ReadonlySet<string> =>
-    new Set(actions.filter(isOperation).flatMap((one) => gainOf(one)?.resource ?? []));
-  const [due, kept] = [startedBy(original), startedBy(graph)];
-  const healthy = new Set(
-    state.resources
-      .filter(({ failed, runningOn }) => !failed && runningOn.length === 1)
-      .map(({ id, runningOn }) => `${id} ${runningOn[0]}`),
+  const gainsOf = ({ actions }: Graph): ReadonlySet<string> =>
+    new Set(
+      actions
+        .filter(isOperation)
+        .flatMap((one) => gainOf(one) ?? [])
+        .map(({ resource, role }) => `${resource} ${role}`),
+    );
+  const [due, kept] = [gainsOf(original), gainsOf(graph)];
+  const stranded = new Set(
+    state.resources.flatMap(({ id, configId, anonymous, role, failed, runningOn }) => {
+      const resource = anonymous ? configId : id;
+      const gain = `${resource} ${role === "Promoted" ? "promoted" : "started"}`;
+      const isHealthy = !failed && runningOn.length === 1;
+      return isHealthy && due.has(gain) && !kept.has(gain) ? `${resource} ${runningOn[0]}` : [];
+    }),
   );
-  const isStranded = ({ resource, node }: Place): boolean =>
-    healthy.has(`${resource} ${node}`) && due.has(resource) && !kept.has(resource);
+  const isStranded = ({ resource, node }: Place): boolean => stranded.has(`${resource} ${node}`);
   const ending = graph.actions.filter(isOperation).filter(isLowering);
   const fencings = graph.actions.filter(({ kind }) => kind === "fence");
   const needed = withPredecessors(graph.actions, [

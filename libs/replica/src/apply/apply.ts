@@ -52,7 +52,7 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
     recordRevision(replica, cib, { index, atMs: command.atMs, by });
   }
   pruneStagedPatches(replica);
-  updateDeletions(replica);
+  updateDeletions(replica, command);
   // Remember each request's outcome, so that a duplicate gets the same answer. The exception is a
   // rejected initial CIB, which may be fixed and proposed again.
   if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))

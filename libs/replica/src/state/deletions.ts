@@ -13,6 +13,7 @@ import {
   withChildren,
 } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
+import type { Command } from "./command.ts";
 import { definitionCopier } from "./last-definition.ts";
 import { type OrderLink, orderLinks } from "./order-links.ts";
 import type { DeletedPrimitive, PendingDeletion } from "./pending-deletion.ts";
@@ -53,19 +54,33 @@ export function rememberDeletion(replica: Replica, before: Cib, sparesUsers: boo
 }
 
 /** Follows the ledger. Call after every command. */
-export function updateDeletions(replica: Replica): void {
+export function updateDeletions(replica: Replica, command?: Command): void {
+  if (replica.deletions.length === 0) return;
   pruneDeletions(replica);
-  const updated = replica.deletions.map((one) => withServed(one, replica));
+  const changed =
+    command?.kind === "results"
+      ? new Set(command.results.map(({ operation }) => configuredId(operation.resource)))
+      : null;
+  const updated = replica.deletions.map((one) =>
+    withServed(one, replica, (id) => changed?.has(id) ?? true),
+  );
   if (updated.some((one, at) => one !== replica.deletions[at])) replica.deletions = updated;
 }
 
-function withServed(deletion: PendingDeletion, { ledger }: Replica): PendingDeletion {
+function withServed(
+  deletion: PendingDeletion,
+  { ledger }: Replica,
+  mayHaveBegun: (id: ResourceId) => boolean,
+): PendingDeletion {
   const { successors, served = [] } = deletion;
-  const active = successors.flatMap((id) =>
-    (ledger.holders.get(id) ?? [])
-      .filter(({ grant }) => grant === undefined)
-      .map(({ node }) => ({ id, node })),
-  );
+  const active = successors
+    .filter(mayHaveBegun)
+    .flatMap((id) =>
+      (ledger.holders.get(id) ?? [])
+        .filter(({ grant }) => grant === undefined)
+        .map(({ node }) => ({ id, node })),
+    );
+  if (active.length === 0) return deletion;
   const all = new Map([...served, ...active].map((one) => [`${one.id} ${one.node}`, one]));
   return all.size === served.length ? deletion : { ...deletion, served: [...all.values()] };
 }

@@ -5,10 +5,11 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Cluster } from "../model/cluster.ts";
 import { groupedBy } from "../model/group-by.ts";
-import { displayId } from "../model/resource.ts";
+import { displayId, topOf } from "../model/resource.ts";
+import { DISCOVERY } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
-import { addNodeScore } from "../read/resources.ts";
+import { addNodeScore, ban } from "../read/resources.ts";
 import { requestAction } from "./find-or-create-action.ts";
 
 export interface Amendment {
@@ -37,6 +38,38 @@ export function applyAmendments(cluster: Cluster, amendments: readonly Amendment
       if (amendment.kind === "pin") pinned.set(resource, [...(pinned.get(resource) ?? []), node]);
     }
   for (const [resource, nodes] of pinned) stopOtherCopies(cluster, resource, nodes);
+}
+
+/**
+ * The primary of an anti-colocation is placed first, and expects the dependent to make way. A pinned
+ * dependent cannot. Call after the constraints have been read.
+ */
+export function avoidPinned(cluster: Cluster): void {
+  for (const pinned of cluster.allResources.filter(({ amended }) => amended === "pin")) {
+    const text = `${displayId(pinned)} is held there`;
+    const owners = new Set([pinned, pinned.parent ?? pinned, topOf(pinned)]);
+    for (const colocation of [...owners].flatMap(({ thisWith }) => thisWith)) {
+      const { id, score, primary, primaryRole, dependentRole, attribute } = colocation;
+      const otherRole = pinned.role === "Promoted" ? "Unpromoted" : "Promoted";
+      if (score > -INFINITY || dependentRole === otherRole) continue;
+      const values = pinned.runningOn.map((node) => node.attributes.get(attribute));
+      const nodes = cluster.nodes.filter((node) => values.includes(node.attributes.get(attribute)));
+      if (primaryRole === "Promoted") {
+        const scores = nodes.map((node) => ({ node, score }));
+        cluster.locations.push({
+          id,
+          resource: primary,
+          scores,
+          role: primaryRole,
+          discovery: DISCOVERY.always,
+          text,
+        });
+      } else {
+        for (const node of nodes.filter((one) => !primary.runningOn.includes(one)))
+          addNodeScore(cluster, primary, node.index, ban("colocation", text, id));
+      }
+    }
+  }
 }
 
 /** True for the one kind of operation that changes a pinned resource. */
