@@ -93,10 +93,15 @@ function replay(entries: readonly Entry[]): {
 }
 
 /** Returns the replicated state without the CIB, as plain JSON. */
-function stateOf({ cib: _cib, index: _index, ...rest }: Replica): object {
+function stateOf({ cib: _cib, index: _index, ledger, ...rest }: Replica): object {
+  // At this feature level no snapshot has the ledger, so it is rebuilt from the history
+  const holders = [...ledger.holders.values()]
+    .flat()
+    .map(({ resource, node, role }) => `${resource} ${node} ${role}`)
+    .toSorted();
   const plain = (_key: string, value: unknown): unknown =>
     value instanceof Map || value instanceof Set ? [...value] : value;
-  return JSON.parse(JSON.stringify(rest, plain)) as object;
+  return JSON.parse(JSON.stringify({ ...rest, holders }, plain)) as object;
 }
 
 /** Drops source positions, which depend on the text that an element was parsed from. */
