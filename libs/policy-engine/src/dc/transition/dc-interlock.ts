@@ -126,7 +126,7 @@ export class DcInterlock {
   /** Call for every applied entry. Returns the reason for a new decision, or null. */
   onApplied(command: Command, { nowMs }: Time): string | null {
     if (command.kind === "transitionEnded") this.#grants.forget(command.revoked ?? []);
-    if (command.kind === "cleanup") this.#probes.endPauses();
+    if (command.kind === "cleanup") this.#probes.endPauses(nowMs);
     if (command.kind === "results") {
       const { node, results } = command;
       const [first] = results.filter((result) => this.#probes.onResult(node, result, nowMs));

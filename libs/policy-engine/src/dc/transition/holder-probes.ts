@@ -97,9 +97,9 @@ export class HolderProbes {
     doubt.pauseMs = Math.min(2 * doubt.pauseMs, PAUSE.maxMs);
   }
 
-  /** A cleanup asks for probes at once. */
-  endPauses(): void {
-    for (const doubt of this.#doubts.values()) doubt.pausedUntilMs = null;
+  /** A cleanup asks for probes at once. The next `tick` makes them due. */
+  endPauses(nowMs: MonotonicMs): void {
+    for (const doubt of this.#doubts.values()) doubt.pausedUntilMs &&= nowMs;
   }
 
   /** Returns the resource of an unconfirmed holder whose pause has just ended, or null. */
