@@ -38,7 +38,7 @@ test.each([
   ["", ["started: b started", "started: c started"]],
   ['score="0"', ["started: b started", "started: c started"]],
   ['kind="Optional"', ["started: c started"]],
-  ['sequential="false" require-all="false"', ["started: c started unless a,b"]],
+  ['sequential="false" require-all="false"', ["started: c started unless b"]],
 ])("the uses of the first member of a set with the attributes '%s'", (attributes, want) => {
   const order = `<rsc_order id="o">
     <resource_set id="s1" ${attributes}><resource_ref id="a"/><resource_ref id="b"/></resource_set>

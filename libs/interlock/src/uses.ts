@@ -31,7 +31,8 @@ interface Side {
   /** The primitives of each resource. */
   readonly members: readonly (readonly ResourceId[])[];
   readonly action: string;
-  readonly isAnyEnough: boolean;
+  /** With `require-all=false`: one member of a set, or one instance of a clone, is enough. */
+  readonly enough: "member" | "instance" | null;
 }
 
 type Pair = readonly [first: Side, then: Side];
@@ -74,9 +75,10 @@ function usesOfPair([first, then]: Pair): readonly (readonly [ResourceId, Use])[
   const users = user.members.flat();
   return used.members.flatMap((member) => {
     // A group serves while its last member does
-    const others = used.isAnyEnough ? used.members.filter((one) => one !== member) : null;
+    const others = used.enough === "member" ? used.members.filter((one) => one !== member) : [];
+    const lastOfOthers = others.flatMap((one) => one.slice(-1));
     return member.map((id) => {
-      const alternatives = others === null ? [] : [id, ...others.flatMap((one) => one.slice(-1))];
+      const alternatives = used.enough === "instance" ? [id] : lastOfOthers;
       return [id, { role, users, userRole, alternatives }] as const;
     });
   });
@@ -88,11 +90,11 @@ function pairsOf(configuration: XmlElement, order: XmlElement): readonly Pair[] 
   if (!isBinding(order.attributes)) return [];
   const { first = "", then = "", "first-action": action = "start" } = order.attributes;
   const isCloned = ["clone", "master"].includes(resourcePath(configuration, first)[0]?.name ?? "");
-  const isAnyEnough = isCloned && isFalse(order.attributes["require-all"]);
-  const next = { action: order.attributes["then-action"] ?? action, isAnyEnough: false };
+  const enough = isCloned && isFalse(order.attributes["require-all"]) ? "instance" : null;
+  const next = { action: order.attributes["then-action"] ?? action, enough: null };
   return [
     [
-      { members: membersOf(configuration, first), action, isAnyEnough },
+      { members: membersOf(configuration, first), action, enough },
       { members: membersOf(configuration, then), ...next },
     ],
   ];
@@ -106,11 +108,11 @@ function pairsOfSets(
   const sides = sets.map(({ attributes, children: references }): Side => ({
     members: references.flatMap((one) => membersOf(configuration, idOf(one))),
     action: attributes["action"] ?? "start",
-    isAnyEnough: isFalse(attributes["require-all"]),
+    enough: isFalse(attributes["require-all"]) ? "member" : null,
   }));
   return sets.flatMap(({ attributes }, at) => {
     const [side, next] = [sides[at]!, sides[at + 1]];
-    const singles = side.members.map((one) => ({ ...side, members: [one], isAnyEnough: false }));
+    const singles = side.members.map((one) => ({ ...side, members: [one], enough: null }));
     // The score of a set has no effect on an order
     const rule = { ...order.attributes, ...attributes, score: order.attributes["score"] ?? "1" };
     const isChain = !isFalse(attributes["sequential"]) && isBinding(rule);

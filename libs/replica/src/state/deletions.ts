@@ -190,8 +190,11 @@ function linksOf(
     [...providers.ids, ...users.ids].some((id) =>
       kind === "group" ? tops.has(topOf.get(id)) : deleted.has(id),
     );
-  const staysActive = (id: ResourceId): boolean =>
-    !tops.has(topOf.get(id)) && ledger.holders.has(id);
+  // A group serves once its last member has started
+  const staysActive = (id: ResourceId, at: number, ids: readonly ResourceId[]): boolean =>
+    !tops.has(topOf.get(id)) &&
+    topOf.get(ids[at + 1] ?? "") !== topOf.get(id) &&
+    (ledger.holders.get(id) ?? []).some(({ grant }) => grant === undefined);
   return orderLinks(before)
     .filter(isAffected)
     .map((link) => {
