@@ -49,6 +49,28 @@ test("a managed user is down while its local instance restarts", () => {
   expect(steps).toEqual(["app stop n1", "disk stop n1", "disk start n1", "app start n1"]);
 });
 
+test("a primary that restarts for another order is promoted again before its user starts", () => {
+  const { steps } = plan({
+    resources: [
+      clone("disks", DISK),
+      clone("mirrors", primitive("mirror"), "promotable=true"),
+      APP,
+    ],
+    constraints: [
+      order("disks", "mirrors"),
+      '<rsc_order id="o" first="mirrors" first-action="promote" then="app" then-action="start"/>',
+      '<rsc_colocation id="c" rsc="app" with-rsc="mirrors" with-rsc-role="Promoted" score="INFINITY"/>',
+    ],
+    nodes: { n1: "disk mirror:promote app", n2: "disk disk:monitor=7 mirror" },
+    attributes: { n1: "master-mirror=10", n2: "master-mirror=5" },
+  });
+  expect(steps.filter((line) => line.endsWith("n1"))).toEqual([
+    "app stop n1",
+    ...["demote", "stop", "start", "promote"].map((task) => `mirror ${task} n1`),
+    "app start n1",
+  ]);
+});
+
 test("a user does not migrate onto a node where its resource has yet to stop", () => {
   const { steps } = plan({
     resources: ["a", "b"].map((id) => primitive(id, "allow-migrate=true")),

@@ -7,6 +7,7 @@ import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Refusal, Step } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
+import { isOperation } from "../io/action-to-operation.ts";
 import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
 import { strandedStops, withoutHeldShutdowns, withoutUsersOfFailed } from "./held-actions.ts";
 import { unconfirmedIn } from "./unconfirmed-copies.ts";
@@ -34,6 +35,9 @@ export function planTransition(
     const amendments = [...[...pins.values()].map(pinOf), ...stops.values(), ...spared.values()];
     const decision =
       amendments.length === 0 ? original : schedule(cib, nowMs, ranked, { amendments });
+    const restarts = restartsWithoutPromotion(decision).filter((one) => !stops.has(keyOf(one)));
+    for (const one of restarts) stops.set(keyOf(one), one);
+    if (restarts.length > 0) continue;
     const { graph, conflicts, upcoming } = orderUsersFirst(decision, configuration);
     const stays = ({ user, isManaged }: Conflict): boolean => !isManaged || pins.has(keyOf(user));
     const canStop = (one: Conflict): boolean =>
@@ -69,6 +73,23 @@ export function planTransition(
   }
 }
 
+/**
+ * If another order restarts a primary, the scheduler omits its promotion, as Pacemaker does. Its users
+ * would start on an unpromoted instance. A restart that is demanded from the outset includes it.
+ */
+function restartsWithoutPromotion({ actions, state, graph }: Decision): readonly Amendment[] {
+  return actions.flatMap(({ task, role, resource: id, from: node, causes }): Amendment[] => {
+    if (task !== "Restart" || role !== "Promoted" || node === null) return [];
+    const copy = state.resources.find((one) => one.id === id);
+    const resource = copy?.anonymous === true ? copy.configId : id;
+    const tasks = graph.actions
+      .filter((one) => isOperation(one) && one.resource === resource && one.node === node)
+      .map((one) => one.task);
+    if (!tasks.includes("demote") || tasks.includes("promote")) return [];
+    return [{ kind: "stop", resource, node, reason: causes[0] ?? "its restart" }];
+  });
+}
+
 function refusalOf(step: Conflict["step"], conflicts: readonly Conflict[]): Refusal {
   const { task, resource, node } = step;
   const users = conflicts.filter((one) => one.step === step).map(({ user }) => user);
@@ -92,7 +113,7 @@ function sparingOf({ resource, node }: Step): Amendment {
 }
 
 function stopOf({ step, user: { resource, node, role } }: Conflict): Amendment {
-  const reason = `required ${step.resource} ${step.task}`;
+  const reason = `${step.resource} must ${step.task === "stop" ? "stop" : "be demoted"} on ${step.node}`;
   return { kind: role === "promoted" ? "demote" : "stop", resource, node, reason };
 }
 

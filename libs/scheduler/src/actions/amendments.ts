@@ -104,5 +104,6 @@ function amend(cluster: Cluster, resource: Resource, node: Node, amendment: Amen
     return;
   }
   resource.mayMigrate = false;
-  requestAction(cluster, { resource, task: kind, node, optional: false }).reason ??= reason;
+  resource.amendmentReason ??= reason;
+  requestAction(cluster, { resource, task: kind, node, optional: false });
 }

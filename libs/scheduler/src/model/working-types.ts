@@ -254,6 +254,8 @@ export interface Resource {
   reload: boolean;
   /** What the caller demands of this copy: see amendments.ts. */
   amended: "stop" | "demote" | "pin" | null;
+  /** Why the caller demands a stop or demotion. */
+  amendmentReason: string | null;
   stopUnexpected: boolean;
   restarting: boolean;
 }

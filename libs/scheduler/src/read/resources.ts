@@ -188,6 +188,7 @@ export function createResource(
     notifiedTasks: [],
     reload: false,
     amended: null,
+    amendmentReason: null,
     stopUnexpected: false,
     restarting: false,
   };

@@ -24,6 +24,7 @@ export function causesOf(
   if (current !== null && resource.assigned !== null && current !== resource.assigned) {
     causes.add(`${displayId(resource)} ${blocked ? "cannot" : "must"} move from ${current.name}`);
   }
+  if (resource.amendmentReason !== null) causes.add(resource.amendmentReason);
   const chain = actions.flatMap(chainOf);
   for (const step of chain) {
     const text = actions.includes(step) ? ownFact(step) : stepText(step, resource);

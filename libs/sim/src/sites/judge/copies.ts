@@ -25,8 +25,6 @@ export interface Copy {
   failedTask: string | null;
   /** True from a migration to another node until the stop that completes it. */
   hasMigrated: boolean;
-  /** True from the beginning of a demotion until the next promotion has ended. */
-  wasDemoted: boolean;
   /** The call in progress, unless that is a recurring monitor. */
   busyWith: Call | null;
   /** When the recurring monitor that is in progress began. */
@@ -70,7 +68,6 @@ export class Copies {
       isPhantom: false,
       failedTask: null,
       hasMigrated: false,
-      wasDemoted: false,
       busyWith: null,
       monitoringSinceMs: null,
       monitoredAtMs: new Map(),
@@ -90,7 +87,6 @@ export class Copies {
         other.visibleFromMs = Math.min(other.visibleFromMs, nowMs);
     copy.isPhantom = false;
     if (task in GAINS) copy.has[GAINS[task]!] = true;
-    if (task === "demote") copy.wasDemoted = true;
     if (task in ENDS) {
       const untilMs = orderedAtMs === null ? nowMs + this.#noticedMs : -Infinity;
       endService(copy, task === "stop" ? ROLES : ["promoted"], untilMs);
@@ -109,7 +105,6 @@ export class Copies {
       copy.isHidden = copy.isStray;
     }
     if (task === "notify") return;
-    if (task === "promote") copy.wasDemoted = false;
     if (rc === RC.error) copy.failedTask = task;
     else if (rc === RC.notRunning) {
       if (task !== "monitor") copy.failedTask = task;

@@ -36,10 +36,6 @@ function tooEarly(call: Call, role: Role, { rules, copies }: Situation): string 
       primaries: primaries.map((id) => rules.primitives.get(id)!),
       dependent: rules.primitives.get(dependent)!,
       isPrimaryStuckTwice: primaries.some((id) => isStuckTwice(id, copies, rules)),
-      mayPrimaryRestart: copies.some(
-        ({ primitive, wasDemoted }) =>
-          wasDemoted && primaries.includes(primitive) && isOrdered(primitive, rules),
-      ),
     };
     if (Object.values(EARLY_STARTS).some((applies) => applies(start))) continue;
     const serving = copies.filter(
@@ -93,12 +89,6 @@ function neededElsewhere(call: Call, role: Role, situation: Situation): string |
       return `order: ${describe(call)} while ${dependent} is ${dependentRole} on ${user.node}`;
   }
   return null;
-}
-
-function isOrdered(id: string, { ties }: Rules): boolean {
-  return ties.some(
-    (one) => one.kind === "after" && one.dependent === id && one.dependentRole === "started",
-  );
 }
 
 function isStuckTwice(id: string, copies: readonly Copy[], rules: Rules): boolean {

@@ -26,8 +26,6 @@ export interface EarlyStart {
   readonly dependent: Primitive;
   /** True if a primary runs on more nodes than it may, and one of its copies is unmanaged. */
   readonly isPrimaryStuckTwice: boolean;
-  /** True if a primary starts after another resource, and has been demoted. */
-  readonly mayPrimaryRestart: boolean;
 }
 
 export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolean>> = {
@@ -36,9 +34,6 @@ export const EARLY_STARTS: Readonly<Record<string, (start: EarlyStart) => boolea
     tie.isAnyOf === true && primaries.some(({ path }) => path.length > 1),
   // A primitive has one role and one place, whichever of its copies they belong to
   "unmanaged-primary-runs-twice": ({ isPrimaryStuckTwice }) => isPrimaryStuckTwice,
-  // The restart of `promoted-primary-restarts` does not hold back a start either
-  "start-during-restart": ({ tie, primaries, mayPrimaryRestart }) =>
-    tie.primaryRole === "promoted" && mayPrimaryRestart && !primaries[0]!.isHeldDown,
 };
 
 export const EARLY_STOPS: Readonly<Record<string, (stop: EarlyStop) => boolean>> = {
