@@ -3,5 +3,5 @@ export type { Facts, Step } from "./interlock.ts";
 export { refusalText } from "./refusal.ts";
 export type { PossibleCopy, Refusal, Role } from "./refusal.ts";
 export { leavesOrphansRunning } from "./limits.ts";
-export { usesOf } from "./uses.ts";
+export { earlierMembers, usesOf } from "./uses.ts";
 export type { Use } from "./uses.ts";

@@ -45,11 +45,22 @@ export function usesOf(configuration: XmlElement, primitive: ResourceId): readon
   return [...usesInGroup(configuration, primitive), ...ordered];
 }
 
-function usesInGroup(configuration: XmlElement, primitive: ResourceId): readonly Use[] {
+/** Returns the members of the primitive's group that it uses. */
+export function earlierMembers(configuration: XmlElement, id: ResourceId): readonly ResourceId[] {
+  const members = orderedGroupOf(configuration, id);
+  return members.slice(0, members.indexOf(id));
+}
+
+function orderedGroupOf(configuration: XmlElement, primitive: ResourceId): readonly ResourceId[] {
   const group = resourcePath(configuration, primitive).at(-2);
   if (group?.name !== "group") return [];
-  if (possibleMeta(configuration, idOf(group), "ordered").includes(false)) return [];
-  const members = primitivesIn(group);
+  const isOrdered = !possibleMeta(configuration, idOf(group), "ordered").includes(false);
+  return isOrdered ? primitivesIn(group) : [];
+}
+
+function usesInGroup(configuration: XmlElement, primitive: ResourceId): readonly Use[] {
+  const members = orderedGroupOf(configuration, primitive);
+  if (members.length === 0) return [];
   const users = members.slice(members.indexOf(primitive) + 1);
   return Object.values(GAINS).map((role) => ({ role, users, userRole: role, alternatives: [] }));
 }

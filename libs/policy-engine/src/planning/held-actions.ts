@@ -1,7 +1,7 @@
 /** Removes the actions that the scheduler plans only because it takes a pinned copy for unmanaged. */
 import type { XmlElement } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
-import { type Refusal, gainOf, usesOf } from "@quorate/interlock";
+import type { NodeName, ResourceId } from "@quorate/core";
+import { type Refusal, earlierMembers, gainOf, usesOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import type { Decision } from "@quorate/scheduler";
 import { type Graph, withPredecessors, withoutActions } from "@quorate/transition";
@@ -28,17 +28,23 @@ export function withoutHeldShutdowns({ graph, state }: Decision, pinned: readonl
   return withoutActions({ ...graph, actions }, ids);
 }
 
-/** A pinned copy that has failed or is unconfirmed serves no new user; it may not run. */
+/** A pinned copy serves no new user if it has failed, is unconfirmed, or its group is incomplete. */
 export function withoutUsersOfFailed(
   { graph, state }: Decision,
   refusals: readonly Refusal[],
   configuration: XmlElement,
 ): Graph {
   const failed = state.resources.filter((one) => one.failed);
+  const willRun = (id: ResourceId, node: NodeName): boolean =>
+    state.resources.some((one) => one.configId === id && one.runningOn.includes(node)) ||
+    graph.actions
+      .filter(isOperation)
+      .some((one) => configuredId(one.resource) === id && gainOf(one)?.node === node);
   const held = refusals.flatMap(({ rule, resource, node }) => {
     const id = configuredId(resource);
     const hasFailed = failed.some((one) => one.configId === id && one.runningOn.includes(node));
-    if (!hasFailed && rule !== "unconfirmed") return [];
+    const lacksMember = earlierMembers(configuration, id).some((one) => !willRun(one, node));
+    if (!hasFailed && !lacksMember && rule !== "unconfirmed") return [];
     const uses = usesOf(configuration, id);
     return graph.actions.filter(isOperation).filter((action) => {
       const [gain, user] = [gainOf(action), configuredId(action.resource)];

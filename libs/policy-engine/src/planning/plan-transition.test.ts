@@ -98,6 +98,24 @@ test("no user starts on a failed resource that is pinned", () => {
   expect(result).toMatchObject({ steps: [], refused: ["disk stop n1"] });
 });
 
+test("no user starts on a pinned group whose first member is stopped", () => {
+  const pair = group("pair", [DISK, primitive("mirror")]);
+  const { steps } = plan({
+    resources: [clone("pairs", pair, "promotable=true promoted-max=2"), APP, UNMANAGED_DB],
+    constraints: [
+      order("pairs", "db"),
+      '<rsc_order id="o" first="pairs" first-action="promote" then="app" then-action="start"/>',
+      '<rsc_colocation id="c" rsc="app" with-rsc="pairs" with-rsc-role="Promoted" score="INFINITY"/>',
+    ],
+    nodes: {
+      n1: "disk:promote disk:monitor=7 mirror:promote app db",
+      n2: "disk:promote mirror:promote",
+    },
+    attributes: { n1: "master-disk=10 master-mirror=10", n2: "master-disk=5 master-mirror=5" },
+  });
+  expect(steps).not.toContain("app start n1");
+});
+
 test("a pin does not keep a second copy running", () => {
   const { steps } = plan({
     ...STACK,
