@@ -81,6 +81,24 @@ export function lacksPrimaryRole({ primaries, primaryRole }: Tie, { primitives }
 }
 
 /**
+ * `unpaired-instances`, confirmed with 2.1.5: an order does not place the instances of an interleaved
+ * clone. Without a colocation, two clones with `clone-max` may get no node in common.
+ */
+export function mayLackPair({ dependent, primaries }: Tie, { primitives, ties }: Rules): boolean {
+  const own = primitives.get(dependent)!;
+  const isLimited = ({ isCloned, most }: Primitive): boolean => isCloned && most.started < Infinity;
+  const isColocated = (id: string): boolean =>
+    ties.some(
+      (one) => one.kind === "with" && one.dependent === dependent && one.primaries.includes(id),
+    );
+  return (
+    own.isInterleaved &&
+    isLimited(own) &&
+    primaries.some((id) => isLimited(primitives.get(id)!) && !isColocated(id))
+  );
+}
+
+/**
  * `blocked-promotion` and `blocked-promotion-of-promoted`: an instance that would be promoted after
  * a primary that is stopped gets no monitor.
  */
