@@ -8,7 +8,7 @@ const pairs = (tag, values) =>
     .map(([name, value]) => `<nvpair name="${name}" value="${String(value)}"/>`)
     .join("")}</${tag}>`;
 const primitive = (id, meta = {}) =>
-  `<primitive id="${id}">${pairs("meta_attributes", meta)}</primitive>`;
+  `<primitive id="${id}" class="ocf">${pairs("meta_attributes", meta)}</primitive>`;
 const clone = (id, meta) =>
   `<clone id="${id}s">${pairs("meta_attributes", meta)}${primitive(id)}</clone>`;
 
@@ -76,6 +76,7 @@ test.each([
   ["promote vm@n1", "vm@n1", "copies"],
   ["start ip:0@n1", "ip:1@n1 ip:2@n2", "allowed"],
   ["start ip:0@n1", "ip:0@n2", "copies"],
+  ["start ip@n1", "ip@n2", "copies"],
   ["start ip:0@n1", "ip:1@n1 ip:2@n1", "copies"],
   ["stop fs@n1", "fs@n1 app@n1", "users"],
   ["stop fs@n1", "fs@n1 app@n1/granted", "users"],

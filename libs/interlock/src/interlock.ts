@@ -7,7 +7,13 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { isPingNode, leavesOrphansRunning, limitOf, requiresFencing } from "./limits.ts";
+import {
+  isPingNode,
+  isUniqueClone,
+  leavesOrphansRunning,
+  limitOf,
+  requiresFencing,
+} from "./limits.ts";
 import type { PossibleCopy, Refusal, Role } from "./refusal.ts";
 import { type Use, usesOf } from "./uses.ts";
 
@@ -100,6 +106,7 @@ export class Interlock {
       .filter((one) => has(one, gain.role) && !isOwn(one))
       .filter((one) => one.basis !== "uncovered" || !isPingNode(configuration, one.node))
       .filter((one) => !isOrphan(one) || !leavesOrphansRunning(configuration));
+    if (isAnonymous && others.length > 0 && isUniqueClone(configuration, primitive)) return others;
     if (!isUnique) return countOf(others, "node") < total ? null : others;
 
     const twins = others.filter(isSame);

@@ -1,5 +1,5 @@
 /** Reads how many copies of a primitive the configuration allows. */
-import { type MetaName, type XmlElement, child } from "@quorate/cib";
+import { type MetaName, type XmlElement, child, descendants } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Role } from "./refusal.ts";
 import { possibleMeta, possibleProperty, resourcePath } from "./settings.ts";
@@ -30,6 +30,18 @@ export function limitOf(configuration: XmlElement, primitive: ResourceId, role: 
     total: isPromotable ? highest("promoted-max", "master-max") : 0,
     perNode: highest("promoted-node-max", "master-node-max"),
   };
+}
+
+/** True if every instance must have a number. An agent of another class makes a clone anonymous. */
+export function isUniqueClone(configuration: XmlElement, primitive: ResourceId): boolean {
+  const path = resourcePath(configuration, primitive);
+  const asksForIt = ({ attributes }: XmlElement): boolean =>
+    possibleMeta(configuration, attributes["id"]!, "globally-unique").every((one) => one === true);
+  const members = path.slice(0, 1).flatMap((top) => [...descendants(top)]);
+  return (
+    path.every(asksForIt) &&
+    members.every(({ name, attributes }) => name !== "primitive" || attributes["class"] === "ocf")
+  );
 }
 
 /** False if the administrator accepts a start beside the copy on a lost node. */
