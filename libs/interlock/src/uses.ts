@@ -45,9 +45,12 @@ export function usesOf(configuration: XmlElement, primitive: ResourceId): readon
   return [...usesInGroup(configuration, primitive), ...ordered];
 }
 
-/** Returns the members of the primitive's group that it uses. */
+/** Returns the members of the primitive's group that it needs on its own node. */
 export function earlierMembers(configuration: XmlElement, id: ResourceId): readonly ResourceId[] {
   const members = orderedGroupOf(configuration, id);
+  if (members.length === 0) return [];
+  const group = idOf(resourcePath(configuration, id).at(-2)!);
+  if (possibleMeta(configuration, group, "collocated").includes(false)) return [];
   return members.slice(0, members.indexOf(id));
 }
 

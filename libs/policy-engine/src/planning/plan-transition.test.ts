@@ -116,6 +116,19 @@ test("no user starts on a pinned group whose first member is stopped", () => {
   expect(steps).not.toContain("app start n1");
 });
 
+test("a user starts on a pinned member of a group that spans nodes", () => {
+  const result = plan({
+    resources: [group("pair", [primitive("a"), DISK], "collocated=false"), UNMANAGED_DB, APP],
+    constraints: [
+      ...["db", "app"].map((user) => order("disk", user)),
+      ...["a", "disk"].map((member) => location(member, "n2", 100)),
+      location("app", "n1", 100),
+    ],
+    nodes: { n1: "disk db", n2: "a" },
+  });
+  expect(result).toMatchObject({ steps: ["app start n1"], refused: ["disk stop n1"] });
+});
+
 test("a pin does not keep a second copy running", () => {
   const { steps } = plan({
     ...STACK,
