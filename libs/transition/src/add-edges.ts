@@ -7,7 +7,7 @@ export interface Edge {
   readonly next: ActionId;
 }
 
-/** Of two edges that contradict each other, the earlier one is kept. */
+/** If two edges contradict each other, the earlier one is kept. */
 export function withEdges(
   graph: Graph,
   edges: readonly Edge[],

@@ -252,7 +252,7 @@ export interface Resource {
   /** For a clone with notify=true, the tasks that its instances are notified of. */
   readonly notifiedTasks: NotifiedTask[];
   reload: boolean;
-  /** What the caller demands of this copy: see amendments.ts. */
+  /** The amendment that applies to this copy: see amendments.ts. */
   amended: "stop" | "demote" | "pin" | null;
   /** Why the caller demands a stop or demotion. */
   amendmentReason: string | null;
