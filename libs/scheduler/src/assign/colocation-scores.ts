@@ -117,6 +117,7 @@ function applyLeafPrimary(
   if (primary.provisional || !dependent.provisional || !roleApplies(dependent, primary, colocation))
     return;
   const { attribute, score } = colocation;
+  if (score <= -INFINITY && cluster.absentFrom.get(primary) === primary.assigned) return;
   const place =
     primary.assigned === null
       ? null

@@ -89,6 +89,8 @@ export interface Cluster {
    * assignment, because the parameters depend on where a container is placed.
    */
   readonly deferred: (() => void)[];
+  /** Primitives that will lose this node after the assignment, and so keep nothing away from it. */
+  readonly absentFrom: Map<Resource, Node>;
   readonly preferenceBudget: PreferenceBudget;
   haveFenceDevice: boolean;
   /**

@@ -3,6 +3,7 @@
  * placed the dependents by then, and so
  *
  * - starts a dependent beside a clone instance that is missing, such as a server without its mount;
+ * - keeps a resource down that must avoid such an instance, although the node is free;
  * - restarts, at every decision, a dependent that is ordered after that clone;
  * - leaves an instance promoted although the primary of its promoted role stops.
  *
@@ -24,7 +25,8 @@ import { addNodeScore, ban } from "../read/resources.ts";
 
 /** A primary that cannot start on a node. */
 export interface AbsentPrimary {
-  readonly correction: "ban-clone" | "ban-promotion" | "unassign-instance";
+  /** `free-node` unassigns the instance, and lets the resources that must avoid it use its node. */
+  readonly correction: "ban-clone" | "ban-promotion" | "unassign-instance" | "free-node";
   /** The clone or instance to which the correction applies. */
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -53,8 +55,13 @@ export function newAbsentPrimaries(
 export function banAbsentPrimaries(cluster: Cluster, absent: readonly AbsentPrimary[]): void {
   for (const { correction, resource: id, node: name, primary } of absent) {
     if (correction === "unassign-instance") continue;
-    const resource = cluster.resources.find((one) => one.id === id)!;
     const node = cluster.nodes.find((one) => one.name === name)!;
+    if (correction === "free-node") {
+      for (const leaf of leavesOf(instanceOf(cluster, { resource: id, primary })))
+        cluster.absentFrom.set(leaf, node);
+      continue;
+    }
+    const resource = cluster.resources.find((one) => one.id === id)!;
     if (correction === "ban-clone")
       addNodeScore(cluster, resource, node.index, ban("order", "its start there is blocked"));
     else
@@ -72,12 +79,19 @@ export function banAbsentPrimaries(cluster: Cluster, absent: readonly AbsentPrim
 /** Call after the assignment, so that nothing else moves. */
 export function unassignAbsentPrimaries(cluster: Cluster, absent: readonly AbsentPrimary[]): void {
   for (const { correction, resource: id, node, primary } of absent) {
-    if (correction !== "unassign-instance") continue;
-    const clone = cluster.resources.find((one) => one.id === primary)!;
-    const instance = [...clone.children, ...leavesOf(clone)].find((one) => one.id === id)!;
+    if (correction !== "unassign-instance" && correction !== "free-node") continue;
+    const instance = instanceOf(cluster, { resource: id, primary });
     if (leavesOf(instance).some(({ assigned }) => assigned?.name === node))
       loseNode(instance, `its start on ${node} is blocked`);
   }
+}
+
+function instanceOf(
+  { resources }: Cluster,
+  { resource, primary }: Pick<AbsentPrimary, "resource" | "primary">,
+): Resource {
+  const clone = resources.find((one) => one.id === primary)!;
+  return [...clone.children, ...leavesOf(clone)].find((one) => one.id === resource)!;
 }
 
 function keyOf({ correction, resource, node }: AbsentPrimary): string {
@@ -105,13 +119,17 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
     const about = { node: node.name, primary: clone.id };
     if (isColocated && !served.has(node))
       return [{ correction: "ban-clone", resource: clone.id, ...about }];
+    const found: AbsentPrimary[] = [];
     // Otherwise a working primary would be demoted for an instance that never starts
     if (!served.has(node) && winsPromotion(instance) && !mayHidePrimary(clone, node))
-      return [{ correction: "ban-promotion", resource: clone.id, ...about }];
+      found.push({ correction: "ban-promotion", resource: clone.id, ...about });
     // As in Pacemaker, the stop of an instance restarts the ordered dependents once
-    if (isOrdered && !instance.runningOn.includes(node))
-      return [{ correction: "unassign-instance", resource: instance.id, ...about }];
-    return [];
+    if (instance.runningOn.includes(node)) return found;
+    if (asPrimary(clone).some(keepsDependentDown))
+      found.push({ correction: "free-node", resource: instance.id, ...about });
+    else if (isOrdered)
+      found.push({ correction: "unassign-instance", resource: instance.id, ...about });
+    return found;
   });
   return isOrdered ? [...corrections, ...members] : corrections;
 }
@@ -260,6 +278,10 @@ function isAbsent({ known }: Cluster, primary: Resource, node: Node): boolean {
 
 function isMandatoryOnNode({ score, attribute }: Colocation): boolean {
   return score >= INFINITY && attribute === "#uname";
+}
+
+function keepsDependentDown({ score, dependent }: Colocation): boolean {
+  return score <= -INFINITY && leavesOf(dependent).some(({ assigned }) => assigned === null);
 }
 
 function willRun(leaf: Resource): boolean {

@@ -112,6 +112,7 @@ function emptyCluster(cib: Cib, nowMs: number, ignoresStickiness: boolean): Clus
     failedOperations: [],
     expiredMonitors: new Set(),
     deferred: [],
+    absentFrom: new Map(),
     warnings: [],
     recheckAtMs: recheck,
     unfencing: options.fencingEnabled && outline.usesUnfencing,
