@@ -194,6 +194,11 @@ export class Engine {
     return this.#parts.dc.refusals;
   }
 
+  /** The operations that have passed the interlock, and that no executor has accepted yet. */
+  get queuedOperations(): Dc["queuedOperations"] {
+    return this.#parts.dc.queuedOperations;
+  }
+
   get isDcUndecided(): boolean {
     return this.#parts.dc.isUndecided;
   }

@@ -160,6 +160,10 @@ export class Dc {
     return this.#transitions.refusals;
   }
 
+  get queuedOperations(): Executors["unaccepted"] {
+    return this.#leading?.executors.unaccepted ?? [];
+  }
+
   get leading(): boolean {
     return this.#leading !== null;
   }

@@ -134,6 +134,8 @@ export class SiteWorkload implements Workload {
     // A new leader may not have applied its log yet
     if (replica.applied < (this.#leader?.replica.applied ?? 0)) return;
     this.#leader = { term, replica, engine };
+    // A command may wait for the answer to a ping, and cannot be withdrawn meanwhile
+    for (const operation of engine.queuedOperations) this.onOrder(operation);
     this.#followConfiguration(replica);
     for (const [name, { order, bootId, condition }] of replica.nodes) {
       const machine = this.#world.nodes.get(name)!;

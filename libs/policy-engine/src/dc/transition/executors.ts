@@ -157,6 +157,10 @@ export class Executors {
     return members.filter(({ node }) => !this.#joined.has(node)).map(({ node }) => node);
   }
 
+  get unaccepted(): ExecutorLink["unaccepted"] {
+    return [...this.links.values()].flatMap((link) => link.unaccepted);
+  }
+
   /** True if every executor has accepted this DC and all commands, and answers pings. */
   get isSettled(): boolean {
     const { liveness } = this.#options;
