@@ -3,6 +3,7 @@ import { simulateGraph } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import {
   clone,
+  colocation,
   group,
   location,
   order,
@@ -195,4 +196,22 @@ test("an unmanaged user holds nothing at the operating system's shutdown", () =>
     attributes: { n1: `shutdown=1 ${SYSTEM_SHUTDOWN}=1` },
   });
   expect(result).toMatchObject({ steps: ["disk stop n1"], refused: [], leaving: ["n1"] });
+});
+
+test("a guest stops if its migration and the move of a clone instance wait for each other", () => {
+  const { steps } = plan({
+    resources: [
+      clone("dbs", primitive("db"), "promotable=true clone-max=2"),
+      primitive("vm", "allow-migrate=true"),
+    ],
+    constraints: [
+      order("dbs", "vm"),
+      colocation("vm", "dbs", "INFINITY"),
+      location("dbs", "n3", 50),
+      location("vm", "n1", "INFINITY"),
+    ],
+    nodes: { n1: "", n2: "db:promote", n3: "db vm" },
+    attributes: { n2: "master-db=10", n3: "master-db=5" },
+  });
+  expect(steps).toEqual(expect.arrayContaining(["db promote n3", "vm start n1"]));
 });
