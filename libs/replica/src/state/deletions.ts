@@ -202,11 +202,11 @@ function lastDefinitions(
 function linksOf(
   deleted: ReadonlySet<ResourceId>,
   before: Cib,
-  { ledger }: Replica,
+  { cib, ledger }: Replica,
 ): readonly OrderLink[] {
   const { topOf, primitivesOf } = resourceIndex({ cib: before, index: null });
   const isDisabled = (id: ResourceId): boolean =>
-    effectiveMeta(before, id, "target-role")?.toLowerCase() === "stopped";
+    [before, cib].some((one) => effectiveMeta(one, id, "target-role")?.toLowerCase() === "stopped");
   const tops = new Set([...deleted].map((id) => topOf.get(id)));
   const isAffected = ({ kind, providers, users }: OrderLink): boolean =>
     [...providers.ids, ...users.ids].some((id) =>
