@@ -84,7 +84,8 @@ export function lacksPrimaryRole({ primaries, primaryRole }: Tie, { primitives }
  * `unpaired-instances`, confirmed with 2.1.5: an order does not place the instances of an interleaved
  * clone. Without a colocation, two clones with `clone-max` may get no node in common.
  */
-export function mayLackPair({ dependent, primaries }: Tie, { primitives, ties }: Rules): boolean {
+export function mayLackPair({ dependent, primaries }: Tie, rules: Rules): boolean {
+  const { primitives, ties, nodeCount } = rules;
   const own = primitives.get(dependent)!;
   const isLimited = ({ isCloned, most }: Primitive): boolean => isCloned && most.started < Infinity;
   const isColocated = (id: string): boolean =>
@@ -98,11 +99,13 @@ export function mayLackPair({ dependent, primaries }: Tie, { primitives, ties }:
     const orders = ties.filter((one) => one.kind === "after" && one.dependent === id);
     for (const first of orders.flatMap((one) => one.primaries)) earlier.add(first);
   }
-  return (
-    own.isInterleaved &&
-    isLimited(own) &&
-    [...earlier].some((id) => isLimited(primitives.get(id)!) && !isColocated(id))
-  );
+  const limited = [...earlier].filter((id) => isLimited(primitives.get(id)!) && !isColocated(id));
+  const nodesWithout = (id: string): number => {
+    const follows = ties.some((one) => one.kind === "with" && one.dependent === id);
+    return nodeCount - (follows ? 1 : primitives.get(id)!.most.started);
+  };
+  const excluded = [dependent, ...limited].reduce((sum, id) => sum + nodesWithout(id), 0);
+  return own.isInterleaved && isLimited(own) && excluded >= nodeCount;
 }
 
 /**

@@ -38,6 +38,7 @@ const NO_RULES: Rules = {
   primitives: new Map(),
   ties: [],
   banned: new Set(),
+  nodeCount: 0,
   nodesInMaintenance: new Set(),
 };
 
