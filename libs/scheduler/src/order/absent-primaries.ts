@@ -125,7 +125,7 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
       found.push({ correction: "ban-promotion", resource: clone.id, ...about });
     // As in Pacemaker, the stop of an instance restarts the ordered dependents once
     if (instance.runningOn.includes(node)) return found;
-    if (asPrimary(clone).some(keepsDependentDown))
+    if (keepsDependentDown(clone))
       found.push({ correction: "free-node", resource: instance.id, ...about });
     else if (isOrdered)
       found.push({ correction: "unassign-instance", resource: instance.id, ...about });
@@ -280,8 +280,13 @@ function isMandatoryOnNode({ score, attribute }: Colocation): boolean {
   return score >= INFINITY && attribute === "#uname";
 }
 
-function keepsDependentDown({ score, dependent }: Colocation): boolean {
-  return score <= -INFINITY && leavesOf(dependent).some(({ assigned }) => assigned === null);
+/** A dependent that others follow could change which instance is blocked, at every decision. */
+function keepsDependentDown(clone: Resource): boolean {
+  const repelled = asPrimary(clone).flatMap((one) => (one.score > -INFINITY ? [] : one.dependent));
+  return (
+    repelled.every((one) => asPrimary(one).length === 0) &&
+    repelled.flatMap(leavesOf).some(({ assigned }) => assigned === null)
+  );
 }
 
 function willRun(leaf: Resource): boolean {
