@@ -128,7 +128,9 @@ export function applyDeparture(replay: Replay, entry: HistoryEntry): void {
   if (arrival !== null && arrival.status !== STATUS.pending) {
     if (arrival.rc === RC.ok && arrival.status === STATUS.done) {
       replay.role = "Stopped";
-      resource.danglingSources.push(source);
+      // The guest has left, so a stopped source is not fenced for this stop. The ledger remembers it
+      const hasLeft = source.isRecordedByQuorate && !source.online && !source.unclean;
+      if (!hasLeft) resource.danglingSources.push(source);
     } else if (taken) {
       addActive(replay.cluster, resource, target);
     } else {
