@@ -60,6 +60,8 @@ const NOTES_MAX = 400;
  * nodes. About 50 is normal.
  */
 const STORM = 1_000;
+/** The events that one command of the administrator may add: a commit and a small transition. */
+const EVENTS_PER_COMMAND = 100;
 /** A fence request counts as lost once the gateway's own timeout plus this margin has passed. */
 const FENCE_SLACK_MS = 1_000;
 const VERBS: Partial<Record<FenceRequest["action"], string>> = {
@@ -172,6 +174,7 @@ export class World implements Environment {
    * trace.
    */
   #notes: (() => string)[] = [];
+  #recentEvents = 0;
   /** If false, only the newest lines of the trace are kept. */
   keepsAllNotes = false;
   /** The chance, per thousand, that an agent's start fails. */
@@ -380,21 +383,26 @@ export class World implements Environment {
     });
   }
 
+  /** Work that the administrator has asked for is no storm. */
+  allowForCommand(): void {
+    this.#recentEvents -= EVENTS_PER_COMMAND;
+  }
+
   /** Runs until the virtual time `untilMs`. Throws on a message storm (see `STORM`). */
   run(untilMs: number): void {
     let secondEndsMs = this.queue.nowMs + 1_000;
-    let happened = 0;
+    this.#recentEvents = 0;
     while (this.queue.next(untilMs)) {
-      happened += 1;
+      this.#recentEvents += 1;
       // The cluster may grow during the run
       const most = STORM * this.nodes.size * (this.nodes.size - 1);
-      if (happened > most)
+      if (this.#recentEvents > most)
         throw new Violation(
           `storm: ${most} simulation events within ${Math.round(this.queue.nowMs - secondEndsMs + 1_000)} ms`,
         );
       if (this.queue.nowMs < secondEndsMs) continue;
       secondEndsMs = this.queue.nowMs + 1_000;
-      happened = 0;
+      this.#recentEvents = 0;
     }
     this.queue.nowMs = Math.max(this.queue.nowMs, untilMs);
   }

@@ -205,6 +205,7 @@ export class SiteWorkload implements Workload {
     const node = usable[choice % usable.length];
     if (node === undefined) return;
     world.note(`${node.name}# ${line}`);
+    world.allowForCommand();
     step.perform(new NodeTerminal(world, this.#agents, node, this.#configurations), ...words);
   }
 }
