@@ -196,6 +196,11 @@ function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void 
   if (node.fenceReason !== null) node.fenceCause = entry.attributes["fence-reason"] ?? null;
 }
 
+/** True for a node of Quorate that is offline, and needs no fencing so far. */
+export function hasLeftCleanly({ isRecordedByQuorate, online, unclean }: Node): boolean {
+  return isRecordedByQuorate && !online && !unclean;
+}
+
 interface MembershipState {
   readonly inCcm: boolean;
   readonly up: boolean;

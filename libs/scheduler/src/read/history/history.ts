@@ -12,7 +12,8 @@ import { isRemote } from "../../model/node.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { rank } from "../../model/role.ts";
 import { addActive } from "./active-resources.ts";
-import { STATUS } from "./history-entry.ts";
+import { hasLeftCleanly } from "../nodes.ts";
+import { RC, STATUS } from "./history-entry.ts";
 import { hasObsoleteId, resourceOfHistory } from "./match-history-to-resource.ts";
 import { addNodePriority } from "../node-priorities.ts";
 import { applyOperation } from "./operation-result.ts";
@@ -222,7 +223,7 @@ function conclude(replay: Replay): void {
   if (replay.role !== "Unknown") markKnown(cluster, resource, node);
   if (hasEndedWithNode(replay)) {
     replay.role = "Stopped";
-    replay.onFail = "ignore";
+    if (replay.onFail !== "stop" || resource.agent.class === "stonith") replay.onFail = "ignore";
   }
   const active = rank(replay.role) > rank("Stopped");
   if (active && !node.online && !node.maintenance && resource.managed)
@@ -245,11 +246,15 @@ function conclude(replay: Replay): void {
 
 /**
  * A started fence device is only a monitor in the node's executor, so a node that has left cleanly
- * does not run it any more. Pacemaker would fence that node.
+ * does not run it any more. Nor does it run a resource that had crashed; until that has been stopped,
+ * the ledger keeps it from starting elsewhere. Pacemaker would fence the node.
  */
-function hasEndedWithNode({ resource, node, role }: Replay): boolean {
-  const hasLeft = node.isRecordedByQuorate && !node.online && !node.unclean;
-  return hasLeft && resource.agent.class === "stonith" && rank(role) > rank("Stopped");
+function hasEndedWithNode({ resource, node, role, entries, onFail }: Replay): boolean {
+  if (!hasLeftCleanly(node) || rank(role) <= rank("Stopped")) return false;
+  if (resource.agent.class === "stonith") return true;
+  const last = entries.at(-1);
+  const hasCrashed = last?.task === "monitor" && last.rc === RC.notRunning;
+  return hasCrashed && onFail !== "fence" && onFail !== "block";
 }
 
 function makeStopsOptional(resource: Resource, node: Node): void {
