@@ -6,6 +6,7 @@ import type { Cluster } from "../model/cluster.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 import { INFINITY, addScores } from "../model/score.ts";
+import { pullLimit } from "./unpinned-scores.ts";
 
 export interface RoleLookup {
   /** Returns the node's value of the colocation attribute. */
@@ -47,9 +48,10 @@ export function applyRoleLocation(
         reached.set(index, addScores(reached.get(index) ?? 0, score));
     }
   }
+  const most = mandatory ? pullLimit(dependent, clone, reached) : INFINITY;
   for (const index of dependent.scores.listed()) {
     const pull = reached.get(index);
-    if (pull !== undefined) dependent.scores.add(index, pull, 0);
+    if (pull !== undefined) dependent.scores.add(index, Math.min(pull, most), 0);
     else if (mandatory) dependent.scores.set(index, -INFINITY);
   }
 }
