@@ -12,6 +12,7 @@ import {
 } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { type DeletedPrimitive, elementOf } from "@quorate/replica";
+import type { OrderPair } from "./remembered-orders.ts";
 
 /** As in Pacemaker, a deleted resource stops even if it was unmanaged or blocked. */
 const SWITCHES: ReadonlySet<string | null> = new Set([
@@ -23,6 +24,12 @@ const SWITCHES: ReadonlySet<string | null> = new Set([
 
 const RESTORED = new WeakMap<DeletedPrimitive["definition"], XmlElement>();
 
+interface Relations {
+  readonly binding: ReadonlySet<ResourceId>;
+  readonly unmanaged: ReadonlySet<ResourceId>;
+  readonly pairs: readonly OrderPair[];
+}
+
 /**
  * No constraint can order the members of a cloned group, so such a member returns to its position.
  * It joins remaining members only if it is in `binding`, because the later ones then stop.
@@ -30,17 +37,14 @@ const RESTORED = new WeakMap<DeletedPrimitive["definition"], XmlElement>();
 export function withRestored(
   resources: XmlElement,
   newestFirst: readonly DeletedPrimitive[],
-  { binding, unmanaged }: Readonly<Record<"binding" | "unmanaged", ReadonlySet<ResourceId>>>,
+  { binding, unmanaged, pairs }: Relations,
 ): XmlElement {
   const tops = [...resources.children];
   for (const { id, definition, clone } of newestFirst) {
     const disabled = restored(definition, id);
     const primitive = unmanaged.has(id) ? withMeta(disabled, "is-managed", "false") : disabled;
-    if (clone === undefined) {
-      tops.push(primitive);
-      continue;
-    }
-    const { members } = clone;
+    // A plain group may have been cloned since
+    const members = clone?.members ?? groupAround(id, pairs);
     const from = binding.has(id) ? 0 : resources.children.length;
     const hasSibling = (top: XmlElement): boolean =>
       child(top, "group")?.children.some((one) => members.includes(idOf(one))) === true;
@@ -49,11 +53,23 @@ export function withRestored(
       tops[at] = withChild(tops[at]!, withMember(child(tops[at]!, "group")!, primitive, members));
       continue;
     }
+    if (clone === undefined) {
+      tops.push(primitive);
+      continue;
+    }
     const group = makeElement("group", { id: `${RESTORED_PREFIX}${id}-group` }, [primitive]);
     const shell = restored(clone.definition, `${RESTORED_PREFIX}${id}-clone`);
     tops.push(withChild(shell, members.length > 1 ? group : primitive));
   }
   return withChildren(resources, tops);
+}
+
+/** Returns the members of the primitive's former group, or none if it was the first or last one. */
+function groupAround(id: ResourceId, pairs: readonly OrderPair[]): readonly ResourceId[] {
+  const earlier = pairs.filter(({ kind, user }) => kind === "group" && user.id === id);
+  const later = pairs.filter(({ kind, provider }) => kind === "group" && provider.id === id);
+  if (earlier.length === 0 || later.length === 0) return [];
+  return [...earlier.map(({ provider }) => provider.id), id, ...later.map(({ user }) => user.id)];
 }
 
 /** Inserts the primitive before the first member that used to follow it. */

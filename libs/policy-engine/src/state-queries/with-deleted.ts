@@ -102,7 +102,7 @@ function restore(cib: Cib, replica: DeletionState): XmlElement {
       .map(({ provider }) => provider.id)
       .filter((id) => !spared.has(id)),
   );
-  const resources = withRestored(source, primitives, { binding, unmanaged });
+  const resources = withRestored(source, primitives, { binding, unmanaged, pairs });
   const restored = withConfiguration(cib, withSection(configuration, resources));
   const { topOf } = resourceIndex({ cib: restored, index: null });
   const bans = [...groupBy(primitives, ({ id }) => topOf.get(id)!)]
