@@ -5,6 +5,8 @@ import { type Draft, type DraftElement, draftOf, elementOf } from "./draft.ts";
 import type { AddConstraintIntent, UpdateConstraintIntent } from "./intent.ts";
 import { oneWithId, refuse } from "./refusal.ts";
 import { configuredName } from "./node-attributes.ts";
+import { RESOURCE_ATTRIBUTES } from "./references.ts";
+import { cloneAround } from "./resources.ts";
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 
@@ -29,6 +31,7 @@ export function addConstraint(draft: Draft, intent: AddConstraintIntent): void {
     id = draft.newId(own);
   }
   const constraint = constraints.add(`rsc_${type}`, { id, ...attributes });
+  if (style !== "pcs") redirectToClones(draft, constraint);
   const { score } = attributes;
   if (score !== undefined && style !== "pcs") constraint.write("score", spelledOut(score));
   if (rules.length === 0) return;
@@ -62,6 +65,17 @@ export function updateConstraint(draft: Draft, { id, settings }: UpdateConstrain
 export function constraintOf(draft: Draft, id: string): DraftElement {
   const all = draft.items("constraints");
   return oneWithId(all, id, { what: "constraint", advice: "see `quorate constraint list`" });
+}
+
+/** An order or colocation that names a resource inside a clone would bind one instance at most. */
+function redirectToClones(draft: Draft, constraint: DraftElement): void {
+  const ends = RESOURCE_ATTRIBUTES.flatMap((name) => {
+    const id = constraint.get(name);
+    const resource = id === undefined ? undefined : draft.find(id);
+    return resource === undefined ? [] : { name, id: (cloneAround(resource) ?? resource).id };
+  });
+  if (new Set(ends.map(({ id }) => id)).size === 2)
+    for (const { name, id } of ends) constraint.write(name, id);
 }
 
 function missingDefaults({ type, style }: AddConstraintIntent, given: Attributes): Attributes {
