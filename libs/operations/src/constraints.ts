@@ -6,7 +6,7 @@ import type { AddConstraintIntent, UpdateConstraintIntent } from "./intent.ts";
 import { oneWithId, refuse } from "./refusal.ts";
 import { configuredName } from "./node-attributes.ts";
 import { RESOURCE_ATTRIBUTES } from "./references.ts";
-import { cloneAround } from "./resources.ts";
+import { CLONES, RESOURCES } from "./resources.ts";
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 
@@ -69,10 +69,12 @@ export function constraintOf(draft: Draft, id: string): DraftElement {
 
 /** An order or colocation that names a resource inside a clone would bind one instance at most. */
 function redirectToClones(draft: Draft, constraint: DraftElement): void {
+  const clones = draft.items("resources").filter(({ name }) => CLONES.includes(name));
   const ends = RESOURCE_ATTRIBUTES.flatMap((name) => {
     const id = constraint.get(name);
-    const resource = id === undefined ? undefined : draft.find(id);
-    return resource === undefined ? [] : { name, id: (cloneAround(resource) ?? resource).id };
+    if (id === undefined) return [];
+    const around = clones.find((clone) => clone.all(...RESOURCES).some((one) => one.id === id));
+    return { name, id: around?.id ?? id };
   });
   if (new Set(ends.map(({ id }) => id)).size === 2)
     for (const { name, id } of ends) constraint.write(name, id);
