@@ -54,6 +54,22 @@ describe.each([INTERLOCK_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (feat
     return site;
   }
 
+  test("a stop waits for the fencing of a node on which its user was starting", () => {
+    const site = settled({
+      resources: primitive("disk") + primitive("app"),
+      constraints: order("disk", "app") + prefer("disk", "n1", 500) + prefer("app", "n2", 500),
+    });
+    inTurn(site, () => site.meta("app", { "target-role": "Stopped" }));
+    site.takesMs = ({ task }) => (task === "start" ? 4_000 : 50);
+    site.meta("app", { "target-role": "Started" });
+    site.run(500);
+    site.world.nodes.get("n2").crash();
+    site.run(3_000);
+    site.meta("disk", { "target-role": "Stopped" });
+    site.need("the stop", () => site.on("disk").length === 0);
+    expect(site.on("app")).toEqual([]);
+  });
+
   /** app runs on n1, where its agent answers every call with `rc`. It is managed again. */
   function unconfirmed(rc) {
     const site = settled({ resources: primitive("app"), constraints: prefer("app", "n1", 50) });

@@ -12,6 +12,7 @@ import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { withImpliedUnfencing } from "../fencing/implied-unfencing.ts";
 import { type Reconciled, decidesState, reconcile } from "./adopt-running-operations.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
+import { withLostUsersFenced } from "./lost-users.ts";
 import { withoutTargetsLeaving } from "./migration-targets.ts";
 import { withoutOptionalFencingWaits } from "./optional-orders.ts";
 import { type PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
@@ -74,6 +75,11 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
       const graph = withoutNeedlessFencing(plan.graph, replica, absence);
       return { ...plan, graph: withoutOptionalFencingWaits(graph, replica, absence) };
     },
+  },
+  {
+    name: "wait for lost users",
+    reason: "Only the ledger shows a dependent that was starting when its node was lost.",
+    apply: (plan, context) => ({ ...plan, graph: withLostUsersFenced(plan.graph, context) }),
   },
   {
     name: "add implied unfencing",
