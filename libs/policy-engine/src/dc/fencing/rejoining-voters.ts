@@ -1,17 +1,24 @@
 /**
- * The return of a lost node may restore the quorum before its services allow its admission. Fencing
- * its earlier boot would then end that quorum again, so the fencing waits as long as a cold start.
+ * The admission of a lost node that has rebooted makes its fencing needless, so the fencing waits for
+ * that round trip. If the quorum needs the node's vote, the fencing waits as long as a cold start.
  */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent } from "@quorate/replica";
 import { mayBeAnother } from "../../consensus/recovered-state.ts";
+import { REQUEST_TIMEOUT_MS } from "../transition/executor-link.ts";
+
+interface Wait {
+  readonly lost: BootId | null;
+  readonly sinceMs: MonotonicMs;
+  isVoteNeeded: boolean;
+}
 
 export class RejoiningVoters {
   readonly #replica: Replica;
   readonly #waitMs: number;
   /** There is one wait for each lost boot, however often this node is elected. */
-  readonly #waits = new Map<NodeName, { lost: BootId | null; endMs: MonotonicMs }>();
+  readonly #waits = new Map<NodeName, Wait>();
 
   constructor(replica: Replica, waitMs: number) {
     this.#replica = replica;
@@ -21,11 +28,11 @@ export class RejoiningVoters {
   isAwaited(node: NodeName, report: MembershipReport, nowMs: MonotonicMs): boolean {
     if (!report.peers.some((peer) => peer.node === node && this.#isRejoining(peer))) return false;
     const lost = this.#replica.nodes.get(node)!.bootId;
-    if (this.#waits.get(node)?.lost !== lost) {
-      if (this.#hasQuorumWithoutThem(report)) return false;
-      this.#waits.set(node, { lost, endMs: nowMs + this.#waitMs });
-    }
-    return nowMs < this.#waits.get(node)!.endMs;
+    if (this.#waits.get(node)?.lost !== lost)
+      this.#waits.set(node, { lost, sinceMs: nowMs, isVoteNeeded: false });
+    const wait = this.#waits.get(node)!;
+    wait.isVoteNeeded ||= !this.#hasQuorumWithoutThem(report);
+    return nowMs - wait.sinceMs < (wait.isVoteNeeded ? this.#waitMs : REQUEST_TIMEOUT_MS);
   }
 
   #isRejoining({ node, state, bootId }: PeerReport): boolean {
