@@ -15,6 +15,7 @@ import {
   grantFor,
   isActive,
   isArrival,
+  lastOperationOf,
   needsGrant,
   resourceHistory,
 } from "@quorate/replica";
@@ -155,12 +156,15 @@ export class DcInterlock {
 
   /**
    * Returns the reason why the node must be probed before it leaves, or null. A holder that the
-   * history shows as stopped would otherwise delay starts until the node returns.
+   * history shows as stopped or migrated would otherwise delay starts until the node returns.
    */
   doubtBeforeLeave(node: NodeName): string | null {
     const seemsStopped = ({ resource }: Holder): boolean => {
       const history = resourceHistory(this.#replica.cib, node, resource);
-      return history !== null && !isActive(history);
+      if (history === null) return false;
+      return (
+        !isActive(history) || lastOperationOf(history)?.attributes["operation"] === "migrate_to"
+      );
     };
     return this.#dispute(
       this.#grants.holders.filter((one) => one.node === node && seemsStopped(one)),

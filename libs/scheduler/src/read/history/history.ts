@@ -246,8 +246,8 @@ function conclude(replay: Replay): void {
 
 /**
  * A started fence device is only a monitor in the node's executor, so a node that has left cleanly
- * does not run it any more. Nor does it run a resource that had crashed; until that has been stopped,
- * the ledger keeps it from starting elsewhere. Pacemaker would fence the node.
+ * does not run it any more. Nor does it run a resource that had crashed; unless a probe has confirmed
+ * that, the ledger holds a start elsewhere. Pacemaker would fence the node.
  */
 function hasEndedWithNode({ resource, node, role, entries, onFail }: Replay): boolean {
   if (!hasLeftCleanly(node) || rank(role) <= rank("Stopped")) return false;

@@ -7,7 +7,6 @@
 import { findNode } from "../../model/find-node.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { addActive } from "./active-resources.ts";
-import { hasLeftCleanly } from "../nodes.ts";
 import { RC, STATUS, compareEntries } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
 import type { Replay } from "./replay-state.ts";
@@ -129,8 +128,7 @@ export function applyDeparture(replay: Replay, entry: HistoryEntry): void {
   if (arrival !== null && arrival.status !== STATUS.pending) {
     if (arrival.rc === RC.ok && arrival.status === STATUS.done) {
       replay.role = "Stopped";
-      // The guest has left, so a stopped source is not fenced for this stop. The ledger remembers it
-      if (!hasLeftCleanly(source)) resource.danglingSources.push(source);
+      resource.danglingSources.push(source);
     } else if (taken) {
       addActive(replay.cluster, resource, target);
     } else {
