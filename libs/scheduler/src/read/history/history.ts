@@ -246,15 +246,15 @@ function conclude(replay: Replay): void {
 
 /**
  * A started fence device is only a monitor in the node's executor, so a node that has left cleanly
- * does not run it any more. Nor does it run a resource that had crashed; unless a probe has confirmed
- * that, the ledger holds a start elsewhere. Pacemaker would fence the node.
+ * does not run it any more. Nor does a failure that found no copy show one; if the ledger has a
+ * holder, that holds a start elsewhere. Pacemaker would fence the node.
  */
 function hasEndedWithNode({ resource, node, role, entries, onFail }: Replay): boolean {
   if (!hasLeftCleanly(node) || rank(role) <= rank("Stopped")) return false;
   if (resource.agent.class === "stonith") return true;
   const last = entries.at(-1);
-  const hasCrashed = last?.task === "monitor" && last.rc === RC.notRunning;
-  return hasCrashed && onFail !== "fence" && onFail !== "block";
+  if (last?.task !== "monitor" || onFail === "fence" || onFail === "block") return false;
+  return last.rc === RC.notRunning || (last.rc === RC.notConfigured && last.intervalMs === 0);
 }
 
 function makeStopsOptional(resource: Resource, node: Node): void {
