@@ -42,8 +42,12 @@ export function outlookOf(
   if (isLeftRunning(cib, node)) return "abandoned";
   if (grant !== undefined) return "stopping";
   const history = resourceHistory(cib, node, resource);
-  if (history === null || !mayBeActive(history)) return "stuck";
-  return lastOperationOf(history)?.attributes["operation"] === "stop" ? "stuck" : "stopping";
+  if (history === null) return "stuck";
+  const last = lastOperationOf(history);
+  if (last?.attributes["operation"] === "stop") return "stuck";
+  // The scheduler also stops a resource that has crashed since its last operation
+  const wasActive = last !== undefined && mayBeActive({ ...history, children: [last] });
+  return wasActive || mayBeActive(history) ? "stopping" : "stuck";
 }
 
 function isLeftRunning(cib: Cib, node: NodeName): boolean {
