@@ -119,7 +119,7 @@ function constraintOf({ kind, provider, user }: OrderPair): XmlElement {
     ["first-action", (isOneWay ? LOWER : RAISE)[first.role]],
     ["then", next.id],
     ["then-action", (kind === "stops" ? LOWER : RAISE)[next.role]],
-    ["kind", kind === "optional" || kind === "handover" ? "Optional" : "Mandatory"],
+    ["kind", ["optional", "any", "handover"].includes(kind) ? "Optional" : "Mandatory"],
     ["symmetrical", String(!isOneWay)],
   ] as const;
   return makeElement("rsc_order", Object.fromEntries(attributes));

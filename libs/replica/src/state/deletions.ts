@@ -82,7 +82,7 @@ export function updateDeletions(replica: Replica, command?: Command): void {
       ? new Set(command.results.map(({ operation }) => configuredId(operation.resource)))
       : null;
   const updated = replica.deletions.map((one) =>
-    withServed(one, replica, (id) => changed?.has(id) ?? true),
+    withServed(withLastAlternativesBound(one, replica), replica, (id) => changed?.has(id) ?? true),
   );
   if (updated.some((one, at) => one !== replica.deletions[at])) replica.deletions = updated;
 }
@@ -202,28 +202,51 @@ function lastDefinitions(
 function linksOf(
   deleted: ReadonlySet<ResourceId>,
   before: Cib,
-  { cib, ledger }: Replica,
+  { ledger }: Replica,
 ): readonly OrderLink[] {
-  const { topOf, primitivesOf } = resourceIndex({ cib: before, index: null });
-  const isDisabled = (id: ResourceId): boolean =>
-    [before, cib].some((one) => effectiveMeta(one, id, "target-role")?.toLowerCase() === "stopped");
-  const tops = new Set([...deleted].map((id) => topOf.get(id)));
+  const index = resourceIndex({ cib: before, index: null });
+  const tops = new Set([...deleted].map((id) => index.topOf.get(id)));
+  const isInDeletedTop = (id: ResourceId): boolean => tops.has(index.topOf.get(id));
   const isAffected = ({ kind, providers, users }: OrderLink): boolean =>
     [...providers.ids, ...users.ids].some((id) =>
-      kind === "group" ? tops.has(topOf.get(id)) : deleted.has(id),
+      kind === "group" ? isInDeletedTop(id) : deleted.has(id),
     );
-  // A group serves once its last member has started
-  const staysActive = (id: ResourceId, at: number, ids: readonly ResourceId[]): boolean =>
-    !tops.has(topOf.get(id)) &&
-    !(primitivesOf.get(topOf.get(id) ?? id) ?? []).some(isDisabled) &&
-    topOf.get(ids[at + 1] ?? "") !== topOf.get(id) &&
-    (ledger.holders.get(id) ?? []).some(({ grant }) => grant === undefined);
   return orderLinks(before)
     .filter(isAffected)
-    .map((link) => {
-      if (link.kind !== "any") return link;
-      return { ...link, kind: link.providers.ids.some(staysActive) ? "optional" : "mandatory" };
-    });
+    .map((link) =>
+      link.kind === "any" &&
+      servingAlternatives(link, { cib: before, index, ledger }).every(isInDeletedTop)
+        ? { ...link, kind: "mandatory" }
+        : link,
+    );
+}
+
+/** A link of `require-all=false` becomes mandatory once no remaining alternative serves. */
+function withLastAlternativesBound(deletion: PendingDeletion, replica: Replica): PendingDeletion {
+  const isLast = (link: OrderLink): boolean =>
+    link.kind === "any" && servingAlternatives(link, replica).length === 0;
+  if (!deletion.links.some(isLast)) return deletion;
+  const links = deletion.links.map((link): OrderLink =>
+    isLast(link) ? { ...link, kind: "mandatory" } : link,
+  );
+  return { ...deletion, links };
+}
+
+/** Returns the providers that are configured, enabled and active. Its last member stands for a group. */
+function servingAlternatives(
+  { providers: { ids } }: OrderLink,
+  state: Pick<Replica, "cib" | "index" | "ledger">,
+): readonly ResourceId[] {
+  const { topOf, primitivesOf } = resourceIndex(state);
+  const isDisabled = (id: ResourceId): boolean =>
+    effectiveMeta(state.cib, id, "target-role")?.toLowerCase() === "stopped";
+  return ids.filter(
+    (id, at) =>
+      topOf.has(id) &&
+      !(primitivesOf.get(topOf.get(id)!) ?? []).some(isDisabled) &&
+      topOf.get(ids[at + 1] ?? "") !== topOf.get(id) &&
+      (state.ledger.holders.get(id) ?? []).some(({ grant }) => grant === undefined),
+  );
 }
 
 function primitivesOnlyIn(index: ResourceIndex, other: ResourceIndex): readonly ResourceId[] {
