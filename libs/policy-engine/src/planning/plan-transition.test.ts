@@ -215,3 +215,15 @@ test("a guest stops if its migration and the move of a clone instance wait for e
   });
   expect(steps).toEqual(expect.arrayContaining(["db promote n3", "vm start n1"]));
 });
+
+test.each([
+  ["stopped", "", []],
+  ["running", "app", [location("app", "n3", "INFINITY")]],
+])("a %s user starts nowhere while its unmanaged disk has failed", (_, n2, more) => {
+  const { steps } = plan({
+    resources: [primitive("disk", "is-managed=false"), APP],
+    constraints: [order("disk", "app"), ...more],
+    nodes: { n1: "disk disk:monitor=1", n2, n3: "" },
+  });
+  expect(steps).toEqual([]);
+});
