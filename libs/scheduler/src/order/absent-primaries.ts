@@ -112,7 +112,13 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
   if (blocked.length + members.length === 0) return [];
   const running = leavesOf(clone).filter(willRun);
   const served = new Set(running.map(({ assigned }) => assigned));
-  if (served.size === 0) return [];
+  if (served.size === 0) {
+    const nodes = blocked.map(({ node }) => node);
+    const about = { correction: "ban-clone", resource: clone.id, primary: clone.id } as const;
+    return hasPartnersElsewhere(clone, nodes)
+      ? nodes.map(({ name }) => ({ ...about, node: name }))
+      : [];
+  }
   const isColocated = asPrimary(clone).some(isMandatoryOnNode);
   const isOrdered = hasActiveOrderedDependent(clone);
   const corrections = blocked.flatMap(({ instance, node }): readonly AbsentPrimary[] => {
@@ -132,6 +138,23 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
     return found;
   });
   return isOrdered ? [...corrections, ...members] : corrections;
+}
+
+/** An order does not place an interleaved clone, so `clone-max` may put it where it cannot start. */
+function hasPartnersElsewhere(clone: Resource, tried: readonly Node[]): boolean {
+  if (clone.clone?.interleave !== true || tried.length < clone.children.length) return false;
+  const [first = [], ...others] = (findAction(clone, "start", null)?.inputs ?? [])
+    .filter(({ flags }) => (flags & (ORDER.runnableLeft | ORDER.asymmetrical)) !== 0)
+    .flatMap(({ first: { resource, task, notification } }) => {
+      if (resource?.kind !== "clone" || resource === clone) return [];
+      const needsPrimary = (notification?.operation ?? task) === "promoted";
+      const partners = leavesOf(resource).filter(
+        (one) => willRun(one) && (!needsPrimary || one.nextRole === "Promoted"),
+      );
+      return [partners.map(({ assigned }) => assigned!)];
+    });
+  const suitable = first.filter((node) => others.every((nodes) => nodes.includes(node)));
+  return suitable.length > 0 && !suitable.some((node) => tried.includes(node));
 }
 
 /** Reads the actions, because an interleaved order also resets the next role. */
@@ -200,10 +223,14 @@ function blockedPromotions(cluster: Cluster, clone: Resource): readonly AbsentPr
   const promoted = leaves.flatMap(({ managed, nextRole, assigned }) =>
     managed && nextRole === "Promoted" ? (assigned ?? []) : [],
   );
+  const current = leaves.flatMap(({ role, runningOn }) => (role === "Promoted" ? runningOn : []));
   return asDependent(clone)
     .filter((one) => isMandatoryOnNode(one) && one.dependentRole === "Promoted")
     .flatMap(({ primary }) => {
-      const lacksPrimary = (node: Node): boolean => isAbsent(cluster, primary, node);
+      // Work on an unmanaged primary demotes nothing, but no new promotion may rely on it
+      const isUnmanaged = leavesOf(primary).every(({ managed }) => !managed);
+      const lacksPrimary = (node: Node): boolean =>
+        !(isUnmanaged && current.includes(node)) && isAbsent(cluster, primary, node);
       const about = {
         correction: "ban-promotion",
         resource: clone.id,
@@ -266,7 +293,8 @@ function isAbsent({ known }: Cluster, primary: Resource, node: Node): boolean {
   const isClone = primary.kind === "clone";
   // A mandatory colocation needs the last member of a group, but any member of a cloned group
   const leaves = isClone ? leavesOf(primary) : leavesOf(primary).slice(-1);
-  if (primary.kind === "bundle" || leaves.every(({ managed }) => !managed)) return false;
+  if (primary.kind === "bundle" || (!isClone && leaves.every(({ managed }) => !managed)))
+    return false;
   // An unmanaged instance keeps running even without an assignment
   if (leaves.some(({ managed, runningOn }) => !managed && runningOn.includes(node))) return false;
   const assigned = leaves.filter((leaf) => leaf.assigned === node);

@@ -1,6 +1,6 @@
 /** Judges the final state of a site, in which all nodes are online and everything is managed. */
 import { type Copy, ROLES } from "./copies.ts";
-import { isPromotionBlocked, lacksPrimaryRole, mayLackPair } from "./pacemaker-exceptions.ts";
+import { isPromotionBlocked, lacksPrimaryRole } from "./pacemaker-exceptions.ts";
 import type { Primitive, Rules, Tie } from "./rules.ts";
 
 /** A monitor may be late by its own duration, and by those of the resource's other monitors. */
@@ -87,8 +87,7 @@ function missingMonitors(copy: Copy, rules: Rules, nowMs: number): readonly stri
 /** Returns the primitives that the configuration may keep down. Only a scheduler could say more. */
 function restrictedPrimitives(rules: Rules): ReadonlySet<string> {
   const { primitives, ties, banned } = rules;
-  const unpaired = ties.filter((tie) => tie.kind === "after" && mayLackPair(tie, rules));
-  const restricted = new Set([...banned, ...unpaired.map(({ dependent }) => dependent)]);
+  const restricted = new Set(banned);
   for (const { id, isHeldDown } of primitives.values()) if (isHeldDown) restricted.add(id);
   for (const { kind, dependent, dependentRole, primaries, primaryRole } of ties) {
     const lacksRole = primaries.some((id) => primitives.get(id)!.most[primaryRole] === 0);

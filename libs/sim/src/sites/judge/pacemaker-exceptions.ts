@@ -81,34 +81,6 @@ export function lacksPrimaryRole({ primaries, primaryRole }: Tie, { primitives }
 }
 
 /**
- * `unpaired-instances`, confirmed with 2.1.5: an order does not place the instances of an interleaved
- * clone. Without a colocation, two clones with `clone-max` may get no node in common.
- */
-export function mayLackPair({ dependent, primaries }: Tie, rules: Rules): boolean {
-  const { primitives, ties, nodeCount } = rules;
-  const own = primitives.get(dependent)!;
-  const isLimited = ({ isCloned, most }: Primitive): boolean => isCloned && most.started < Infinity;
-  const isColocated = (id: string): boolean =>
-    ties.some(
-      (one) => one.kind === "with" && one.dependent === dependent && one.primaries.includes(id),
-    );
-  // An interleaved clone runs only where the one before it does
-  const earlier = new Set(primaries.filter((id) => !isColocated(id)));
-  for (const id of earlier) {
-    if (!primitives.get(id)!.isInterleaved) continue;
-    const orders = ties.filter((one) => one.kind === "after" && one.dependent === id);
-    for (const first of orders.flatMap((one) => one.primaries)) earlier.add(first);
-  }
-  const limited = [...earlier].filter((id) => isLimited(primitives.get(id)!) && !isColocated(id));
-  const nodesWithout = (id: string): number => {
-    const follows = ties.some((one) => one.kind === "with" && one.dependent === id);
-    return nodeCount - (follows ? 1 : primitives.get(id)!.most.started);
-  };
-  const excluded = [dependent, ...limited].reduce((sum, id) => sum + nodesWithout(id), 0);
-  return own.isInterleaved && isLimited(own) && excluded >= nodeCount;
-}
-
-/**
  * `blocked-promotion` and `blocked-promotion-of-promoted`: an instance that would be promoted after
  * a primary that is stopped gets no monitor.
  */

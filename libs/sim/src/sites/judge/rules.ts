@@ -45,7 +45,6 @@ export interface Rules {
   readonly ties: readonly Tie[];
   /** The primitives that a negative score can keep from a role on some node. */
   readonly banned: ReadonlySet<string>;
-  readonly nodeCount: number;
   /** All nodes, in `maintenance-mode`. */
   readonly nodesInMaintenance: ReadonlySet<string>;
 }
@@ -83,7 +82,6 @@ export function readRules(configuration: XmlElement, provider: string): Rules {
       ...every("rsc_colocation").flatMap((colocation) => readColocation(colocation, inside)),
     ],
     banned: new Set(bans.flatMap(({ attributes }) => inside(attributes["rsc"]))),
-    nodeCount: every("node").length,
     nodesInMaintenance: new Set(maintained.map(({ attributes }) => attributes["uname"]!)),
   };
 }

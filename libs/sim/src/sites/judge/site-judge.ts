@@ -38,7 +38,6 @@ const NO_RULES: Rules = {
   primitives: new Map(),
   ties: [],
   banned: new Set(),
-  nodeCount: 0,
   nodesInMaintenance: new Set(),
 };
 
