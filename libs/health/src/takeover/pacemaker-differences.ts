@@ -104,6 +104,11 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     concerns: /"interleave".*<rsc_order [^>]*then-action="promote"/s,
   },
   {
+    id: "banned-dependent",
+    text: "a dependent attracts no promotion to a node from which its group is banned",
+    concerns: /"promotable".*<rsc_location [^>]*score="-INFINITY"/s,
+  },
+  {
     id: "interleaved-apart",
     text: "an interleaved clone avoids all instances of a clone that it must not run with",
     concerns: /"interleave".*<rsc_colocation [^>]*"-INFINITY"/s,

@@ -54,6 +54,11 @@ interface Walk extends Pick<Merge, "target" | "flags"> {
   usable: Node | null;
   /** True behind a colocation with a promotable clone that does not demand its primary. */
   acceptsReplica: boolean;
+  /**
+   * The nodes with score 0 from which an earlier resource of the chain is banned. Pacemaker lets the
+   * later ones attract a promotion to them, but only until it is there, and so switches for ever.
+   */
+  readonly excluded: number[];
 }
 
 /** A linked list of the scores that one step replaced, so that the step can be undone. */
@@ -142,6 +147,7 @@ function startWalk(
     work: table.copy(),
     usable: null,
     acceptsReplica: false,
+    excluded: [],
   };
 }
 
@@ -160,11 +166,13 @@ function mergeResource(
     const first = resource.children[0];
     if (first !== undefined) mergeResource(walk, first, colocation, factor, active);
   } else {
+    const excludedBefore = walk.excluded.length;
     const change = addPreferences(walk, resource, colocation, factor);
     if (walk.usable === null || work.get(walk.usable.index) < 0)
       walk.usable = firstUsableNode(cluster, work);
     const isUsable = walk.usable !== null;
     if (isUsable) mergeNext(walk, resource, factor);
+    walk.excluded.length = excludedBefore;
     if (!isUsable && active) undo(work, change);
     else if (walk.flags.nonnegative) work.replace(UNUSABLE, 1);
   }
@@ -227,7 +235,12 @@ function addPreferences(
     const attracts = isCornered && colocation.primary.settings.stickiness < -preference;
     if (factor < 0 && preference < 0 && !attracts) continue;
     const sum = addScores(weigh(preference, factor), own);
-    if (flags.nonnegative && sum < 0 && own === 0) continue;
+    if (walk.excluded.includes(index)) continue;
+    if (flags.nonnegative && sum < 0 && own === 0) {
+      if (sum === -INFINITY && node.isRecordedByQuorate && walk.target.clone?.promotable === true)
+        walk.excluded.push(index);
+      continue;
+    }
     work.set(index, flags.nonnegative && sum < 0 && own > 0 ? UNUSABLE : sum);
     change = { node: index, was: own, previous: change };
   }
