@@ -26,6 +26,7 @@ import { Grants } from "./grants.ts";
 import type { PassContext } from "./graph-passes.ts";
 import { HolderProbes } from "./holder-probes.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
+import { endsOfInstanceMigrations } from "./instance-migrations.ts";
 import type { TransitionRun } from "./transition-run.ts";
 
 export class DcInterlock {
@@ -66,6 +67,7 @@ export class DcInterlock {
   /** Call before every scheduler run. Returns the input to use. */
   onInput(input: Cib): Cib {
     this.#configuration = configurationOf(input.root);
+    this.#dispute(endsOfInstanceMigrations(this.#replica));
     return this.#probes.withDueProbes(input);
   }
 
