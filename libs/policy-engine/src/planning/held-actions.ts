@@ -46,13 +46,16 @@ export function withoutUsersOfFailed(
     const lacksMember = earlierMembers(configuration, id).some((one) => !willRun(one, node));
     if (!hasFailed && !lacksMember && rule !== "unconfirmed") return [];
     const uses = usesOf(configuration, id);
+    const isOnlyCopy = state.nodes.every(({ name }) => name === node || !willRun(id, name));
     return graph.actions.filter(isOperation).filter((action) => {
       const [gain, user] = [gainOf(action), configuredId(action.resource)];
       return (
-        gain?.node === node &&
+        gain !== null &&
         uses.some(
-          ({ users, userRole }) =>
-            users.includes(user) && ["started", gain.role].includes(userRole),
+          ({ users, userRole, alternatives }) =>
+            (gain.node === node || (isOnlyCopy && alternatives.length === 0)) &&
+            users.includes(user) &&
+            ["started", gain.role].includes(userRole),
         )
       );
     });
