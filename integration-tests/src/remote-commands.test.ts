@@ -161,6 +161,7 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
     refusal: /node2 is a member|heard|reachable|heartbeat/,
   },
   { line: "resource confirm-stopped none --node node2", refusal: /no resource none/ },
+  { line: "resource accept-loss none --node node2", refusal: /no replicated database none/ },
   "fence node node3",
   "wait healthy",
   "fence node3",

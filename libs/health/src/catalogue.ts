@@ -278,6 +278,36 @@ export const OF_DC = {
 
 /** Found in the replicated state. Every node shows them at once, and the DC announces them. */
 export const OF_CLUSTER = {
+  "promotion-unproven/missing": {
+    severity: "critical",
+    summary: "{id} has no primary, because acknowledged commits may be only on {nodes}",
+    remedy: "Bring the database back on {nodes}. To lose those commits instead, run: {command}",
+    command: "quorate resource accept-loss {id} --node {peer}",
+    causes: ["fencing/lost", "miswired/lost"],
+    legacy: "none",
+  },
+  "promotion-unproven/unknown": {
+    severity: "critical",
+    summary: "{id} has no primary, because no copy is known to have all commits: {cause}",
+    remedy: "Repair that. To risk the loss of commits instead, run: {command}",
+    command: "quorate resource accept-loss {id} --node {peer}",
+    causes: ["fencing/lost", "miswired/lost"],
+    legacy: "none",
+  },
+  "promotion-unproven/applying": {
+    severity: "critical",
+    summary: "{id} has no primary until the received commits are applied on {nodes}",
+    remedy: "End any query or lock that delays the replay there",
+    causes: ["fencing/lost", "miswired/lost"],
+    legacy: "none",
+  },
+  "mariadb-setup": {
+    summary:
+      "A failover of {resource} can lose acknowledged commits: ocf:heartbeat:mariadb promotes a replica that lags",
+    remedy: "Follow docs/recipes/databases.md#correct-an-older-mariadb-setup",
+    accept: "possible",
+    legacy: "none",
+  },
   "fencing/lost": {
     severity: "critical",
     summary: "{node} is lost and could not be fenced, so its resources stay DOWN",

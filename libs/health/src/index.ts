@@ -55,6 +55,11 @@ export {
   worstFirst,
 } from "./replication/judge-copies.ts";
 export type { Copy, CopyReading, ReadCopy } from "./replication/judge-copies.ts";
+export {
+  asynchronousWarnings,
+  promotionFindings,
+  promotionStates,
+} from "./replication/promotion-proof.ts";
 export { isSameCopy, runningCopies } from "./replication/running-copies.ts";
 export type { CopyId, ReplicatingAgent, RunningCopy } from "./replication/running-copies.ts";
 export { storageFindings } from "./rules/storage.ts";

@@ -26,6 +26,8 @@ const TABLE: readonly Row[] = [
   { owner: "agent", place: "node", name: /^(.+)-data-status$/ },
   // mysql, mariadb, redis
   { owner: "agent", place: "property", name: /^(.+)_REPL_INFO$/ },
+  // Our database agents
+  { owner: "agent", place: "property", name: /^(.+)_SYNC_STATE$/ },
   // rabbitmq-cluster
   { owner: "agent", place: "node", name: /^rmq-node-attr-last-known-(.+)$/ },
   { owner: "agent", place: "node", name: /^db2hadr_/, agents: /^db2$/ },

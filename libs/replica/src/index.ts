@@ -75,7 +75,14 @@ export type {
   Replica,
   View,
 } from "./state/replica.ts";
-export { activeOn, hasFailedStart, isActive, isStartedOn } from "./state/resource-activity.ts";
+export {
+  activeOn,
+  hasFailedStart,
+  isActive,
+  isStartedOn,
+  isActiveOn,
+  isPromotedOn,
+} from "./state/resource-activity.ts";
 export { configuredId, resourceIndex } from "./state/resource-index.ts";
 export { withRunMarks } from "./state/rolling-marks.ts";
 export {

@@ -29,15 +29,17 @@ export interface RunningCopy extends CopyId {
   readonly calls: string;
 }
 
-type Replicated = ReadonlyMap<ResourceId, Pick<RunningCopy, "resource" | "agent">>;
+export interface ReplicatedPrimitive extends Pick<RunningCopy, "resource" | "agent"> {
+  readonly provider: string | null;
+}
+
+type Replicated = ReadonlyMap<ResourceId, ReplicatedPrimitive>;
 
 const known = new WeakMap<XmlElement, Replicated>();
 
 /** Does not read the status unless such a resource is configured. */
 export function runningCopies(cib: Cib, nodes: readonly NodeName[]): readonly RunningCopy[] {
-  const configuration = configurationOf(cib.root);
-  if (!known.has(configuration)) known.set(configuration, new Map(replicatedPrimitives(cib)));
-  const replicated = known.get(configuration)!;
+  const replicated = replicatedPrimitives(cib);
   if (replicated.size === 0) return [];
   return nodes.flatMap((node) => {
     const state = nodeState(cib, node);
@@ -46,9 +48,15 @@ export function runningCopies(cib: Cib, nodes: readonly NodeName[]): readonly Ru
       const definition = replicated.get(primitive);
       if (definition === undefined || !isActive(history) || isNotSetUp(history)) return [];
       const calls = history.children.map((one) => attribute(one, "call-id")).join();
-      return { ...definition, primitive, node, calls };
+      return { resource: definition.resource, agent: definition.agent, primitive, node, calls };
     });
   });
+}
+
+export function replicatedPrimitives(cib: Cib): Replicated {
+  const configuration = configurationOf(cib.root);
+  if (!known.has(configuration)) known.set(configuration, new Map(readReplicated(cib)));
+  return known.get(configuration)!;
 }
 
 export function isSameCopy(a: CopyId, b: CopyId): boolean {
@@ -60,9 +68,7 @@ function isNotSetUp(history: XmlElement): boolean {
   return history.children.every((one) => attribute(one, "rc-code") === "2");
 }
 
-function* replicatedPrimitives(
-  cib: Cib,
-): Iterable<[ResourceId, Pick<RunningCopy, "resource" | "agent">]> {
+function* readReplicated(cib: Cib): Iterable<[ResourceId, ReplicatedPrimitive]> {
   const tops = children(configurationOf(cib.root), "resources").flatMap((one) => one.children);
   for (const clone of tops.filter(({ name }) => name === "clone" || name === "master")) {
     const resource = attribute(clone, "id") ?? "";
@@ -71,8 +77,12 @@ function* replicatedPrimitives(
     const parents = [clone, ...children(clone, "group")];
     for (const primitive of parents.flatMap((one) => children(one, "primitive"))) {
       const [definition = primitive] = definitionsOf(cib.root, [primitive]);
-      const agent = AGENTS.find((type) => type === attribute(definition, "type"));
-      if (agent !== undefined) yield [attribute(primitive, "id") ?? "", { resource, agent }];
+      const [provider, type] = [attribute(definition, "provider"), attribute(definition, "type")];
+      // Our agent has the parameters of PAF's
+      const isOurPostgresql = provider === "quorate" && type === "postgresql";
+      const agent = isOurPostgresql ? "pgsqlms" : AGENTS.find((one) => one === type);
+      if (agent !== undefined)
+        yield [attribute(primitive, "id") ?? "", { resource, agent, provider }];
     }
   }
 }

@@ -10,6 +10,7 @@ import {
   blocksWork,
   groupBy,
   replicationFindings,
+  asynchronousWarnings,
 } from "@quorate/health";
 import {
   type Loss,
@@ -193,6 +194,7 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const others = unfenceable.filter((one) => one.source !== "machine" && !isShown(one));
   const warnings = [
     ...(budget.fencing === null ? [UNFENCED] : []),
+    ...asynchronousWarnings(cib),
     ...(unchecked.length === 0
       ? []
       : [`the agents and devices of ${namesText(unchecked)} could not be checked`]),

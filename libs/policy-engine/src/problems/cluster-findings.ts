@@ -14,6 +14,7 @@ import {
   configurationFindings,
   fencingSetupFindings,
   finding,
+  promotionFindings,
   replicationFindings,
   targetFinding,
   twoNodeGapFinding,
@@ -90,7 +91,12 @@ function setupFindings(replica: Replica): readonly Finding[] {
     shortLeases: shortLeases(replica),
     isAnyResourceActive: () => activeResources(cib, members).size > 0,
   });
-  return [...ofFencing, ...(ofPair ?? []).map(twoNodeGapFinding), ...configurationFindings(cib)];
+  return [
+    ...ofFencing,
+    ...(ofPair ?? []).map(twoNodeGapFinding),
+    ...configurationFindings(cib),
+    ...promotionFindings(cib),
+  ];
 }
 
 function* fencingGaps(replica: Replica): Iterable<[NodeName, FencingGap]> {

@@ -44,6 +44,12 @@ export function isActiveOn(cib: Cib, resource: ResourceId, node: NodeName): bool
   return history !== null && isActive(history);
 }
 
+export function isPromotedOn(cib: Cib, resource: ResourceId, node: NodeName): boolean {
+  const history = resourceHistory(cib, node, resource);
+  const { operation, "rc-code": rc } = (history && newestOperation(history))?.attributes ?? {};
+  return operation === "promote" ? rc === "0" : rc === "8" || rc === "191";
+}
+
 /**
  * True if the fence device is started on the node, which shows that the node can reach the device.
  */

@@ -213,9 +213,10 @@ describe("the state of agents", () => {
     await done(`configure ${BAN}`);
     await done("configure node ash attributes master-db=-1");
     await done("configure property redis_replication: db_REPL_INFO=elm");
+    await done("configure property db_record: db_SYNC_STATE=newer");
     expect(await exits(0, UNDOINGS[how](saved))).toContain("left as it is");
     const text = await shown();
-    for (const one of ["size=1 ", "handler-r0", "master-db=-1", "db_REPL_INFO=elm"])
+    for (const one of ["size=1 ", "handler-r0", "master-db=-1", "db_REPL_INFO=elm", "STATE=newer"])
       expect(text).toContain(one);
     expect(text).not.toContain("lifted");
   });

@@ -51,6 +51,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "resource clear": { lines: ["web"], pacemaker: "crm_resource --clear" },
   "resource cleanup": { lines: ["", "web --node node2"], pacemaker: "crm_resource --cleanup" },
   "resource confirm-stopped": { lines: ["db --node node2"] },
+  "resource accept-loss": { lines: ["db --node node2"] },
   "resource log": { lines: ["web", "web --failed"] },
   "resource create": {
     lines: [

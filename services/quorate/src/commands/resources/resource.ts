@@ -25,6 +25,7 @@ import { addRebalanceCommand } from "./resource-rebalance.ts";
 import { addRestartCommand } from "./resource-restart.ts";
 import { addOperationCommands } from "./resource-operations.ts";
 import { performRoutine } from "../../targets/perform-intents.ts";
+import { addAcceptLossCommand } from "./accept-loss.ts";
 import { addConfirmStoppedCommand } from "./confirm-stopped.ts";
 
 export function addResourceCommands(program: Command, cli: Cli): void {
@@ -62,6 +63,7 @@ export function addResourceCommands(program: Command, cli: Cli): void {
     .option("--node <node>", "on this node only");
   addChange(cli, cleanup, cleanUp);
   addConfirmStoppedCommand(resource, cli);
+  addAcceptLossCommand(resource, cli);
   addRestartCommand(resource, cli);
   addMoveCommands(resource, cli);
   addRebalanceCommand(resource, cli);

@@ -1,0 +1,41 @@
+/** What a database agent publishes about its promotion reaches the health of every node. */
+import { expect, test } from "vitest";
+import { conditionsOn } from "./checks/conditions.ts";
+import { promotable } from "./directed/scripted-cib.ts";
+import { ScriptedSite } from "./directed/scripted-site.ts";
+
+function database(provider, type) {
+  const resources = promotable("db")
+    .replace("Simulated", type)
+    .replace(/provider="\w+"/, `provider="${provider}"`);
+  const site = new ScriptedSite({ resources });
+  site.need("the primary", () => site.on("db", "promoted").length === 1);
+  const texts = (kind) => {
+    site.run(20_000);
+    return site.nodes
+      .flatMap((node) => conditionsOn(node).filter((one) => one.kind === kind))
+      .map(({ severity, text }) => `${severity} ${text}`);
+  };
+  return { site, texts };
+}
+
+test.each([
+  ["missing:n3,n1", /^critical .* only on n1, n3\. .*accept-loss db --node n2$/],
+  ["unknown:its log: unreadable", /^critical .* on n2, its log: unreadable\. .*accept-loss/],
+  ["applying", /^critical .* applied on n2\. End/],
+])("the wait %s is critical while there is no primary", (wait, text) => {
+  const { site, texts } = database("quorate", "postgresql");
+  site.attribute("n2", "db-promotion-wait", wait);
+  expect(texts("promotion-unproven")).toEqual([]);
+  site.meta("db", { "target-role": "Unpromoted" });
+  expect(texts("promotion-unproven")).toEqual(site.nodes.map(() => expect.stringMatching(text)));
+  site.attribute("n2", "db-promotion-wait", null);
+  expect(texts("promotion-unproven")).toEqual([]);
+});
+
+test.each([
+  ["heartbeat", 3],
+  ["quorate", 0],
+])("with ocf:%s:mariadb, %i nodes warn of the older recipe", (provider, count) => {
+  expect(database(provider, "mariadb").texts("mariadb-setup")).toHaveLength(count);
+});
