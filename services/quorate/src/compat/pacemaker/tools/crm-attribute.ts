@@ -76,6 +76,11 @@ const FLAGS = {
   ),
   utilization: works("-z, --utilization", "use the node's utilization attributes"),
   fallback: works("-d, --default=VALUE", "with -G: print this value if the attribute is not set"),
+  latest: differs(
+    "--latest",
+    "first wait until this node has every acknowledged change (needs quorum)",
+    "Pacemaker has no such flag",
+  ),
   quiet: works("-q, --quiet", "print only the value", "-Q"),
   setName: differs(
     "-s, --set-name=ID",
@@ -102,7 +107,7 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 const USAGE: Usage<keyof typeof FLAGS> = {
   commands: ["query", "update", "delete", "listOptions"],
   byDefault: "query",
-  only: { all: ["listOptions"], score: ["update"] },
+  only: { all: ["listOptions"], score: ["update"], latest: ["query"] },
   exclusive: [["name", "pattern", "promotion", "listOptions"]],
   // Agents keep a command with default flags in a variable, and override them by appending others
   repeatable: ["node", "lifetime"],
@@ -120,7 +125,7 @@ export const CRM_ATTRIBUTE: CrmTool = {
     refuseOtherScope(given, asked.scope);
     const wanted = withCurrentName(context, { ...asked, value });
     const { scope, name } = wanted;
-    const { root } = await fetchCib(await context.cli.client());
+    const { root } = await fetchCib(await context.cli.client(), { latest: given.has("latest") });
     const isOfNode = scope === "nodes" || scope === "status";
     const node = isOfNode ? await nodeOf(given, context, root) : "";
     const target = { root, scope, node };
