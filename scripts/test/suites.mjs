@@ -364,9 +364,18 @@ const SYSTEM = [
     "uml/nfs/{older-setup,shared-disk}",
   ]),
   ownKernels("drbd-steps", "NFS on DRBD under 20 moves and faults", 3500, ["uml/nfs/drbd"]),
-  machines("postgresql-steps", "PostgreSQL under 20 switchovers, crashes and reboots", 900, [
-    "systemd/postgresql-steps/*",
-  ]),
+  {
+    ...machines("database-steps", "PostgreSQL 17 and MariaDB, 30 faults each", 1800, [
+      "systemd/database-steps/{mariadb,postgresql}",
+    ]),
+    env: { QUORATE_TEST_DEBIAN: "13" },
+  },
+  ...["postgresql", "mariadb"].map((server) => ({
+    ...machines(`${server}-steps`, `the 30 faults of ${server} on Debian 12`, 900, [
+      `systemd/database-steps/${server}`,
+    ]),
+    isRepetition: true,
+  })),
   machines("harmless-commands", "200 commands that must not disturb PostgreSQL", 300, [
     "systemd/harmless-commands/*",
   ]),

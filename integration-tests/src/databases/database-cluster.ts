@@ -21,12 +21,13 @@ export interface Site {
   close(): Promise<void>;
 }
 
-export async function startSite(): Promise<Site> {
+export async function startSite(hardware: { readonly diskMb?: number } = {}): Promise<Site> {
   const cluster = await startSystemdCluster({
     machines: 3,
     servers: true,
     site: FENCING,
     dataDisks: false,
+    ...hardware,
   });
   const workstation = makeWorkstation(cluster.dir);
   return {

@@ -17,6 +17,8 @@ export interface ReplicatedServer {
   readonly clone: string;
   /** The number of nodes that have a promotion score in a healthy cluster. */
   readonly scores: number;
+  /** A command for the primary, unless the recipe creates the client's user. */
+  readonly createUser?: string;
   /** Shell commands that run on the client. */
   readonly client: {
     /** A command that runs once, before the first row is written. */
@@ -86,6 +88,7 @@ export function testFailover(server: ReplicatedServer): void {
 
     test("when the primary loses power, a replica with every row is promoted", async () => {
       const { cluster, workstation } = site;
+      if (server.createUser !== undefined) await cluster.machine(primary).must(server.createUser);
       await expect.poll(() => succeeds(() => workstation.must(client.prepare)), WAIT).toBe(true);
       writer = workstation.startWriter(client.write);
       await expect.poll(() => rowsSince(0), WAIT).toBeGreaterThan(ROWS);

@@ -3,20 +3,25 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
 import { guideSteps } from "../testbed/guide-steps.ts";
+import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import { installation } from "@quorate/fixtures/installation";
 
 const PAGE = join(installation.root, "docs", "recipes", "databases.md");
+const POSTGRESQL_RECIPE = "/usr/lib/quorate/deploy/examples/postgresql.crm";
 
-/** Runs the steps of the section with this title. */
+/** Runs the steps of the section with this title. Debian 13 gets PostgreSQL 17, as the page says. */
 export async function followSection(
   title: string,
   machines: ReadonlyMap<string, SystemdMachine>,
 ): Promise<void> {
   const sections = readFileSync(PAGE, "utf8").split(/^(?=## )/m);
-  const section = sections.find((one) => one.startsWith(`## ${title}\n`));
-  const steps = guideSteps(section ?? "");
+  const section = sections.find((one) => one.startsWith(`## ${title}\n`)) ?? "";
+  const hasVersion17 = title === "PostgreSQL" && selectedDebian() !== DEBIAN_12;
+  const steps = guideSteps(hasVersion17 ? section.replaceAll(/\b15\b/g, "17") : section);
   if (steps.length === 0) throw new Error(`${PAGE} has no section ${title} with steps`);
   const all = [...machines.values()];
+  if (hasVersion17)
+    for (const machine of all) await machine.must(`sed -i s,/15/,/17/,g ${POSTGRESQL_RECIPE}`);
   for (const step of steps) {
     if (step.kind === "file") {
       for (const { root } of all) write(join(root, step.path), step.text);

@@ -1,0 +1,94 @@
+/**
+ * Takes a database recipe through seeded faults and moves, while a client commits. Nobody repairs
+ * or cleans up anything. docs/internals/contributing.md lists the variables.
+ */
+import { Prng, reasonOf } from "@quorate/core";
+import { afterAll, beforeAll, describe, test } from "vitest";
+import { type Site, startSite } from "../../databases/database-cluster.ts";
+import { LIMIT_MS } from "../../databases/failover.ts";
+import type { SqlServer } from "../../databases/sql-servers.ts";
+import { measured } from "../../testbed/test-cluster.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
+import { HAS_MACHINES } from "../machines/systemd-machines.ts";
+import { shuffled } from "../year/plan.ts";
+import { type Step, type StepKind, drawSteps, formatStep, parseSteps } from "./plan.ts";
+import { awaitCommits, awaitSameRows, expectNoLoss } from "./rows.ts";
+import { type BusyDatabase, QUERY_MS, awaitReplication, report, setUpDatabase } from "./site.ts";
+import { STEPS } from "./steps.ts";
+
+const SEED = Number(process.env["QUORATE_TEST_SEED"] ?? 1);
+const CHOSEN_STEPS = process.env["QUORATE_TEST_STEPS"];
+const DEPLOY_DIR = process.env["QUORATE_TEST_DEPLOY"];
+/** Has room for the previous data that each rejoin keeps. */
+const DISK_MB = 4_096;
+const CLUSTER_STATE = `quorate status; quorate health; quorate events | tail -n 40
+  quorate crm cibadmin --query | grep -E '<node|SYNC_STATE|promotion-wait|master-'`;
+const NODE_LOGS = `journalctl --no-pager -o short-precise -n 60 -u quorate-executor -u 'rejoin-*'
+  tail -n 30 /var/log/{mysql,postgresql}/*.{log,err} /var/lib/mysql/*.err`;
+
+/** `extra` is a step beside those that all servers share. */
+export function testSteps(server: SqlServer, extra: StepKind): void {
+  const steps = CHOSEN_STEPS ? parseSteps(CHOSEN_STEPS) : drawSteps(SEED, extra);
+  const title = CHOSEN_STEPS ? "the chosen steps" : `the steps of seed ${SEED}`;
+  let site: Site;
+
+  describe.runIf(HAS_MACHINES)(`the ${server.section} recipe`, { timeout: 3 * LIMIT_MS }, () => {
+    beforeAll(async () => {
+      report(`QUORATE_TEST_STEPS=${steps.map(formatStep).join()}`);
+      site = await startSite({ diskMb: DISK_MB });
+    }, LIMIT_MS);
+    afterAll(() => site?.close());
+
+    test(`loses no row and fences no running node in ${title}`, async () => {
+      try {
+        report(`following the manual on the machines in ${site.cluster.dir}`);
+        await runSteps(await setUpDatabase(site, server, DEPLOY_DIR), steps);
+      } catch (error) {
+        report(`failed: ${reasonOf(error)}`);
+        await printLogs(site);
+        throw error;
+      }
+    });
+  });
+}
+
+async function runSteps(database: BusyDatabase, steps: readonly Step[]): Promise<void> {
+  let primary = await expectRecovery(database);
+  for (const [index, step] of steps.entries()) {
+    report(`step ${index + 1} of ${steps.length}, ${formatStep(step)}, primary ${primary.name}`);
+    const startMs = performance.now();
+    const prng = new Prng(step.seed);
+    const [one, other] = shuffled(replicasOf(database, primary), prng);
+    await STEPS[step.kind]({ ...database, primary, replica: one!, otherReplica: other!, prng });
+    primary = await expectRecovery(database);
+    const rows = database.writer.written().length;
+    measured(`${step.kind}, until all copies have ${rows} rows`, performance.now() - startMs);
+  }
+}
+
+/** Returns the primary, once the client commits and all three copies have all rows. */
+async function expectRecovery(database: BusyDatabase): Promise<SystemdMachine> {
+  await awaitCommits(database);
+  // A loss often breaks the replication too, and should not be reported as a timeout
+  await expectNoLoss(database);
+  await awaitReplication(database);
+  const primary = await expectNoLoss(database);
+  for (const replica of replicasOf(database, primary))
+    await awaitSameRows(database, { primary, replica });
+  return primary;
+}
+
+function replicasOf({ cluster }: BusyDatabase, primary: SystemdMachine): readonly SystemdMachine[] {
+  return [...cluster.machines.values()].filter((one) => one !== primary);
+}
+
+async function printLogs({ cluster }: Site): Promise<void> {
+  const machines = [...cluster.machines.values()];
+  const state = await machines.find((one) => one.isOn())?.run(CLUSTER_STATE, QUERY_MS);
+  report(`the cluster:\n${state?.stdout ?? "all machines are off"}`);
+  // The running machines come first, because the boot that makes a journal readable disturbs them
+  for (const machine of machines.toSorted((a, b) => Number(b.isOn()) - Number(a.isOn()))) {
+    await machine.powerOn();
+    report(`the logs of ${machine.name}:\n${(await machine.run(NODE_LOGS, QUERY_MS)).stdout}`);
+  }
+}

@@ -1,0 +1,108 @@
+/** Three installed machines with a database recipe, and a client that commits all the time. */
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import type { ResourceStatus } from "@quorate/wire";
+import type { Writer } from "../../databases/client-machine.ts";
+import type { Site } from "../../databases/database-cluster.ts";
+import { followSection } from "../../databases/guide.ts";
+import type { SqlServer } from "../../databases/sql-servers.ts";
+import { until } from "../../testbed/until.ts";
+import type { SystemdMachine } from "../machines/machine.ts";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
+
+export interface Database {
+  readonly cluster: ObservedCluster;
+  readonly server: SqlServer;
+}
+
+export interface BusyDatabase extends Database {
+  readonly writer: Writer;
+}
+
+export const QUERY_MS = 20_000;
+const WAIT_MS = 150_000;
+const POLL_MS = 500;
+/** From the next boot on, a cold start waits 15 s instead of 60 s for a missing node. */
+const SHORTEN_COLD_START =
+  "echo 'policyEngine: { initialDeadTimeMs: 15000 }' >>/etc/quorate/quorate.yaml";
+
+/** Follows the manual. `deployDir` replaces the installed agents and recipes first. */
+export async function setUpDatabase(
+  { cluster, workstation }: Site,
+  server: SqlServer,
+  deployDir?: string,
+): Promise<BusyDatabase> {
+  const database = { cluster, server };
+  for (const machine of cluster.machines.values()) {
+    await machine.must(SHORTEN_COLD_START);
+    if (deployDir !== undefined) await replaceAgents(machine, deployDir);
+  }
+  await cluster.machine("node1").must("quorate configure rsc_defaults resource-stickiness=100");
+  await followSection(server.section, cluster.machines);
+  const primary = await awaitReplication(database);
+  if (server.createUser !== undefined) await primary.must(server.createUser, QUERY_MS);
+  await waitFor(database, "the table", () => primary.must(server.client.prepare, QUERY_MS));
+  return { ...database, writer: workstation.startWriter(`sleep 0.2; ${server.client.write}`) };
+}
+
+async function replaceAgents(machine: SystemdMachine, deployDir: string): Promise<void> {
+  const options = { recursive: true, verbatimSymlinks: true };
+  // The installation is behind an absolute link, which only the machine resolves correctly
+  for (const name of ["ocf", "examples", "hooks"])
+    cpSync(join(deployDir, name), join(machine.root, "root/deploy", name), options);
+  await machine.must("cp -a --remove-destination /root/deploy/* /usr/lib/quorate/deploy/");
+}
+
+/** Polls like `until` and retries after errors, but fails as soon as a running node is fenced. */
+export async function waitFor<T>(
+  { cluster }: Database,
+  what: string,
+  condition: () => Promise<T | null | false> | T | null | false,
+  pollMs: number = POLL_MS,
+): Promise<T> {
+  const isFenced = (): boolean => cluster.fencings().length > 0;
+  const options = { timeoutMs: WAIT_MS, pollMs, retryOnError: true };
+  const value = await until<T | true>(what, () => isFenced() || condition(), options);
+  if (isFenced()) throw new Error(`a running node was fenced: ${cluster.fencings().join("; ")}`);
+  return value as T;
+}
+
+export async function instancesOf({
+  cluster,
+  server,
+}: Database): Promise<readonly ResourceStatus[]> {
+  const { resources } = await cluster.status();
+  return resources.find(({ id }) => id === server.clone)?.children ?? [];
+}
+
+/** Returns the running machine that has the promoted instance, or null. */
+export async function findPrimary(database: Database): Promise<SystemdMachine | null> {
+  const promoted = (await instancesOf(database)).filter(({ role }) => role === "Promoted");
+  const names = promoted.flatMap(({ nodes }) => nodes);
+  return names.map((name) => database.cluster.machine(name)).find((one) => one.isOn()) ?? null;
+}
+
+/** Returns the primary, once both replicas follow it and the cluster is idle. */
+export function awaitReplication(database: Database): Promise<SystemdMachine> {
+  const { cluster, server } = database;
+  return waitFor(database, "a primary with two replicas", async () => {
+    const instances = await instancesOf(database);
+    const roles = instances.map(({ role, failed }) => (failed ? "failed" : role)).toSorted();
+    if (roles.join() !== "Promoted,Unpromoted,Unpromoted")
+      throw new Error(`the instances are ${roles.join(", ")}`);
+    const primary = await findPrimary(database);
+    if (primary === null) return null;
+    const client = cluster.client(primary.name);
+    if ((await client.dcWork())?.isIdle !== true) throw new Error("the cluster is not idle");
+    const count = Number(await primary.must(server.countReplicas, QUERY_MS));
+    if (count !== 2) throw new Error(`${primary.name} has ${count} replicas`);
+    const behind = (await client.replication()).find(({ state }) => state !== "current");
+    if (behind !== undefined) throw new Error(`a copy is not current: ${JSON.stringify(behind)}`);
+    return primary;
+  });
+}
+
+/** Prints a line of progress, with the time as the journals show it. */
+export function report(text: string): void {
+  process.stdout.write(`${new Date().toISOString().slice(11, 21)} ${text}\n`);
+}
