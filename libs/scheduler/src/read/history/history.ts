@@ -254,7 +254,11 @@ function hasEndedWithNode({ resource, node, role, entries, onFail }: Replay): bo
   if (resource.agent.class === "stonith") return true;
   const last = entries.at(-1);
   if (last?.task !== "monitor" || onFail === "fence" || onFail === "block") return false;
-  return last.rc === RC.notRunning || (last.rc === RC.notConfigured && last.intervalMs === 0);
+  const showsNoCopy = ({ task, rc, intervalMs }: Replay["entries"][number]): boolean =>
+    task === "stop"
+      ? rc === RC.ok
+      : task === "monitor" && intervalMs === 0 && (rc === RC.notRunning || rc === RC.notConfigured);
+  return last.rc === RC.notRunning || entries.every(showsNoCopy);
 }
 
 function makeStopsOptional(resource: Resource, node: Node): void {
