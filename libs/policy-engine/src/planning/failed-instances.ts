@@ -3,13 +3,15 @@
  * satisfies an order, so the scheduler would start its users.
  */
 import type { XmlElement } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
-import { type PossibleCopy, gainOf, usesOf } from "@quorate/interlock";
+import { gainOf, usesOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import type { Amendment, Decision } from "@quorate/scheduler";
 import { isOperation } from "../io/action-to-operation.ts";
 
-/** Bans each user that would start beside such a copy, or anywhere if no other copy serves. */
+/**
+ * Bans each user that would start beside such a copy. If no other copy serves, a stopped user is
+ * banned everywhere. One that runs may still move, because the ban would only stop it.
+ */
 export function bansFromFailedInstances(
   { state, graph }: Decision,
   configuration: XmlElement,
@@ -25,15 +27,7 @@ export function bansFromFailedInstances(
     ...active.filter((one) => !one.failed).map(({ configId }) => configId),
     ...starts.map(({ resource }) => configuredId(resource)),
   ]);
-  // Banning all nodes at once saves a decision for each. A copy that runs stays where it is
-  const possibleNodes = ({ resource, node }: PossibleCopy): readonly NodeName[] => {
-    const current = active.flatMap((one) =>
-      one.configId === configuredId(resource) ? one.runningOn : [],
-    );
-    return state.nodes
-      .map(({ name }) => name)
-      .filter((name) => name === node || !current.includes(name));
-  };
+  const running = new Set(active.map(({ configId }) => configId));
   return failed.flatMap(({ configId, role, runningOn }) => {
     const users = usesOf(configuration, configId)
       .filter((use) => use.userRole === "started" && use.alternatives.length === 0)
@@ -43,9 +37,10 @@ export function bansFromFailedInstances(
     return starts
       .filter(({ resource }) => users.includes(configuredId(resource)))
       .flatMap((start) => {
-        const nodes = serving.has(configId)
-          ? runningOn.filter((node) => node === start.node)
-          : possibleNodes(start);
+        const nodes =
+          serving.has(configId) || running.has(configuredId(start.resource))
+            ? runningOn.filter((node) => node === start.node)
+            : state.nodes.map(({ name }) => name);
         return nodes.map((node): Amendment => ({
           kind: "ban",
           resource: start.resource,

@@ -217,13 +217,13 @@ test("a guest stops if its migration and the move of a clone instance wait for e
 });
 
 test.each([
-  ["stopped", "", []],
-  ["running", "app", [location("app", "n3", "INFINITY")]],
-])("a %s user starts nowhere while its unmanaged disk has failed", (_, n2, more) => {
+  ["a stopped user starts nowhere", "", []],
+  ["a remote user still moves", "app", ["app stop n2", "app start n3"]],
+])("%s while its unmanaged disk has failed", (_, n2, want) => {
   const { steps } = plan({
     resources: [primitive("disk", "is-managed=false"), APP],
-    constraints: [order("disk", "app"), ...more],
+    constraints: [order("disk", "app"), location("app", "n2", "-INFINITY")],
     nodes: { n1: "disk disk:monitor=1", n2, n3: "" },
   });
-  expect(steps).toEqual([]);
+  expect(steps).toEqual(want);
 });
