@@ -14,6 +14,8 @@ export interface PromotionState extends ReplicatedPrimitive {
   /** That of the record, or "0" if there is none. */
   readonly generation: string;
   readonly isAsynchronous: boolean;
+  /** The nodes on which a loss has been accepted, also for an earlier generation. */
+  readonly acceptedOn: readonly NodeName[];
   readonly primary: NodeName | null;
   /** The copies that run, each with its agent's reason for waiting, or null. */
   readonly waits: ReadonlyMap<NodeName, string | null>;
@@ -24,17 +26,20 @@ const CAUSE_LENGTH_MAX = 200;
 export function promotionStates(cib: Cib): readonly PromotionState[] {
   return [...replicatedPrimitives(cib)].map(([primitive, definition]) => {
     const record = (clusterOption(cib, `${primitive}_SYNC_STATE`) ?? "").split(" ");
-    const running = (child(cib.root, "status")?.children ?? [])
+    const online = (child(cib.root, "status")?.children ?? [])
       .filter(isOnline)
-      .map(({ attributes }) => attributes["uname"] ?? "")
-      .filter((node) => isActiveOn(cib, primitive, node));
+      .map(({ attributes }) => attributes["uname"] ?? "");
+    const running = online.filter((node) => isActiveOn(cib, primitive, node));
     const waitOn = (node: NodeName): string | null =>
-      transientAttribute(cib, node, `${primitive}-promotion-wait`);
+      transientAttribute(cib, node, `${primitive}-promotion-wait`) || null;
     return {
       ...definition,
       primitive,
       generation: record.find((word) => word.startsWith("generation="))?.split("=")[1] ?? "0",
       isAsynchronous: record.includes("mode=async"),
+      acceptedOn: online.filter(
+        (node) => transientAttribute(cib, node, `${primitive}-accept-loss`) !== null,
+      ),
       primary: running.find((node) => isPromotedOn(cib, primitive, node)) ?? null,
       waits: new Map(running.map((node) => [node, waitOn(node)])),
     };
@@ -64,7 +69,7 @@ export function asynchronousWarnings(cib: Cib): readonly string[] {
 /** Returns at most one finding: that of the reason which is least likely to end by itself. */
 function waitFindings({ resource, primitive: id, waits }: PromotionState): readonly Finding[] {
   const waiting = [...waits].flatMap(([node, text]) => {
-    if (text === null || text === "") return [];
+    if (text === null) return [];
     const [reason, ...rest] = text.slice(0, CAUSE_LENGTH_MAX).split(":");
     return { node, reason, detail: rest.join(":") };
   });

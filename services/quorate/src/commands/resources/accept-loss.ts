@@ -38,7 +38,7 @@ async function acceptLoss(
   if ([...waits.values()].every((wait) => wait === null || wait === "applying"))
     refuse(`no copy of ${primitive} waits for a proof; see \`quorate health\``);
   const name = `${primitive}-accept-loss`;
-  for (const other of waits.keys())
+  for (const other of state.acceptedOn)
     if (other !== node) await client.setAttribute({ node: other, name, value: null });
   await client.setAttribute({ node, name, value: generation });
   cli.print(`Accepted: ${primitive} may be promoted on ${node}, even if it lacks commits`);
