@@ -42,6 +42,12 @@ export function oneOf<T extends string>(
   return name ?? null;
 }
 
+/** Returns the chosen names once each, in the order of `names`. */
+export function listOf<T extends string>(option: string, text: string, names: readonly T[]): T[] {
+  const chosen = text.split(",").map((word) => oneOf(option, word, names));
+  return names.filter((name) => chosen.includes(name));
+}
+
 /**
  * Returns the sorted names of the files in `dir` that have one of `endings`. Exits if there is no
  * such file.

@@ -29,6 +29,10 @@ export const TOOLS = {
     log: bench("a node's start and data after a million log entries", "log"),
     notify: bench("how soon a webhook receives an event", "notify"),
     "on-call": bench("readiness and the configuration history", "on-call"),
+    postgresql: bench(
+      "the outage of a PostgreSQL client, beside Patroni (root)",
+      "postgresql/main",
+    ),
     scheduler: {
       summary: "a decision, beside crm_simulate",
       command: ["node", "integration-tests/src/bench/scheduler.ts"],

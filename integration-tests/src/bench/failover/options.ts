@@ -1,6 +1,6 @@
 /** The command line of `npm run bench -- failover`. */
 import {
-  oneOf,
+  listOf,
   readToolOptions,
   usage,
   whole,
@@ -109,12 +109,6 @@ export function readOptions(): Options {
     isJson: values.json,
     output: values.output ?? null,
   };
-}
-
-/** Returns the chosen names once each, in the order of `names`. */
-function listOf<T extends string>(option: string, text: string, names: readonly T[]): T[] {
-  const chosen = text.split(",").map((word) => oneOf(option, word, names));
-  return names.filter((name) => chosen.includes(name));
 }
 
 function toleranceOf(text: string): number {

@@ -97,7 +97,7 @@ function compare(lines: readonly Line[], { head, base, others }: Comparison): st
 }
 
 /** Formats a table whose first line is the heading. Returns "" if there are no other lines. */
-function table(widths: readonly number[], lines: readonly (readonly string[])[]): string {
+export function table(widths: readonly number[], lines: readonly (readonly string[])[]): string {
   if (lines.length < 2) return "";
   const pad = (cell: string, column: number): string =>
     column === 0 ? cell.padEnd(widths[0]!) : ` ${cell}`.padStart(widths[column]!);

@@ -1,0 +1,31 @@
+/** The disk images of both clusters and of their client. */
+import { join } from "node:path";
+import { hashOf, images, makeImages, runImageBuilder } from "../../systemd/machines/images.ts";
+import { LAYER } from "../../systemd/machines/overlay.ts";
+
+const PROGRAM = join(import.meta.dirname, "make-patroni-image.ts");
+
+/** Builds the missing images, and exports their paths to child processes. */
+export function buildImages(runDir: string): void {
+  makeImages({
+    dir: join(runDir, "images"),
+    withNpmPackage: true,
+    withServers: true,
+    withPacemaker: false,
+    withAnsible: false,
+    withDebianPackage: false,
+    withFaketime: false,
+  });
+  runImageBuilder(PROGRAM, patroniImage(), "patroni-image.lock");
+}
+
+/** Returns the layers of a Debian with Patroni, etcd and psycopg2, topmost first. */
+export function patroniLayers(): readonly [string, string] {
+  const { base, image } = patroniImage();
+  return [join(image, LAYER), base];
+}
+
+function patroniImage(): { readonly base: string; readonly image: string } {
+  const base = images()!.debian;
+  return { base, image: `${base}-patroni-${hashOf(PROGRAM)}` };
+}

@@ -1,0 +1,118 @@
+/** The trials on one cluster. The procedure is the same for both managers. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../testbed/until.ts";
+import { duringFault } from "../failover/faults.ts";
+import { type Entry, WAIT } from "../failover/manager.ts";
+import { startClient } from "./client.ts";
+import { type Database, type Roles, sql } from "./database.ts";
+import { type Gap, outageGaps } from "./outage.ts";
+import { type PatroniTimeouts, startPatroni } from "./patroni.ts";
+import { startQuorate } from "./quorate.ts";
+import type { Case, Outcome, System } from "./samples.ts";
+
+const CREATE_TABLE = "\\connect app\nset role app; create table numbers (number int);";
+const IS_REPLICATED = `select count(*) = 2 and bool_or(sync_state in ('sync', 'quorum'))
+  and current_setting('synchronous_commit') = 'on'
+  from pg_stat_replication where state = 'streaming'`;
+const KILL = "read pid < /run/postgresql/.s.PGSQL.5432.lock && kill -KILL $pid";
+
+export interface ClusterOptions {
+  readonly system: System;
+  readonly patroniTimeouts: PatroniTimeouts;
+}
+
+export interface Trial {
+  readonly fault: Case;
+  /** When the fault comes, as a fraction of the period in which the manager checks. */
+  readonly phase: number;
+}
+
+export interface Trials {
+  settings(): Promise<string>;
+  /** Boots what is off, and waits until both standbys stream. */
+  prepare(): Promise<void>;
+  measure(trial: Trial): Promise<Outcome>;
+}
+
+/** Boots the machines, and starts the database and its client. They run until the process exits. */
+export async function startTrials({ system, patroniTimeouts }: ClusterOptions): Promise<Trials> {
+  const database = await (system === "patroni" ? startPatroni(patroniTimeouts) : startQuorate());
+  const { rack } = database;
+  const firstPrimary = rack.machine((await settle(database)).primary);
+  await sql(firstPrimary, CREATE_TABLE);
+  const version = await sql(firstPrimary, "show server_version");
+  const client = startClient(rack.dir, database.addresses);
+  const { commits } = client;
+  let checkedRows = 0;
+  const lost = new Set<number>();
+
+  return {
+    settings: async () => `${await database.settings()}, PostgreSQL ${version.split(" ")[0]}`,
+
+    async prepare() {
+      await Promise.all([...rack.machines.values()].map((machine) => machine.powerOn()));
+      await settle(database);
+      await database.reset?.();
+      await settle(database);
+    },
+
+    async measure({ fault, phase }) {
+      const roles = await settle(database);
+      await sleep(await database.delayMs(roles.primary, phase));
+      const count = commits.length;
+      await until("a commit before the fault", () => commits.length > count, {
+        ...WAIT,
+        pollMs: 5,
+      });
+      const faultMs = Date.now();
+      let gaps: readonly Gap[] = [];
+      await inject(database, { fault, roles }, async () => {
+        gaps = await until("commits to resume", () => outageGaps(commits.slice(count)), WAIT);
+      });
+      const acknowledgedRows = commits.length - checkedRows;
+      checkedRows = commits.length;
+      const newlyLost = (await client.missingRows()).filter((row) => !lost.has(row));
+      for (const row of newlyLost) lost.add(row);
+      const timeline = [...(await database.timeline(faultMs)), ...gaps.flatMap(clientEntries)]
+        .map(({ atMs, text }) => ({ atMs: Math.round(atMs - faultMs), text }))
+        .toSorted((a, b) => a.atMs - b.atMs);
+      const outageMs = gaps.reduce((sum, { fromMs, toMs }) => sum + Math.round(toMs - fromMs), 0);
+      return { outageMs, acknowledgedRows, lostRows: newlyLost.length, timeline };
+    },
+  };
+}
+
+function settle(database: Database): Promise<Roles> {
+  const check = async (): Promise<Roles | null> => {
+    const roles = await database.roles();
+    if (roles === null) return null;
+    return (await sql(database.rack.machine(roles.primary), IS_REPLICATED)) === "t" ? roles : null;
+  };
+  return until("a synchronous primary with two standbys", check, WAIT);
+}
+
+async function inject(
+  database: Database,
+  { fault, roles }: { fault: Case; roles: Roles },
+  observe: () => Promise<void>,
+): Promise<void> {
+  const machine = database.rack.machine(roles.primary);
+  const target = { machine, outlet: machine, peers: [] };
+  switch (fault) {
+    case "kill":
+      return machine.must(KILL).then(observe);
+    case "switchover":
+      return database.switchOver(roles).then(observe);
+    case "power-cut":
+      return duringFault("power-loss", target, observe);
+    case "hang":
+      return duringFault("frozen", target, observe);
+  }
+}
+
+function clientEntries({ fromMs, toMs }: Gap): readonly Entry[] {
+  return [
+    { atMs: fromMs, text: "client: last commit" },
+    { atMs: toMs, text: "client: commits again" },
+  ];
+}
