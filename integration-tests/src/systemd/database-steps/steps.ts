@@ -42,6 +42,11 @@ const SHORT_DELAY_MS = 8_000;
 const ELECTION_MS = 20_000;
 const INTO_PROMOTION_MS_MAX = 500;
 const BALLAST_MS = 3_000;
+/** Longer than a replica's pause between two attempts to connect. */
+const RECONNECT_MS = 8_000;
+const ISOLATION_MS = 3_000;
+/** A row that is being written, and a row whose acknowledgement the test has not read yet. */
+const ROWS_IN_FLIGHT = 2;
 
 export const STEPS: Readonly<Record<StepKind, (scene: Scene) => Promise<unknown>>> = {
   "delayed-apply": (scene) => failOverWithBacklog(scene, SHORT_DELAY_MS),
@@ -50,6 +55,7 @@ export const STEPS: Readonly<Record<StepKind, (scene: Scene) => Promise<unknown>
   "primary-power": (scene) => loseNode(scene, scene.primary),
   "promotion-power": interruptPromotion,
   "two-promotions": forkHistory,
+  "diverged-return": returnDivergedCopy,
   "best-last": returnBestCopyLast,
   "lone-replica": leaveStaleReplicaAlone,
   "replica-power": (scene) => loseNode(scene, scene.replica),
@@ -136,6 +142,31 @@ async function forkHistory(scene: Scene): Promise<void> {
   await exchange(scene, { leaving: second, returning: first });
   await allowPromotion(scene, ELECTION_MS);
   await restorePower(second);
+}
+
+/**
+ * The old primary has a longer log than its successor, and starts before it can reach it. If it
+ * then reports its position, the successor may take that for an acknowledgement of later commits.
+ */
+async function returnDivergedCopy(scene: Scene): Promise<void> {
+  const { cluster, primary, server, writer } = scene;
+  await blockReplication(scene, primary);
+  await primary.run(server.writeBallast, BALLAST_MS);
+  await loseNode(scene, primary);
+  await waitFor(scene, `the server of ${primary.name} to start`, async () =>
+    (await instancesOf(scene)).some(({ nodes }) => nodes[0] === primary.name),
+  );
+  await unblockReplication(primary);
+  await sleep(RECONNECT_MS);
+  const successor = await expectNoLoss(scene);
+  const replicas = [...cluster.machines.values()].filter((one) => one !== successor);
+  for (const replica of replicas) await blockReplication(scene, replica);
+  const before = writer.written().length;
+  await sleep(ISOLATION_MS);
+  const count = writer.written().length - before;
+  if (count > ROWS_IN_FLIGHT)
+    throw new Error(`${successor.name} acknowledged ${count} rows while it reached no replica`);
+  for (const replica of replicas) await unblockReplication(replica);
 }
 
 /** All lose their power. The primary returns last, or sometimes the only current replica. */
