@@ -215,6 +215,32 @@ export const OF_DC = {
     accept: "possible",
     legacy: "none",
   },
+  "lustre-setup/device": {
+    summary:
+      "{resource} stays mounted when it is stopped: on {nodes}, its agent recognises the target only as {device}",
+    remedy: "Follow docs/recipes/lustre.md#correct-an-older-setup",
+    blocksWork: true,
+    evidence: "checked",
+    accept: "possible",
+    legacy: "none",
+  },
+  "lustre-setup/shell": {
+    summary:
+      "{resource} stays mounted when it is stopped: on {nodes}, its agent needs bash, but runs under dash",
+    remedy: "Follow docs/recipes/lustre.md#correct-an-older-setup",
+    blocksWork: true,
+    evidence: "checked",
+    accept: "possible",
+    legacy: "none",
+  },
+  "lustre-setup/host-name": {
+    summary:
+      "A constraint of {resource} is ignored: it names {host}, but the node is called {name}",
+    remedy: "Follow docs/recipes/lustre.md#correct-an-older-setup",
+    evidence: "checked",
+    accept: "possible",
+    legacy: "none",
+  },
   "nfs-setup/init-script": {
     summary:
       "A move of {resource} would get its node fenced: on {nodes}, its agent uses the init script, which leaves nfsdcld on the disk",

@@ -253,3 +253,40 @@ test("reports the fence secrets that cannot be read, without their values", asyn
     { device: "keyless", detail: "its identity_file /no/key does not exist" },
   ]);
 });
+
+test.runIf(HAS_SANDBOX).each([
+  ["visible pools", "echo p0; echo p1", "true", "", "passed passed"],
+  ["a missing pool", "echo p0; echo p10", "true", "", "passed rejected"],
+  ["no ZFS module", "echo p0; echo p1", "false", "", "rejected rejected"],
+  [
+    "a directory",
+    `case "$*" in *heartbeat/ZFS) echo p0; esac`,
+    "true",
+    `-d ${dir}/heartbeat`,
+    "passed rejected",
+  ],
+  ["a missing directory", "echo p0; echo p1", "true", `-d ${dir}/none`, "rejected rejected"],
+  ["a cache file", "echo p0; echo p1", "true", "-c /etc/zfs/gone", "rejected rejected"],
+])("one scan spares ZFS's agent its own: %s", async (_, blkid, zpool, importargs, want) => {
+  mkdirSync(join(dir, "heartbeat"), { recursive: true });
+  script("heartbeat/ZFS", `[ $1 = meta-data ] && { echo '${METADATA}'; exit; }\nexit 6`);
+  const fakes = { blkid: script("blkid", blkid), zpool: script("zpool", zpool) };
+  const agent = { name: "ocf:heartbeat:ZFS", standard: "ocf", provider: "heartbeat", type: "ZFS" };
+  let scans = 0;
+  const { starts } = await check({
+    starts: ["p0", "p1"].map((pool) => {
+      return {
+        ...agent,
+        resource: pool,
+        parameters: { pool, importargs },
+        prerequisites: () => [],
+      };
+    }),
+    run({ command, ...rest }) {
+      if (command === "blkid") scans += 1;
+      return runProcess({ ...rest, command: fakes[command] ?? command });
+    },
+  });
+  expect(starts.map(({ outcome }) => outcome).join(" ")).toBe(want);
+  expect(scans).toBeLessThanOrEqual(1);
+});

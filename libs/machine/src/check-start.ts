@@ -9,6 +9,7 @@ import type { RunResult } from "@quorate/runtime";
 import { type AgentCall, type MetaData, type Validate, agentValidator } from "./agent-validator.ts";
 import { AGENT_FILE, type AgentPlaces, isExecutable } from "./agents.ts";
 import { unitFault } from "./check-unit-start.ts";
+import { type FindPool, poolFinder } from "./find-zfs-pools.ts";
 import { localFamily } from "./local-distribution.ts";
 import type { Inspector } from "./read-only-command-runner.ts";
 import { destinationsIn, missingPathsIn } from "./validation/link-destinations.ts";
@@ -36,8 +37,10 @@ export async function startFacts(
   { places, atMs }: { readonly places: AgentPlaces; readonly atMs: number },
 ): Promise<readonly Fact<"starts">[]> {
   const validate = agentValidator(inspector, places, VALIDATE_MS_MAX);
+  const findPool = poolFinder(inspector, places);
   return inspector.each(needs, async (need) => {
-    const check = need.standard === "ocf" ? checkOcf(validate, need) : checkUnit(inspector, need);
+    const check =
+      need.standard === "ocf" ? checkOcf(validate, findPool, need) : checkUnit(inspector, need);
     return { resource: need.resource, atMs, ...(await check) };
   });
 }
@@ -57,7 +60,10 @@ async function checkUnit(inspector: Inspector, need: StartNeed): Promise<Outcome
   return absent === null ? failed(fault.text, fault.remedy) : dependent(absent);
 }
 
-async function checkOcf(validate: Validate, need: StartNeed): Promise<Outcome> {
+async function checkOcf(validate: Validate, findPool: FindPool, need: StartNeed): Promise<Outcome> {
+  const pool = need.isRunning === true ? "undecided" : await findPool(need);
+  if (pool === "found") return PASSED;
+  if (pool === "timed-out") return unchecked("the search for ZFS pools timed out");
   const validation = await validate(need);
   if (validation === null) return failed(`${need.name} is not installed`, "install the agent");
   if (validation.run === null) return unchecked(validation.obstacle);

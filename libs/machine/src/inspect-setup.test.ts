@@ -1,10 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setupFindings } from "@quorate/health";
+import { runProcess } from "@quorate/runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { nfsServerFacts } from "./inspect-nfs.ts";
 import { whyPanicIsSilent } from "./inspect-panic.ts";
+import { inspectSetup } from "./inspect-setup.ts";
 
 /** A file is executable if it begins with `#!`. */
 function machineWith(files: Record<string, string>): string {
@@ -52,7 +54,12 @@ test.each([
   const agent = { name: "ocf:heartbeat:nfsserver", provider: "heartbeat", type: "nfsserver" };
   const needs = [{ ...agent, resource: "nfs", parameters, onlyOn: null, notOn: [] }];
   const nfsServers = await nfsServerFacts(needs, { resourceAgents: [root], root });
-  const machines = ["a", "b"].map((node) => ({ node, nfsServers, wrongTools: [] }));
+  const machines = ["a", "b"].map((node) => ({
+    node,
+    nfsServers,
+    wrongTools: [],
+    lustreTargets: [],
+  }));
   expect(setupFindings(needs, machines).map(({ reason }) => reason)).toEqual(want);
 });
 
@@ -83,7 +90,12 @@ test("a tool of DRBD's handler is one condition, for the nodes on which the reso
     notOn: ["c"],
   }));
   const wrongTools = [{ agent, path: "/usr/sbin/cibadmin", isThere: false, handlerOf: "r1" }];
-  const machines = ["a", "b", "c"].map((node) => ({ node, wrongTools, nfsServers: [] }));
+  const machines = ["a", "b", "c"].map((node) => ({
+    node,
+    wrongTools,
+    nfsServers: [],
+    lustreTargets: [],
+  }));
   expect(setupFindings(needs, machines)).toMatchObject([
     {
       resource: "r1",
@@ -91,4 +103,49 @@ test("a tool of DRBD's handler is one condition, for the nodes on which the reso
       command: "/usr/lib/quorate/deploy/crm-tools/install.sh",
     },
   ]);
+});
+
+const LUSTRE = { name: "ocf:lustre:Lustre", standard: "ocf", provider: "lustre", type: "Lustre" };
+const TARGET = { ...LUSTRE, resource: "ost", onlyOn: null, notOn: [] };
+
+test.each([
+  ["/dev/disk/by-id/multipath", "bash", [/stays mounted.* as \/dev\/mapper\/ost0/]],
+  ["/dev/dm-3", "bash", [/stays mounted.* as \/dev\/mapper\/ost0/]],
+  ["/dev/mapper/ost0", "bash", []],
+  ["/dev/disk/by-id/plain", "bash", []],
+  ["pool/ost", "bash", []],
+  ["pool/ost", "dash", [/stays mounted.*needs bash/]],
+])("the Lustre target %s, with %s as sh: %s", async (target, shell, want) => {
+  const root = machineWith({
+    "lustre/Lustre": '#!/bin/sh\n[ "$a" == "$b" ]',
+    [`bin/${shell}`]: "",
+    "dev/dm-3": "",
+    "dev/sdb": "",
+    "sys/block/dm-3/dm/name": "ost0",
+  });
+  for (const [link, file] of Object.entries({
+    "bin/sh": `bin/${shell}`,
+    "dev/disk/by-id/multipath": "dev/dm-3",
+    "dev/disk/by-id/plain": "dev/sdb",
+    "dev/mapper/ost0": "dev/dm-3",
+  })) {
+    mkdirSync(dirname(join(root, link)), { recursive: true });
+    symlinkSync(join(root, file), join(root, link));
+  }
+  const needs = [{ ...TARGET, parameters: { target } }];
+  const found = await inspectSetup(runProcess, needs, { resourceAgents: [root], root });
+  expect(found.map(({ text }) => text)).toEqual(want.map((one) => expect.stringMatching(one)));
+});
+
+test.each([
+  [["a.example.org", "b.example.org"], "a", ["host-name"]],
+  [["a", "b"], "a.example.org", ["host-name"]],
+  [["a.example.org"], "a.example.org", []],
+  [["a.example.org"], "a.example.net", []],
+  [["a", "b"], "c", []],
+])("a Lustre target that is confined to %j, and the node %s: %j", (onlyOn, node, want) => {
+  const machines = [{ node, wrongTools: [], nfsServers: [], lustreTargets: [] }];
+  expect(setupFindings([{ ...TARGET, onlyOn }], machines).map(({ reason }) => reason)).toEqual(
+    want,
+  );
 });

@@ -74,6 +74,7 @@ export {
   word,
 } from "./value-schemas.ts";
 export type { EnvKind } from "./value-schemas.ts";
+export { hasHostWithDomain, hostNodes } from "./lustre/host-nodes.ts";
 export { readLdevConf } from "./lustre/ldev-conf.ts";
 export { LUSTRE_MOUNT_DIRECTORY, failoverUnits } from "./lustre/lustre-site.ts";
 export type { FailoverUnit } from "./lustre/lustre-site.ts";

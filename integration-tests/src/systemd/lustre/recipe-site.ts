@@ -24,6 +24,15 @@ export interface RecipeSite {
 /** The dataset of node1, node2 and so on. */
 const DATASETS = ["mgs/mgt", "mdt0/mdt", "ost0/ost", "ost1/ost"];
 const FAKE_AGENT = join(import.meta.dirname, "fake-lustre-agent.sh");
+const FAKE_LNET_AGENT = join(import.meta.dirname, "fake-lnet-agent.sh");
+/** zfs-fuse cannot suspend a pool. */
+const ZPOOL_WRAPPER = `#!/bin/sh
+case "$*" in
+  *"-o health"*) [ ! -e /run/suspended ] || exec echo SUSPENDED ;;
+  import) [ ! -e /etc/refuse-scans ] || exit 1 ;;
+esac
+exec /usr/sbin/zpool.real "$@"
+`;
 const FAKE_LCTL = `#!/bin/sh
 if [ -e /run/recovering ]; then echo "status: RECOVERING"; else echo "status: COMPLETE"; fi
 `;
@@ -109,5 +118,8 @@ async function installStorage(machine: SystemdMachine, luns: readonly Lun[]): Pr
   writeFileSync(join(root, "usr/sbin/lctl"), FAKE_LCTL, { mode: 0o755 });
   await machine.must("mkdir /usr/lib/ocf/resource.d/lustre");
   copyFileSync(FAKE_AGENT, join(root, "usr/lib/ocf/resource.d/lustre/Lustre"));
+  copyFileSync(FAKE_LNET_AGENT, join(root, "usr/lib/ocf/resource.d/lustre/healthLNET"));
+  await machine.must("mv /usr/sbin/zpool /usr/sbin/zpool.real");
+  writeFileSync(join(root, "usr/sbin/zpool"), ZPOOL_WRAPPER, { mode: 0o755 });
   await machine.must("systemd-tmpfiles --create storage.conf && systemctl enable --now zfs");
 }

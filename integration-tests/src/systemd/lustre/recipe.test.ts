@@ -116,4 +116,47 @@ describe.runIf(HAS_MACHINES)("the Lustre recipe", { timeout: STEP_MS }, () => {
     expect(site.switchedOff).toEqual(["node3", "node1"]);
     await expectIntactAtHome();
   });
+
+  test("hosts with a domain give the same configuration", async () => {
+    await on("node1", "sed 's/node[1-4]/&.example.org/g' /etc/ldev.conf > /root/full.conf");
+    await on("node1", "quorate import --ldev-conf /root/full.conf 2>&1 | diff - /root/lustre.crm");
+  });
+
+  test("an agent that would never unmount its target is a condition", async () => {
+    const agent = "/usr/lib/ocf/resource.d/lustre/Lustre";
+    const health = () => on("node1", "quorate readiness > /dev/null; quorate health || true");
+    await on("node3", `echo '# [ "a" == "b" ]' >> ${agent}`);
+    await expect.poll(health, WAIT).toMatch(/lustre-setup[^]*needs\s+bash/);
+    await on("node3", `sed -i '1s/sh/bash/' ${agent}`);
+    await expect.poll(health, WAIT).not.toContain("lustre-setup");
+  });
+
+  test("standbys find their pools without a scan by the agent", async () => {
+    await onEach("touch /etc/refuse-scans");
+    expect(await on("node1", "quorate readiness")).not.toContain("-pool");
+    await onEach("rm /etc/refuse-scans");
+  });
+
+  test("a server without LNet hands its target to its partner", async () => {
+    await writeFiles("before-lnet");
+    await site.follow("Watch LNet");
+    expect(await pools()).toEqual(AT_HOME);
+    await on("node3", "touch /run/no-lnet");
+    await expect.poll(pools, WAIT).toEqual(["mgs", "mdt0", "", "ost0 ost1"]);
+    await on("node3", "rm /run/no-lnet");
+    await expect
+      .poll(() => on("node1", "quorate resource rebalance || true"), WAIT)
+      .toContain("Moving");
+    await expectIntactAtHome();
+  });
+
+  test("a suspended pool gets its node fenced, although a stop would succeed here", async () => {
+    await writeFiles("before-suspension");
+    const before = [...site.switchedOff];
+    await on("node4", "touch /run/suspended");
+    await expect.poll(() => site.switchedOff, WAIT).toEqual([...before, "node4"]);
+    await expect.poll(() => pools(["node3"]), WAIT).toEqual(["ost0 ost1"]);
+    await on("node1", "quorate wait healthy --timeout 10min && quorate resource rebalance");
+    await expectIntactAtHome();
+  });
 });

@@ -12,6 +12,7 @@ import { isFailedStart } from "./check-starts.ts";
 import { type Fault, error, note, warning } from "./fault.ts";
 import type { Site } from "./preflight-input.ts";
 import type { AgentNeed } from "./resource-needs.ts";
+import { lustreFindings } from "./lustre-findings.ts";
 import { neededTools, nfsFindings, toolRemedy, toolText } from "./setup-findings.ts";
 
 const NO_PERL =
@@ -51,8 +52,11 @@ export function* checkAgents({ needs, workers, prerequisitesOf }: Site): Iterabl
 
 /** Checks the tools that resource agents call, and the units of their daemons. */
 export function* checkAgentSetup({ needs, workers }: Site): Iterable<Fault> {
-  for (const { summary, remedy } of nfsFindings(needs.agents, workers))
-    yield error(null, summary, remedy);
+  const findings = [
+    ...nfsFindings(needs.agents, workers),
+    ...lustreFindings(needs.agents, workers),
+  ];
+  for (const { summary, remedy } of findings) yield error(null, summary, remedy);
   for (const facts of workers) {
     const { node, family, system, enabledUnits, unitHazards } = facts;
     if (system?.hasPerl === false)

@@ -96,6 +96,15 @@ const NODE_FACTS = {
   nfsServers: [
     { resource: "string", usesInitScript: "boolean", lacksScope: "boolean", hidesLocks: "boolean" },
   ],
+  /** The Lustre targets that their agent would never unmount. Since 0.7.0. */
+  lustreTargets: [
+    {
+      resource: "string",
+      /** The source of its mount, if the agent expects another. */
+      mountedAs: { orNull: "string" },
+      hasWrongShell: "boolean",
+    },
+  ],
   fenceAgents: [
     {
       agent: "string",

@@ -3,10 +3,11 @@ import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
 import { mayRunOn } from "./allowed-nodes.ts";
 import { groupBy, listed, nodesText } from "./lists.ts";
+import { lustreFindings } from "./lustre-findings.ts";
 import type { Fact, NodeFacts } from "./node-facts.ts";
 import type { AgentNeed } from "./resource-needs.ts";
 
-type SetupFacts = Pick<NodeFacts, "node" | "wrongTools" | "nfsServers">;
+type SetupFacts = Pick<NodeFacts, "node" | "wrongTools" | "nfsServers" | "lustreTargets">;
 type NeededTool = Fact<"wrongTools"> & { readonly resource: string; readonly node: string };
 
 /** Returns one finding for each resource and fault, which names all nodes that have it. */
@@ -15,7 +16,11 @@ export function setupFindings(
   machines: readonly SetupFacts[],
 ): readonly Finding[] {
   const tools = groupBy(neededTools(needs, machines), ({ resource }) => resource);
-  return [...[...tools.values()].map(toolFinding), ...nfsFindings(needs, machines)];
+  return [
+    ...[...tools.values()].map(toolFinding),
+    ...nfsFindings(needs, machines),
+    ...lustreFindings(needs, machines),
+  ];
 }
 
 /** Older releases do not name the resource. */

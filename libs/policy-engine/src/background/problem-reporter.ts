@@ -53,6 +53,7 @@ const OF_READINESS: ReadonlySet<string> = new Set([
   "no-failover",
   "failover-fault",
   "crm-tools-missing",
+  "lustre-setup",
   "nfs-setup",
 ]);
 

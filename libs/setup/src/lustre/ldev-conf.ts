@@ -23,6 +23,8 @@ export interface LdevConf {
 export const DEFAULT_RAIDTAB = "/etc/mdadm.conf";
 /** Paths that name the same disk on every host. */
 const GLOBAL_PATH = /^\/dev\/(?:disk\/by-(?:id|uuid|partuuid)\/|mapper\/3[\da-f]{16})/;
+/** Paths that may lead to a device of the device mapper, under another name than its mount's. */
+const MAYBE_MAPPED = /^\/dev\/(?:dm-\d+$|(?!mapper\/|disk\/by-path\/)[^/]+\/)/;
 
 /** Returns the targets, or an error for each bad line. */
 export function readLdevConf(text: string): Result<LdevConf, readonly Issue[]> {
@@ -68,7 +70,7 @@ type Claim = (key: string) => LustreTarget | undefined;
 function labelConflict({ label, role, fileSystem }: LustreTarget, claim: Claim): string | null {
   const same = claim(`label ${label.slice(0, -4)}${label.slice(-4).toLowerCase()}`);
   if (same !== undefined) return `the label ${label} is already used in line ${same.line}`;
-  const other = role === "MGS" ? claim(`MGS ${fileSystem ?? ""}`) : undefined;
+  const other = role === "MGS" && fileSystem !== null ? claim(`MGS ${fileSystem}`) : undefined;
   return other ? `${fileSystem} already has a management target in line ${other.line}` : null;
 }
 
@@ -100,11 +102,9 @@ function poolConflict(target: LustreTarget, claim: Claim): string | null {
   const pool = poolOf(target);
   if (pool === null) return null;
   for (const host of hostsOf(target)) {
-    const { home, raidtab, line } = claim(`pool ${pool} ${host}`) ?? target;
+    const { home, line } = claim(`pool ${pool} ${host}`) ?? target;
     if (home !== target.home)
       return `the pool ${pool} has the home ${home} in line ${line}: only one host can import it`;
-    if (raidtab !== target.raidtab)
-      return `the pool ${pool} has another cache file in line ${line}`;
   }
   return null;
 }
@@ -126,22 +126,28 @@ function deviceConflict(target: LustreTarget, claim: Claim): string | null {
 /** True if the two lines describe one device, which is both the MGS and an MDT. */
 export function isCombined(a: LustreTarget, b: LustreTarget): boolean {
   const isSameDevice = a.home === b.home && a.storage === b.storage && a.device === b.device;
-  return isSameDevice && [a.role, b.role].toSorted().join() === "MDT,MGS";
+  return isSameDevice && ["MDT MGS", "MGS MDT"].includes(`${a.role} ${b.role}`);
 }
 
 function* warningsOf(target: LustreTarget, claim: Claim): Generator<string> {
-  const { home, partner, device, journal, raidtab } = target;
+  const { home, partner, device, journal, raidtab, label, role } = target;
+  if (role === null)
+    yield `the label ${label} names no role: if this is the management target, label it MGS, so that it starts first`;
   if (partner === null && claim(`single ${home}`) === undefined)
     yield `${home} has no partner, so its targets do not fail over`;
   const pool = poolOf(target);
   const namesake = pool === null ? undefined : claim(`pool ${pool}`);
   if (namesake !== undefined && namesake.home !== home)
     yield `${namesake.home} also has a pool ${pool} (line ${namesake.line}): make sure that neither host sees the other's disks`;
+  if (pool !== null && raidtab !== null && claim(`cache ${raidtab}`) === undefined)
+    yield `the cache file ${raidtab} is not used, because an export removes the pool from it`;
   const arrays = arraysOf(target);
   if (arrays.length > 0 && raidtab === null) yield `no raidtab is given: using ${DEFAULT_RAIDTAB}`;
   for (const path of journal === null ? [device] : [device, journal]) {
-    if (partner !== null && /^\/dev\/(?:sd|vd|xvd|nvme|dm-)[^/]+$/.test(path))
-      yield `${path} may be another disk on ${partner}, or after a reboot: use /dev/disk/by-id`;
+    if (path === device && MAYBE_MAPPED.test(path) && !isOnArray(path))
+      yield `if ${path} is a multipath or LVM device, Lustre's agent never unmounts it: use /dev/mapper/NAME`;
+    else if (partner !== null && /^\/dev\/(?:sd|vd|xvd|nvme|dm-)[^/]+$/.test(path))
+      yield `${path} may be another disk on ${partner}, or after a reboot: use /dev/mapper/NAME with multipath, otherwise /dev/disk/by-id`;
     if (isOnArray(path) && !arrays.includes(path))
       yield `the cluster will not assemble ${path}: name a whole array, and write md: before a device`;
   }

@@ -1,6 +1,6 @@
 /**
  * Parses one line of Lustre's ldev.conf. Source: ldev.conf(5), and Lustre's `ldev` script, which
- * also knows the labels of management targets.
+ * accepts any label.
  */
 import { NODE_NAME, NODE_NAME_TEXT, type Result, err, ok } from "@quorate/core";
 import type { ConfigLine } from "../config-lines.ts";
@@ -11,9 +11,10 @@ export interface LustreTarget {
   /** Null if the target does not fail over. */
   readonly partner: string | null;
   readonly label: string;
-  /** Null for the label `MGS`, which serves every file system. */
+  /** Null if the label names none. Such a management target serves every file system. */
   readonly fileSystem: string | null;
-  readonly role: "MGS" | "MDT" | "OST";
+  /** Null if the label names none. */
+  readonly role: "MGS" | "MDT" | "OST" | null;
   readonly storage: "disk" | "md" | "zfs";
   /** A path, or a ZFS dataset. */
   readonly device: string;
@@ -23,7 +24,15 @@ export interface LustreTarget {
 }
 
 const FIELDS = "LOCAL FOREIGN|- LABEL [md:|zfs:]DEVICE [JOURNAL|-] [RAIDTAB]";
-const LABEL = /^(?:MGS|([\w-]{1,8})-(MGS|MGT|MDT|OST)[\da-fA-F]{4})$/;
+/** A label becomes part of an id, and the name of a directory. */
+const LABEL = /^-*\w[\w.-]*$/;
+const LABEL_PARTS = /^(?:(.+)[-_])?(MGS|MGT|MDT|OST)[-_]?[\da-f]*$/i;
+const ROLES: Readonly<Record<string, LustreTarget["role"]>> = {
+  MGS: "MGS",
+  MGT: "MGS",
+  MDT: "MDT",
+  OST: "OST",
+};
 /** The agents expand their parameters in a shell without quotes, so no wildcard is allowed. */
 const PATH = /^(?:\/[\w.:@+=,-]+)+$/;
 const DATASET = /^[A-Za-z][\w.:-]*(?:\/[\w.:-]+)+$/;
@@ -42,13 +51,10 @@ export function readLdevLine({ line, text }: ConfigLine): Result<LustreTarget, s
       return err(`"${host}" is not a host name: expected ${NODE_NAME_TEXT}`);
   if (home === partner) return err(`${home} is its own partner: write - for no failover`);
 
-  const [matched, fileSystem = null, type] = LABEL.exec(label) ?? [];
-  if (matched === undefined) {
-    const forms = "MGS, NAME-MGSnnnn, NAME-MDTnnnn or NAME-OSTnnnn";
-    const parts = "a NAME of at most 8 characters, and 4 hex digits";
-    return err(`"${label}" is not a label: expected ${forms}, with ${parts}`);
-  }
-  const role = type === "MDT" || type === "OST" ? type : "MGS";
+  if (!LABEL.test(label))
+    return err(`"${label}" is not a label: expected a name of letters, digits, '.', '_' and '-'`);
+  const [, fileSystem = null, type = ""] = LABEL_PARTS.exec(label) ?? [];
+  const role = ROLES[type.toUpperCase()] ?? null;
 
   const storage = (["md", "zfs"] as const).find((one) => source.startsWith(`${one}:`)) ?? "disk";
   const device = storage === "disk" ? source : source.slice(storage.length + 1);

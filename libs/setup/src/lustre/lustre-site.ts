@@ -37,7 +37,7 @@ export function failoverUnits(listed: readonly LustreTarget[]): readonly Failove
   });
   // Management servers wait for no other kind of target, so the orders can form no cycle
   const rank = ({ id, role }: SiteTarget): number =>
-    serverIds.has(id) ? -1 : Number(role === "OST");
+    serverIds.has(id) ? -1 : Number(role === "OST" || role === null);
   const units = Map.groupBy(targets, (one) => `${one.home} ${poolOf(one) ?? one.device}`);
   const names = new Set<string>();
   return [...units.values()].map((members) => {
@@ -55,14 +55,22 @@ function managementTarget(
   targets: readonly LustreTarget[],
   fileSystem: string | null,
 ): LustreTarget | undefined {
+  const named = new Set(targets.flatMap((one) => one.fileSystem ?? []));
+  // A label without a file system belongs to the only one that the other labels name
+  const own = named.size <= 1 ? targets : targets.filter((one) => one.fileSystem === fileSystem);
   return (
-    targets.find((one) => one.role === "MGS" && one.fileSystem === fileSystem) ??
-    targets.find(({ label }) => label === "MGS") ??
-    targets.find(({ label }) => label === `${fileSystem}-MDT0000`)
+    own.find((one) => one.role === "MGS" && one.fileSystem === fileSystem) ??
+    targets.find((one) => one.role === "MGS" && one.fileSystem === null) ??
+    own.find(({ role }) => role === "MGS") ??
+    own.find(({ role, label }) => role === "MDT" && /MDT[-_]?0*$/i.test(label))
   );
 }
 
-/** Unlike a label, an id cannot begin with a digit or a hyphen. */
+/**
+ * Unlike a label, an id cannot begin with a digit or a hyphen. A label that Lustre did not choose
+ * gets the prefix too, because it may be the name of a node or of another resource.
+ */
 function idOf({ label }: LustreTarget): string {
-  return /^[A-Za-z_]/.test(label) ? label : `lustre.${label}`;
+  const isUsual = /^(?:[A-Za-z_].*-)?(?:MG[ST]|MDT|OST)[\da-fA-F]*$/.test(label);
+  return isUsual ? label : `lustre.${label}`;
 }

@@ -41,6 +41,7 @@ function bench(cib: Cib) {
         fenceSecrets: [],
         wrongTools: [],
         nfsServers: [],
+        lustreTargets: [],
         devices: [],
         volumeGroups: [],
         drbd: [],

@@ -180,6 +180,7 @@ function faultsOf(facts: NodeFacts): readonly unknown[] {
     ...fenceSecrets,
     ...facts.wrongTools,
     ...facts.nfsServers,
+    ...facts.lustreTargets,
     // An agent's message may differ every time, so only the resource counts
     ...starts.filter(isFailedStart).map(({ resource }) => resource),
     ...problems,

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CHANGE_LENGTH_MAX, emptyCib, liveErrors, serializeXml } from "@quorate/cib";
+import { QuorateError } from "@quorate/core";
 import { readStatements } from "@quorate/dialects";
 import { startSimulatedCluster } from "@quorate/fixtures/simulated-cluster";
 import { mayRunOn, preflightNeeds } from "@quorate/health";
@@ -17,18 +18,18 @@ afterAll(async () => {
   rmSync(cwd, { recursive: true });
 });
 
-async function run(content: string | Buffer, options = "") {
+async function run(content: string | Buffer, options = "", overrides = {}) {
   writeFileSync(join(cwd, "ldev.conf"), content);
   let errors = "";
   const writeError = (text: string): void => void (errors += text);
   const line = `import --ldev-conf ldev.conf ${options}`.trim();
-  return { ...(await cluster.run(line, { cwd, writeError })), errors };
+  return { ...(await cluster.run(line, { cwd, writeError, ...overrides })), errors };
 }
 
 test("the statements are printed, written or returned as JSON", async () => {
   const { text, errors } = await run(SAMPLE);
   await expect(text).toMatchFileSnapshot(join(DATA, "lustre.crm"));
-  expect(errors).toMatch(/^ldev.conf:7:1: warning: oak has no partner/);
+  expect(errors).toMatch(/^ldev.conf:7:1: warning: oak has no partner/m);
   const windows = Buffer.from(`\uFEFF${SAMPLE.replaceAll("\n", "\r\n")}`, "utf16le");
   const json = JSON.parse((await run(windows, "--output-dir out --output-as json")).text);
   expect(json).toMatchObject({ file: "out/lustre.crm", configuration: text });
@@ -45,7 +46,7 @@ test("the statements are printed, written or returned as JSON", async () => {
 test("every bad line is reported, and nothing is written", async () => {
   const { code, text, errors } = await run(`a b\n${SAMPLE}a b c d`, "--output-dir bad");
   expect([code, text, existsSync(join(cwd, "bad"))]).toEqual([65, "", false]);
-  expect(errors).toMatch(/^ldev.conf:1:1: error: expected 4[^]*\nldev.conf:9:1: error: "c"/);
+  expect(errors).toMatch(/^ldev.conf:1:1: error: expected 4[^]*\nldev.conf:9:1: error: "d"/);
 });
 
 test("the options of the other formats keep their rules", async () => {
@@ -119,4 +120,33 @@ test("an agent that may not see the resource's disks from here only warns", asyn
     code: 0,
     text: expect.stringContaining("says on this machine"),
   });
+});
+
+test("hosts with a domain confine a target to their nodes", async () => {
+  const status = async () => ({ nodes: [{ name: "oak" }, { name: "elm" }] });
+  const connect = async () => ({ status, close() {} });
+  const { text, errors } = await run("oak.example.org elm.example.org MGS zfs:p/mgt", "", {
+    connect,
+  });
+  cluster.load(text);
+  expect([cluster.nodesOf("MGS"), errors]).toEqual([["oak"], ""]);
+});
+
+test("without a cluster, hosts lose their domain, with a warning", async () => {
+  const connect = () => Promise.reject(new QuorateError("QUORATE_DISCONNECTED", "no socket"));
+  const { text, errors } = await run("oak.example.org elm MGS zfs:p/mgt", "", { connect });
+  expect(text).toContain("100: oak\n");
+  expect(errors).toContain("assuming that oak.example.org is the node oak");
+});
+
+test("a start may wait for the imports of all other pools of its pair", async () => {
+  const lines = Array.from({ length: 14 }, (_, at) => `ash elm f-OST00${10 + at} zfs:p${at}/ost`);
+  const { text } = await run([...lines, "oak yew MGS zfs:mgs/mgt"].join("\n"));
+  expect(text.match(/(?<=start timeout=)\d+/g)).toEqual([...Array(28).fill("840"), "300", "300"]);
+});
+
+test("a pool needs no cache file, and its failure fences the node without a stop", async () => {
+  const { text } = await run("ash elm MGS zfs:p/mgt - /etc/zfs/p.cache");
+  expect.soft(text).not.toContain("p.cache");
+  expect(text).toMatch(/pool="p".*\n.*op monitor .* on-fail=fence\n/);
 });

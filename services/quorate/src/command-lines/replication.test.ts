@@ -116,3 +116,12 @@ test("a move that would get an NFS server's node fenced needs --force", async ()
   await cluster.run("resource move nfs elm --wait 1 --force");
   expect(cluster.nodesOf("nfs")).toEqual(["elm"]);
 });
+
+test("a move that would leave a Lustre target mounted is refused", async () => {
+  await load("primitive ost ocf:test:Lustre\nlocation home ost 10: ash");
+  const values = { resource: "ost", nodes: "ash", device: "/dev/mapper/ost" };
+  const conditions = [finding("lustre-setup/device", values)];
+  const status = await cluster.client.status();
+  cluster.client.status = async () => ({ ...status, conditions });
+  expect((await cluster.run("resource move ost elm --wait 1")).code).toBe(107);
+});

@@ -1,10 +1,13 @@
 /** `quorate import --ldev-conf`: turns Lustre's list of targets into resources and constraints. */
 import { join } from "node:path";
-import type { Cli, OutputOption } from "@quorate/cli";
+import { type Cli, CommandFailure, type OutputOption } from "@quorate/cli";
+import { isQuorateError } from "@quorate/core";
 import {
   type FailoverUnit,
   LUSTRE_MOUNT_DIRECTORY,
   failoverUnits,
+  hasHostWithDomain,
+  hostNodes,
   lustreStatements,
   readLdevConf,
 } from "@quorate/setup";
@@ -27,9 +30,11 @@ export async function importLustre(cli: Cli, options: LustreOptions): Promise<vo
   const source = await readOldFile(ldevConf, environment, KIB_MAX);
   const conf = accept(cli, ldevConf, readLdevConf(source));
   const units = failoverUnits(conf.targets);
-  const warnings = conf.warnings.map((issue) => issueLine(ldevConf, issue));
+  const known = hasHostWithDomain(conf.targets) ? await clusterNodes(cli) : null;
+  const hosts = hostNodes(conf.targets, known);
+  const warnings = [...conf.warnings, ...hosts.warnings].map((issue) => issueLine(ldevConf, issue));
   const header = adviceLines(units, "FILE").map((line) => `# ${line}\n`);
-  const text = `${header.join("")}\n${lustreStatements(units)}`;
+  const text = `${header.join("")}\n${lustreStatements(units, hosts.nodes)}`;
   const file = outputDir === undefined ? null : join(outputDir, FILE);
   if (outputDir !== undefined)
     await writeNewFiles(resolvePath(outputDir, environment), [{ path: FILE, text, secret: false }]);
@@ -40,6 +45,17 @@ export async function importLustre(cli: Cli, options: LustreOptions): Promise<vo
   for (const warning of warnings) environment.writeError(`${warning}\n`);
   if (file === null) environment.write(text);
   else environment.write(`Wrote ${file}:\n${adviceLines(units, file).join("\n")}\n`);
+}
+
+/** Returns null if no cluster answers: the import also works before one exists. */
+async function clusterNodes(cli: Cli): Promise<readonly string[] | null> {
+  try {
+    const { nodes } = await (await cli.client()).status();
+    return nodes.map(({ name }) => name);
+  } catch (error) {
+    if (isQuorateError(error) || error instanceof CommandFailure) return null;
+    throw error;
+  }
 }
 
 function adviceLines(units: readonly FailoverUnit[], file: string): readonly string[] {
