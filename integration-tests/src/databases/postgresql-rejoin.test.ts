@@ -1,9 +1,10 @@
 /**
- * The recipe's agent and rejoin script, with real servers and PAF, and fakes of the cluster's tools.
+ * The recipe's agent and rejoin script, with real servers, and fakes of the cluster's tools.
  * The local server begins as the primary. Its standby on port 7001 has the primary's address.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
+import { FAKE_TOOLS } from "./postgresql-trio.ts";
 import { POSTGRESQL, type ServerSandbox, startServerSandbox } from "./server-sandbox.ts";
 
 const FUNCTIONS = String.raw`${POSTGRESQL}
@@ -18,7 +19,7 @@ agent() {
   local code=0
   env HA_SBIN_DIR=/usr/local/sbin OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=db \
     OCF_RESKEY_{bindir=$bin,pgdata=$main,start_opts="-c config_file=$config",crm_feature_set=3.16.0} \
-    OCF_RA_VERSION_MAJOR=1 OCF_RESKEY_CRM_meta_{on_node=n1,master_max=1,timeout=60000} \
+    OCF_RA_VERSION_MAJOR=1 OCF_RESKEY_CRM_meta_{on_node=n1,master_max=1,notify=true,timeout=60000} \
     /opt/examples/postgresql-agent.sh $1 >/tmp/agent.log 2>&1 || code=$?
   cat /tmp/agent.log
   return $code
@@ -28,19 +29,9 @@ write() { sql $1 "insert into t values ('$2')"; }
 await_row() { until sql $1 "table t" | grep -qx $2; do sleep 0.2; done; }
 `;
 
-const FAKES = String.raw`cd /usr/local/sbin
-fake() { printf '#!/bin/sh\n%s\n' "$2" >$1; chmod +x $1; }
-fake pacemakerd 'echo Pacemaker 2.1.5'
-fake crm_node 'echo n1'
-fake crm_resource 'echo true'
-fake crm_master 'all=$*; case $all in *--update*) echo "$all" | sed "s/.* //" >/tmp/score ;;
-  *) cat /tmp/score ;; esac'
-fake systemd-run 'echo the copy begins'
-fake attrd_updater 'case $6 in --update) echo "$7" >/tmp/$5 ;; --delete) rm -f /tmp/$5 ;;
-  *) echo "name=\"$5\" host=\"n1\" value=\"$(cat /tmp/$5 2>/dev/null)\"" ;; esac'`;
-
 const RESET = `for port in 5432 7001; do crash $port || true; done
-rm -rf $main* $(dir 7001); cp -a $(dir fresh) $main; follow 127.0.0.1; echo 1001 >/tmp/score
+rm -rf $main* $(dir 7001); cp -a $(dir fresh) $main; follow 127.0.0.1
+rm -f /tmp/cib/*; echo 1001 >/tmp/cib/n1.score
 ctl 5432 start; sql 5432 'create table t (name text)'; standby 7001 5432`;
 const FAIL_OVER = "crash 5432; ctl 7001 promote; write 7001 new";
 /** Leaves the local server cleanly stopped, with a row that its successor never got. */
@@ -64,7 +55,7 @@ async function expectToFollow(): Promise<void> {
 describe.runIf(HAS_MACHINES)("a former primary", () => {
   beforeAll(async () => {
     sandbox = await startServerSandbox(FUNCTIONS);
-    await must(`create fresh\n${FAKES}`);
+    await must(`create fresh\n${FAKE_TOOLS}`);
   });
   beforeEach(async () => void (await must(RESET)));
   afterAll(() => sandbox?.remove());
@@ -155,21 +146,8 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
     await expectEnd("agent monitor", 7, "");
   });
 
-  test("is stopped although PAF rejects its settings", async () => {
+  test("is stopped although its settings are invalid", async () => {
     await expectEnd("sed -i s/=n1/=other/ $config; agent stop; agent monitor", 7, "");
-  });
-
-  test("is promoted only beside enough servers to include every commit", async () => {
-    const notify = `export OCF_RESKEY_CRM_meta_{clone_max=3,notify_start_resource=db:1}
-      export OCF_RESKEY_CRM_meta_notify_{type=post,operation=start}
-      for node in n1 n2; do
-        OCF_RESKEY_CRM_meta_notify_start_uname=$node agent notify >/dev/null; cat /tmp/score
-      done`;
-    await must(`crash 7001; crash 5432; echo '1#1' >/tmp/lsn_location-db
-      echo "synchronous_standby_names='ANY 1 (n1, n2, n3)'" >>$config; agent start`);
-    await expectEnd("echo n1 >/tmp/nodes-db; agent promote", 1, "needs 2 running servers");
-    expect(await must(notify)).toBe("-2\n1");
-    await expectEnd("echo n1 n2 >/tmp/nodes-db; agent promote; agent monitor", 8, "");
   });
 
   test("with a tablespace is left for a copy by hand", async () => {
@@ -177,17 +155,24 @@ describe.runIf(HAS_MACHINES)("a former primary", () => {
     expect(await keptCopies()).toBe(0);
   });
 
-  test("enters an election after a power cut with the real end of its WAL", async () => {
-    const end = await must(`crash 7001; write 5432 own
-      sql 5432 "select pg_current_wal_flush_lsn() - '0/0'"; crash 5432`);
-    await must(`runuser -u postgres touch $main/standby.signal
-      pg pg_ctl -D $main -l /tmp/5432.log -o "-c config_file=$config" start
-      until sql 5432 'select pg_last_wal_receive_lsn()' | grep .; do sleep 0.2; done
-      export OCF_RESKEY_CRM_meta_notify_{type=pre,operation=promote,promote_uname=n1}
-      export OCF_RESKEY_CRM_meta_{clone_max=3,notify_promote_resource=db:0}
-      agent notify`);
-    const [timeline, position] = (await must("cat /tmp/lsn_location-db")).split("#");
-    expect(timeline).toBe("1");
-    expect(Number(position)).toBeGreaterThanOrEqual(Number(end));
+  test.each([
+    String.raw`host = 127.0.0.1 port=7001 user=r password = 'se cret\'@\\' application_name=n1`,
+    String.raw`host=127.0.0.1 port=7001 user=r password=se\ cret\'@\\ application_name='n1'`,
+    "postgresql://r:se%20cret'%40%5C@127.0.0.1:7001/postgres?application_name=n1",
+    "postgres://[::1]:1,127.0.0.1:7001?user=r&password=se%20cret'%40%5C&sslpassword=secret&application_name=n1",
+  ])("gets a copy, with no password on a command line, through %s", async (conninfo) => {
+    const quoted = conninfo.replaceAll(/['\\]/g, "$&$&");
+    await must(String.raw`${FAIL_OVER}; cat >>$config <<'END'
+primary_conninfo='${quoted}'
+END
+      sql 7001 "create role r login replication password 'se cret''@\\'"
+      sed -i '1i host replication r all scram-sha-256' $(dir 7001)/pg_hba.conf; ctl 7001 reload
+      mkdir -p /tmp/spy; : >/tmp/commands
+      printf '#!/bin/sh\necho "$*" >>/tmp/commands; exec /usr/bin/setpriv "$@"' >/tmp/spy/setpriv
+      chmod +x /tmp/spy/setpriv; PATH=/tmp/spy:$PATH rejoin`);
+    const commands = await must("cat /tmp/commands");
+    expect(commands).toContain("pg_basebackup");
+    expect(commands).not.toContain("cret");
+    await expectToFollow();
   });
 });

@@ -1,4 +1,4 @@
-/** Tests PostgreSQL failover with PAF's agent `pgsqlms`. */
+/** Tests PostgreSQL failover with `ocf:quorate:postgresql`. */
 import { testFailover } from "./failover.ts";
 import { POSTGRESQL } from "./sql-servers.ts";
 

@@ -15,6 +15,8 @@ export interface ServerSandbox {
   remove(): Promise<void>;
 }
 
+const DEPLOY_DIR = process.env["QUORATE_TEST_DEPLOY"] ?? join(installation.root, "deploy");
+
 /** Shell functions for PostgreSQL servers, which are named by their ports. 5432 is Debian's own. */
 export const POSTGRESQL = String.raw`
 export PGVERSION=$(ls /usr/lib/postgresql)
@@ -39,7 +41,7 @@ export async function startServerSandbox(functions: string): Promise<ServerSandb
     mount -t overlay -o lowerdir=${lower},upperdir=upper,workdir=work overlay root
     for name in dev proc; do mount --rbind /$name root/$name; done
     mount -t tmpfs tmpfs root/dev/shm
-    mount --bind -o ro '${join(installation.root, "deploy")}' root/opt
+    mount --bind -o ro '${DEPLOY_DIR}' root/opt
     chroot root install -d -m 1777 /run/postgresql /run/resource-agents /run/redis /run/mysqld`);
   const run: ServerSandbox["run"] = async (script) => {
     const shell = ["bash", "-ec", `exec 2>&1\n${functions}\n${script}`];

@@ -37,6 +37,7 @@ const OTHER_NAMES: ReadonlyMap<string, readonly string[]> = new Map([
   ["nfsserver", ["rpc.mountd", "rpc.idmapd", "rpc.statd", "rpcbind"]],
   ["pgsql", ["postgres"]],
   ["pgsqlms", ["postgres"]],
+  ["postgresql", ["postgres"]],
 ]);
 
 /** Returns an empty list unless the operation is a recurring monitor of an active resource. */

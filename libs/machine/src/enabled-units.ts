@@ -28,6 +28,7 @@ const UNITS_OF_AGENTS: ReadonlyMap<string, readonly string[]> = new Map(
     pgsql: ["postgresql"],
     pgsqlms: ["postgresql"],
     postfix: ["postfix"],
+    postgresql: ["postgresql"],
     pound: ["pound"],
     proftpd: ["proftpd"],
     "Pure-FTPd": ["pure-ftpd"],

@@ -1,0 +1,99 @@
+# The local data directory: its control file, the branch of its WAL, and its identity.
+# A branch is TIMELINE@FORK@GENERATION. Two promotions can choose the same timeline and fork, so
+# each also leaves its generation in the history file. It is 0 if this agent did not promote.
+TAG='# quorate generation'
+
+# control FIELD [DIRECTORY] prints a field of the control file
+control() {
+  as_owner "$bindir/pg_controldata" -D "${2:-$data}" | sed -n "s/^$1: *//p"
+}
+
+was_primary() {
+  [[ ! -e $data/backup_label && ! -e $data/standby.signal ]]
+}
+
+has_crashed_as_primary() {
+  was_primary &&
+    [[ $(control 'Database cluster state') =~ ^(in production|in crash recovery|shutting down)$ ]]
+}
+
+needs_backup_end() {
+  [[ $(control 'End-of-backup record required') == yes ]]
+}
+
+# The power may have failed between the two renames that replace the data.
+finish_replacement() {
+  if [[ ! -e $data && -e $data.new/standby.signal ]]; then mv -T "$data.new" "$data"; fi
+}
+
+# Turns the history file of timeline $1 into its branches, oldest first, with spaces around each.
+lineage() {
+  awk -v last="$1" -v tag="$TAG" 'BEGIN { origin = "@0/0@0" }
+    index($0, tag) == 1 { generation = $NF }
+    $1 ~ /^[0-9]+$/ {
+      printf " %s%s", $1, origin
+      origin = "@" $2 "@" (generation + 0)
+      generation = 0
+    }
+    END { print " " last origin " " }'
+}
+
+lsn_number() {
+  echo $(((0x${1%/*} << 32) + 0x${1#*/}))
+}
+
+# Sets `timeline`, `branch` and `branches` from the newest WAL. The control file lags behind a
+# promotion, and a standby also fetches the history of timelines that it never reaches.
+read_branch() {
+  local file name newest=/dev/null
+  timeline=1
+  for file in "$data"/pg_wal/????????.history; do
+    if [[ -e $file ]] && compgen -G "${file%.history}????????????????" >/dev/null; then
+      name=${file##*/}
+      timeline=$((0x${name%.history})) newest=$file
+    fi
+  done
+  branches=$(lineage $timeline <"$newest") || return
+  branch=${branches% }
+  branch=${branch##* }
+}
+
+# PostgreSQL refuses to start if its WAL has passed the fork of a timeline that it has heard of.
+forget_unreached_timelines() {
+  local file name
+  [[ ! -e $data/backup_label ]] && read_branch || return 0
+  for file in "$data"/pg_wal/????????.history; do
+    name=${file##*/}
+    if [[ -e $file ]] && ((0x${name%.history} > timeline)); then rm -f "$file"; fi
+  done
+}
+
+# tag_next_branch GENERATION: a promotion copies its parent's history with all comments, so the
+# new timeline never exists without the tag.
+tag_next_branch() {
+  local file
+  printf -v file '%s/pg_wal/%08X.history' "$data" "$timeline"
+  as_owner sh -ec 'umask 027; { [ ! -e "$0" ] || cat "$0"; echo "$1"; } >"$0.new"
+    sync "$0.new"; mv "$0.new" "$0"' "$file" "$TAG $1"
+}
+
+# A restored copy has forgotten commits that its node acknowledged. PostgreSQL updates the control
+# file in place, so its inode and birth time show whether the files were replaced.
+identity_of() {
+  stat -c '%i %W' "$1/global/pg_control"
+}
+
+# store_identity DIRECTORY TEXT
+store_identity() {
+  as_owner sh -ec 'umask 027; echo "$1" >"$0"; sync "$0"' "$1/quorate.identity" "$2"
+}
+
+# mark_intact [DIRECTORY]: the copy has every commit that this node has ever acknowledged.
+mark_intact() {
+  store_identity "${1:-$data}" "$(identity_of "${1:-$data}")"
+}
+
+# Data from before the upgrade has no mark until its first monitor.
+is_intact() {
+  [[ ! -e $data/quorate.identity || $(<"$data/quorate.identity") == "$(identity_of "$data")" ]]
+}

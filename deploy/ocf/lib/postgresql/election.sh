@@ -1,0 +1,214 @@
+# The election among the standbys: docs/internals/postgresql-proof.md.
+# A report is "GENERATION RANK BRANCH POSITION IS_WITNESS", or only the generation while the
+# position is unknown. It is made only after the primary of that generation has stopped.
+declare -A reports
+REPORT=$sync_id-position
+# Releases up to 0.6.0 elect with PAF, which exchanges TIMELINE#POSITION
+PAF_REPORT=lsn_location-$sync_id
+
+private_attribute() {
+  "$sync_tools/attrd_updater" --private --name "$@"
+}
+
+# Prints "NODE VALUE" for every node that has the attribute.
+values_of() {
+  private_attribute "$1" --query --all 2>/dev/null |
+    sed -n 's/.* host="\(.*\)" value="\(.*\)"$/\1 \2/p'
+}
+
+has_position() {
+  read_server && [[ -n $position ]] && return
+  resume_replay
+  return 1
+}
+
+resume_replay() {
+  [[ ${replay_wait:-} != RecoveryPause ]] || ask_local -c "select pg_wal_replay_resume()" >/dev/null
+}
+
+# Sets `position`, `rank` and `is_witness`, and publishes them.
+report() {
+  if ! await 1 has_position; then
+    position=
+    private_attribute "$REPORT" --update "${record[generation]}"
+    return
+  fi
+  rank_copy
+  is_witness=1
+  if [[ ${record[system]:-$system} != "$system" ]]; then
+    rank=$RIVAL is_witness=0
+  elif ! is_intact; then
+    is_witness=0
+  elif [[ ${record[primary]} == "$node" && -z ${record[branch]} ]] && ((rank < BASE)) &&
+    contains "$branches" "${record[base]}"; then
+    rank=$BASE # its own promotion was cut short
+  elif ((rank == RIVAL)) || [[ ${record[primary]} == "$node" && $rank != "$UNTRACKED" &&
+    ($rank == "$BEHIND" || ${record[branch]:-$branch} != "$branch") ]]; then
+    is_witness=0
+  fi
+  private_attribute "$REPORT" --update "${record[generation]} $rank $branch $position $is_witness"
+  private_attribute "$PAF_REPORT" --update "$timeline#$position"
+}
+
+withdraw() {
+  private_attribute "$PAF_REPORT" --delete
+  private_attribute "$REPORT" --delete
+  sync_end_wait
+}
+
+# Fills `reports` for this generation. True if every running server has reported.
+read_reports() {
+  local name generation value upgraded=
+  reports=()
+  while read -r name generation value; do
+    upgraded+=" $name"
+    if [[ $generation == "${record[generation]}" ]]; then reports[$name]=$value; fi
+  done < <(values_of "$REPORT")
+  # PAF's value has no generation, so it is current only after a notification
+  if [[ $action != elect && -n $(without "$running" "$upgraded") ]]; then
+    while read -r name value; do
+      if ! contains "$upgraded" "$name" && [[ $value =~ ^[0-9]+#[0-9]+$ ]]; then
+        reports[$name]=$(from_paf "${value%#*}" "${value#*#}")
+      fi
+    done < <(values_of "$PAF_REPORT")
+  fi
+  [[ -z $(without "$running" "${!reports[*]}") ]]
+}
+
+# from_paf TIMELINE POSITION prints a report, and assumes that timeline numbers are unique.
+from_paf() {
+  local known own=${branch:-}
+  local timeline=$1 position=$2 branch=$1@0/0@0 branches=' ' rank
+  for known in "$own" "${record[base]}" "${record[branch]}"; do
+    if [[ $known == "$1@"* ]]; then branch=$known; fi
+  done
+  rank_copy
+  echo "$((rank == RIVAL ? UNTRACKED : rank)) $branch $position 1"
+}
+
+is_overridden() {
+  [[ $score == "$SCORE_MANUAL" && -z $setting && ${record[acks]} != 0 ]] || sync_is_loss_accepted
+}
+
+# True if an agent that keeps no record may have promoted another server.
+is_record_outdated() {
+  local name
+  ((rank != UNTRACKED)) || return 0
+  for name in $(without "${record[standbys]//,/ }" "$running"); do
+    [[ $(score_of "$name" 2>/dev/null) != "$SCORE_PRIMARY" ]] || return 0
+  done
+  return 1
+}
+
+# Sets `obstacle` to the reason why this copy may lack a commit, and `ahead` to the better copies.
+find_obstacle() {
+  local name missing witnesses='' its_rank its_branch its_position is_its_witness
+  if ((is_witness)); then witnesses=$node; fi
+  for name in $(without "$running" "$node"); do
+    [[ ${reports[$name]:-} =~ ^[0-9]\ [0-9]+@[^\ ]+\ [0-9]+\ [01]$ ]] || continue
+    read -r its_rank its_branch its_position is_its_witness <<<"${reports[$name]}"
+    if ((acks > 0 && its_rank == rank)) &&
+      [[ $its_branch != "$branch" && ${its_branch%%@*} == "$timeline" ]]; then
+      obstacle="unknown:$name has another timeline with the number $timeline"
+    fi
+    if is_ahead "$its_rank" "${its_branch%%@*}" "$its_position"; then ahead+=" $name"; fi
+    if ((is_its_witness)); then witnesses+=" $name"; fi
+  done
+  missing=$(missing_witnesses "${record[primary]}" "${record[standbys]//,/ }" "${record[acks]}" \
+    "$witnesses")
+  if is_record_outdated; then
+    read_members || obstacle="unknown:the nodes of the cluster cannot be read"
+    for name in $members; do
+      missing+=" $(missing_witnesses "$name" "${names//+/$members}" "$acks" "$witnesses")"
+    done
+  fi
+  if ((record[acks] > 0 && rank < BASE)) && [[ -z $ahead ]]; then missing+=" ${record[primary]}"; fi
+  missing=$(without "$missing" "")
+  if [[ ${record[system]:-$system} != "$system" ]]; then
+    obstacle="unknown:its data has another system identifier than the last primary's"
+  elif [[ $missing == "$node" ]]; then
+    obstacle="unknown:its data is older than when it was the primary"
+  elif [[ -n $missing$ahead ]]; then
+    missing=$(without "${missing:-$ahead}" "$node")
+    obstacle=missing:${missing// /,}
+  fi
+}
+
+# True if the replay waits for more WAL, or for recovery_min_apply_delay, which a promotion ends.
+has_applied() {
+  local idle='^Recovery(RetrieveRetryInterval|WalStream|ApplyDelay)$'
+  if [[ -n $position ]] && { ((replayed >= position)) || [[ $replay_wait =~ $idle ]]; }; then
+    return 0
+  fi
+  resume_replay
+  read_server
+  return 1
+}
+
+# True if this copy may be promoted now. Otherwise it waits, and `obstacle` says for what.
+# A change of the score makes the cluster plan again, so that no promotion has to fail.
+stand() {
+  local is_forced=false
+  obstacle='' ahead=''
+  score=$(score_of "$node")
+  report
+  if [[ -z $position ]]; then
+    obstacle=applying
+  elif is_overridden; then
+    is_forced=true
+  else
+    if [[ $action == notify ]]; then await 3 read_reports; else read_reports; fi
+    find_obstacle
+  fi
+  if [[ -z $obstacle ]] && ! await 2 has_applied; then obstacle=applying; fi
+  if $is_forced; then sync_attribute accept-loss --update "${record[generation]}"; fi
+  if [[ -n $obstacle ]]; then
+    sync_wait "$obstacle"
+    [[ $action == elect ]] || hand_over
+    [[ $score == "$SCORE_WAITING" ]] || set_score "$node" $SCORE_WAITING
+    return 1
+  fi
+  sync_end_wait
+  if $is_forced; then
+    set_score "$node" $SCORE_ACCEPTED
+  elif [[ $score != [0-9]* ]]; then
+    set_score "$node" $SCORE_BEST
+  fi
+}
+
+# Spares the better copies the wait for their monitors.
+hand_over() {
+  local name
+  for name in $ahead; do set_score "$name" $SCORE_BEST; done
+}
+
+# Only a planned promotion opens an election, so a cluster without a primary needs a candidate.
+nominate() {
+  score=$(score_of "$node")
+  [[ $score != [0-9]* ]] && read_record && read_instances && [[ -z $promoted ]] || return 0
+  if [[ ${record[acks]} != 0 || $score == "$SCORE_WAITING" ]] || sync_is_loss_accepted; then
+    set_score "$node" $SCORE_NOMINEE
+  elif [[ $action != elect ]]; then
+    return 0
+  elif [[ -n $sync_record ]]; then
+    sync_wait "missing:${record[primary]}" # asynchronous, and was disconnected or beyond maxlag
+  else
+    sync_wait "unknown:the server that last ran as the primary has not started"
+  fi
+}
+
+# The record comes first: every promotion that follows it has another generation.
+has_no_primary() {
+  read_record --latest && read_instances && [[ -z $promoted ]]
+}
+
+# The monitor of a standby that reaches no primary.
+continue_election() {
+  read_instances || return
+  if [[ -n $promoted ]]; then
+    sync_end_wait
+  elif has_no_primary; then
+    read_reports
+    if [[ -n ${!reports[*]} ]]; then hold && stand; else nominate; fi
+  fi
+}

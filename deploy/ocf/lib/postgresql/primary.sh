@@ -1,0 +1,87 @@
+# Reaches the primary through primary_conninfo, and compares the local data with it.
+
+# Sets `standby_name`, and `primary` to a connection string with which libpq rejects a server that
+# is in recovery. Every user can read a command line, so it has no secrets: see `with_secrets`.
+read_primary() {
+  local pair value
+  primary='' standby_name='' password='' key_password=''
+  while IFS= read -rd '' pair; do
+    value=${pair#*=}
+    case $pair in
+    password=*) password=$value ;;
+    sslpassword=*) key_password=$value ;;
+    application_name=*) standby_name=$value ;;
+    *)
+      value=${value//\\/\\\\}
+      primary+="${pair%%=*}='${value//\'/\\\'}' "
+      ;;
+    esac
+  done < <(configured primary_conninfo | perl "$lib/conninfo.pl")
+  [[ -n $primary ]] || return 1
+  primary+="application_name=rejoin target_session_attrs=primary connect_timeout=2"
+  primary+=" keepalives_idle=10 keepalives_interval=5 keepalives_count=3"
+}
+
+# Runs a client of the primary. libpq has no variable for sslpassword, but reads a service file.
+with_secrets() (
+  if [[ -n $password ]]; then export PGPASSWORD=$password; fi
+  if [[ -n $key_password ]]; then
+    file=$(mktemp -p /run) && exec 7<>"$file" && chown "$owner" "$file" && rm "$file" || exit
+    printf '[primary]\nsslpassword=%s\n' "$key_password" >&7
+    export PGSERVICE=primary PGSERVICEFILE=/proc/self/fd/7
+  fi
+  as_owner "$@"
+)
+
+# ask_primary COMMAND [SECONDS]
+ask_primary() {
+  with_secrets timeout "${2:-4}" "$bindir/psql" -XqAtw -d "$primary replication=true" -c "$1"
+}
+
+# Prints how the data relates to the primary: follows, diverged, foreign (it has another system
+# identifier), or unknown (no primary answers, or the data cannot be read). The optional
+# arguments are the timeline and the end of the WAL, which the control file may understate.
+compare_with_primary() (
+  # The local facts come first: they might otherwise be newer than the primary's answer
+  fields=$(as_owner "$bindir/pg_controldata" -D "$data") || exec echo unknown
+  [[ -n ${primary:-} ]] || read_primary || exec echo unknown
+  field() { sed -n "s/^$1: *//p" <<<"$fields"; }
+  # The WAL must fit, and so must any later history that the standby has fetched
+  read_branch || exec echo unknown
+  ours=" "
+  for file in "$data"/pg_wal/????????.history; do newest=$file; done
+  if [[ -e $newest ]]; then ours=$(lineage $((0x$(basename "$newest" .history))) <"$newest"); fi
+
+  answer=$(ask_primary IDENTIFY_SYSTEM) || exec echo unknown
+  IFS='|' read -r system timeline _ <<<"$answer"
+  [[ $system == "$(field 'Database system identifier')" ]] || exec echo foreign
+  history=
+  ((timeline == 1)) || history=$(ask_primary "TIMELINE_HISTORY $timeline") || exec echo unknown
+  theirs=$(lineage "$timeline" <<<"${history#*|}")
+
+  # True if the primary left timeline $1 before position $2
+  is_past_fork() {
+    [[ $theirs =~ \ $1@[^\ ]+\ [0-9]+@([0-9A-F/]+) ]] && (($2 > $(lsn_number "${BASH_REMATCH[1]}")))
+  }
+  checkpoint=$(lsn_number "$(field 'Latest checkpoint location')")
+  replayed=$(lsn_number "$(field 'Minimum recovery ending location')")
+  # The control file of a crashed primary does not say where its WAL ends
+  if has_crashed_as_primary || [[ $theirs != "$ours"* || $theirs != "$branches"* ]] ||
+    [[ -e $data/quorate.gap ]] || is_past_fork "${1:-0}" "${2:-0}" ||
+    is_past_fork "$(field "Latest checkpoint's TimeLineID")" $((checkpoint + 1)) ||
+    is_past_fork "$(field "Min recovery ending loc's timeline")" "$replayed"; then
+    echo diverged
+  else
+    echo follows
+  fi
+)
+
+# has_replayed LSN
+has_replayed() {
+  [[ $(ask_local -v lsn="$1" <<<"select pg_last_wal_replay_lsn() >= :'lsn'") == t ]]
+}
+
+has_caught_up() {
+  local end
+  IFS='|' read -r _ _ end _ < <(ask_primary IDENTIFY_SYSTEM) && await 2 has_replayed "$end"
+}

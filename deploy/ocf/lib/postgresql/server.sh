@@ -1,0 +1,98 @@
+# The local PostgreSQL server: its parameters, settings and processes. Needs PostgreSQL 14 or later.
+export LC_ALL=C
+bindir=${OCF_RESKEY_bindir:-/usr/bin}
+owner=${OCF_RESKEY_system_user:-postgres}
+pgdata=${OCF_RESKEY_pgdata:-/var/lib/pgsql/data}
+start_opts=${OCF_RESKEY_start_opts:-}
+data=$(realpath -m "${OCF_RESKEY_datadir:-$pgdata}")
+endpoint=(-d postgres -h "${OCF_RESKEY_pghost:-/var/run/postgresql}"
+  -p "${OCF_RESKEY_pgport:-5432}")
+timeout_s=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
+IFS=: read -r _ _ _ group _ home _ <<<"$(getent passwd "$owner")"
+# Held on descriptor 9 during a start and during a copy, so that they exclude each other
+lock=/run/postgresql-rejoin${data//\//-}.lock
+cd /
+
+as_owner() {
+  HOME=$home setpriv --reuid "$owner" --regid "$group" --init-groups "$@" 9>&-
+}
+
+ask_local() {
+  as_owner timeout "$timeout_s" "$bindir/psql" -XqAtw -v ON_ERROR_STOP=1 "${endpoint[@]}" "$@"
+}
+
+# configured NAME prints a setting from the files, whether or not the server runs
+configured() {
+  as_owner sh -c "exec \"\$0\" -C $1 -D \"\$1\" $start_opts" "$bindir/postgres" "$pgdata"
+}
+
+# Prints the ids of the server's processes. A backend can outlive its postmaster.
+list_processes() {
+  local name path
+  for name in $(grep -lsxE 'postgres|postmaster' /proc/[0-9]*/comm); do
+    path=${name%comm}cwd
+    if [[ $path -ef $data ]] ||
+      [[ ! -e $path/PG_VERSION && $(readlink "$path") == "$data (deleted)" ]]; then
+      echo "${name//[^0-9]/}"
+    fi
+  done
+}
+
+# Sets `postmaster` to its id. After a reboot, the id in the file may be another program's.
+find_postmaster() {
+  read -r postmaster 2>/dev/null <"$data/postmaster.pid" && [[ -d /proc/$postmaster ]] || return
+  # Without CAP_SYS_PTRACE, only the owner can read the link
+  [[ /proc/$postmaster/cwd -ef $data ]] || as_owner test "/proc/$postmaster/cwd" -ef "$data"
+}
+
+has_processes() {
+  find_postmaster || [[ -n $(list_processes) ]]
+}
+
+# True if the server rejects connections, as it does until its data is consistent.
+is_recovering() {
+  as_owner "$bindir/pg_isready" -q -t "$timeout_s" "${endpoint[@]}"
+  (($? == 1))
+}
+
+# await SECONDS COMMAND... repeats the command until it succeeds, at first very often.
+await() {
+  local end=$((SECONDS + $1)) tries=0
+  until "${@:2}"; do
+    ((SECONDS <= end)) || return 1
+    if ((++tries < 25)); then sleep 0.02; else sleep 0.2; fi
+  done
+}
+
+# As a standby, even a crashed primary writes no WAL, so it cannot diverge. A long recovery is no
+# failure: it continues after the start.
+start_standby() {
+  as_owner touch "$data/standby.signal" || return
+  has_processes || rm -f "$data/postmaster.pid"
+  as_owner "$bindir/pg_ctl" -s -D "$pgdata" -o "$start_opts" -w -t $((timeout_s / 4 + 1)) start ||
+    is_recovering
+}
+
+has_no_postmaster() {
+  ! find_postmaster
+}
+
+has_no_processes() {
+  [[ -z $(list_processes) ]]
+}
+
+# A failed stop gets the node fenced, so a server that does not shut down in time is killed. The
+# next start replays the WAL, as after a power cut.
+stop_server() {
+  local signal
+  if find_postmaster; then
+    kill -INT "$postmaster"
+    await $((timeout_s * 2 / 3)) has_no_postmaster
+  fi
+  for signal in QUIT KILL; do
+    has_processes || return 0
+    list_processes | xargs -r kill -s $signal 2>/dev/null
+    await 2 has_no_processes
+  done
+  await "$timeout_s" has_no_processes && ! has_processes
+}
