@@ -204,11 +204,10 @@ has_no_primary() {
 
 # The monitor of a standby that reaches no primary.
 continue_election() {
-  read_instances || return
-  if [[ -n $promoted ]]; then
-    sync_end_wait
-  elif has_no_primary; then
+  if has_no_primary; then
     read_reports
     if [[ -n ${!reports[*]} ]]; then hold && stand; else nominate; fi
+  elif [[ -n ${promoted:-} ]]; then
+    sync_end_wait
   fi
 }

@@ -77,7 +77,7 @@ read_server() {
 take_rule() {
   local name standbys=$names
   if contains "$names" +; then
-    read_members || return
+    read_members && { [[ -n ${running:-} ]] || read_instances; } || return
     standbys+=" $running $connected $1"
     for name in ${record[primary]} ${record[standbys]//,/ }; do
       if contains "$members" "$name"; then standbys+=" $name"; fi
@@ -106,7 +106,7 @@ record_primary() {
   local before
   read_record || return
   before=${record[*]}
-  read_instances && read_server && describe_primary || return
+  read_server && describe_primary || return
   [[ ${record[*]} != "$before" ]] || return 0
   read_record --latest && describe_primary && write_record
 }

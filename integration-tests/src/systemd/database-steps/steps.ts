@@ -193,7 +193,7 @@ async function leaveStaleReplicaAlone(scene: Scene): Promise<void> {
   await awaitFencing(scene, primary);
   await unblockReplication(replica);
   await allowPromotion(scene, ELECTION_MS);
-  await replica.must(`quorate node unstandby ${otherReplica.name}`);
+  await replica.must(`quorate node online ${otherReplica.name}`);
   await restorePower(primary);
 }
 
