@@ -7,7 +7,7 @@
 #   name, version, short, long    texts of its meta-data
 #   parameters                    [{ name, short, long, type => 'string'|'integer'|'boolean',
 #                                    default, required, unique }]
-#   actions                       [{ name, timeout, interval, depth, run => sub { ... } }]
+#   actions                       [{ name, timeout, interval, depth, role, run => sub { ... } }]
 # `run` returns the exit code, or exits early with `finish`. An action with several depths has one
 # entry per depth; the first entry is run.
 use strict;
@@ -202,7 +202,7 @@ sub meta_data {
     }
     push @lines, '</parameters>', '<actions>';
     for my $action (@{ $agent->{actions} }, { name => 'meta-data', timeout => '5s' }) {
-        my @known = grep { defined $action->{$_} } qw(name timeout interval depth);
+        my @known = grep { defined $action->{$_} } qw(name timeout interval depth role);
         push @lines, '<action ' . join(' ', map { "$_=\"$action->{$_}\"" } @known) . '/>';
     }
     return join("\n", @lines, '</actions>', '</resource-agent>', '');

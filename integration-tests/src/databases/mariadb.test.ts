@@ -1,8 +1,8 @@
-/** Tests MariaDB failover with Debian's agent `mariadb`. */
+/** Tests MariaDB failover with `ocf:quorate:mariadb`. */
 import { testFailover } from "./failover.ts";
 import { MARIADB } from "./sql-servers.ts";
 
 testFailover({
   ...MARIADB,
-  scores: 1,
+  scores: 3,
 });

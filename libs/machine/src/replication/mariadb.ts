@@ -25,7 +25,8 @@ export async function readMariadb(
   agent: "mariadb" | "mysql",
   parameters: Parameters,
 ): Promise<CopyReading> {
-  const client = parameters["client_binary"] || "mysql";
+  // Newer packages of MariaDB need not have the name `mysql`
+  const client = parameters["client_binary"] || (await existingOr("/usr/bin/mariadb", "mysql"));
   const user = parameters["replication_user"] || "root";
   const socket =
     parameters["socket"] ||

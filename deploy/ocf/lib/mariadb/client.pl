@@ -1,0 +1,92 @@
+# Queries MariaDB. Statements and passwords never appear on a command line. Licence: Apache-2.0.
+use strict;
+
+my $PEER_CONNECT_S = 2;
+my $PEER_MS = 5_000;
+# The part of an action's timeout that a query leaves for handling its failure
+my $RESERVE_MS = 3_000;
+my $HISTORY = 'select @@gtid_binlog_state as logged, @@gtid_slave_pos as replayed';
+
+# Returns the arguments that log a client in, locally unless there is a host.
+sub login {
+    my (%options) = @_;
+    my @place = defined $options{host}
+        ? ('--protocol=tcp', "--host=$options{host}", '--port=' . parameter('replication_port'))
+        : ('--socket=' . parameter('socket'));
+    my $user = parameter(($options{account} // 'replication') . '_user');
+    return ('--no-defaults', @place, "--user=$user");
+}
+
+# Returns the columns of all results by name, or dies. Options: host, account, limit_ms.
+sub query {
+    return { query_text(@_) =~ /^ *(\w+): (.*)$/mg };
+}
+
+sub query_text {
+    my ($statements, %options) = @_;
+    my $left_ms = left_ms() - least($RESERVE_MS, left_ms() / 2);
+    my @flags = ('--vertical', $options{host} ? "--connect-timeout=$PEER_CONNECT_S" : ());
+    local $ENV{MYSQL_PWD} = parameter(($options{account} // 'replication') . '_passwd');
+    my ($code, $text) = in_child(least($left_ms, $options{limit_ms} // $left_ms), sub {
+        pipe(my $out, my $in) or return 1;
+        print $in "set sql_mode = '', max_statement_time = 0; $statements";
+        close $in;
+        open(STDIN, '<&', $out);
+        become(parameter('client_binary'), login(%options), @flags);
+    });
+    die "MariaDB did not answer in time\n" if !defined $code;
+    # The other lines repeat the statement, which may contain the password
+    die(($text =~ /^(ERROR .*)/m ? $1 : "the client exited with $code") . "\n") if $code != 0;
+    return $text;
+}
+
+sub quoted {
+    my ($text) = @_;
+    return "'" . $text =~ s/(['\\])/\\$1/gr . "'";
+}
+
+# Returns the columns of SHOW SLAVE STATUS, which are empty without a source, and some variables.
+sub server_status {
+    my $status = query("show slave status; $HISTORY, "
+        . '@@read_only as read_only, @@server_id as server_id, @@relay_log as relay_log');
+    $status->{$_} //= '' for qw(Master_Host Using_Gtid Gtid_IO_Pos Last_IO_Error Relay_Log_File);
+    return {
+        %$status,
+        applied => history_of(@$status{qw(logged replayed)}),
+        is_writable => scalar($status->{read_only} =~ /^(?:0|OFF)\z/),
+        has_receiver => ($status->{Slave_IO_Running} // 'No') ne 'No',
+        is_connected => ($status->{Slave_IO_Running} // 'No') eq 'Yes',
+        has_applier => ($status->{Slave_SQL_Running} // 'No') eq 'Yes',
+    };
+}
+
+sub is_writable {
+    my $found = query('select @@read_only as read_only', limit_ms => $PEER_MS, @_);
+    return scalar($found->{read_only} =~ /^(?:0|OFF)\z/);
+}
+
+sub history_at {
+    my ($host) = @_;
+    my $found = query($HISTORY, host => $host, limit_ms => $PEER_MS);
+    return history_of(@$found{qw(logged replayed)});
+}
+
+# Returns the ids of the other threads that match a condition on the process list.
+sub threads {
+    my ($condition) = @_;
+    my $found = query('select group_concat(id) as ids from information_schema.processlist '
+        . "where id <> connection_id() and $condition");
+    return $found->{ids} =~ /\d+/g;
+}
+
+sub kill_threads {
+    my (@ids) = @_;
+    while (my @some = splice @ids, 0, 200) {
+        my $kills = join ' ', map { "kill connection $_;" } @some;
+        # 1094: the thread has ended meanwhile
+        query("\ndelimiter //\n"
+            . "begin not atomic declare continue handler for 1094 begin end; $kills end //");
+    }
+}
+
+1;

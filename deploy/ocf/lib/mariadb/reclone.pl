@@ -1,0 +1,139 @@
+# Replaces the data of a copy that cannot follow with a dump of the primary, after saving the old
+# data. This runs in the background, because it can outlast any timeout. Licence: Apache-2.0.
+use strict;
+use Fcntl qw(:flock);
+
+my $ATTEMPTS_MAX = 5;
+my $JOB_S = 48 * 3600;
+my $SYSTEM_SCHEMAS = "'mysql', 'information_schema', 'performance_schema', 'sys'";
+# The tables of the schema mysql that replicated statements change
+my @SYSTEM_TABLES = qw(global_priv db tables_priv columns_priv procs_priv proxies_priv
+    roles_mapping proc event func servers);
+my @DUMP_FLAGS = qw(--single-transaction --hex-blob --max-allowed-packet=1G --loose-dump-history);
+
+sub reclone {
+    my ($host) = @_;
+    my ($server, $attempts) = split /#/, copy_state()->{reclones} // '';
+    $attempts = 0 if ($server // '') ne incarnation() . $host;
+    die 'copying the primary failed: see ' . data_file('quorate-reclone.log') . "\n"
+        if $attempts >= $ATTEMPTS_MAX;
+    stop_replication();
+    my $state = copy_state();
+    save_state(
+        floor => $state->{relay} ? position_of(history_at($host)) : $state->{floor},
+        relay => undef, linked => undef, followed => 0,
+        reclones => incarnation() . "$host#" . ($attempts + 1),
+    );
+    query('reset slave all; set global rpl_semi_sync_master_enabled = 0');
+    log_line("this copy cannot follow $host: replacing its data");
+    # The job inherits the lock. The first line of the log is its process group
+    my $log = create_file(data_file('quorate-reclone.log'));
+    flock $log, LOCK_EX;
+    detach(sub {
+        setpgrp(0, 0);
+        syswrite $log, "$$\n";
+        open(STDERR, '>&', $log);
+        $SIG{ALRM} = sub { kill 'KILL', -$$ };
+        alarm $JOB_S;
+        $ENV{OCF_RESKEY_CRM_meta_timeout} = $JOB_S * 1000;
+        $ENV{MYSQL_PWD} = parameter('replication_passwd');
+        print STDERR eval { replace_data($host) } ? "copied the data of $host\n" : $@;
+        unlink map { data_file("quorate-$_.sql") } qw(data accounts old);
+        return 0;
+    });
+}
+
+sub is_recloning {
+    open(my $log, '<', data_file('quorate-reclone.log')) or return 0;
+    return !flock $log, LOCK_SH | LOCK_NB;
+}
+
+sub stop_recloning {
+    return if !is_recloning();
+    my ($group) = file_text(data_file('quorate-reclone.log')) =~ /^(\d+)$/m;
+    kill 'KILL', -$group if $group && $group > 1;
+}
+
+sub is_half_loaded {
+    return -e data_file('quorate-incomplete') ? 1 : 0;
+}
+
+sub replace_data {
+    my ($host) = @_;
+    my $position = dump_primary($host);
+    if (!is_half_loaded()) {
+        dump_to('old', login(), @DUMP_FLAGS, '--all-databases');
+        my $kept = data_file('quorate-lost-' . time() . '.sql');
+        rename data_file('quorate-old.sql'), $kept or die "cannot create $kept: $!\n";
+        must_run('sync', $kept);
+        write_durably('quorate-incomplete', '');
+    }
+    my $unlogged = 'set sql_log_bin = 0, foreign_key_checks = 0';
+    query("set names utf8mb4; $unlogged; drop database `" . s/`/``/gr . '`') for databases();
+    load('data');
+    # The agent must still be able to log in if the job is interrupted here
+    my $kept_users = join ', ', "'mariadb.sys'",
+        map { quoted(parameter("${_}_user")) } qw(replication test);
+    query(join '; ', $unlogged, map {
+        "delete from mysql.$_" . (/priv\z|^db\z|^roles/ ? " where user not in ($kept_users)" : '')
+    } @SYSTEM_TABLES);
+    load('accounts');
+    query("$unlogged; update mysql.event set status = 'SLAVESIDE_DISABLED' "
+        . "where status = 'ENABLED'; flush privileges; reset master; "
+        . "set global gtid_binlog_state = '$position'; set global gtid_slave_pos = '$position'");
+    must_run('sync', '--file-system', parameter('datadir'));
+    return unlink data_file('quorate-incomplete');
+}
+
+# Returns the position of the dump. Only InnoDB has snapshots, so all else must not change.
+sub dump_primary {
+    my ($host) = @_;
+    my $other = query("select concat(table_schema, '.', table_name) as name from "
+        . "information_schema.tables where table_schema not in ($SYSTEM_SCHEMAS) "
+        . "and engine <> 'InnoDB' limit 1", host => $host)->{name};
+    die "$other does not use InnoDB: restore a backup of the primary here\n" if defined $other;
+    my $before = definitions_at($host);
+    my @source = (login(host => $host), @DUMP_FLAGS);
+    my @databases = databases(host => $host);
+    my @content = @databases ? ('--databases', '--', @databases) : qw(-d -t mysql db);
+    dump_to('data', @source, '--master-data=2', '--gtid', @content);
+    my @rows_only = qw(--no-create-info --replace --complete-insert --loose-dump-history=0);
+    dump_to('accounts', @source, @rows_only, 'mysql', @SYSTEM_TABLES);
+    die "definitions or accounts changed during the dump\n" if definitions_at($host) ne $before;
+    my $marker = '^-- SET GLOBAL gtid_slave_pos=';
+    return position_of(must_run('grep', '-a', $marker, data_file('quorate-data.sql')));
+}
+
+# Returns a number that every statement on definitions or accounts changes.
+sub definitions_at {
+    my ($host) = @_;
+    return query('select sum(variable_value) as total from information_schema.global_status '
+        . "where variable_name rlike '^COM_(CREATE|ALTER|DROP|RENAME|GRANT|REVOKE)' "
+        . "and variable_name not like '%TEMPORARY%'", host => $host)->{total};
+}
+
+sub databases {
+    my $found = query('select group_concat(hex(schema_name)) as names from '
+        . "information_schema.schemata where schema_name not in ($SYSTEM_SCHEMAS) "
+        . "and schema_name not like '#mysql50#%'", @_);
+    return map { pack 'H*', $_ } $found->{names} =~ /[0-9A-F]+/g;
+}
+
+sub dump_to {
+    my ($name, @arguments) = @_;
+    my $program = parameter('client_binary') =~ s{[^/]*\z}{mariadb-dump}r;
+    open(STDOUT, '>&', create_file(data_file("quorate-$name.sql"))) or die "no output: $!\n";
+    my $status = system { $program } $program, @arguments;
+    open(STDOUT, '>', '/dev/null');
+    die "$program failed\n" if $status != 0;
+}
+
+sub load {
+    my ($name) = @_;
+    my @flags = ('--binary-mode', '--max-allowed-packet=1G', '--init-command=set sql_log_bin = 0');
+    open(STDIN, '<', data_file("quorate-$name.sql")) or die "cannot read the dump: $!\n";
+    system(parameter('client_binary'), login(), @flags, 'mysql') == 0
+        or die "loading the dump failed\n";
+}
+
+1;

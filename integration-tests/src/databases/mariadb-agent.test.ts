@@ -1,0 +1,116 @@
+/** Tests the promotion proof of `ocf:quorate:mariadb` on real servers, without a cluster. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
+import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
+import { type ServerSandbox, startServerSandbox } from "./server-sandbox.ts";
+
+/** A script, and what it must print. */
+type Step = readonly [script: string, output?: string];
+
+const SITE: Step = ["create_site"];
+const SAVED_DATA = "ls /run/db/1/data | grep -c quorate-lost || true";
+
+const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
+  "a new site waits for all servers, and promotes the one with the most transactions": [
+    ["create_servers; each start 1 2; elect 1 2", "missing:n3 missing:n3"],
+    ["start 3; insert 3 1 1; elect 1 2 3", "behind behind elected"],
+    ["promote 3; echo $(each record generation primary mode standbys)", "1 n3 sync n1,n2"],
+  ],
+  "the replica that has received the most wins, once it has applied that": [
+    SITE,
+    ["lock 3; insert 1 1 5; await 2 'select count(*) from app.t' 5; cut_off 2; insert 1 6 10"],
+    ["crash 1; elect 2 3", "behind applying"],
+    ["for n in 2 3; do agent $n promote || echo refused; done", "refused\nrefused"],
+    ["unlock 3; lock 2; promote 3; rows 3", "10"],
+    ["monitor 2; insert 3 11 11; unlock 2; rejoin 2; rows 2", "11"],
+  ],
+  "a relay log survives two crashes of its server": [
+    SITE,
+    ["cut_off 2; lock 3; insert 1 1 5; sql 1 'create table app.u (n int)'; insert 1 6 10"],
+    ["each crash 1 3; elect 2", "missing:n1,n3"],
+    ["start 3; crash 3; start 3; promote 3; rows 3", "10"],
+  ],
+  "a replica whose relay log was deleted proves nothing, but the last primary does": [
+    SITE,
+    ["cut_off 2; sql 3 'stop slave sql_thread'; insert 1 1 10; crash 1"],
+    ["sql 3 'stop slave; start slave'; elect 2 3", "missing:n1 missing:n1"],
+    ["each crash 2 3; start 1; promote 1; rows 1", "10"],
+  ],
+  "restored copies prove nothing, until the loss is accepted": [
+    SITE,
+    ["for n in 1 3; do sql $n 'flush tables'; cp -a /run/db/$n/{data,backup}; done"],
+    ["cut_off 2; insert 1 1 10; each crash 1 3"],
+    ["for n in 1 3; do cp -aT /run/db/$n/{backup,data}; start $n; done"],
+    ["elect 1 2 3 | grep -o 'unknown:the data of n1 was replaced' | wc -l", "3"],
+    ["echo 1 >/run/cib/n2/db-accept-loss; promote 2; ! test -e /run/cib/n2/db-accept-loss"],
+  ],
+  "a promotion that ends right after its record still protects the earlier commits": [
+    SITE,
+    ["cut_off 2; insert 1 1 10; crash 1; monitor 2; ! LOSE_ANSWER=1 promote 3"],
+    ["record primary; crash 3; elect 2", "n3\nmissing:n1,n3"],
+    ["start 1; elect 1 2; promote 1; rows 1", "elected behind\n10"],
+  ],
+  "a crashed primary drops its unconfirmed commit, and follows without a new copy": [
+    SITE,
+    ["insert 1 1 5; each rejoin 2 3; unconfirmed 'insert into app.t values (99)'; crash 1"],
+    ["monitor 3; promote 2; monitor 3; insert 2 6 10"],
+    [`start 1; rejoin 1; rows 1; ${SAVED_DATA}`, "10\n0"],
+  ],
+  "a demotion acknowledges no waiting commit, and the diverged copy is replaced": [
+    SITE,
+    ["insert 1 1 5; sql 1 'create user gone'; each rejoin 2 3"],
+    ["unconfirmed 'insert into app.t values (99)'; agent 1 demote; agent 1 stop"],
+    ["! test -e /run/db/acknowledged"],
+    ["monitor 3; promote 2; monitor 3"],
+    ["sql 2 'drop user gone; create user fresh; create procedure app.p() select 7'; crash 3"],
+    ["for row in 6 7 8; do insert 2 $row $row &>/dev/null & done; start 1; rejoin 1; wait"],
+    [`rejoin 1; rows 1; ${SAVED_DATA}; grep -c '^(99)' /run/db/1/data/quorate-lost*`, "8\n1\n1"],
+    [`sql 1 "call app.p(); select user from mysql.user where user rlike 'gone|fresh'"`, "7\nfresh"],
+    ["crash 2; start 3; promote 1; rejoin 3; rows 3", "8"],
+  ],
+  "the monitor seeds and corrects the record, and the hour of the recipe never expires": [
+    SITE,
+    ["sql 1 'select @@rpl_semi_sync_master_timeout div 86400000'", "36500"],
+    ["rm /run/cib/cluster/* /run/db/*/data/quorate-*; monitor_primary 1; record primary", "n1"],
+    ["each rejoin 2 3; each cut_off 2 3; sql 1 'set global rpl_semi_sync_master_enabled = 0'"],
+    ["insert 1 1 5; monitor_primary 1; record mode", "async"],
+    ["sql 1 'set global rpl_semi_sync_master_enabled = 1'; monitor_primary 1; record mode", "sync"],
+    ["crash 1; elect 2 3", "missing:n1 missing:n1"],
+  ],
+  "a replica that misses its primary for a moment follows it again": [
+    SITE,
+    ["rm /run/cib/n1/db-copy; cut_off 3; each monitor 2 3; insert 1 1 5"],
+    ["monitor_primary 1; each rejoin 2 3; rows 3; record generation", "5\n2"],
+  ],
+  "a replica outside the cluster that confirms commits is needed for the proof": [
+    SITE,
+    ["sql 3 'stop slave; set global server_id = 9; start slave'; cut_off 2; insert 1 1 5"],
+    ["monitor_primary 1; crash 1; monitor 3; elect 2", "missing:n1,unlisted-replica"],
+  ],
+  "an asynchronous site promotes its last server": [
+    ["create_site 0; record mode", "async"],
+    ["each crash 1 3; promote 2; insert 2 1 1; rows 2", "1"],
+  ],
+};
+
+describe.runIf(HAS_MACHINES)("ocf:quorate:mariadb", { timeout: 300_000 }, () => {
+  let sandbox: ServerSandbox;
+  beforeAll(async () => {
+    const functions = readFileSync(join(import.meta.dirname, "mariadb-sandbox.sh"), "utf8");
+    sandbox = await startServerSandbox(functions);
+    await sandbox.must("install_site");
+  });
+  afterAll(() => sandbox?.remove());
+
+  test.each(Object.entries(SCENARIOS))("%s", async (_, steps) => {
+    onTestFailed(async () => {
+      const logs = "grep -r . /run/cib; tail /run/db/{,*/,*/data/}{*.log,quorate-state}";
+      process.stdout.write(`${(await sandbox.run(logs)).text}\n`);
+    });
+    for (const [script, output = ""] of steps)
+      expect({ script, output: await sandbox.must(script) }).toEqual({ script, output });
+    // Perl's warnings
+    expect(await sandbox.must("cat /run/db/agent.log")).not.toMatch(/ line \d+/);
+  });
+});
