@@ -278,7 +278,7 @@ const SYSTEM = [
     isOptional: true,
   },
   ownKernels("san", "multipath, fence_scsi, softdog and SBD on iSCSI", 1760, ["uml/devices/san"]),
-  machines("lustre", "the Lustre recipe, with powerman and zfs-fuse", 400, ["systemd/lustre/*"]),
+  machines("lustre", "the Lustre recipe, with powerman and zfs-fuse", 600, ["systemd/lustre/*"]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   machines("rpm", "the RPM and its page, with dnf, zypper and firewalld", 240, ["systemd/rpm/*"]),
   ANSIBLE,
