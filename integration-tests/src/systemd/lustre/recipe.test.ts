@@ -142,7 +142,7 @@ describe.runIf(HAS_MACHINES)("the Lustre recipe", { timeout: STEP_MS }, () => {
     await site.follow("Watch LNet");
     expect(await pools()).toEqual(AT_HOME);
     await on("node3", "touch /run/no-lnet");
-    await expect.poll(pools, WAIT).toEqual(["mgs", "mdt0", "", "ost0 ost1"]);
+    await expect.poll(() => pools(), WAIT).toEqual(["mgs", "mdt0", "", "ost0 ost1"]);
     await on("node3", "rm /run/no-lnet");
     await expect
       .poll(() => on("node1", "quorate resource rebalance || true"), WAIT)
