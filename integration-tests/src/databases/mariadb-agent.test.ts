@@ -20,7 +20,8 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
   "the replica that has received the most wins, once it has applied that": [
     SITE,
     ["lock 3; insert 1 1 5; await 2 'select count(*) from app.t' 5; cut_off 2; insert 1 6 10"],
-    ["crash 1; elect 2 3", "behind applying"],
+    ["crash 1; monitor 2; ! test -e /run/cib/n2/db-promotion-wait"],
+    ["elect 2 3", "behind applying"],
     ["for n in 2 3; do agent $n promote || echo refused; done", "refused\nrefused"],
     ["unlock 3; lock 2; promote 3; rows 3", "10"],
     ["monitor 2; insert 3 11 11; unlock 2; rejoin 2; rows 2", "11"],

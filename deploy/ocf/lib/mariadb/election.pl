@@ -21,17 +21,18 @@ sub stand_for_election {
         grep { ($copies->{$_}{generation} // -1) == $record->{generation} } keys %$copies;
     my @complete = grep { $reports{$_} && is_complete($_, $record, \%reports, \@nodes) } @nodes;
     my $is_accepted = defined $own->{report}{has} && is_loss_accepted($record);
+    # A running copy that is about to report is not missing, and must cause no alert
+    my @silent = grep { !$reports{$_} } keys %$copies;
+    my $is_early = abs(uptime_ms() - copy_state()->{reported_ms}) < $REPORTS_MS;
+    my $pending = @silent && $is_early && { score => $NEVER, is_pending => 1 };
     if (!$is_accepted && !grep { $_ eq $node } @complete) {
         return { score => $NEVER } if @complete;
         return waiting("unknown:$own->{fault}") if $own->{fault};
-        return waiting(missing_evidence($record, \%reports, \@nodes));
+        return $pending || waiting(missing_evidence($record, \%reports, \@nodes));
     }
     return waiting('applying') if $own->{is_applying};
     return elected('accepted') if $is_accepted;
-    my @silent = sort grep { !$reports{$_} } keys %$copies;
-    my $is_early = abs(uptime_ms() - copy_state()->{reported_ms}) < $REPORTS_MS;
-    return waiting('missing:' . join ',', @silent)
-        if $record->{mode} eq 'async' && @silent && $is_early;
+    return $pending if $pending && $record->{mode} eq 'async';
     if (!$record->{generation} && $node ne $complete[0]) {
         # Of equal copies, a new site promotes the first in node_list
         return { is_elected => 1, score => has_score($complete[0]) ? $SCORE{complete} : undef };
