@@ -89,6 +89,12 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ["sql 3 'stop slave; set global server_id = 9; start slave'; cut_off 2; insert 1 1 5"],
     ["monitor_primary 1; crash 1; monitor 3; elect 2", "missing:n1,unlisted-replica"],
   ],
+  "a former replica of Debian's agent serves the position that its binary log lacked": [
+    ["create_servers; each start 1 2 3"],
+    [`for n in 1 2 3; do sql $n "set global gtid_slave_pos = '0-1-9'"; done`],
+    ["rm /run/db/*/data/quorate-*; each start 2 3 1; promote 1; each rejoin 2 3"],
+    ["cut_off 2; insert 1 1 5; crash 1; monitor 2; promote 3; rejoin 2; rows 2", "5"],
+  ],
   "an asynchronous site promotes its last server": [
     ["create_site 0; record mode", "async"],
     ["each crash 1 3; promote 2; insert 2 1 1; rows 2", "1"],

@@ -32,7 +32,12 @@ promote() {
   agent $1 promote
 }
 rejoin() {
-  until monitor $1; grep -qsx 1 /run/cib/n$1/master-db; do sleep 1; done
+  local primary=$(record primary) position='select @@gtid_current_pos'
+  until
+    monitor $1
+    grep -qsx 1 /run/cib/n$1/master-db &&
+      [ "$(sql $1 "$position")" = "$(sql ${primary#n} "$position")" ]
+  do sleep 1; done
 }
 
 crash() {

@@ -79,6 +79,18 @@ sub connect_to {
     return server_status();
 }
 
+# A restored copy, or a replica of another agent, has a position that its binary log lacks. As a
+# primary it could not serve that position, so a harmless statement is logged under it.
+sub mark_log_start {
+    my $status = server_status();
+    for my $gtid (gtids($status->{replayed})) {
+        next if contains(all_up_to($status->{logged}), join '-', @$gtid);
+        query(sprintf 'set gtid_domain_id = %s, server_id = %s, gtid_seq_no = %s; flush privileges',
+            @$gtid);
+    }
+    save_state(logged_from => $status->{replayed});
+}
+
 # A primary can outlive its attribute, as when Quorate restarts on a node in maintenance.
 sub has_writable_source {
     my $status = server_status();
