@@ -23,7 +23,7 @@ export async function startQuorate(): Promise<Database> {
     async settings() {
       const config = await quorate("configure show");
       const values = config.match(/pause-tolerance=\S+|monitor .*role=\w+( \S+=\S+)*/g) ?? [];
-      return [(await quorate("--version")).trim(), ...values].join(", ");
+      return [`quorate ${(await quorate("--version")).trim()}`, ...values].join(", ");
     },
     roles: () => readRoles(cluster),
     async reset() {
@@ -32,7 +32,10 @@ export async function startQuorate(): Promise<Database> {
       await quorate(`resource clear ${CLONE}`);
     },
     delayMs: async (_primary, phase) => phase * PERIOD_MS,
-    switchOver: async ({ standby }) => void (await quorate(`resource move ${CLONE} ${standby}`)),
+    async switchOver({ standby }) {
+      // Without --keep, the command waits for two more monitors before it removes its constraint
+      await quorate(`resource move ${CLONE} ${standby} --keep --promoted`);
+    },
     timeline: async (sinceMs) =>
       cluster.events
         .find({})
