@@ -26,12 +26,12 @@ describe.runIf(HAS_MACHINES)("an older MariaDB setup", { timeout: LIMIT_MS }, ()
     site = await startSite();
     await run("node1", `sed -i s/ocf:quorate:mariadb/ocf:heartbeat:mariadb/ ${RECIPE}`);
     await followSection("MariaDB", site.cluster.machines);
-    await awaitReplication();
-    expect(await sql("node1", "create database d; create table d.t select 7")).toBe("");
   }, LIMIT_MS);
   afterAll(() => site?.close());
 
   test("can fall back silently, and has a condition until the steps are followed", async () => {
+    await awaitReplication();
+    expect(await sql("node1", "create database d; create table d.t select 7")).toBe("");
     const hours = "select @@rpl_semi_sync_master_timeout div 3600000";
     expect(await sql("node1", hours)).toBe("1");
     await expect.poll(() => quorate("health"), SLOWLY).toContain("mariadb-setup");
