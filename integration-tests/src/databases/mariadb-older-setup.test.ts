@@ -52,7 +52,7 @@ describe.runIf(HAS_MACHINES)("an older MariaDB setup", { timeout: LIMIT_MS }, ()
   });
 
   test("a lone replica waits until the loss is accepted", async () => {
-    await quorate("node standby node2 --force");
+    await site.cluster.machine("node3").must("quorate node standby node2");
     await expect.poll(() => sql("node2", "do 1"), SLOWLY).toContain("ERROR");
     await site.cluster.machine("node1").powerCut();
     const condition = /only on node1, node2\..* accept-loss mariadb --node node3/;
