@@ -55,7 +55,7 @@ describe.runIf(HAS_MACHINES)("an older MariaDB setup", { timeout: LIMIT_MS }, ()
     await site.cluster.machine("node3").must("quorate node standby node2");
     await expect.poll(() => sql("node2", "do 1"), SLOWLY).toContain("ERROR");
     await site.cluster.machine("node1").powerCut();
-    const condition = /only on node1, node2\..* accept-loss mariadb --node node3/;
+    const condition = /only on node1, node2 .* accept-loss mariadb --node node3/;
     await expect.poll(() => quorate("health"), SLOWLY).toMatch(condition);
     await site.cluster.machine("node3").must("quorate resource accept-loss mariadb --node node3");
     await expect.poll(() => sql("node3", "select @@read_only"), SLOWLY).toMatch(/^(0|OFF)$/);
