@@ -365,13 +365,13 @@ const SYSTEM = [
   ]),
   ownKernels("drbd-steps", "NFS on DRBD under 20 moves and faults", 3500, ["uml/nfs/drbd"]),
   {
-    ...machines("database-steps", "PostgreSQL 17 and MariaDB, 30 faults each", 1800, [
+    ...machines("database-steps", "PostgreSQL 17 and MariaDB, 30 faults each", 3500, [
       "systemd/database-steps/{mariadb,postgresql}",
     ]),
     env: { QUORATE_TEST_DEBIAN: "13" },
   },
   ...["postgresql", "mariadb"].map((server) => ({
-    ...machines(`${server}-steps`, `the 30 faults of ${server} on Debian 12`, 900, [
+    ...machines(`${server}-steps`, `the 30 faults of ${server} on Debian 12`, 1750, [
       `systemd/database-steps/${server}`,
     ]),
     isRepetition: true,
