@@ -6,7 +6,9 @@ import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { type Replica, hasFenceIntent } from "@quorate/replica";
 import { mayBeAnother } from "../../consensus/recovered-state.ts";
-import { REQUEST_TIMEOUT_MS } from "../transition/executor-link.ts";
+
+/** Enough for a claim of the executor, and the commit of a view. */
+const ADMISSION_MS = 1_000;
 
 interface Wait {
   readonly lost: BootId | null;
@@ -32,7 +34,7 @@ export class RejoiningVoters {
       this.#waits.set(node, { lost, sinceMs: nowMs, isVoteNeeded: false });
     const wait = this.#waits.get(node)!;
     wait.isVoteNeeded ||= !this.#hasQuorumWithoutThem(report);
-    return nowMs - wait.sinceMs < (wait.isVoteNeeded ? this.#waitMs : REQUEST_TIMEOUT_MS);
+    return nowMs - wait.sinceMs < (wait.isVoteNeeded ? this.#waitMs : ADMISSION_MS);
   }
 
   #isRejoining({ node, state, bootId }: PeerReport): boolean {
