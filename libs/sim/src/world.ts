@@ -427,7 +427,7 @@ export class World implements Environment {
     const [device = ""] = resource.split(":");
     const isDead = device === SBD_DEVICE_ID ? this.sbd?.isDead : this.power.isDead(device);
     const isGatewayOut = services.gateway?.process.isHung ?? !services.canStart("gateway");
-    return isDead === true || isGatewayOut || !canSpawn;
+    return isDead === true || this.power.isCutOff(name, device) || isGatewayOut || !canSpawn;
   }
 
   sendBeat(

@@ -102,6 +102,8 @@ export class FenceDevices {
   /** The extra time that a device needs for a request, which takes effect only at its end. */
   slowness: (request: { action: string; target: NodeName | null; isOn: boolean }) => number = () =>
     0;
+  /** True while the network between a gateway and a device is cut. */
+  isCutOff: (gateway: NodeName, device: string) => boolean = () => false;
   /** The most recent commands, for tests. */
   readonly commands: SwitchCommand[] = [];
   /** Called when a device receives a command. */
@@ -216,6 +218,16 @@ export class FenceDevices {
     for (const { id, feeds } of this.plan.devices) if (feeds.includes(node)) this.#dead.add(id);
   }
 
+  /** Makes the device unreachable until it is replaced. */
+  destroy(device: string): void {
+    this.#hasEverFailed = true;
+    this.#dead.add(device);
+  }
+
+  replace(device: string): void {
+    this.#dead.delete(device);
+  }
+
   replaceDeadDevices(): void {
     this.#dead.clear();
   }
@@ -280,6 +292,7 @@ export class FenceDevices {
    * service that reach the device, every gateway can reach the device.
    */
   isReachedFrom(gateway: NodeName, device: string): boolean {
+    if (this.isCutOff(gateway, device)) return false;
     const far = this.plan.devices.find(({ id }) => id === device)?.unreachedFrom;
     if (far?.has(gateway) !== true) return true;
     return this.#inService().filter((node) => !far.has(node)).length < 2;

@@ -46,6 +46,7 @@ export class Network {
   readonly #dark = new Set<NodeName>();
   #outageMs = 0;
   readonly #linkFaults = new Map<NodeName, LinkFault[]>();
+  readonly #delaysMs = new Map<NodeName, number>();
   /** Receive buffers of paused machines. */
   readonly #buffers = new Map<NodeName, { readonly room: number; readonly held: (() => void)[] }>();
 
@@ -88,6 +89,11 @@ export class Network {
       faults.splice(faults.indexOf(fault), 1);
       if (faults.length === 0) this.#linkFaults.delete(node);
     };
+  }
+
+  /** Makes every packet to or from the node take that much longer, as to a distant site. */
+  delay(node: NodeName, delayMs: number): void {
+    this.#delaysMs.set(node, delayMs);
   }
 
   /** A TCP connection needs both directions. */
@@ -181,7 +187,8 @@ export class Network {
     { deliver, drop, delayMs }: { deliver: () => void; drop: number; delayMs: number },
   ): void {
     if (this.isCut(from, to) || this.#chance(drop)) return;
-    this.#queue.after(delayMs, () => {
+    const distanceMs = (this.#delaysMs.get(from) ?? 0) + (this.#delaysMs.get(to) ?? 0);
+    this.#queue.after(delayMs + distanceMs, () => {
       if (this.isCut(from, to)) return;
       const buffer = this.#buffers.get(to);
       if (buffer === undefined) deliver();
