@@ -1,5 +1,5 @@
 /** Questions about the cluster. No call changes anything, and all work without quorum. */
-import type { NodeName, ResourceId } from "@quorate/core";
+import { type NodeName, QuorateError, type ResourceId } from "@quorate/core";
 import type { AgentMetaData } from "@quorate/ocf";
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
@@ -25,8 +25,8 @@ import type {
 } from "./what-if-types.ts";
 
 export interface InspectCalls {
-  /** Simulates the loss of each node, and says whether a failover would work right now. */
-  readiness(request?: { readonly quick?: boolean }): Promise<Readiness>;
+  /** Simulates the loss of each node and failure domain, and says whether a failover would work. */
+  readiness(request?: ReadinessRequest): Promise<Readiness>;
   /** Adds up the timeouts of a failover. */
   budget(request?: JsonOption): Promise<Budget>;
   /** Says what the cluster would do after hypothetical changes and events. */
@@ -43,6 +43,13 @@ export interface InspectCalls {
   dcWork(): Promise<DcWork | null>;
   /** Has the nodes check whether their copies of DRBD and of databases are current. */
   replication(this: void): Promise<readonly CopyStatus[]>;
+}
+
+export interface ReadinessRequest {
+  /** Uses the last periodic check of each node instead of a new one. */
+  readonly quick?: boolean;
+  /** Asks only about losing these domains, nodes, fence devices and resources together. */
+  readonly lose?: readonly string[];
 }
 
 export interface ResourceLogRequest {
@@ -65,8 +72,15 @@ export function inspectCalls(client: InspectServiceClient, limits: CallLimits): 
   const analysisMs = analysisLimitMs(limits);
   // The casts only narrow `undefined` away: the decoder sets every absent field to null
   return {
-    readiness: async ({ quick = false } = {}) =>
-      readinessFromProto(await unaryCall(client, "readiness", { quick }, analysisMs)),
+    async readiness({ quick = false, lose = [] } = {}) {
+      const answer = await unaryCall(client, "readiness", { quick, lose }, analysisMs);
+      if (lose.length === 0 || answer.asked) return readinessFromProto(answer);
+      throw new QuorateError(
+        "QUORATE_USAGE",
+        "this node's release can simulate only the loss of single nodes. " +
+          "Upgrade it, or ask a node that is upgraded",
+      );
+    },
     budget: async ({ withJson = false } = {}) =>
       (await unaryCall(client, "budget", { withJson }, analysisMs)) as Budget,
     async simulate({

@@ -143,6 +143,7 @@ export {
 export type {
   Evidence,
   FenceEvidence,
+  LossReadiness,
   NodeReadiness,
   NotChecked,
   Obstacle,

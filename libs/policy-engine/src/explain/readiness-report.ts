@@ -7,10 +7,16 @@ import type { Move } from "@quorate/scheduler";
 export type Verdict = "yes" | "no" | "unknown";
 
 export interface Readiness {
-  /** The worst verdict of any node. */
+  /** The worst verdict of `nodes`, `domains` and `asked`. */
   readonly verdict: Verdict;
   /** One entry for each node that is up, sorted by name. */
   readonly nodes: readonly NodeReadiness[];
+  /** One entry for each declared failure domain, sorted by name. */
+  readonly domains: readonly LossReadiness[];
+  /** The answer about one given loss. With it, `nodes` and `domains` are empty. */
+  readonly asked: LossReadiness | null;
+  /** The nodes whose power loss would also disable their fencing. The verdict ignores that. */
+  readonly unfencedWithoutPower: readonly NodeName[];
   readonly warnings: readonly string[];
   /** The time of the evaluation, on the same clock as the times of its evidence. */
   readonly atMs: WallMs;
@@ -29,7 +35,7 @@ export interface UnavailableNode {
   readonly state: string;
 }
 
-/** The predicted outcome of a power loss on one node. */
+/** The predicted outcome if one node fails, and its fence devices do not. */
 export interface NodeReadiness {
   readonly node: NodeName;
   readonly verdict: Verdict;
@@ -46,6 +52,27 @@ export interface NodeReadiness {
   /** Null if fencing is disabled, or the node is a witness. */
   readonly fencing: FenceEvidence | null;
 }
+
+/** The simulated outcome if several things lose their power together. */
+export interface LossReadiness extends Pick<
+  NodeReadiness,
+  "verdict" | "moves" | "maxMs" | "staysDown" | "obstacles"
+> {
+  /** The failure domain, or the names in the question. */
+  readonly name: string;
+  /** The lost nodes and witnesses. */
+  readonly nodes: readonly NodeName[];
+  /** The lost fence devices. */
+  readonly devices: readonly ResourceId[];
+  /** The primitives whose storage is lost. */
+  readonly storage: readonly ResourceId[];
+  /** The missing facts on which the answer depends. */
+  readonly doubts: readonly Doubt[];
+  /** The subjects that the answer does not cover, such as networks. */
+  readonly notChecked: readonly string[];
+}
+
+export type Doubt = Pick<Obstacle, "cause" | "remedy">;
 
 export interface PredictedMove extends Move {
   readonly evidence: Evidence;
@@ -83,8 +110,9 @@ export interface Obstacle {
   /**
    * `placement`: no remaining node may run the resources, or can. `down`: they are down already,
    * so every node has this obstacle. `replication`: their remaining data is not current.
+   * `storage`: their storage is part of the loss.
    */
-  readonly kind: "quorum" | "fencing" | "placement" | "down" | "replication";
+  readonly kind: "quorum" | "fencing" | "placement" | "down" | "replication" | "storage";
   /** The machine's fault that `cause` quotes. Set only during the evaluation. */
   readonly fault?: string;
   /** Who found it. `device` is a status query, and `ledger` a real attempt to fence. */

@@ -4,6 +4,7 @@ import {
   type Evidence,
   FENCE_STATES,
   type FenceEvidence,
+  type LossReadiness,
   type Obstacle,
   type Readiness,
   type Verdict,
@@ -11,6 +12,8 @@ import {
 import {
   type EvidenceProto,
   type FenceEvidenceProto,
+  type LossReadinessProto,
+  type NodeReadinessProto,
   type ReadinessResponseProto,
   VerdictProto,
 } from "../gen/quorate/policy/v1/readiness.ts";
@@ -23,12 +26,22 @@ const verdicts: EnumTable<Verdict, VerdictProto> = enumTable({
   unknown: VerdictProto.UNKNOWN,
 });
 
-export function readinessToProto({ verdict, nodes, ...rest }: Readiness): ReadinessResponseProto {
+type Outcome = Pick<LossReadiness, "verdict" | "moves" | "maxMs" | "obstacles">;
+
+export function readinessToProto(readiness: Readiness): ReadinessResponseProto {
+  const { nodes, domains, asked } = readiness;
   return {
-    verdict: verdicts.toProto(verdict, VERDICT),
-    nodes: nodes.map((node) => ({ ...node, verdict: verdicts.toProto(node.verdict, VERDICT) })),
-    ...rest,
+    ...withProtoVerdict(readiness),
+    nodes: nodes.map(withProtoVerdict),
+    domains: domains.map(withProtoVerdict),
+    asked: asked && withProtoVerdict(asked),
   };
+}
+
+function withProtoVerdict<One extends { readonly verdict: Verdict }>(
+  one: One,
+): Omit<One, "verdict"> & { readonly verdict: VerdictProto } {
+  return { ...one, verdict: verdicts.toProto(one.verdict, VERDICT) };
 }
 
 /** Release 0.4.0 sends no evidence and no times, so its answers count as simulated at time 0. */
@@ -38,19 +51,25 @@ export function readinessFromProto(proto: ReadinessResponseProto): Readiness {
     level: EVIDENCE_LEVELS.find((level) => level === evidence?.level) ?? "simulated",
     atMs: evidence?.atMs ?? atMs,
   });
+  const outcomeOf = (row: NodeReadinessProto | LossReadinessProto): Outcome => ({
+    verdict: verdicts.fromProto(row.verdict, VERDICT, "unknown"),
+    moves: row.moves.map((move) => ({ ...move, evidence: evidenceOf(move.evidence) })),
+    maxMs: row.maxMs ?? null,
+    obstacles: row.obstacles.map((one) => {
+      return { ...one, evidence: evidenceOf(one.evidence) } as Obstacle;
+    }),
+  });
   return {
     verdict: verdicts.fromProto(verdict, VERDICT, "unknown"),
     nodes: nodes.map((node) => ({
       ...node,
-      verdict: verdicts.fromProto(node.verdict, VERDICT, "unknown"),
-      moves: node.moves.map((move) => ({ ...move, evidence: evidenceOf(move.evidence) })),
-      maxMs: node.maxMs ?? null,
-      obstacles: node.obstacles.map((one) => {
-        return { ...one, evidence: evidenceOf(one.evidence) } as Obstacle;
-      }),
+      ...outcomeOf(node),
       evidence: evidenceOf(node.evidence),
       fencing: node.fencing ? fenceEvidenceOf(node.fencing) : null,
     })),
+    domains: proto.domains.map((loss) => ({ ...loss, ...outcomeOf(loss) })),
+    asked: proto.asked ? { ...proto.asked, ...outcomeOf(proto.asked) } : null,
+    unfencedWithoutPower: proto.unfencedWithoutPower,
     warnings,
     atMs,
     notChecked,

@@ -17,7 +17,8 @@ function reportOf(rows: readonly Partial<NodeReadiness>[]): Readiness {
     return { node: `n${at + 1}`, verdict: "yes", maxMs: null, evidence, fencing, ...lists, ...row };
   });
   const { verdict } = nodes[0]!;
-  return { verdict, nodes, warnings: [], atMs: NOW_MS, notChecked: [], unavailable: [] };
+  const losses = { domains: [], asked: null, unfencedWithoutPower: [] };
+  return { verdict, nodes, ...losses, warnings: [], atMs: NOW_MS, notChecked: [], unavailable: [] };
 }
 
 function failing(kind: Obstacle["kind"]): Partial<NodeReadiness> {
