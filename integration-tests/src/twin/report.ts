@@ -1,5 +1,5 @@
 /** Compares the recordings of a run, and prints the result. */
-import { PACEMAKER_DIFFERENCES } from "@quorate/health";
+import { PACEMAKER_DIFFERENCES } from "@quorate/setup";
 import { differencesOf } from "./compare.ts";
 import { asVerifiedReboot, explanationOf } from "./explanations.ts";
 import type { Recording } from "./recording.ts";

@@ -1,7 +1,7 @@
 /** Checks the twin itself, without a cluster: its scenarios, its recordings and its comparison. */
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { PACEMAKER_DIFFERENCES } from "@quorate/health";
+import { PACEMAKER_DIFFERENCES } from "@quorate/setup";
 import { describe, expect, test } from "vitest";
 import { differencesOf } from "./compare.ts";
 import { EXPLANATIONS, explanationOf } from "./explanations.ts";

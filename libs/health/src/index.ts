@@ -43,10 +43,17 @@ export {
   decisionFindings,
   failCountFindings,
   unmonitoredFindings,
-  rootCauses,
+  lastingFindings,
   shortfallFinding,
   withFindings,
 } from "./rules/service.ts";
+export { judgeServices } from "./services/judge-services.ts";
+export type { Shortfall } from "./services/shortfall.ts";
+export { ServiceWatch, serviceOutlook } from "./services/service-watch.ts";
+export type { DcProgress, ProgressQuery, ServiceOutlook } from "./services/service-watch.ts";
+export { familyOf, isNamed } from "./services/affected-primitives.ts";
+export { currentProblems } from "./services/current-problems.ts";
+export { maskedProblems } from "./services/superseded-problems.ts";
 export {
   COPY_STATES,
   judgeCopies,
@@ -93,18 +100,6 @@ export {
   twoNodeGapText,
   twoNodeGaps,
 } from "./preflight/two-node-gaps.ts";
-export {
-  MAINTENANCE,
-  handBackDocuments,
-  hasSameConfiguration,
-  propertyPairs,
-  readPacemakerCib,
-  travellingAttributes,
-  withoutMaintenance,
-} from "./takeover/handover-cib.ts";
-export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemaker-differences.ts";
-export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
-export type { Obstacle } from "./takeover/handover-obstacles.ts";
 export type { FailoverFindings, MachineFault, StartCheck } from "./preflight/failover-findings.ts";
 export { setupFindings } from "./preflight/setup-findings.ts";
 export { failoverFindings } from "./preflight/failover-findings.ts";

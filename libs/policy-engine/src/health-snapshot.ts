@@ -11,6 +11,7 @@ import {
   type MemberFacts,
   type Recorded,
   busFindings,
+  currentProblems,
   failCountFindings,
   finding,
   healthReport,
@@ -30,7 +31,6 @@ import type { Engine } from "./engine.ts";
 import type { Outlook } from "./explain/local-status-view.ts";
 import { secondsText } from "./liveness/format-seconds.ts";
 import { clusterFindings, fenceTargets } from "./problems/cluster-findings.ts";
-import { currentProblems } from "./problems/current-problems.ts";
 import type { DiskStall } from "./problems/disk-stalls.ts";
 import { recordedCopies } from "./state-queries/recorded-copies.ts";
 import { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";

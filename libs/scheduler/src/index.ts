@@ -1,3 +1,27 @@
+// The working state and its queries, for libs/health
+export { workingStateOf } from "./report/working-state.ts";
+export { thresholdReached } from "./assign/initial-scores.ts";
+export { asDependent } from "./constraints/effective-colocations.ts";
+export { ORDER, type StoredOrdering } from "./model/action.ts";
+export { type Cluster } from "./model/cluster.ts";
+export { groupedBy } from "./model/group-by.ts";
+export { isAvailable } from "./model/node.ts";
+export {
+  cloneOf,
+  displayId,
+  isFenceDevice,
+  leavesOf,
+  leavesOfAll,
+  promotionOf,
+  wholeOf,
+} from "./model/resource.ts";
+export { INFINITY } from "./model/score.ts";
+export { type Node, type PlannedAction, type Resource } from "./model/working-types.ts";
+export { countsFailures } from "./read/history/fail-counts.ts";
+export { operationOptions } from "./read/operations.ts";
+export { isDrbdFenceConstraint } from "./why/data-safety-constraints.ts";
+export { blockedText } from "./why/obstacles.ts";
+
 export { injectOperation } from "./inject-operation.ts";
 export type { PretendedResult } from "./inject-operation.ts";
 export { moveOutlook } from "./move-progress.ts";
@@ -24,7 +48,6 @@ export type {
   ResourceTree,
   Role,
   ScoreTerm,
-  Shortfall,
   SummaryAction,
 } from "./types.ts";
 export { explainResource } from "./why/explain-resource.ts";

@@ -2,7 +2,7 @@
  * The scheduler takes a CIB and a time, and returns a transition graph, assignments and reasons. It
  * is pure: the same input gives byte-identical output.
  *
- * `schedule` runs the phases in order, on one `Cluster` object that exists only for that call. The
+ * `schedule` runs the phases in order, on one `Cluster` object that is made for that call. The
  * rules reimplement Pacemaker's scheduler from descriptions of its behaviour.
  */
 import type { Cib } from "@quorate/cib";
@@ -34,11 +34,11 @@ import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
 import { readCluster } from "./read/history/read-cluster.ts";
 import { reportAssignments } from "./report/assignments.ts";
-import { shortfallsOf } from "./report/shortfalls.ts";
 import { buildGraph } from "./report/graph.ts";
 import { summarizeActions, summarizeFencing } from "./report/summary.ts";
 import { watchUtilization } from "./report/utilization.ts";
 import { collectWarnings } from "./report/warnings.ts";
+import { WorkingState } from "./report/working-state.ts";
 import type { ClusterState, Decision } from "./types.ts";
 
 /** Returns the current cluster state without making a decision. */
@@ -126,7 +126,7 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
     stuck,
     stuckWarnings,
     warnings: collectWarnings(cluster),
-    shortfalls: [...shortfallsOf(cluster)],
+    working: new WorkingState(cluster),
   };
 }
 

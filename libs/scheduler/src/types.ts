@@ -242,37 +242,12 @@ export interface Decision {
   readonly actions: readonly SummaryAction[];
   /** Warnings for administrators, such as ignored constraints or nodes that cannot be fenced. */
   readonly warnings: readonly string[];
-  readonly shortfalls?: readonly Shortfall[];
+  /** For `workingStateOf`. It is empty in a copy for another thread, and not in JSON output. */
+  readonly working?: object;
 }
 
 export interface StuckWarning {
   /** The key of the action. */
   readonly key: string;
   readonly text: string;
-}
-
-/** A way in which the cluster falls short of its configuration, and that nobody has asked for. */
-export interface Shortfall {
-  /** Its entry in the catalogue of libs/health. */
-  readonly name:
-    | `resource-stopped/${"unplaced" | "waiting" | "on-fail"}`
-    | `resource-blocked/${"failure" | "multiple-active"}`
-    | `resource-${"unpromoted" | "failed" | "multiple-active" | "banned"}`
-    | `redundancy/${"unpromotable" | "instance"}`
-    | `node-${"standby" | "health"}`;
-  readonly node: NodeName | null;
-  readonly resource: ResourceId | null;
-  /** The affected part of `resource`. */
-  readonly id: string;
-  readonly cause: string;
-  /** Set for an outage: the top-level resources that it depends on, and that do not serve either. */
-  readonly needs?: readonly ResourceId[];
-  /** Set if operations may still end the outage. It is over once each primitive has its role. */
-  readonly awaits?: {
-    readonly roles: readonly { readonly id: ResourceId; readonly isPromoted: boolean }[];
-    /** True if the decision itself ends it. */
-    readonly isPlanned: boolean;
-  };
-  /** The time that a starting agent gets to set its promotion score. */
-  readonly extraMs?: number | undefined;
 }

@@ -79,3 +79,15 @@ export { readLdevConf } from "./lustre/ldev-conf.ts";
 export { LUSTRE_MOUNT_DIRECTORY, failoverUnits } from "./lustre/lustre-site.ts";
 export type { FailoverUnit } from "./lustre/lustre-site.ts";
 export { lustreStatements } from "./lustre/lustre-statements.ts";
+export {
+  MAINTENANCE,
+  handBackDocuments,
+  hasSameConfiguration,
+  propertyPairs,
+  readPacemakerCib,
+  travellingAttributes,
+  withoutMaintenance,
+} from "./takeover/handover-cib.ts";
+export { PACEMAKER_DIFFERENCES, differencesConcerning } from "./takeover/pacemaker-differences.ts";
+export { WITH_OUTAGE, takeoverObstacles, undoObstacles } from "./takeover/handover-obstacles.ts";
+export type { Obstacle } from "./takeover/handover-obstacles.ts";

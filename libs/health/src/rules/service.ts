@@ -1,12 +1,13 @@
 /**
  * Judges the outcome first, and the cause second: a service that is wanted and does not serve is
- * critical, and one with less redundancy than configured gets a warning. The scheduler knows what
- * is wanted, and supplies the shortfalls.
+ * critical, and one with less redundancy than configured gets a warning.
  */
 import type { NodeName } from "@quorate/core";
-import type { Decision, FailCount, Shortfall } from "@quorate/scheduler";
+import type { Decision, FailCount } from "@quorate/scheduler";
+import type { Shortfall } from "../services/shortfall.ts";
 import type { Finding } from "../condition.ts";
 import { entryOf, finding } from "../finding.ts";
+import { judgeServices } from "../services/judge-services.ts";
 
 const NAMED_MAX = 20;
 
@@ -25,18 +26,20 @@ export function shortfallFinding(shortfall: Shortfall, paused: NodeName | null =
 }
 
 /** Returns the findings that remain once a decision has been carried out. */
-export function decisionFindings({ shortfalls = [] }: Pick<Decision, "shortfalls">): Finding[] {
+export function decisionFindings(decision: Decision): Finding[] {
+  return lastingFindings(judgeServices(decision));
+}
+
+export function lastingFindings(shortfalls: readonly Shortfall[]): Finding[] {
   const lasting = shortfalls.filter(({ awaits }) => awaits?.isPlanned !== true);
   return rootCauses(lasting).map((one) => shortfallFinding(one));
 }
 
 /** Returns a decision in the form that `quorate simulate` prints. An older node's has it already. */
-export function withFindings<One extends Decision>({
-  shortfalls,
-  ...decision
-}: One): Omit<One, "shortfalls"> {
-  if (shortfalls === undefined) return decision;
-  const findings = decisionFindings({ shortfalls }).map(({ delayMs: graceMs, ...one }) => ({
+export function withFindings<One extends Decision>(given: One): Omit<One, "working"> {
+  const { working, ...decision } = given;
+  if (working === undefined) return decision;
+  const findings = decisionFindings(given).map(({ delayMs: graceMs, ...one }) => ({
     ...one,
     graceMs,
   }));

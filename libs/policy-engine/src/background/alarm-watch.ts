@@ -11,7 +11,7 @@ import {
   STABLE_UPTIME_MS,
 } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
-import { type Finding, finding } from "@quorate/health";
+import { type Finding, type ProgressQuery, finding } from "@quorate/health";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import { type Outage, directAlarms } from "../problems/direct-alarms.ts";
@@ -21,7 +21,6 @@ import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import { RECIPIENTS_PROBLEM } from "./recipient-coverage.ts";
 import type { TaskContext } from "./task-context.ts";
-import type { ProgressQuery } from "../problems/service-watch.ts";
 
 /** This node's observations that are not in the log. */
 export interface AlarmPorts {

@@ -10,8 +10,13 @@ import {
   createReplica,
   transientAttribute,
 } from "@quorate/replica";
-import { type Finding, finding, shortfallFinding, ACCEPTED_DOCUMENT } from "@quorate/health";
-import type { Shortfall } from "@quorate/scheduler";
+import {
+  ACCEPTED_DOCUMENT,
+  type Finding,
+  type Shortfall,
+  finding,
+  shortfallFinding,
+} from "@quorate/health";
 import { expect, test } from "vitest";
 import { fakeTaskContext } from "../testbed/fake-task-context.ts";
 import { AttributeWriter } from "./attribute-writer.ts";

@@ -6,37 +6,36 @@ import type { MonotonicMs, NodeName, Time, WallMs } from "@quorate/core";
 import {
   ACCEPTED_DOCUMENT,
   type Finding,
+  type ProgressQuery,
   type Recorded,
+  type ServiceOutlook,
+  ServiceWatch,
+  conditionKey,
   covers,
   entryOf,
+  maskedProblems,
   parseAcceptances,
   weigh,
   withoutConsequences,
-  conditionKey,
 } from "@quorate/health";
 import { transientAttribute } from "@quorate/replica";
 import { clusterFindings, voteFindings } from "../problems/cluster-findings.ts";
-import { maskedProblems } from "../problems/superseded-problems.ts";
 import {
-  OWN_PROBLEMS,
   ANNOUNCED_PROBLEMS,
+  OWN_PROBLEMS,
+  announcedProblems,
   knownProblems,
   mergeProblems,
   ownProblems,
   problemsNote,
-  announcedProblems,
 } from "../problems/store-problems-in-attributes.ts";
 import { ProblemDebounce } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
-import {
-  type ProgressQuery,
-  type ServiceOutlook,
-  ServiceWatch,
-} from "../problems/service-watch.ts";
 import { lastingHolds, withHolds } from "../problems/held-actions.ts";
+import { schedulerInput } from "../state-queries/scheduler-input.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
 /**
@@ -107,7 +106,7 @@ export class ProblemReporter {
   onDecision(outlook: ServiceOutlook): void {
     const nowMs = this.#context.timers.nowMs();
     this.#dc ??= {
-      services: new ServiceWatch(),
+      services: new ServiceWatch(schedulerInput),
       announced: announcedProblems(this.#context.engine.replica),
     };
     this.#dc.services.onDecision(outlook, nowMs);

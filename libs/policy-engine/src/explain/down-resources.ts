@@ -1,9 +1,8 @@
 /** Finds what is down before any node is lost, and the moves that could never end. Pure. */
 import { type Cib, isClusterStopRequested, orderCycle } from "@quorate/cib";
 import type { ResourceId, WallMs } from "@quorate/core";
-import { type Finding, decisionFindings, finding } from "@quorate/health";
+import { type Finding, familyOf, finding, judgeServices, lastingFindings } from "@quorate/health";
 import { type Candidate, type Decision, type Placements, schedule } from "@quorate/scheduler";
-import { familyOf } from "../problems/affected-primitives.ts";
 import type { Obstacle } from "./readiness-report.ts";
 
 interface Present {
@@ -16,7 +15,7 @@ interface Present {
 
 export function downObstacles(present: Present): readonly Obstacle[] {
   const { cib, nowMs: atMs, decision, isExpected } = present;
-  const { state, shortfalls = [] } = decision;
+  const { state } = decision;
   const isService = (id: ResourceId): boolean =>
     familyOf(state, id)?.leaves.some(({ agent }) => agent.class !== "stonith") === true;
   const head = { kind: "down", source: "status", evidence: { level: "checked", atMs } } as const;
@@ -24,12 +23,12 @@ export function downObstacles(present: Present): readonly Obstacle[] {
     const resources = state.tree.map(({ id }) => id).filter(isService);
     return [{ ...head, resources, ...wordsOf(finding("cluster-stop/stopped", {})) }];
   }
-  const outages = shortfalls.filter(
+  const outages = judgeServices(decision).filter(
     ({ needs, resource }) => needs !== undefined && isService(resource!),
   );
   const known = new Set(outages.map(({ resource }) => resource));
   return [
-    ...decisionFindings({ shortfalls: outages }).map((one) => ({
+    ...lastingFindings(outages).map((one) => ({
       resources: [one.resource!],
       ...wordsOf(one),
     })),

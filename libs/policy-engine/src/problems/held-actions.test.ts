@@ -2,8 +2,8 @@ import { emptyCib } from "@quorate/cib";
 import type { Refusal } from "@quorate/interlock";
 import { type NodeCondition, createReplica } from "@quorate/replica";
 import { expect, test } from "vitest";
+import type { DcProgress } from "@quorate/health";
 import { lastingHolds } from "./held-actions.ts";
-import type { DcProgress } from "./service-watch.ts";
 
 const START: Refusal = {
   rule: "copies",

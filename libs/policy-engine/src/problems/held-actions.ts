@@ -1,14 +1,20 @@
 /** Turns the interlock's refusals into findings, for the DC's alarms and for predictions. */
 import { type Cib, attribute } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
-import { type Finding, distinct, holdFinding, isHeldByUser, isHold } from "@quorate/health";
+import {
+  type Finding,
+  type ProgressQuery,
+  distinct,
+  holdFinding,
+  isHeldByUser,
+  isHold,
+  isNamed,
+} from "@quorate/health";
 import { type Refusal, refusalText } from "@quorate/interlock";
 import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import { schedulerInput } from "../state-queries/scheduler-input.ts";
-import type { ProgressQuery } from "./service-watch.ts";
 import { announcedBy } from "./store-problems-in-attributes.ts";
-import { isNamed } from "./affected-primitives.ts";
 
 interface Plan {
   readonly refusals: readonly Refusal[];

@@ -1,6 +1,6 @@
 /** The judge of health detects deliberate bugs in both directions. */
 import { ProblemReporter } from "@quorate/policy-engine";
-import type { Shortfall } from "@quorate/scheduler";
+import type { Shortfall } from "@quorate/health";
 import { expect, test } from "vitest";
 import { type Undo, during, pin, replace } from "../faults/patch-methods.ts";
 import { calmWorld, runCalmly } from "./calm-run.ts";

@@ -7,17 +7,19 @@ import { isFencingEnabled } from "@quorate/fencing-gateway";
 import {
   type NodeNeed,
   type NodeReport,
-  WITH_OUTAGE,
-  differencesConcerning,
   evaluatePreflight,
   preflightNeeds,
   prerequisitesIn,
   preventsFailover,
-  takeoverObstacles,
   twoNodeGapText,
   twoNodeGaps,
 } from "@quorate/health";
-import type { JournalNode } from "@quorate/setup";
+import {
+  type JournalNode,
+  WITH_OUTAGE,
+  differencesConcerning,
+  takeoverObstacles,
+} from "@quorate/setup";
 import { inMachineTimeZone } from "@quorate/machine/agents";
 import { checkText } from "@quorate/agent-discovery";
 import { disruptions, withoutPastFailures } from "./planned-actions.ts";

@@ -12,8 +12,7 @@ import {
 } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import type { Issue, Result } from "@quorate/core";
-import { readPacemakerCib, withoutMaintenance } from "@quorate/health";
-import type { TransientAttribute } from "@quorate/setup";
+import { type TransientAttribute, readPacemakerCib, withoutMaintenance } from "@quorate/setup";
 import { issueLine } from "@quorate/terminal";
 import { type PlannedAction, actionsUntilStable } from "./planned-actions.ts";
 import type { Handover } from "./handover.ts";

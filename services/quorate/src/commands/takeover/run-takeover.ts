@@ -2,8 +2,6 @@
 import { randomBytes } from "node:crypto";
 import { type Cli, CommandFailure, EXIT, columnsOf } from "@quorate/cli";
 import type { PreflightFinding } from "@quorate/client";
-import { travellingAttributes } from "@quorate/health";
-import { hasColours } from "@quorate/status-view";
 import {
   type Journal,
   type JournalStep,
@@ -12,7 +10,9 @@ import {
   hasReached,
   mustStartOver,
   startOver,
+  travellingAttributes,
 } from "@quorate/setup";
+import { hasColours } from "@quorate/status-view";
 import { cibNodes } from "../import/initial-cib.ts";
 import { renderPreflight } from "../../output/render-preflight.ts";
 import { type Overrides, errorId, isAccepted } from "./accepted-errors.ts";

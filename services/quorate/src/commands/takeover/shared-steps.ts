@@ -2,13 +2,15 @@
 import { type Cib, attribute, clusterValue, isTrue } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import {
+  type Journal,
   MAINTENANCE,
+  type Snapshot,
+  attributesToCopy,
   hasSameConfiguration,
   propertyPairs,
   travellingAttributes,
-} from "@quorate/health";
+} from "@quorate/setup";
 import { readState } from "@quorate/scheduler";
-import { type Journal, type Snapshot, attributesToCopy } from "@quorate/setup";
 import { actionText, activeResources, disruptions } from "./planned-actions.ts";
 import type { ClusterManager, LiveCib } from "./cluster-managers.ts";
 import { type Handover, NotYet } from "./handover.ts";

@@ -1,8 +1,14 @@
 /** The steps from Quorate back to Pacemaker. */
 import { type Cib, type XmlElement, attribute, child, equalElements } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";
-import { handBackDocuments, preflightNeeds, undoObstacles } from "@quorate/health";
-import { type Journal, type UndoStep, hasReached } from "@quorate/setup";
+import {
+  type Journal,
+  type UndoStep,
+  handBackDocuments,
+  hasReached,
+  undoObstacles,
+} from "@quorate/setup";
+import { preflightNeeds } from "@quorate/health";
 import { unitsOf } from "../bootstrap/systemd-units.ts";
 import { pacemakerOf, quorateOf, rootOf } from "./cluster-managers.ts";
 import type { Handover } from "./handover.ts";

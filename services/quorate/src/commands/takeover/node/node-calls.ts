@@ -2,13 +2,11 @@
 import { type CibOperation, addPropertyOperation, makeElement, serializeXml } from "@quorate/cib";
 import { type CliEnvironment, fetchCib } from "@quorate/cli";
 import type { QuorateClient } from "@quorate/client";
-import { MAINTENANCE, propertyPairs } from "@quorate/health";
+import { MAINTENANCE, type TransientAttribute, propertyPairs } from "@quorate/setup";
 import { programVersion, readBootId } from "@quorate/runtime";
-import type { TransientAttribute } from "@quorate/setup";
 import type { ImportReport } from "../../import/import-report.ts";
 import { markPackages } from "./agent-packages.ts";
 import { readJournal, writeJournal } from "./journal-file.ts";
-import * as pacemaker from "./pacemaker-tools.ts";
 import { type Endpoint, answerOn, silentEndpoints } from "./port-test.ts";
 import {
   type ImportRequest,
@@ -18,6 +16,7 @@ import {
 } from "./quorate-files.ts";
 import { replayDecisions } from "./replay-decisions.ts";
 import { missingForPacemaker, ownName, readPowerStates, surveyNode } from "./survey-node.ts";
+import * as pacemaker from "./pacemaker-tools.ts";
 import * as services from "./swap-services.ts";
 
 export interface NodeState extends services.ManagerStates {

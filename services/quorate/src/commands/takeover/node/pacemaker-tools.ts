@@ -5,9 +5,8 @@ import { join } from "node:path";
 import { parseXml } from "@quorate/cib";
 import { installCommand } from "@quorate/core";
 import { localFamily } from "@quorate/machine/agents";
-import { MAINTENANCE } from "@quorate/health";
+import { MAINTENANCE, type TransientAttribute } from "@quorate/setup";
 import { writeDurable } from "@quorate/runtime";
-import type { TransientAttribute } from "@quorate/setup";
 import { type PlannedAction, actionsOfPacemakerGraph } from "../planned-actions.ts";
 import { type ProgramOptions, runProgram } from "./run-program.ts";
 

@@ -2,7 +2,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import { readPacemakerCib } from "@quorate/health";
+import { readPacemakerCib } from "@quorate/setup";
 import { schedule } from "@quorate/scheduler";
 import { documentTimeMs } from "@quorate/cib";
 import { inMachineTimeZone } from "@quorate/machine/agents";

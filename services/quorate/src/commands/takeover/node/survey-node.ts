@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import { gatherFacts } from "@quorate/machine";
-import { type NodeFacts, type Obstacle, type PreflightNeeds, WITH_OUTAGE } from "@quorate/health";
+import type { NodeFacts, PreflightNeeds } from "@quorate/health";
+import { type JournalNode, type Obstacle, WITH_OUTAGE } from "@quorate/setup";
 import { programVersion, runProcess } from "@quorate/runtime";
-import type { JournalNode } from "@quorate/setup";
 import {
   type BusPorts,
   DISTRIBUTION_BUS,

@@ -4,11 +4,13 @@
  */
 import type { Cib } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
-import { type Finding, conditionKey, rootCauses, shortfallFinding } from "@quorate/health";
 import { type Replica, resourceIndex } from "@quorate/replica";
-import { type ClusterState, type Decision, type Shortfall, readState } from "@quorate/scheduler";
-import { schedulerInput } from "../state-queries/scheduler-input.ts";
+import { type ClusterState, type Decision, readState } from "@quorate/scheduler";
+import { type Finding, conditionKey } from "../condition.ts";
+import { rootCauses, shortfallFinding } from "../rules/service.ts";
+import type { Shortfall } from "./shortfall.ts";
 import { servingInstances } from "./affected-primitives.ts";
+import { judgeServices } from "./judge-services.ts";
 
 export interface ServiceOutlook {
   readonly shortfalls: readonly Shortfall[];
@@ -40,11 +42,13 @@ const PAUSED_STANDSTILL_MS = 2_000;
 /** Added to `workMs`. Work on other resources hides an outage for no longer than that sum. */
 const WORK_MARGIN_MS = 60_000;
 
-export function serviceOutlook({ shortfalls = [], graph }: Decision): ServiceOutlook {
+export function serviceOutlook(decision: Decision): ServiceOutlook {
+  const [{ graph }, shortfalls] = [decision, judgeServices(decision)];
   return { shortfalls, workMs: graph.actions.reduce((sum, one) => sum + one.timeoutMs, 0) };
 }
 
 export class ServiceWatch {
+  readonly #inputOf: (replica: Replica) => Cib;
   #shortfalls: readonly Shortfall[] = [];
   /** Problems that the cluster repairs within moments, so that the next decision may lack them. */
   #momentary: readonly Shortfall[] = [];
@@ -53,6 +57,11 @@ export class ServiceWatch {
   /** Only the first decision may know the time that a starting agent needs. */
   #extraMs = new Map<string, number | undefined>();
   #read: { readonly cib: Cib; readonly state: ClusterState } | null = null;
+
+  /** `inputOf` returns the scheduler's input. */
+  constructor(inputOf: (replica: Replica) => Cib) {
+    this.#inputOf = inputOf;
+  }
 
   onDecision({ shortfalls, workMs }: ServiceOutlook, nowMs: MonotonicMs): void {
     // No further decision may follow a planned promotion, so the start's time ends here
@@ -129,7 +138,7 @@ export class ServiceWatch {
 
   #serves({ awaits }: Shortfall, replica: Replica, wallMs: number): boolean {
     if (this.#read?.cib !== replica.cib)
-      this.#read = { cib: replica.cib, state: readState(schedulerInput(replica), wallMs) };
+      this.#read = { cib: replica.cib, state: readState(this.#inputOf(replica), wallMs) };
     const { state } = this.#read;
     return awaits!.roles.every(({ id, isPromoted }) =>
       servingInstances(state, id).some(({ role }) => !isPromoted || role === "Promoted"),

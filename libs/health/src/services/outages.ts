@@ -1,21 +1,23 @@
 /** Finds the services that are wanted, but do not serve now or after the decision. */
-import { asDependent } from "../constraints/effective-colocations.ts";
-import { ORDER, type StoredOrdering } from "../model/action.ts";
-import type { Cluster } from "../model/cluster.ts";
-import { groupedBy } from "../model/group-by.ts";
 import {
+  type Cluster,
+  INFINITY,
+  ORDER,
+  type PlannedAction,
+  type Resource,
+  type StoredOrdering,
+  asDependent,
   cloneOf,
   displayId,
+  groupedBy,
   isFenceDevice,
   leavesOf,
   leavesOfAll,
+  operationOptions,
   promotionOf,
   wholeOf,
-} from "../model/resource.ts";
-import { INFINITY } from "../model/score.ts";
-import type { PlannedAction, Resource } from "../model/working-types.ts";
-import { operationOptions } from "../read/operations.ts";
-import type { Shortfall } from "../types.ts";
+} from "@quorate/scheduler";
+import type { Shortfall } from "./shortfall.ts";
 import {
   isBannedByFault,
   isDemotionIntended,

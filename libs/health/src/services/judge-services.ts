@@ -1,22 +1,35 @@
 /**
- * Reports where the cluster falls short of its configuration. These are the facts that the rules
- * for services and redundancy in libs/health judge.
+ * The entry point for the judgement of services: finds where a decision leaves the cluster short of
+ * its configuration. On the DC, service-watch.ts follows the result over time.
  */
-import { thresholdReached } from "../assign/initial-scores.ts";
-import type { Cluster } from "../model/cluster.ts";
-import { isAvailable } from "../model/node.ts";
-import { displayId, isFenceDevice, leavesOf, promotionOf } from "../model/resource.ts";
-import { INFINITY } from "../model/score.ts";
-import type { Node, Resource } from "../model/working-types.ts";
-import { countsFailures } from "../read/history/fail-counts.ts";
-import { operationOptions } from "../read/operations.ts";
-import type { ScoreTerm, Shortfall } from "../types.ts";
-import { isDrbdFenceConstraint } from "../why/data-safety-constraints.ts";
-import { blockedText } from "../why/obstacles.ts";
+import {
+  type Cluster,
+  type Decision,
+  INFINITY,
+  type Node,
+  type Resource,
+  type ScoreTerm,
+  blockedText,
+  countsFailures,
+  displayId,
+  isAvailable,
+  isDrbdFenceConstraint,
+  isFenceDevice,
+  leavesOf,
+  operationOptions,
+  promotionOf,
+  thresholdReached,
+  workingStateOf,
+} from "@quorate/scheduler";
+import type { Shortfall } from "./shortfall.ts";
 import { bansOn, hasTargetRole, isBannedByRule, locationNamed } from "./intended-stops.ts";
 import { outagesOf } from "./outages.ts";
 
-export function* shortfallsOf(cluster: Cluster): Iterable<Shortfall> {
+export function judgeServices(decision: Decision): readonly Shortfall[] {
+  return [...shortfallsOf(workingStateOf(decision))];
+}
+
+function* shortfallsOf(cluster: Cluster): Iterable<Shortfall> {
   const outages = outagesOf(cluster);
   for (const top of cluster.resources) {
     const leaves = leavesOf(top).filter(({ orphan }) => !orphan);

@@ -3,9 +3,9 @@
  * affected node is lost. Such a problem is called masked. A masked problem stays open for alerts,
  * but is not displayed.
  */
-import type { Finding } from "@quorate/health";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import type { NodeCondition, Replica } from "@quorate/replica";
+import type { Finding } from "../condition.ts";
 import { familyOf, isDown } from "./affected-primitives.ts";
 
 const LOST: ReadonlySet<NodeCondition | undefined> = new Set(["lost", "fencing", "fenced"]);

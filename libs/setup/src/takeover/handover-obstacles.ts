@@ -17,7 +17,7 @@ import {
   fencingErrors,
   isSbd,
 } from "@quorate/fencing-gateway";
-import { preflightNeeds } from "../preflight/resource-needs.ts";
+import { preflightNeeds } from "@quorate/health";
 import { MAINTENANCE, propertyPairs } from "./handover-cib.ts";
 
 export interface Obstacle {

@@ -3,10 +3,11 @@
  * that alerts do not flap. The status must not show such a problem beside a resource state that
  * contradicts the problem.
  */
-import { type Recorded, isHeldByUser, isHold } from "@quorate/health";
 import type { ClusterState } from "@quorate/scheduler";
 import { type Replica, configuredId } from "@quorate/replica";
 import { INTERLOCK_LEVEL } from "@quorate/core";
+import type { Recorded } from "../condition.ts";
+import { isHeldByUser, isHold } from "../rules/held-actions.ts";
 import {
   type ResourceFamily,
   familyOf,

@@ -10,12 +10,18 @@ import {
   descendants,
   readMeta,
 } from "@quorate/cib";
-import type { Cluster } from "../model/cluster.ts";
-import { isFenceDevice, leavesOf, promotionOf, wholeOf } from "../model/resource.ts";
-import { INFINITY } from "../model/score.ts";
-import type { Node, Resource } from "../model/working-types.ts";
-import type { ScoreTerm } from "../types.ts";
-import { isDrbdFenceConstraint } from "../why/data-safety-constraints.ts";
+import {
+  type Cluster,
+  INFINITY,
+  type Node,
+  type Resource,
+  type ScoreTerm,
+  isDrbdFenceConstraint,
+  isFenceDevice,
+  leavesOf,
+  promotionOf,
+  wholeOf,
+} from "@quorate/scheduler";
 
 /** A rule on these attributes is only another way to name nodes. */
 const IDENTITIES: ReadonlySet<string | undefined> = new Set(["#uname", "#id", "#kind"]);
