@@ -46,15 +46,19 @@ export function covers({ kind, subject, isInherited }: Acceptance, found: Findin
 
 export function acceptanceOf(found: Finding, state: State, wallMs: WallMs): Acceptance | undefined {
   const all = parseAcceptances(state.documents.get(ACCEPTED_DOCUMENT)?.text, wallMs);
-  const implied = state.featureLevel < HEALTH_LEVEL ? inheritedAcceptances([found]) : [];
+  const implied = inheritedAcceptances([found], state.featureLevel);
   return [...all, ...implied].find((one) => covers(one, found));
 }
 
-/** Accepts the deliberate states among `found`, so that an upgrade turns no monitoring red. */
-export function inheritedAcceptances(found: readonly Finding[]): readonly Acceptance[] {
+/** Accepts the deliberate states that are new above `level`, so that an upgrade turns no monitoring red. */
+export function inheritedAcceptances(
+  found: readonly Finding[],
+  level: number,
+): readonly Acceptance[] {
   const terms = { by: "the upgrade", untilMs: null, isInherited: true } as const;
   return found
     .filter((one) => entryOf(one).accept === "deliberate")
+    .filter((one) => level < (entryOf(one).sinceLevel ?? HEALTH_LEVEL))
     .map(({ kind, node, resource }) => ({ kind, subject: resource ?? node, ...terms }));
 }
 

@@ -24,6 +24,8 @@ export interface Entry {
   readonly graceMs?: number;
   /** Whether it can be accepted. `upgrade finish` accepts the deliberate states that it finds. */
   readonly accept?: "possible" | "deliberate";
+  /** The feature level that first reported this deliberate state. Default: 7. */
+  readonly sinceLevel?: number;
   /** While one of these entries is found, this one is a consequence, and raises no alert. */
   readonly causes?: readonly string[];
   /** `wait healthy` and rolling work wait for its end. */

@@ -67,6 +67,7 @@ export type { GatewayAnswer, PolicyLoopOptions, PolicyPorts } from "./policy-loo
 export { healthOf, nodeFindings } from "./health-snapshot.ts";
 export { clusterFindings } from "./problems/cluster-findings.ts";
 export { diskStalls } from "./problems/disk-stalls.ts";
+export { announcedProblems } from "./problems/store-problems-in-attributes.ts";
 export { type ServiceOutlook, serviceOutlook } from "@quorate/health";
 export type { DiskStall } from "./problems/disk-stalls.ts";
 export { ownProblems } from "./problems/store-problems-in-attributes.ts";

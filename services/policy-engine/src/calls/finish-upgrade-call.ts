@@ -1,23 +1,25 @@
 /** `quorate upgrade finish`: raises the feature level, unless a node would lose its fencing. */
 import {
   DEVICE_DESCRIPTION_LEVEL,
-  FEATURE_LEVEL,
-  QuorateError,
   DOCUMENTS_LEVEL,
+  FEATURE_LEVEL,
   HEALTH_LEVEL,
+  QuorateError,
 } from "@quorate/core";
 import { type AgentReadings, agentsToRead, mergeReadings } from "@quorate/fencing-gateway";
 import {
   ACCEPTED_DOCUMENT,
   distinct,
+  entryOf,
   inheritedAcceptances,
   parseAcceptances,
 } from "@quorate/health";
 import {
+  announcedProblems,
+  clusterFindings,
   fencingLostByUpgrade,
   metadataRequest,
   readingOf,
-  clusterFindings,
 } from "@quorate/policy-engine";
 import type { FinishUpgradeRequestProto } from "@quorate/wire";
 import type { FenceTestParts, RecordingParts } from "./fence-test-call.ts";
@@ -32,11 +34,11 @@ export function finishUpgradeCall(
     if (engine.replica.featureLevel < DEVICE_DESCRIPTION_LEVEL) await checkFencing(parts);
     const before = engine.replica.featureLevel;
     const inherit = async (): Promise<void> => {
-      await recordExistingServers(parts, before, by);
-      await acceptDeliberateStates(parts, by);
+      if (before < HEALTH_LEVEL) await recordExistingServers(parts, before, by);
+      await acceptDeliberateStates(parts, before, by);
     };
     // Write the documents first if they exist, so that a crash in between loses neither
-    if (before >= DOCUMENTS_LEVEL && before < HEALTH_LEVEL) await inherit();
+    if (before >= DOCUMENTS_LEVEL) await inherit();
     await requests.submit((requestId) => ({
       kind: "featureLevel",
       atMs: clock.wallMs(),
@@ -49,13 +51,24 @@ export function finishUpgradeCall(
   };
 }
 
-async function acceptDeliberateStates(parts: DocumentWriterParts, by: string): Promise<void> {
+async function acceptDeliberateStates(
+  parts: DocumentWriterParts,
+  level: number,
+  by: string,
+): Promise<void> {
   const [{ replica }, wallMs] = [parts.engine, parts.clock.wallMs()];
-  const inherited = inheritedAcceptances(distinct(clusterFindings(replica, wallMs)));
+  const ofDc = announcedProblems(replica).filter((one) => entryOf(one).scope === "dc");
+  const found = distinct([...clusterFindings(replica, wallMs), ...ofDc]);
+  const inherited = inheritedAcceptances(found, level);
   if (inherited.length === 0) return;
   const { version: expected = 0, text: old } = replica.documents.get(ACCEPTED_DOCUMENT) ?? {};
-  const own = parseAcceptances(old, wallMs).filter(({ isInherited }) => isInherited !== true);
-  const text = JSON.stringify([...own, ...inherited]);
+  // An interrupted attempt may have written the same ones
+  const kept = parseAcceptances(old, wallMs).filter(
+    ({ kind, subject, isInherited }) =>
+      isInherited !== true ||
+      !inherited.some((one) => one.kind === kind && one.subject === subject),
+  );
+  const text = JSON.stringify([...kept, ...inherited]);
   await submitDocument(parts, { name: ACCEPTED_DOCUMENT, expected, text, by });
 }
 
