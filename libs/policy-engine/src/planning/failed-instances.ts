@@ -1,16 +1,17 @@
 /**
  * A failed resource or clone instance that is unmanaged or blocked is never recovered. It still
- * satisfies an order, so the scheduler would start its users.
+ * satisfies an order, so the scheduler would start or promote its users.
  */
 import type { XmlElement } from "@quorate/cib";
-import { gainOf, usesOf } from "@quorate/interlock";
+import type { ResourceId } from "@quorate/core";
+import { type Role, gainOf, usesOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
 import type { Amendment, Decision } from "@quorate/scheduler";
 import { isOperation } from "../io/action-to-operation.ts";
 
 /**
- * Bans each user that would start beside such a copy. If no other copy serves, a stopped user is
- * banned everywhere. One that runs may still move, because the ban would only stop it.
+ * Bans each start or promotion of a user beside such a copy. If no other copy serves, a user without
+ * that role is banned everywhere. One that has the role may still move: the ban would only end it.
  */
 export function bansFromFailedInstances(
   { state, graph }: Decision,
@@ -19,34 +20,27 @@ export function bansFromFailedInstances(
   const active = state.resources.filter(({ runningOn }) => runningOn.length > 0);
   const failed = active.filter((one) => one.failed && !one.managed);
   if (failed.length === 0) return [];
-  const starts = graph.actions
-    .filter(isOperation)
-    .flatMap((action) => gainOf(action) ?? [])
-    .filter(({ role }) => role === "started");
+  const gains = graph.actions.filter(isOperation).flatMap((action) => gainOf(action) ?? []);
   const serving = new Set([
     ...active.filter((one) => !one.failed).map(({ configId }) => configId),
-    ...starts.map(({ resource }) => configuredId(resource)),
+    ...gains.map(({ resource }) => configuredId(resource)),
   ]);
-  const running = new Set(active.map(({ configId }) => configId));
+  const hasRole = (id: ResourceId, role: Role): boolean =>
+    active.some((one) => one.configId === id && (role === "started" || one.role === "Promoted"));
   return failed.flatMap(({ configId, role, runningOn }) => {
-    const users = usesOf(configuration, configId)
-      .filter((use) => use.userRole === "started" && use.alternatives.length === 0)
-      .filter((use) => use.role === "started" || role === "Promoted")
-      .flatMap((use) => use.users);
+    const uses = usesOf(configuration, configId)
+      .filter((use) => use.alternatives.length === 0)
+      .filter((use) => use.role === "started" || role === "Promoted");
     const reason = `${configId} has failed on ${runningOn.join(", ")}, and is not recovered`;
-    return starts
-      .filter(({ resource }) => users.includes(configuredId(resource)))
-      .flatMap((start) => {
-        const nodes =
-          serving.has(configId) || running.has(configuredId(start.resource))
-            ? runningOn.filter((node) => node === start.node)
-            : state.nodes.map(({ name }) => name);
-        return nodes.map((node): Amendment => ({
-          kind: "ban",
-          resource: start.resource,
-          node,
-          reason,
-        }));
-      });
+    return gains.flatMap((gain) => {
+      const user = configuredId(gain.resource);
+      if (!uses.some((use) => use.userRole === gain.role && use.users.includes(user))) return [];
+      const nodes =
+        serving.has(configId) || hasRole(user, gain.role)
+          ? runningOn.filter((node) => node === gain.node)
+          : state.nodes.map(({ name }) => name);
+      const kind = gain.role === "started" ? "ban" : "ban-promotion";
+      return nodes.map((node): Amendment => ({ kind, resource: gain.resource, node, reason }));
+    });
   });
 }

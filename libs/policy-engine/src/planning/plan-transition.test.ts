@@ -227,3 +227,21 @@ test.each([
   });
   expect(steps).toEqual(want);
 });
+
+test.each([
+  ["happens nowhere", "db", []],
+  ["happens beside a working instance", "disk db", ["db promote n2"]],
+])("a promotion that needs a failed unmanaged disk %s", (_, n2, want) => {
+  const { steps } = plan({
+    resources: [
+      clone("disks", DISK, "is-managed=false"),
+      clone("dbs", primitive("db"), "promotable=true"),
+    ],
+    constraints: [
+      '<rsc_order id="o" first="disks" first-action="start" then="dbs" then-action="promote"/>',
+    ],
+    nodes: { n1: "disk disk:monitor=1 db", n2 },
+    attributes: { n1: "master-db=10", n2: "master-db=5" },
+  });
+  expect(steps).toEqual(want);
+});

@@ -44,9 +44,9 @@ export function planTransition(
     const decision =
       amendments.length === 0 ? original : schedule(cib, nowMs, ranked, { amendments });
     const banned = bansFromFailedInstances(decision, configuration).filter(
-      (one) => !bans.has(keyOf(one)),
+      (one) => !bans.has(`${one.kind} ${keyOf(one)}`),
     );
-    for (const one of banned) bans.set(keyOf(one), one);
+    for (const one of banned) bans.set(`${one.kind} ${keyOf(one)}`, one);
     if (banned.length > 0) continue;
     const restarts = [
       ...restartsWithoutPromotion(decision),

@@ -15,9 +15,10 @@ import { requestAction } from "./find-or-create-action.ts";
 export interface Amendment {
   /**
    * After a `stop` or `demote`, the copy regains its role if it can. With `pin` it stays as it is,
-   * like an unmanaged resource. With `ban` it may not run on the node.
+   * like an unmanaged resource. With `ban` it may not run on the node, and with `ban-promotion`
+   * no instance of its clone is promoted there.
    */
-  readonly kind: "stop" | "demote" | "pin" | "ban";
+  readonly kind: "stop" | "demote" | "pin" | "ban" | "ban-promotion";
   /** The id that the copy's actions have. */
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -32,9 +33,10 @@ export function applyAmendments(cluster: Cluster, amendments: readonly Amendment
   for (const amendment of amendments)
     for (const resource of byId.get(amendment.resource) ?? []) {
       const { kind, reason } = amendment;
-      if (kind === "ban") {
-        const { index } = cluster.nodes.find(({ name }) => name === amendment.node)!;
-        addNodeScore(cluster, resource, index, ban("order", reason));
+      if (kind === "ban" || kind === "ban-promotion") {
+        const node = cluster.nodes.find(({ name }) => name === amendment.node)!;
+        if (kind === "ban") addNodeScore(cluster, resource, node.index, ban("order", reason));
+        else banPromotion(cluster, topOf(resource), [node], { id: "", text: reason });
         continue;
       }
       const nodes = [...resource.runningOn, ...resource.danglingSources];
@@ -61,21 +63,29 @@ export function avoidPinned(cluster: Cluster): void {
       const values = pinned.runningOn.map((node) => node.attributes.get(attribute));
       const nodes = cluster.nodes.filter((node) => values.includes(node.attributes.get(attribute)));
       if (primaryRole === "Promoted") {
-        const scores = nodes.map((node) => ({ node, score }));
-        cluster.locations.push({
-          id,
-          resource: primary,
-          scores,
-          role: primaryRole,
-          discovery: DISCOVERY.always,
-          text,
-        });
+        banPromotion(cluster, primary, nodes, { id, text });
       } else {
         for (const node of nodes.filter((one) => !primary.runningOn.includes(one)))
           addNodeScore(cluster, primary, node.index, ban("colocation", text, id));
       }
     }
   }
+}
+
+function banPromotion(
+  cluster: Cluster,
+  resource: Resource,
+  nodes: readonly Node[],
+  cause: { readonly id: string; readonly text: string },
+): void {
+  const scores = nodes.map((node) => ({ node, score: -INFINITY }));
+  cluster.locations.push({
+    ...cause,
+    resource,
+    scores,
+    role: "Promoted",
+    discovery: DISCOVERY.always,
+  });
 }
 
 /** True for the one kind of operation that changes a pinned resource. */
@@ -104,7 +114,7 @@ function amend(
   cluster: Cluster,
   resource: Resource,
   node: Node,
-  { kind, reason }: { readonly kind: Exclude<Amendment["kind"], "ban">; readonly reason: string },
+  { kind, reason }: { readonly kind: "stop" | "demote" | "pin"; readonly reason: string },
 ): void {
   if (kind === "pin" || [null, "demote"].includes(resource.amended)) resource.amended = kind;
   if (kind === "pin") {
