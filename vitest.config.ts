@@ -8,6 +8,7 @@ import { defineConfig } from "vitest/config";
 import { splitBySpeed, unitDurations } from "./scripts/test/durations.mjs";
 import FileReporter from "./scripts/test/file-reporter.mjs";
 import { SlowFirstSequencer } from "./scripts/test/slow-first-sequencer.mjs";
+import StallReporter from "./scripts/test/stall-reporter.mjs";
 import { DOCS_TESTS, UNIT_TESTS } from "./scripts/test/test-files.mjs";
 
 const root = import.meta.dirname;
@@ -46,7 +47,9 @@ export default defineConfig({
   test: {
     // Many tests wait for programs that they have started
     maxWorkers: 2 * availableParallelism(),
-    ...("QUORATE_TEST_REPORT" in process.env && { reporters: ["default", new FileReporter()] }),
+    ...("QUORATE_TEST_REPORT" in process.env && {
+      reporters: ["default", new FileReporter(), new StallReporter()],
+    }),
     sequence: { sequencer: SlowFirstSequencer },
     globalSetup: [join(root, "libs", "fixtures", "src", "program-file.ts")],
     projects: [

@@ -16,6 +16,7 @@ import {
   withChildren,
 } from "@quorate/cib";
 import { Prng } from "@quorate/core";
+import { NODE_EXIT_FLAGS } from "@quorate/fixtures/installation";
 import { expect, test, vi } from "vitest";
 import { NOW } from "../conformance/generator-state.ts";
 import { generateCib, parseFeatures } from "../conformance/generate.ts";
@@ -189,12 +190,19 @@ test(
     const [hour, locale, ...decisions] = JSON.parse(
       execFileSync(
         process.execPath,
-        ["--conditions=@quorate/source", "--input-type=module", "--eval", PROGRAM],
+        [
+          ...NODE_EXIT_FLAGS,
+          "--conditions=@quorate/source",
+          "--input-type=module",
+          "--eval",
+          PROGRAM,
+        ],
         {
           cwd: join(import.meta.dirname, ".."),
           input: JSON.stringify({ texts: some, nowMs: NOW_MS }),
           encoding: "utf8",
           maxBuffer: 2 ** 28,
+          timeout: TIMEOUT_MS,
           env: { ...process.env, TZ: "Asia/Kolkata", LC_ALL: "tr_TR.UTF-8" },
         },
       ),

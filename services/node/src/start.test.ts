@@ -7,6 +7,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { NODE_EXIT_FLAGS } from "@quorate/fixtures/installation";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { programFile } from "@quorate/fixtures/program-file";
 
@@ -58,10 +59,12 @@ function start(service: Service, text: string | null): Ended {
     NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
     QUORATE_CONFIG: file,
   };
-  const { status, stderr, stdout } = spawnSync(process.execPath, options, {
+  const { status, stderr, stdout } = spawnSync(process.execPath, [...NODE_EXIT_FLAGS, ...options], {
     env,
     encoding: "utf8",
     timeout: 110_000,
+    // A service handles SIGTERM, so a stuck one would outlive the timeout
+    killSignal: "SIGKILL",
   });
   const clean = (output: string): string => output.replaceAll(dir, "DIR").trim();
   return { code: status, stderrText: clean(stderr), log: clean(stdout) };

@@ -6,6 +6,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { NODE_EXIT_FLAGS } from "@quorate/fixtures/installation";
 import { afterAll, expect, test } from "vitest";
 import { diskErrorOf } from "./disk-error.ts";
 import { openStore } from "./store.ts";
@@ -105,7 +106,14 @@ const RESERVE_WRITER = `
 
 const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 const program = (script: string): string =>
-  [process.execPath, "--conditions=@quorate/source", "--input-type=module", "-e", script]
+  [
+    process.execPath,
+    ...NODE_EXIT_FLAGS,
+    "--conditions=@quorate/source",
+    "--input-type=module",
+    "-e",
+    script,
+  ]
     .map(quote)
     .join(" ");
 const write = program(WRITER);
@@ -114,7 +122,7 @@ const keep = program(RESERVE_WRITER);
 
 function shell(...words: readonly string[]): { status: number | null; lines: readonly string[] } {
   const [command = "", ...args] = words;
-  const options = { cwd: import.meta.dirname, encoding: "utf8" } as const;
+  const options = { cwd: import.meta.dirname, encoding: "utf8", timeout: 240_000 } as const;
   const { status, stdout } = spawnSync(command, args, options);
   return { status, lines: stdout.trim().split("\n") };
 }
