@@ -118,13 +118,13 @@ describe.each([...CATALOGUE])("%s", (name, entry) => {
     const cluster = clusterWith(name);
     const { kind } = cluster.condition;
     const level = isAdvisory ? 0 : { info: 0, warning: 1, critical: 2 }[severity];
-    const problems = scope === "view" ? [] : [severity];
+    const problems = scope === "view" || severity === "info" ? [] : [severity];
     const open = {
       levels: Array(4).fill(level),
       listed: [severity, severity],
       problems,
       alerts: hasOwnEvents ? [] : problems,
-      isAwaited: blocksWork,
+      isAwaited: blocksWork || kind === "cluster-stop",
     };
     const accepted = {
       levels: [0, 0, 0, 0],

@@ -29,6 +29,7 @@ export {
   distinct,
   healthReport,
   isFault,
+  recoveryRemark,
   verdictOf,
   withoutConsequences,
 } from "./report.ts";
@@ -44,6 +45,7 @@ export {
   failCountFindings,
   unmonitoredFindings,
   lastingFindings,
+  rootCauses,
   shortfallFinding,
   withFindings,
 } from "./rules/service.ts";

@@ -90,6 +90,13 @@ export function verdictOf(conditions: readonly Finding[]): HealthVerdict {
   return faults.length > 0 ? "warning" : "ok";
 }
 
+/** Returns the remark that follows a verdict while services are recovering, or "". */
+export function recoveryRemark(conditions: readonly Finding[]): string {
+  const ids = conditions.flatMap(({ kind, resource }) => (kind === "recovering" ? resource! : []));
+  if (ids.length === 0) return "";
+  return ` (recovering: ${ids[0]}${ids.length > 1 ? " and others" : ""})`;
+}
+
 export function blocksWork(condition: Finding): boolean {
   return isFault(condition) && entryOf(condition).blocksWork === true;
 }

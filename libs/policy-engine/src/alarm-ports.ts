@@ -2,6 +2,7 @@
 import type { Timers } from "@quorate/core";
 import type { AlarmPorts } from "./background/alarm-watch.ts";
 import type { PolicyLoop } from "./policy-loop.ts";
+import { awaitingWork } from "./problems/awaited-work.ts";
 import { diskStalls } from "./problems/disk-stalls.ts";
 
 export function alarmPorts(loop: PolicyLoop, clock: Pick<Timers, "nowMs">): AlarmPorts {
@@ -18,7 +19,11 @@ export function alarmPorts(loop: PolicyLoop, clock: Pick<Timers, "nowMs">): Alar
       const silent = engine.report?.peers.flatMap(({ node, mutual }) => (mutual ? [] : node)) ?? [];
       const paused = silent.find((node) => pauseLeftMs(node) > 0) ?? null;
       if (engine.isDcWorking((node, id) => !silent.includes(node) && isRelevant(id)))
-        return { state: "working", paused };
+        return {
+          state: "working",
+          paused,
+          awaiting: () => awaitingWork(engine.workInProgress, engine.replica, silent),
+        };
       return { state: engine.dcWork?.isIdle === true ? "idle" : "held", paused };
     },
     lastFailure: () => engine.ownResults.lastFailure,

@@ -10,6 +10,7 @@ import type { NodeName, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 import type { IdleMode } from "./consensus/idle-mode.ts";
+import type { WorkInProgress } from "./problems/awaited-work.ts";
 import type { Dc } from "./dc/dc.ts";
 import type { EngineEffect, EngineInput } from "./io/engine-io.ts";
 import type { EngineConfig } from "./io/engine-config.ts";
@@ -201,6 +202,10 @@ export class Engine {
 
   get isDcUndecided(): boolean {
     return this.#parts.dc.isUndecided;
+  }
+
+  get workInProgress(): WorkInProgress {
+    return this.#parts.dc.workInProgress;
   }
 
   isDcWorking(counts: (node: NodeName, resource: string) => boolean): boolean {

@@ -4,6 +4,7 @@ import {
   type Condition,
   conditionTitle,
   isFault,
+  recoveryRemark,
   verdictOf,
 } from "@quorate/health";
 import { plural, visibleLine, wrap } from "@quorate/terminal";
@@ -17,7 +18,8 @@ export function verdictLine(conditions: readonly Condition[]): string {
   const faults = titles.length === 0 ? "" : ` - ${titles.slice(0, NAMED_MAX).join(", ")}${more}`;
   const { length } = conditions.filter(({ accepted }) => accepted !== undefined);
   const accepted = length === 0 ? "" : ` (${plural(length, "accepted condition")})`;
-  return visibleLine(`Health: ${verdictOf(conditions).toUpperCase()}${faults}${accepted}`);
+  const remarks = recoveryRemark(conditions) + accepted;
+  return visibleLine(`Health: ${verdictOf(conditions).toUpperCase()}${faults}${remarks}`);
 }
 
 /** `unused` are the acceptances that match no condition now. */

@@ -154,6 +154,11 @@ export class Walk {
     return [...this.#inFlight].sort((a, b) => a.id - b.id);
   }
 
+  /** Returns the actions that only a limit keeps from starting. */
+  queued(): readonly Action[] {
+    return this.#stopped === null ? this.#ready.all() : [];
+  }
+
   #settle(id: ActionId): void {
     if (this.#missing[id]! > 0) return void (this.#state[id] = "early");
     this.#state[id] = "succeeded";

@@ -6,10 +6,12 @@ import {
   children,
   clusterValue,
   configurationOf,
-  isTrue,
-  orderCycle,
   descendants,
+  isTrue,
   memoized,
+  orderCycle,
+  readMeta,
+  referenceResolver,
 } from "@quorate/cib";
 import type { Finding } from "../condition.ts";
 import { finding } from "../finding.ts";
@@ -18,7 +20,9 @@ export function* configurationFindings(cib: Cib): Iterable<Finding> {
   const { root } = cib;
   const cycle = orderCycle(root);
   if (cycle !== null) yield finding("order-cycle", { cause: cycle.text });
+  const { ofDefaults, ofResources } = unmanagedIn(configurationOf(root));
   if (clusterValue(cib, "maintenance-mode")) yield finding("maintenance/cluster", {});
+  else yield* ofDefaults.slice(0, 1);
   const states = child(root, "status")?.children ?? [];
   for (const element of child(configurationOf(root), "nodes")?.children ?? []) {
     const node = element.attributes["uname"] ?? "";
@@ -31,15 +35,37 @@ export function* configurationFindings(cib: Cib): Iterable<Finding> {
     if (isOn(sets, "standby")) yield finding("standby", { node });
     if (isOn(sets, "maintenance")) yield finding("maintenance/node", { node });
   }
-  for (const resource of inMaintenance(child(configurationOf(root), "resources") ?? root))
-    yield finding("maintenance/resource", { resource });
+  yield* ofResources;
 }
 
-const inMaintenance = memoized((resources): readonly string[] =>
-  [...descendants(resources)]
-    .filter((element) => isOn(children(element, "meta_attributes"), "maintenance"))
-    .map(({ attributes }) => attributes["id"] ?? ""),
-);
+const unmanagedIn = memoized((configuration) => {
+  const resolve = referenceResolver(configuration);
+  const isTimed = (element: XmlElement): boolean =>
+    element.name === "date_expression" || resolve(element)?.children.some(isTimed) === true;
+  const settingsOf = (holder: XmlElement): readonly XmlElement["attributes"][] =>
+    children(holder, "meta_attributes")
+      .flatMap((set) => (isTimed(set) ? [] : (resolve(set)?.children ?? [])))
+      .map((pair) => ({ ...resolve(pair)?.attributes, ...pair.attributes }))
+      .filter(({ name, value }) =>
+        name === "is-managed"
+          ? !readMeta(name, value)
+          : name === "maintenance" && readMeta(name, value),
+      );
+  const ofDefaults = children(configuration, "rsc_defaults")
+    .flatMap(settingsOf)
+    .map(({ id = "", name = "", value = "" }) =>
+      finding("maintenance/defaults", { id, name, value }),
+    );
+  const ofResources = children(configuration, "resources")
+    .flatMap((section) => [...descendants(section)])
+    .flatMap((element) => {
+      const names = settingsOf(element).map(({ name }) => name);
+      if (names.length === 0) return [];
+      const reason = names.includes("maintenance") ? "resource" : "unmanaged";
+      return finding(`maintenance/${reason}`, { resource: element.attributes["id"] ?? "" });
+    });
+  return { ofDefaults, ofResources };
+});
 
 /** A set with a rule ends by itself, so it cannot be forgotten. */
 function isOn(sets: readonly XmlElement[], name: string): boolean {

@@ -123,6 +123,17 @@ const UNIQUE = {
 const option = (name: string, value: string): string => pairs("x", { [name]: value });
 const order = (first: string, next: string): string =>
   `<rsc_order id="then" first="${first}" then="${next}"/>`;
+const LOST_PING = '<expression id="e" attribute="pingd" operation="eq" value="0"/>';
+const CUT_OFF = { constraints: rule(LOST_PING), attributes: { pingd: "0" } };
+const REPORTS_ONLY = '<rsc_location id="a" rsc="c" role="Promoted" node="n2" score="-INFINITY"/>';
+const UNPROMOTED = expect.stringMatching(/^critical resource-unpromoted/);
+const barred = (ids: string) =>
+  expect.stringMatching(`^warning redundancy: n. cannot take ${ids}: .* l .*pingd`);
+const hana = (score: string): Sketch => ({
+  resources: promotable().replace("Dummy", "SAPHanaController"),
+  constraints: REPORTS_ONLY.replace("-INFINITY", "150"),
+  attributes: { "master-db": score },
+});
 
 test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
   {
@@ -453,6 +464,104 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     name: "a negative score is named once",
     given: { ...PAIR, nodes: "n1", attributes: { "master-db": "-1000" } },
     want: [expect.stringContaining("no instance is promoted: its promotion score is -1000. For")],
+  },
+  {
+    name: "a ping rule stops the primary, and the other copy is never promoted",
+    given: {
+      ...PAIR,
+      constraints: REPORTS_ONLY + rule(LOST_PING, { rsc: "c" }),
+      attributes: { pingd: "0" },
+    },
+    want: [UNPROMOTED],
+  },
+  {
+    name: "the primary's node is lost, and the other copy is never promoted",
+    given: { resources: promotable(), nodes: "n1- n2", constraints: REPORTS_ONLY },
+    want: [UNPROMOTED],
+  },
+  {
+    name: "intended: the primary's node is in standby, and the other copy is never promoted",
+    given: { ...PAIR, nodes: "n1! n2", constraints: REPORTS_ONLY },
+    want: [],
+  },
+  {
+    name: "intended: the promotion is banned on a lost node too",
+    given: { ...PAIR, nodes: "n1 n2 n3-", constraints: rule(ELSEWHERE, OF_ROLE) },
+    want: [],
+  },
+  {
+    name: "an unmanaged resource that has stopped does not excuse its dependent",
+    given: {
+      resources: `<group id="g">${primitive("fs", { "is-managed": "false" })}${WEB.resources}</group>`,
+    },
+    want: [STOPPED],
+  },
+  {
+    name: "intended: it follows an unmanaged resource that is disabled",
+    given: {
+      resources:
+        primitive("fs", { "is-managed": "false", "target-role": "Stopped" }) + WEB.resources,
+      constraints: order("fs", "web"),
+    },
+    want: [],
+  },
+  {
+    name: "a date does not turn a ping rule into a request",
+    given: {
+      ...WEB,
+      constraints: rule(`${NO_PING}<date_expression id="d" operation="gt" start="2020-01-01"/>`),
+    },
+    want: [STOPPED],
+  },
+  { name: "a ping rule bars the spare", given: { ...WEB, ...CUT_OFF }, want: [barred("web")] },
+  {
+    name: "a ping rule stops half of a clone",
+    given: { ...CUT_OFF, resources: `<clone id="web">${primitive("httpd")}</clone>` },
+    want: [barred("web")],
+  },
+  {
+    name: "a ping rule bars the promotion of the standby",
+    given: {
+      ...PAIR,
+      attributes: { "master-db": "10", pingd: "1" },
+      constraints: rule(NO_PING, OF_ROLE),
+    },
+    want: [barred("c")],
+  },
+  {
+    name: "one rule that bars several services is one warning",
+    given: {
+      ...CUT_OFF,
+      resources: WEB.resources + primitive("web2"),
+      constraints: rule(LOST_PING).replace("rsc=", "rsc-pattern="),
+    },
+    want: [barred("web, web2")],
+  },
+  {
+    name: "intended: the barred node is banned for the service's disk anyway",
+    given: {
+      ...CUT_OFF,
+      resources: primitive("fs") + WEB.resources,
+      constraints: `${rule(LOST_PING)}${ban("a", "fs", "n1")}
+        <rsc_colocation id="c" rsc="web" with-rsc="fs" score="INFINITY"/>`,
+    },
+    want: [],
+  },
+  {
+    name: "intended: a rule follows the role that a database publishes",
+    given: {
+      ...WEB,
+      constraints: rule(LOST_PING.replace("pingd", "readable")),
+      attributes: { readable: "0" },
+    },
+    want: [],
+  },
+  { name: "intended: a worker of SAP HANA's primary site", given: hana("-10000"), want: [] },
+  { name: "intended: a worker of SAP HANA's secondary site", given: hana("-12200"), want: [] },
+  {
+    name: "a worker of SAP HANA whose replication has failed",
+    given: hana("-22200"),
+    want: [expect.stringMatching(/^warning redundancy/)],
   },
 ])("$name", ({ given, want }) => {
   expect(findings(given)).toEqual(want);

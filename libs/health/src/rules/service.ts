@@ -20,7 +20,7 @@ export function shortfallFinding(shortfall: Shortfall, paused: NodeName | null =
   const { name, resource, node, id, cause, extraMs, awaits } = shortfall;
   if (awaits?.isPlanned === true && paused !== null)
     return finding("resource-stopped/paused", { resource, id, peer: paused });
-  const found = finding(name, { resource, node: node!, id, cause });
+  const found = finding(name, { resource: resource!, node: node!, id, cause });
   if (extraMs === undefined) return found;
   return { ...found, delayMs: extraMs + (entryOf(found).delayMs ?? 0) };
 }

@@ -34,7 +34,13 @@ export function servingInstances(state: ClusterState, id: ResourceId): readonly 
   const isUp = (node: string): boolean =>
     state.nodes.some(({ name, online, unclean }) => name === node && online && !unclean);
   const named = indexOf(state).instances.get(id) ?? [];
-  return named.filter((one) => !one.failed && one.runningOn.some(isUp));
+  return named.filter(
+    (one) => !one.failed && one.pendingTask !== "Starting" && one.runningOn.some(isUp),
+  );
+}
+
+export function isPrimary({ role, pendingTask }: ResourceState): boolean {
+  return role === "Promoted" && pendingTask !== "Promoting";
 }
 
 /** Both maps have a primitive under its own id and under its configured id. */

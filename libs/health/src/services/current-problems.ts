@@ -13,6 +13,7 @@ import {
   familyOf,
   isDown,
   isNamed,
+  isPrimary,
   servingInstances,
 } from "./affected-primitives.ts";
 
@@ -56,9 +57,9 @@ function holds(
   const { top, leaves } = family;
   const isUnpromoted = !leaves.some(
     ({ role, configId }) =>
-      role === "Promoted" && servingInstances(state, configId).some((one) => one.role === role),
+      role === "Promoted" && servingInstances(state, configId).some(isPrimary),
   );
-  if (kind === "resource-stopped")
+  if (kind === "resource-stopped" || kind === "recovering")
     return isDown(state, family) || (reason !== "unplaced" && top.promotable && isUnpromoted);
   if (kind === "resource-blocked") return leaves.some(({ blocked }) => blocked);
   if (kind === "resource-failed") return leaves.some(({ failed }) => failed);

@@ -1,30 +1,25 @@
 /**
- * Decides whether an administrator has asked for a resource to be down. Only an explicit request
- * counts. A rule on a node attribute, a node's health and the ban of DRBD's handler react to faults.
+ * Decides whether the administrator's requests would keep a resource down with no fault present.
+ * A rule on a node attribute, a node's health and the ban of DRBD's handler react to faults. To
+ * unmanage a resource stops nothing, so it is no such request either.
  */
-import {
-  PREFER_TAG,
-  type XmlElement,
-  child,
-  configurationOf,
-  descendants,
-  readMeta,
-} from "@quorate/cib";
+import { PREFER_TAG, type XmlElement, readMeta } from "@quorate/cib";
 import {
   type Cluster,
   INFINITY,
   type Node,
   type Resource,
   type ScoreTerm,
+  asDependent,
+  cloneOf,
+  isAvailable,
   isDrbdFenceConstraint,
   isFenceDevice,
   leavesOf,
   promotionOf,
   wholeOf,
 } from "@quorate/scheduler";
-
-/** A rule on these attributes is only another way to name nodes. */
-const IDENTITIES: ReadonlySet<string | undefined> = new Set(["#uname", "#id", "#kind"]);
+import { isPlain, locationNamed, locationsFor, measuredAttributes } from "./location-rules.ts";
 
 /** Returns the resource and all that enclose it. */
 export function lineageOf(resource: Resource): readonly Resource[] {
@@ -37,18 +32,91 @@ export function hasTargetRole(leaf: Resource, role: "Stopped" | "Unpromoted"): b
 
 export function isStopIntended(cluster: Cluster, leaf: Resource): boolean {
   const { stopAllResources, isClusterStopping = false } = cluster.options;
-  if (stopAllResources || isClusterStopping || !leaf.managed || cluster.locks.has(leaf))
-    return true;
+  if (stopAllResources || isClusterStopping || cluster.locks.has(leaf)) return true;
   if (lineageOf(leaf).some((one) => hasTargetRole(one, "Stopped"))) return true;
   const allowed = cluster.nodes.filter(
     (node) => node.kind !== "ping" && !isExcluded(cluster, leaf, node) && !isFull(leaf, node),
   );
-  // A fence device serves no client, so it may wait for a node that was shut down on purpose
-  const isWithdrawn = ({ standby, standbyOnFail, maintenance, shutdown }: Node): boolean =>
-    (standby && !standbyOnFail) || maintenance || (shutdown && isFenceDevice(leaf));
-  if (allowed.every(isWithdrawn)) return true;
-  const eligible = allowed.filter((node) => !isBannedByRule(leaf, node));
-  return eligible.length > 0 && eligible.every(isWithdrawn) && hasFixedNodes(cluster, leaf);
+  const serving = allowed.filter((node) => !isWithdrawn(leaf, node));
+  if (serving.length === 0) return true;
+  const isBanned = (node: Node): boolean => isBannedByRule(leaf, node);
+  return serving.every(isBanned) && !allowed.every(isBanned) && hasFixedNodes(cluster, leaf);
+}
+
+/** True if no instance would be promoted, even if all nodes and copies were healthy. */
+export function isNoPrimaryIntended(cluster: Cluster, instances: readonly Resource[]): boolean {
+  const first = instances[0]!;
+  const clone = cloneOf(first)!;
+  if (clone.clone!.promotedMax === 0 || cluster.promotionTickets.has(clone)) return true;
+  if (lineageOf(first).some((one) => hasTargetRole(one, "Unpromoted"))) return true;
+  const idle = instances.find(({ assigned }) => assigned === null);
+  const isRequested = (node: Node): boolean => {
+    const own = instances.find(({ assigned }) => assigned === node);
+    if (own !== undefined) return node.maintenance || isDemotionIntended(cluster, own);
+    const leaf = idle ?? first;
+    const isSurplus =
+      idle === undefined &&
+      isAvailable(node) &&
+      !bansOn(leaf, node).some(({ source }) => source === "location" || source === "failcount");
+    return (
+      isSurplus ||
+      isWithdrawn(leaf, node) ||
+      isRuledOut(cluster, leaf, node) ||
+      isPromotionRuledOut(cluster, leaf, node)
+    );
+  };
+  const replicas = wholeOf(first).bundle?.replicas.flatMap(({ node }) => node ?? []);
+  return (
+    instances.some(({ assigned }) => assigned !== null) &&
+    (replicas ?? cluster.nodes.filter(({ inBundle }) => !inBundle)).every(isRequested)
+  );
+}
+
+/** True if the configuration keeps the resource, or one that it must run with, off the node. */
+export function isRuledOut(cluster: Cluster, leaf: Resource, node: Node): boolean {
+  if (node.kind === "ping") return true;
+  const together = new Set([leaf]);
+  // The loop also visits the resources that it adds
+  for (const one of together) {
+    if (isExcluded(cluster, one, node)) return true;
+    if (bansOn(one, node).some(({ source, id }) => source === "location" && isFixed(cluster, id)))
+      return true;
+    for (const { score, attribute, primary, dependentRole } of asDependent(one))
+      if (
+        score >= INFINITY &&
+        attribute === "#uname" &&
+        dependentRole !== "Promoted" &&
+        wholeOf(primary).kind !== "bundle"
+      )
+        together.add(leavesOf(primary).at(-1) ?? one);
+  }
+  return false;
+}
+
+export function isPromotionRuledOut(cluster: Cluster, leaf: Resource, node: Node): boolean {
+  const lineage = lineageOf(leaf);
+  return cluster.locations.some(
+    ({ id, role, resource, scores }) =>
+      role === "Promoted" &&
+      lineage.includes(resource) &&
+      scores.some((one) => one.node === node && one.score <= -INFINITY) &&
+      isFixed(cluster, id),
+  );
+}
+
+function isFixed(cluster: Cluster, id: string): boolean {
+  const constraint = locationNamed(cluster, id);
+  return (
+    constraint !== undefined &&
+    !isDrbdFenceConstraint(constraint) &&
+    measuredAttributes(cluster, constraint).length === 0
+  );
+}
+
+/** A fence device serves no client, so it may wait for a node that was shut down on purpose. */
+function isWithdrawn(leaf: Resource, node: Node): boolean {
+  const { standby, standbyOnFail, maintenance, shutdown } = node;
+  return (standby && !standbyOnFail) || maintenance || (shutdown && isFenceDevice(leaf));
 }
 
 /** True if `clone-node-max` leaves no room on the node for this instance of a unique clone. */
@@ -63,22 +131,17 @@ function isFull(leaf: Resource, node: Node): boolean {
 
 /** True if its rules read only configured node attributes, such as a site, and no measured ones. */
 function hasFixedNodes(cluster: Cluster, leaf: Resource): boolean {
-  const nodes = child(configurationOf(cluster.root), "nodes")?.children ?? [];
-  const names = nodes
-    .flatMap((node) => [...descendants(node)])
-    .flatMap(({ attributes }) => attributes["name"] ?? []);
-  const fixed = new Set([...IDENTITIES, ...names]);
   const banning = cluster.nodes
     .flatMap((node) => bansOn(leaf, node))
     .flatMap(({ id }) => locationNamed(cluster, id) ?? []);
   return [...locationsOf(cluster, leaf), ...banning].every(
-    (one) => !isDrbdFenceConstraint(one) && isPlain(cluster, one, fixed),
+    (one) => !isDrbdFenceConstraint(one) && measuredAttributes(cluster, one).length === 0,
   );
 }
 
 /** True if the running instance that contains `leaf` is meant to stay unpromoted. */
 export function isDemotionIntended(cluster: Cluster, leaf: Resource): boolean {
-  if (!leaf.managed || lineageOf(leaf).some((one) => hasTargetRole(one, "Unpromoted"))) return true;
+  if (lineageOf(leaf).some((one) => hasTargetRole(one, "Unpromoted"))) return true;
   return promotionOf(leaf)?.terms.some((term) => isRequestedBan(cluster, term)) === true;
 }
 
@@ -97,10 +160,6 @@ export function bansOn(leaf: Resource, { index }: Node): readonly ScoreTerm[] {
   return leaf.terms.flatMap(({ node, term }) =>
     node === index && term.score <= -INFINITY ? term : [],
   );
-}
-
-export function locationNamed(cluster: Cluster, id: string): XmlElement | undefined {
-  return locationsIn(cluster).find(({ attributes }) => attributes["id"] === id);
 }
 
 function isExcluded(cluster: Cluster, leaf: Resource, node: Node): boolean {
@@ -123,22 +182,7 @@ function isRequestedBan(cluster: Cluster, { source, id, score }: ScoreTerm): boo
   return !isDrbdFenceConstraint(constraint) && isPlain(cluster, constraint);
 }
 
-/** True if the constraint or rule reads only the `fixed` attributes, or applies only at set times. */
-function isPlain(cluster: Cluster, element: XmlElement, fixed = IDENTITIES): boolean {
-  const { name, attributes, children } = cluster.ids.resolve(element) ?? element;
-  if (name === "expression") return fixed.has(attributes["attribute"]);
-  if (attributes["score-attribute"] !== undefined) return false;
-  const isTimed =
-    attributes["boolean-op"] !== "or" && children.some((one) => one.name === "date_expression");
-  return isTimed || children.every((one) => isPlain(cluster, one, fixed));
-}
-
 function locationsOf(cluster: Cluster, leaf: Resource): readonly XmlElement[] {
   const ids = [...lineageOf(leaf), ...leavesOf(wholeOf(leaf))].map(({ configId }) => configId);
-  return locationsIn(cluster).filter(({ attributes }) => ids.includes(attributes["rsc"] ?? ""));
-}
-
-function locationsIn({ root }: Cluster): readonly XmlElement[] {
-  const constraints = child(configurationOf(root), "constraints")?.children ?? [];
-  return constraints.filter(({ name }) => name === "rsc_location");
+  return [...new Set(ids)].flatMap((id) => locationsFor(cluster, id));
 }

@@ -12,6 +12,7 @@ import {
   blockedText,
   countsFailures,
   displayId,
+  groupedBy,
   isAvailable,
   isDrbdFenceConstraint,
   isFenceDevice,
@@ -22,11 +23,27 @@ import {
   workingStateOf,
 } from "@quorate/scheduler";
 import type { Shortfall } from "./shortfall.ts";
-import { bansOn, hasTargetRole, isBannedByRule, locationNamed } from "./intended-stops.ts";
+import { bansOn, hasTargetRole, isBannedByRule } from "./intended-stops.ts";
+import { locationNamed } from "./location-rules.ts";
 import { outagesOf } from "./outages.ts";
+import { barredNodes } from "./barred-nodes.ts";
+
+/**
+ * SAP HANA promotes only name servers. These are the scores of the other hosts at the primary site,
+ * and at a secondary site that is in sync. A failed replication gives other scores.
+ */
+const HANA_WORKER_SCORES: readonly number[] = [-10_000, -12_200];
 
 export function judgeServices(decision: Decision): readonly Shortfall[] {
-  return [...shortfallsOf(workingStateOf(decision))];
+  const cluster = workingStateOf(decision);
+  const found = [...shortfallsOf(cluster)];
+  const lasting = groupedBy(
+    found.filter(({ awaits }) => awaits?.isPlanned !== true),
+    ({ resource }) => resource,
+  );
+  const isReported = ({ id }: Resource, { name }: Node): boolean =>
+    lasting.get(id)?.some(({ node }) => node === null || node === name) === true;
+  return [...found, ...barredNodes(cluster, isReported)];
 }
 
 function* shortfallsOf(cluster: Cluster): Iterable<Shortfall> {
@@ -40,7 +57,9 @@ function* shortfallsOf(cluster: Cluster): Iterable<Shortfall> {
       for (const node of cluster.nodes)
         if (isAvailable(node)) yield* lostRedundancy(cluster, top, leaves, node);
     }
-    const twice = leavesOf(top).find((one) => one.managed && isActiveOnSeveral(one));
+    const twice = leavesOf(top).find(
+      (one) => one.managed && isActiveOnSeveral(one) && !isHalfMigrated(cluster, one),
+    );
     if (twice !== undefined) {
       const cause = activeNodes(twice).join(", ");
       yield {
@@ -131,6 +150,8 @@ function whyUnpromotable(cluster: Cluster, leaf: Resource): string | undefined {
   const bans = locations.filter(({ score }) => score <= -INFINITY);
   if (bans.length > 0) return bans.every(isOfDrbd) ? bans[0]!.text : undefined;
   if (ofAgent?.source !== "promotion") return undefined;
+  if (leaf.agent.type === "SAPHanaController" && HANA_WORKER_SCORES.includes(ofAgent.score))
+    return undefined;
   // An unset score counts as -1, and a constraint may take its place
   return ofAgent.score < (locations.length > 0 ? -1 : 0) ? ofAgent.text : undefined;
 }
@@ -139,6 +160,25 @@ function whyUnpromotable(cluster: Cluster, leaf: Resource): string | undefined {
 function isActiveOnSeveral(leaf: Resource): boolean {
   const isMigrating = leaf.partialMigration !== null || leaf.danglingSources.length > 0;
   return !leaf.failed && !isMigrating && activeNodes(leaf).length > 1;
+}
+
+/** The scheduler forgets a partial migration once it gives that up, so this reads the history. */
+function isHalfMigrated(cluster: Cluster, leaf: Resource): boolean {
+  const nodes = activeNodes(leaf);
+  return (
+    nodes.length === 2 &&
+    leaf.runningOn.some((source) => {
+      const last = cluster.history
+        .of(cluster, source, leaf.historyName ?? leaf.id)
+        .filter(({ task }) => task !== "monitor")
+        .toSorted((a, b) => a.callId - b.callId)
+        .at(-1);
+      return (
+        last?.task === "migrate_to" &&
+        nodes.includes(last.element.attributes["migrate_target"] ?? "")
+      );
+    })
+  );
 }
 
 function activeNodes({ runningOn }: Resource): readonly string[] {

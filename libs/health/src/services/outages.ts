@@ -21,9 +21,11 @@ import type { Shortfall } from "./shortfall.ts";
 import {
   isBannedByFault,
   isDemotionIntended,
+  isNoPrimaryIntended,
   isStopIntended,
   lineageOf,
 } from "./intended-stops.ts";
+import { isRoleAttribute, locationNamed, measuredAttributes } from "./location-rules.ts";
 
 /** A configured primitive in one role. Any one of its instances is enough to provide that. */
 interface Duty {
@@ -38,6 +40,8 @@ interface Duty {
 /** An agent may compare its data with its peers' in several monitors before it sets a score. */
 const MONITORS_UNTIL_PROMOTION = 4;
 const PROMOTION_GRACE_MS_MAX = 300_000;
+const MEASURING_AGENTS = /ping|health|ethmonitor|ifspeed|sysinfo|attribute|topology/i;
+const measurers = new WeakMap<Cluster, readonly Resource[]>();
 const MANDATORY = ORDER.runnableLeft | ORDER.asymmetrical | ORDER.oneOrMore;
 
 /** Returns at most one outage for each top-level resource. */
@@ -58,7 +62,7 @@ export function outagesOf(cluster: Cluster): ReadonlyMap<Resource, Shortfall> {
   }
   const outages = new Map<Resource, Shortfall>();
   for (const [top, duties] of groupedBy(
-    open.filter((duty) => !intended.has(duty)),
+    open.filter((duty) => !intended.has(duty) && !isLeftAlone(cluster, duty)),
     topOfDuty,
   )) {
     const worst = duties.find(({ state }) => state !== "planned") ?? duties[0]!;
@@ -110,9 +114,15 @@ function stateOf(leaf: Resource, task: Duty["task"]): Duty["state"] {
 
 function isIntended(cluster: Cluster, { task, instances }: Duty): boolean {
   if (task === "start") return instances.every((leaf) => isStopIntended(cluster, leaf));
-  if (cloneOf(instances[0]!)?.clone?.promotedMax === 0) return true;
-  const running = instances.filter(({ assigned }) => assigned !== null);
-  return running.length > 0 && running.every((leaf) => isDemotionIntended(cluster, leaf));
+  return isNoPrimaryIntended(cluster, instances);
+}
+
+/** An unmanaged resource is in the administrator's hands, but its managed dependents are not. */
+function isLeftAlone(cluster: Cluster, { task, instances }: Duty): boolean {
+  return (
+    instances.some(({ managed }) => !managed) &&
+    instances.every((leaf) => !leaf.managed || (task === "start" && isStopIntended(cluster, leaf)))
+  );
 }
 
 /** Maps each duty to those that a mandatory order or colocation makes it depend on. */
@@ -200,8 +210,25 @@ function describe(cluster: Cluster, duty: Duty, all: readonly Duty[]): Shortfall
     ...head,
     name: "resource-stopped/unplaced",
     cause: leaf.choice ?? "",
-    ...(mayChange && { awaits }),
+    ...(mayChange && { awaits: { ...awaits, writers: attributeWriters(cluster, leaf) } }),
   };
+}
+
+/** Returns the top-level resources whose agents may set an attribute that admits the resource. */
+function attributeWriters(cluster: Cluster, leaf: Resource): readonly string[] {
+  const followsRole = leaf.terms
+    .flatMap(({ term }) => locationNamed(cluster, term.id) ?? [])
+    .flatMap((one) => measuredAttributes(cluster, one))
+    .some((name) => isRoleAttribute(cluster, name));
+  if (!measurers.has(cluster))
+    measurers.set(
+      cluster,
+      leavesOfAll(cluster.resources)
+        .filter(({ agent }) => MEASURING_AGENTS.test(agent.type))
+        .map(wholeOf),
+    );
+  const databases = followsRole ? cluster.resources.filter(({ clone }) => clone?.promotable) : [];
+  return [...new Set([...measurers.get(cluster)!, ...databases])].map(({ id }) => id);
 }
 
 /** Only a running agent sets a promotion score, so a clone that starts gets time for that. */

@@ -8,7 +8,8 @@ const PLANNED = { ...UNPROMOTED, awaits: { roles: [], isPlanned: true } };
 function delayAfter(...decisions) {
   const watch = new ServiceWatch();
   for (const one of decisions) watch.onDecision({ shortfalls: [one], workMs: 0 }, 0);
-  return watch.findings(null, { nowMs: 0, wallMs: 0 }, { announced: [] })[0].delayMs;
+  return watch.findings(null, { nowMs: 0, wallMs: 0 }, { announced: [], progress: () => ({}) })[0]
+    .delayMs;
 }
 
 test("a clone that has just started gets time for its first promotion", () => {

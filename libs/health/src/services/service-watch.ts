@@ -1,16 +1,18 @@
 /**
  * On the DC, follows the shortfalls of the last decision. One that actions may still end becomes a
- * finding once those actions have had their time, and only if the service is really down.
+ * finding once the work that it waits for has had its time, and only if the service is really down.
+ * Until then it is listed as recovering.
  */
 import type { Cib } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
-import { type Replica, resourceIndex } from "@quorate/replica";
+import type { Replica } from "@quorate/replica";
 import { type ClusterState, type Decision, readState } from "@quorate/scheduler";
-import { type Finding, conditionKey } from "../condition.ts";
+import { type Finding, type Recorded, conditionKey } from "../condition.ts";
 import { rootCauses, shortfallFinding } from "../rules/service.ts";
 import type { Shortfall } from "./shortfall.ts";
-import { servingInstances } from "./affected-primitives.ts";
+import { isPrimary, servingInstances } from "./affected-primitives.ts";
 import { judgeServices } from "./judge-services.ts";
+import { finding } from "../finding.ts";
 
 export interface ServiceOutlook {
   readonly shortfalls: readonly Shortfall[];
@@ -26,6 +28,8 @@ export interface DcProgress {
   readonly state: "working" | "held" | "idle";
   /** A silent node whose pause is announced, or which a drill has switched off. */
   readonly paused: NodeName | null;
+  /** Returns the top-level resources that wait for the work in progress. */
+  readonly awaiting?: () => ReadonlySet<string>;
 }
 
 interface Wait {
@@ -39,8 +43,12 @@ interface Wait {
 const STANDSTILL_MS = 10_000;
 /** An announced pause will not end soon. */
 const PAUSED_STANDSTILL_MS = 2_000;
-/** Added to `workMs`. Work on other resources hides an outage for no longer than that sum. */
+/** Added to `workMs`. Work that keeps repeating delays an alarm for no longer than that sum. */
 const WORK_MARGIN_MS = 60_000;
+/** In a large cluster, reading the state is too costly for every second of a transition. */
+const READING_AGE_MS_MAX = 5_000;
+/** A cluster that starts may have thousands of such services, and the list is replicated. */
+const RECOVERING_MAX = 10;
 
 export function serviceOutlook(decision: Decision): ServiceOutlook {
   const [{ graph }, shortfalls] = [decision, judgeServices(decision)];
@@ -56,14 +64,23 @@ export class ServiceWatch {
   #waits = new Map<string | null, Wait>();
   /** Only the first decision may know the time that a starting agent needs. */
   #extraMs = new Map<string, number | undefined>();
-  #read: { readonly cib: Cib; readonly state: ClusterState } | null = null;
+  #read: { readonly cib: Cib; readonly state: ClusterState; readonly atMs: MonotonicMs } | null =
+    null;
+  #hasResumed = false;
+  #recovering: readonly Recorded[] = [];
 
   /** `inputOf` returns the scheduler's input. */
   constructor(inputOf: (replica: Replica) => Cib) {
     this.#inputOf = inputOf;
   }
 
+  /** The services whose alarm was delayed by work, at the last call of `findings`. */
+  get recovering(): readonly Recorded[] {
+    return this.#recovering;
+  }
+
   onDecision({ shortfalls, workMs }: ServiceOutlook, nowMs: MonotonicMs): void {
+    this.#read = null;
     // No further decision may follow a planned promotion, so the start's time ends here
     const unplanned = shortfalls.filter(({ awaits }) => awaits?.isPlanned !== true);
     this.#extraMs = new Map(
@@ -75,15 +92,15 @@ export class ServiceWatch {
     }));
     const momentary = shortfalls.filter(({ name }) => name === "resource-multiple-active");
     if (momentary.length > 0) this.#momentary = momentary;
-    const awaited = shortfalls.filter(({ awaits }) => awaits !== undefined);
+    const awaited = this.#shortfalls.filter((one) => one.awaits !== undefined || awaitsScore(one));
     this.#waits = new Map(
-      awaited.map(({ resource }) => {
+      awaited.map(({ resource, extraMs = 0 }) => {
         const {
           sinceMs = nowMs,
           workedAtMs = nowMs,
           workMs: earlierMs = 0,
         } = this.#waits.get(resource) ?? {};
-        return [resource, { sinceMs, workedAtMs, workMs: Math.max(workMs, earlierMs) }];
+        return [resource, { sinceMs, workedAtMs, workMs: Math.max(workMs + extraMs, earlierMs) }];
       }),
     );
   }
@@ -91,59 +108,96 @@ export class ServiceWatch {
   /** Call every second. An outage that is in `announced` continues until the service is back. */
   findings(
     replica: Replica,
-    { nowMs, wallMs }: Time,
-    dc: { readonly progress: ProgressQuery; readonly announced: readonly Finding[] },
+    time: Time,
+    dc: { readonly progress: ProgressQuery; readonly announced: readonly Recorded[] },
   ): readonly Finding[] {
-    const { state = "idle", paused = null } = this.#waits.size === 0 ? {} : dc.progress();
-    for (const [resource, wait] of state === "working" ? this.#waits : []) {
-      if (paused === null || dc.progress(this.#relatedTo(resource, replica)).state === "working")
-        wait.workedAtMs = nowMs;
-    }
+    const { nowMs } = time;
+    const { state = "idle", paused = null, awaiting } = this.#waits.size === 0 ? {} : dc.progress();
+    if (awaiting !== undefined) this.#noteWork(awaiting(), dc.progress, nowMs);
+    if (!this.#hasResumed) this.#resume(dc.announced, time);
     const standstillMs = paused === null ? STANDSTILL_MS : PAUSED_STANDSTILL_MS;
-    const open = new Set(dc.announced.map(conditionKey));
+    const open = new Map(dc.announced.map((one) => [conditionKey(one), one]));
+    const alarmed = new Set(
+      dc.announced.flatMap(({ severity, resource }) => (severity === "critical" ? resource : [])),
+    );
     const current: Shortfall[] = [...this.#momentary];
     const early = new Set<Shortfall>();
+    const recovering: Recorded[] = [];
     for (const one of this.#shortfalls) {
-      const wait = this.#waits.get(one.resource);
-      if (one.awaits === undefined) current.push(one);
-      if (one.awaits === undefined || wait === undefined) continue;
-      const isDue =
-        nowMs - Math.max(wait.sinceMs, wait.workedAtMs) >= standstillMs ||
-        nowMs - wait.sinceMs >= wait.workMs + WORK_MARGIN_MS ||
-        (open.size > 0 && open.has(conditionKey(shortfallFinding(one, paused))));
-      if ((isDue || state === "idle") && this.#serves(one, replica, wallMs)) {
-        wait.sinceMs = nowMs;
-        if (state === "idle") this.#waits.delete(one.resource);
-      } else if (isDue || !one.awaits.isPlanned) current.push(one);
-      if (!isDue) early.add(one);
+      const { resource, awaits } = one;
+      const wait = this.#waits.get(resource);
+      if (awaits === undefined) current.push(one);
+      if (wait === undefined || one.needs === undefined) continue;
+      const lastedMs = nowMs - wait.sinceMs;
+      const isListed =
+        lastedMs >= STANDSTILL_MS && !alarmed.has(resource) && recovering.length < RECOVERING_MAX;
+      if (awaits === undefined) wait.workedAtMs = nowMs;
+      else {
+        const isDue =
+          nowMs - Math.max(wait.sinceMs, wait.workedAtMs) >= standstillMs ||
+          lastedMs >= wait.workMs + WORK_MARGIN_MS ||
+          (alarmed.has(resource) && open.has(conditionKey(shortfallFinding(one, paused))));
+        const mayBeOld = state !== "idle" && (isDue || isListed);
+        const serves =
+          (mayBeOld && this.#serves(one, replica, time, READING_AGE_MS_MAX)) ||
+          ((isDue || state === "idle") && this.#serves(one, replica, time, 0));
+        if (serves) {
+          wait.sinceMs = nowMs;
+          if (state === "idle") this.#waits.delete(resource);
+          continue;
+        }
+        if (isDue || !awaits.isPlanned) current.push(one);
+        if (isDue) continue;
+        early.add(one);
+      }
+      if (!isListed) continue;
+      const found = finding("recovering", { resource: resource! });
+      const { sinceMs = Math.round(time.wallMs - lastedMs) } = open.get(conditionKey(found)) ?? {};
+      recovering.push({ ...found, sinceMs });
     }
-    this.#momentary = [];
+    [this.#momentary, this.#recovering] = [[], recovering];
     if (this.#waits.size === 0) this.#read = null;
     return rootCauses(current).flatMap((one) =>
       early.has(one) ? [] : shortfallFinding(one, paused),
     );
   }
 
-  /** Selects the primitives of an outage, and of those that it needs or that must stop before it. */
-  #relatedTo(resource: string | null, replica: Replica): (primitive: string) => boolean {
-    const related = new Set([resource]);
-    // The loop also visits the resources that it adds
-    for (const id of related)
-      for (const { resource: other, needs = [] } of this.#shortfalls)
-        if (other === id) needs.forEach((one) => related.add(one));
-        else if (needs.includes(id!)) related.add(other);
-    const { topOf } = resourceIndex(replica);
-    return (primitive) => related.has(topOf.get(primitive) ?? primitive);
+  /** Continues the waits of the previous DC. */
+  #resume(announced: readonly Recorded[], { nowMs, wallMs }: Time): void {
+    this.#hasResumed = true;
+    for (const { kind, resource, sinceMs } of announced) {
+      const wait = this.#waits.get(resource);
+      if (kind === "recovering" && wait !== undefined)
+        wait.sinceMs = Math.min(wait.sinceMs, nowMs - (wallMs - sinceMs));
+    }
   }
 
-  #serves({ awaits }: Shortfall, replica: Replica, wallMs: number): boolean {
-    if (this.#read?.cib !== replica.cib)
-      this.#read = { cib: replica.cib, state: readState(this.#inputOf(replica), wallMs) };
+  #noteWork(awaiting: ReadonlySet<string>, progress: ProgressQuery, nowMs: MonotonicMs): void {
+    // A fencing also continues between transitions, and any start may depend on it
+    const isFencing = progress(() => false).state === "working";
+    for (const { resource, awaits, needs = [] } of this.#shortfalls) {
+      const wait = this.#waits.get(resource);
+      if (wait === undefined || awaits === undefined) continue;
+      const awaited = awaits.writers ?? [resource!, ...needs];
+      if ((isFencing && awaits.writers === undefined) || awaited.some((id) => awaiting.has(id)))
+        wait.workedAtMs = nowMs;
+    }
+  }
+
+  #serves({ awaits }: Shortfall, replica: Replica, time: Time, ageMsMax: number): boolean {
+    const { cib } = replica;
+    if (this.#read === null || (this.#read.cib !== cib && time.nowMs - this.#read.atMs >= ageMsMax))
+      this.#read = { cib, state: readState(this.#inputOf(replica), time.wallMs), atMs: time.nowMs };
     const { state } = this.#read;
     return awaits!.roles.every(({ id, isPromoted }) =>
-      servingInstances(state, id).some(({ role }) => !isPromoted || role === "Promoted"),
+      servingInstances(state, id).some((one) => !isPromoted || isPrimary(one)),
     );
   }
+}
+
+/** True for a clone that has just started, and whose agent has yet to set a promotion score. */
+function awaitsScore({ name, extraMs }: Shortfall): boolean {
+  return name === "resource-unpromoted" && extraMs !== undefined;
 }
 
 function keyOf({ name, resource, node }: Shortfall): string {

@@ -7,7 +7,7 @@ export interface Shortfall {
     | `resource-stopped/${"unplaced" | "waiting" | "on-fail"}`
     | `resource-blocked/${"failure" | "multiple-active"}`
     | `resource-${"unpromoted" | "failed" | "multiple-active" | "banned"}`
-    | `redundancy/${"unpromotable" | "instance"}`
+    | `redundancy/${"unpromotable" | "instance" | "barred"}`
     | `node-${"standby" | "health"}`;
   readonly node: NodeName | null;
   readonly resource: ResourceId | null;
@@ -21,6 +21,8 @@ export interface Shortfall {
     readonly roles: readonly { readonly id: ResourceId; readonly isPromoted: boolean }[];
     /** True if the decision itself ends it. */
     readonly isPlanned: boolean;
+    /** Set if it has no node. Only work on these top-level resources can then give it one. */
+    readonly writers?: readonly ResourceId[];
   };
   /** The time that a starting agent gets to set its promotion score. */
   readonly extraMs?: number | undefined;

@@ -65,12 +65,13 @@ function cluster() {
   };
   lead("a");
   const found = new Map<string, readonly Finding[]>();
+  const unready: Finding[] = [];
   const reporters = new Map(
     NAMES.map((node) => {
       const context = fakeTaskContext({ node, replica, clock, onApplied });
       const own = (): readonly Finding[] => found.get(node) ?? [];
       const progress = () => ({ state: "idle", paused: null }) as const;
-      const sources = { own, unready: () => [], storeless: () => [], progress };
+      const sources = { own, unready: () => unready, storeless: () => [], progress };
       return [node, new ProblemReporter(context, new AttributeWriter(context), sources)];
     }),
   );
@@ -79,6 +80,7 @@ function cluster() {
     clock,
     events,
     lead,
+    unready,
     apply,
     find: (node: string, findings: readonly Finding[]): void => void found.set(node, findings),
     decide: (node: string, shortfalls: readonly Shortfall[]): void =>
@@ -317,4 +319,15 @@ test("the problem of an older node keeps its words when the DC records it", () =
   const value = JSON.stringify([old, null, { kind: 1 }]);
   apply({ kind: "attribute", atMs: 1, requestId: "old", node: "b", name: "#problems", value });
   expect(readProblems(problemsNote(ownProblems(replica)))).toMatchObject([old]);
+});
+
+test("a prediction that no longer holds is not shown, even if it came and went", () => {
+  const { unready, decide, pass } = cluster();
+  decide("a", []);
+  for (let round = 0; round < 6; round += 1) {
+    unready.push(finding("no-failover", { node: "b", resources: "db", cause: "a ban" }));
+    expect(pass(5)[1]).toHaveLength(1);
+    unready.pop();
+    expect(pass(2)[1]).toEqual([]);
+  }
 });

@@ -28,6 +28,7 @@ import {
   mergeProblems,
   ownProblems,
   problemsNote,
+  readProblems,
 } from "../problems/store-problems-in-attributes.ts";
 import { ProblemDebounce } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
@@ -85,6 +86,8 @@ export class ProblemReporter {
   #dc: DcState | null = null;
   #wasDcAtMs: MonotonicMs;
   #lastRecorder: NodeName | null = null;
+  /** The list of `lastRecorder`, which the cluster forgets when that node is fenced. */
+  #lastNote: string | null = null;
   #isSubmitting = false;
 
   constructor(context: TaskContext, attributes: AttributeWriter, sources: ProblemSources) {
@@ -107,7 +110,10 @@ export class ProblemReporter {
     const nowMs = this.#context.timers.nowMs();
     this.#dc ??= {
       services: new ServiceWatch(schedulerInput),
-      announced: announcedProblems(this.#context.engine.replica),
+      announced: mergeProblems([
+        announcedProblems(this.#context.engine.replica),
+        readProblems(this.#lastNote).filter(isInGrace),
+      ]),
     };
     this.#dc.services.onDecision(outlook, nowMs);
   }
@@ -117,6 +123,8 @@ export class ProblemReporter {
     const { cib, view } = engine.replica;
     if (view.dc !== null && transientAttribute(cib, view.dc, ANNOUNCED_PROBLEMS) !== null)
       this.#lastRecorder = view.dc;
+    if (view.dc !== null && view.dc === this.#lastRecorder)
+      this.#lastNote = transientAttribute(cib, view.dc, ANNOUNCED_PROBLEMS);
     if (this.#isSubmitting || isClusterStopped(engine.replica)) return;
     const time = timeOf(this.#context);
     const own = [...this.#sources.own()].filter((one) => entryOf(one).scope === "node");
@@ -154,12 +162,19 @@ export class ProblemReporter {
     // A record outlasts its cause. The end of a grace period or acceptance then raises no alert
     const asBefore = (one: Recorded): Recorded => {
       const before = announced.find((old) => conditionKey(old) === conditionKey(one));
-      return { ...one, severity: before?.severity ?? one.severity };
+      // An outdated prediction may name a constraint that is gone, so only its alert stays open
+      const hidden = one.evidence === "simulated" && { isMasked: true as const };
+      return { ...one, ...hidden, severity: before?.severity ?? one.severity };
     };
-    dc.debounce ??= new ProblemDebounce(CLUSTER_TIMES, announced, time.nowMs);
+    dc.debounce ??= new ProblemDebounce(
+      CLUSTER_TIMES,
+      announced.filter(({ kind }) => kind !== "recovering"),
+      time.nowMs,
+    );
     const problems = dc.debounce
       .update(withoutConsequences(found, announced), time, maskedProblems(replica, found, wallMs))
-      .map((one) => (present.has(conditionKey(one)) ? weigh(one, replica, wallMs) : asBefore(one)));
+      .map((one) => (present.has(conditionKey(one)) ? weigh(one, replica, wallMs) : asBefore(one)))
+      .concat(dc.services.recovering);
     this.#isSubmitting = true;
     submitInOrder(this.#context, problemEvents(announced, problems, wallMs), (error) => {
       this.#isSubmitting = false;
@@ -198,6 +213,11 @@ export class ProblemReporter {
     if (this.#attributes.get(node, name) !== value)
       this.#attributes.set({ node, name, value, dampenMs: 0 });
   }
+}
+
+/** True if the condition is judged by the time of its beginning. */
+function isInGrace(one: Recorded): boolean {
+  return one.kind === "recovering" || entryOf(one).graceMs !== undefined;
 }
 
 /** The detail may change every second, so it is not replicated. */

@@ -119,3 +119,13 @@ test("a transition that keeps producing results delays the evaluation for ten mi
   run(20, change);
   expect(state.evaluations).toBe(1);
 });
+
+test("a fix of the configuration is evaluated at once, although the status keeps changing", () => {
+  const { watch, replica, state, change, run } = bench();
+  state.kind = "placement";
+  run(40);
+  state.kind = null;
+  replica.cib = { ...replica.cib, version: { ...replica.cib.version, epoch: 99 } };
+  run(4, change);
+  expect(watch.findings).toEqual([]);
+});

@@ -48,6 +48,7 @@ export class ReadinessWatch {
   #seen: { readonly cib: Cib; readonly marks: readonly unknown[] } | null = null;
   /** The results of the node checks, as of the last evaluation and of the last tick. */
   #checks = { evaluated: "", present: "" };
+  #evaluatedEpoch = 0;
   #evaluatedMs: MonotonicMs = 0;
   /** The first and the last change since the last evaluation began. */
   #changes: { readonly firstMs: MonotonicMs; readonly lastMs: MonotonicMs } | null = null;
@@ -95,12 +96,17 @@ export class ReadinessWatch {
     const settleMs = this.#findings?.length || hasDrifted ? SETTLE_WITH_PROBLEM_MS : SETTLE_MS;
     const { firstMs, lastMs } = this.#changes;
     const delayMs = engine.isInTransition === true ? DELAY_IN_TRANSITION_MS_MAX : DELAY_MS_MAX;
-    if (nowMs - lastMs >= settleMs || nowMs - firstMs >= delayMs) this.#start(cib, nowMs);
+    // A problem may name a constraint that has just been deleted
+    const mayBeFixed =
+      (this.#findings?.length ?? 0) > 0 && cib.version.epoch !== this.#evaluatedEpoch;
+    if (nowMs - (mayBeFixed ? firstMs : lastMs) >= settleMs || nowMs - firstMs >= delayMs)
+      this.#start(cib, nowMs);
   }
 
   #start(cib: Cib, startMs: MonotonicMs): void {
     this.#changes = null;
     this.#evaluatedMs = startMs;
+    this.#evaluatedEpoch = cib.version.epoch;
     this.#checks.evaluated = this.#checks.present;
     this.#notBeforeMs = Number.POSITIVE_INFINITY;
     this.#evaluate((readiness) => {

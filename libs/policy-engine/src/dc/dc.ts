@@ -22,6 +22,7 @@ import {
   hasFenceIntent,
 } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
+import type { WorkInProgress } from "../problems/awaited-work.ts";
 import type { Liveness } from "../liveness/liveness.ts";
 import { DeviceRetries } from "./fencing/device-retries.ts";
 import { FailureDates } from "./transition/failure-dates.ts";
@@ -245,6 +246,10 @@ export class Dc {
   /** True if this node is the DC, and the last run of its scheduler has failed. */
   get isUndecided(): boolean {
     return this.#leading?.schedulerTrigger.hasFailed === true;
+  }
+
+  get workInProgress(): WorkInProgress {
+    return this.#transitions.workInProgress;
   }
 
   /** True if a node has yet to be fenced, or an operation that `counts` is in progress. */

@@ -11,12 +11,15 @@ const CIB = `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration>
     <nvpair id="o1" name="stonith-enabled" value="false"/>
     <nvpair id="o2" name="maintenance-mode" value="true"/>
   </cluster_property_set></crm_config>
-  <nodes/><resources/><constraints/></configuration><status/></cib>`;
+  <nodes/><resources><primitive id="db" class="ocf" provider="t" type="T"><meta_attributes id="m">
+    <nvpair id="m1" name="is-managed" value="false"/>
+  </meta_attributes></primitive></resources><constraints/></configuration><status/></cib>`;
 
 test.each([
-  { level: 1, accepted: ["fencing-disabled", "maintenance"] },
-  { level: HEALTH_LEVEL - 1, accepted: ["fencing-disabled", "maintenance"] },
-  { level: HEALTH_LEVEL, accepted: [] },
+  { level: 1, accepted: ["db", "fencing-disabled", "maintenance"] },
+  { level: HEALTH_LEVEL - 1, accepted: ["db", "fencing-disabled", "maintenance"] },
+  { level: HEALTH_LEVEL, accepted: ["db"] },
+  { level: HEALTH_LEVEL + 1, accepted: [] },
 ])("finishing an upgrade from level $level accepts $accepted", async ({ level, accepted }) => {
   const parsed = parseCib(CIB);
   assert(parsed.ok, "the CIB is valid");
@@ -28,5 +31,5 @@ test.each([
   const finish = finishUpgradeCall(parts as unknown as Parameters<typeof finishUpgradeCall>[0]);
   await finish({ by: "root" } as FinishUpgradeRequestProto);
   const acceptances = parseAcceptances(replica.documents.get(ACCEPTED_DOCUMENT)?.text, 1);
-  expect(acceptances.map(({ kind }) => kind).sort()).toEqual(accepted);
+  expect(acceptances.map(({ kind, subject }) => subject ?? kind).sort()).toEqual(accepted);
 });

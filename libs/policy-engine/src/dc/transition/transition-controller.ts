@@ -17,6 +17,7 @@ import type { Refusal } from "@quorate/interlock";
 import type { Action, Graph } from "@quorate/transition";
 import { type Command, type Replica, configuredId, resourceIndex } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
+import type { WorkInProgress } from "../../problems/awaited-work.ts";
 import { clearedHistory } from "./cleared-history.ts";
 import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
@@ -179,6 +180,10 @@ export class TransitionController {
       node,
       resource: configuredId(operation.resource),
     }));
+  }
+
+  get workInProgress(): WorkInProgress {
+    return { run: this.#run, leftover: this.#leftover, held: this.#held };
   }
 
   /** The configured ids of the resources that have a running, planned or postponed action. */

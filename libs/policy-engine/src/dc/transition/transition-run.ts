@@ -112,6 +112,11 @@ export class TransitionRun {
     return operations.filter(({ id }) => this.#sent.has(id) || this.#adopted.has(id));
   }
 
+  /** The actions that are in flight, or wait only for a limit. */
+  get due(): readonly Action[] {
+    return [...this.#walk.inFlight(), ...this.#walk.queued()];
+  }
+
   /** The actions that are in flight, or still to come. */
   get unfinished(): readonly Action[] {
     return [...this.#walk.inFlight(), ...this.graph.actions.filter(({ id }) => !this.hasBegun(id))];

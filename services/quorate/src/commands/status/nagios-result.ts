@@ -1,5 +1,5 @@
 /** Computes the `quorate check` result: the verdict, its reasons and performance data. Pure. */
-import { type Condition, conditionsOf, isFault } from "@quorate/health";
+import { type Condition, conditionsOf, isFault, recoveryRemark } from "@quorate/health";
 import { countResources, leavesOf } from "@quorate/status-view";
 import {
   type SimpleStatus,
@@ -22,7 +22,8 @@ export function checkStatus(status: ClusterStatus): SimpleStatus {
   );
   const pinned = nodesWith("no-failover", conditions);
   const note = pinned.length === 0 ? "" : `, no failover for ${nagiosText(pinned.join(" "))}`;
-  return { ...verdict, line: `${verdict.line}${note} | ${measuredValues(status).join(" ")}` };
+  const text = verdict.line + note + recoveryRemark(conditions);
+  return { ...verdict, line: `${text} | ${measuredValues(status).join(" ")}` };
 }
 
 /**

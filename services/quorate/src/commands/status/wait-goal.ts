@@ -46,9 +46,14 @@ export function unmetCondition(goal: WaitGoal, status: ClusterStatus): string | 
   if (fencing !== undefined) return `${fencing.target} is being fenced`;
   if (phase !== "off" && phase !== "ready") return message;
   const wanted = status.resources.filter((one) => !isDisabled(one));
+  // `whyUnserved` judges the stopped resources. But a node before 0.6.0 has no conditions, and
+  // without a fence device all resources count as unmanaged
+  const isJudged = status.conditions?.every(({ kind }) => kind !== "no-fencing") === true;
+  const lackOf = isJudged ? troubleWithin : unmetResourceCondition;
   const unmet =
     status.conditions?.find(isHold)?.text ??
-    wanted.map(unmetResourceCondition).find((text) => text !== null) ??
+    wanted.map(lackOf).find((text) => text !== null) ??
+    status.conditions?.find(({ kind }) => kind === "cluster-stop")?.summary ??
     status.conditions?.find(blocksWork)?.summary;
   // A resource is shown as started until its stop has ended
   return unmet ?? (status.isInTransition ? "actions are still in progress" : null);
@@ -63,11 +68,21 @@ function holdOf(resource: ResourceStatus, status: ClusterStatus): string | undef
   return own?.text ?? resource.children.map((one) => holdOf(one, status)).find((text) => text);
 }
 
+function troubleOf({ id, failed, blocked, pendingTask }: ResourceStatus): string | null {
+  if (failed) return `${id} has failed`;
+  if (blocked) return `${id} is blocked`;
+  return pendingTask === null || pendingTask === "Monitoring" ? null : `${id}: ${pendingTask}`;
+}
+
+function troubleWithin(resource: ResourceStatus): string | null {
+  const active = resource.children.filter(({ nodes }) => nodes.length > 0);
+  return troubleOf(resource) ?? active.map(troubleWithin).find((text) => text !== null) ?? null;
+}
+
 function unmetResourceCondition(resource: ResourceStatus): string | null {
-  const { id, kind, nodes, pendingTask, children } = resource;
-  if (resource.failed) return `${id} has failed`;
-  if (resource.blocked) return `${id} is blocked`;
-  if (pendingTask !== null && pendingTask !== "Monitoring") return `${id}: ${pendingTask}`;
+  const { id, kind, nodes, children } = resource;
+  const trouble = troubleOf(resource);
+  if (trouble !== null) return trouble;
   if (isDisabled(resource)) return `${id} is disabled`;
   // Ignore a clone's inactive instances, because a clone may have more instances than there are
   // eligible nodes

@@ -26,6 +26,7 @@ const status = (more: object = {}): ClusterStatus => {
  */
 let answers: (ClusterStatus | Error)[];
 let errors: string;
+let xml: string;
 
 const client = {
   async status() {
@@ -33,6 +34,7 @@ const client = {
     if (answer instanceof Error) throw answer;
     return answer;
   },
+  cibQuery: async () => ({ xml }),
   close() {},
 } as Partial<QuorateClient> as QuorateClient;
 
@@ -115,4 +117,37 @@ test("wait reboot returns only when the node is back with another boot", async (
   const busy = { ...withN2({ bootId: "new" }), isInTransition: true };
   answers = [withN2({}), withN2({ online: false }), busy, withN2({ bootId: "new" }), GONE];
   expect([await run("wait reboot n2"), answers]).toEqual([0, [GONE]]);
+});
+
+test.each([
+  { name: "target-role", value: "Stopped", code: 0, says: "" },
+  { name: "is-managed", value: "false", code: 124, says: "b should be running" },
+])("wait healthy judges a group with $name=$value as the verdict does", async (given) => {
+  const { name, value, code, says } = given;
+  const agent = 'class="ocf" provider="t" type="T"';
+  xml = `<cib admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"
+    validate-with="pacemaker-3.9"><configuration><crm_config/>
+    <nodes><node id="n1" uname="n1"/></nodes><resources><group id="g"><primitive id="a" ${agent}>
+    <meta_attributes id="m"><nvpair id="p" name="${name}" value="${value}"/></meta_attributes>
+    </primitive><primitive id="b" ${agent}/></group>
+    <primitive id="pdu" class="stonith" type="t"/></resources><constraints/></configuration>
+    <status><node_state id="n1" uname="n1" in_ccm="true" crmd="online" join="member"
+    expected="member"/></status></cib>`;
+  const children = [leaf("a", { nodes: [], disabled: code === 0 }), leaf("b", { nodes: [] })];
+  answers = [
+    status({
+      conditions: [],
+      atMs: 0,
+      resources: [leaf("g", { kind: "group", nodes: [], children })],
+    }),
+  ];
+  expect(await run("wait healthy --timeout 2s --stable 0")).toBe(code);
+  expect(errors).toContain(says);
+});
+
+test("wait healthy waits for a resource that cannot start without a fence device", async () => {
+  const conditions = [{ kind: "no-fencing", reason: "device", severity: "warning" }];
+  answers = [status({ conditions, resources: [leaf("a", { nodes: [] })] })];
+  expect(await run("wait healthy --timeout 10ms")).toBe(124);
+  expect(errors).toContain("a is not running");
 });

@@ -1,7 +1,7 @@
 /** `quorate wait`: blocks until the cluster is healthy, a resource runs or a node is online. */
-import { type Cli, CommandFailure, EXIT, fetchCib, pollUntil, parseDuration } from "@quorate/cli";
+import { type Cli, CommandFailure, EXIT, fetchCib, parseDuration, pollUntil } from "@quorate/cli";
 import { isQuorateError, isSameNode, reasonOf } from "@quorate/core";
-import { blocksWork } from "@quorate/health";
+import { blocksWork, judgeServices, rootCauses, shortfallFinding } from "@quorate/health";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { unacceptedBlockers } from "./wait-blockers.ts";
@@ -47,7 +47,7 @@ export function addWaitCommands(program: Command, cli: Cli): void {
   };
   add(
     "healthy",
-    "wait until there is quorum, all nodes are online, all enabled resources run, no " +
+    "wait until there is quorum, all nodes are online, all wanted resources run, no " +
       "action is in progress, every standby is current and can be promoted, and two-node mode, if it is on, is ready",
     () => ({
       kind: "healthy",
@@ -85,7 +85,7 @@ async function waitFor(cli: Cli, goalOf: GoalOf, times: Times): Promise<number> 
       const found =
         unmetCondition(goal, status) ??
         (await whyHeld(cli, goal, status)) ??
-        (await whyUnpromotable(cli, goal, status));
+        (await whyUnserved(cli, goal, status));
       metSinceMs = found === null ? (metSinceMs ?? performance.now()) : null;
       if (found === null) return performance.now() - metSinceMs! >= stableMs || null;
       lack = found;
@@ -119,20 +119,29 @@ async function whyHeld(
   return hold?.text ?? null;
 }
 
-/** The status lists an unfit standby only after a delay, so this asks the scheduler and the nodes. */
-async function whyUnpromotable(
+/** The status lists an outage or an unfit standby only after a delay, so this applies its rules now. */
+async function whyUnserved(
   cli: Cli,
   { kind }: WaitGoal,
   { conditions, resources, atMs }: ClusterStatus,
 ): Promise<string | null> {
-  if (kind === "node" || kind === "resource" || !resources.some(isPromotable)) return null;
+  if (kind === "node" || kind === "resource") return null;
+  const hasPrimaries = resources.some(isPromotable);
+  if (!hasPrimaries && !resources.some(hasStoppedPart)) return null;
   // A node before 0.6.0 offers no way to accept such a standby
   if (conditions === undefined) return null;
   const [client, { schedule }] = await Promise.all([cli.client(), import("@quorate/scheduler")]);
   const decision = schedule(await fetchCib(client), atMs, "none");
+  const outage = rootCauses(judgeServices(decision)).find(({ needs }) => needs !== undefined);
+  if (outage !== undefined) return shortfallFinding(outage).summary;
+  if (!hasPrimaries) return null;
   const [blocker] = await unacceptedBlockers(client, decision, atMs);
   if (blocker !== undefined) return blocker.summary;
   return unacceptedFindings(await fetchCopies(client)).find(blocksWork)?.summary ?? null;
+}
+
+function hasStoppedPart({ disabled, nodes, children }: ResourceStatus): boolean {
+  return !disabled && (nodes.length === 0 || children.some(hasStoppedPart));
 }
 
 function isPromotable({ promotable, children }: ResourceStatus): boolean {

@@ -1,0 +1,62 @@
+/** Tells the location constraints that state a request from those that react to a measurement. */
+import {
+  type XmlElement,
+  child,
+  children,
+  configurationOf,
+  descendants,
+  memoized,
+} from "@quorate/cib";
+import { type Cluster, groupedBy } from "@quorate/scheduler";
+
+/** A rule on these attributes is only another way to name nodes. */
+const IDENTITIES: ReadonlySet<string> = new Set(["#uname", "#id", "#kind"]);
+/** Agents publish a role or a location in these, so they differ between healthy nodes. */
+const OF_ROLES = /^(?:master-|hana_|runs_ers_|opa-|readable$|#is_dc$)/;
+const OF_PGSQL = /^(.+)-status$/;
+
+export function locationNamed({ root }: Cluster, id: string): XmlElement | undefined {
+  return indexOf(configurationOf(root)).byId.get(id);
+}
+
+export function locationsFor({ root }: Cluster, resource: string): readonly XmlElement[] {
+  return indexOf(configurationOf(root)).byResource.get(resource) ?? [];
+}
+
+/** True if the constraint only names nodes, or selects configured ones at set times. */
+export function isPlain(cluster: Cluster, element: XmlElement): boolean {
+  const { attributes, children: parts } = cluster.ids.resolve(element) ?? element;
+  const name = attributes["attribute"] ?? attributes["score-attribute"];
+  if (name !== undefined) return IDENTITIES.has(name);
+  const isTimed =
+    attributes["boolean-op"] !== "or" && parts.some((one) => one.name === "date_expression");
+  return isTimed
+    ? measuredAttributes(cluster, element).length === 0
+    : parts.every((one) => isPlain(cluster, one));
+}
+
+/** Returns the node attributes that a constraint reads, except configured ones such as a site. */
+export function measuredAttributes(cluster: Cluster, element: XmlElement): readonly string[] {
+  const { fixed } = indexOf(configurationOf(cluster.root));
+  const { attributes, children: parts } = cluster.ids.resolve(element) ?? element;
+  const name = attributes["attribute"] ?? attributes["score-attribute"];
+  const below = parts.flatMap((one) => measuredAttributes(cluster, one));
+  return [...new Set(name === undefined || fixed.has(name) ? below : [name, ...below])];
+}
+
+export function isRoleAttribute({ byId }: Cluster, name: string): boolean {
+  const [, id] = OF_PGSQL.exec(name) ?? [];
+  return OF_ROLES.test(name) || byId.get(`${id}:0`)?.agent.type === "pgsql";
+}
+
+const indexOf = memoized((configuration) => {
+  const locations = children(child(configuration, "constraints") ?? configuration, "rsc_location");
+  const configured = children(configuration, "nodes")
+    .flatMap((nodes) => [...descendants(nodes)])
+    .flatMap(({ attributes }) => attributes["name"] ?? []);
+  return {
+    byId: new Map(locations.map((one) => [one.attributes["id"], one])),
+    byResource: groupedBy(locations, ({ attributes }) => attributes["rsc"]),
+    fixed: new Set([...IDENTITIES, "#site-name", "#cluster-name", ...configured]),
+  };
+});
