@@ -26,6 +26,7 @@ export const TOOLS = {
     console: bench("the web console in Chromium", "console"),
     failover: bench("the outage after each failure, beside Pacemaker (root)", "failover/main"),
     fencing: tool("each fence driver against faulty devices", "scripts/fencing-matrix/main.ts"),
+    domains: bench("readiness with and without failure domains", "domains"),
     log: bench("a node's start and data after a million log entries", "log"),
     notify: bench("how soon a webhook receives an event", "notify"),
     "on-call": bench("readiness and the configuration history", "on-call"),

@@ -116,6 +116,12 @@ export {
 } from "./options/pause-tolerance.ts";
 export { OPTIONS_WITHOUT_EFFECT } from "./options/obsolete-options.ts";
 export { addPropertyOperation, setPropertyOperation } from "./options/add-property.ts";
+export {
+  DOMAINS_MAX,
+  DOMAINS_SYNTAX,
+  FAILURE_DOMAINS,
+  parseDomains,
+} from "./options/failure-domains.ts";
 export { PREFER_TAG, parsePreferredTag } from "./options/preferred-node-tag.ts";
 export { SECRET_MASK, isSecretName } from "@quorate/core";
 export type { PrivateParameters } from "./secrets/find-secrets.ts";

@@ -38,7 +38,7 @@ export {
 export { nodesAllowedFor } from "./devices/device-placement.ts";
 export { fenceableNodes, fencingWarnings, isFencingEnabled } from "./devices/device-warnings.ts";
 export { deviceGap, fencingGap, fencingGapText, withoutBans } from "./devices/fencing-gap.ts";
-export { configuredPlug, plugIdentity } from "./devices/shared-outlets.ts";
+export { boxOf, configuredPlug, plugIdentity } from "./devices/shared-outlets.ts";
 export type { FencingGap, GapQuery } from "./devices/fencing-gap.ts";
 export { parseDurationMs } from "./devices/duration.ts";
 export { sharedOutletsOf } from "./devices/shared-outlets.ts";
@@ -52,9 +52,16 @@ export {
 export type { DeviceCheckRecord } from "./devices/device-check-attribute.ts";
 export { agentArguments, isForAgent } from "./devices/host-argument.ts";
 export type { Plug } from "./devices/host-map.ts";
+export { isPdu, isPoweredByTarget, statedPoweredByTarget } from "./devices/power-source.ts";
 export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";
 export type { PowerFile } from "./devices/power-switch-config.ts";
-export { hasDynamicHosts, mayFence, nameAt, sameName } from "./devices/devices-for-node.ts";
+export {
+  hasDynamicHosts,
+  mayFence,
+  nameAt,
+  namesNode,
+  sameName,
+} from "./devices/devices-for-node.ts";
 export {
   hasRaceDelays,
   observationMs,

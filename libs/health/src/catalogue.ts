@@ -444,6 +444,17 @@ export const OF_CLUSTER = {
     legacy: "warning",
     causes: ["fencing-disabled", "no-fencing/device"],
   },
+  "power-loss": {
+    about: "every fencing level of a node needs a device that loses power with it",
+    summary: "No failover after a power loss of {nodes}: a BMC loses power with its node",
+    remedy: "Add a second fencing level. For the choices, run: {command}",
+    command: "quorate readiness --lose {example}",
+    evidence: "simulated",
+    accept: "deliberate",
+    sinceLevel: 8,
+    delayMs: 60_000,
+    legacy: "none",
+  },
   "miswired/plug": {
     severity: "critical",
     about: "a drill found that a plug switches another machine, or none",

@@ -114,3 +114,4 @@ export {
 export type { Prerequisite } from "./preflight/prerequisites.ts";
 export { isLargeCluster } from "./large-cluster.ts";
 export { holdFinding, isHeldByUser, isHold } from "./rules/held-actions.ts";
+export { powerLossFindings, unfencedWithoutPower } from "./rules/power-loss.ts";

@@ -7,6 +7,7 @@ import { type AgentPlaces, agentPlacesOf, findOcfAgent } from "./agents.ts";
 import { type DeviceWithSecrets, fenceSecretFacts } from "./check-fence-secrets.ts";
 import { type StartNeed, VALIDATE_MS_MAX, startFacts } from "./check-start.ts";
 import { type Machine, commonFacts } from "./gather-facts.ts";
+import { inspectWatchdog } from "./inspect-watchdog.ts";
 import { createInspector } from "./read-only-command-runner.ts";
 
 /** The time limit for starting checks. */
@@ -18,20 +19,22 @@ export interface NodeCheckOptions extends Machine {
   /** Most urgent first. Those for which no time is left are missing from the result. */
   readonly starts: readonly StartNeed[];
   readonly fenceDevices: readonly DeviceWithSecrets[];
+  readonly watchdogDevice?: string | null;
   readonly wallMs: number;
 }
 
 export async function checkNode(options: NodeCheckOptions): Promise<NodeFacts> {
-  const { node, needs, paths, run, wallMs: atMs } = options;
+  const { node, needs, paths, run, watchdogDevice = null, wallMs: atMs } = options;
   const inspector = createInspector(run, START_LIMIT_MS);
   const places = agentPlacesOf({ node, paths });
-  const [common, fenceSecrets, starts] = await Promise.all([
+  const [common, fenceSecrets, starts, watchdog] = await Promise.all([
     commonFacts(inspector, options, (need) => mayRunOn(need, node)),
     fenceSecretFacts(inspector, options.fenceDevices, places),
     startFacts(inspector, options.starts, { places, atMs }),
+    watchdogDevice === null ? ("unknown" as const) : inspectWatchdog(watchdogDevice, run),
   ]);
   const agents = await absentAgents(needs.agents, places);
-  return { ...common, agents, atMs, starts, fenceSecrets, problems: inspector.problems };
+  return { ...common, agents, atMs, starts, fenceSecrets, watchdog, problems: inspector.problems };
 }
 
 async function absentAgents(

@@ -42,7 +42,7 @@ function site({ resources = "", constraints = "", options = "" }): Cib {
 test.each(NODES)("the loss of %s has the same outcome without the other groups", (node) => {
   const cib = site({});
   const decision = schedule(cib, NOW_MS, "none");
-  const scope = lossScopes(cib, NOW_MS, decision)!(node);
+  const scope = lossScopes(cib, NOW_MS, decision)!([node]);
   expect(serializeCib(scope).match(/<group /g)).toHaveLength(1);
   const outcomeIn = (one: Cib): object => {
     const head = `uname="${node}" in_ccm=`;
@@ -50,7 +50,12 @@ test.each(NODES)("the loss of %s has the same outcome without the other groups",
       `${head}"true" crmd="online"`,
       `${head}"false" crmd="offline"`,
     );
-    const loss = { node, before: placementsOf(decision), exclusions: [], canBeFenced: true };
+    const loss = {
+      nodes: [node],
+      before: placementsOf(decision),
+      exclusions: [],
+      canBeFenced: true,
+    };
     const { moves, outages } = simulateLoss(parsed(lost), NOW_MS, loss);
     expect(moves).toHaveLength(1);
     return { moves, outages };
@@ -76,6 +81,6 @@ test.each([
 test("a resource that an order stops on a healthy node counts as an outage", () => {
   const cib = site({ ...NEEDS_ALL, constraints: `<rsc_order id="x" first="all" then="mgs"/>` });
   const before = placementsOf(schedule(cib, NOW_MS, "none"));
-  const loss = { node: "n3", before, exclusions: [], canBeFenced: false };
+  const loss = { nodes: ["n3"], before, exclusions: [], canBeFenced: false };
   expect(simulateLoss(cib, NOW_MS, loss).outages.map(({ resource }) => resource)).toEqual(["mgs"]);
 });

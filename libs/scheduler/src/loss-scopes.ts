@@ -52,7 +52,7 @@ export function lossScopes(
   cib: Cib,
   nowMs: number,
   decision: Decision,
-): ((lost: NodeName) => Cib) | null {
+): ((lost: readonly NodeName[]) => Cib) | null {
   if (decision.actions.length > 0 || hasTies(cib, decision)) return null;
   const { state, assignments } = schedule(cib, nowMs, "all");
   const devices = new Set(
@@ -77,7 +77,7 @@ export function lossScopes(
   }
   return (lost) => ({
     ...cib,
-    root: without(cib.root, (id) => nodesById.get(id)?.has(lost) === false),
+    root: without(cib.root, (id) => lost.every((node) => nodesById.get(id)?.has(node) === false)),
   });
 }
 

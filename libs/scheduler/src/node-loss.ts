@@ -1,4 +1,4 @@
-/** Predicts where the resources would run after a node is lost and fenced. Pure. */
+/** Predicts where the resources would run after some nodes are lost and fenced. Pure. */
 import { type Cib, makeElement } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Graph } from "@quorate/transition";
@@ -52,7 +52,7 @@ const STARTING: ReadonlySet<string> = new Set(["Start", "Move", "Recover", "Rest
 
 export function placementsOf(
   { state, assignments, actions }: Decision,
-  lost: NodeName | null = null,
+  lost: readonly NodeName[] | null = null,
 ): Placements {
   const blocked = actions.filter((action) => action.blocked);
   const unstarted = new Set(
@@ -75,7 +75,7 @@ export function placementsOf(
     const promotedOn = new Set<NodeName>();
     for (const id of leavesOf(tree)) {
       const { to = null, role = "Stopped" } = assigned.get(id) ?? {};
-      if (to === null || to === lost || role === "Stopped" || skipped.has(id)) continue;
+      if (to === null || lost?.includes(to) || role === "Stopped" || skipped.has(id)) continue;
       primitives.set(plainId(id), [...(primitives.get(plainId(id)) ?? []), to]);
       if (role === "Promoted" && !unpromoted.has(id)) promotedOn.add(to);
     }
@@ -85,15 +85,15 @@ export function placementsOf(
 }
 
 export interface Loss {
-  readonly node: NodeName;
+  readonly nodes: readonly NodeName[];
   /** The placements without the loss. */
   readonly before: Placements;
   readonly exclusions: readonly Exclusion[];
-  /** If false, the outcome is that after an administrator has confirmed that the node is off. */
+  /** If false, the outcome is that after an administrator has confirmed that they are off. */
   readonly canBeFenced: boolean;
 }
 
-/** In `start`, the node is already marked as lost. Assumes that the others keep their quorum. */
+/** In `start`, the nodes are marked as lost. Assumes that the others keep their quorum. */
 export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome {
   const bans = loss.exclusions.flatMap(({ node, resources }, at) =>
     resources.map((rsc) =>
@@ -106,15 +106,17 @@ export function simulateLoss(start: Cib, nowMs: number, loss: Loss): LossOutcome
     ),
   );
   const lost = withQuorum(bans.length === 0 ? start : withConstraints(bans)(start));
-  const cib = withNodeDown(loss.node)(lost);
+  const cib = loss.nodes.reduce((one, node) => withNodeDown(node)(one), lost);
   // The cluster places the resources before it fences, and the order of placement depends on that
   const first = loss.canBeFenced ? schedule(lost, nowMs, "none") : null;
   // The resources of a node in maintenance are left alone until the decision after the fencing
-  const isDeferred = first?.state.nodes.some((one) => one.name === loss.node && one.maintenance);
+  const isDeferred = first?.state.nodes.some(
+    (one) => loss.nodes.includes(one.name) && one.maintenance,
+  );
   const decision = first === null || isDeferred ? schedule(cib, nowMs, "none") : first;
   const moves: Move[] = [];
   const outages: Outage[] = [];
-  const placements = placementsOf(decision, loss.node);
+  const placements = placementsOf(decision, loss.nodes);
   for (const [resource, is] of placements) {
     const was = loss.before.get(resource);
     if (was === undefined) continue;
@@ -141,14 +143,18 @@ export interface OutageCause {
 export function explainOutage(
   cib: Cib,
   nowMs: number,
-  question: { readonly resource: ResourceId; readonly lost: NodeName; readonly trialsMax: number },
+  question: {
+    readonly resource: ResourceId;
+    readonly lost: readonly NodeName[];
+    readonly trialsMax: number;
+  },
 ): OutageCause {
   const { resource, lost, trialsMax } = question;
   const explained = explainResource(cib, nowMs, {
     resource,
     node: null,
     trialsMax,
-    lostNode: lost,
+    assumedLost: lost,
   });
   if (!explained.ok) return { reasons: [], changes: [] };
   const { obstacles, change } = explained.value;

@@ -8,6 +8,7 @@ import { CONFIGURATION_SCHEMA } from "../schema/schema-configuration.ts";
 import { STATUS_SCHEMA } from "../schema/schema-status.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute } from "../xml/element.ts";
+import { checkFailureDomains } from "./check-failure-domains.ts";
 import { checkOptionSet } from "./check-options.ts";
 import { checkPreferredTag } from "./check-preferred-node-tag.ts";
 import { checkReferences, collect } from "./check-references.ts";
@@ -63,4 +64,5 @@ function checkConfiguration(
     checkPreferredTag(found, known, issues);
     checkOptionSet(found, { issues, unknownNames });
   }
+  checkFailureDomains(positions, issues);
 }

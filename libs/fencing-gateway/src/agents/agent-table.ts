@@ -344,6 +344,11 @@ export const AGENT_TABLE: ReadonlyMap<string, AgentTraits> = new Map([
   ["redfish", REDFISH],
 ]);
 
+/** Powerman is a daemon in front of other devices, so no machine draws its power from it. */
+export const PDU_AGENTS: ReadonlySet<string> = new Set(
+  Object.keys(POWER_SWITCHES).flatMap((name) => (name === "powerman" ? [] : `fence_${name}`)),
+);
+
 function flag(parameter: string, traits: AgentVariant["traits"]): AgentVariant {
   return { parameter, value: FLAG_IS_GIVEN, traits };
 }

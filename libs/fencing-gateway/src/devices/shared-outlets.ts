@@ -98,7 +98,7 @@ function addressOf(device: FenceDevice, plug: string): string {
 /**
  * Returns a key for the physical device. Devices without an address are all treated as distinct.
  */
-function boxOf({ id, parameters }: FenceDevice): string {
+export function boxOf({ id, parameters }: FenceDevice): string {
   const { ip, ipaddr, ipport, udpport, ssh_port: sshPort } = parameters;
   const address = ip ?? ipaddr ?? "";
   // One Redfish service may control several machines

@@ -6,6 +6,7 @@ import type { Finding } from "../condition.ts";
 import { judgedStarts } from "./check-starts.ts";
 import { faultsOf } from "./checks.ts";
 import { groupBy } from "./lists.ts";
+import type { Fact } from "./node-facts.ts";
 import { type PreflightInput, siteOf } from "./preflight-input.ts";
 import { neededTools, setupFindings, toolRemedy, toolText } from "./setup-findings.ts";
 
@@ -39,6 +40,8 @@ export interface FailoverFindings {
   readonly handlerFaults: readonly MachineFault[];
   readonly setupFindings: readonly Finding[];
   readonly startChecks: readonly StartCheck[];
+  /** The kind of each node's watchdog. */
+  readonly watchdogs: ReadonlyMap<string, Fact<"watchdog">>;
   /** The nodes that did not answer, or did not finish their checks. */
   readonly unchecked: readonly string[];
   /** Facts that a node could not determine. */
@@ -86,6 +89,7 @@ export function failoverFindings(input: PreflightInput, nowMs: number): Failover
         const skipped = outcome === "passed" ? null : detail;
         return { node, resource, skipped, atMs: timeOf(node, atMs) };
       }),
+    watchdogs: new Map(site.reported.map(({ node, watchdog }) => [node, watchdog])),
     unchecked: input.nodes
       .filter(({ facts }) => facts?.problems.some(({ check }) => check === "answers") !== false)
       .map(({ node }) => node),

@@ -137,6 +137,8 @@ const NODE_FACTS = {
   ],
   /** The fence secrets that the node cannot read. Reported like `atMs`. */
   fenceSecrets: [{ device: "string", detail: "string" }],
+  /** The kind of the configured watchdog. Only node checks since 0.7.0 report this. */
+  watchdog: { oneOf: ["unknown", "hardware", "softdog", "virtual"] },
   /** The preflight checks whose data could not be collected, with the reasons. */
   problems: [{ check: "string", text: "string" }],
 } as const;

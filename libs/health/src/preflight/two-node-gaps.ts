@@ -10,6 +10,7 @@ import {
   fenceDevices,
   fencePlan,
   isFencingEnabled,
+  statedPoweredByTarget,
   switchingLevels,
   peerFencingPlan,
 } from "@quorate/fencing-gateway";
@@ -109,14 +110,18 @@ function fencingGaps(cib: Cib, names: readonly NodeName[]): readonly TwoNodeGap[
 function deviceGapOf(cib: Cib, target: NodeName): DeviceGapKind | null {
   const devices = fenceDevices(cib.root);
   const plan = peerFencingPlan(cib, target, devices);
-  if (plan.length > 0) return switchingLevels(plan).every(needsBmc) ? "bmc-only" : null;
+  if (plan.length > 0)
+    return switchingLevels(plan).every((level) => needsBmc(cib, level)) ? "bmc-only" : null;
   if (switchingLevels(fencePlan({ cib, target, devices })).length > 0) return "storage-only";
   return isSelfFencing(cib.root, target) ? "watchdog-only" : "no-device";
 }
 
 /** True if one of the level's requests, which must all succeed, can go only to a BMC. */
-function needsBmc(level: FenceLevel): boolean {
+function needsBmc(cib: Cib, level: FenceLevel): boolean {
   return level.some((devices) =>
-    devices.every((device) => describeDevice(device).addressing === "one-machine"),
+    devices.every(
+      (device) =>
+        statedPoweredByTarget(cib, device) ?? describeDevice(device).addressing === "one-machine",
+    ),
   );
 }

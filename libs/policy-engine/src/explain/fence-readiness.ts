@@ -39,6 +39,8 @@ export interface FenceReadiness {
 }
 
 interface Question extends FenceKnowledge {
+  /** The devices that outlast a loss. If set, a watchdog does not hide their faults. */
+  readonly surviving?: readonly FenceDevice[];
   readonly cib: Cib;
   readonly nowMs: WallMs;
   readonly budget: FailoverBudget;
@@ -51,15 +53,16 @@ const FAILURE_AGE_MS_MAX = 30 * 86_400_000;
 const DETAIL_LENGTH_MAX = 200;
 
 export function fenceReadiness(node: NodeName, question: Question): FenceReadiness {
-  const { cib, budget, online, drills, nowMs } = question;
+  const { cib, budget, online, drills, nowMs, surviving } = question;
   const steps = budget.fencing?.find((one) => one.node === node)?.steps;
   if (steps === undefined) return { blockers: [], evidence: null };
   const miswired = drills?.miswired.filter((one) => one.node === node) ?? [];
-  const devices = fenceDevices(cib.root).filter(({ id }) =>
+  const devices = (surviving ?? fenceDevices(cib.root)).filter(({ id }) =>
     miswired.every((one) => one.device !== id),
   );
   const levels = switchingLevels(fencePlan({ cib, target: node, devices, gateways: online }));
-  const hasWatchdog = steps.some((step) => step.devices.includes(WATCHDOG_DEVICE.id));
+  const hasWatchdog =
+    surviving === undefined && steps.some((step) => step.devices.includes(WATCHDOG_DEVICE.id));
   const quarantine = levels.length > 0 || hasWatchdog ? undefined : miswired[0];
   const drilled = { level: "drilled", atMs: nowMs } as const;
   const gap =

@@ -27,14 +27,15 @@ export function mergedLacks(lacks: readonly Lack[]): readonly Omit<Blocker, "kin
 
 /** When a DRBD peer is lost, the remaining copy must fence it before it may write. */
 export function handlerObstacles(
-  lost: string,
+  lost: readonly string[],
   faults: readonly MachineFault[],
   placements: Placements,
 ): readonly Obstacle[] {
   const affectedBy = ({ node, resources }: MachineFault): readonly string[] =>
     [...placements].flatMap(([id, { primitives }]) => {
       const peers = resources.flatMap((resource) => primitives.get(resource) ?? []);
-      return node !== lost && peers.includes(node) && peers.includes(lost) ? id : [];
+      const losesPeer = lost.some((one) => peers.includes(one));
+      return !lost.includes(node) && peers.includes(node) && losesPeer ? id : [];
     });
   const relevant = faults.filter((fault) => affectedBy(fault).length > 0);
   const resources = [...new Set(relevant.flatMap(affectedBy))];

@@ -1,4 +1,4 @@
-/** Finds out why resources would stay down after the loss of a node, and what would help. Pure. */
+/** Finds out why resources would stay down after a loss, and what would help. Pure. */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { type Outage, explainOutage } from "@quorate/scheduler";
@@ -18,20 +18,21 @@ export class OutageExplainer {
   readonly #lacks: readonly Lack[];
   #runsLeft: number;
 
-  /** `size` is the number of resources in the cluster. */
+  /** `size` is the number of resources in the cluster, and `share` a part of `EFFORT_MAX`. */
   constructor(options: {
     readonly nowMs: number;
     readonly lacks: readonly Lack[];
     readonly size: number;
+    readonly share: number;
   }) {
     this.#nowMs = options.nowMs;
     this.#lacks = options.lacks;
-    this.#runsLeft = Math.ceil(EFFORT_MAX / Math.max(options.size, 1));
+    this.#runsLeft = Math.ceil((EFFORT_MAX * options.share) / Math.max(options.size, 1));
   }
 
   /** `cib` is the CIB after the loss. Outages with the same cause share an obstacle. */
   explain(loss: {
-    readonly lost: NodeName;
+    readonly lost: readonly NodeName[];
     readonly cib: Cib;
     readonly outages: readonly Outage[];
   }): Obstacle[] {
@@ -39,7 +40,8 @@ export class OutageExplainer {
     const found = new Map<string, Obstacle>();
     for (const [at, { resource, primitives }] of outages.entries()) {
       const lacks = this.#lacks.filter(
-        ({ node, resources }) => node !== lost && resources.some((id) => primitives.includes(id)),
+        ({ node, resources }) =>
+          !lost.includes(node) && resources.some((id) => primitives.includes(id)),
       );
       const mayExplain = at < EXPLAINED_PER_NODE_MAX && this.#runsLeft > 0;
       const evidence = { level: "simulated", atMs: this.#nowMs } as const;
@@ -61,7 +63,7 @@ export class OutageExplainer {
   #search(
     cib: Cib,
     { resource, primitives }: Outage,
-    lost: NodeName,
+    lost: readonly NodeName[],
   ): Pick<Obstacle, "cause" | "remedy"> {
     // A change that forces a promotion would apply at once, to a copy that may be out of date
     const isUnpromoted = primitives.length === 0;
@@ -81,9 +83,10 @@ export class OutageExplainer {
   }
 }
 
-function unexplained(lost: NodeName): Pick<Obstacle, "cause" | "remedy"> {
+function unexplained(lost: readonly NodeName[]): Pick<Obstacle, "cause" | "remedy"> {
+  const failures = lost.map((node) => `--node-fail ${node} `).join("");
   return {
     cause: "no remaining node may run it",
-    remedy: `See the reasons: quorate simulate --node-fail ${lost} --show-scores`,
+    remedy: `See the reasons: quorate simulate ${failures}--show-scores`,
   };
 }

@@ -3,7 +3,7 @@ import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { Finding } from "@quorate/health";
 import type { Move } from "@quorate/scheduler";
 
-/** `unknown`: no obstacle was found, but a target node could not be checked. */
+/** `unknown`: no obstacle was found, but a necessary fact could not be checked. */
 export type Verdict = "yes" | "no" | "unknown";
 
 export interface Readiness {
@@ -132,6 +132,11 @@ export interface Obstacle {
 }
 
 export type Blocker = Omit<Obstacle, "resources">;
+
+export function verdictOf(obstacles: readonly Obstacle[], hasDoubts: boolean): Verdict {
+  if (obstacles.length > 0) return "no";
+  return hasDoubts ? "unknown" : "yes";
+}
 
 /** Returns the oldest evidence of the lowest level. Without any, there is only the simulation. */
 export function weakest(parts: readonly Evidence[], nowMs: WallMs): Evidence {

@@ -6,7 +6,8 @@ import { expect, test } from "vitest";
 import type { DrillResults } from "../state-queries/drill-results.ts";
 import { budgetOf } from "./configured-budget.ts";
 import { obstaclesToSpare } from "./readiness-report.ts";
-import { type ReadinessInput, evaluateReadiness } from "./readiness.ts";
+import type { ReadinessInput } from "./readiness-input.ts";
+import { evaluateReadiness } from "./readiness.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const NOW_MS = 1_700_000_000_000;

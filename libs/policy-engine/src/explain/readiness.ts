@@ -1,41 +1,25 @@
 /**
- * Evaluates the loss of each node against the current state: the votes, the fencing, and the
- * scheduler's placement on the remaining nodes, given what those nodes found in their checks. Pure.
+ * Evaluates the loss of each node and failure domain against the current state: the votes, the
+ * fencing, and the placement on the remaining nodes, given what those found in their checks. Pure.
  */
-import { type Cib, effectiveMeta, parseBoolean, parseScore } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
+import { DOMAINS_MAX } from "@quorate/cib";
+import { type NodeName, type ResourceId, type Result, ok } from "@quorate/core";
 import {
-  type Copy,
-  type FailoverFindings,
+  asynchronousWarnings,
   blocksWork,
   groupBy,
+  powerLossFindings,
   replicationFindings,
-  asynchronousWarnings,
+  unfencedWithoutPower,
 } from "@quorate/health";
-import {
-  type Loss,
-  type LossOutcome,
-  type NodeState,
-  type Placements,
-  lossScopes,
-  nodesOf,
-  placementsOf,
-  schedule,
-  simulateLoss,
-} from "@quorate/scheduler";
-import { assumingLost } from "../state-queries/scheduler-input.ts";
-import { RACE_DELAY_MS } from "../state-queries/race-head-start.ts";
-import { cycleObstacles, downObstacles } from "./down-resources.ts";
-import {
-  type FailoverBudget,
-  type NoticeSettings,
-  failoverBudget,
-  longestPathMs,
-} from "./failover-budget.ts";
-import { type FenceKnowledge, fenceReadiness } from "./fence-readiness.ts";
-import { type Lack, drilledLacks, handlerObstacles, mergedLacks } from "./machine-faults.ts";
-import { MoveEvidence } from "./move-evidence.ts";
-import { OutageExplainer } from "./outage-causes.ts";
+import type { NodeState } from "@quorate/scheduler";
+import { FailureDomains } from "./failure-domains.ts";
+import { fenceReadiness } from "./fence-readiness.ts";
+import { untilAllFencedMs } from "./loss-fencing.ts";
+import { lossReadiness } from "./loss-readiness.ts";
+import { LossSimulator, NO_RECOVERY } from "./loss-simulator.ts";
+import { handlerObstacles, mergedLacks } from "./machine-faults.ts";
+import type { ReadinessInput, Votes } from "./readiness-input.ts";
 import {
   type Blocker,
   type Evidence,
@@ -47,109 +31,56 @@ import {
   type Verdict,
   distinctObstacles,
   namesText,
+  verdictOf,
   weakest,
 } from "./readiness-report.ts";
 import { replicationReadiness, uncheckedCopies } from "./replication-readiness.ts";
+import { quorumBlockers } from "./vote-readiness.ts";
 
-export interface ReadinessInput extends FenceKnowledge, Partial<FailoverFindings> {
-  /** From `schedulerInput`. */
-  readonly cib: Cib;
-  readonly nowMs: number;
-  readonly settings: NoticeSettings;
-  readonly votes: Votes;
-  readonly copies?: readonly Copy[];
-  /** Default: every node that is up. */
-  readonly only?: readonly NodeName[];
-}
-
-export interface Votes {
-  readonly voters: readonly NodeName[];
-  /** The voters that are reachable. */
-  readonly present: readonly NodeName[];
-  readonly witnesses?: readonly NodeName[];
-  /** True if both nodes vote in two-node mode, so either may continue after fencing the other. */
-  readonly mayContinueAlone: boolean;
-  /** The reasons why one of two nodes could not continue alone. */
-  readonly twoNodeGaps: readonly {
-    readonly kind?: string;
-    readonly text: string;
-    readonly remedy: string;
-  }[];
-}
-
-interface Recovery extends Pick<NodeReadiness, "moves" | "obstacles"> {
-  /** The moves that wait for the fencing. */
-  readonly waiting: readonly ResourceId[];
-  readonly startsMs: number;
-}
-
-const NO_RECOVERY: Recovery = { moves: [], obstacles: [], waiting: [], startsMs: 0 };
 const UNFENCED = "fencing is disabled, so a resource may run twice after a failover";
 const FENCE_LEVELS: Record<string, Evidence["level"]> = { proven: "drilled", reachable: "checked" };
 const WARNINGS_MAX = 20;
-/** Each resource that meets a fatal fault frees its node, which may send another one there. */
-const FATAL_ROUNDS_MAX = 3;
-/** With fewer losses, finding their scopes costs about as much as it saves. */
-const SCOPED_LOSSES_MIN = 6;
+/** A question about a single domain gets the full search for causes. */
+const DOMAINS_EFFORT_SHARE = 0.1;
+
+/** Evaluates one loss. Each name is that of a domain, a node, a fence device or a resource. */
+export function evaluateLoss(
+  input: ReadinessInput,
+  names: readonly string[],
+): Result<Readiness, string> {
+  const simulator = new LossSimulator({ ...input, only: [] });
+  const declared = new FailureDomains(input.cib, machinesOf(simulator));
+  const question = declared.ofNames(names);
+  if (!question.ok) return question;
+  const asked = lossReadiness(question.value, simulator, simulator.explainer());
+  return ok({
+    ...commonParts(simulator),
+    verdict: asked.verdict,
+    nodes: [],
+    domains: [],
+    asked,
+    warnings: [...setupWarnings(simulator), ...declared.warnings],
+  });
+}
 
 export function evaluateReadiness(input: ReadinessInput): Readiness {
-  const { cib, nowMs, settings, votes, unchecked = [], doubts = [], setupFindings = [] } = input;
-  const { copies = [] } = input;
-  const decision = schedule(cib, nowMs, "none");
-  const before = placementsOf(decision);
-  const online = decision.state.nodes.filter((node) => node.online).map(({ name }) => name);
-  const mode = votes.mayContinueAlone ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
-  const graph = { ...decision.graph, actions: [] };
-  const budget = failoverBudget({ cib, nodes: online, graph, settings, ...mode });
-  const isOn = (name: string, resource: ResourceId): boolean =>
-    parseBoolean(effectiveMeta(cib, resource, name) ?? "") !== false;
-  const isExpected = (resource: ResourceId): boolean => isOn("expect-failover", resource);
-  const lacks = [
-    ...lacksThatApply(input.lacks ?? [], before, (id) => isOn("node-checks", id)),
-    ...lacksThatApply(drilledLacks(input.drills, before), before, () => true),
-  ];
-  const explainer = new OutageExplainer({ nowMs, lacks, size: decision.state.resources.length });
-  const moveEvidence = new MoveEvidence(input);
-  const down = downObstacles({ cib, nowMs, decision, placements: before, isExpected });
-  const running = [...before].flatMap(([id, { primitives }]) => (primitives.size > 0 ? id : []));
+  const { cib, nowMs, votes, unchecked = [], doubts = [], setupFindings = [], copies = [] } = input;
+  const simulator = new LossSimulator(input);
+  const { before, online, running, budget, lacks, down } = simulator;
+  const explainer = simulator.explainer();
   /** The reasons why a node without resources could not be fenced. */
   const unfenceable: Blocker[] = [];
-  const isScoped = (input.only ?? online).length >= SCOPED_LOSSES_MIN;
-  const scopeOf = isScoped ? lossScopes(cib, nowMs, decision) : null;
-
-  /** Simulates the loss as if the votes and the fencing were no obstacle. */
-  function recovery(node: NodeName, canBeFenced: boolean): Recovery {
-    const lost = assumingLost(scopeOf?.(node) ?? cib, node, "it is assumed to be lost");
-    const outcome = simulateAttempts(lost, nowMs, { node, before, canBeFenced, lacks, online });
-    const outages = outcome.outages.filter(({ resource }) => isExpected(resource));
-    const wasThere = (resource: ResourceId): boolean => nodesOf(before.get(resource)!).has(node);
-    const isLoose = (resource: ResourceId): boolean =>
-      parseScore(effectiveMeta(cib, resource, "resource-stickiness") ?? "0") === 0;
-    return {
-      moves: outcome.moves.map((move) => ({
-        ...move,
-        evidence: moveEvidence.of(move, outcome.placements),
-        isNeedless: !move.isPromotion && !wasThere(move.resource) && isLoose(move.resource),
-      })),
-      obstacles: [
-        ...cycleObstacles(
-          cib,
-          outcome.moves.map(({ resource }) => resource),
-          nowMs,
-        ),
-        ...explainer.explain({ lost: node, cib: outcome.cib, outages }),
-      ],
-      waiting: outcome.moves.map(({ resource }) => resource).filter(wasThere),
-      startsMs: longestPathMs(outcome.graph),
-    };
-  }
 
   function evaluate(node: NodeName): NodeReadiness {
     const fencing = fenceReadiness(node, { ...input, budget, online });
-    const quorum = quorumBlockers(node, votes, nowMs);
+    const quorum = quorumBlockers([node], votes, nowMs);
     const canRecover = online.includes(node) && quorum.every(({ source }) => source !== "votes");
-    const recovered = canRecover ? recovery(node, fencing.blockers.length === 0) : NO_RECOVERY;
-    const { moves, obstacles: unplaced, waiting, startsMs } = recovered;
+    const loss = { nodes: [node], storage: [], canBeFenced: fencing.blockers.length === 0 };
+    const recovered = canRecover ? simulator.recover(loss, explainer) : NO_RECOVERY;
+    const { moves, obstacles: unplaced, startsMs } = recovered;
+    const waiting = moves
+      .map(({ resource }) => resource)
+      .filter((id) => simulator.ranOn(id, [node]));
     // The gaps of two nodes include those of their fencing, but not a drill's findings
     const fenceBlockers = fencing.blockers.filter(
       ({ evidence }) => quorum.length === 0 || evidence.level === "drilled",
@@ -157,13 +88,13 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
     // A device that switches the wrong machine also harms the resources of other nodes
     const affectedBy = ({ source }: Blocker): readonly ResourceId[] =>
       source === "wiring" && waiting.length === 0 ? running : waiting;
-    const replication = replicationReadiness(copies, { node, moves, atMs: nowMs });
+    const replication = replicationReadiness(copies, { nodes: [node], moves, atMs: nowMs });
     const blocking: readonly Obstacle[] = [
       ...quorum.map((one) => ({ ...one, resources: running })),
       ...fenceBlockers
         .map((one) => ({ ...one, resources: affectedBy(one) }))
         .filter(({ resources }) => resources.length > 0),
-      ...handlerObstacles(node, input.handlerFaults ?? [], before),
+      ...handlerObstacles([node], input.handlerFaults ?? [], before),
       ...replication.obstacles,
     ];
     if (waiting.length === 0) unfenceable.push(...fenceBlockers);
@@ -174,9 +105,9 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
     const parts = [...fenceLevel(fencing.evidence, nowMs), ...made.map((one) => one.evidence)];
     return {
       node,
-      verdict: worstOf([obstacles.length > 0 ? "no" : "yes", isUnchecked ? "unknown" : "yes"]),
+      verdict: verdictOf(obstacles, isUnchecked),
       moves: made,
-      maxMs: made.length === 0 ? null : untilFencedMs(node, budget) + startsMs,
+      maxMs: made.length === 0 ? null : untilAllFencedMs([node], { cib, budget }) + startsMs,
       staysDown: [...new Set(obstacles.flatMap(({ resources }) => resources))],
       obstacles,
       evidence: obstacles[0]?.evidence ?? weakest(parts, nowMs),
@@ -188,13 +119,23 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
   const nodes = (input.only ?? [...new Set([...online, ...votes.present])].toSorted()).map(
     evaluate,
   );
+  const declared = new FailureDomains(cib, machinesOf(simulator));
+  const brief = simulator.explainer(DOMAINS_EFFORT_SHARE);
+  const names = input.skipsDomains === true ? [] : declared.names;
+  const domains = names
+    .slice(0, DOMAINS_MAX)
+    .map((name) => lossReadiness(declared.ofDomain(name), simulator, brief));
+  const skipped = namesText(names.slice(DOMAINS_MAX));
+  const common = commonParts(simulator);
   const shown = new Set(distinctObstacles({ nodes }).map(({ cause, fault }) => fault ?? cause));
   const isShown = ({ cause }: Pick<Blocker, "cause">): boolean => shown.has(cause);
   const spare = [...lacks, ...(input.fenceFaults ?? [])].filter((one) => !isShown(one));
   const others = unfenceable.filter((one) => one.source !== "machine" && !isShown(one));
   const warnings = [
-    ...(budget.fencing === null ? [UNFENCED] : []),
-    ...asynchronousWarnings(cib),
+    ...setupWarnings(simulator),
+    ...powerLossFindings(common.unfencedWithoutPower).map(({ text }) => text),
+    ...declared.warnings,
+    ...(skipped === "" ? [] : [`only ${DOMAINS_MAX} failure domains are checked, not ${skipped}`]),
     ...(unchecked.length === 0
       ? []
       : [`the agents and devices of ${namesText(unchecked)} could not be checked`]),
@@ -208,21 +149,47 @@ export function evaluateReadiness(input: ReadinessInput): Readiness {
       ([text, same]) => `on ${namesText(same.map(({ node }) => node))}: ${text}`,
     ),
   ];
+  const verdicts = [...nodes, ...domains].map(({ verdict }) => verdict);
   return {
-    verdict: worstOf(nodes.map(({ verdict }) => verdict)),
+    verdict: worstOf([...verdicts, skipped === "" ? "yes" : "unknown"]),
     nodes: nodes.map((node) => ({
       ...node,
       obstacles: node.obstacles.map(({ fault: _fault, ...obstacle }) => obstacle),
     })),
-    domains: [],
+    domains,
     asked: null,
-    unfencedWithoutPower: [],
     warnings: [...new Set(warnings)].slice(0, WARNINGS_MAX),
-    atMs: nowMs,
-    notChecked: [...moveEvidence.notChecked, ...uncheckedCopies(copies)],
-    unavailable: unavailableNodes(decision.state.nodes, votes),
+    ...common,
     setupFindings,
   };
+}
+
+/** Call after the losses are simulated, which collects the starts without a check. */
+function commonParts(
+  simulator: LossSimulator,
+): Pick<Readiness, "atMs" | "notChecked" | "unavailable" | "unfencedWithoutPower"> {
+  const { input, decision, moveEvidence, online } = simulator;
+  const { cib, votes, copies = [] } = input;
+  const machines = machinesOf(simulator);
+  const nodes = machines.filter((name) => votes.witnesses?.includes(name) !== true);
+  const cluster = { cib, nodes, online, isPair: machines.length === 2 };
+  return {
+    atMs: input.nowMs,
+    notChecked: [...moveEvidence.notChecked, ...uncheckedCopies(copies)],
+    unavailable: unavailableNodes(decision.state.nodes, votes),
+    // The gaps of a pair are obstacles already
+    unfencedWithoutPower: votes.twoNodeGaps.length > 0 ? [] : unfencedWithoutPower(cluster),
+  };
+}
+
+function setupWarnings({ budget, input }: LossSimulator): readonly string[] {
+  return [...(budget.fencing === null ? [UNFENCED] : []), ...asynchronousWarnings(input.cib)];
+}
+
+/** Returns the nodes and witnesses. A new witness is not in the CIB yet. */
+function machinesOf({ decision, input }: LossSimulator): readonly NodeName[] {
+  const nodes = decision.state.nodes.filter(({ kind }) => kind !== "guest");
+  return [...new Set([...nodes.map(({ name }) => name), ...input.votes.voters])];
 }
 
 /** Guest nodes are left out, because they are resources. */
@@ -254,55 +221,6 @@ function whyUnavailable({
   return maintenance ? "in maintenance" : "";
 }
 
-/**
- * After a failed start the cluster tries another node, so most lacks act as bans. A fatal one does
- * not: the scheduler may choose that node, and the resource then runs nowhere.
- */
-function simulateAttempts(
-  lost: Cib,
-  nowMs: number,
-  question: Omit<Loss, "exclusions"> & {
-    readonly lacks: readonly Lack[];
-    readonly online: readonly NodeName[];
-  },
-): LossOutcome {
-  const { lacks, online, ...loss } = question;
-  const bans = lacks.filter(({ isFatal }) => !isFatal);
-  const fatal = lacks.filter(({ isFatal }) => isFatal);
-  const doomed: ResourceId[] = [];
-  for (let round = 1; ; round += 1) {
-    const exclusions = [...bans, ...online.map((node) => ({ node, resources: doomed }))];
-    const outcome = simulateLoss(lost, nowMs, { ...loss, exclusions });
-    if (fatal.length === 0 || round === FATAL_ROUNDS_MAX) return outcome;
-    const nodes = nodesOfPrimitives(outcome.placements);
-    const hit = fatal.flatMap(({ node, resources }) =>
-      resources.filter((id) => nodes.get(id)?.includes(node) === true),
-    );
-    if (hit.length === 0) return outcome;
-    doomed.push(...new Set(hit));
-  }
-}
-
-function quorumBlockers(node: NodeName, votes: Votes, atMs: number): readonly Blocker[] {
-  const { voters, present, mayContinueAlone, twoNodeGaps } = votes;
-  const left = present.filter((voter) => voter !== node).length;
-  if (2 * left > voters.length) return [];
-  const head = { kind: "quorum", evidence: { level: "simulated", atMs } } as const;
-  if (twoNodeGaps.length > 0 && left === 1) {
-    return twoNodeGaps.map(({ kind, text: cause, remedy }) => {
-      return { ...head, source: kind === "mode-off" ? "votes" : "configuration", cause, remedy };
-    });
-  }
-  if (mayContinueAlone) return [];
-  const absent = voters.filter((voter) => !present.includes(voter));
-  const cause = `only ${left} of ${voters.length} votes would be left, which is no quorum`;
-  const remedy =
-    absent.length > 0
-      ? `Bring back ${namesText(absent)}`
-      : "Bring back or add another node: see `quorate status`";
-  return [{ ...head, source: "votes", cause, remedy }];
-}
-
 function fenceLevel(fencing: FenceEvidence | null, nowMs: number): readonly Evidence[] {
   if (fencing === null) return [];
   return [{ level: FENCE_LEVELS[fencing.state] ?? "simulated", atMs: fencing.atMs ?? nowMs }];
@@ -318,31 +236,6 @@ function needlessWarnings(nodes: readonly NodeReadiness[]): readonly string[] {
       `${resources} between healthy nodes. To prevent that, run: ` +
       "quorate configure rsc_defaults resource-stickiness=1",
   ];
-}
-
-function untilFencedMs(node: NodeName, budget: FailoverBudget): number {
-  const { noticeMs, raceDelayMs = 0, deviceWaitMs = 0, fencing } = budget;
-  return (
-    noticeMs + raceDelayMs + deviceWaitMs + (fencing?.find((one) => one.node === node)?.maxMs ?? 0)
-  );
-}
-
-/** A lack only prevents a start, so it does not apply where the resource runs already. */
-function lacksThatApply(
-  lacks: readonly Lack[],
-  placements: Placements,
-  isChecked: (resource: ResourceId) => boolean,
-): readonly Lack[] {
-  const nodes = nodesOfPrimitives(placements);
-  return lacks.flatMap((lack) => {
-    const idle = lack.resources.filter((id) => nodes.get(id)?.includes(lack.node) === false);
-    const resources = idle.filter(isChecked);
-    return resources.length === 0 ? [] : { ...lack, resources };
-  });
-}
-
-function nodesOfPrimitives(placements: Placements): ReadonlyMap<ResourceId, readonly NodeName[]> {
-  return new Map([...placements.values()].flatMap(({ primitives }) => [...primitives]));
 }
 
 function worstOf(verdicts: readonly Verdict[]): Verdict {

@@ -1,6 +1,6 @@
-/** Says whether replicated data would be current after the loss of a node. Pure. */
+/** Says whether replicated data would be current after the loss of some nodes. Pure. */
 import type { NodeName, WallMs } from "@quorate/core";
-import { type Copy, blocksWork, replicationFindings } from "@quorate/health";
+import { type Copy, blocksWork, groupBy, replicationFindings } from "@quorate/health";
 import type { Move } from "@quorate/scheduler";
 import type { NotChecked, Obstacle } from "./readiness-report.ts";
 
@@ -13,12 +13,12 @@ export interface ReplicationReadiness {
 /** A faulty copy matters if it would be promoted, or if no better one would remain. */
 export function replicationReadiness(
   copies: readonly Copy[],
-  { node, moves, atMs }: { node: NodeName; moves: readonly Move[]; atMs: WallMs },
+  { nodes, moves, atMs }: { nodes: readonly NodeName[]; moves: readonly Move[]; atMs: WallMs },
 ): ReplicationReadiness {
-  const lost = copies.filter((one) => one.node === node);
+  const lost = copies.filter((one) => nodes.includes(one.node));
   const faults = lost.flatMap((own) => {
     const left = copies.filter(
-      (one) => one.primitive === own.primitive && one !== own && one.state !== "client",
+      (one) => one.primitive === own.primitive && !lost.includes(one) && one.state !== "client",
     );
     const found = replicationFindings(left).filter(blocksWork);
     const { to = [] } = moves.find((one) => one.resource === own.resource && one.isPromotion) ?? {};
@@ -27,18 +27,40 @@ export function replicationReadiness(
     const unmeasured = own.state === "failed" && to.length > 0 ? replicationFindings([own]) : [];
     return [...found.filter((one) => isLast || to.includes(one.node!)), ...unmeasured];
   });
-  const known = faults.filter(({ reason }) => reason !== "failed");
+  const known = new Map(
+    faults.filter(({ reason }) => reason !== "failed").map((one) => [one.summary, one]),
+  );
+  const stale = [...known.values()].map(({ resource, summary }): Obstacle => ({
+    kind: "replication",
+    source: "status",
+    resources: [resource!],
+    cause: summary,
+    remedy: "Wait until it has caught up, or repair its replication",
+    evidence: { level: "checked", atMs },
+  }));
   return {
-    obstacles: known.map(({ resource, summary }) => ({
+    obstacles: [...stale, ...whollyLost(copies, nodes, atMs)],
+    isUnknown: faults.some(({ reason }) => reason === "failed"),
+  };
+}
+
+/** The scheduler may start new instances elsewhere, but those would not have the data. */
+function whollyLost(
+  copies: readonly Copy[],
+  nodes: readonly NodeName[],
+  atMs: WallMs,
+): readonly Obstacle[] {
+  const stored = copies.filter(({ state }) => state !== "client");
+  return [...groupBy(stored, ({ primitive }) => primitive).values()]
+    .filter((same) => same.length > 1 && same.every(({ node }) => nodes.includes(node)))
+    .map(([{ resource, primitive }]) => ({
       kind: "replication",
       source: "status",
-      resources: [resource!],
-      cause: summary,
-      remedy: "Wait until it has caught up, or repair its replication",
-      evidence: { level: "checked", atMs },
-    })),
-    isUnknown: known.length < faults.length,
-  };
+      resources: [resource],
+      cause: `every copy of ${primitive} would be lost`,
+      remedy: "Keep a copy in another location",
+      evidence: { level: "simulated", atMs },
+    }));
 }
 
 export function uncheckedCopies(copies: readonly Copy[]): readonly NotChecked[] {

@@ -24,7 +24,7 @@ export function readinessWarnings(before: Cib, after: Cib, nowMs: number): reado
 
 /** Leaves out the resources that are down already, which the preview itself shows. */
 function failovers(cib: Cib, nowMs: number): readonly NodeReadiness[] {
-  return evaluateReadiness({ ...UNCHANGED, cib, nowMs }).nodes.map((node) => {
+  return evaluateReadiness({ ...UNCHANGED, cib, nowMs, skipsDomains: true }).nodes.map((node) => {
     return { ...node, obstacles: node.obstacles.filter(({ kind }) => kind !== "down") };
   });
 }

@@ -14,11 +14,13 @@ import {
   configurationFindings,
   fencingSetupFindings,
   finding,
+  powerLossFindings,
   promotionFindings,
   replicationFindings,
   targetFinding,
   twoNodeGapFinding,
   twoNodeGaps,
+  unfencedWithoutPower,
 } from "@quorate/health";
 import { type Replica, miswiringOfRun, runTitle } from "@quorate/replica";
 import { leaseBounds } from "@quorate/watchdog";
@@ -91,8 +93,11 @@ function setupFindings(replica: Replica): readonly Finding[] {
     shortLeases: shortLeases(replica),
     isAnyResourceActive: () => activeResources(cib, members).size > 0,
   });
+  const workers = nodes.filter(({ isWitness }) => !isWitness).map(({ name }) => name);
+  const powered = { cib, nodes: workers, online: members, isPair: ofPair !== null };
   return [
     ...ofFencing,
+    ...(ofPair?.length ? [] : powerLossFindings(unfencedWithoutPower(powered))),
     ...(ofPair ?? []).map(twoNodeGapFinding),
     ...configurationFindings(cib),
     ...promotionFindings(cib),

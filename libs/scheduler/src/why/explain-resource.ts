@@ -34,8 +34,8 @@ export interface WhyQuestion {
    * the search.
    */
   readonly trialsMax?: number;
-  /** A node that is assumed to be lost. It is neither named as an obstacle nor part of a fix. */
-  readonly lostNode?: string;
+  /** Nodes that are assumed to be lost. They are neither named as obstacles nor part of a fix. */
+  readonly assumedLost?: readonly string[];
   /** Nodes that do not respond, although the CIB does not show them as lost yet. */
   readonly silent?: readonly string[];
 }
@@ -105,14 +105,14 @@ export interface ResourceExplanation {
 export function explainResource(
   cib: Cib,
   nowMs: number,
-  { resource, node: given, trialsMax, lostNode, silent = [] }: WhyQuestion,
+  { resource, node: given, trialsMax, assumedLost, silent = [] }: WhyQuestion,
   { decision: scheduled, plan, holds: allHolds }: GivenPlan = {
     decision: schedule(cib, nowMs),
     plan: schedule,
     holds: [],
   },
 ): Result<ResourceExplanation, string> {
-  const decision = lostNode === undefined ? scheduled : withoutNode(scheduled, lostNode);
+  const decision = assumedLost === undefined ? scheduled : withoutNodes(scheduled, assumedLost);
   const { state } = decision;
   const nodes = state.nodes.map(({ name }) => name);
   const spelled = given === null ? ok(null) : spellNode(given, nodes);
@@ -187,14 +187,14 @@ function answerOf(
   return { context: promotion, answer: answerTo(promotion) };
 }
 
-function withoutNode(decision: Decision, lost: string): Decision {
+function withoutNodes(decision: Decision, lost: readonly string[]): Decision {
   const { state, assignments } = decision;
   return {
     ...decision,
-    state: { ...state, nodes: state.nodes.filter(({ name }) => name !== lost) },
+    state: { ...state, nodes: state.nodes.filter(({ name }) => !lost.includes(name)) },
     assignments: assignments.map((one) => ({
       ...one,
-      candidates: one.candidates.filter(({ node }) => node !== lost),
+      candidates: one.candidates.filter(({ node }) => !lost.includes(node)),
     })),
   };
 }

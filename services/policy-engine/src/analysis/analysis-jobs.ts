@@ -17,6 +17,7 @@ import {
   type ReadinessInput,
   activeResources,
   budgetOf,
+  evaluateLoss,
   evaluateReadiness,
   predictEffect,
   explainWithHolds,
@@ -51,6 +52,8 @@ export interface ReadinessJob extends Pick<
   "settings" | "votes" | "fences" | "peerFailures" | "drills" | "copies"
 > {
   readonly checks: readonly NodeCheckAnswer[];
+  /** The names of one loss. Default: each node and failure domain in turn. */
+  readonly lose?: readonly string[];
 }
 
 export interface NodeCheckAnswer extends NodeNeed {
@@ -119,7 +122,7 @@ export const JOBS: Jobs = {
   patch: (cib, _nowMs, job) => patchOfOperation(cib, job),
   effect: (cib, nowMs, change) => predictEffect(withAssumedDigests(cib, nowMs), nowMs, change),
   predict: (cib, nowMs, job) => predictAction(withAssumedDigests(cib, nowMs), nowMs, job),
-  readiness(cib, nowMs, { checks, ...input }) {
+  readiness(cib, nowMs, { checks, lose = [], ...input }) {
     const nodes = checks.map(({ name: node, facts, aheadMs }) => {
       const clock = { aheadMs, uncertaintyMs: 0 };
       return { node, facts: facts === null ? null : readFacts(facts), silence: "", clock };
@@ -129,7 +132,11 @@ export const JOBS: Jobs = {
       checks.map(({ name }) => name),
     );
     const found = failoverFindings({ needs: preflightNeeds(cib, checks), nodes, activeOn }, nowMs);
-    return evaluateReadiness({ cib, nowMs, ...found, ...input });
+    const known = { cib, nowMs, ...found, ...input };
+    if (lose.length === 0) return evaluateReadiness(known);
+    const answer = evaluateLoss(known, lose);
+    if (!answer.ok) throw new QuorateError("QUORATE_NOT_FOUND", answer.error);
+    return answer.value;
   },
   budget: (cib, nowMs, settings) => budgetOf(cib, settings, nowMs),
   simulate(shown, nowMs, { changes, withJson = false, ...events }) {

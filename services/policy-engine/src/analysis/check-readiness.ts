@@ -20,7 +20,10 @@ import type { Analyst } from "./analyst.ts";
 import { sharedRun } from "./shared-run.ts";
 
 /** If `thorough` is false, the nodes answer with their last periodic check instead of a new one. */
-export type CheckReadiness = (options: { readonly thorough: boolean }) => Promise<Readiness>;
+export type CheckReadiness = (options: {
+  readonly thorough: boolean;
+  readonly lose?: readonly string[];
+}) => Promise<Readiness>;
 
 export interface ReadinessParts {
   readonly config: QuorateConfig;
@@ -47,7 +50,7 @@ export function createObserverLimit(nowMs: () => number): () => boolean {
 export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
   const { config, engine, preflight, analyst } = parts;
 
-  async function check(isFresh: boolean): Promise<Readiness> {
+  async function check(isFresh: boolean, lose: readonly string[] = []): Promise<Readiness> {
     const pendingCopies = isFresh ? parts.checkCopies() : recordedCopies(engine.replica);
     const checks = await Promise.all(
       engine.replica.view.members.map(({ node }) => preflight.nodeCheck(node, { isFresh })),
@@ -64,11 +67,15 @@ export function createReadinessCheck(parts: ReadinessParts): CheckReadiness {
       drills: drillResults(replica),
       checks,
       copies,
+      lose,
     });
   }
 
   const [quick, full] = [sharedRun(() => check(false)), sharedRun(() => check(true))];
-  return ({ thorough }) => (thorough ? full() : quick());
+  return ({ thorough, lose = [] }) => {
+    if (lose.length > 0) return check(thorough, lose);
+    return thorough ? full() : quick();
+  };
 }
 
 function votesOf({ config: { node }, live, engine }: ReadinessParts): Votes {

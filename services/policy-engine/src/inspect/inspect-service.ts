@@ -66,8 +66,8 @@ export function createInspectService(parts: InspectServiceParts): RpcService {
       { log },
     ),
     readiness: rpcHandler(
-      async ({ quick }: { quick: boolean }, call: object) =>
-        readinessToProto(await checkReadiness({ thorough: !quick && mayCheckAnew(call) })),
+      async ({ quick, lose }: { quick: boolean; lose: readonly string[] }, call: object) =>
+        readinessToProto(await checkReadiness({ thorough: !quick && mayCheckAnew(call), lose })),
       log,
     ),
     dcWork: rpcHandler(async () => dcWorkToProto(await askDcWork(parts)), log),

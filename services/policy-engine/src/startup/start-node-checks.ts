@@ -12,6 +12,7 @@ export function startNodeChecks(
   attributes: () => BackgroundTasks["attributes"],
 ): NodeChecks {
   const { node, paths } = config;
+  const watchdogDevice = config.watchdog.device;
   const version = programVersion();
   const isMember = (): boolean => engine.replica.nodes.get(node)?.condition === "member";
   const checks = createNodeChecks({
@@ -23,7 +24,7 @@ export function startNodeChecks(
     async check(work) {
       const starter = createProcessStarter(log);
       try {
-        return await checkNode({ ...work, node, version, paths, run: starter.run });
+        return await checkNode({ ...work, node, version, paths, watchdogDevice, run: starter.run });
       } finally {
         starter.close();
       }

@@ -1,4 +1,4 @@
-import type { NodeReadiness, Obstacle, Readiness } from "@quorate/wire";
+import type { LossReadiness, NodeReadiness, Obstacle, Readiness } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { renderReadiness } from "./render-readiness.ts";
 
@@ -67,3 +67,59 @@ test.each(["useradd --system postgres", `quorate resource update ${"x=1 ".repeat
     expect(text).toContain(`other nodes:\n         ${command}\n`);
   },
 );
+
+const ROOM: LossReadiness = {
+  name: "room-a",
+  verdict: "no",
+  nodes: ["a1", "a2"],
+  devices: ["bmc1", "bmc2"],
+  storage: ["disk"],
+  moves: [],
+  maxMs: null,
+  staysDown: ["web"],
+  obstacles: failing("fencing").obstacles!,
+  doubts: ["a1", "a2"].map((node) => ({ cause: `${node} has softdog`, remedy: "Replace it" })),
+  notChecked: ["networks"],
+};
+
+test("a failure domain has a row below the nodes, or an answer of its own", () => {
+  const text = (more: Partial<Readiness>): string =>
+    renderReadiness({ ...reportOf([{}]), verdict: "no", ...more }, 80).join("\n");
+  expect(text({ domains: [ROOM] })).toMatchInlineSnapshot(`
+    "NOT READY: a failover would fail for room-a
+
+    IF LOST  FAILOVER  AT MOST  WHAT WOULD HAPPEN
+    n1       works     -        nothing would move
+      Basis: fence device proven 3 days ago
+    room-a   FAILS     -        web would stay down
+      Lost:  a1, a2, bmc1, bmc2, the storage of disk
+      Cause: a fault
+      Fix:   Repair it
+      Cause: a1 has softdog
+      Cause: a2 has softdog
+      Fix:   Replace it
+      Basis: simulated
+
+    Not checked: networks"
+  `);
+  expect(text({ asked: ROOM })).toMatchInlineSnapshot(`
+    "NOT READY: the cluster would not recover from the loss of room-a
+
+      Lost:  a1, a2, bmc1, bmc2, the storage of disk
+      Then:  web would stay down
+      Cause: a fault
+      Fix:   Repair it
+      Cause: a1 has softdog
+      Cause: a2 has softdog
+      Fix:   Replace it
+      Basis: simulated
+
+    Not checked: networks"
+  `);
+});
+
+test("the headline excludes the power losses that the cluster would not survive", () => {
+  expect(renderReadiness({ ...reportOf([{}]), unfencedWithoutPower: ["n1"] }, 80)[0]).toBe(
+    "READY for a crash of any one node, but NOT for a power loss of n1",
+  );
+});

@@ -1,19 +1,34 @@
-/** Formats the table of `quorate readiness`, with one row for each node. Pure. */
-import { elapsedText } from "@quorate/health";
+/** Formats the table of `quorate readiness`, with one row for each node and loss. Pure. */
+import { elapsedText, groupBy } from "@quorate/health";
 import { distinctObstacles, namesText, weakest } from "@quorate/policy-engine";
 import { labelled, labelledAdvice, spanText, visibleLine } from "@quorate/terminal";
-import type { Evidence, FenceEvidence, NodeReadiness, Obstacle, Readiness } from "@quorate/wire";
+import type {
+  Evidence,
+  FenceEvidence,
+  LossReadiness,
+  NodeReadiness,
+  Obstacle,
+  Readiness,
+} from "@quorate/wire";
 
 const HEADINGS = ["IF LOST", "FAILOVER", "AT MOST"] as const;
 const VERDICTS = { yes: "works", no: "FAILS", unknown: "unknown" } as const;
+const ANSWERS = {
+  yes: "READY: the cluster would survive",
+  no: "NOT READY: the cluster would not recover from",
+  unknown: "UNKNOWN: the cluster may not recover from",
+} as const;
 const NAMES_MAX = 6;
 
+type Row = NodeReadiness | LossReadiness;
+
 export function renderReadiness(readiness: Readiness, columns: number): readonly string[] {
-  const { nodes, warnings, atMs, notChecked } = readiness;
-  const cells = nodes.map(({ node, verdict, maxMs }) => [
-    visibleLine(node),
-    VERDICTS[verdict],
-    maxMs === null ? "-" : spanText(Math.ceil(maxMs / 1_000) * 1_000),
+  const { nodes, atMs, domains, asked } = readiness;
+  if (asked !== null) return renderAsked(readiness, asked, columns);
+  const cells = [...nodes, ...domains].map((row) => [
+    visibleLine(nameOf(row)),
+    VERDICTS[row.verdict],
+    row.maxMs === null ? "-" : boundText(row.maxMs),
   ]);
   const widths = HEADINGS.map((heading, at) =>
     Math.max(heading.length, ...cells.map((row) => row[at]!.length)),
@@ -39,43 +54,107 @@ export function renderReadiness(readiness: Readiness, columns: number): readonly
     ...causesOf(node),
     ...(node.verdict === "no" ? [] : fold(basisText(node, atMs), "  Basis: ")),
   ]);
-  const notes = [
-    ...notChecked.flatMap(({ resources, nodes: on, reason }) =>
-      fold(`${namesText(resources, NAMES_MAX)} on ${namesText(on)}: ${reason}`, "Not checked: "),
-    ),
-    ...warnings.flatMap((warning) => labelledAdvice("Warning: ", warning, columns)),
-  ];
-  const without = readiness.unavailable.map(({ node, state }) => `${node} (${state})`);
   return [
     ...fold(headline(readiness, down), ""),
-    ...(without.length === 0 ? [] : fold(without.join(", "), "Not counted on: ")),
+    ...unavailableLines(readiness, columns),
     ...down.flatMap((obstacle) => obstacleLines(obstacle, obstacle.resources, atMs, columns)),
     ...(readiness.verdict === "yes" ? fold(proofText(readiness), "") : []),
     "",
     `${lead(HEADINGS)}WHAT WOULD HAPPEN`,
     ...rows,
-    ...(notes.length === 0 ? [] : ["", ...notes]),
+    ...domains.flatMap((domain, at) => [
+      ...fold(effectText(domain), lead(cells[nodes.length + at]!)),
+      ...fold(membersText(domain), "  Lost:  "),
+      ...lossCauseLines(
+        [...domain.obstacles.filter(({ kind }) => kind !== "down"), ...domain.doubts],
+        columns,
+      ),
+    ]),
+    ...noteLines(readiness, columns),
   ];
 }
 
-function headline({ verdict, nodes, unavailable }: Readiness, down: readonly Obstacle[]): string {
+function renderAsked(readiness: Readiness, loss: LossReadiness, columns: number): string[] {
+  const { name, verdict, maxMs, obstacles, doubts } = loss;
+  const bound = maxMs === null ? "" : ` (at most ${boundText(maxMs)})`;
+  return [
+    ...labelled("", `${ANSWERS[verdict]} the loss of ${name}`, columns),
+    ...unavailableLines(readiness, columns),
+    "",
+    ...labelled("  Lost:  ", membersText(loss), columns),
+    ...labelled("  Then:  ", effectText(loss) + bound, columns),
+    ...lossCauseLines([...obstacles, ...doubts], columns),
+    ...noteLines(readiness, columns),
+  ];
+}
+
+function membersText({ nodes, devices, storage }: LossReadiness): string {
+  const parts = [...nodes, ...devices, ...storage.map((id) => `the storage of ${id}`)];
+  return namesText(parts, 2 * NAMES_MAX);
+}
+
+/** The nodes of one room usually share their remedy, which is then shown once. */
+function lossCauseLines(causes: LossReadiness["doubts"], columns: number): string[] {
+  const lines = [...groupBy(causes, ({ remedy }) => remedy)].flatMap(([remedy, same]) => [
+    ...same.flatMap(({ cause }) => labelled("  Cause: ", cause, columns)),
+    ...remedy.split("\n").flatMap((step) => labelledAdvice("  Fix:   ", step, columns)),
+  ]);
+  return [...lines, "  Basis: simulated"];
+}
+
+function unavailableLines({ unavailable }: Readiness, columns: number): string[] {
+  const without = unavailable.map(({ node, state }) => `${node} (${state})`);
+  return without.length === 0 ? [] : labelled("Not counted on: ", without.join(", "), columns);
+}
+
+function noteLines({ notChecked, warnings, domains, asked }: Readiness, columns: number): string[] {
+  const subjects = new Set([...domains, asked].flatMap((loss) => loss?.notChecked ?? []));
+  const unchecked = [
+    ...(subjects.size === 0 ? [] : [[...subjects].join("; ")]),
+    ...notChecked.map(
+      ({ resources, nodes, reason }) =>
+        `${namesText(resources, NAMES_MAX)} on ${namesText(nodes)}: ${reason}`,
+    ),
+  ];
+  const notes = [
+    ...unchecked.flatMap((text) => labelled("Not checked: ", text, columns)),
+    ...warnings.flatMap((warning) => labelledAdvice("Warning: ", warning, columns)),
+  ];
+  return notes.length === 0 ? [] : ["", ...notes];
+}
+
+function nameOf(row: Row): string {
+  return "node" in row ? row.node : row.name;
+}
+
+function boundText(maxMs: number): string {
+  return spanText(Math.ceil(maxMs / 1_000) * 1_000);
+}
+
+function headline(readiness: Readiness, down: readonly Obstacle[]): string {
+  const { verdict, nodes, domains, unavailable, unfencedWithoutPower } = readiness;
   const scope = unavailable.length === 0 ? "" : " that is up";
-  if (verdict === "yes") return `READY: the cluster would survive the loss of any one node${scope}`;
+  if (verdict === "yes" && unfencedWithoutPower.length > 0)
+    return `READY for a crash of any one node${scope}, but NOT for a power loss of ${namesText(unfencedWithoutPower)}`;
+  if (verdict === "yes")
+    return `${ANSWERS.yes} the loss of any one node${scope}${domains.length === 0 ? "" : " or failure domain"}`;
   if (down.length > 0)
     return `NOT READY: down already: ${namesText(down.flatMap(({ resources }) => resources))}`;
-  const names = namesText(nodes.filter((one) => one.verdict === verdict).map(({ node }) => node));
+  const deciding = [...nodes, ...domains].filter((one) => one.verdict === verdict);
+  const names = namesText(deciding.map(nameOf)) || "some failure domains";
   return verdict === "no"
     ? `NOT READY: a failover would fail for ${names}`
     : `UNKNOWN: the failover for ${names} could not be checked`;
 }
 
-function proofText({ nodes, atMs }: Readiness): string {
+function proofText({ nodes, domains, atMs }: Readiness): string {
   const evidence = weakest(
     nodes.map((node) => node.evidence),
     atMs,
   );
+  const subject = domains.length === 0 ? "" : " for a node";
   const advice = evidence.level === "drilled" ? "" : " Only `quorate drill` proves a failover.";
-  return `Weakest evidence: ${evidenceText(evidence, atMs)}.${advice}`;
+  return `Weakest evidence${subject}: ${evidenceText(evidence, atMs)}.${advice}`;
 }
 
 function basisText({ moves, fencing }: NodeReadiness, nowMs: number): string {
@@ -103,7 +182,7 @@ function ageText(ageMs: number): string {
   return ageMs < 60_000 ? "just now" : `${elapsedText(ageMs)} ago`;
 }
 
-function effectText({ moves, staysDown, verdict, obstacles }: NodeReadiness): string {
+function effectText({ moves, staysDown, verdict, obstacles }: Row): string {
   const isStale = obstacles.some(({ kind }) => kind === "replication");
   const fate = isStale ? "would stay down or lose data" : "would stay down";
   const byTarget = new Map<string, string[]>();
@@ -117,7 +196,9 @@ function effectText({ moves, staysDown, verdict, obstacles }: NodeReadiness): st
     ...(staysDown.length === 0 ? [] : [`${namesText(staysDown, NAMES_MAX)} ${fate}`]),
     ...[...byTarget].map(([target, resources]) => `${namesText(resources, NAMES_MAX)} ${target}`),
   ];
-  return parts.join("; ") || (verdict === "no" ? "the cluster would stop" : "nothing would move");
+  if (parts.length > 0 || verdict !== "no") return parts.join("; ") || "nothing would move";
+  const hasQuorum = obstacles.every(({ kind }) => kind === "fencing");
+  return hasQuorum ? "nothing would move, but the fencing would fail" : "the cluster would stop";
 }
 
 function obstacleLines(

@@ -162,7 +162,7 @@ export const EXAMPLES: Readonly<Record<string, Examples>> = {
   },
   restore: { lines: ["cib.xml --dry-run", "cib.xml"], pacemaker: "pcs config restore" },
 
-  readiness: { lines: [""] },
+  readiness: { lines: ["", "--lose room-a", "--lose node1 node2", "--lose pdu1"] },
   budget: { lines: ["", "site"] },
   preflight: { lines: [""] },
   simulate: {

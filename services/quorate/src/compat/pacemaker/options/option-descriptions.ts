@@ -62,6 +62,8 @@ export const META_DESCRIPTIONS: Descriptions = {
   "container-attribute-target": "In a bundle: `host` uses the node attributes of the host",
   critical: "Move the resources that this one is colocated with when it has to move after failures",
   "node-checks": "Whether nodes check in advance that they could start it",
+  "failure-domains": "The rooms or racks with which this fence device or storage fails",
+  "powered-by-target": "Whether this fence device loses power with its target, as a BMC does",
   "expect-failover": "Whether `quorate readiness` requires that it can run on another node",
   "failure-timeout": "How long after the last failure the fail count is cleared; 0 never",
   "globally-unique": "Of a clone: the instances are not interchangeable",
