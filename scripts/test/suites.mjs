@@ -182,6 +182,14 @@ const SYSTEM = [
     isLowPriority: true,
     count: countSeeds,
   },
+  {
+    name: "layouts",
+    summary: "predicted and real losses in 1,000 layouts",
+    seconds: 600,
+    command: () => program("libs/sim/run-layouts.ts", "--layouts", "1000"),
+    isLowPriority: true,
+    count: countSeeds,
+  },
   clusters("failures", "lost nodes, lost quorum, hung disks", 320, [
     "detours",
     "failing-disk",
