@@ -17,6 +17,7 @@ import { FENCE_REQUEST, type Replica, hasFenceIntent, transientAttribute } from 
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
+import { isApart } from "../../liveness/peer-symptoms.ts";
 import { isAskedToLeave, isKeptOut } from "../../state-queries/leave-request.ts";
 import { bridgesTo, mayBeReached, reachedNote, unreachedNote } from "./unreachable-executors.ts";
 
@@ -51,9 +52,12 @@ export class LeadershipTransfer {
   /** When this DC first had a reason to let another node lead. */
   #unableSinceMs: number | null = null;
   #notes = 0;
+  /** The nodes that the previous DC could not reach. The log forgets each one when it joins. */
+  readonly #unreachedBefore: ReadonlySet<NodeName>;
 
   constructor(options: LeadershipTransferOptions) {
     this.#options = options;
+    this.#unreachedBefore = new Set(options.replica.unreached);
   }
 
   /** Call before the view is computed, because a possible transfer holds off a loss. */
@@ -93,7 +97,10 @@ export class LeadershipTransfer {
       .filter(({ symptom, isUnexplained }) => symptom === "unanswered" && isUnexplained)
       // One fault does not silence all executors at the same moment
       .filter(({ silentMs }) => 2 * silentMs > rules.commandDeadTimeMs);
-    const isMajority = silent.length >= 2 && 2 * silent.length > replica.view.members.length - 1;
+    // With a witness, either of two equal rooms has quorum, and no DC would reach more members
+    const hasWitness = peers.some((peer) => peer.mutual && this.#isWitness(peer));
+    const others = replica.view.members.length - 1 + (hasWitness ? 1 : 0);
+    const isMajority = silent.length >= 2 && 2 * silent.length > others;
     if (!isMajority || !silent.some(({ isUnresponsive }) => isUnresponsive)) return false;
     for (const { node } of silent) liveness.withdrawRequests(node);
     return true;
@@ -154,13 +161,23 @@ export class LeadershipTransfer {
     const isInView = replica.view.members.some((member) => member.node === node);
     const isFirstDc = !isNoted || this.#notedAtMs.has(node);
     const isDue = isInView && isFirstDc && suspect.isUnexplained && mayBeReached(peer, rules);
-    const bridges = isDue ? bridgesTo(peer, report) : [];
+    const bridges = isDue ? this.#usefulBridges(peer, report) : [];
     liveness.noteHandover(node, bridges.length > 0);
     const able = bridges.filter((one) => this.#mayLead(one));
     const staying = able.filter((one) => this.#stays(one.node));
     if (able.length === 0) return;
     if (isNoted) this.#ask(staying.length > 0 ? staying : able, time);
     else this.#note(unreachedNote, node, { report, time });
+  }
+
+  /**
+   * A witness never acts as the DC, so it can only offer the other side a turn. That helps if
+   * heartbeats pass, because the fault may then be in this DC's own bus. The other side must not
+   * offer a turn back, or two rooms would pass the leadership to each other for ever.
+   */
+  #usefulBridges(peer: PeerReport, report: MembershipReport): readonly PeerReport[] {
+    const offersTurn = !isApart(peer) && !this.#unreachedBefore.has(report.node);
+    return bridgesTo(peer, report).filter((one) => offersTurn || !this.#isWitness(one));
   }
 
   #mayLead({ node, state, mutual, progress, links }: PeerReport): boolean {
