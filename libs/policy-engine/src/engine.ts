@@ -380,7 +380,10 @@ export class Engine {
     clientRequests.askToRead(nowMs);
     if (observations.leads) this.#leader.lead(time);
     dc.tick(time, isInIdleMode);
-    for (const message of dc.leading ? devices.newWarnings(this.replica.cib, nowMs) : []) {
+    const { witnesses } = this.#parts.config;
+    for (const message of dc.leading
+      ? devices.newWarnings(this.replica.cib, nowMs, witnesses)
+      : []) {
       out.log("warn", message);
     }
     const { replica, report } = this;

@@ -1,6 +1,8 @@
 /** Two nodes and a witness survive the loss of any one of the three. */
 import type { NodeName } from "@quorate/core";
+import { planFenceTest } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
+import { createCluster } from "./matrix/matrix-cluster.ts";
 import { World } from "./world.ts";
 
 const WITNESS = "n3";
@@ -58,4 +60,14 @@ test("a missing witness does not delay a cold start", () => {
   for (const name of ["n1", "n2"]) world.nodes.get(name)!.powerOn();
   world.run(world.queue.nowMs + 8_000);
   expect([placesOf(world).length, fencings(world)]).toEqual([6, []]);
+});
+
+test("no condition, log line or fence test asks for a fence device for the witness", () => {
+  const options = { seed: 1, pauseToleranceMs: 3_000, isActiveDc: true, mutation: null };
+  const world = createCluster({ ...options, shape: "two-witness" });
+  world.keepsAllNotes = true;
+  for (const node of world.nodes.values()) node.powerOn();
+  world.run(80_000);
+  expect.soft(world.notes.filter((note) => note.includes(`can fence ${WITNESS}`))).toEqual([]);
+  expect(planFenceTest(world.nodes.get("n1")!.engine!.replica, null).gaps).toEqual([]);
 });

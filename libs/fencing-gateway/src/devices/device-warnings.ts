@@ -23,7 +23,11 @@ import { sharedOutlets } from "./shared-outlets.ts";
  * Returns warnings about nodes, then about devices, each in CIB order. Returns none if fencing is
  * disabled. `readings` replaces those that the nodes have published.
  */
-export function fencingWarnings(root: XmlElement, readings?: AgentReadings): Issue[] {
+export function fencingWarnings(
+  root: XmlElement,
+  readings?: AgentReadings,
+  witnesses: readonly NodeName[] = [],
+): Issue[] {
   const configured = isFencingEnabled(root) ? configuredDevices(root, readings) : [];
   if (configured.length === 0) return [];
   const cib = makeCib(root);
@@ -48,6 +52,7 @@ export function fencingWarnings(root: XmlElement, readings?: AgentReadings): Iss
   };
   const nodeWarnings = nodes.flatMap((node) => {
     const target = nameOfNode(node);
+    if (witnesses.includes(target)) return [];
     const gap = fencingGap({ cib, target, devices, disabled });
     return gap === null ? [] : nodeWarning(node, fencingGapText(target, gap));
   });

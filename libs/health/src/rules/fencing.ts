@@ -26,6 +26,7 @@ import { finding } from "../finding.ts";
 export interface FencingSetup {
   readonly cib: Cib;
   readonly members: readonly NodeName[];
+  readonly witnesses: readonly NodeName[];
   /** The members that no device can fence. */
   readonly gaps: ReadonlyMap<NodeName, FencingGap>;
   /** The nodes whose watchdog lease a fixed `stonith-watchdog-timeout` shortens. */
@@ -54,7 +55,7 @@ export function* fencingSetupFindings(setup: FencingSetup): Iterable<Finding> {
     for (const [node, { cause, remedy: advice }] of gaps)
       yield finding("fencing/gap", { node, cause: capitalized(cause), advice });
     const known = new Set([...gaps].map(([node, gap]) => fencingGapText(node, gap)));
-    for (const { message } of fencingWarnings(root))
+    for (const { message } of fencingWarnings(root, undefined, setup.witnesses))
       if (!known.has(message)) yield finding("fence-device", { cause: capitalized(message) });
   } else if (hasSelfFencing(root)) {
     for (const node of members)

@@ -1,6 +1,6 @@
 /** Logs each warning about the fence device configuration once, when the warning first appears. */
 import { type Cib, type XmlElement, child } from "@quorate/cib";
-import type { MonotonicMs } from "@quorate/core";
+import type { MonotonicMs, NodeName } from "@quorate/core";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 
 /**
@@ -16,12 +16,12 @@ export class DeviceWarningReporter {
   #logged: ReadonlySet<string> = new Set();
 
   /** Returns the warnings that are new. Cheap while the configuration is unchanged. */
-  newWarnings(cib: Cib, nowMs: MonotonicMs): readonly string[] {
+  newWarnings(cib: Cib, nowMs: MonotonicMs, witnesses?: readonly NodeName[]): readonly string[] {
     const configuration = child(cib.root, "configuration");
     if (configuration === this.#seen || nowMs - this.#checkedAtMs < CHECK_INTERVAL_MS) return [];
     this.#checkedAtMs = nowMs;
     this.#seen = configuration;
-    const warnings = fencingWarnings(cib.root).map(({ message }) => message);
+    const warnings = fencingWarnings(cib.root, undefined, witnesses).map(({ message }) => message);
     const fresh = warnings.filter((message) => !this.#logged.has(message));
     this.#logged = new Set(warnings);
     return fresh;

@@ -23,6 +23,7 @@ import { type FenceCheckResult, olderSbdStatus } from "@quorate/health";
 import { type Replica, isStartedOn } from "@quorate/replica";
 import { planQuery } from "../state-queries/fence-planning.ts";
 import { isIsolated } from "../state-queries/isolated-nodes.ts";
+import { witnessesIn } from "../state-queries/witnesses.ts";
 
 export interface FenceTestStep {
   readonly target: NodeName;
@@ -52,7 +53,9 @@ export function planFenceTest(replica: Replica, only: string | null): FenceTestP
   const { view, nodes } = replica;
   const steps: FenceTestStep[] = [];
   const gaps: DeviceCheckResult[] = [];
+  const witnesses = witnessesIn(replica);
   for (const target of [...nodes.keys()].toSorted()) {
+    if (witnesses.includes(target)) continue;
     const query = planQuery(replica, target);
     const own = devicesToTest(query);
     const gap = (device: string | null, detail: string): void =>

@@ -32,6 +32,7 @@ import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import { isLatestEvent, unsettledPowerOns } from "../state-queries/power-ons.ts";
 import { quarantineGap } from "../state-queries/quarantined-plugs.ts";
 import { recordedCopies } from "../state-queries/recorded-copies.ts";
+import { witnessesIn } from "../state-queries/witnesses.ts";
 
 /** After the repair of a miswired plug, the halted drill raises an alert only if it is forgotten. */
 const RESUME_MS = 600_000;
@@ -82,13 +83,16 @@ export function* voteFindings(
 function setupFindings(replica: Replica): readonly Finding[] {
   const { cib, view, featureLevel } = replica;
   const members = view.members.map(({ node }) => node);
-  const nodes = [...replica.nodes].map(([name, { condition, bootId }]) => {
-    return { name, isWitness: condition === "left" && bootId === null };
-  });
+  const witnesses = witnessesIn(replica);
+  const nodes = [...replica.nodes.keys()].map((name) => ({
+    name,
+    isWitness: witnesses.includes(name),
+  }));
   const ofPair = view.id === 0 ? null : twoNodeGaps({ cib, featureLevel, nodes });
   const ofFencing = fencingSetupFindings({
     cib,
     members,
+    witnesses,
     gaps: new Map(nodes.length > 1 ? fencingGaps(replica) : []),
     shortLeases: shortLeases(replica),
     isAnyResourceActive: () => activeResources(cib, members).size > 0,

@@ -4,15 +4,15 @@ import type { NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import { witnessesIn } from "../state-queries/witnesses.ts";
 import { type ClusterSurvey, servingNodes } from "./cluster-survey.ts";
 
 /** Longer than the interval at which an idle policy-engine shows that it works. */
 const ENGINE_SILENCE_MS_MAX = 5_000;
 
-/** Returns all nodes except witnesses, which are recorded as having left without ever joining. */
-export function workingNodes({ nodes }: Pick<Replica, "nodes">): readonly NodeName[] {
-  const working = [...nodes].filter(([, one]) => one.condition !== "left" || one.bootId !== null);
-  return working.map(([node]) => node).toSorted();
+export function workingNodes(replica: Pick<Replica, "nodes">): readonly NodeName[] {
+  const witnesses = witnessesIn(replica);
+  return [...replica.nodes.keys()].filter((node) => !witnesses.includes(node)).toSorted();
 }
 
 /** Returns the nodes that are out of the view, or on their way out. */
