@@ -8,18 +8,27 @@
  */
 import {
   CELLS,
+  type Cell,
   DEFAULT_SETTINGS,
   FAULT_IDS,
+  ROOM_CELLS,
+  ROOM_FAULT_IDS,
+  ROOM_SHAPE_IDS,
+  type RoomTrial,
   SHAPE_IDS,
   type Trial,
   type TrialResult,
   VICTIMS,
   cellTrial,
   pairTrial,
+  roomTrial,
+  runRoomTrial,
   runTrial,
 } from "@quorate/sim";
 import { oneOf, readToolOptions, usage, whole } from "../../scripts/parse-dev-script-options.ts";
 import { share } from "./worker-pool.ts";
+
+type Result = TrialResult<Trial | RoomTrial>;
 
 const TRIALS_PER_JOB_MIN = 10;
 const PROGRESS_EVERY = 50;
@@ -44,17 +53,19 @@ let done = 0;
 let failed = 0;
 
 if (jobs === 1 || trials.length < jobs * TRIALS_PER_JOB_MIN) {
-  for (const trial of trials) take(runTrial(trial, { keepsNotes: values.verbose }));
+  const options = { keepsNotes: values.verbose };
+  for (const trial of trials)
+    take("faults" in trial ? runTrial(trial, options) : runRoomTrial(trial, options));
 } else {
   const orders = trials.map((trial) => ({ trial, keepsNotes: values.verbose }));
-  await share(orders.values(), { jobs, take: (report) => take(report as TrialResult) });
+  await share(orders.values(), { jobs, take: (report) => take(report as Result) });
 }
 (values.json ? process.stderr : process.stdout).write(progress());
 process.exitCode = failed === 0 ? 0 : 1;
 
-function cells(): readonly Trial[] {
-  const faults = listOf("--fault", values.fault, FAULT_IDS);
-  const shapes = listOf("--shape", values.shape, SHAPE_IDS);
+function cells(): readonly (Trial | RoomTrial)[] {
+  const faults = listOf("--fault", values.fault, [...FAULT_IDS, ...ROOM_FAULT_IDS]);
+  const shapes = listOf("--shape", values.shape, [...SHAPE_IDS, ...ROOM_SHAPE_IDS]);
   const victims = listOf("--victim", values.victim, VICTIMS);
   const { seed, "pause-tolerance": tolerance } = values;
   const options = {
@@ -67,14 +78,14 @@ function cells(): readonly Trial[] {
   const flags =
     (seed === undefined ? "" : ` --seed ${seed}`) +
     (tolerance === undefined ? "" : ` --pause-tolerance ${tolerance}`);
-  const wanted = CELLS.filter(
-    ({ fault, shape, victim }) =>
-      faults.includes(fault) && shapes.includes(shape) && victims.includes(victim),
-  );
+  const isWanted = ({ fault, shape, victim }: Cell | (typeof ROOM_CELLS)[number]): boolean =>
+    faults.includes(fault) && shapes.includes(shape) && victims.includes(victim);
+  const wanted = [
+    ...CELLS.filter(isWanted).map((cell) => cellTrial(cell, options)),
+    ...ROOM_CELLS.filter(isWanted).map((cell) => roomTrial(cell, options)),
+  ];
   if (wanted.length === 0) usage("no cell of the matrix has this fault, shape and victim");
-  return wanted
-    .map((cell) => cellTrial(cell, options))
-    .map((trial) => ({ ...trial, name: trial.name + flags }));
+  return wanted.map((trial) => ({ ...trial, name: trial.name + flags }));
 }
 
 function pairs(): readonly Trial[] {
@@ -95,7 +106,7 @@ function listOf<T extends string>(
   return text?.split(",").map((name) => oneOf(option, name, names)!) ?? names;
 }
 
-function take(result: TrialResult): void {
+function take(result: Result): void {
   done += 1;
   if (result.violation !== null) failed += 1;
   if (values.json) process.stdout.write(`${JSON.stringify(result)}\n`);
@@ -104,9 +115,10 @@ function take(result: TrialResult): void {
   if (done % PROGRESS_EVERY === 0 && done < trials.length) process.stderr.write(progress());
 }
 
-function summary({ trial, violation, outages, switchedOff }: TrialResult): string {
-  const faults = trial.faults.map(({ fault, role }) => `${fault} on ${role}`).join(", ");
-  const pair = trial.faults.length > 1 ? ` (${trial.shape}: ${faults})` : "";
+function summary({ trial, violation, outages, switchedOff }: Result): string {
+  const faults =
+    "faults" in trial ? trial.faults.map(({ fault, role }) => `${fault} on ${role}`) : [];
+  const pair = faults.length > 1 ? ` (${trial.shape}: ${faults.join(", ")})` : "";
   const seen = outages.map(({ lastedMs, endedBy }) => `${endedBy} after ${lastedMs / 1_000} s`);
   seen.push(`switched off: ${switchedOff.join(", ") || "nobody"}`);
   return `${trial.name}${pair}: ${violation ?? "holds"} (${seen.join("; ")})`;

@@ -3,11 +3,13 @@ import { parentPort } from "node:worker_threads";
 import {
   type FoundMutation,
   type MutationSearch,
+  type RoomTrial,
   type ScenarioOptions,
   type ScenarioResult,
   type Trial,
   type TrialResult,
   findMutation,
+  runRoomTrial,
   runScenario,
   runTrial,
 } from "@quorate/sim";
@@ -19,12 +21,15 @@ import {
 export type Order =
   | ScenarioOptions
   | MutationSearch
-  | { readonly trial: Trial; readonly keepsNotes: boolean };
-export type Report = ScenarioResult | FoundMutation | TrialResult;
+  | { readonly trial: Trial | RoomTrial; readonly keepsNotes: boolean };
+export type Report = ScenarioResult | FoundMutation | TrialResult<Trial | RoomTrial>;
 
 parentPort?.on("message", (order: Order) => parentPort?.postMessage(perform(order)));
 
 function perform(order: Order): Report {
-  if ("trial" in order) return runTrial(order.trial, order);
+  if ("trial" in order)
+    return "faults" in order.trial
+      ? runTrial(order.trial, order)
+      : runRoomTrial(order.trial, order);
   return "seed" in order ? runScenario(order) : findMutation(order);
 }

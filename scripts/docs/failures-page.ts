@@ -11,10 +11,14 @@ import {
   type Expectation,
   FAULTS,
   type Outcome,
+  ROOM_FAULTS,
+  ROOM_FAULT_IDS,
+  type RoomExpectation,
   type ShapeId,
   type Victim,
   type Wait,
   expectationOf,
+  roomExpectationOf,
   waitMs,
 } from "@quorate/sim";
 import { PROJECT } from "./project-files.ts";
@@ -93,6 +97,22 @@ service's own stop and start. [benchmarks.md](../benchmarks.md#failover) has typ
 your configuration.
 `;
 
+const ROOMS = `
+## Two rooms and a witness
+
+Each room has one or two nodes with their BMCs, and the witness is 100 ms away. The times count from the
+last event of the row. A PDU or SBD disks in the lost room do not help, and delay the alarm by up to F + 20 s.
+
+`;
+
+const ROOMS_OFF: Readonly<Record<RoomExpectation["off"], string>> = {
+  nobody: "",
+  room: "; that room may be reset",
+  "room-without-dc": "; the room without the DC is reset",
+  "either-room": "; one room is reset",
+  survivors: "; **the other room is reset**",
+};
+
 const TAIL = `
 ## Several faults
 
@@ -110,13 +130,28 @@ export function failuresPage(): string {
     `${waitMs(wait as Wait, DEFAULT_SETTINGS) / 1_000} s`,
   ]);
   const tables = TABLES.map((table) => `\n## ${table.title}\n\n${faultTable(table)}`);
-  return `${HEAD}\n${markdown([["", "stands for", "default"], ...symbols])}${tables.join("")}${TAIL}`;
+  return `${HEAD}\n${markdown([["", "stands for", "default"], ...symbols])}${tables.join("")}${ROOMS}${roomTable()}${TAIL}`;
 }
 
 export function outcomeText(cell: Cell): string {
   const { outcome, bound } = expectationOf(cell);
-  const terms = [...bound.waits.map((wait) => WAITS[wait][0]), `${bound.plusMs / 1_000} s`];
-  return `${OUTCOMES[outcome]} within ${terms.join(" + ")}`;
+  return `${OUTCOMES[outcome]} within ${boundText(bound)}`;
+}
+
+function boundText({ waits, plusMs }: Expectation["bound"]): string {
+  return [...waits.map((wait) => WAITS[wait][0]), `${plusMs / 1_000} s`].join(" + ");
+}
+
+function roomTable(): string {
+  const rows = ROOM_FAULT_IDS.map((fault) => [
+    ROOM_FAULTS[fault],
+    ...(["1+1+witness-bmc", "1+1+witness-watchdog"] as const).map((shape) => {
+      const { outcome, bound, off } = roomExpectationOf({ fault, shape });
+      const result = outcome === "alarm" ? OUTCOMES.alarm : outcome;
+      return `${result} within ${boundText(bound)}${ROOMS_OFF[off]}`;
+    }),
+  ]);
+  return markdown([["fault", "with BMCs only", "with watchdogs too, if W is below F"], ...rows]);
 }
 
 /** Faults with the same outcomes share a row. */

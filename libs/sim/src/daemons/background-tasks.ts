@@ -84,13 +84,13 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
 
 function networkFile({
   node: { disk },
-  world: { prng, initialNodes },
+  world: { prng, initialNodes, witnesses },
   process,
 }: EngineProcess): NetworkFilePorts {
   const nodes = Array.from({ length: Math.max(LISTED_MIN, initialNodes.length) }, (_, index) => ({
     name: `n${index + 1}`,
     address: `10.0.0.${index + 1}`,
-    witness: false,
+    witness: witnesses.includes(`n${index + 1}`),
   }));
   return {
     readInitial: (onRead) => onRead(null, { nodes, links: [], ports: DEFAULT_PORTS }),

@@ -31,7 +31,7 @@ export function cellTrial(
 }
 
 /** Gives each cell its own timing, which stays the same when the table grows. */
-function mix(seed: number, name: string): number {
+export function mix(seed: number, name: string): number {
   let mixed = seed;
   for (let at = 0; at < name.length; at++) mixed = (31 * mixed + name.charCodeAt(at)) % 2 ** 31;
   return mixed;

@@ -9,8 +9,8 @@ import { World } from "../world.ts";
 import type { DevicePlan } from "../world/fence-device-wiring.ts";
 import { SBD_DEVICE_ID } from "../world/sbd-disks.ts";
 import { PRODUCTION_TIMING } from "../world/timing.ts";
-import { DEFAULT_SETTINGS, MONITOR_INTERVAL_MS, isTwoNodeMode } from "./expectation.ts";
-import { SHAPES, type ShapeId } from "./table.ts";
+import { DEFAULT_SETTINGS, MONITOR_INTERVAL_MS } from "./expectation.ts";
+import { SHAPES, type Shape, type ShapeId } from "./table.ts";
 
 export const SERVICE = "web";
 export const PROMOTABLE = "db";
@@ -21,6 +21,15 @@ export interface ClusterOptions {
   readonly pauseToleranceMs: number;
   readonly isActiveDc: boolean;
   readonly mutation: Mutation | null;
+}
+
+export interface Equipment {
+  readonly workers: readonly NodeName[];
+  readonly witness: NodeName | null;
+  readonly plan: DevicePlan;
+  readonly fencing: readonly Shape["fencing"][];
+  /** Returns the device of each fencing level. By default there is no topology. */
+  readonly levelsOf?: (node: NodeName) => readonly string[];
 }
 
 const POLL_MS = 100;
@@ -54,21 +63,29 @@ export function activeOf({ nodes }: World): SimNode | undefined {
 }
 
 export function createCluster(options: ClusterOptions): World {
-  const { shape, seed, mutation } = options;
-  const { nodes, fencing } = SHAPES[shape];
+  const { shape } = options;
   const witness = witnessOf(shape);
   const workers = nodesOf(shape).filter((name) => name !== witness);
+  const fencing = [SHAPES[shape].fencing];
+  return createEquipped(options, { workers, witness, plan: boards(workers), fencing });
+}
+
+export function createEquipped(
+  { seed, mutation, pauseToleranceMs }: Omit<ClusterOptions, "shape" | "isActiveDc">,
+  equipment: Equipment,
+): World {
+  const { workers, witness, plan, fencing } = equipment;
   const { watchdogTimeoutMs: timeoutMs } = DEFAULT_SETTINGS;
   const world = new World({
     seed,
-    nodes,
+    nodes: workers.length + (witness === null ? 0 : 1),
     groups: 0,
     mutation,
     witnesses: witness === null ? [] : [witness],
-    edit: () => cibOf(options, workers),
-    plan: boards(workers),
-    watchdogs: fencing === "watchdog",
-    sbd: fencing === "sbd",
+    edit: () => cibOf(equipment, pauseToleranceMs),
+    plan,
+    watchdogs: fencing.includes("watchdog"),
+    sbd: fencing.includes("sbd"),
     watchdogModel: { timeoutMs, canResetAtOnce: true, feedsOnClose: true },
     monitoredDevices: true,
     backgroundTasks: true,
@@ -86,6 +103,19 @@ export function createCluster(options: ClusterOptions): World {
 
 /** Boots the nodes, and runs until the resources and the DC are where the trial needs them. */
 export function settle(world: World, { shape, isActiveDc }: ClusterOptions): void {
+  settleWithDc(world, {
+    mayLead: (node, active) => (node === active) === isActiveDc,
+    hasDevices: SHAPES[shape].fencing !== "watchdog",
+  });
+}
+
+export function settleWithDc(
+  world: World,
+  {
+    mayLead,
+    hasDevices,
+  }: { mayLead: (node: NodeName, active: NodeName) => boolean; hasDevices: boolean },
+): void {
   const { queue, nodes, prng } = world;
   const run = (lastsMs: number): void => {
     assert(queue.nowMs < SETUP_MS_MAX, "the cluster settles");
@@ -96,21 +126,20 @@ export function settle(world: World, { shape, isActiveDc }: ClusterOptions): voi
   const active = activeOf(world)!;
   const isDcRight = (): boolean => {
     const { name = null } = dcOf(world) ?? {};
-    return name !== null && name !== witnessOf(shape) && (name === active.name) === isActiveDc;
+    return name !== null && !world.witnesses.includes(name) && mayLead(name, active.name);
   };
   while (!isDcRight()) {
     dcOf(world)?.onInput({ kind: "resign" });
     run(RESIGN_EVERY_MS);
   }
-  if (SHAPES[shape].fencing !== "watchdog")
-    run(DEVICE_CHECKS_MS.first + DEVICE_CHECKS_MS.perNode * nodes.size);
+  if (hasDevices) run(DEVICE_CHECKS_MS.first + DEVICE_CHECKS_MS.perNode * nodes.size);
   // The fault may strike at any time between two monitors
   run(SETTLE_MS + prng.below(MONITOR_INTERVAL_MS));
   assert(activeOf(world) === active && isDcRight(), "a healthy cluster stays as it is");
 }
 
 /** Each machine has its own management board. */
-function boards(nodes: readonly NodeName[]): DevicePlan {
+export function boards(nodes: readonly NodeName[]): DevicePlan {
   const devices = nodes.map((node) => ({
     id: `board-${node}`,
     feeds: [node],
@@ -119,24 +148,24 @@ function boards(nodes: readonly NodeName[]): DevicePlan {
   return { layout: "each", action: "reboot", devices, circuits: [devices.map(({ id }) => id)] };
 }
 
-function cibOf({ shape, pauseToleranceMs }: ClusterOptions, workers: readonly NodeName[]): string {
-  const { fencing } = SHAPES[shape];
+function cibOf(equipment: Equipment, pauseToleranceMs: number): string {
+  const { workers, witness, plan, fencing } = equipment;
   const properties = {
     "pause-tolerance": `${pauseToleranceMs}ms`,
-    ...(isTwoNodeMode(shape) ? { "two-node": "true" } : {}),
-    ...(fencing === "watchdog" ? { "stonith-watchdog-timeout": "-1" } : {}),
+    ...(workers.length === 2 && witness === null ? { "two-node": "true" } : {}),
+    ...(fencing.includes("watchdog") ? { "stonith-watchdog-timeout": "-1" } : {}),
   };
   const devices = {
-    power: workers.map((node) =>
-      deviceXml(`board-${node}`, "fence_simulated", {
-        pcmk_host_list: node,
+    power: plan.devices.map(({ id, feeds }) =>
+      deviceXml(id, "fence_simulated", {
+        pcmk_host_list: feeds.join(" "),
         quorate_effect: "ends-boot",
         quorate_confirmation: "status",
       }),
     ),
     sbd: [deviceXml(SBD_DEVICE_ID, "fence_sbd", {})],
     watchdog: [],
-  }[fencing];
+  };
   const monitor = (id: string, intervalMs: number, role: string): string =>
     `<op id="${id}-${role}" name="monitor" interval="${intervalMs}ms" role="${role}"/>`;
   const primitive = (id: string, operations: string): string =>
@@ -151,7 +180,7 @@ function cibOf({ shape, pauseToleranceMs }: ClusterOptions, workers: readonly No
     pairsXml("meta_attributes", `${PROMOTABLE}-meta`, { promotable: "true" }),
     primitive(PROMOTABLE, monitors),
     "</clone>",
-    ...devices,
+    ...fencing.flatMap((kind) => devices[kind]),
   ];
   const constraints = [
     // Below the stickiness, so that it decides only the first placement
@@ -168,10 +197,21 @@ function cibOf({ shape, pauseToleranceMs }: ClusterOptions, workers: readonly No
     '<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration>',
     `<crm_config>${pairsXml("cluster_property_set", "cib-bootstrap-options", properties)}`,
     `</crm_config><nodes/><resources>${resources.join("")}</resources>`,
-    `<constraints>${constraints.join("")}</constraints><rsc_defaults>`,
+    `<constraints>${constraints.join("")}</constraints>${topologyXml(equipment)}<rsc_defaults>`,
     pairsXml("meta_attributes", "defaults", { "resource-stickiness": "100" }),
     "</rsc_defaults></configuration><status/></cib>",
   ].join("");
+}
+
+function topologyXml({ workers, levelsOf }: Equipment): string {
+  if (levelsOf === undefined) return "";
+  const levels = workers.flatMap((node) =>
+    levelsOf(node).map(
+      (id, at) =>
+        `<fencing-level id="${node}-${id}" target="${node}" index="${at + 1}" devices="${id}"/>`,
+    ),
+  );
+  return `<fencing-topology>${levels.join("")}</fencing-topology>`;
 }
 
 function deviceXml(id: string, type: string, parameters: Record<string, string>): string {

@@ -2,6 +2,8 @@
 import { expect, test } from "vitest";
 import { cellTrial } from "./cell-trial.ts";
 import { pairTrial } from "./pair-trial.ts";
+import type { RoomCell } from "./room-table.ts";
+import { roomTrial, runRoomTrial } from "./room-trial.ts";
 import type { FaultId, ShapeId, Victim } from "./table.ts";
 import { runTrial } from "./trial.ts";
 
@@ -20,4 +22,13 @@ test.each<[FaultId, ShapeId, Victim]>([
 
 test.each([3, 24])("pair %i", (seed) => {
   expect(runTrial(pairTrial(seed)).violation).toBeNull();
+});
+
+test.each<RoomCell>([
+  { fault: "rooms-link-cut", shape: "1+1+witness-bmc", victim: "active" },
+  { fault: "rooms-link-blocks-bus", shape: "1+1+witness-bmc", victim: "active" },
+  { fault: "rooms-link-blocks-bus", shape: "2+2+witness-bmc", victim: "active" },
+  { fault: "room-isolated", shape: "1+1+witness-watchdog", victim: "active-dc" },
+])("$fault, $shape, in the $victim room", (cell) => {
+  expect(runRoomTrial(roomTrial(cell)).violation).toBeNull();
 });

@@ -47,8 +47,8 @@ export interface Trial {
   readonly settlesWithinMs: number;
 }
 
-export interface TrialResult {
-  readonly trial: Trial;
+export interface TrialResult<T = Trial> {
+  readonly trial: T;
   /** Null if the trial passed. */
   readonly violation: string | null;
   /** For each crash, the time until the service answered for good, or until the alarm. */
@@ -80,8 +80,7 @@ export function runTrial(
     run = new TrialRun(world, trial);
     run.play();
   } catch (error) {
-    const unexpected = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    violation = error instanceof Violation ? error.message : `unexpected error: ${unexpected}`;
+    violation = violationOf(error);
   }
   return {
     trial,
@@ -91,6 +90,11 @@ export function runTrial(
     virtualMs: world.queue.nowMs,
     notes: keepsNotes ? world.notes : [],
   };
+}
+
+export function violationOf(error: unknown): string {
+  const unexpected = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return error instanceof Violation ? error.message : `unexpected error: ${unexpected}`;
 }
 
 class TrialRun {

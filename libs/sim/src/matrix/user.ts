@@ -12,9 +12,11 @@ export class User {
   #read: number;
   /** The keys of the open alerts that name a remedy. A warning wakes nobody, and is left out. */
   readonly #alerts = new Set<string>();
+  readonly #remedy: RegExp;
 
-  /** Ignores the events that have arrived so far. */
-  constructor(world: World) {
+  /** Ignores the events that have arrived so far, and alarms whose remedy does not match. */
+  constructor(world: World, remedy: RegExp = /./) {
+    this.#remedy = remedy;
     this.#world = world;
     this.#read = world.recipients.received.length;
   }
@@ -34,12 +36,23 @@ export class User {
     return { nowMs: queue.nowMs, machines, hasAlarm: this.#alerts.size > 0 };
   }
 
+  /** Like `look`, but the view stays as it is when the cluster changes. */
+  snapshot(): UserView {
+    const view = this.look();
+    const machines = view.machines.map((machine) => ({
+      ...machine,
+      running: new Set(machine.running),
+      promoted: new Set(machine.promoted),
+    }));
+    return { ...view, machines };
+  }
+
   #readPager(): void {
     const { received } = this.#world.recipients;
     for (const { sink, event } of received.slice(this.#read)) {
       if (sink !== PAGER) continue;
       const isUrgent = event.severity === "error" || event.severity === "critical";
-      const isAlarm = isUrgent && (event.data["remedy"] ?? "") !== "";
+      const isAlarm = isUrgent && this.#remedy.test(event.data["remedy"] ?? "");
       for (const { key, isOver } of alertUpdatesOf(event, "sim")) {
         if (isOver) this.#alerts.delete(key);
         else if (isAlarm) this.#alerts.add(key);

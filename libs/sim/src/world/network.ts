@@ -42,6 +42,8 @@ export class Network {
   readonly faults: Record<Traffic, NetworkFaults> = { message: CALM, command: CALM };
   /** The network paths that are cut, each written as `from>to` for one direction. */
   readonly cut: Set<string> = new Set();
+  /** True for two nodes between which a firewall drops TCP. */
+  blocksTcp: (one: NodeName, other: NodeName) => boolean = () => false;
   /** Nodes whose switch port is down. */
   readonly #dark = new Set<NodeName>();
   #outageMs = 0;
@@ -99,6 +101,7 @@ export class Network {
   /** A TCP connection needs both directions. */
   carriesTcp(one: NodeName, other: NodeName): boolean {
     if (one === other) return true;
+    if (this.blocksTcp(one, other)) return false;
     return !this.isCut(one, other) && !this.isCut(other, one) && !this.#meets(one, other, "no-tcp");
   }
 
