@@ -575,7 +575,7 @@ export const OF_CLUSTER = {
   "maintenance/defaults": {
     summary: "rsc_defaults has {name}={value}: resources are in maintenance, and are not recovered",
     remedy: "To end it: {command}",
-    command: `quorate cib delete --xml-text '<nvpair id="{id}"/>'`,
+    command: `quorate cib delete --section rsc_defaults --xml-text '<nvpair id="{id}"/>'`,
     accept: "deliberate",
     sinceLevel: 8,
     delayMs: 60_000,

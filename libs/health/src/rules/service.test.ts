@@ -563,6 +563,36 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     given: hana("-22200"),
     want: [expect.stringMatching(/^warning redundancy/)],
   },
+  {
+    name: "a disabled alternative excuses nothing",
+    given: {
+      resources: primitive("a", { "target-role": "Stopped" }) + primitive("b") + WEB.resources,
+      constraints: `${rule(NO_PING)}<rsc_order id="any">
+        <resource_set id="s1" sequential="false" require-all="false">
+        <resource_ref id="a"/><resource_ref id="b"/></resource_set>
+        <resource_set id="s2"><resource_ref id="web"/></resource_set></rsc_order>`,
+    },
+    want: [STOPPED],
+  },
+  {
+    name: "a resource that cannot stop does not stand for the outage of its dependent",
+    given: {
+      resources: `<group id="g">${primitive("fs")}${primitive("app", { "is-managed": "false" })}</group>${WEB.resources}`,
+      constraints: rule(NO_PING, { rsc: "fs" }) + order("fs", "web"),
+      history: ["start fs n1", "start app n1"],
+    },
+    want: [STOPPED],
+  },
+  {
+    name: "a configured attribute counts as measured once a transient one overrides it",
+    given: {
+      ...WEB,
+      nodes: "n1 n2 n3!",
+      constraints: rule(LOST_PING.replace("pingd", "standby")),
+      attributes: { standby: "0" },
+    },
+    want: [expect.stringMatching(/^warning redundancy: n1 cannot take web/)],
+  },
 ])("$name", ({ given, want }) => {
   expect(findings(given)).toEqual(want);
 });

@@ -37,7 +37,7 @@ export function isPlain(cluster: Cluster, element: XmlElement): boolean {
 
 /** Returns the node attributes that a constraint reads, except configured ones such as a site. */
 export function measuredAttributes(cluster: Cluster, element: XmlElement): readonly string[] {
-  const { fixed } = indexOf(configurationOf(cluster.root));
+  const fixed = fixedAttributes(cluster.root);
   const { attributes, children: parts } = cluster.ids.resolve(element) ?? element;
   const name = attributes["attribute"] ?? attributes["score-attribute"];
   const below = parts.flatMap((one) => measuredAttributes(cluster, one));
@@ -49,14 +49,26 @@ export function isRoleAttribute({ byId }: Cluster, name: string): boolean {
   return OF_ROLES.test(name) || byId.get(`${id}:0`)?.agent.type === "pgsql";
 }
 
+/** An agent's transient attribute may override a configured default. */
+const fixedAttributes = memoized((root): ReadonlySet<string> => {
+  const namesIn = (holders: readonly XmlElement[]): readonly string[] =>
+    holders
+      .flatMap((one) => [...descendants(one)])
+      .flatMap(({ attributes }) => attributes["name"] ?? []);
+  const states = child(root, "status")?.children ?? [];
+  const transient = new Set(
+    namesIn(states.flatMap((one) => children(one, "transient_attributes"))),
+  );
+  const configured = namesIn(children(configurationOf(root), "nodes")).filter(
+    (name) => !transient.has(name),
+  );
+  return new Set([...IDENTITIES, "#site-name", "#cluster-name", ...configured]);
+});
+
 const indexOf = memoized((configuration) => {
   const locations = children(child(configuration, "constraints") ?? configuration, "rsc_location");
-  const configured = children(configuration, "nodes")
-    .flatMap((nodes) => [...descendants(nodes)])
-    .flatMap(({ attributes }) => attributes["name"] ?? []);
   return {
     byId: new Map(locations.map((one) => [one.attributes["id"], one])),
     byResource: groupedBy(locations, ({ attributes }) => attributes["rsc"]),
-    fixed: new Set([...IDENTITIES, "#site-name", "#cluster-name", ...configured]),
   };
 });

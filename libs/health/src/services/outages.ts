@@ -62,7 +62,9 @@ export function outagesOf(cluster: Cluster): ReadonlyMap<Resource, Shortfall> {
   }
   const outages = new Map<Resource, Shortfall>();
   for (const [top, duties] of groupedBy(
-    open.filter((duty) => !intended.has(duty) && !isLeftAlone(cluster, duty)),
+    open.filter(
+      (duty) => !intended.has(duty) && !isLeftAlone(cluster, duty) && !keepsServing(duty),
+    ),
     topOfDuty,
   )) {
     const worst = duties.find(({ state }) => state !== "planned") ?? duties[0]!;
@@ -125,6 +127,18 @@ function isLeftAlone(cluster: Cluster, { task, instances }: Duty): boolean {
   );
 }
 
+/** True if it has lost its node, but cannot stop there. Its dependents may stop all the same. */
+function keepsServing({ task, instances }: Duty): boolean {
+  const isStuck = ({ task: step, runnable, node }: PlannedAction): boolean =>
+    step === "stop" && !runnable && node?.online === true && !node.unclean;
+  return (
+    task === "start" &&
+    instances.some(
+      ({ failed, runningOn, actions }) => !failed && runningOn.length > 0 && actions.some(isStuck),
+    )
+  );
+}
+
 /** Maps each duty to those that a mandatory order or colocation makes it depend on. */
 function needsAmong(cluster: Cluster, duties: readonly Duty[]): ReadonlyMap<Duty, readonly Duty[]> {
   const byId = groupedBy(
@@ -138,10 +152,12 @@ function needsAmong(cluster: Cluster, duties: readonly Duty[]): ReadonlyMap<Duty
       ({ configId }) => byId.get(configId)?.find((one) => one.task === task) ?? [],
     );
   // An ordering without a first resource waits for a number of others, as with `clone-min`
-  const before = ({ firstResource, firstTask, firstAction }: StoredOrdering): readonly Duty[] =>
-    firstResource === null
-      ? (orderings.get(firstAction) ?? []).flatMap(before)
-      : within(firstResource, firstTask);
+  const before = ({ firstResource, firstTask, firstAction }: StoredOrdering): readonly Duty[] => {
+    if (firstResource !== null) return within(firstResource, firstTask);
+    const alternatives = (orderings.get(firstAction) ?? []).map(before);
+    const viable = alternatives.filter((one) => one.every(({ state }) => state === "planned"));
+    return (viable.length > 0 ? viable : alternatives).flat();
+  };
   const needsOf = ({ task, instances }: Duty): readonly Duty[] => {
     const leaf = instances[0]!;
     const host = leaf.container ?? leaf.assigned?.connection ?? null;
