@@ -1,4 +1,5 @@
 /** Reduces the cluster's status to what the page shows. Pure. */
+import { FAILURE_DOMAINS, parseDomains } from "@quorate/cib";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/client";
 import { isLargeCluster } from "@quorate/health";
 import type { Condition } from "./condition.ts";
@@ -25,6 +26,7 @@ export interface NodeRow
     Condition,
     Pick<NodeStatus, "name" | "online" | "standby" | "maintenance" | "unclean" | "resourceCount"> {
   readonly reason: string | null;
+  readonly domains: readonly string[];
   readonly links: readonly { readonly name: string; readonly up: boolean }[];
 }
 
@@ -68,8 +70,9 @@ export function overviewOf(status: ClusterStatus): Overview {
 function nodeRow(node: NodeStatus): NodeRow {
   const { name, online, standby, maintenance, unclean, resourceCount, reason = null } = node;
   const links = node.links.map((link) => ({ name: link.name, up: link.up }));
+  const domains = parseDomains(node.attributes[FAILURE_DOMAINS] ?? "") ?? [];
   const flags = { online, standby, maintenance, unclean };
-  return { name, ...nodeCondition(node), ...flags, resourceCount, reason, links };
+  return { name, ...nodeCondition(node), ...flags, resourceCount, reason, domains, links };
 }
 
 function isSuspect({ suspect }: NodeStatus): boolean {

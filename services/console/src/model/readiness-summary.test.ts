@@ -10,8 +10,14 @@ test.each([
     const [own, level, atMs] = row.split(" ");
     return { verdict: own, evidence: { level, atMs: Number(atMs) } };
   });
-  const { level, atMs } = overallEvidence({ verdict, nodes })!;
+  const { level, atMs } = overallEvidence({ verdict, nodes, domains: [] })!;
   expect(`${level} ${atMs}`).toBe(want);
+});
+
+test("a verdict that covers a failure domain is only simulated", () => {
+  const nodes = [{ verdict: "yes", evidence: { level: "drilled", atMs: 1 } }];
+  const report = { verdict: "yes", nodes, domains: [{ verdict: "yes" }], atMs: 9 };
+  expect(overallEvidence(report)).toEqual({ level: "simulated", atMs: 9 });
 });
 
 test("a resource that is down already is named once", () => {

@@ -1,5 +1,5 @@
 /** Selects what the console shows of the cluster's own readiness report. It adds no check. Pure. */
-import type { Evidence, NodeReadiness, Readiness } from "@quorate/client";
+import type { Evidence, LossReadiness, NodeReadiness, Readiness } from "@quorate/client";
 
 type Obstacle = NodeReadiness["obstacles"][number];
 
@@ -9,9 +9,11 @@ const STRENGTH: Readonly<Record<Evidence["level"], number>> = {
   drilled: 2,
 };
 
-/** Returns the weakest, and then the oldest, evidence of the nodes that decide the verdict. */
-export function overallEvidence({ verdict, nodes }: Readiness): Evidence | null {
+/** Returns the weakest, and then the oldest, evidence of the losses that decide the verdict. */
+export function overallEvidence({ verdict, nodes, domains, atMs }: Readiness): Evidence | null {
   const deciding = nodes.filter((node) => node.verdict === verdict).map(({ evidence }) => evidence);
+  if (domains.some((domain) => domain.verdict === verdict))
+    deciding.push({ level: "simulated", atMs });
   const [weakest] = deciding.toSorted(
     (a, b) => STRENGTH[a.level] - STRENGTH[b.level] || a.atMs - b.atMs,
   );
@@ -22,4 +24,13 @@ export function overallEvidence({ verdict, nodes }: Readiness): Evidence | null 
 export function presentOutages(nodes: readonly NodeReadiness[]): readonly Obstacle[] {
   const all = nodes.flatMap(({ obstacles }) => obstacles).filter(({ kind }) => kind === "down");
   return [...new Map(all.map((obstacle) => [obstacle.cause, obstacle])).values()];
+}
+
+/** The nodes of one room usually share their remedy, which is then shown once. */
+export function causesByRemedy({
+  obstacles,
+  doubts,
+}: LossReadiness): readonly { readonly causes: readonly string[]; readonly remedy: string }[] {
+  const groups = Map.groupBy([...obstacles, ...doubts], ({ remedy }) => remedy);
+  return [...groups].map(([remedy, same]) => ({ remedy, causes: same.map(({ cause }) => cause) }));
 }

@@ -11,11 +11,12 @@ import { Table } from "./layout.tsx";
 import { Notice } from "./states.tsx";
 import { Links, Message, Output } from "./text.tsx";
 
-const VERDICTS: Readonly<Record<Verdict, Condition>> = {
+export const VERDICTS: Readonly<Record<Verdict, Condition>> = {
   yes: { label: "Would work", tone: "ok" },
   no: { label: "Would fail", tone: "critical" },
   unknown: { label: "Unknown", tone: "warning" },
 };
+const NEEDS_POWER: Condition = { label: "Not after a power loss", tone: "warning" };
 
 /** Never shows an answer from before the last change. */
 export function ReadinessBadge({ loaded }: { loaded: Loaded<Readiness> }): VNode {
@@ -24,9 +25,11 @@ export function ReadinessBadge({ loaded }: { loaded: Loaded<Readiness> }): VNode
   if (loaded.isOutdated || !loaded.data) return <Badge label="Checking" tone="busy" />;
   const evidence = overallEvidence(loaded.data);
   const without = loaded.data.unavailable.map(({ node, state }) => `${node} (${state})`);
+  const { verdict, unfencedWithoutPower } = loaded.data;
+  const needsPower = verdict === "yes" && unfencedWithoutPower.length > 0;
   return (
     <span>
-      <Badge {...VERDICTS[loaded.data.verdict]} />{" "}
+      <Badge {...(needsPower ? NEEDS_POWER : VERDICTS[verdict])} />{" "}
       {evidence && <Age label={evidence.level} atMs={evidence.atMs} />}
       {without.length > 0 && <small class="muted"> Not counted on: {without.join(", ")}</small>}
     </span>

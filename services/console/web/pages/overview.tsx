@@ -4,19 +4,17 @@ import { compareEvents, eventPosition } from "@quorate/core";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import type { ProblemRow } from "../../src/model/problems.ts";
-import { worstFirst } from "../../src/model/problems-first.ts";
 import { ActionButton } from "../actions/action-button.tsx";
-import { PowerButton } from "../actions/power-button.tsx";
 import { Badge } from "../components/badge.tsx";
+import { DomainTable } from "../components/domain-readiness.tsx";
 import { EventTable, SEVERITIES } from "../components/event-table.tsx";
 import { Facts, Page, Section } from "../components/layout.tsx";
 import { ReadinessBadge, ReadinessTable } from "../components/readiness.tsx";
 import { Await, Notice } from "../components/states.tsx";
 import { Command, Links, Message } from "../components/text.tsx";
-import { countText } from "../format.ts";
 import { useCluster, useEventRevision, useReadiness } from "../state/cluster.ts";
-import { href } from "../state/route.ts";
 import { type Loaded, useRead } from "../state/use-read.ts";
+import { NodeList } from "./node-list.tsx";
 import { ResourceList } from "./resource-list.tsx";
 import { RunNotice } from "./rolling.tsx";
 
@@ -50,10 +48,11 @@ export function OverviewPage(): VNode {
         }}
       />
       <ResourceSummary />
-      <Nodes />
+      <NodeList readiness={readiness} />
       <ResourceList />
       {/* The table names every resource, so a large cluster leaves it to the readiness page */}
       {haveQuorum && summary === null && <Obstacles readiness={readiness} />}
+      {haveQuorum && <DomainObstacles readiness={readiness} />}
       <Notes />
       <LatestEvents />
     </Page>
@@ -118,27 +117,6 @@ function ResourceSummary(): VNode | null {
   );
 }
 
-function Nodes(): VNode {
-  const { nodes, dc, summary } = useCluster().overview;
-  return (
-    <Section title="Nodes" aside={nodes.length}>
-      <ul class="nodes">
-        {(summary === null ? nodes : worstFirst(nodes)).map((node) => (
-          <li key={node.name} class={node.tone}>
-            <span>
-              <a href={href(["nodes", node.name])}>{node.name}</a>{" "}
-              {node.name === dc && <span class="tag">DC</span>}
-            </span>
-            <Badge label={node.label} tone={node.tone} />
-            <small>{countText(node.resourceCount, "resource")}</small>
-            <PowerButton node={node} />
-          </li>
-        ))}
-      </ul>
-    </Section>
-  );
-}
-
 /** Shows the last day's warnings, and the steps of a failover as they happen. */
 function LatestEvents(): VNode {
   const { events, overview } = useCluster();
@@ -185,6 +163,18 @@ function Obstacles({ readiness }: { readiness: Loaded<Readiness> }): VNode | nul
       <Await loaded={readiness} what="the readiness">
         {() => <ReadinessTable nodes={shown} />}
       </Await>
+    </Section>
+  );
+}
+
+function DomainObstacles({ readiness }: { readiness: Loaded<Readiness> }): VNode | null {
+  const failing = readiness.data?.domains.filter(({ verdict }) => verdict !== "yes") ?? [];
+  if (failing.length === 0 || readiness.error) return null;
+  const shown = failing.slice(0, PROBLEMS_SHOWN);
+  const part = shown.length < failing.length && `${shown.length} of ${failing.length}`;
+  return (
+    <Section title="Failure domains at risk" aside={part}>
+      <DomainTable domains={shown} />
     </Section>
   );
 }

@@ -2,6 +2,7 @@
 import type { Readiness } from "@quorate/client";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
+import { DomainTable } from "../components/domain-readiness.tsx";
 import { Page, Section } from "../components/layout.tsx";
 import { ReadinessBadge, ReadinessTable } from "../components/readiness.tsx";
 import { Await, Notice } from "../components/states.tsx";
@@ -39,10 +40,15 @@ export function ReadinessPage(): VNode {
   );
 }
 
-function Report({ nodes, warnings, notChecked }: Readiness): VNode {
+function Report({ nodes, domains, warnings, notChecked }: Readiness): VNode {
   return (
     <>
       {warnings.length > 0 && <Notice tone="warning" title="Warning" messages={warnings} />}
+      {domains.length > 0 && (
+        <Section title="Loss of each failure domain">
+          <DomainTable domains={domains} />
+        </Section>
+      )}
       <Section title="Loss of each node" actions={<Command line="quorate readiness" />}>
         <ReadinessTable nodes={nodes} />
       </Section>
