@@ -177,7 +177,7 @@ const SYSTEM = [
   {
     name: "matrix",
     summary: "every lasting fault, and 500 pairs",
-    seconds: 500,
+    seconds: 700,
     command: () => program("libs/sim/run-matrix.ts", "--cells", "--pairs", "500"),
     isLowPriority: true,
     count: countSeeds,
@@ -242,6 +242,9 @@ const SYSTEM = [
   ]),
   machines("readiness", "faults of standbys, and power cuts that confirm them", 900, [
     "systemd/readiness/*",
+  ]),
+  machines("rooms", "the recipe for two rooms, power losses and a cut link", 700, [
+    "systemd/rooms/*",
   ]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),

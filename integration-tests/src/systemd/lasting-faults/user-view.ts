@@ -61,7 +61,7 @@ export function watchAsUser(lab: Lab): UserView {
 }
 
 /** Leaves out a late delivery of an event from before `sinceMs`. */
-function alarmsIn({ event, atMs }: ReceivedEvent, sinceMs: number): readonly Alarm[] {
+export function alarmsIn({ event, atMs }: ReceivedEvent, sinceMs: number): readonly Alarm[] {
   const { time = "", data } = (event ?? {}) as {
     time?: string;
     data?: { facts?: { remedy?: string } };
