@@ -28,7 +28,17 @@ test.each<RoomCell>([
   { fault: "rooms-link-cut", shape: "1+1+witness-bmc", victim: "active" },
   { fault: "rooms-link-blocks-bus", shape: "1+1+witness-bmc", victim: "active" },
   { fault: "rooms-link-blocks-bus", shape: "2+2+witness-bmc", victim: "active" },
-  { fault: "room-isolated", shape: "1+1+witness-watchdog", victim: "active-dc" },
+  { fault: "room-isolated", shape: "1+1+witness-watchdog-only", victim: "active-dc" },
 ])("$fault, $shape, in the $victim room", (cell) => {
   expect(runRoomTrial(roomTrial(cell)).violation).toBeNull();
+});
+
+test("a DC that counts a room's watchdogs too early is caught", () => {
+  const trial = roomTrial({
+    fault: "room-dark",
+    shape: "1+1+witness-watchdog-only",
+    victim: "active",
+  });
+  const { violation } = runRoomTrial(trial, { mutation: "watchdog-counted-early" });
+  expect(violation).toMatch(/^takeover without proof/);
 });

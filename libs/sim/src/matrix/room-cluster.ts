@@ -15,6 +15,14 @@ export interface Rooms {
   readonly other: Room;
 }
 
+const MEANS = {
+  bmc: ["power"],
+  pdu: ["power"],
+  sbd: ["power", "sbd"],
+  watchdog: ["power", "watchdog"],
+  "watchdog-only": ["watchdog"],
+} as const;
+
 export function createRooms(options: {
   readonly shape: RoomShapeId;
   readonly seed: number;
@@ -33,8 +41,8 @@ export function createRooms(options: {
     workers,
     witness: hasWitness ? `n${workers.length + 1}` : null,
     plan,
-    fencing: fencing === "sbd" || fencing === "watchdog" ? ["power", fencing] : ["power"],
-    levelsOf,
+    fencing: MEANS[fencing],
+    ...(fencing === "watchdog-only" ? {} : { levelsOf }),
   });
   for (const witness of world.witnesses) world.network.delay(witness, WITNESS_DELAY_MS);
   return world;

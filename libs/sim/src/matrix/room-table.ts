@@ -2,8 +2,11 @@
 import { type Bound, RECOVERY_MS } from "./expectation.ts";
 import { VICTIMS, type Victim, type Wait } from "./table.ts";
 
-/** Every node has a BMC. The other values name the fencing level that follows it. */
-export type RoomFencing = "bmc" | "pdu" | "sbd" | "watchdog";
+/**
+ * The fencing level that follows each node's BMC. With `watchdog-only` there is no BMC, whose
+ * timeout would hide a wait for the watchdog that is too short.
+ */
+export type RoomFencing = "bmc" | "pdu" | "sbd" | "watchdog" | "watchdog-only";
 
 export interface RoomShape {
   readonly nodesPerRoom: number;
@@ -19,6 +22,8 @@ export const ROOM_SHAPES: Readonly<Record<RoomShapeId, RoomShape>> = {
   "2+2+witness-bmc": { nodesPerRoom: 2, hasWitness: true, fencing: "bmc" },
   "1+1+witness-watchdog": { nodesPerRoom: 1, hasWitness: true, fencing: "watchdog" },
   "2+2+witness-watchdog": { nodesPerRoom: 2, hasWitness: true, fencing: "watchdog" },
+  "1+1+witness-watchdog-only": { nodesPerRoom: 1, hasWitness: true, fencing: "watchdog-only" },
+  "2+2+witness-watchdog-only": { nodesPerRoom: 2, hasWitness: true, fencing: "watchdog-only" },
   "1+1+witness-pdu": { nodesPerRoom: 1, hasWitness: true, fencing: "pdu" },
   "2+2+witness-pdu": { nodesPerRoom: 2, hasWitness: true, fencing: "pdu" },
   "1+1+witness-sbd": { nodesPerRoom: 1, hasWitness: true, fencing: "sbd" },
@@ -77,10 +82,13 @@ const STATUS_CHECK_MS = 20_000;
 
 export function roomExpectationOf(cell: Omit<RoomCell, "victim">): RoomExpectation {
   const { fencing } = ROOM_SHAPES[cell.shape];
-  const hasWatchdogs = fencing === "watchdog";
+  const hasWatchdogs = fencing.startsWith("watchdog");
   const outcome = hasWatchdogs ? "service" : "alarm";
   // The watchdog's countdown runs while the dead BMC is tried, and ends first
-  const fenced: readonly Wait[] = ["tolerance", "fence-timeout"];
+  const fenced: readonly Wait[] = [
+    "tolerance",
+    fencing === "watchdog-only" ? "watchdog" : "fence-timeout",
+  ];
   const after = (waits: readonly Wait[], moreMs = 0): Bound => ({
     waits,
     plusMs: RECOVERY_MS + moreMs,
@@ -121,6 +129,8 @@ export function roomExpectationOf(cell: Omit<RoomCell, "victim">): RoomExpectati
 function isDistinct({ fault, shape, victim }: RoomCell): boolean {
   const { fencing, hasWitness } = ROOM_SHAPES[shape];
   if (!hasWitness || fencing === "pdu" || fencing === "sbd") return fault === "room-dark";
+  const waitsForWatchdog = ["room-dark", "room-isolated", "rooms-link-cut"].includes(fault);
+  if (fencing === "watchdog-only" && !waitsForWatchdog) return false;
   // A cut link treats both rooms alike
   return !fault.startsWith("rooms-link") || victim.startsWith("active");
 }
