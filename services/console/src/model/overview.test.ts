@@ -12,7 +12,7 @@ const resource = (id: string, more = {}) => ({
   children: [],
   ...more,
 });
-const LOST = { name: "a", state: "UNCLEAN (offline)", unclean: true, links: [] };
+const LOST = { name: "a", state: "UNCLEAN (offline)", unclean: true, links: [], attributes: {} };
 
 test("the instances of a clone share one row", () => {
   const children = [
@@ -73,4 +73,13 @@ test("a large cluster is counted, and its problems come first", () => {
   const ids = worstResourcesFirst(overview.resources).map(({ id }) => id);
   expect(ids.slice(0, 4)).toEqual(["group40", "pool40", "ost40", "group0"]);
   expect(overviewOf(fakeClusterStatus({ resources: resources.slice(1) })).summary).toBeNull();
+});
+
+test("a witness counts as online while it votes", () => {
+  const states = ["witness", "witness (no vote)"];
+  const nodes = states.map((state) => ({ ...LOST, unclean: false, online: false, state }));
+  expect(overviewOf(fakeClusterStatus({ nodes })).nodes).toMatchObject([
+    { online: true, tone: "ok" },
+    { online: false, tone: "warning" },
+  ]);
 });

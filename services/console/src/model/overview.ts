@@ -68,11 +68,16 @@ export function overviewOf(status: ClusterStatus): Overview {
 }
 
 function nodeRow(node: NodeStatus): NodeRow {
-  const { name, online, standby, maintenance, unclean, resourceCount, reason = null } = node;
+  const { name, standby, maintenance, unclean, resourceCount, reason = null } = node;
   const links = node.links.map((link) => ({ name: link.name, up: link.up }));
   const domains = parseDomains(node.attributes[FAILURE_DOMAINS] ?? "") ?? [];
-  const flags = { online, standby, maintenance, unclean };
+  const flags = { online: isOnline(node), standby, maintenance, unclean };
   return { name, ...nodeCondition(node), ...flags, resourceCount, reason, domains, links };
+}
+
+/** The status never reports a witness as online, because it runs no resources. */
+function isOnline({ online, state }: NodeStatus): boolean {
+  return online || state === "witness";
 }
 
 function isSuspect({ suspect }: NodeStatus): boolean {
@@ -84,7 +89,7 @@ function nodeCondition(node: NodeStatus): Condition {
   if (isSuspect(node)) return { label: "Suspect", tone: "warning" };
   const label = node.state.charAt(0).toUpperCase() + node.state.slice(1).toLowerCase();
   if (node.pending) return { label, tone: "busy" };
-  if (!node.online || node.standbyOnFail) return { label, tone: "warning" };
+  if (!isOnline(node) || node.standbyOnFail) return { label, tone: "warning" };
   return { label, tone: node.standby || node.maintenance ? "off" : "ok" };
 }
 
