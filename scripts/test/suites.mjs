@@ -243,7 +243,7 @@ const SYSTEM = [
   machines("readiness", "faults of standbys, and power cuts that confirm them", 900, [
     "systemd/readiness/*",
   ]),
-  machines("rooms", "the recipe for two rooms, power losses and a cut link", 700, [
+  machines("rooms", "the recipe for two rooms, power losses and a cut link", 420, [
     "systemd/rooms/*",
   ]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
