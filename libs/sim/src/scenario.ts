@@ -28,6 +28,7 @@ import { calmWorld, runCalmly } from "./sites/calm-run.ts";
 import { drawLyingSite } from "./sites/draw-lying-site.ts";
 import { drawPairedSite, isPairedSeed } from "./sites/draw-paired-site.ts";
 import { drawCalmSite, drawSite } from "./sites/draw-site.ts";
+import type { OutageCounts } from "./sites/judge/outage-judge.ts";
 import { withSite } from "./sites/site-cib.ts";
 import { SiteWorkload } from "./sites/site-workload.ts";
 import { LOG_SCALE, type Site } from "./sites/site.ts";
@@ -52,6 +53,8 @@ export interface ScenarioResult {
   readonly restMs: number;
   /** How the service stood before the lasting fault was repaired, if the run had one. */
   readonly standing: Standing | null;
+  /** Null if the run has no site. */
+  readonly outages: OutageCounts | null;
   readonly virtualMs: number;
   readonly entries: number;
   /** The trace of the run, newest last. */
@@ -195,8 +198,9 @@ function outcomeOf(
   run: () => Convergence,
 ): Omit<ScenarioResult, "seed" | "profile" | "site" | "standing"> {
   const { violation, afterMs: restMs } = catchViolation(run);
-  const { queue, checker, notes } = world;
-  return { violation, restMs, virtualMs: queue.nowMs, entries: checker.entries, notes };
+  const { queue, checker, notes, workload } = world;
+  const outages = workload instanceof SiteWorkload ? workload.outages.counts : null;
+  return { violation, restMs, outages, virtualMs: queue.nowMs, entries: checker.entries, notes };
 }
 
 function catchViolation(run: () => Convergence): Convergence {

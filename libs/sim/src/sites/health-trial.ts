@@ -1,16 +1,14 @@
 /** The end of a calm run: does the cluster's health report tell the truth about the site? */
-import { verdictOf } from "@quorate/health";
-import { conditionsOn } from "../checks/conditions.ts";
 import { Violation } from "../checks/violation.ts";
 import type { World } from "../world.ts";
-import { type Message, falseAlarm, isAllWanted, whyUnreported } from "./judge/judge-health.ts";
+import { type Message, falseAlarm } from "./judge/judge-health.ts";
+import { SAMPLE_MS } from "./outage-watch.ts";
 import type { SiteWorkload } from "./site-workload.ts";
 
-/** An outage must be reported once no agent has worked for this long. */
+/** An alarm is sent within this time, unless an agent works. */
 const ALARM_MS = 15_000;
 /** The time that a clone which has just started gets for its first promotion, at most. */
 const PROMOTION_MS = 300_000;
-const POLL_MS = 1_000;
 
 /** @throws Violation if anything above `info` was sent since `sinceMs`, or is about to be */
 export function demandSilence(world: World, sinceMs: number): void {
@@ -20,29 +18,19 @@ export function demandSilence(world: World, sinceMs: number): void {
 }
 
 /**
- * Judges a service that the script has left down. If all serve, one site in three loses one now.
+ * Runs until each outage that the script has left has its alarm. If there is none, one site in three
+ * loses a service now.
  * @throws Violation
  */
 export function demandAlarm(world: World, workload: SiteWorkload): void {
-  const { judge, allowance } = workload;
-  const isDown = judge.missingServices.length > 0;
-  if (isDown ? !isAllWanted(judge.rules) : !causeOutage(world, workload)) return;
-  const mayBeStarting =
-    isDown && [...judge.rules.primitives.values()].some(({ most }) => most.promoted > 0);
-  const limitMs = ALARM_MS + (mayBeStarting ? PROMOTION_MS : 0);
-  const endMs = world.queue.nowMs + allowance.timeMs + limitMs;
-  let objection: string | null = null;
-  for (let quietMs = 0; quietMs <= limitMs && world.queue.nowMs < endMs; quietMs += POLL_MS) {
-    world.run(world.queue.nowMs + POLL_MS);
-    if (!judge.isQuiet || judge.hasHungMonitor) quietMs = 0;
-    const [missing] = judge.missingServices;
-    const nodes = [...world.nodes.values()].filter((node) => node.reachableEngine !== null);
-    const verdicts = new Map(nodes.map((node) => [node.name, verdictOf(conditionsOn(node))]));
-    const why = whyUnreported({ messages: messagesSince(world, 0), verdicts });
-    if (missing !== undefined && why === null) return;
-    objection = missing === undefined ? null : `${missing}, but ${why}`;
+  const { judge, outages, allowance } = workload;
+  if (!outages.hasOutage && !causeOutage(world, workload)) return;
+  const endMs = world.queue.nowMs + allowance.timeMs + ALARM_MS + PROMOTION_MS;
+  // The judge's last sample may be older than the last stop
+  for (let samples = 0; samples < 2 && world.queue.nowMs < endMs;) {
+    world.run(world.queue.nowMs + SAMPLE_MS);
+    samples = judge.isQuiet && outages.isAllReported ? samples + 1 : 0;
   }
-  if (objection !== null) throw new Violation(`health: ${objection}`);
 }
 
 /** Adds a ban that is no administrator's request: a ping rule, or that of DRBD's handler. */

@@ -6,13 +6,17 @@ export const PROVIDER = "site";
 const DEFAULT_TIMEOUT_MS = 20_000;
 
 export function withSite(cib: string, { resources, constraints, properties = {} }: Site): string {
-  const timeout = `${Math.max(DEFAULT_TIMEOUT_MS, 2 * slowestMs(resources))}ms`;
+  const timeout = `${operationTimeoutMs(resources)}ms`;
   const defaults = `<op_defaults>${metaXml("operations", { timeout })}</op_defaults>`;
   return cib
     .replace("</cluster_property_set>", `${pairsXml("site", properties)}$&`)
     .replace("</resources>", `${resources.map(resourceXml).join("")}$&`)
     .replace("</constraints>", `${constraints.join("")}$&`)
     .replace("</configuration>", `${defaults}$&`);
+}
+
+export function operationTimeoutMs(resources: readonly SiteResource[]): number {
+  return Math.max(DEFAULT_TIMEOUT_MS, 2 * slowestMs(resources));
 }
 
 function resourceXml(resource: SiteResource): string {

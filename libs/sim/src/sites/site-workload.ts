@@ -11,9 +11,11 @@ import type { SimNode } from "../sim-node.ts";
 import type { Workload } from "../workload.ts";
 import type { World } from "../world.ts";
 import { isShuttingDown } from "./cluster-steps.ts";
+import type { OutageJudge } from "./judge/outage-judge.ts";
 import { SiteJudge } from "./judge/site-judge.ts";
 import { leftoverDeletions, leftoverFailures, leftoverSettings } from "./leftovers.ts";
 import { LyingScheduler } from "./lying-scheduler.ts";
+import { watchOutages } from "./outage-watch.ts";
 import { SiteAgents } from "./site-agents.ts";
 import { PROVIDER } from "./site-cib.ts";
 import { QUICK_MS, type Site, primitivesOf } from "./site.ts";
@@ -35,6 +37,7 @@ const HANG_MS = 40_000;
 export class SiteWorkload implements Workload {
   readonly allowance: Workload["allowance"];
   readonly judge: SiteJudge;
+  readonly outages: OutageJudge;
   readonly #world: World;
   readonly #site: Site;
   readonly #agents: SiteAgents;
@@ -68,6 +71,11 @@ export class SiteWorkload implements Workload {
       isWrittenOff: (name) => world.power.liedAbout(bootOf(name)) || world.power.isBlocked(name),
       onFatalFailure: (name) => world.checker.fatalFailures.add(bootOf(name)),
       onViolation: (violation) => world.fail(violation),
+    });
+    this.outages = watchOutages(world, {
+      site,
+      judge: this.judge,
+      replica: () => this.#leader?.replica,
     });
     this.#agents = new SiteAgents(world, this.judge, site);
     const primitives = primitivesOf(site.resources);
@@ -104,8 +112,9 @@ export class SiteWorkload implements Workload {
     return this.#agents.begin(node, operation, orderedAtMs);
   }
 
-  onOrder({ transitionKey, meta }: Operation): void {
+  onOrder({ transitionKey, resource, meta }: Operation): void {
     if (this.#orderedAtMs.has(transitionKey)) return;
+    this.outages.onOrder(resource, this.#world.queue.nowMs);
     const node = meta["on_node"] ?? "";
     if (this.#leader !== null && isShuttingDown(this.#leader.replica, node))
       this.judge.onShuttingDown(node);

@@ -33,6 +33,8 @@ export interface Copy {
   monitoringSinceMs: number | null;
   /** When each recurring monitor last began, by its interval. */
   readonly monitoredAtMs: Map<number, number>;
+  /** When each task last ended, not counting recurring monitors. */
+  readonly endedAtMs: Map<string, number>;
 }
 
 export const ROLES: readonly Role[] = ["started", "promoted"];
@@ -74,6 +76,7 @@ export class Copies {
       busyWith: null,
       monitoringSinceMs: null,
       monitoredAtMs: new Map(),
+      endedAtMs: new Map(),
     };
     this.#copies.set(key, copy);
     return copy;
@@ -104,6 +107,7 @@ export class Copies {
     copy.busyWith = null;
     copy.monitoringSinceMs = null;
     if (intervalMs === 0) {
+      copy.endedAtMs.set(task, nowMs);
       copy.isStray &&= task === "monitor" && CANNOT_RUN.has(exitCode);
       copy.isHidden = copy.isStray;
     }

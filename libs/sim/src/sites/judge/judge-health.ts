@@ -1,4 +1,5 @@
 /** Compares what the cluster tells its administrator with what the agents' calls show. */
+import { primitiveOf } from "./call.ts";
 import { type Copy, ROLES } from "./copies.ts";
 import type { Rules } from "./rules.ts";
 
@@ -11,11 +12,22 @@ export interface Message {
   readonly data: Readonly<Record<string, string>>;
 }
 
+interface Alarm {
+  readonly severity: string;
+  readonly resource: string | null;
+}
+
+/** The answer of `quorate health` on one node. */
+interface Check {
+  readonly node: string;
+  readonly verdict: string;
+  readonly conditions: readonly (Alarm & { readonly kind: string })[];
+}
+
 export interface Reports {
-  /** The events that have reached a recipient, oldest first. */
-  readonly messages: readonly Message[];
-  /** The result of `quorate check` on each node. */
-  readonly verdicts: ReadonlyMap<string, string>;
+  /** The events about problems that have reached a recipient, oldest first. Null if some are late. */
+  readonly messages: readonly Message[] | null;
+  readonly checks: () => Iterable<Check>;
 }
 
 /** Describes each configured role that no copy has. */
@@ -27,20 +39,30 @@ export function missingServices({ primitives }: Rules, copies: readonly Copy[]):
   );
 }
 
-/** True if nothing in the configuration could be a request to keep a resource down. */
-export function isAllWanted({ primitives, banned }: Rules): boolean {
-  return banned.size === 0 && [...primitives.values()].every(({ isHeldDown }) => !isHeldDown);
+/** Returns how the reports fall short of a critical alarm about one of `subjects`, or null. */
+export function whyUnreported(
+  { messages, checks }: Reports,
+  subjects: readonly string[],
+): string | null {
+  const covers = ({ severity, resource }: Alarm): boolean =>
+    severity === "critical" && subjects.includes(primitiveOf(resource ?? ""));
+  const last = new Map(
+    messages?.map((one) => [[one.data["problem"], one.node, one.resource].join(), one]),
+  );
+  if (messages !== null && ![...last.values()].some(covers)) return "no alarm is open for it";
+  for (const { node, verdict, conditions } of checks()) {
+    if (verdict !== "critical") return `the check on ${node} says ${verdict}`;
+    // A node without quorum knows nothing about services, and says so
+    if (!conditions.some((one) => covers(one) || one.kind === "quorum"))
+      return `the check on ${node} does not name it`;
+  }
+  return null;
 }
 
-/** Returns how the reports fall short of a lasting outage, or null if they show it. */
-export function whyUnreported({ messages, verdicts }: Reports): string | null {
-  const last = new Map<string, Message>();
-  for (const one of messages.filter(({ type }) => type.startsWith("cluster.problem")))
-    last.set([one.data["problem"], one.node, one.resource].join(), one);
-  if (![...last.values()].some(({ severity, resource }) => severity === "critical" && resource))
-    return "no alarm is open";
-  const [node, verdict] = [...verdicts].find(([, one]) => one !== "critical") ?? [];
-  return node === undefined ? null : `the check on ${node} says ${verdict}`;
+/** Objects to a verdict of OK. */
+export function whyUnnoticed({ checks }: Reports): string | null {
+  const ok = [...checks()].find(({ verdict }) => verdict === "ok");
+  return ok === undefined ? null : `the check on ${ok.node} says ok beside a faulty machine`;
 }
 
 /** Returns the first false alarm among the messages of a site on which nothing has gone wrong. */

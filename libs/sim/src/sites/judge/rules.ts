@@ -23,6 +23,8 @@ export interface Primitive {
   readonly fatalTasks: readonly string[];
   /** True if an operation has `on-fail=block`. */
   readonly mayBlock: boolean;
+  /** True if a monitor has `on-fail=ignore`. */
+  readonly ignoresFailures: boolean;
 }
 
 /** A mandatory constraint between two primitives. */
@@ -122,6 +124,7 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
         intervalMs: 1_000 * Number.parseInt(interval, 10),
       })),
     mayBlock: operations.some((one) => one["on-fail"] === "block"),
+    ignoresFailures: operations.some((one) => one["on-fail"] === "ignore"),
     // See testdata/pacemaker/demote-inherits-on-fail.xml
     fatalTasks: [...operations, ...(hasStopPolicy ? [] : [DEFAULT_STOP])]
       .filter((one) => one["on-fail"] === "fence")

@@ -5,7 +5,7 @@
 import type { XmlElement } from "@quorate/cib";
 import { Violation } from "../../checks/violation.ts";
 import { type Call, RC, describe, meaningOf, primitiveOf } from "./call.ts";
-import { Copies } from "./copies.ts";
+import { Copies, type Copy } from "./copies.ts";
 import { DeletedResources } from "./deleted-resources.ts";
 import { FencingGrounds } from "./fencing-grounds.ts";
 import { type Situation, isManaged, judgeHarm } from "./judge-harm.ts";
@@ -32,7 +32,6 @@ export interface JudgePorts {
 /** The longest time until the DC learns that a node or resource is gone. */
 const NOTICED_MS = { calm: 5_000, faults: 60_000 };
 const QUIET_MS = 500;
-const HUNG_MONITOR_MS = 10_000;
 const DISRUPTIVE: ReadonlySet<string> = new Set(["stop", "demote", "migrate_to"]);
 const NO_RULES: Rules = {
   primitives: new Map(),
@@ -70,10 +69,8 @@ export class SiteJudge {
     return !isBusy && this.#ports.now() - this.#lastWorkAtMs >= QUIET_MS;
   }
 
-  /** True if a recurring monitor hangs. A stop of its resource waits for it. */
-  get hasHungMonitor(): boolean {
-    const limitMs = this.#ports.now() - HUNG_MONITOR_MS;
-    return this.#copies.all.some((copy) => (copy.monitoringSinceMs ?? Infinity) <= limitMs);
+  get copies(): readonly Copy[] {
+    return this.#copies.all;
   }
 
   get missingServices(): readonly string[] {
