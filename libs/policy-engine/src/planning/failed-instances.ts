@@ -21,12 +21,11 @@ export function bansFromFailedInstances(
   const failed = active.filter((one) => one.failed && !one.managed);
   if (failed.length === 0) return [];
   const gains = graph.actions.filter(isOperation).flatMap((action) => gainOf(action) ?? []);
-  const serving = new Set([
-    ...active.filter((one) => !one.failed).map(({ configId }) => configId),
-    ...gains.map(({ resource }) => configuredId(resource)),
-  ]);
-  const hasRole = (id: ResourceId, role: Role): boolean =>
-    active.some((one) => one.configId === id && (role === "started" || one.role === "Promoted"));
+  const copiesIn = (id: ResourceId, role: Role): typeof active =>
+    active.filter((one) => one.configId === id && (role === "started" || one.role === "Promoted"));
+  const isServed = (id: ResourceId, role: Role): boolean =>
+    copiesIn(id, role).some((one) => !one.failed) ||
+    gains.some((one) => configuredId(one.resource) === id && one.role === role);
   return failed.flatMap(({ configId, role, runningOn }) => {
     const uses = usesOf(configuration, configId)
       .filter((use) => use.alternatives.length === 0)
@@ -34,11 +33,16 @@ export function bansFromFailedInstances(
     const reason = `${configId} has failed on ${runningOn.join(", ")}, and is not recovered`;
     return gains.flatMap((gain) => {
       const user = configuredId(gain.resource);
-      if (!uses.some((use) => use.userRole === gain.role && use.users.includes(user))) return [];
-      const nodes =
-        serving.has(configId) || hasRole(user, gain.role)
-          ? runningOn.filter((node) => node === gain.node)
-          : state.nodes.map(({ name }) => name);
+      const needs = uses.filter(
+        (use) => use.users.includes(user) && ["started", gain.role].includes(use.userRole),
+      );
+      if (needs.length === 0) return [];
+      const mayMove = needs.every(
+        (use) => isServed(configId, use.role) || copiesIn(user, use.userRole).length > 0,
+      );
+      const nodes = mayMove
+        ? runningOn.filter((node) => node === gain.node)
+        : state.nodes.map(({ name }) => name);
       const kind = gain.role === "started" ? "ban" : "ban-promotion";
       return nodes.map((node): Amendment => ({ kind, resource: gain.resource, node, reason }));
     });

@@ -229,16 +229,17 @@ test.each([
 });
 
 test.each([
-  ["happens nowhere", "db", []],
-  ["happens beside a working instance", "disk db", ["db promote n2"]],
-])("a promotion that needs a failed unmanaged disk %s", (_, n2, want) => {
+  ["happens nowhere", "promote", "db", []],
+  ["avoids it, if only the start is ordered", "start", "disk db", ["db promote n2"]],
+  ["happens beside a working instance", "promote", "disk db", ["db promote n2"]],
+])("a promotion that needs a failed unmanaged disk %s", (_, task, n2, want) => {
   const { steps } = plan({
     resources: [
       clone("disks", DISK, "is-managed=false"),
       clone("dbs", primitive("db"), "promotable=true"),
     ],
     constraints: [
-      '<rsc_order id="o" first="disks" first-action="start" then="dbs" then-action="promote"/>',
+      `<rsc_order id="o" first="disks" first-action="start" then="dbs" then-action="${task}"/>`,
     ],
     nodes: { n1: "disk disk:monitor=1 db", n2 },
     attributes: { n1: "master-db=10", n2: "master-db=5" },

@@ -65,8 +65,9 @@ export function planTransition(
     const stoppable = conflicts.filter(canStop);
     if (unpinned.length > 0) {
       for (const { step } of unpinned) pins.set(keyOf(step), refusalOf(step, held));
-      // A user need not stop for a resource that now stays
+      // A user need not stop for a resource that now stays, and so needs no new place
       stops.clear();
+      bans.clear();
     } else if (stoppable.length > 0) {
       for (const one of stoppable) stops.set(`${one.user.role} ${keyOf(one.user)}`, stopOf(one));
     } else {
