@@ -584,6 +584,29 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [STOPPED],
   },
   {
+    name: "a clone that cannot stop under an unmanaged user still lacks its primary",
+    given: {
+      resources: `${promotable()}<group id="g">${primitive("fs")}${primitive("app", { "is-managed": "false" })}</group>`,
+      constraints: rule(NO_PING, { rsc: "c" }) + order("c", "g"),
+      history: ["start db n1", "start fs n2", "start app n2"],
+    },
+    want: [expect.stringMatching(/^critical resource-unpromoted: c /)],
+  },
+  {
+    name: "a disabled alternative does not excuse the loss of an unmanaged one",
+    given: {
+      resources:
+        primitive("a", { "target-role": "Stopped" }) +
+        primitive("b", { "is-managed": "false" }) +
+        WEB.resources,
+      constraints: `<rsc_order id="any">
+        <resource_set id="s1" sequential="false" require-all="false">
+        <resource_ref id="a"/><resource_ref id="b"/></resource_set>
+        <resource_set id="s2"><resource_ref id="web"/></resource_set></rsc_order>`,
+    },
+    want: [STOPPED],
+  },
+  {
     name: "a configured attribute counts as measured once a transient one overrides it",
     given: {
       ...WEB,

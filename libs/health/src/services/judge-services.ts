@@ -36,7 +36,8 @@ const HANA_WORKER_SCORES: readonly number[] = [-10_000, -12_200];
 
 export function judgeServices(decision: Decision): readonly Shortfall[] {
   const cluster = workingStateOf(decision);
-  const found = [...shortfallsOf(cluster)];
+  const stuckKeys = new Set(decision.stuckWarnings?.map(({ key }) => key));
+  const found = [...shortfallsOf(cluster, stuckKeys)];
   const lasting = groupedBy(
     found.filter(({ awaits }) => awaits?.isPlanned !== true),
     ({ resource }) => resource,
@@ -46,8 +47,8 @@ export function judgeServices(decision: Decision): readonly Shortfall[] {
   return [...found, ...barredNodes(cluster, isReported)];
 }
 
-function* shortfallsOf(cluster: Cluster): Iterable<Shortfall> {
-  const outages = outagesOf(cluster);
+function* shortfallsOf(cluster: Cluster, stuckKeys: ReadonlySet<string>): Iterable<Shortfall> {
+  const outages = outagesOf(cluster, stuckKeys);
   for (const top of cluster.resources) {
     const leaves = leavesOf(top).filter(({ orphan }) => !orphan);
     const outage = abandoned(cluster, top, leaves) ?? outages.get(top);

@@ -44,8 +44,11 @@ const MEASURING_AGENTS = /ping|health|ethmonitor|ifspeed|sysinfo|attribute|topol
 const measurers = new WeakMap<Cluster, readonly Resource[]>();
 const MANDATORY = ORDER.runnableLeft | ORDER.asymmetrical | ORDER.oneOrMore;
 
-/** Returns at most one outage for each top-level resource. */
-export function outagesOf(cluster: Cluster): ReadonlyMap<Resource, Shortfall> {
+/** Returns at most one outage for each top-level resource. Stuck actions never run. */
+export function outagesOf(
+  cluster: Cluster,
+  stuckKeys: ReadonlySet<string>,
+): ReadonlyMap<Resource, Shortfall> {
   const leaves = leavesOfAll(cluster.resources).filter(({ orphan }) => !orphan);
   const shared = [...groupedBy(leaves, ({ configId }) => configId).values()].flatMap(dutiesOf);
   const open = [...shared, ...shared.flatMap(instanceDuties)].filter(
@@ -63,7 +66,8 @@ export function outagesOf(cluster: Cluster): ReadonlyMap<Resource, Shortfall> {
   const outages = new Map<Resource, Shortfall>();
   for (const [top, duties] of groupedBy(
     open.filter(
-      (duty) => !intended.has(duty) && !isLeftAlone(cluster, duty) && !keepsServing(duty),
+      (duty) =>
+        !intended.has(duty) && !isLeftAlone(cluster, duty) && !keepsServing(duty, stuckKeys),
     ),
     topOfDuty,
   )) {
@@ -128,9 +132,9 @@ function isLeftAlone(cluster: Cluster, { task, instances }: Duty): boolean {
 }
 
 /** True if it has lost its node, but cannot stop there. Its dependents may stop all the same. */
-function keepsServing({ task, instances }: Duty): boolean {
-  const isStuck = ({ task: step, runnable, node }: PlannedAction): boolean =>
-    step === "stop" && !runnable && node?.online === true && !node.unclean;
+function keepsServing({ task, instances }: Duty, stuckKeys: ReadonlySet<string>): boolean {
+  const isStuck = ({ task: step, key, runnable, node }: PlannedAction): boolean =>
+    step === "stop" && (!runnable || stuckKeys.has(key)) && node?.online === true && !node.unclean;
   return (
     task === "start" &&
     instances.some(
@@ -156,7 +160,8 @@ function needsAmong(cluster: Cluster, duties: readonly Duty[]): ReadonlyMap<Duty
     if (firstResource !== null) return within(firstResource, firstTask);
     const alternatives = (orderings.get(firstAction) ?? []).map(before);
     const viable = alternatives.filter((one) => one.every(({ state }) => state === "planned"));
-    return (viable.length > 0 ? viable : alternatives).flat();
+    const wanted = alternatives.filter((one) => !one.some((duty) => isIntended(cluster, duty)));
+    return ([viable, wanted].find(({ length }) => length > 0) ?? alternatives).flat();
   };
   const needsOf = ({ task, instances }: Duty): readonly Duty[] => {
     const leaf = instances[0]!;
