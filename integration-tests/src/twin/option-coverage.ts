@@ -54,6 +54,7 @@ export const REASONS: ReadonlyMap<string, string> = new Map([
   ),
   ...reasons("meta", "it is the former name of a `promoted-` option", "master-max master-node-max"),
   ...reasons("meta", OWN, "expect-failover node-checks quorate-prefer-tag watch"),
+  ...reasons("meta", OWN, "failure-domains powered-by-target"),
   ...reasons("operation", INFORMATIONAL, "description"),
   ...reasons("operation", OWN, "retry-on-timeout"),
 ]);

@@ -3,7 +3,6 @@
  * and the placement. Pure. Source: docs/reference/failure-domains.md.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
-import { preventsFailover } from "@quorate/health";
 import type { Placements } from "@quorate/scheduler";
 import type { LossQuestion, LossSet } from "./failure-domains.ts";
 import { lossFencing, untilAllFencedMs } from "./loss-fencing.ts";
@@ -16,6 +15,7 @@ import { quorumBlockers } from "./vote-readiness.ts";
 
 type Outcome = Pick<LossReadiness, "moves" | "maxMs" | "obstacles" | "doubts">;
 
+const MODE_GAPS = ["mode-off", "fencing-disabled"];
 const NOT_CHECKED = [
   "networks",
   "storage without a label",
@@ -53,8 +53,8 @@ export function lossReadiness(
 function outcomeOf(loss: LossSet, simulator: LossSimulator, explainer: OutageExplainer): Outcome {
   const { input, online, budget, before, running, down, unclean } = simulator;
   const { votes, nowMs: atMs, copies = [], handlerFaults = [], unchecked = [] } = input;
-  // The fencing below covers the BMCs of a pair, and only for the lost node
-  const twoNodeGaps = votes.twoNodeGaps.filter(({ kind = "" }) => preventsFailover({ kind }));
+  // The fencing below covers the devices of a pair, of which only those for the lost node matter
+  const twoNodeGaps = votes.twoNodeGaps.filter(({ kind = "" }) => MODE_GAPS.includes(kind));
   const quorum = quorumBlockers(loss.nodes, { ...votes, twoNodeGaps }, atMs);
   if (quorum.length > 0) {
     const obstacles = [...quorum.map((one) => ({ ...one, resources: running })), ...down];

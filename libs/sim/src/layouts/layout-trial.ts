@@ -49,8 +49,6 @@ const TIMERS = { deadTimeMs: 600, beatIntervalMs: 100, electionMs: 2_000 };
 const POLL_MS = 100;
 /** Lets the services start, and the nodes announce their watchdogs and claim their SBD slots. */
 const SETTLE_MS = { least: 5_000, more: 4_000 };
-/** Nodes that all search their SBD disks at once would look like a message storm. */
-const BOOT_GAP_MS = 400;
 /** A failure is watched for longer than the slowest recovery of any layout takes. */
 const WATCH_MS = 75_000;
 /** A recovery must outlast the leases of the watchdogs. */
@@ -62,8 +60,7 @@ export function runLayout(seed: number, sabotage?: string): LayoutResult {
   const layout = drawLayout(seed);
   const world = new LayoutWorld(layout);
   world.keepsAllNotes = true;
-  for (const [at, node] of [...world.nodes.values()].entries())
-    world.queue.after(at * BOOT_GAP_MS, () => node.powerOn());
+  for (const node of world.nodes.values()) node.powerOn();
   try {
     world.run(SETTLE_MS.least + world.prng.below(SETTLE_MS.more));
     const answer = ask(world, layout);

@@ -1,7 +1,6 @@
 /** A simulated cluster that is built to a layout, and can suffer its loss. */
 import type { NodeName } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
-import { injectLastingFault } from "../matrix/inject-fault.ts";
 import { World } from "../world.ts";
 import type { DevicePlan } from "../world/fence-device-wiring.ts";
 import { SBD_DEVICE_ID } from "../world/sbd-disks.ts";
@@ -28,7 +27,6 @@ export class LayoutWorld extends World {
       checksInvariants: false,
       logScale: 100,
     });
-    this.bus.modelServers();
     for (const witness of this.witnesses)
       for (const program of ["executor", "gateway", "notifier"] as const)
         this.nodes.get(witness)!.services.broken.add(program);
@@ -44,7 +42,12 @@ export class LayoutWorld extends World {
       if (device === SBD_DEVICE_ID) this.sbd!.isDead = true;
       else this.power.destroy(device);
     }
-    for (const node of nodes) injectLastingFault(this, { fault: "power-loss", node }, 0);
+    this.note(`LOSS of ${[...nodes, ...devices, ...services].join(", ")}`);
+    for (const name of nodes) {
+      const node = this.nodes.get(name)!;
+      node.unplugged = true;
+      node.powerOff();
+    }
     this.#withoutStorage = services;
     for (const { agents } of this.nodes.values()) for (const name of services) agents.lose(name);
   }

@@ -147,6 +147,13 @@ test("the what-if calls answer an observer without secrets, and change nothing",
     nodes: [{ node: "n1", obstacles: [{ kind: "quorum" }] }],
   });
   expect(JSON.stringify([plain, banned, explained, budget, readiness])).not.toContain(PLANTED);
+  expect(await client.readiness({ lose: ["n1"] })).toMatchObject({
+    nodes: [],
+    asked: { name: "n1", verdict: "no", nodes: ["n1"], maxMs: null },
+  });
+  await expect(client.readiness({ lose: ["attic"] })).rejects.toMatchObject({
+    code: "QUORATE_NOT_FOUND",
+  });
   await expect(client.simulate({ failedNodes: ["n9"] })).rejects.toMatchObject({
     code: "QUORATE_NOT_FOUND",
   });
