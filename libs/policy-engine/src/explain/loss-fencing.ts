@@ -8,6 +8,8 @@ import {
   fencePlan,
   isPoweredByTarget,
   isSbd,
+  isSwitch,
+  mayFence,
   peerFencingPlan,
   sbdNoticeOf,
   switchingLevels,
@@ -23,6 +25,7 @@ export interface FencingQuestion extends ReadinessInput {
   readonly loss: LossSet;
   /** The online nodes outside the loss. */
   readonly survivors: readonly NodeName[];
+  readonly isStarted: (device: string) => boolean;
 }
 
 export interface LossFencing {
@@ -72,17 +75,29 @@ export function lossFencing(target: NodeName, question: FencingQuestion): LossFe
   const { blockers } = fenceReadiness(target, { ...question, online: survivors, surviving: alive });
   // A plug that switches another machine reports a false success before any watchdog counts
   if (blockers.some(({ source }) => source === "wiring")) return { blockers, doubts: [] };
-  // The periodic check shows that some device covers the node, but it may be a dead one
-  const isCovered = dead.length === 0 || left.some((one) => isConfiguredFor(cib, one, target));
-  if (left.length > 0 && blockers.length === 0 && isCovered) {
+  // The periodic check shows only that some level works, which may be a dead one
+  const doubtsAbout = (device: FenceDevice): readonly Doubt[] => {
+    if (dead.length === 0) return [];
+    if (isSwitch(device) && !isConfiguredFor(cib, device, target)) return [unmappedDoubt(device)];
+    return question.isStarted(device.id) ? [] : [stoppedDoubt(device)];
+  };
+  const trusted = planned(
+    alive.filter((one) => doubtsAbout(one).length === 0),
+    survivors,
+  );
+  if (trusted.length > 0 && blockers.length === 0) {
     if (isPair && all.some((one) => isSbd(one) && isDead(one)))
       return { blockers, doubts: [SBD_RACE] };
-    return left.every(isSbd) ? { blockers, doubts: watchdogDoubts(target, question) } : FENCED;
+    return trusted.every(isSbd) ? { blockers, doubts: watchdogDoubts(target, question) } : FENCED;
   }
   if (!isPair && isSelfFencing(cib.root, target))
     return { blockers: [], doubts: watchdogDoubts(target, question) };
   if (blockers.length > 0) return { blockers, doubts: [] };
-  if (left.length > 0) return { blockers: [], doubts: left.map(unmappedDoubt) };
+  if (left.length > 0)
+    return {
+      blockers: [],
+      doubts: alive.filter((one) => mayFence(one, target)).flatMap(doubtsAbout),
+    };
   const cause =
     dead.length > 0
       ? `${target} could not be fenced without ${namesText(dead)}`
@@ -114,6 +129,10 @@ export function untilAllFencedMs(
   const fenceMs = isSerial ? timesMs.reduce((sum, ms) => sum + ms, 0) : Math.max(0, ...timesMs);
   const delayMs = raceDelayMs ?? clusterValue(cib, "priority-fencing-delay");
   return noticeMs + delayMs + deviceWaitMs + fenceMs;
+}
+
+function stoppedDoubt({ id }: FenceDevice): Doubt {
+  return { cause: `${id} is stopped or has failed`, remedy: `Find out why: quorate why ${id}` };
 }
 
 function watchdogDoubts(node: NodeName, { watchdogs }: ReadinessInput): readonly Doubt[] {

@@ -27,6 +27,9 @@ const bans = (id: string): string =>
   ["b1", "b2"]
     .map((node) => `<rsc_location id="no-${node}" rsc="${id}" node="${node}" score="-INFINITY"/>`)
     .join("");
+const STOPPED = WORKERS.map(
+  (node) => `<rsc_location id="not-${node}" rsc="pdu" node="${node}" score="-1"/>`,
+).join("");
 const FENCED = { devices: bmcs() + pdu("none") };
 
 interface Site {
@@ -111,6 +114,7 @@ test.each<[string, Site, RegExp]>([
     /^yes/,
   ],
   ["SBD that no node watches", { devices: device("sbd", "sbd", "", at("none")) }, /^no/],
+  ["a stopped PDU", { ...FENCED, constraints: STOPPED }, /^unknown pdu is stopped/],
   ["hardware watchdogs", { watchdog: "hardware" }, /^yes$/],
   ["softdog", { watchdog: "softdog" }, /^unknown .*softdog/],
   ["virtual machines", { watchdog: "virtual" }, /^unknown .*virtual/],

@@ -63,7 +63,8 @@ function outcomeOf(loss: LossSet, simulator: LossSimulator, explainer: OutageExp
   // The loss may also take the last device of a node that already waits for its fencing
   const nodes = [...new Set([...loss.nodes.filter((one) => online.includes(one)), ...unclean])];
   const survivors = online.filter((node) => !nodes.includes(node));
-  const question = { ...input, budget, loss, survivors };
+  const isStarted = (device: ResourceId): boolean => simulator.isStarted(device);
+  const question = { ...input, budget, loss, survivors, isStarted };
   const fencings = nodes.map((node) => ({ node, ...lossFencing(node, question) }));
   const canBeFenced = fencings.every(({ blockers }) => blockers.length === 0);
   const recovery = simulator.recover({ nodes, storage: loss.storage, canBeFenced }, explainer);

@@ -1,6 +1,7 @@
 /** Holds the state before any loss, and asks the scheduler about the state after one. Pure. */
 import { type Cib, effectiveMeta, parseBoolean, parseScore } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import { configuredId } from "@quorate/replica";
 import {
   type Decision,
   type Loss,
@@ -86,6 +87,12 @@ export class LossSimulator {
 
   get unclean(): readonly NodeName[] {
     return this.decision.state.nodes.filter(({ unclean }) => unclean).map(({ name }) => name);
+  }
+
+  isStarted(device: ResourceId): boolean {
+    return this.decision.state.resources.some(
+      ({ id, runningOn, failed }) => runningOn.length > 0 && !failed && configuredId(id) === device,
+    );
   }
 
   ranOn(resource: ResourceId, nodes: readonly NodeName[]): boolean {
