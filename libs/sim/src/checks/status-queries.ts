@@ -24,8 +24,9 @@ export class StatusQueries {
     // Do not count a status query that only confirms the result of a fencing
     if (isAdvisory !== true || target === null) return;
     if (request.action === "on") return;
-    // The reads that follow each reboot have a limit of their own
-    const purpose = fenceId.startsWith("power-on/") ? `reboot of ${targetBootId}` : "suspect";
+    // The reads that follow each reboot, and those of background tasks, have limits of their own
+    const asker = fenceId.startsWith("task-") ? "task" : "suspect";
+    const purpose = fenceId.startsWith("power-on/") ? `reboot of ${targetBootId}` : asker;
     if (purpose === "suspect") this.#lastAtMs.set(target, nowMs);
     for (const { id } of devices) {
       const key = `${dc}/${target}/${id}/${purpose}`;

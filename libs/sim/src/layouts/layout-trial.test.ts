@@ -16,3 +16,7 @@ test.each([
 test("one of two nodes continues although it could not be fenced itself", () => {
   expect(runLayout(174).violation).toBeNull();
 });
+
+test("the periodic check of a dead BMC does not hold up the next fencing level", () => {
+  expect(runLayout(348)).toMatchObject({ prediction: { verdict: "yes" }, violation: null });
+});
