@@ -12,7 +12,7 @@ const TRANSFER_TIMEOUT_MS = 1_500;
 export class Witness {
   readonly isWitness: boolean;
   readonly #witnesses: readonly NodeName[];
-  #asked = { atMs: Number.NEGATIVE_INFINITY, times: 0 };
+  #asked = { atMs: Number.NEGATIVE_INFINITY, times: 0, term: 0 };
 
   constructor(node: NodeName, witnesses: readonly NodeName[] = []) {
     this.isWitness = witnesses.includes(node);
@@ -25,17 +25,23 @@ export class Witness {
 
   /**
    * Returns the next peer to offer leadership to, in rotation. Returns null if there is no suitable
-   * peer, or if a transfer is still in progress.
+   * peer, or if a transfer is still in progress. The first offer of a term goes to a node that the
+   * previous DC could not reach, because that DC has handed over for its sake.
    */
-  successor(report: MembershipReport | null, nowMs: MonotonicMs): NodeName | null {
+  successor(
+    report: MembershipReport | null,
+    { term, unreached }: { readonly term: number; readonly unreached: ReadonlySet<NodeName> },
+    nowMs: MonotonicMs,
+  ): NodeName | null {
     if (!this.isWitness || report === null || nowMs - this.#asked.atMs < TRANSFER_TIMEOUT_MS)
       return null;
     const able = report.peers.filter(
       ({ node, state, mutual }) => state === "alive" && mutual && !this.#witnesses.includes(node),
     );
-    const next = able[this.#asked.times % Math.max(able.length, 1)];
+    const preferred = able.find(({ node }) => term !== this.#asked.term && unreached.has(node));
+    const next = preferred ?? able[this.#asked.times % Math.max(able.length, 1)];
     if (next === undefined) return null;
-    this.#asked = { atMs: nowMs, times: this.#asked.times + 1 };
+    this.#asked = { atMs: nowMs, times: this.#asked.times + 1, term };
     return next.node;
   }
 }

@@ -13,11 +13,10 @@ export class LeaderDuties {
 
   /** Does the leader's periodic work, even if the leader is a witness. */
   lead(time: Time): void {
-    const { maintenance, clientRequests, witness, observations, out } = this.#parts;
+    const { maintenance, clientRequests } = this.#parts;
     const alarm = maintenance.repairDivergence(time);
     if (alarm !== null) clientRequests.forward([alarm], time);
-    const successor = witness.successor(observations.report, time.nowMs);
-    if (successor !== null) out.raft({ kind: "transfer", to: successor });
+    this.#handOverAsWitness(time);
     this.#promoteLearners(time);
   }
 
@@ -51,6 +50,19 @@ export class LeaderDuties {
     const { node } = config;
     const others = store.electorate.voters.filter((name) => name !== node);
     consensus.transferLeadership(others.filter((name) => !witness.has(name)));
+  }
+
+  #handOverAsWitness({ nowMs }: Time): void {
+    const { witness, observations, consensus, replica, out } = this.#parts;
+    const { term } = observations.raft;
+    // Until then, the replica may lack the previous DC's reason to hand over
+    if (!witness.isWitness || consensus.termAt(replica.applied) !== term) return;
+    const to = witness.successor(
+      observations.report,
+      { term, unreached: replica.unreached },
+      nowMs,
+    );
+    if (to !== null) out.raft({ kind: "transfer", to });
   }
 
   /** Promotes a learner once it has caught up, so that a new voter never delays commits. */

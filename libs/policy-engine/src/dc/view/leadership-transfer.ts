@@ -10,10 +10,16 @@
  * - An administrator fences the DC of two nodes.
  * - A stopped cluster starts, and the DC was asked to stay out.
  */
-import { clusterValue } from "@quorate/cib";
+import { clusterValue, parseBoolean } from "@quorate/cib";
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
-import { FENCE_REQUEST, type Replica, hasFenceIntent, transientAttribute } from "@quorate/replica";
+import {
+  FENCE_REQUEST,
+  type Replica,
+  hasFenceIntent,
+  nodeAttribute,
+  transientAttribute,
+} from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
@@ -97,9 +103,12 @@ export class LeadershipTransfer {
       .filter(({ symptom, isUnexplained }) => symptom === "unanswered" && isUnexplained)
       // One fault does not silence all executors at the same moment
       .filter(({ silentMs }) => 2 * silentMs > rules.commandDeadTimeMs);
-    // With a witness, either of two equal rooms has quorum, and no DC would reach more members
-    const hasWitness = peers.some((peer) => peer.mutual && this.#isWitness(peer));
-    const others = replica.view.members.length - 1 + (hasWitness ? 1 : 0);
+    // With a witness, the side with fewer members may have the quorum, so its votes count
+    const outside = peers
+      .filter(({ node, mutual }) => mutual && replica.roster?.members[node]?.votes !== false)
+      .filter(({ node }) => !replica.view.members.some((member) => member.node === node));
+    const hasWitness = outside.some((peer) => this.#isWitness(peer));
+    const others = replica.view.members.length - 1 + (hasWitness ? outside.length : 0);
     const isMajority = silent.length >= 2 && 2 * silent.length > others;
     if (!isMajority || !silent.some(({ isUnresponsive }) => isUnresponsive)) return false;
     for (const { node } of silent) liveness.withdrawRequests(node);
@@ -172,12 +181,20 @@ export class LeadershipTransfer {
 
   /**
    * A witness never acts as the DC, so it can only offer the other side a turn. That helps if
-   * heartbeats pass, because the fault may then be in this DC's own bus. The other side must not
-   * offer a turn back, or two rooms would pass the leadership to each other for ever.
+   * heartbeats pass, because the fault may then be in this DC's own bus, or if only that side takes
+   * resources. It must not offer a turn back, or two rooms would take turns for ever.
    */
   #usefulBridges(peer: PeerReport, report: MembershipReport): readonly PeerReport[] {
-    const offersTurn = !isApart(peer) && !this.#unreachedBefore.has(report.node);
+    const ownSide = [report, ...report.peers.filter((one) => !isApart(one))];
+    const helps = !isApart(peer) || !ownSide.some(({ node }) => this.#takesResources(node));
+    const offersTurn =
+      helps && this.#takesResources(peer.node) && !this.#unreachedBefore.has(report.node);
     return bridgesTo(peer, report).filter((one) => offersTurn || !this.#isWitness(one));
+  }
+
+  #takesResources(node: NodeName): boolean {
+    const standby = nodeAttribute(this.#options.replica.cib, node, "standby");
+    return this.#stays(node) && parseBoolean(standby ?? "") !== true;
   }
 
   #mayLead({ node, state, mutual, progress, links }: PeerReport): boolean {

@@ -1,0 +1,72 @@
+/** Which of two rooms keeps the leadership when only the witness reaches both. */
+import { expect, test } from "vitest";
+import { activeOf, dcOf } from "./matrix/matrix-cluster.ts";
+import { createRooms, settleRooms } from "./matrix/room-cluster.ts";
+import { injectRoomFault } from "./matrix/room-faults.ts";
+import type { RoomCell } from "./matrix/room-table.ts";
+
+const pauseToleranceMs = 3_000;
+
+/** The DC is in the room `struck`. */
+function start(cell: RoomCell) {
+  const world = createRooms({ ...cell, seed: 1, pauseToleranceMs, mutation: null });
+  world.keepsAllNotes = true;
+  const rooms = settleRooms(world, cell);
+  const dc = dcOf(world)!;
+  function set(node: string, name: string, value: string): void {
+    const head = { kind: "attribute", atMs: world.time().wallMs, requestId: node + name } as const;
+    dc.request(head.requestId, { ...head, node, name, value }, () => {});
+    world.run(world.queue.nowMs + 5_000);
+  }
+  /** Returns the nodes that were switched off. */
+  function strike(): readonly string[] {
+    injectRoomFault(cell.fault, { world, ...rooms, pauseToleranceMs });
+    world.run(world.queue.nowMs + 45_000);
+    expect(activeOf(world)?.name, "the node that serves").toBeDefined();
+    return world.notes.flatMap((note) => /power off (n\d)$/.exec(note)?.[1] ?? []).toSorted();
+  }
+  return { ...rooms, dc: dc.name, set, strike };
+}
+
+test.each([
+  ["1+1+witness-bmc", "dc"],
+  ["1+1+witness-bmc", "active-dc"],
+  ["2+2+witness-bmc", "active-dc"],
+] as const)("a room in standby does not fence the room that serves: %s, %s", (shape, victim) => {
+  const { struck, set, strike } = start({ fault: "rooms-link-cut-not-devices", shape, victim });
+  for (const node of struck) set(node, "standby", "on");
+  expect(strike()).toEqual(struck);
+});
+
+test.each(["dc", "active-dc"] as const)("the turn does not return to its sender: %s", (victim) => {
+  const { struck, strike } = start({
+    fault: "rooms-link-blocks-bus",
+    shape: "1+1+witness-bmc",
+    victim,
+  });
+  expect(strike()).toEqual(struck);
+});
+
+test("a stopped node that still votes does not make the handovers endless", () => {
+  const { struck, other, dc, set, strike } = start({
+    fault: "rooms-link-blocks-bus",
+    shape: "2+2+witness-bmc",
+    victim: "dc",
+  });
+  set(
+    struck.find((node) => node !== dc)!,
+    "shutdown",
+    "1",
+  );
+  expect([[dc], other]).toContainEqual(strike());
+});
+
+test("a node in standby gets no turn", () => {
+  const { other, set, strike } = start({
+    fault: "rooms-link-blocks-bus",
+    shape: "1+1+witness-bmc",
+    victim: "active-dc",
+  });
+  set(other[0]!, "standby", "on");
+  expect(strike()).toEqual(other);
+});
