@@ -123,3 +123,12 @@ test("the headline excludes the power losses that the cluster would not survive"
     "READY for a crash of any one node, but NOT for a power loss of n1",
   );
 });
+
+test("long causes and remedies of a loss are folded", () => {
+  const text = "a room is lost, and then the witness ".repeat(4);
+  const loss = { ...ROOM, name: "x".repeat(40), doubts: [{ cause: text, remedy: text }] };
+  const lines = [{ asked: loss }, { domains: [loss] }].flatMap((more) =>
+    renderReadiness({ ...reportOf([{}]), ...more }, 80),
+  );
+  expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+});
