@@ -56,7 +56,6 @@ export function runCalmly(world: World, site: Site): Convergence {
   if (convergence.violation !== null || site.hasLyingScheduler === true) return convergence;
   if (isHealthy) demandSilence(world, beganAtMs);
   // A harmless run forbids stops, so no outage may be added to it
-  else if (site.kind !== "harmless" || workload.judge.missingServices.length > 0)
-    demandAlarm(world, workload);
+  else if (site.kind !== "harmless" || workload.outages.hasOutage) demandAlarm(world, workload);
   return convergence;
 }
