@@ -134,3 +134,5 @@ export const UNREPORTED_FAILURES_LEVEL = 7;
 export const INTERLOCK_LEVEL = 8;
 /** From this feature level on, every node checks the `expectedScore` of an attribute change. */
 export const INCREMENT_LEVEL = 8;
+/** From this feature level on, no DC hands back a turn that it got through a witness. */
+export const WITNESS_TURN_LEVEL = 8;

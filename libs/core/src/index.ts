@@ -86,6 +86,7 @@ export {
   LEDGER_TRIM_LEVEL,
   IDLE_MODE_LEVEL,
   INCREMENT_LEVEL,
+  WITNESS_TURN_LEVEL,
   INTERLOCK_LEVEL,
   PENDING_OPERATIONS_LEVEL,
   RELOAD_LEVEL,
@@ -158,3 +159,4 @@ export { CRASH_REPORTS_ATTRIBUTE, parseCrashReportStatus } from "./crash-report-
 export type { CrashReportStatus } from "./crash-report-status.ts";
 export { stopWaitSeconds } from "./stop-wait.ts";
 export { zoneAbbreviationWarning } from "./zone-abbreviation.ts";
+export { DEVICE_NOT_TESTED } from "./untested-device.ts";

@@ -112,3 +112,4 @@ export { readDisk } from "./sbd/sectors.ts";
 export type { SbdStatus } from "./types.ts";
 export { runSbd } from "./sbd/sbd-driver.ts";
 export type { SbdSender } from "./sbd/sbd-driver.ts";
+export { hasGivenWay } from "./gateway/preempt-power-status-queries.ts";

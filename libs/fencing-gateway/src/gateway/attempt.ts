@@ -45,7 +45,7 @@ import {
   describeProgress,
   unconfirmedOutcome,
 } from "./device-progress.ts";
-import { isAdvisoryCheck } from "./preempt-power-status-queries.ts";
+import { isAdvisoryCheck, waitsForBusyDevice } from "./preempt-power-status-queries.ts";
 import {
   isSingleOn,
   isWorthPolling,
@@ -446,8 +446,7 @@ function finishCommand(
     powered: result.kind === "done" && asksPower ? result.powered : before.powered,
   };
   const pauseMs = busyPauseMs(result);
-  // The sender of an advisory request repeats it, and must learn that the device is busy
-  const waitsIfBusy = attempt.request.isAdvisory !== true && !isSingleOn(progress);
+  const waitsIfBusy = waitsForBusyDevice(attempt.request) && !isSingleOn(progress);
   if (pauseMs !== null && waitsIfBusy && isInCommandTime(progress, nowMs + pauseMs)) {
     const busy = { ...progress, busyTries: progress.busyTries + 1 };
     return scheduleStep(attempt, busy, { next: "command", pauseMs, nowMs });

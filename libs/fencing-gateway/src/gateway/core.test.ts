@@ -1448,3 +1448,12 @@ test("an agent that reports an unknown machine as off is not searched by its sta
   const world = play(fresh(), { inputs, answers: scripted("bad bad") });
   expect(withoutSaves(world)).toBe("d.list d.list reply1:failed");
 });
+
+test.each([
+  { name: "a device check waits", targetBootId: null, want: "succeeded" },
+  { name: "the check of a suspect does not wait", targetBootId: "boot", want: "unknown" },
+])("$name for a busy device", ({ targetBootId, want }) => {
+  const inputs = [asked(1, { ...powerCheck("node2"), targetBootId })];
+  const { trace } = play(fresh(), { inputs, answers: scripted("busy busy =on") });
+  expect(trace.at(-1)).toBe(`reply1:${want}`);
+});

@@ -14,6 +14,7 @@
 import { type Authority, type MonotonicMs, type NodeName, compareAuthority } from "@quorate/core";
 import {
   ABORT_WAIT_MS,
+  GAVE_WAY,
   givesWay,
   restoresPower,
   blocksPowerCommand,
@@ -383,7 +384,7 @@ class Core {
   #preempt(mustEnd: (job: Job, at: number) => boolean, nowMs: MonotonicMs): void {
     for (const job of this.#jobs.filter(mustEnd)) {
       const what = isPower(job.request) ? "power-on" : "power check";
-      this.#abort(job, `the ${what} was aborted for a fencing`, nowMs);
+      this.#abort(job, `the ${what} ${GAVE_WAY}`, nowMs);
     }
   }
 

@@ -41,3 +41,19 @@ export function probeReply({ fenceId }: FenceRequest): FenceReply {
   const nothing = { device: null, powered: null, targets: [], elapsedMs: 0 };
   return { fenceId, outcome: "succeeded", detail: "the fencing-gateway is ready", ...nothing };
 }
+
+/**
+ * The sender of an advisory request repeats it, and must learn that the device is busy. A status
+ * request that names no boot tests the device itself, and a busy device is not a broken one.
+ */
+export function waitsForBusyDevice({ isAdvisory, action, targetBootId }: FenceRequest): boolean {
+  return isAdvisory !== true || (action === "status" && targetBootId === null);
+}
+
+/** Gateways of earlier releases send the same words, so they must not change. */
+export const GAVE_WAY = "was aborted for a fencing";
+
+/** True if a check was aborted, so that its reply says nothing about the device. */
+export function hasGivenWay({ outcome, detail }: FenceReply): boolean {
+  return outcome === "refused" && detail.endsWith(GAVE_WAY);
+}

@@ -1,5 +1,5 @@
 /** Checks that each node can be fenced, and has the agents and secrets to fence the others. */
-import { installCommand } from "@quorate/core";
+import { DEVICE_NOT_TESTED, installCommand } from "@quorate/core";
 import { type Fault, error, note, warning } from "./fault.ts";
 import { TIMED_OUT } from "./node-facts.ts";
 import type { Site } from "./preflight-input.ts";
@@ -11,6 +11,8 @@ export function* checkFenceDevices({ fencing = [] }: Site): Iterable<Fault> {
     if (device === null) {
       const remedy = "configure a fence device (class stonith) with this node in pcmk_host_list";
       yield error(node, detail, remedy);
+    } else if (detail === DEVICE_NOT_TESTED) {
+      yield error(node, `${device} was ${detail}`, "run the check again");
     } else if (!isProven) {
       const remedy = `see docs/fencing.md, then: quorate fence rehearse --device ${device}`;
       yield error(node, `${device} cannot be relied on to fence it: ${detail}`, remedy);

@@ -31,7 +31,7 @@ export class AccessWatch {
     const checks = this.#checks();
     if (checks.length === 0) return this.#pause();
     const check = checks[this.#turn++ % checks.length]!;
-    const request = { ...statusRequest(check, this.#ports.newId()), isAdvisory: true } as const;
+    const request = statusRequest(check, this.#ports.newId());
     this.#dueAtMs = Number.POSITIVE_INFINITY;
     this.#ports.askGateway(check.gateway, request, (reply) => this.#onReply(check, reply));
   }

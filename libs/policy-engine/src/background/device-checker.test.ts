@@ -12,7 +12,7 @@ const CIB = `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_
 const SETTLED_MS = 20_000;
 
 /** Node a of a two-node cluster whose DC is `dc`. */
-function bench(dc: string, intervalMs = 60_000) {
+function bench(dc: string, intervalMs = 60_000, answer = {}) {
   const parsed = parseCib(CIB);
   if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
@@ -27,7 +27,7 @@ function bench(dc: string, intervalMs = 60_000) {
     askGateway(gateway, { fenceId, action, target }, onReply) {
       asked.push(`${action} of ${target} by ${gateway}`);
       const reply = { fenceId, outcome: "succeeded", powered: true, device: "pdu" } as const;
-      onReply({ ...reply, detail: "on", targets: [], elapsedMs: 1 });
+      onReply({ ...reply, detail: "on", targets: [], elapsedMs: 1, ...answer });
     },
   });
   const pass = (ms: number): void => {
@@ -48,4 +48,13 @@ test("nothing is checked on a follower, or when checks are disabled", () => {
     pass(SETTLED_MS);
     expect(asked).toEqual([]);
   }
+});
+
+test.each([
+  { detail: "the power check was aborted for a fencing", isFailure: false },
+  { detail: "too many requests in progress", isFailure: true },
+])("a refused check is a failure unless it gave way: $detail", ({ detail, isFailure }) => {
+  const { asked, submitted, pass } = bench("a", 60_000, { outcome: "refused", detail });
+  pass(60_000);
+  expect([asked.length, submitted.length > 0]).toEqual([isFailure ? 4 : 2, isFailure]);
 });

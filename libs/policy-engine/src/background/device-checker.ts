@@ -41,16 +41,8 @@ export class DeviceChecker {
     const step = this.#schedule.next(engine.replica, timeOf(context));
     if (step === null) return;
     this.#isChecking = true;
-    // The check of a dead device would otherwise hold up every fencing level of its node
-    const request = { ...statusRequest(step, newId()), isAdvisory: true } as const;
-    askGateway(step.gateway, request, (reply) => {
+    askGateway(step.gateway, statusRequest(step, newId()), (reply) => {
       if (!isDc(context)) this.#schedule.reset();
-      const isFencing = engine.replica.fences.some(({ outcome }) => outcome === "pending");
-      if (reply.outcome === "refused" && isFencing) {
-        // The check gave way, and is repeated after the fencing
-        this.#isChecking = false;
-        return;
-      }
       const result = judgeStatusReply(step, reply, engine.report);
       const changes = this.#schedule.onResult(engine.replica, result, timeOf(context));
       submitInOrder(context, changes, (error) => {

@@ -6,7 +6,7 @@
  * libs/fencing-gateway), and a changed result raises an event.
  */
 import { type XmlElement, child } from "@quorate/cib";
-import type { MonotonicMs, NodeName, Time } from "@quorate/core";
+import { DEVICE_NOT_TESTED, type MonotonicMs, type NodeName, type Time } from "@quorate/core";
 import {
   type FenceLevel,
   type DeviceCheckRecord,
@@ -101,6 +101,12 @@ export class DeviceCheckSchedule {
   onResult(replica: Replica, result: DeviceCheckResult, time: Time): readonly DeviceCheckCommand[] {
     const check = this.#check;
     if (check === null || check.left[0]?.target !== result.node) return [];
+    if (result.detail === DEVICE_NOT_TESTED) {
+      // The check begins again, because the fencing may remove its target or its gateway
+      this.#check = null;
+      this.#notBeforeMs = time.nowMs + RETRY_MS;
+      return [];
+    }
     check.left.shift();
     check.results.push(result);
     if (check.left.length > 0) return [];

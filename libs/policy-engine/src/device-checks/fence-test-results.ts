@@ -2,7 +2,7 @@
  * Records the results of `quorate fence rehearse` in the log, so that the cluster status shows the
  * same results.
  */
-import type { NodeName } from "@quorate/core";
+import { DEVICE_NOT_TESTED, type NodeName } from "@quorate/core";
 import {
   DEVICE_CHECK_ATTRIBUTE,
   canBeChecked,
@@ -32,7 +32,7 @@ export function fenceTestChanges(
 ): readonly DeviceCheckCommand[] {
   if (!isFencingEnabled(replica.cib.root)) return [];
   return replica.view.members.flatMap(({ node }) => {
-    const own = results.filter((result) => result.node === node);
+    const own = results.filter((one) => one.node === node && one.detail !== DEVICE_NOT_TESTED);
     return own.length === 0 ? [] : nodeChanges(replica, { node, results: own }, atMs);
   });
 }

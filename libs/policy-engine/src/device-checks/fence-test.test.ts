@@ -85,3 +85,12 @@ test.each([
   const { isProven, detail } = judgeFenceTest(step!, reply, true);
   expect(`${isProven ? "proven" : "open"}: ${detail}`).toMatch(want);
 });
+
+test("a node that has never joined is tested if it has a device", () => {
+  const plans = ["a b", "a"].map((hosts) => {
+    const replica = cluster(device("one", hosts), ["a"]);
+    replica.nodes.set("b", { ...replica.nodes.get("b")!, condition: "left", bootId: null });
+    return words(replica).filter((line) => line.startsWith("b"));
+  });
+  expect(plans).toEqual([["b one by a"], []]);
+});

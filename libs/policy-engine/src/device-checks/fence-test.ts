@@ -3,7 +3,7 @@
  * gateway that would fence the node, and is compared with whether the node is actually running.
  */
 import { clusterValue } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
+import { DEVICE_NOT_TESTED, type NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   type FenceReply,
@@ -14,6 +14,7 @@ import {
   deviceTimes,
   fencePlan,
   gatewaysFor,
+  hasGivenWay,
   isSbd,
   sbdNoticeOf,
   switchingLevels,
@@ -55,9 +56,10 @@ export function planFenceTest(replica: Replica, only: string | null): FenceTestP
   const gaps: DeviceCheckResult[] = [];
   const witnesses = witnessesIn(replica);
   for (const target of [...nodes.keys()].toSorted()) {
-    if (witnesses.includes(target)) continue;
     const query = planQuery(replica, target);
     const own = devicesToTest(query);
+    // A witness needs no device. An added node looks the same until it joins, and may have one
+    if (own.length === 0 && witnesses.includes(target)) continue;
     const gap = (device: string | null, detail: string): void =>
       void gaps.push({ node: target, device, gateway: null, isProven: false, detail });
     if (own.length === 0 && only === null) {
@@ -126,10 +128,12 @@ function withSbdNotice(
 /** `isAlive` is true if the target is known to be running. */
 export function judgeFenceTest(
   { target: node, device, gateway, isOptional, isIsolated: isFenced }: FenceTestStep,
-  { outcome, powered, detail, isNotCovered, sbd }: FenceReply,
+  reply: FenceReply,
   isAlive: boolean,
 ): DeviceCheckResult {
   const about = { node, device: device.id, gateway };
+  const { outcome, powered, detail, isNotCovered, sbd } = reply;
+  if (hasGivenWay(reply)) return { ...about, isProven: false, detail: DEVICE_NOT_TESTED };
   if (isOptional === true && isNotCovered === true)
     return { ...about, isProven: false, detail, isUncovered: true };
   if (outcome !== "succeeded" || powered === null) return { ...about, isProven: false, detail };

@@ -23,6 +23,8 @@ export function statusRequest({ target, device }: FenceTestStep, fenceId: string
     target,
     targetBootId: null,
     devices: [device],
+    // The check of a dead device would otherwise hold up every fencing level of its node
+    isAdvisory: true,
     ...requestTimes([device], { action: "status", target, deviceTimeoutMs: TIMEOUT_MS }),
   };
 }

@@ -27,14 +27,20 @@ function cluster(devices: readonly string[]) {
     const proof = { node, name: "fencing-proof", value: "proven=1" };
     apply({ kind: "attribute", atMs: 1, requestId: node, ...proof });
   }
-  const state = { broken: [] as readonly string[], canCommit: true };
+  const state = { broken: [] as readonly string[], canCommit: true, isFencing: false };
   const call = fenceTestCall({
     engine: { replica, report: null },
     newId: () => "id",
     log: silentLogger,
     clock: { nowMs: () => 0, wallMs: () => 9_000 },
-    async askGateway(_: string, { fenceId, devices: [device] }: FenceRequest): Promise<FenceReply> {
+    async askGateway(
+      _: string,
+      { fenceId, devices: [device], isAdvisory }: FenceRequest,
+    ): Promise<FenceReply> {
       const reply = { fenceId, device: device!.id, targets: [], elapsedMs: 1 };
+      const detail = "the power check was aborted for a fencing";
+      if (state.isFencing && isAdvisory)
+        return { ...reply, outcome: "refused", powered: null, detail };
       return state.broken.includes(device!.id)
         ? { ...reply, outcome: "failed", powered: null, detail: "no answer" }
         : { ...reply, outcome: "succeeded", powered: true, detail: "on" };
@@ -88,4 +94,12 @@ test("the results are returned even if they cannot be recorded", async () => {
   const { call, state } = cluster(["pdu"]);
   state.canCommit = false;
   expect((await call({})).proofs.map(({ isProven }) => isProven)).toEqual([true, true]);
+});
+
+test("a test gives way to a fencing, and then neither passes nor records anything", async () => {
+  const { call, state, events, recorded } = cluster(["pdu"]);
+  state.isFencing = true;
+  const untested = { isProven: false, detail: expect.stringMatching(/^not tested/) };
+  expect((await call({})).proofs).toMatchObject([untested, untested]);
+  expect([events, recorded()]).toEqual([[], ["proven at 1000", "proven at 1000"]]);
 });

@@ -8,6 +8,7 @@ import {
   addChangeAction,
   addQueryAction,
 } from "@quorate/cli";
+import { DEVICE_NOT_TESTED } from "@quorate/core";
 import { localTimeText, visibleLine } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
 import type { FenceAction } from "@quorate/wire";
@@ -181,16 +182,18 @@ async function rehearse(cli: Cli, options: OutputOption & { device?: string }): 
   else for (const line of proofs.map(deviceCheckLine)) cli.printLine(line);
   const open = proofs.filter(({ isProven }) => !isProven);
   if (open.length === 0) return EXIT.ok;
-  const nodes = [...new Set(open.map(({ node }) => node))].join(", ");
+  const failed = open.filter(({ detail }) => detail !== DEVICE_NOT_TESTED);
+  if (failed.length === 0)
+    throw new CommandFailure(EXIT.error, "the fence test was interrupted. Run it again");
+  const nodes = [...new Set(failed.map(({ node }) => node))].join(", ");
   const why = "if such a node is lost, its resources may not be able to fail over";
   throw new CommandFailure(EXIT.error, `the fence test failed for ${nodes}: ${why}`);
 }
 
 function deviceCheckLine({ node, device, gateway, isProven, detail }: FencingProof): string {
   const way = device === null ? "" : ` ${device}${gateway === null ? "" : ` by ${gateway}`}:`;
-  return (
-    `${node.padEnd(12)} ${isProven ? "reachable " : "FAILED    "}${way} ` + `${visibleLine(detail)}`
-  );
+  const unproven = detail === DEVICE_NOT_TESTED ? "UNKNOWN   " : "FAILED    ";
+  return `${node.padEnd(12)} ${isProven ? "reachable " : unproven}${way} ${visibleLine(detail)}`;
 }
 
 async function confirmFence(cli: Cli, node: string, checked: boolean): Promise<number> {
