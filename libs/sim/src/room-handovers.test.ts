@@ -1,4 +1,5 @@
 /** Which of two rooms keeps the leadership when only the witness reaches both. */
+import { DEFAULT_RUN_OPTIONS } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import { activeOf, dcOf } from "./matrix/matrix-cluster.ts";
 import { createRooms, settleRooms } from "./matrix/room-cluster.ts";
@@ -15,17 +16,21 @@ function start(cell: RoomCell) {
   const dc = dcOf(world)!;
   function set(node: string, name: string, value: string): void {
     const head = { kind: "attribute", atMs: world.time().wallMs, requestId: node + name } as const;
-    dc.request(head.requestId, { ...head, node, name, value }, () => {});
+    dcOf(world)!.request(head.requestId, { ...head, node, name, value }, () => {});
     world.run(world.queue.nowMs + 5_000);
   }
   /** Returns the nodes that were switched off. */
   function strike(): readonly string[] {
+    const from = world.notes.length;
     injectRoomFault(cell.fault, { world, ...rooms, pauseToleranceMs });
     world.run(world.queue.nowMs + 45_000);
     expect(activeOf(world)?.name, "the node that serves").toBeDefined();
-    return world.notes.flatMap((note) => /power off (n\d)$/.exec(note)?.[1] ?? []).toSorted();
+    return world.notes
+      .slice(from)
+      .flatMap((note) => /power off (n\d)$/.exec(note)?.[1] ?? [])
+      .toSorted();
   }
-  return { ...rooms, dc: dc.name, set, strike };
+  return { ...rooms, world, dc: dc.name, set, strike };
 }
 
 test.each([
@@ -67,6 +72,47 @@ test("a node in standby gets no turn", () => {
     shape: "1+1+witness-bmc",
     victim: "active-dc",
   });
+  set(other[0]!, "standby", "on");
+  expect(strike()).toEqual(other);
+});
+
+test.each(["dc", "active-dc"] as const)("a room-mate in standby gets no turn: %s", (victim) => {
+  const { struck, set, strike } = start({
+    fault: "rooms-link-blocks-bus",
+    shape: "2+2+witness-bmc",
+    victim,
+  });
+  for (const node of struck) set(node, "standby", "on");
+  expect(strike()).toEqual(struck);
+});
+
+const CUT = {
+  fault: "rooms-link-cut-not-devices",
+  shape: "1+1+witness-bmc",
+  victim: "dc",
+} as const;
+
+test("a drained DC does not fence the room that serves", () => {
+  const { world, struck, strike } = start(CUT);
+  const dc = dcOf(world)!;
+  const options = { ...DEFAULT_RUN_OPTIONS, hook: "apt" };
+  const change = { kind: "start", runKind: "reboot", options, nodes: struck } as const;
+  const head = { kind: "rolling", by: "root", atMs: world.time().wallMs, requestId: "r" } as const;
+  dc.request("r", { ...head, change }, () => {});
+  const isDrained = () => dc.engine!.replica.run?.turn?.isDrained;
+  for (let step = 0; step < 600 && !isDrained(); step += 1) world.run(world.queue.nowMs + 50);
+  expect(isDrained()).toBe(true);
+  expect(strike()).toEqual(struck);
+});
+
+test("the winner of one outage offers a turn in the next", () => {
+  const { world, struck, other, set, strike } = start(CUT);
+  set(struck[0]!, "standby", "on");
+  expect(strike()).toEqual(struck);
+  world.network.heal();
+  world.nodes.get(struck[0]!)!.powerOn();
+  world.run(world.queue.nowMs + 60_000);
+  expect(dcOf(world)!.name).toBe(other[0]);
   set(other[0]!, "standby", "on");
   expect(strike()).toEqual(other);
 });

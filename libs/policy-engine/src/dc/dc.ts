@@ -520,6 +520,7 @@ export class Dc {
     const leaves = this.#transitions.isLeaving(report.node);
     const isDue = executors.isUrgent && time.nowMs - sinceMs > CLAIM_GRACE_MS;
     const missing = isDue ? executors.missing : [];
+    if (executors.authority !== null && executors.missing.length === 0) transfer.onAllAnswered();
     transfer.consider({ report, mustBeFenced, leaves, missing }, time);
   }
 

@@ -1,6 +1,6 @@
 /** The Raft leader's duties besides being the DC: promoting learners, and handing over. */
 import { serializeCib } from "@quorate/cib";
-import type { Time } from "@quorate/core";
+import { type NodeName, type Time, WITNESS_TURN_LEVEL } from "@quorate/core";
 import { FIRST_LEVEL_REQUEST, INITIAL_CIB_REQUEST } from "@quorate/replica";
 import type { EngineParts } from "./engine-parts.ts";
 
@@ -53,15 +53,14 @@ export class LeaderDuties {
   }
 
   #handOverAsWitness({ nowMs }: Time): void {
-    const { witness, observations, consensus, replica, out } = this.#parts;
+    const { witness, observations, consensus, replica, stores, out } = this.#parts;
     const { term } = observations.raft;
     // Until then, the replica may lack the previous DC's reason to hand over
     if (!witness.isWitness || consensus.termAt(replica.applied) !== term) return;
-    const to = witness.successor(
-      observations.report,
-      { term, unreached: replica.unreached },
-      nowMs,
-    );
+    // Two DCs of an earlier release would pass the turn back and forth for ever
+    const unreached =
+      replica.featureLevel >= WITNESS_TURN_LEVEL ? replica.unreached : new Set<NodeName>();
+    const to = witness.successor(observations.report, { term, unreached, stores }, nowMs);
     if (to !== null) out.raft({ kind: "transfer", to });
   }
 

@@ -18,6 +18,7 @@ import {
   type Replica,
   hasFenceIntent,
   nodeAttribute,
+  nodeState,
   transientAttribute,
 } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
@@ -59,7 +60,7 @@ export class LeadershipTransfer {
   #unableSinceMs: number | null = null;
   #notes = 0;
   /** The nodes that the previous DC could not reach. The log forgets each one when it joins. */
-  readonly #unreachedBefore: ReadonlySet<NodeName>;
+  readonly #unreachedBefore: Set<NodeName>;
 
   constructor(options: LeadershipTransferOptions) {
     this.#options = options;
@@ -80,6 +81,11 @@ export class LeadershipTransfer {
     }
     for (const peer of report.peers) this.#handOverFor(peer, report, time);
     this.#handOverBeforeFencing(report, time);
+  }
+
+  /** Call once every member has answered this DC. The outage that made it the DC is then over. */
+  onAllAnswered(): void {
+    this.#unreachedBefore.clear();
   }
 
   /** Hands over to a node that may be the first member of a starting cluster. */
@@ -189,12 +195,18 @@ export class LeadershipTransfer {
     const helps = !isApart(peer) || !ownSide.some(({ node }) => this.#takesResources(node));
     const offersTurn =
       helps && this.#takesResources(peer.node) && !this.#unreachedBefore.has(report.node);
-    return bridgesTo(peer, report).filter((one) => offersTurn || !this.#isWitness(one));
+    const bridges = bridgesTo(peer, report).filter((one) => offersTurn || !this.#isWitness(one));
+    const hasWitness = bridges.some((one) => this.#isWitness(one) && this.#mayLead(one));
+    if (!hasWitness || this.#takesResources(report.node)) return bridges;
+    // A room-mate in standby would use up the handover, and then fence the room that serves
+    return bridges.filter((one) => this.#isWitness(one) || this.#takesResources(one.node));
   }
 
   #takesResources(node: NodeName): boolean {
-    const standby = nodeAttribute(this.#options.replica.cib, node, "standby");
-    return this.#stays(node) && parseBoolean(standby ?? "") !== true;
+    const { cib } = this.#options.replica;
+    const standby = nodeAttribute(cib, node, "standby");
+    const isDrained = nodeState(cib, node)?.attributes["rolling"] === "drained";
+    return this.#stays(node) && !isDrained && parseBoolean(standby ?? "") !== true;
   }
 
   #mayLead({ node, state, mutual, progress, links }: PeerReport): boolean {
