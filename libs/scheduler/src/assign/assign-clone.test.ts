@@ -22,3 +22,18 @@ test("a cloned group whose instances all run follows its primary to another node
     .map(({ resource, node }) => `${resource} ${node}`);
   expect(starts).toEqual(["a n2", "b n2"]);
 });
+
+test("an interleaved clone that would rather avoid another clone comes to rest", () => {
+  const movesFrom = (node) => {
+    const xml = sketchCib({
+      resources: [
+        clone("disks", primitive("disk")),
+        clone("dbs", primitive("db"), "clone-max=1 interleave=true"),
+      ],
+      constraints: [colocation("dbs", "disks", -50)],
+      nodes: { n1: "disk", n2: "disk", [node]: "disk db" },
+    });
+    return schedule(parseCib(xml).value.cib, 0).actions.some(({ resource }) => resource === "db:0");
+  };
+  expect(["n1", "n2"].map(movesFrom)).toContain(false);
+});

@@ -217,11 +217,11 @@ function applyBundlePrimary(
 
 /**
  * True if each instance of the dependent clone or bundle is paired with one instance of `clone`.
- * Pacemaker also pairs the instances of a mandatory anti-colocation. Each then avoids only one
+ * Pacemaker also pairs the instances of an anti-colocation. Each then avoids only one
  * instance of `clone`, and may change its node at every decision.
  */
 export function isPairedWith(clone: Resource, { dependent, score }: Colocation): boolean {
-  if (score <= -INFINITY) return false;
+  if (score < 0) return false;
   return isInterleaved(dependent) && perNodeMax(dependent) === perNodeMax(clone);
 }
 
