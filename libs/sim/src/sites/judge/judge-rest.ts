@@ -30,7 +30,7 @@ export function judgeRefusal(
 
 /** Returns the objections to the state. `active` has the copies that run. */
 export function judgeRest(rules: Rules, active: readonly Copy[], nowMs: number): readonly string[] {
-  const restricted = restrictedPrimitives(rules);
+  const restricted = restrictedPrimitives(rules, active);
   const free = [...rules.primitives.values()].filter(({ id }) => !restricted.has(id));
   return [
     ...active.flatMap((copy) => surplus(copy, rules, active)),
@@ -85,10 +85,11 @@ function missingMonitors(copy: Copy, rules: Rules, nowMs: number): readonly stri
 }
 
 /** Returns the primitives that the configuration may keep down. Only a scheduler could say more. */
-function restrictedPrimitives(rules: Rules): ReadonlySet<string> {
+function restrictedPrimitives(rules: Rules, active: readonly Copy[]): ReadonlySet<string> {
   const { primitives, ties, banned } = rules;
   const restricted = new Set(banned);
-  for (const { id, isHeldDown } of primitives.values()) if (isHeldDown) restricted.add(id);
+  for (const one of primitives.values())
+    if (one.isHeldDown || hasScatteredPartners(one, rules, active)) restricted.add(one.id);
   for (const { kind, dependent, dependentRole, primaries, primaryRole } of ties) {
     const lacksRole = primaries.some((id) => primitives.get(id)!.most[primaryRole] === 0);
     const mayLackInstance =
@@ -101,4 +102,31 @@ function restrictedPrimitives(rules: Rules): ReadonlySet<string> {
       if (dependent === id || primaries.includes(id))
         for (const tied of [dependent, ...primaries]) restricted.add(tied);
   return restricted;
+}
+
+/**
+ * An interleaved instance needs all its partners on its own node, and an order does not bring them
+ * together. True if they all run, but share no node. The judge of outages still demands the alarm.
+ */
+function hasScatteredPartners(
+  { id, isInterleaved }: Primitive,
+  { primitives, ties }: Rules,
+  active: readonly Copy[],
+): boolean {
+  if (!isInterleaved) return false;
+  const own = ties.filter((tie) => tie.dependent === id && tie.dependentRole === "started");
+  const partners = own.filter(
+    ({ kind, primaries, isAnyOf }) =>
+      kind === "after" && isAnyOf !== true && primitives.get(primaries[0]!)!.isCloned,
+  );
+  if (partners.length === 0) return false;
+  const hosts = [...partners, ...own.filter(({ kind }) => kind === "with")].map((tie) =>
+    active
+      .filter(({ primitive, has }) => tie.primaries.includes(primitive) && has[tie.primaryRole])
+      .map(({ node }) => node),
+  );
+  return (
+    hosts.every((nodes) => nodes.length > 0) &&
+    !hosts[0]!.some((node) => hosts.every((nodes) => nodes.includes(node)))
+  );
 }
