@@ -14,7 +14,7 @@ import { INFINITY } from "../model/score.ts";
 import { ban } from "../read/resources.ts";
 import { assignBundle } from "./assign-bundle.ts";
 import { assignClone } from "./assign-clone.ts";
-import { applyPrimary, hasUsableNode, sortNodes } from "./colocation-scores.ts";
+import { applyPrimary, isPairedWith, hasUsableNode, sortNodes } from "./colocation-scores.ts";
 import { considerDependent } from "./dependent-preferences.ts";
 import { explainChoice } from "./explain-choice.ts";
 import { sortByPlacement } from "./placement-order.ts";
@@ -98,8 +98,11 @@ function assignPrimitive(
  * out the last node that would satisfy a mandatory colocation.
  */
 function applyColocations(cluster: Cluster, resource: Resource): void {
-  const followed = asDependent(resource),
-    following = asPrimary(resource);
+  // Pairing settles on one node, so the other colocations must have ruled out theirs
+  const isPairing = (one: Colocation): number =>
+    Number(isMandatory(one) && one.primary.kind === "clone" && isPairedWith(one.primary, one));
+  const followed = asDependent(resource).toSorted((a, b) => isPairing(a) - isPairing(b));
+  const following = asPrimary(resource);
   for (const mandatory of MANDATORY_FIRST) {
     for (const colocation of followed)
       if (isMandatory(colocation) === mandatory) followPrimary(cluster, resource, colocation);

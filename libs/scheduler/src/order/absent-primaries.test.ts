@@ -278,3 +278,45 @@ test.each([
   });
   expect(operations(site).filter((one) => /^(start|stop)/.test(one))).toEqual(want);
 });
+
+describe("an interleaved clone", () => {
+  const disks = sketch.clone("disks", sketch.primitive("disk"));
+  const dbs = (meta) => sketch.clone("dbs", sketch.primitive("db"), `interleave=true ${meta}`);
+  const after = sketch.order("disks", "dbs");
+  const noDisk = sketch.location("disks", "n1", "-INFINITY");
+  const steps = (given) =>
+    schedule(parseCib(sketch.sketchCib(given)).value.cib, 0)
+      .graph.actions.filter(({ kind, resource }) => kind === "rsc" && resource === "db")
+      .filter(({ task }) => task !== "monitor")
+      .map(({ task, node }) => `${task} ${node}`);
+
+  test("stays with its partner although it once ran on a node that it prefers", () => {
+    const constraints = [after, noDisk, sketch.location("dbs", "n1", 500)];
+    const nodes = { n1: "", n2: "disk db", n3: "disk db db:stop" };
+    expect(steps({ resources: [disks, dbs("clone-max=1")], constraints, nodes })).toEqual([]);
+  });
+
+  test("gets another primary at once if the primary's partner stops", () => {
+    const planned = steps({
+      resources: [disks, dbs("promotable=true")],
+      constraints: [after, noDisk],
+      nodes: { n1: "disk db:promote", n2: "disk db" },
+      attributes: { n1: "master-db=10", n2: "master-db=5" },
+    });
+    expect(planned).toContain("promote n2");
+  });
+
+  test("chooses a partner where its other colocations allow it", () => {
+    const planned = steps({
+      resources: [disks, sketch.primitive("ip"), dbs("clone-max=1")],
+      constraints: [
+        sketch.colocation("dbs", "disks", "INFINITY"),
+        sketch.colocation("dbs", "ip", "INFINITY"),
+        sketch.location("ip", "n2", "INFINITY"),
+        sketch.location("dbs", "n1", 50),
+      ],
+      nodes: { n1: "disk", n2: "disk ip" },
+    });
+    expect(planned).toEqual(["start n2"]);
+  });
+});

@@ -126,7 +126,7 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
     if (isColocated && !served.has(node))
       return [{ correction: "ban-clone", resource: clone.id, ...about }];
     const found: AbsentPrimary[] = [];
-    // Otherwise a working primary would be demoted for an instance that never starts
+    // Otherwise the promotion would go to, or stay with, an instance that cannot run
     if (!served.has(node) && winsPromotion(instance) && !mayHidePrimary(clone, node))
       found.push({ correction: "ban-promotion", resource: clone.id, ...about });
     // As in Pacemaker, the stop of an instance restarts the ordered dependents once
@@ -142,7 +142,7 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
 
 /** An order does not place an interleaved clone, so `clone-max` may put it where it cannot start. */
 function hasPartnersElsewhere(clone: Resource, tried: readonly Node[]): boolean {
-  if (clone.clone?.interleave !== true || tried.length < clone.children.length) return false;
+  if (clone.clone?.interleave !== true || tried.length < clone.clone.max) return false;
   const [first = [], ...others] = (findAction(clone, "start", null)?.inputs ?? [])
     .filter(({ flags }) => (flags & (ORDER.runnableLeft | ORDER.asymmetrical)) !== 0)
     .flatMap(({ first: { resource, task, notification } }) => {
@@ -160,8 +160,7 @@ function hasPartnersElsewhere(clone: Resource, tried: readonly Node[]): boolean 
 /** Reads the actions, because an interleaved order also resets the next role. */
 function winsPromotion(instance: Resource): boolean {
   return leavesOf(instance).some(
-    ({ actions, runningOn }) =>
-      runningOn.length === 0 && actions.some(({ task }) => task === "promote"),
+    ({ actions, role }) => role === "Promoted" || actions.some(({ task }) => task === "promote"),
   );
 }
 

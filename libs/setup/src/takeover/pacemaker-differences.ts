@@ -110,8 +110,8 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
   },
   {
     id: "interleaved-apart",
-    text: "an interleaved clone avoids all instances of a clone that it must not run with",
-    concerns: /"interleave".*<rsc_colocation [^>]*"-INFINITY"/s,
+    text: "an interleaved clone avoids all instances of a clone that it should not run with",
+    concerns: /"interleave".*<rsc_colocation [^>]*score="-/s,
   },
   {
     id: "interleaved-unpaired",
