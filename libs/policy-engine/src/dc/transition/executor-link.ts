@@ -238,6 +238,10 @@ export class ExecutorLink {
     return this.#closing();
   }
 
+  get isClosing(): boolean {
+    return this.#isClosing;
+  }
+
   /** Stops repeating `close`. The executor accepts commands again after the next claim. */
   reopen(): void {
     this.#isClosing = false;

@@ -3,6 +3,7 @@
  * this DC), commits the executor's operation history, sends commands and receives results. Source:
  * decision "Authority".
  */
+import { isClusterStopRequested } from "@quorate/cib";
 import {
   type Authority,
   type LogIndex,
@@ -23,6 +24,7 @@ import {
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
 import type { DcConfig } from "../../io/engine-config.ts";
 import type { Liveness } from "../../liveness/liveness.ts";
+import { isAskedToLeave } from "../../state-queries/leave-request.ts";
 import { resultsForLevel } from "./degraded-primary.ts";
 import {
   type CommandBody,
@@ -266,6 +268,14 @@ export class Executors {
     });
   }
 
+  /** A hung agent delays a `close`. If the leave is withdrawn meanwhile, every plan would fail. */
+  #reopenIfStaying(link: ExecutorLink): void {
+    const { cib } = this.#options.replica;
+    if (!link.isClosing || isAskedToLeave(cib, link.node) || isClusterStopRequested(cib)) return;
+    link.reopen();
+    this.#needsView = true;
+  }
+
   #drop(node: NodeName, time: Time): void {
     this.links.delete(node);
     this.#joined.delete(node);
@@ -293,6 +303,7 @@ export class Executors {
         return;
       case "refused":
         this.#outdated.add(link.node);
+        this.#reopenIfStaying(link);
         for (const tag of events.tags) ports.transitions.onRefused(tag, events.message, time);
         return;
       case "restarted":
