@@ -306,6 +306,21 @@ describe("an interleaved clone", () => {
     expect(planned).toContain("promote n2");
   });
 
+  test("does not draw its primary's address to a node without a partner", () => {
+    const planned = steps({
+      resources: [disks, sketch.primitive("ip"), dbs("promotable=true")],
+      constraints: [
+        after,
+        noDisk,
+        '<rsc_colocation id="c" rsc="dbs" rsc-role="Promoted" with-rsc="ip" score="INFINITY"/>',
+        sketch.location("dbs", "n1", 500),
+      ],
+      nodes: { n1: "", n2: "disk ip db:promote" },
+      attributes: { n2: "master-db=10" },
+    });
+    expect(planned).toEqual([]);
+  });
+
   test("chooses a partner where its other colocations allow it", () => {
     const planned = steps({
       resources: [disks, sketch.primitive("ip"), dbs("clone-max=1")],

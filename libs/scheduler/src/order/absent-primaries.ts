@@ -119,7 +119,9 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
       ? nodes.map(({ name }) => ({ ...about, node: name }))
       : [];
   }
-  const isColocated = asPrimary(clone).some(isMandatoryOnNode);
+  // The resource that the promoted role follows would be drawn to a node that the clone prefers
+  const followed = asDependent(clone).filter(({ dependentRole }) => dependentRole === "Promoted");
+  const isColocated = [...asPrimary(clone), ...followed].some(isMandatoryOnNode);
   const isOrdered = hasActiveOrderedDependent(clone);
   const corrections = blocked.flatMap(({ instance, node }): readonly AbsentPrimary[] => {
     const about = { node: node.name, primary: clone.id };
