@@ -51,7 +51,7 @@ export class Witness {
     const sinceMs = isFirst ? nowMs : this.#asked.sinceMs;
     const preferred = able
       .filter(({ node }) => unreached.has(node) && nowMs - sinceMs < CATCH_UP_MS)
-      .find(({ node }) => isFirst || stores.hasSentSince(node, sinceMs));
+      .find(({ node }) => isFirst || stores.hasSentSince(node, this.#asked.atMs));
     const next = preferred ?? able[this.#asked.times % Math.max(able.length, 1)];
     if (next === undefined) return null;
     const times = this.#asked.times + (preferred === undefined ? 1 : 0);

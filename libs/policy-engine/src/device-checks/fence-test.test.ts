@@ -86,11 +86,12 @@ test.each([
   expect(`${isProven ? "proven" : "open"}: ${detail}`).toMatch(want);
 });
 
-test("a node that has never joined is tested if it has a device", () => {
-  const plans = ["a b", "a"].map((hosts) => {
-    const replica = cluster(device("one", hosts), ["a"]);
+test("a node that has never joined is tested if a device names it", () => {
+  const listing = device("one", "dynamic-list").replace("host_list", "host_check");
+  const plans = [device("one", "a b"), device("one", "a"), listing].map((xml) => {
+    const replica = cluster(xml, ["a"]);
     replica.nodes.set("b", { ...replica.nodes.get("b")!, condition: "left", bootId: null });
     return words(replica).filter((line) => line.startsWith("b"));
   });
-  expect(plans).toEqual([["b one by a"], []]);
+  expect(plans).toEqual([["b one by a"], [], []]);
 });

@@ -14,6 +14,7 @@ import {
   deviceTimes,
   fencePlan,
   gatewaysFor,
+  hasDynamicHosts,
   hasGivenWay,
   isSbd,
   sbdNoticeOf,
@@ -59,7 +60,7 @@ export function planFenceTest(replica: Replica, only: string | null): FenceTestP
     const query = planQuery(replica, target);
     const own = devicesToTest(query);
     // A witness needs no device. An added node looks the same until it joins, and may have one
-    if (own.length === 0 && witnesses.includes(target)) continue;
+    if (witnesses.includes(target) && own.every(({ device }) => hasDynamicHosts(device))) continue;
     const gap = (device: string | null, detail: string): void =>
       void gaps.push({ node: target, device, gateway: null, isProven: false, detail });
     if (own.length === 0 && only === null) {
