@@ -50,7 +50,11 @@ export function drawConfiguration(
   const hasSet = count > 2 && dice.percent(25);
   const constraints = resources.flatMap((resource, at) => {
     const isTied = at > (hasSet ? 2 : 0) && dice.percent(80);
-    const ties = isTied ? drawTies(dice, dice.oneOf(resources.slice(0, at)), resource) : [];
+    const primary = isTied ? dice.oneOf(resources.slice(0, at)) : null;
+    // A ping that the set makes a dependent must place nothing: see `isPing`
+    const isCircular = hasSet && primary !== null && primary !== resources[0] && isPing(primary.id);
+    const ties = primary === null || isCircular ? [] : drawTies(dice, primary, resource);
+
     return [
       ...(isPing(resource.id) ? [] : ties),
       ...(dice.percent(35) ? [drawLocation(dice, resource, shape)] : []),

@@ -88,8 +88,7 @@ function missingMonitors(copy: Copy, rules: Rules, nowMs: number): readonly stri
 function restrictedPrimitives(rules: Rules, active: readonly Copy[]): ReadonlySet<string> {
   const { primitives, ties, banned } = rules;
   const restricted = new Set(banned);
-  for (const one of primitives.values())
-    if (one.isHeldDown || hasScatteredPartners(one, rules, active)) restricted.add(one.id);
+  for (const { id, isHeldDown } of primitives.values()) if (isHeldDown) restricted.add(id);
   for (const { kind, dependent, dependentRole, primaries, primaryRole } of ties) {
     const lacksRole = primaries.some((id) => primitives.get(id)!.most[primaryRole] === 0);
     const mayLackInstance =
@@ -101,7 +100,15 @@ function restrictedPrimitives(rules: Rules, active: readonly Copy[]): ReadonlySe
     for (const { dependent, primaries } of ties)
       if (dependent === id || primaries.includes(id))
         for (const tied of [dependent, ...primaries]) restricted.add(tied);
-  return restricted;
+  const unpaired = new Set(
+    [...primitives.values()].flatMap((one) =>
+      hasScatteredPartners(one, rules, active) ? one.id : [],
+    ),
+  );
+  for (const id of unpaired)
+    for (const { dependent, primaries } of ties)
+      if (primaries.includes(id)) unpaired.add(dependent);
+  return new Set([...restricted, ...unpaired]);
 }
 
 /**
