@@ -6,11 +6,23 @@
  * - Actions that need an unresponsive node are held back, together with the actions of all
  *   resources tied to them by constraints. No resource is stopped if its restart would be held
  *   back. An optional order after a held action is dropped.
+ * - No user starts on the strength of a copy that an earlier DC may be stopping there.
+
  */
-import { type Cib, attribute, child, makeElement, withChild } from "@quorate/cib";
+import { type Cib, attribute, child, configurationOf, makeElement, withChild } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import { gainOf, usesOf } from "@quorate/interlock";
 import type { Action, Graph } from "@quorate/transition";
-import { type Replica, historyOf, isActive, nodeState, resourceIndex } from "@quorate/replica";
+import {
+  type Replica,
+  configuredId,
+  historyOf,
+  holdersOf,
+  isActive,
+  nodeState,
+  resourceIndex,
+} from "@quorate/replica";
+import { isOperation } from "../../io/action-to-operation.ts";
 import { exclusiveNodes } from "../../state-queries/exclusive-nodes.ts";
 import { isSingle, topOf } from "../../state-queries/related-resources.ts";
 import { type HeldPlan, holdBack } from "./hold-back.ts";
@@ -18,6 +30,7 @@ import { type HeldPlan, holdBack } from "./hold-back.ts";
 export class UnresponsiveNodes {
   readonly #replica: Replica;
   #nodes: readonly NodeName[] = [];
+  #unclaimed: readonly NodeName[] = [];
 
   constructor(replica: Replica) {
     this.#replica = replica;
@@ -31,10 +44,11 @@ export class UnresponsiveNodes {
    * Sets the unresponsive members that the DC is waiting for. Returns the reason for a new
    * scheduler run, or null if no run is needed.
    */
-  update(nodes: readonly NodeName[]): string | null {
+  update(nodes: readonly NodeName[], unclaimed: readonly NodeName[] = []): string | null {
     const added = nodes.find((node) => !this.has(node));
     const removed = this.#nodes.find((node) => !nodes.includes(node));
     this.#nodes = nodes;
+    this.#unclaimed = unclaimed.filter((node) => this.has(node));
     if (added !== undefined) return `${added} does not respond`;
     return removed === undefined ? null : `${removed} responds again`;
   }
@@ -76,9 +90,29 @@ export class UnresponsiveNodes {
     const replica = this.#replica;
     const operations = graph.actions.filter(({ kind }) => kind === "rsc");
     const needNode = operations.filter(({ node }) => node !== null && this.has(node));
-    const blocked = needNode.filter((action) => !isPassive(action));
+    const blocked = [
+      ...needNode.filter((action) => !isPassive(action)),
+      ...this.#unfoundedGains(graph),
+    ];
     const resources = blocked.flatMap(({ resource }) => resource ?? []);
     return holdBack(graph, { resources, actions: needNode, followers: "overtake" }, replica);
+  }
+
+  /** The log has no commands to stop, so only a claim shows those that are in progress. */
+  #unfoundedGains({ actions }: Graph): readonly Action[] {
+    const { cib, ledger } = this.#replica;
+    const uses = this.#unclaimed
+      .flatMap((node) => historyAt(cib, node).filter(isActive))
+      .map((history) => configuredId(idOf(history)))
+      .filter((id) => holdersOf(ledger, id).every(({ node }) => this.#unclaimed.includes(node)))
+      .flatMap((id) => usesOf(configurationOf(cib.root), id))
+      .filter(({ alternatives }) => alternatives.length === 0);
+    const gains = new Set(
+      uses.flatMap(({ users, userRole }) => users.map((id) => `${id} ${userRole}`)),
+    );
+    return actions
+      .filter(isOperation)
+      .filter((one) => gains.has(`${configuredId(one.resource)} ${gainOf(one)?.role}`));
   }
 }
 

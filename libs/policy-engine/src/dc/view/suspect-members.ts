@@ -57,7 +57,10 @@ export class SuspectMembers {
       .filter((one) => one.isUnresponsive || (one.isWaitingForDisk && unclaimed.includes(one.node)))
       // The view that removes a node is the better reason for the scheduler to run
       .filter(({ node }) => this.unresponsive.has(node) || !liveness.isCondemned(node));
-    return this.unresponsive.update(nodes.map(({ node }) => node));
+    return this.unresponsive.update(
+      nodes.map(({ node }) => node),
+      unclaimed,
+    );
   }
 
   checkPower(authority: Authority, devicesInUse: ReadonlySet<string>, time: Time): void {
