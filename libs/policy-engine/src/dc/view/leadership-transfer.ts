@@ -197,8 +197,7 @@ export class LeadershipTransfer {
       helps && this.#takesResources(peer.node) && !this.#unreachedBefore.has(report.node);
     const bridges = bridgesTo(peer, report).filter((one) => offersTurn || !this.#isWitness(one));
     const hasWitness = bridges.some((one) => this.#isWitness(one) && this.#mayLead(one));
-    // If the heartbeats are cut, a room-mate is a bridge only while it still has a path
-    if (!hasWitness || isApart(peer) || this.#takesResources(report.node)) return bridges;
+    if (!hasWitness || this.#takesResources(report.node)) return bridges;
     // A room-mate in standby would use up the handover, and then fence the room that serves
     return bridges.filter((one) => this.#isWitness(one) || this.#takesResources(one.node));
   }
