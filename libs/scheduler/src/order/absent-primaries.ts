@@ -121,11 +121,12 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
   }
   // The resource that the promoted role follows would be drawn to a node that the clone prefers
   const followed = asDependent(clone).filter(({ dependentRole }) => dependentRole === "Promoted");
-  const isColocated = [...asPrimary(clone), ...followed].some(isMandatoryOnNode);
+  const isColocated = asPrimary(clone).some(isMandatoryOnNode);
   const isOrdered = hasActiveOrderedDependent(clone);
   const corrections = blocked.flatMap(({ instance, node }): readonly AbsentPrimary[] => {
     const about = { node: node.name, primary: clone.id };
-    if (isColocated && !served.has(node))
+        const attracts = followed.some(isMandatoryOnNode) && !mayHidePrimary(clone, node);
+    if ((isColocated || attracts) && !served.has(node))
       return [{ correction: "ban-clone", resource: clone.id, ...about }];
     const found: AbsentPrimary[] = [];
     // Otherwise the promotion would go to, or stay with, an instance that cannot run
