@@ -7,10 +7,9 @@ import { type Cib, configurationOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { Refusal, Step } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
-import { type Action, withPredecessors } from "@quorate/transition";
-import { isOperation } from "../io/action-to-operation.ts";
 import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
 import { bansFromFailedInstances } from "./failed-instances.ts";
+import { forcedRestarts } from "./forced-restarts.ts";
 import { strandedStops, withoutHeldShutdowns, withoutUsersOfFailed } from "./held-actions.ts";
 import { unconfirmedIn } from "./unconfirmed-copies.ts";
 import { type Conflict, orderUsersFirst } from "./user-orderings.ts";
@@ -48,10 +47,9 @@ export function planTransition(
     );
     for (const one of banned) bans.set(`${one.kind} ${keyOf(one)}`, one);
     if (banned.length > 0) continue;
-    const restarts = [
-      ...restartsWithoutPromotion(decision),
-      ...circularMigrations(decision),
-    ].filter((one) => !stops.has(keyOf(one)));
+    const restarts = forcedRestarts(decision, configuration).filter(
+      (one) => !stops.has(keyOf(one)),
+    );
     for (const one of restarts) stops.set(keyOf(one), one);
     if (restarts.length > 0) continue;
     const { graph, conflicts, upcoming } = orderUsersFirst(decision, configuration);
@@ -88,40 +86,6 @@ export function planTransition(
       for (const one of stranded) spared.set(keyOf(one), sparingOf(one));
     }
   }
-}
-
-/**
- * If another order restarts a primary, the scheduler omits its promotion, as Pacemaker does. Its users
- * would start on an unpromoted instance. A restart that is demanded from the outset includes it.
- */
-function restartsWithoutPromotion({ actions, state, graph }: Decision): readonly Amendment[] {
-  return actions.flatMap(({ task, role, resource: id, from: node, causes }): Amendment[] => {
-    if (task !== "Restart" || role !== "Promoted" || node === null) return [];
-    const copy = state.resources.find((one) => one.id === id);
-    const resource = copy?.anonymous === true ? copy.configId : id;
-    const tasks = graph.actions
-      .filter((one) => isOperation(one) && one.resource === resource && one.node === node)
-      .map((one) => one.task);
-    if (!tasks.includes("demote") || tasks.includes("promote")) return [];
-    return [{ kind: "stop", resource, node, reason: causes[0] ?? "its restart" }];
-  });
-}
-
-/**
- * A guest migrates after its clone has started, and stops before that clone does. If an instance
- * moves, the graph therefore has a cycle, and could end between a demotion and the promotion.
- */
-function circularMigrations({ graph: { actions } }: Decision): readonly Amendment[] {
-  const waitsForItself = ({ id, after }: Action): boolean =>
-    withPredecessors(
-      actions,
-      after.map((first) => actions[first]!),
-    ).has(id);
-  const reason = "its migration would wait for its own stop";
-  return actions
-    .filter(isOperation)
-    .filter((one) => one.task === "migrate_to" && waitsForItself(one))
-    .map(({ resource, node }) => ({ kind: "stop", resource, node, reason }));
 }
 
 function refusalOf(step: Conflict["step"], conflicts: readonly Conflict[]): Refusal {

@@ -1,0 +1,79 @@
+/** Finds the copies whose planned actions are unsafe, and that must stop and start instead. */
+import type { XmlElement } from "@quorate/cib";
+import { gainOf, usesOf } from "@quorate/interlock";
+import { configuredId } from "@quorate/replica";
+import type { Amendment, Decision } from "@quorate/scheduler";
+import { type Action, withPredecessors } from "@quorate/transition";
+import { isOperation } from "../io/action-to-operation.ts";
+
+export function forcedRestarts(
+  decision: Decision,
+  configuration: XmlElement,
+): readonly Amendment[] {
+  return [
+    ...restartsWithoutPromotion(decision),
+    ...circularMigrations(decision),
+    ...earlyMigrations(decision, configuration),
+  ];
+}
+
+/**
+ * If another order restarts a primary, the scheduler omits its promotion, as Pacemaker does. Its users
+ * would start on an unpromoted instance. A restart that is demanded from the outset includes it.
+ */
+function restartsWithoutPromotion({ actions, state, graph }: Decision): readonly Amendment[] {
+  return actions.flatMap(({ task, role, resource: id, from: node, causes }): Amendment[] => {
+    if (task !== "Restart" || role !== "Promoted" || node === null) return [];
+    const copy = state.resources.find((one) => one.id === id);
+    const resource = copy?.anonymous === true ? copy.configId : id;
+    const tasks = graph.actions
+      .filter((one) => isOperation(one) && one.resource === resource && one.node === node)
+      .map((one) => one.task);
+    if (!tasks.includes("demote") || tasks.includes("promote")) return [];
+    return [{ kind: "stop", resource, node, reason: causes[0] ?? "its restart" }];
+  });
+}
+
+/**
+ * A guest migrates after its clone has started, and stops before that clone does. If an instance
+ * moves, the graph therefore has a cycle, and could end between a demotion and the promotion.
+ */
+function circularMigrations({ graph: { actions } }: Decision): readonly Amendment[] {
+  const waitsForItself = ({ id, after }: Action): boolean =>
+    withPredecessors(
+      actions,
+      after.map((first) => actions[first]!),
+    ).has(id);
+  const reason = "its migration would wait for its own stop";
+  return actions
+    .filter(isOperation)
+    .filter((one) => one.task === "migrate_to" && waitsForItself(one))
+    .map(({ resource, node }) => ({ kind: "stop", resource, node, reason }));
+}
+
+/** The order of a clone does not reach the migration of an instance, so it would arrive too early. */
+function earlyMigrations(
+  { state, graph }: Decision,
+  configuration: XmlElement,
+): readonly Amendment[] {
+  const operations = graph.actions.filter(isOperation);
+  return operations
+    .filter(({ task }) => task === "migrate_to")
+    .flatMap((migration): readonly Amendment[] => {
+      const { resource, node } = migration;
+      const guest = configuredId(resource);
+      const isInstance = !state.resources.some(({ id }) => id === guest);
+      if (!isInstance) return [];
+      const awaited = withPredecessors(graph.actions, [migration]);
+      const late = operations.find(
+        (one) =>
+          !awaited.has(one.id) &&
+          usesOf(configuration, configuredId(one.resource)).some(
+            ({ role, users }) => role === gainOf(one)?.role && users.includes(guest),
+          ),
+      );
+      if (late === undefined) return [];
+      const reason = `its migration would not wait for ${late.resource}`;
+      return [{ kind: "stop", resource, node, reason }];
+    });
+}
