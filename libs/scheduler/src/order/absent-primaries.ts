@@ -125,7 +125,7 @@ function blockedInstances(clone: Resource): readonly AbsentPrimary[] {
   const isOrdered = hasActiveOrderedDependent(clone);
   const corrections = blocked.flatMap(({ instance, node }): readonly AbsentPrimary[] => {
     const about = { node: node.name, primary: clone.id };
-        const attracts = followed.some(isMandatoryOnNode) && !mayHidePrimary(clone, node);
+    const attracts = followed.some(isMandatoryOnNode) && !mayHidePrimary(clone, node);
     if ((isColocated || attracts) && !served.has(node))
       return [{ correction: "ban-clone", resource: clone.id, ...about }];
     const found: AbsentPrimary[] = [];
