@@ -84,6 +84,9 @@ export function testFailover(server: ReplicatedServer): void {
       await expect.poll(() => nodesOf("Unpromoted", "node1"), WAIT).toHaveLength(2);
       await expect.poll(scores, WAIT).toBe(server.scores);
       [primary = ""] = await nodesOf("Promoted", "node1");
+      const check = async (): Promise<string> =>
+        (await site.cluster.machine("node1").run("quorate check")).stdout;
+      await expect.poll(check, { timeout: 90_000, interval: 1_000 }).toMatch(/^CLUSTER OK/);
     });
 
     test("when the primary loses power, a replica with every row is promoted", async () => {
