@@ -50,7 +50,10 @@ export function acceptanceOf(found: Finding, state: State, wallMs: WallMs): Acce
   return [...all, ...implied].find((one) => covers(one, found));
 }
 
-/** Accepts the deliberate states that are new above `level`, so that an upgrade turns no monitoring red. */
+/**
+ * Accepts the deliberate states that are new above `level`, so that an upgrade turns no monitoring
+ * red.
+ */
 export function inheritedAcceptances(
   found: readonly Finding[],
   level: number,

@@ -1,4 +1,6 @@
-/** Finds the nodes that a rule on a measured attribute, such as a ping rule, takes from services. */
+/**
+ * Finds the nodes that a rule on a measured attribute, such as a ping rule, takes from services.
+ */
 import {
   type Cluster,
   INFINITY,

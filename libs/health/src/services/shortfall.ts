@@ -14,7 +14,9 @@ export interface Shortfall {
   /** The affected part of `resource`. */
   readonly id: string;
   readonly cause: string;
-  /** Set for an outage: the top-level resources that it depends on, and that do not serve either. */
+  /**
+   * Set for an outage: the top-level resources that it depends on, and that do not serve either.
+   */
   readonly needs?: readonly ResourceId[];
   /** Set if operations may still end the outage. It is over once each primitive has its role. */
   readonly awaits?: {

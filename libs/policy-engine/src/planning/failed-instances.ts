@@ -10,8 +10,9 @@ import type { Amendment, Decision } from "@quorate/scheduler";
 import { isOperation } from "../io/action-to-operation.ts";
 
 /**
- * Bans each start or promotion of a user beside such a copy. If no other copy serves, a user without
- * that role is banned everywhere. One that has the role may still move: the ban would only end it.
+ * Bans each start or promotion of a user beside such a copy. If no other copy serves, a user
+ * without that role is banned everywhere. One that has the role may still move: the ban would only
+ * end it.
  */
 export function bansFromFailedInstances(
   { state, graph }: Decision,

@@ -18,8 +18,9 @@ export function forcedRestarts(
 }
 
 /**
- * If another order restarts a primary, the scheduler omits its promotion, as Pacemaker does. Its users
- * would start on an unpromoted instance. A restart that is demanded from the outset includes it.
+ * If another order restarts a primary, the scheduler omits its promotion, as Pacemaker does. Its
+ * users would start on an unpromoted instance. A restart that is demanded from the outset includes
+ * it.
  */
 function restartsWithoutPromotion({ actions, state, graph }: Decision): readonly Amendment[] {
   return actions.flatMap(({ task, role, resource: id, from: node, causes }): Amendment[] => {
@@ -51,7 +52,9 @@ function circularMigrations({ graph: { actions } }: Decision): readonly Amendmen
     .map(({ resource, node }) => ({ kind: "stop", resource, node, reason }));
 }
 
-/** The order of a clone does not reach the migration of an instance, so it would arrive too early. */
+/**
+ * The order of a clone does not reach the migration of an instance, so it would arrive too early.
+ */
 function earlyMigrations(
   { state, graph }: Decision,
   configuration: XmlElement,

@@ -4,10 +4,11 @@ import type { EngineParts } from "./engine-parts.ts";
 import { LeaderDuties } from "./leader-duties.ts";
 
 test.each([
-  { name: "waits for a node that is catching up", featureLevel: 8, answers: true, want: "bbbba" },
-  { name: "does not wait for a silent node", featureLevel: 8, answers: false, want: "babab" },
-  { name: "prefers no node during an upgrade", featureLevel: 7, answers: true, want: "ababa" },
-])("a witness $name", ({ featureLevel, answers, want }) => {
+  { name: "waits for a node that is catching up", featureLevel: 8, heardMs: 6_000, want: "bbbba" },
+  { name: "does not wait for a silent node", featureLevel: 8, heardMs: -1, want: "babab" },
+  { name: "gives up a node that falls silent", featureLevel: 8, heardMs: 100, want: "bbaba" },
+  { name: "prefers no node during an upgrade", featureLevel: 7, heardMs: 6_000, want: "ababa" },
+])("a witness $name", ({ featureLevel, heardMs, want }) => {
   const peers = ["a", "b"].map((node) => ({ node, state: "alive", mutual: true }));
   const offers: string[] = [];
   const duties = new LeaderDuties({
@@ -15,7 +16,7 @@ test.each([
     observations: { raft: { term: 2 }, report: { peers } },
     replica: { featureLevel, unreached: new Set(["b"]) },
     consensus: { termAt: () => 2 },
-    stores: { hasSentSince: () => answers },
+    stores: { hasSentSince: (_, sinceMs) => heardMs >= sinceMs },
     maintenance: { repairDivergence: () => null },
     dc: { leading: false },
     out: { raft: ({ to }) => offers.push(to) },

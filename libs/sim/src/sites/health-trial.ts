@@ -18,9 +18,8 @@ export function demandSilence(world: World, sinceMs: number): void {
 }
 
 /**
- * Runs until each outage that the script has left has its alarm. If there is none, one site in three
- * loses a service now.
- * @throws Violation
+ * Runs until each outage that the script has left has its alarm. If there is none, one site in
+ * three loses a service now. @throws Violation
  */
 export function demandAlarm(world: World, workload: SiteWorkload): void {
   const { judge, outages, allowance } = workload;

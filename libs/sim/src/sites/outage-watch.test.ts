@@ -1,4 +1,6 @@
-/** The judge of outages accepts the product's alarms, and detects their sabotage during a script. */
+/**
+ * The judge of outages accepts the product's alarms, and detects their sabotage during a script.
+ */
 import { ProblemReporter } from "@quorate/policy-engine";
 import { describe, expect, test } from "vitest";
 import { type Undo, during, replace } from "../faults/patch-methods.ts";

@@ -6,7 +6,7 @@
  * - Actions that need an unresponsive node are held back, together with the actions of all
  *   resources tied to them by constraints. No resource is stopped if its restart would be held
  *   back. An optional order after a held action is dropped.
- * - No user starts on the strength of a copy that an earlier DC may be stopping there.
+ * - A dependent does not start if an earlier DC may be stopping its primary on such a node.
 
  */
 import { type Cib, attribute, child, configurationOf, makeElement, withChild } from "@quorate/cib";
@@ -92,14 +92,14 @@ export class UnresponsiveNodes {
     const needNode = operations.filter(({ node }) => node !== null && this.has(node));
     const blocked = [
       ...needNode.filter((action) => !isPassive(action)),
-      ...this.#unfoundedGains(graph),
+      ...this.#startsNeedingUnclaimedNodes(graph),
     ];
     const resources = blocked.flatMap(({ resource }) => resource ?? []);
     return holdBack(graph, { resources, actions: needNode, followers: "overtake" }, replica);
   }
 
-  /** The log has no commands to stop, so only a claim shows those that are in progress. */
-  #unfoundedGains({ actions }: Graph): readonly Action[] {
+  /** A stop is logged only when it ends, so an unclaimed executor may be running one. */
+  #startsNeedingUnclaimedNodes({ actions }: Graph): readonly Action[] {
     const { cib, ledger } = this.#replica;
     const uses = this.#unclaimed
       .flatMap((node) => historyAt(cib, node).filter(isActive))

@@ -25,7 +25,9 @@ interface Check {
 }
 
 export interface Reports {
-  /** The events about problems that have reached a recipient, oldest first. Null if some are late. */
+  /**
+   * The events about problems that have reached a recipient, oldest first. Null if some are late.
+   */
   readonly messages: readonly Message[] | null;
   readonly checks: () => Iterable<Check>;
 }

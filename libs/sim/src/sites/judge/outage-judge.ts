@@ -36,9 +36,9 @@ export interface OutageBounds {
 export interface OutageCounts {
   /** The outages of wanted services, not counting the wait for the first start. */
   followed: number;
-  /** Those for which a covering alarm was verified. */
+  /** The outages that had a critical alarm about the service or its cause. */
   alarmed: number;
-  /** The others that outlasted their bound beside a faulty machine, and had no verdict of OK. */
+  /** The long outages during a machine's fault, for which only "not OK" was checked. */
   noticed: number;
 }
 

@@ -1,4 +1,6 @@
-/** Reads where an administrator has asked resources not to run. Covers the syntax that sites use. */
+/**
+ * Reads where an administrator has asked resources not to run. Covers the syntax that sites use.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { originalName } from "./call.ts";
 import { descendants, idOf, named, pairsOf } from "./elements.ts";

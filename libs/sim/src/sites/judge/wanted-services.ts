@@ -17,7 +17,9 @@ export interface Wishes {
   readonly lostOn: (service: Service) => readonly string[];
 }
 
-/** Returns no node if the outage of the service is intended. `users` lead to it, and end a cycle. */
+/**
+ * Returns no node if the outage of the service is intended. `users` lead to it, and end a cycle.
+ */
 export function placesOf(
   service: Service,
   wishes: Wishes,

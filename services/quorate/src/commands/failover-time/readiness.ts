@@ -1,4 +1,7 @@
-/** `quorate readiness`: says for each node and failure domain whether a failover would work right now. */
+/**
+ * `quorate readiness`: says for each node and failure domain whether a failover would work right
+ * now.
+ */
 import { type Cli, type OutputAs, columnsOf, withOutputAs } from "@quorate/cli";
 import type { Verdict } from "@quorate/wire";
 import type { Command } from "commander";

@@ -119,7 +119,9 @@ async function whyHeld(
   return hold?.text ?? null;
 }
 
-/** The status lists an outage or an unfit standby only after a delay, so this applies its rules now. */
+/**
+ * The status lists an outage or an unfit standby only after a delay, so this applies its rules now.
+ */
 async function whyUnserved(
   cli: Cli,
   { kind }: WaitGoal,
