@@ -25,6 +25,8 @@ export interface Copy {
   failedTask: string | null;
   /** True if its last probe has failed, so that nobody knows whether it runs. */
   isInDoubt: boolean;
+  /** True if it is active, and its last probe has exited with 2 or 5. Its stop would fail. */
+  isUnconfirmed: boolean;
   /** True from a migration to another node until the stop that completes it. */
   hasMigrated: boolean;
   /** The call in progress, unless that is a recurring monitor. */
@@ -72,6 +74,8 @@ export class Copies {
       isPhantom: false,
       failedTask: null,
       isInDoubt: false,
+      isUnconfirmed: false,
+
       hasMigrated: false,
       busyWith: null,
       monitoringSinceMs: null,
@@ -112,6 +116,9 @@ export class Copies {
       copy.isHidden = copy.isStray;
     }
     if (task === "notify") return;
+    if (intervalMs === 0)
+      copy.isUnconfirmed = copy.has.started && task === "monitor" && [2, 5].includes(exitCode);
+
     copy.isInDoubt =
       task === "monitor" && intervalMs === 0 && rc === RC.error && !CANNOT_RUN.has(exitCode);
     if (rc === RC.error) copy.failedTask = task;
@@ -166,6 +173,8 @@ export class Copies {
 
 function lose(copy: Copy, servesUntilMs: number): void {
   copy.isInDoubt = false;
+  copy.isUnconfirmed = false;
+
   for (const role of ROLES) copy.has[role] = false;
   copy.hasMigrated = false;
   copy.isStray = false;

@@ -3,7 +3,7 @@ import { type Call, describe, primitiveOf } from "./call.ts";
 import { type Copy, ENDS, GAINS } from "./copies.ts";
 import { type Situation, isManaged, isPinned } from "./judge-harm.ts";
 import { EARLY_STARTS, EARLY_STOPS, mayFollow } from "./pacemaker-exceptions.ts";
-import type { Role, Rules, Tie } from "./rules.ts";
+import { type Role, type Rules, type Tie, withDependents } from "./rules.ts";
 
 /** Returns the objection to the call, or null. */
 export function judgeOrder(call: Call, situation: Situation): string | null {
@@ -81,7 +81,7 @@ function neededElsewhere(call: Call, role: Role, situation: Situation): string |
       const stop = {
         ...about,
         isUserBesidePrimary,
-        isUserPinned: isPinned(one, situation),
+        isUserPinned: isPinned(one, situation) || isHeldByUnconfirmed(one, situation),
       };
       return !Object.values(EARLY_STOPS).some((applies) => applies(stop));
     });
@@ -89,6 +89,11 @@ function neededElsewhere(call: Call, role: Role, situation: Situation): string |
       return `order: ${describe(call)} while ${dependent} is ${dependentRole} on ${user.node}`;
   }
   return null;
+}
+
+function isHeldByUnconfirmed({ primitive, node }: Copy, { copies, rules }: Situation): boolean {
+  const above = withDependents(primitive, "stops-before", rules);
+  return copies.some((one) => one.node === node && above.has(one.primitive) && one.isUnconfirmed);
 }
 
 function isStuckTwice(id: string, copies: readonly Copy[], rules: Rules): boolean {

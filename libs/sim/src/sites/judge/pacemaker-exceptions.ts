@@ -14,7 +14,7 @@ export interface EarlyStop {
   /** True if a colocation can move an instance of the primary to a node that has none. */
   readonly mayPrimaryFollow: boolean;
   readonly hasPromotionFailed: boolean;
-  /** True if the dependent is unmanaged or blocked, or one of its own dependents is. */
+  /** True if the dependent or one of its own dependents is unmanaged, blocked or unconfirmed. */
   readonly isUserPinned: boolean;
   readonly isUserBesidePrimary: boolean;
 }
