@@ -131,12 +131,16 @@ function cleanUpNode(replica: Replica, node: NodeName, command: Cleanup): void {
   const erased = kept.filter((one) => !replicated.has(one)).map(lastKnown);
   const isForgotten = (one: XmlElement): boolean => !keeps && covers(replica, command, idOf(one));
   markLocally(replica, node, erased.map(withoutRecurring), isForgotten);
+  // The next DC's claim must not bring back a holder that the administrator has ended
+  const isOverruled =
+    featureLevel >= INTERLOCK_LEVEL &&
+    (command.confirmsStop === true || (!keeps && command.deletesHistory !== true));
   // The executor may have an old failure that the CIB has dropped. Once a probe has replaced the
   // start that followed it, that failure would look unrecovered
-  const isConfirmed = featureLevel >= INTERLOCK_LEVEL && command.confirmsStop === true;
+
   const marked = [...covered].filter(
     (one) =>
-      (isConfirmed && hasEntries(one)) ||
+      (isOverruled && hasEntries(one)) ||
       lastFailureOf(one) !== null ||
       (replicated.has(one) && mayBeActive(one)),
   );
