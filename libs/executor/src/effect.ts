@@ -82,6 +82,7 @@ export type ExecutorEffect =
    * Runs the agent if `mayBegin` still allows it, and kills its process group after
    * `operation.timeoutMs`. The caller then passes in `spawned` (if a process started) and `ended`.
    *
+   * - `recordedAs`: the call id by which a `reap` will name this run, if that is not `callId`.
    * - `session`: identifies this executor process.
    * - `authority`: the current DC's term and view, for operations that call another service.
    * - `active`: true if the history shows a start and no later stop. Used by agents that keep no
@@ -91,6 +92,7 @@ export type ExecutorEffect =
   | {
       readonly kind: "spawn";
       readonly callId: number;
+      readonly recordedAs?: number;
       readonly session: SessionId;
       readonly authority: Authority;
       readonly operation: Operation;

@@ -491,7 +491,7 @@ describe("recurring monitors", () => {
     {
       name: "repeat one interval after they end, and report only changes",
       script: "at(999) at(1000) at(1300) 3=0 at(2299) at(2300) 4=7 ack(3) at(3300) 5=7",
-      want: "* spawn3 | * spawn4 | * report(3: 4=7) | ok(2) | * spawn5",
+      want: "spawn3 | spawn4 | * report(3: 4=7) | ok(2) | spawn5",
     },
     {
       name: "report an unchanged first result after being resubmitted",
@@ -501,7 +501,7 @@ describe("recurring monitors", () => {
     {
       name: "are ended by a stop, which kills a running monitor",
       script: "at(1000) 3:stop:a 3=timeout 4=0 at(9000)",
-      want: "* spawn3 | kill3 ok(3) | * spawn4 | * report(3: 4=0) | report(3: 4=0)",
+      want: "spawn3 | kill3 ok(3) | * spawn4 | * report(3: 4=0) | report(3: 4=0)",
     },
     {
       name: "are removed from the schedule, the history and the CIB by cancel",
@@ -511,7 +511,7 @@ describe("recurring monitors", () => {
     {
       name: "are killed by cancel without a report of the killed run",
       script: "at(1000) 3:cancel:a:1000 ack(3) 3=0 at(9000)",
-      want: "* spawn3 | kill3 * ok(3) report(3: 2=cancelled) | ok(3)",
+      want: "spawn3 | kill3 * ok(3) report(3: 2=cancelled) | ok(3)",
     },
     {
       name: "are reported as cancelled if cancelled before the first run",
@@ -526,7 +526,7 @@ describe("recurring monitors", () => {
     {
       name: "continue without quorum and without a DC",
       script: "quorum- at(1000) 3=0 at(2000)",
-      want: "* spawn3 | * spawn4",
+      want: "spawn3 | spawn4",
     },
     {
       name: "wait while a command for their resource is running",
@@ -543,7 +543,7 @@ describe("recurring monitors", () => {
     const node = new Node();
     node.play(`${READY} 1:monitor:a:1 2:monitor:b:1 3:monitor:c:1 1=0 2=0 3=0`);
     expect(node.play("at(1) 4:stop:d 5:stop:e")).toBe(
-      "* spawn4 * spawn5 | ok(4) * spawn6 | ok(5) * spawn7",
+      "spawn4 spawn5 | ok(4) * spawn6 | ok(5) * spawn7",
     );
   });
 });
@@ -557,7 +557,7 @@ describe("a recurring monitor with a start-delay", () => {
     {
       name: "first runs once the delay since the start has passed, then at each interval",
       script: `2:${MONITOR} at(6999) ack(1) at(7000) 2=0 ack(2) at(7999) ack(2) at(8000)`,
-      want: "ok(2) | ok(2) | * spawn2 | * report(2: 2=0) | ok(2) | ok(2) | * spawn3",
+      want: "ok(2) | ok(2) | * spawn2 | * report(2: 2=0) | ok(2) | ok(2) | spawn3",
     },
     {
       name: "is not reported as in flight to a new DC",
@@ -592,7 +592,7 @@ describe("a recurring monitor with a start-delay", () => {
     {
       name: "reports its first result even if it replaces an existing monitor",
       script: `2:monitor:a:1000 2=0 ack(2) 3:${MONITOR} at(6999) ack(2) at(7000) 3=0`,
-      want: "ok(2) * spawn2 | * report(2: 2=0) | ok(2) | * ok(3) | ok(3) | * spawn3 | * report(3: 3=0)",
+      want: "ok(2) * spawn2 | * report(2: 2=0) | ok(2) | * ok(3) | ok(3) | spawn3 | * report(3: 3=0)",
     },
     {
       name: "ignores a delay that is not in milliseconds, as sent by a 0.1.0 DC",
@@ -646,23 +646,53 @@ describe("reports", () => {
   });
 });
 
+describe("a repeated monitor", () => {
+  const TWO_MONITORS = `${READY} 1:monitor:a:1000 1=0 2:monitor:a:1500 2=0 ack(2)`;
+  test.each([
+    {
+      name: "writes nothing while its result is unchanged",
+      script: "at(1000) 3=0 at(1500) 4=0 at(2000) 5=0",
+      want: "spawn3 | spawn4 | spawn5",
+    },
+    {
+      name: "is recorded again after another operation has replaced its record",
+      script: "3:notify:a 3=0 ack(3) at(1000) 4=0 at(1500)",
+      want: "ok(3) * spawn3 | * report(3: 3=0) | ok(3) | * spawn4 | spawn5",
+    },
+    {
+      name: "keeps its record while its processes linger",
+      script: "at(1000) 3=lingers crash",
+      want: "spawn3 | * report(3: 3=timeout) | reap2",
+    },
+    {
+      name: "keeps the call id of a reported result from being used again",
+      script: "at(1000) 3=7 ack(3) 3:cancel:a:1000 crash 3=gone",
+      want: "spawn3 | * report(3: 3=7) | ok(2) | * ok(3) report(4: 3=cancelled) | reap3 | * * spawn4",
+    },
+  ])("$name", ({ script, want }) => {
+    const node = new Node();
+    node.play(TWO_MONITORS);
+    expect(node.play(script)).toBe(want);
+  });
+});
+
 describe("a restart of the executor", () => {
   const BEFORE = `${READY} 1:start:a 1=0 2:monitor:a:1000 2=0 3:start:b`;
   test.each([
     {
       name: "resumes monitors, and reports an interrupted run as lost once its processes exit",
-      script: "crash claim(1.1) 3=gone",
-      want: "reap3 * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * report(1: 3=lost)",
+      script: "crash 2=gone claim(1.1) 3=gone",
+      want: "reap2 reap3 | * * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * report(1: 3=lost)",
     },
     {
       name: "blocks a resource until its interrupted run has exited",
-      script: "crash quorum+ claim(1.1) 1:stop:b 3=gone",
-      want: "reap3 * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | ok(1) | * * spawn5 report(1: 3=lost)",
+      script: "crash 2=gone quorum+ claim(1.1) 1:stop:b 3=gone",
+      want: "reap2 reap3 | * * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | ok(1) | * * spawn5 report(1: 3=lost)",
     },
     {
       name: "reports a stuck run as lost after its timeout, but keeps the resource blocked",
-      script: "crash claim(1.1) at(19999) at(20000) claim(1.2) quorum+ 1:stop:b 3=gone",
-      want: "reap3 * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * report(1: 3=lost) | * claimed(start-a=0 monitor-a-1000=0 start-b=lost) report(1: 3=lost) | ok(1) | * * spawn5",
+      script: "crash 2=gone claim(1.1) at(19999) at(20000) claim(1.2) quorum+ 1:stop:b 3=gone",
+      want: "reap2 reap3 | * * spawn4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * report(1: 3=lost) | * claimed(start-a=0 monitor-a-1000=0 start-b=lost) report(1: 3=lost) | ok(1) | * * spawn5",
     },
     {
       name: "discards the history after a reboot",
@@ -671,18 +701,18 @@ describe("a restart of the executor", () => {
     },
     {
       name: "reports an interrupted probe as cancelled",
-      script: "4:monitor:c crash claim(1.1) 4=gone",
-      want: "ok(4) * spawn4 | reap3 reap4 * spawn5 | claimed(start-a=0 monitor-a-1000=0 start-b? monitor-c?) | * report(1: 4=cancelled)",
+      script: "4:monitor:c crash 2=gone claim(1.1) 4=gone",
+      want: "ok(4) * spawn4 | reap2 reap3 reap4 | * * spawn5 | claimed(start-a=0 monitor-a-1000=0 start-b? monitor-c?) | * report(1: 4=cancelled)",
     },
     {
       name: "does not report an interrupted recurring monitor",
-      script: "at(1000) crash claim(1.1) 4=gone",
-      want: "* spawn4 report(2: 1=0 2=0) | reap3 reap4 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * * spawn5",
+      script: "at(1000) crash claim(1.1) 2=gone",
+      want: "spawn4 report(2: 1=0 2=0) | reap2 reap3 | claimed(start-a=0 monitor-a-1000=0 start-b?) | * * spawn4",
     },
     {
       name: "does not report a lingering run a second time as lost",
-      script: "3=lingers crash 3=gone claim(1.1)",
-      want: "* report(3: 1=0 2=0 3=timeout) | reap3 * spawn4 | * | claimed(start-a=0 monitor-a-1000=0 start-b=timeout)",
+      script: "3=lingers crash 2=gone 3=gone claim(1.1)",
+      want: "* report(3: 1=0 2=0 3=timeout) | reap2 reap3 | * * spawn4 | * | claimed(start-a=0 monitor-a-1000=0 start-b=timeout)",
     },
   ])("$name", ({ script, want }) => {
     const node = new Node();

@@ -13,6 +13,7 @@ import { isActivation, tiedActivation, withoutTies } from "./activations.ts";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isFailure } from "./failure.ts";
+import { FlightRecords } from "./flight-records.ts";
 import { isLastingFailure, withoutMarks } from "./lasting-failure.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
@@ -26,9 +27,7 @@ import { hasDelayedFirstRun, remainingDelayMs } from "./start-delay.ts";
 import {
   type FlightRecord,
   type Stored,
-  flightRecord,
   gateRecord,
-  flightRemoval,
   bootRecord,
   operationKey,
   readStored,
@@ -94,6 +93,7 @@ class Core implements ExecutorCore {
   readonly #history: History;
   readonly #permits: RestartPermits;
   readonly #queues: ResourceQueues;
+  readonly #flights = new FlightRecords();
   readonly #recurring = new RecurringMonitors();
   readonly #watches = new ResourceWatches();
   readonly #recoveries = new EarlyRecoveries();
@@ -550,7 +550,7 @@ class Core implements ExecutorCore {
   #spawned({ callId, pid, startTime }: Extract<ExecutorInput, { kind: "spawned" }>): void {
     const run = this.#queues.run(callId);
     if (run !== null && !run.repeat)
-      this.#persist([flightRecord({ ...this.#flight(run), pid, startTime })]);
+      this.#persist([this.#flights.put({ ...this.#flight(run), pid, startTime })]);
   }
 
   #withheld(callId: number, time: Time): void {
@@ -584,7 +584,7 @@ class Core implements ExecutorCore {
   #advance(run: Run, next: NextStep, lingering: boolean, time: Time): void {
     if (next.kind === "wait") return;
     if (next.kind === "spawn") {
-      this.#persist([flightRecord(this.#flight(run))]);
+      this.#persist([this.#flights.put(this.#flight(run))]);
       // The history does not show the failed start that a stop may have to undo
       return this.#spawn(run, next.operation, next.operation.task !== "start", time);
     }
@@ -596,13 +596,24 @@ class Core implements ExecutorCore {
     this.#queues.end(run, lingering);
     const result = this.#resultOf(run, outcome, time);
     if (run.repeat) return this.#repeated(run, result, time);
-    const removal = lingering ? [] : [flightRemoval(run.operation.resource)];
-    this.#persist([...this.#history.put(result), ...removal]);
+    this.#store(run, result);
     if (!this.#permits.withholds(result)) this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
     if (run.operation.intervalMs === 0) return;
     if (run.cancelled) this.#endRecurring((other) => isSame(other, run.operation));
     else this.#recurring.set(run.operation, this.#nextRunMs(result, time));
+  }
+
+  /** The flight record stays for processes that linger, and is renewed for a monitor's repeats. */
+  #store(run: Run, result: OperationResult): void {
+    const { resource, intervalMs } = run.operation;
+    const history = this.#history.put(result);
+    if (this.#queues.isBlocked(resource)) return this.#persist(history);
+    const willRepeat = intervalMs > 0 && !run.cancelled;
+    const flight = willRepeat
+      ? this.#flights.put(this.#flight(run))
+      : this.#flights.remove(resource);
+    this.#persist([...history, flight]);
   }
 
   #nextRunMs(result: OperationResult, { nowMs }: Time): MonotonicMs {
@@ -621,10 +632,14 @@ class Core implements ExecutorCore {
     this.#recurring.reschedule(run.operation, this.#nextRunMs(result, time));
     if (!wanted || run.cancelled) return;
     const last = this.#history.last(run.operation);
-    this.#effects.push({ kind: "result", result });
-    if (last !== null && last.rc === result.rc && last.status === result.status) return;
-    this.#persist(this.#history.put(result));
+    if (last !== null && last.rc === result.rc && last.status === result.status) {
+      // This run's call id is not on disk, so later results may have lower ones after a crash
+      this.#effects.push({ kind: "result", result: { ...result, callId: last.callId } });
+      return;
+    }
+    this.#store(run, result);
     this.#reports.add(result);
+    this.#effects.push({ kind: "result", result });
   }
 
   #resultOf(run: Run, outcome: RunOutcome, time: Time): OperationResult {
@@ -661,7 +676,7 @@ class Core implements ExecutorCore {
   #gone(callId: number): void {
     const resource = this.#queues.release(callId);
     if (resource === null) return;
-    const removal = flightRemoval(resource);
+    const removal = this.#flights.remove(resource);
     const flight = this.#leftovers.get(callId);
     this.#leftovers.delete(callId);
     const lost = flight === undefined ? [] : this.#reportLost(flight);
@@ -736,7 +751,7 @@ class Core implements ExecutorCore {
     }
   }
 
-  /** Persists the run before spawning it, so that a crash cannot leave an untracked agent. */
+  /** A record of the run precedes its spawn, so that a crash cannot leave an untracked agent. */
   #begin(
     operation: Operation,
     { repeat, queueMs }: { repeat: boolean; queueMs: number },
@@ -759,16 +774,19 @@ class Core implements ExecutorCore {
     if (changesState(operation.task))
       this.#endRecurring((other) => other.resource === operation.resource);
     this.#queues.begin(run);
-    this.#persist([flightRecord(this.#flight(run)), ...ended]);
+    const isRecorded = repeat && this.#flights.covering(operation) !== null;
+    if (!isRecorded) this.#persist([this.#flights.put(this.#flight(run)), ...ended]);
     if (operation.task === "stop") this.#recoveries.onStop(operation, time.nowMs);
     this.#spawn(run, operation, active, time);
   }
 
   #spawn({ callId }: Run, operation: Operation, active: boolean, time: Time): void {
     const watch = operation.intervalMs > 0 ? this.#watchBefore(operation, time) : [];
+    const recordedAs = this.#flights.covering(operation) ?? callId;
     this.#effects.push({
       kind: "spawn",
       callId,
+      ...(recordedAs === callId ? {} : { recordedAs }),
       session: this.#incarnation,
       authority: this.#gate.record.authority,
       operation: this.#history.forAgent(withoutMarks(operation)),

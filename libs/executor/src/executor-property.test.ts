@@ -9,7 +9,9 @@ const RESOURCES = ["a", "b", "c"];
 const TASKS = ["start", "stop", "monitor", "monitor", "promote", "notify"];
 
 interface Process {
-  readonly callId: number;
+  /** The id by which the current executor knows the process. */
+  callId: number;
+  readonly recordedAs: number;
   readonly resource: string;
   ended: boolean;
 }
@@ -36,7 +38,8 @@ class World {
   /** The DC's term and view from the last `claim` request that was written to disk. */
   durable: Authority = { term: 0, view: 0 };
   spawned = 0;
-  readonly started = new Map<string, number>();
+  /** The runs of each command. The attempts of an early recovery are one run. */
+  readonly started = new Map<string, Set<string>>();
   request: ExecutorRequest | null = null;
 
   constructor(seed: number) {
@@ -46,6 +49,7 @@ class World {
 
   restart(): void {
     this.incarnation += 1;
+    for (const process of this.processes) process.callId = process.recordedAs;
     const stored: StoredRecord[] = [...this.disk].map(([key, value]) => ({ key, value }));
     this.core = createExecutorCore({
       node: "n",
@@ -83,6 +87,7 @@ class World {
     if (effect.kind === "reap" && !this.processes.some(({ callId }) => callId === effect.callId)) {
       this.processes.push({
         callId: effect.callId,
+        recordedAs: effect.callId,
         resource: effect.operation.resource,
         ended: true,
       }); // the run was persisted, but its process never started or has exited
@@ -91,7 +96,10 @@ class World {
       expect(effect.authority, "runs for an authority that a crash would forget").toEqual(
         this.durable,
       );
-      this.spawn(effect.callId, effect.operation);
+      const { callId, recordedAs = callId, session, operation } = effect;
+      const record: unknown = JSON.parse(this.disk.get(`flight/${operation.resource}`) ?? "{}");
+      expect(record, "a crash would lose this run").toMatchObject({ callId: recordedAs, session });
+      this.spawn({ callId, recordedAs }, operation);
     }
     if (effect.kind === "report") {
       expect(compareAuthority(effect.report.authority, this.newestObeyed)).toBe(0);
@@ -105,7 +113,10 @@ class World {
     }
   }
 
-  spawn(callId: number, operation: Operation): void {
+  spawn(
+    { callId, recordedAs }: Pick<Process, "callId" | "recordedAs">,
+    operation: Operation,
+  ): void {
     const { resource, transitionKey } = operation;
     const alive = this.processes.filter((process) => process.resource === resource);
     expect(alive, `run ${callId} of ${resource} begins while others live`).toEqual([]);
@@ -113,10 +124,10 @@ class World {
     expect(this.processes.filter(({ ended }) => !ended).length).toBeLessThan(2 + this.incarnation);
     this.spawned += 1;
     if (operation.intervalMs === 0) {
-      const times = (this.started.get(`${transitionKey}/${resource}`) ?? 0) + 1;
-      this.started.set(`${transitionKey}/${resource}`, times);
+      const runs = this.started.get(`${transitionKey}/${resource}`) ?? new Set<string>();
+      this.started.set(`${transitionKey}/${resource}`, runs.add(`${this.incarnation}/${callId}`));
     }
-    this.processes.push({ callId, resource, ended: false });
+    this.processes.push({ callId, recordedAs, resource, ended: false });
   }
 
   onReply(reply: ExecutorReply): void {
@@ -247,7 +258,7 @@ describe("with duplicated, reordered and lost messages, and crashes", () => {
       world.bus.push({ kind: "claim", authority: world.authority, dc: "dc" });
       for (let i = 0; i < 1_500; i++) world.turn();
       expect(world.spawned).toBeGreaterThan(20);
-      expect([...world.started.values()].filter((times) => times > 1)).toEqual([]);
+      expect([...world.started.values()].filter((runs) => runs.size > 1)).toEqual([]);
     },
   );
 });

@@ -47,6 +47,16 @@ export class OperationLog {
     if (this.#size > OPERATION_LOG_SIZE_MAX) this.#shrink();
   }
 
+  /** True if a monitor has given the same answer as last time, with only monitors in between. */
+  isRepeat({ resource, task, intervalMs, status, rc }: OperationRecord): boolean {
+    if (intervalMs === 0 || status !== "done") return false;
+    const previous = this.#byResource
+      .get(resource)
+      ?.findLast((one) => one.intervalMs === 0 || one.intervalMs === intervalMs);
+    if (previous?.task !== task || previous.intervalMs === 0) return false;
+    return previous.status === status && previous.rc === rc;
+  }
+
   /** Returns the matching records, newest first. */
   list({ resources, limit, failuresOnly }: OperationQuery): readonly OperationRecord[] {
     const wanted = new Set(resources);

@@ -20,7 +20,7 @@ export interface GateRecord {
   readonly closed: boolean;
 }
 
-/** An in-flight run. There is at most one per resource. */
+/** A run that may be in flight (flight-records.ts). There is at most one per resource. */
 export interface FlightRecord {
   readonly callId: number;
   /** The executor incarnation that started the run. */

@@ -38,13 +38,13 @@ export class OutageHistory {
   }
 
   /**
-   * Returns true if the result is new. A monitor repeats an unchanged result with a new call id,
-   * but only the first of them reaches the log. Fence devices are left to the next DC.
+   * Returns true if the result is new. An older executor repeats an unchanged result with a new
+   * call id, but only the first of them reaches the log. Fence devices are left to the next DC.
    */
   add(result: OperationResult, nowMs: MonotonicMs): boolean {
     const { operation, status, rc, rcChangedAtMs, callId } = result;
     if (status === "cancelled" || operation.agent.class === "stonith") return false;
-    // Such a monitor only confirms what the log has, but with a newer call id
+    // Such a monitor only confirms what the log has, possibly with a newer call id
     if (operation.intervalMs > 0 && !isFailure(result) && !isRestartStep(operation)) return false;
     const key = [operation.resource, operation.transitionKey, status, rc, rcChangedAtMs].join(" ");
     const known = this.#known.get(key);

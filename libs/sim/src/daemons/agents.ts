@@ -40,8 +40,8 @@ export class Agents {
   slow = 0;
   /** Called when a resource has stopped or crashed. */
   onLoss: (resource: string) => void = () => {};
-  /** The key of the agent run in progress on each resource. */
-  readonly #running = new Map<string, string>();
+  /** The agent run in progress on each resource. */
+  readonly #running = new Map<string, AgentRun>();
   /** The last run on each resource of a workload. */
   readonly #works = new Map<string, AgentWork>();
 
@@ -56,42 +56,39 @@ export class Agents {
 
   /** Returns the key of the run in progress on this resource, or null. */
   running(resource: string): string | null {
-    return this.#running.get(resource) ?? null;
+    return this.#running.get(resource)?.key ?? null;
   }
 
   /**
    * Runs the agent and calls `done` with the exit code, unless the agent is killed first. If
    * `fault` returns an exit code, the agent exits with that code and does no work.
    */
-  run({ key, operation }: AgentRun, fault: () => number | null, done: (rc: number) => void): void {
-    const { resource, task } = operation;
-    this.#running.set(resource, key);
+  run(run: AgentRun, fault: () => number | null, done: (rc: number) => void): void {
+    const { resource, task } = run.operation;
+    this.#running.set(resource, run);
     const isSlow = this.slow > 0 && this.#prng.below(1_000) < this.slow;
     this.#clock.afterWork(5 + this.#prng.below(isSlow ? SLOW_MS : 60), () => {
       // the agent was killed or the node lost power
-      if (this.#running.get(resource) !== key) return;
+      if (this.#running.get(resource) !== run) return;
       this.#running.delete(resource);
       done(fault() ?? this.#work(resource, task));
     });
   }
 
   /** Like `run`, for an agent of a workload. */
-  perform(
-    { key, operation: { resource } }: AgentRun,
-    work: AgentWork,
-    done: (outcome: RunOutcome) => void,
-  ): void {
-    this.#running.set(resource, key);
+  perform(run: AgentRun, work: AgentWork, done: (outcome: RunOutcome) => void): void {
+    const { resource } = run.operation;
+    this.#running.set(resource, run);
     this.#works.set(resource, work);
     this.#clock.afterWork(work.durationMs, () => {
-      if (this.#running.get(resource) !== key) return;
+      if (this.#running.get(resource) !== run) return;
       this.#running.delete(resource);
       done(work.end());
     });
   }
 
   kill(resource: string, key: string): void {
-    if (this.#running.get(resource) !== key) return;
+    if (this.#running.get(resource)?.key !== key) return;
     this.#running.delete(resource);
     this.#works.get(resource)?.onKill();
   }

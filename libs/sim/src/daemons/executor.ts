@@ -116,7 +116,7 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
         process.after(operation.timeoutMs, end);
         return { kill: () => process.after(0, end), mayBeLeft: () => false };
       }
-      const key = `${session}/${callId}`;
+      const key = `${session}/${request.recordedAs ?? callId}`;
       process.after(0, () => onSpawned(callId, "1"));
       const work = world.workload?.beginAgent(node, operation) ?? null;
       if (work !== null) {

@@ -496,12 +496,12 @@ describe("processes left by a previous executor", () => {
   } as const;
   const signal = new AbortController().signal;
 
-  function leftover(callId: number): RunningProcess {
-    const command = script(join(dir, "left/p/slow"), "sleep 733 & sleep 733");
+  function leftover(callId: number, recordedAs = callId): RunningProcess {
+    const command = script(join(dir, `left-${callId}/p/slow`), "sleep 733 & sleep 733");
     return runProcess({
       command,
       args: ["start"],
-      env: { PATH: "/usr/bin:/bin", ...runMarker({ session: "former", callId }) },
+      env: { PATH: "/usr/bin:/bin", ...runMarker({ session: "former", callId, recordedAs }) },
       timeoutMs: 60_000,
     });
   }
@@ -514,6 +514,15 @@ describe("processes left by a previous executor", () => {
     await reap({ ...effect, callId: 11 }, signal);
     expect(groupAlive(process.pid)).toBe(false);
     await process.result;
+  });
+
+  test("kills every run that shares the record", async () => {
+    const processes = [leftover(16, 15), leftover(17, 15)];
+    for (const { pid } of processes)
+      await expect.poll(() => readFileSync(`/proc/${pid}/cmdline`, "utf8")).toContain("slow");
+    await reap({ ...effect, callId: 15 }, signal);
+    expect(processes.map(({ pid }) => groupAlive(pid))).toEqual([false, false]);
+    await Promise.all(processes.map(({ result }) => result));
   });
 
   test("does not kill a process that reuses the stored pid", async () => {

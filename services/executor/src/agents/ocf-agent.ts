@@ -59,7 +59,8 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
   } = options;
   const hidePrivateValues = createPrivateValueHider();
   const reportReloadSupport = createReloadReporter();
-  return ({ operation, session, callId, active }) => {
+  return (request) => {
+    const { operation, active } = request;
     const { provider, type } = operation.agent;
     const command = findAgent(directories, agentCandidates(operation.agent));
     if (command === null)
@@ -71,7 +72,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
       ),
       ...tools(),
       ...helpers.environment(command),
-      ...runMarker({ session, callId }),
+      ...runMarker(request),
     };
     const { task, timeoutMs } = operation;
     const run = {

@@ -16,10 +16,11 @@ const POLL_MS = { first: 10, max: 1_000 };
 interface RunId {
   readonly session: string;
   readonly callId: number;
+  readonly recordedAs?: number;
 }
 
-export function runMarker({ session, callId }: RunId): Record<string, string> {
-  return { [MARKER]: `${session}.${callId}` };
+export function runMarker({ session, callId, recordedAs = callId }: RunId): Record<string, string> {
+  return { [MARKER]: `${session}.${recordedAs}` };
 }
 
 /**
@@ -59,8 +60,9 @@ export async function reap(
   // If no pid was stored or that process has exited, search for the marker environment variable. An
   // agent that was retried because of a missing dependency runs under a pid other than the stored
   // pid.
-  const pid = startTime === null ? findRun(effect, marked()) : effect.pid;
-  if (pid !== null) await killUntilGone(pid, signal);
+  const pids =
+    effect.pid === null || startTime === null ? findRuns(effect, marked()) : [effect.pid];
+  await Promise.all(pids.map((pid) => killUntilGone(pid, signal)));
 }
 
 /**
@@ -79,24 +81,23 @@ export async function killUntilGone(group: number, signal: AbortSignal): Promise
 }
 
 /**
- * Returns the pid of a run's agent: the process group leader that carries the marker and has the
- * agent and the action on its command line.
+ * Returns the process group leaders that carry the marker and have the agent and the action on
+ * their command line. The repeats of a monitor share a marker, so there may be several.
  */
-function findRun(
+function findRuns(
   effect: Extract<ExecutorEffect, { kind: "reap" }>,
   marked: MarkedProcesses,
-): number | null {
+): readonly number[] {
   const marker = `${MARKER}=${effect.session}.${effect.callId}`;
   const { agent, task } = effect.operation;
-  for (const name of marked.get(marker) ?? []) {
+  return (marked.get(marker) ?? []).flatMap((name) => {
     const words = readProc(name, "cmdline").split("\0");
     // Init scripts call the monitor action "status".
     const action = words.includes(task) || (task === "monitor" && words.includes("status"));
     const names = new Set([agent.type, unitOf(agent.type)]);
     const isAgent = action && words.some((word) => names.has(word.split("/").at(-1) ?? ""));
-    if (isAgent && groupAlive(Number(name))) return Number(name);
-  }
-  return null;
+    return isAgent && groupAlive(Number(name)) ? [Number(name)] : [];
+  });
 }
 
 function readProc(pid: string, file: string): string {

@@ -59,6 +59,17 @@ test("a failure is recorded without secrets, and survives a restart", async () =
   expect((await open()).list(ALL)).toEqual(records);
 });
 
+test("a monitor that keeps failing in the same way is saved once", async () => {
+  await monitor("exit 7");
+  await expect.poll(() => existsSync(file())).toBe(true);
+  const saved = readFileSync(file(), "utf8");
+  expect((await monitor("exit 7")).records).toHaveLength(2);
+  await monitor("exit 0");
+  expect(readFileSync(file(), "utf8")).toBe(saved);
+  await monitor("exit 1");
+  await expect.poll(() => readFileSync(file(), "utf8")).not.toBe(saved);
+});
+
 test.each(["{", "null", '[null, {"evidence": []}]'])(
   "a damaged file (%s) is ignored",
   async (text) => {

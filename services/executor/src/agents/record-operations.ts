@@ -1,6 +1,6 @@
 /**
  * Records each agent run for `quorate resource log`. Failures are also written to a file, because
- * their evidence is needed most after the node was fenced.
+ * their evidence is needed most after the node was fenced. A repeated failure causes no write.
  */
 import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -55,7 +55,7 @@ export async function openOperationRecorder(options: RecorderOptions): Promise<O
     const { outcome, stdout = "", stderr = "", hang: evidence = [] } = ended;
     const failed = isFailure({ operation, ...outcome });
     const output = { stdout: masked(stdout), stderr: masked(stderr), evidence };
-    records.add({
+    const record: OperationRecord = {
       node,
       resource,
       task,
@@ -66,8 +66,10 @@ export async function openOperationRecorder(options: RecorderOptions): Promise<O
       exitReason: outcome.exitReason,
       isFailure: failed,
       ...output,
-    });
-    if (!failed) return;
+    };
+    const isNewFailure = failed && !records.isRepeat(record);
+    records.add(record);
+    if (!isNewFailure) return;
     if (state === "saved") void save();
     else state = "changedWhileWriting";
   }
