@@ -16,6 +16,7 @@ import {
 import { type OperationResult, isFailure, isFailureAtLevel } from "@quorate/executor";
 import { hasFailedStart, isActiveOn } from "../state/resource-activity.ts";
 import { attributeEvents } from "../events/attribute-events.ts";
+import { isForgottenMonitor } from "../state/cleaned-history.ts";
 import { forgetClearedFailure } from "../state/cleared-failures.ts";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
@@ -76,6 +77,7 @@ function applyResult(
   atMs: WallMs,
 ): EventDraft[] {
   const { resource, task, intervalMs } = result.operation;
+  if (result.status !== "cancelled" && isForgottenMonitor(replica, node, result)) return [];
   recordLedgerResult(replica, node, result);
   if (result.status === "cancelled") {
     if (intervalMs > 0)

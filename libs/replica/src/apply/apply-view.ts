@@ -23,7 +23,7 @@ import {
 } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import { isActive, isActiveOn } from "../state/resource-activity.ts";
-import { withoutCleanedResults } from "../state/cleaned-history.ts";
+import { isForgottenMonitor, withoutCleanedResults } from "../state/cleaned-history.ts";
 import { noteResult } from "../state/failure-streaks.ts";
 import { countFailure } from "./apply-results.ts";
 import { takeUnreportedFailures } from "./unreported-failures.ts";
@@ -136,7 +136,8 @@ export function applyJoined(
   }
   replica.unreached.delete(node);
   const rejoined = record.session === session;
-  const current = withoutCleanedResults(record, command.history, replica.featureLevel);
+  const remembered = command.history.filter((one) => !isForgottenMonitor(replica, node, one));
+  const current = withoutCleanedResults(record, remembered, replica.featureLevel);
   replica.nodes.set(node, {
     ...current.record,
     session,

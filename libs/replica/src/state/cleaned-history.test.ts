@@ -101,3 +101,19 @@ test("below feature level 5 the replica behaves like an older version", () => {
   expect(replica.nodes.get("a")).not.toHaveProperty("cleaned");
   expect(claim(FAILED)).toEqual(["db start", "web start"]);
 });
+
+test("a monitor does not bring back a deleted resource that was cleaned up", () => {
+  const { replica, claim } = cleanedUp();
+  const apply = (command) => applyCommand(replica, replica.applied + 1, { atMs: 9, ...command });
+  const monitor = result("6 disk monitor 0");
+  Object.assign(monitor.operation, { intervalMs: 10_000, targetRc: 0 });
+  const history = [result("5 disk start 0"), monitor];
+  claim(history);
+  expect(replica.ledger.holders.has("disk")).toBe(true);
+  apply({ kind: "cleanup", requestId: "forget", resource: "disk", node: null, by: "root" });
+  claim(history);
+  const results = [{ ...monitor, rc: 1 }];
+  apply({ kind: "results", node: "a", session: "s", reportSequence: 1, results });
+  expect(replica.ledger.holders.has("disk")).toBe(false);
+  expect(readState(replica.cib, 100_000).resources.map(({ id }) => id)).toEqual(["db", "web"]);
+});

@@ -5,9 +5,11 @@
  * for one boot.
  */
 import { type XmlElement, attribute } from "@quorate/cib";
-import { type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
+import { INTERLOCK_LEVEL, type NodeName, type ResourceId, UNVERIFIED_LEVEL } from "@quorate/core";
 import { type OperationResult, isFailure } from "@quorate/executor";
-import type { CleanupMark, NodeRecord } from "./replica.ts";
+import { holdersOf } from "./holder-ledger.ts";
+import type { CleanupMark, NodeRecord, Replica } from "./replica.ts";
+import { configuredId, resourceIndex } from "./resource-index.ts";
 
 /**
  * The maximum number of cleaned-up resources to remember per node; the oldest entries are dropped.
@@ -55,6 +57,24 @@ export function withoutCleanedResults(
     record: kept.length === 0 ? unmarked : { ...unmarked, cleaned: kept },
     history: history.filter((result) => !isCleaned(result)),
   };
+}
+
+/**
+ * True for the monitor of a deleted resource that a cleanup has forgotten. Its result would bring
+ * the resource back without its orders, and the resource would then stop under its users.
+ */
+export function isForgottenMonitor(
+  replica: Replica,
+  node: NodeName,
+  { operation: { resource, intervalMs } }: OperationResult,
+): boolean {
+  return (
+    replica.featureLevel >= INTERLOCK_LEVEL &&
+    intervalMs > 0 &&
+    !resourceIndex(replica).topOf.has(configuredId(resource)) &&
+    !holdersOf(replica.ledger, resource).some((one) => one.node === node) &&
+    (replica.nodes.get(node)?.cleaned ?? []).some((mark) => mark.resource === resource)
+  );
 }
 
 /**
