@@ -54,7 +54,7 @@ export function runCalmly(world: World, site: Site): Convergence {
   world.run(beganAtMs + workload.play());
   const convergence = settle();
   if (convergence.violation !== null || site.hasLyingScheduler === true) return convergence;
-  if (isHealthy) demandSilence(world, beganAtMs);
+  if (isHealthy) demandSilence(world, workload, beganAtMs);
   // A harmless run forbids stops, so no outage may be added to it
   else if (site.kind !== "harmless" || workload.outages.hasOutage) demandAlarm(world, workload);
   return convergence;

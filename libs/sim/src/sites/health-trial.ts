@@ -1,7 +1,7 @@
 /** The end of a calm run: does the cluster's health report tell the truth about the site? */
 import { Violation } from "../checks/violation.ts";
 import type { World } from "../world.ts";
-import { type Message, falseAlarm } from "./judge/judge-health.ts";
+import { type Message, falseAlarm, reportsMissingPing } from "./judge/judge-health.ts";
 import { SAMPLE_MS } from "./outage-watch.ts";
 import type { SiteWorkload } from "./site-workload.ts";
 
@@ -11,9 +11,11 @@ const ALARM_MS = 15_000;
 const PROMOTION_MS = 300_000;
 
 /** @throws Violation if anything above `info` was sent since `sinceMs`, or is about to be */
-export function demandSilence(world: World, sinceMs: number): void {
+export function demandSilence(world: World, { judge }: SiteWorkload, sinceMs: number): void {
   world.run(world.queue.nowMs + ALARM_MS);
-  const alarm = falseAlarm(messagesSince(world, sinceMs));
+  const alarm = falseAlarm(
+    messagesSince(world, sinceMs).filter((one) => !reportsMissingPing(one, judge.copies)),
+  );
   if (alarm !== null) throw new Violation(`health: harmless commands caused ${alarm}`);
 }
 

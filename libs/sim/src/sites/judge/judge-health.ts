@@ -72,3 +72,12 @@ export function falseAlarm(messages: readonly Message[]): string | null {
   const alarm = messages.find(({ severity }) => severity !== "info");
   return alarm === undefined ? null : `${alarm.severity} ${alarm.type}: ${alarm.message}`;
 }
+
+/** True if the message correctly warns that a ping rule bars a node on which no ping runs. */
+export function reportsMissingPing({ node, message }: Message, copies: readonly Copy[]): boolean {
+  const [, ping] = /bars it because of its attribute (\w+)\./.exec(message) ?? [];
+  const nodes = copies.flatMap((one) =>
+    one.primitive === ping && one.has.started ? one.node : [],
+  );
+  return node !== null && nodes.length > 0 && !nodes.includes(node);
+}
