@@ -38,7 +38,7 @@ export type LinkEvent =
   | { readonly kind: "closed" }
   /** The executor has restarted after a `close`, and accepts only the claim of a newer view. */
   | { readonly kind: "unclaimable" }
-  /** The executor permanently rejected the commands with these tags. */
+  /** The executor permanently rejected the commands with these tags, or the DC withdrew them. */
   | { readonly kind: "refused"; readonly tags: readonly string[]; readonly message: string };
 
 export type CommandBody =
@@ -63,6 +63,8 @@ export interface ExecutorLinkOptions {
   readonly mayBePaused?: () => boolean;
   /** Returns the number of resources that the answer to a claim will list. Default: 0. */
   readonly historySize?: () => number;
+  /** Returns true if an unaccepted operation must not be resent after a claim. Default: false. */
+  readonly isWithdrawn?: (operation: Operation) => boolean;
   /** The executor process that the log names. It does not count as new. */
   readonly knownSession?: SessionId | null;
 }
@@ -109,6 +111,7 @@ export class ExecutorLink {
 
   readonly #mayBePaused: () => boolean;
   readonly #historySize: () => number;
+  readonly #isWithdrawn: (operation: Operation) => boolean;
   #repliedAtMs = Number.NEGATIVE_INFINITY;
   /**
    * The sequence number of the first command that is held until the executor answers a ping, or
@@ -129,6 +132,7 @@ export class ExecutorLink {
     nextToken,
     mayBePaused = () => false,
     historySize = () => 0,
+    isWithdrawn = () => false,
     knownSession = null,
   }: ExecutorLinkOptions) {
     this.node = node;
@@ -136,6 +140,7 @@ export class ExecutorLink {
     this.#nextToken = nextToken;
     this.#mayBePaused = mayBePaused;
     this.#historySize = historySize;
+    this.#isWithdrawn = isWithdrawn;
     this.#unstable = { processes: 0, session: knownSession, sinceMs: 0 };
   }
 
@@ -371,15 +376,29 @@ export class ExecutorLink {
     this.#session = reply.session;
     this.#lastSession = reply.session;
     this.#firstToken = this.#nextToken();
+    const withdrawals = this.#dropWithdrawn();
     this.#pending = this.#pending.map((pending, index) => ({ ...pending, sequence: index + 1 }));
     this.#nextSequence = this.#pending.length + 1;
     this.#wentBack = null;
     this.#heldFrom = null;
     this.#sentAtMs = nowMs;
     return {
-      events: [{ kind: "claimed", reply, restarted }],
+      events: [...withdrawals, { kind: "claimed", reply, restarted }],
       send: [...this.#pending.map((pending) => this.#command(pending)), ...this.#closing()],
     };
+  }
+
+  /** The answer to the claim shows whether such an operation had begun after all. */
+  #dropWithdrawn(): LinkEvent[] {
+    const dropped = new Set(
+      this.#pending.filter(
+        ({ body }) => body.kind === "execute" && this.#isWithdrawn(body.operation),
+      ),
+    );
+    if (dropped.size === 0) return [];
+    this.#pending = this.#pending.filter((one) => !dropped.has(one));
+    const tags = [...dropped].map(({ tag }) => tag);
+    return [{ kind: "refused", tags, message: "the DC has withdrawn it" }];
   }
 
   #onRefused(

@@ -110,6 +110,15 @@ export class Executors {
     return [...nodes.values()].some(({ condition }) => TO_FENCE.has(condition));
   }
 
+  /** True if a node has survived its fencing, on which earlier commands may have relied. */
+  get #hasFencingSurvivor(): boolean {
+    const { fences, nodes } = this.#options.replica;
+    return fences.some(({ contradicted, target, bootId }) => {
+      const record = contradicted === true ? nodes.get(target) : undefined;
+      return record !== undefined && record.bootId === bootId && TO_FENCE.has(record.condition);
+    });
+  }
+
   /**
    * The members whose operation history the scheduler still needs. While a fencing is pending, a
    * node is not waited for if its executor has accepted no DC since the node booted.
@@ -264,6 +273,11 @@ export class Executors {
       nextToken: ports.nextToken,
       mayBePaused,
       historySize,
+      isWithdrawn: (operation) =>
+        ["start", "promote"].includes(operation.task) &&
+        needsGrant(operation) &&
+        this.#hasFencingSurvivor,
+
       knownSession: replica.nodes.get(node)?.session ?? null,
     });
   }
