@@ -47,6 +47,7 @@ export {
   unknownNodeFlaws,
 } from "./validate-nodes-and-links.ts";
 export { CoreLoop } from "./core-loop.ts";
+export { type PolledSignal, type ServiceState, isUrgentSignal } from "./liveness-signal.ts";
 export { Ticker } from "./ticker.ts";
 export { WakeTimer } from "./wake-timer.ts";
 export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./io-interfaces.ts";

@@ -2,12 +2,12 @@ import type { Timers } from "./io-interfaces.ts";
 
 /** A periodic timer whose period can change. It does not run before `start` or after `stop`. */
 export class Ticker {
-  readonly #timers: Timers;
+  readonly #timers: Pick<Timers, "every">;
   readonly #onTick: () => void;
   #periodMs: number | null = null;
   #cancel = (): void => {};
 
-  constructor(timers: Timers, onTick: () => void) {
+  constructor(timers: Pick<Timers, "every">, onTick: () => void) {
     this.#timers = timers;
     this.#onTick = onTick;
   }

@@ -156,3 +156,15 @@ test.each(SEEDS)("a link that fails in one direction is reported, seed %i", (see
   expect(ring.everSuspected).toEqual(new Set());
   expect(ring.idle).toEqual([]);
 });
+
+test.each([
+  { name: "counts from when it was written", ageMs: 80, awakeAfterMs: 1_425 },
+  { name: "is not aged by a pause of its reader", ageMs: 9_000, awakeAfterMs: 1_405 },
+])("a polled liveness signal $name", ({ ageMs, awakeAfterMs }) => {
+  const ring = new Ring(3);
+  ring.cores.get("n2")!.step({ kind: "progress", part: "executor", ageMs, nowMs: ring.nowMs });
+  ring.run(awakeAfterMs - STEP_MS);
+  expect(ring.idle).toEqual(ring.names);
+  ring.run(STEP_MS);
+  expect(ring.idle).toEqual([]);
+});

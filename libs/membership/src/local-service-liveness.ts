@@ -21,8 +21,8 @@ const IDLE_SIGNAL_MS_MAX = { policyEngine: 1_000, executor: 1_500 };
 export class LocalProgress {
   readonly #signs: Record<Part, LivenessSignal | null> = { policyEngine: null, executor: null };
 
-  note(part: Part, diskWaitMs: number, nowMs: MonotonicMs, isIdle: boolean = false): void {
-    this.#signs[part] = { atMs: nowMs, diskWaitMs, isIdle };
+  note(part: Part, diskWaitMs: number, atMs: MonotonicMs, isIdle: boolean = false): void {
+    this.#signs[part] = { atMs, diskWaitMs, isIdle };
   }
 
   /** True if the local services allow idle mode. A witness has no executor. */

@@ -8,6 +8,7 @@ import {
   type Log,
   type MonotonicMs,
   type NodeName,
+  type PolledSignal,
   type Timers,
   WakeTimer,
 } from "@quorate/core";
@@ -34,6 +35,8 @@ export interface MembershipPorts {
   readonly readRoster: (onRead: (roster: KnownRoster | null) => void) => void;
   /** Called before each tick, so that other periodic work needs no timer of its own. */
   readonly onTick?: () => void;
+  /** Returns the liveness signal that a local service has written since the last call, or null. */
+  readonly pollSignal?: (part: Part) => PolledSignal | null;
 }
 
 type Part = Extract<MembershipInput, { readonly kind: "progress" }>["part"];
@@ -41,6 +44,7 @@ type Part = Extract<MembershipInput, { readonly kind: "progress" }>["part"];
 type Bare<I> = I extends MembershipInput ? Omit<I, "nowMs"> : never;
 
 const ROSTER_MS = 250;
+const PARTS: readonly Part[] = ["policyEngine", "executor"];
 
 export class MembershipLoop {
   readonly #core: Membership;
@@ -88,7 +92,7 @@ export class MembershipLoop {
     this.#step({ kind: "kernelLine", from, line });
   }
 
-  /** Records a liveness signal from a local service. */
+  /** Records a liveness signal that a local service has sent as a message. */
   progress(part: Part, diskWaitMs: number = 0, isIdle: boolean = false): void {
     this.#step({ kind: "progress", part, diskWaitMs, isIdle });
   }
@@ -120,9 +124,13 @@ export class MembershipLoop {
   }
 
   #tick(): void {
-    const { timers, onTick } = this.#ports;
+    const { timers, onTick, pollSignal } = this.#ports;
     this.#state = "ticking";
     onTick?.();
+    for (const part of PARTS) {
+      const signal = pollSignal?.(part) ?? null;
+      if (signal !== null) this.#step({ kind: "progress", part, ...signal });
+    }
     this.#readRoster(timers.nowMs());
     this.#step({ kind: "tick" });
     this.#state = "waiting";

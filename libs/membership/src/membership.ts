@@ -164,8 +164,7 @@ class FailureDetector implements Membership {
         this.#onKernelLine(input);
         break;
       case "progress":
-        this.#progress.note(input.part, input.diskWaitMs ?? 0, input.nowMs, input.isIdle);
-        if (!this.#progress.isIdle(input.nowMs)) this.#wake(input.nowMs);
+        this.#onProgress(input);
         break;
       case "partEnded":
         this.#progress.ended(input.part);
@@ -283,6 +282,17 @@ class FailureDetector implements Membership {
       this.#sendRound(nowMs, { isRegular: true });
     } else if (changed) this.#sendAtOnce(nowMs);
     this.#nextTickMs = this.#planTick(nowMs);
+  }
+
+  /**
+   * A signal counts from when it was written. It waits for at most one interval, unless this
+   * process was paused, and such a pause must not count against the service.
+   */
+  #onProgress(input: Extract<MembershipInput, { kind: "progress" }>): void {
+    const { part, diskWaitMs = 0, ageMs = 0, isIdle, nowMs } = input;
+    const atMs = nowMs - Math.min(ageMs, this.#config.beatIntervalMs);
+    this.#progress.note(part, diskWaitMs, atMs, isIdle);
+    if (!this.#progress.isIdle(nowMs)) this.#wake(nowMs);
   }
 
   #mayIdle(nowMs: MonotonicMs): boolean {

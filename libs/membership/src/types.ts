@@ -256,6 +256,8 @@ export type MembershipInput =
        * How long the service has been blocked on a disk write. Absent or 0 if it is not blocked.
        */
       readonly diskWaitMs?: number;
+      /** How long the signal waited until it was polled. Absent for a message. */
+      readonly ageMs?: number;
       /** True if the policy-engine allows idle mode. */
       readonly isIdle?: boolean;
     }

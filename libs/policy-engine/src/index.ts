@@ -203,3 +203,4 @@ export { Grants } from "./dc/transition/grants.ts";
 export { explainWithHolds } from "./explain/explain-with-holds.ts";
 export { leaveHolds } from "./preview/leave-holds.ts";
 export { knownHolds, plannedHolds } from "./problems/held-actions.ts";
+export { Housekeeping } from "./io/housekeeping.ts";

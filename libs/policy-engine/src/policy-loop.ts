@@ -23,10 +23,11 @@ import type { ExecutorReply, LocalRequest } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Snapshot } from "@quorate/raft";
-import type { CommandOutcome } from "@quorate/replica";
+import { type CommandOutcome, isOpenRun } from "@quorate/replica";
 import type { Engine } from "./engine.ts";
 import type { EngineEffect, EngineInput, PersistEffect } from "./io/engine-io.ts";
 import type { OutgoingRequest } from "./io/effects.ts";
+import { Housekeeping } from "./io/housekeeping.ts";
 import { EventSubscriptions } from "./event-subscriptions.ts";
 import { maskedEvent } from "./mask-event-secrets.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
@@ -106,6 +107,7 @@ const REQUESTS_MAX = 1_000;
 export class PolicyLoop {
   readonly engine: Engine;
   readonly subscriptions: EventSubscriptions;
+  readonly housekeeping: Housekeeping;
   readonly #ports: PolicyPorts;
   readonly #loop: CoreLoop<EngineInput, EngineEffect>;
   readonly #restoredIndex: LogIndex;
@@ -131,6 +133,7 @@ export class PolicyLoop {
     this.#tickMs = tickMs;
     this.#restoredIndex = restoredIndex;
     const { timers } = ports;
+    this.housekeeping = new Housekeeping(timers);
     this.#diskWait = new DiskWait(timers);
     this.#ticker = new Ticker(timers, () => this.post({ kind: "tick" }));
     this.#deadline = new WakeTimer(timers, () => this.post({ kind: "tick" }));
@@ -184,6 +187,8 @@ export class PolicyLoop {
         if (!this.#loop.offer(input)) this.#loop.postLatest(input.kind, input);
         // In idle mode, the engine does its periodic work now, because the report has woken it anyway
         if (input.report.isIdle === true && !this.#ticker.isRunning) this.post({ kind: "tick" });
+        if (input.report.isIdle === true) this.housekeeping.onReport();
+        else this.housekeeping.setResting(false); // even if the disk blocks the next step
         return;
       case "packet":
         if (!isLeasePacket(input.packet)) return void this.#loop.offer(input);
@@ -273,6 +278,9 @@ export class PolicyLoop {
   }
 
   #planTicks(deadlineMs: MonotonicMs | null): void {
+    const { run } = this.engine.replica;
+    // A rolling run also advances when a hook or a check ends, which the engine does not see
+    this.housekeeping.setResting(deadlineMs !== null && (run === null || !isOpenRun(run)));
     this.#deadline.set(deadlineMs);
     if (deadlineMs !== null) this.#ticker.stop();
     else if (!this.#ticker.isRunning) this.#ticker.start(this.#tickMs);

@@ -109,6 +109,46 @@ test("an engine that gets no more input leaves idle mode at its deadline", () =>
   expect(engine.idleMode.isActive).toBe(false);
 });
 
+test("housekeeping runs once per report at rest, and by its timer if membership hangs", () => {
+  const stage = idleCluster();
+  stage.run(20_000);
+  awaitIdleMode(stage.world);
+  const { engine, membership } = stage.followers[0]!.services;
+  const task = vi.fn<() => void>();
+  engine!.loop!.housekeeping.add(task);
+  stage.run(3_000);
+  expect([3, 4]).toContain(task.mock.calls.length);
+  membership!.process.suspend();
+  stage.await("the engine rests", 300, () => !engine!.engine!.idleMode.isActive);
+  task.mockClear();
+  stage.run(510);
+  expect(task.mock.calls.length).toBeGreaterThanOrEqual(2);
+});
+
+const LAYOUTS = [
+  { name: "three nodes", options: { nodes: 3 } },
+  { name: "watchdogs", options: { nodes: 3, watchdogs: true } },
+  { name: "two nodes", options: { nodes: 2, twoNodes: true } },
+];
+
+test.each(LAYOUTS)("each hung service ends idle mode in time, with $name", ({ options }) => {
+  const stage = idleCluster(options);
+  const [node] = stage.followers;
+  const { bootId } = node!;
+  // The simulator passes the executor's signal on up to 500 ms late
+  const limitsMs = { membership: 260, "policy-engine": 1_120, executor: 2_120 };
+  for (const [service, limitMs] of Object.entries(limitsMs)) {
+    const process = node!.services.processOf(service)!;
+    const observer = service === "membership" ? node! : stage.dc;
+    process.suspend();
+    stage.run(limitMs);
+    expect(observer.engine!.idleMode.isActive, `after a hang of ${service}`).toBe(false);
+    process.resume();
+    awaitIdleMode(stage.world);
+  }
+  expect(node!.bootId).toBe(bootId);
+});
+
 test("a DC whose policy-engine hangs is replaced", () => {
   const stage = idleCluster();
   const { dc, followers } = stage;

@@ -11,6 +11,7 @@ import { type SimGateway, startGateway } from "./daemons/gateway.ts";
 import { minorityReport, startMembership, withoutFenced } from "./daemons/membership.ts";
 import { Notifier } from "./daemons/notifier.ts";
 import { PolicyEngine } from "./daemons/policy-engine.ts";
+import { LivenessRecords } from "./daemons/liveness-records.ts";
 import { Process } from "./daemons/process.ts";
 import { Watchdog } from "./daemons/watchdog.ts";
 import type { Machine } from "./machine.ts";
@@ -59,6 +60,7 @@ export class NodeServices {
    */
   #supervisor: Process | null = null;
   #engineRuns: EngineSupervisor<EngineRun> | null = null;
+  readonly #records = new LivenessRecords(() => this.#node.clock.nowMs);
   readonly #killed = new Set<Daemon>();
   /**
    * The time spent waiting for the disk, according to the executor's last progress signal. Null if
@@ -150,16 +152,19 @@ export class NodeServices {
     switch (daemon) {
       case "membership":
         this.membership = null;
+        this.#records.onExit("membership");
         if (this.#supervisor !== null) this.engine?.onMembershipExit();
         return;
       case "policy-engine":
         this.#stopEngine();
+        this.#records.onExit("policyEngine");
         return this.#toMembership((loop) => loop.partEnded("policyEngine"));
       case "executor":
         this.#setQuorum(false);
         this.executor?.end();
         this.executor = null;
         this.#executorProgress = null;
+        this.#records.onExit("executor");
         return this.#toMembership((loop) => loop.partEnded("executor"));
       case "gateway":
         this.gateway?.end();
@@ -203,7 +208,13 @@ export class NodeServices {
   #startMembership(session: SessionId): void {
     const running = { process: this.#newProcess(), session };
     const onReport = (report: MembershipReport): void => this.#publishReport(report);
-    const loop = startMembership({ node: this.#node, world: this.#world, ...running, onReport });
+    const loop = startMembership({
+      records: this.#records,
+      node: this.#node,
+      world: this.#world,
+      ...running,
+      onReport,
+    });
     this.membership = { ...running, loop };
   }
 
@@ -266,7 +277,7 @@ export class NodeServices {
           },
           executeLocal: (request) => this.#executeLocal(request),
           onIdleChange: () => this.#reportProgress(),
-          isMembershipResponsive: () => this.membership?.process.isSuspended === false,
+          pollMembership: () => this.#records.poll("membership")?.ageMs ?? null,
         });
         return {
           engine,
@@ -332,10 +343,14 @@ export class NodeServices {
     const engine = this.#node.reachableEngine;
     const diskWaitMs = this.#executorProgress;
     this.#executorProgress = null;
-    const isIdle = engine?.engine?.idleMode.isIdle;
-    if (engine !== null)
-      this.#toMembership((loop) => loop.progress("policyEngine", engine.loop?.diskWaitMs, isIdle));
-    if (diskWaitMs !== null) this.#toMembership((loop) => loop.progress("executor", diskWaitMs));
+    const isIdle = engine?.engine?.idleMode.isIdle ?? false;
+    if (engine !== null) this.#signal("policyEngine", engine.loop?.diskWaitMs ?? 0, isIdle);
+    if (diskWaitMs !== null) this.#signal("executor", diskWaitMs, false);
+  }
+
+  #signal(part: "policyEngine" | "executor", diskWaitMs: number, isIdle: boolean): void {
+    if (this.membership !== null && this.#records.write(part, { diskWaitMs, isIdle }))
+      this.#toMembership((loop) => loop.progress(part, diskWaitMs, isIdle));
   }
 
   /**

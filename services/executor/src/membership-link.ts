@@ -4,8 +4,9 @@
  */
 import { reasonOf } from "@quorate/core";
 import {
-  type LivenessSignals,
+  LivenessLink,
   type Logger,
+  type SignalMemory,
   createLocalRpcClient,
   followStream,
   serviceAddress,
@@ -41,37 +42,45 @@ export function followMembership({
 }: {
   run: string;
   log: Logger;
-  /**
-   * Shared-memory counters for liveness signals, if the membership service runs in the same
-   * process. If null, the signals are sent over gRPC.
-   */
-  signs: LivenessSignals | null;
+  /** The memory for liveness signals, if membership is a thread of this process. */
+  signs: SignalMemory | undefined;
   onQuorum: (connected: boolean, isIdleMode: boolean) => void;
   onState: (open: boolean) => void;
 }): MembershipLink {
   const client = createLocalRpcClient(MembershipServiceClient, serviceAddress(run, "membership"));
+  const liveness = new LivenessLink({ service: "executor", run, memory: signs, log });
   let reportedAtMs = Number.NEGATIVE_INFINITY;
   let quorum: boolean | null = null;
   let isClosed = false;
   const stream = followStream<WatchResponseProto>({
     open: () =>
-      client.watch({ signIntervalMs: 0, part: partToProto("executor"), omitSamePeers: true }),
-    onMessage: ({ report }) => {
+      client.watch({
+        signIntervalMs: 0,
+        part: partToProto("executor"),
+        omitSamePeers: true,
+        wantsRecords: true,
+      }),
+    onMessage: ({ report, recordsId }) => {
+      if (typeof recordsId === "string") liveness.onOffer(recordsId);
       if (report === undefined || report === null) return;
       const { connectedQuorum, isIdle = false } = membershipReportFromProto(report);
       if (connectedQuorum !== quorum) log.info({ connectedQuorum }, "connected quorum");
       quorum = connectedQuorum;
       onQuorum(connectedQuorum, isIdle);
     },
-    onState: (state) => onState(state === "open"),
+    onState: (state) => {
+      if (state === "closed") liveness.close();
+      onState(state === "open");
+    },
     retryMs: RETRY_MS,
   });
   return {
     progress(diskWaitMs) {
       if (isClosed || performance.now() - reportedAtMs < PROGRESS_MS) return;
       reportedAtMs = performance.now();
-      if (signs !== null) return signs.signal("executor", diskWaitMs);
-      const request = { part: partToProto("executor"), diskWaitMs };
+      const message = liveness.signal({ diskWaitMs, isIdle: false });
+      if (message === null) return;
+      const request = { part: partToProto("executor"), ...message };
       unaryCall(client, "reportProgress", request, CALL_TIMEOUT_MS).catch((error: unknown) => {
         log.debug({ why: reasonOf(error) }, "could not report progress to membership");
       });
@@ -79,6 +88,7 @@ export function followMembership({
     close() {
       isClosed = true;
       stream.close();
+      liveness.close();
       client.close();
     },
   };

@@ -192,7 +192,7 @@ async function startExecutor({
   const membership = followMembership({
     run: config.paths.run,
     log,
-    signs: signs ?? null,
+    signs,
     onQuorum: (connected, isIdleMode) => {
       host.loop.quorum(connected, isIdleMode);
       if (!connected) clients.markStale();

@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type MembershipInput, NearMissDetector } from "@quorate/membership";
 import {
-  LivenessSignals,
   createRpcClient,
+  createSignalMemory,
   serveRpc,
+  signalsInMemory,
   silentLogger,
   systemClock,
 } from "@quorate/runtime";
@@ -20,7 +21,7 @@ const TICK_MS = 250;
 
 test("a service's last liveness signal does not revive it after it has exited", async () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-heartbeat-"));
-  const signs = new LivenessSignals();
+  const signs = signalsInMemory(createSignalMemory());
   const heard: string[] = [];
   const core = {
     get nextTickMs() {
@@ -33,7 +34,7 @@ test("a service's last liveness signal does not revive it after it has exited", 
   };
   const handler = new HeartbeatHandler({
     core,
-    signs,
+    signals: signs,
     nearMisses: new NearMissDetector(
       { node: "n1", session: "s", beatIntervalMs: TICK_MS },
       { readCounters: readSchedulingCounters, onRecorded: () => {} },
@@ -54,7 +55,11 @@ test("a service's last liveness signal does not revive it after it has exited", 
   const client = createRpcClient(MembershipServiceClient, address);
   try {
     handler.start();
-    const stream = client.watch({ signIntervalMs: 50, part: partToProto("policyEngine") });
+    const stream = client.watch({
+      signIntervalMs: 50,
+      wantsRecords: true,
+      part: partToProto("policyEngine"),
+    });
     stream.on("error", () => {}); // the stream is cancelled below
     await new Promise((resolve) => stream.once("data", resolve));
     signs.signal("policyEngine");

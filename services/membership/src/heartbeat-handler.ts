@@ -42,8 +42,8 @@ export interface HeartbeatHandlerOptions {
   readonly known: KnownRoster | null;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Liveness signals of services in the same process. Null if each service has its own process. */
-  readonly signs: LivenessSignals | null;
+  /** The shared records, or null if all liveness signals are messages. */
+  readonly signals: LivenessSignals | null;
 }
 
 interface SealedBeat {
@@ -51,8 +51,6 @@ interface SealedBeat {
   /** The broadcast links on which the heartbeat was already sent. */
   readonly sent: Set<BeatLink>;
 }
-
-const PARTS = ["policyEngine", "executor"] as const;
 
 export class HeartbeatHandler {
   readonly #options: HeartbeatHandlerOptions;
@@ -81,6 +79,7 @@ export class HeartbeatHandler {
       report: (report: MembershipReport) => this.#publish(report),
       readRoster: (onRead: (roster: KnownRoster | null) => void) => void this.#read().then(onRead),
       onTick: () => this.#onTick(),
+      pollSignal: (part: "policyEngine" | "executor") => this.rpc.pollSignal(part),
     };
     const loop = new MembershipLoop(core, ports, known);
     this.#loop = loop;
@@ -90,12 +89,8 @@ export class HeartbeatHandler {
         return report === null ? null : this.#complete(report);
       },
       progress: (part, diskWaitMs, isIdle) => loop.progress(part, diskWaitMs, isIdle),
-      partEnded: (part) => {
-        // Discard the exited service's last liveness signal, which would otherwise make the service
-        // look alive again.
-        options.signs?.hasSignalled(part);
-        loop.partEnded(part);
-      },
+      partEnded: (part) => loop.partEnded(part),
+      signals: options.signals,
       seed: (members) => loop.seed(members),
       leave: async () => {
         loop.leave();
@@ -158,17 +153,13 @@ export class HeartbeatHandler {
    * that they stop whenever heartbeats stop.
    */
   #onTick(): void {
-    const { signs, clock, nearMisses, keys, core } = this.#options;
+    const { clock, nearMisses, keys, core } = this.#options;
     if (core.isIdle) runIntervalsEarly();
     nearMisses.onTick(clock.nowMs());
     this.#drops.flush(clock.nowMs());
     // A key rotation needs current heartbeats from every member
     if (keys.ring.ring.former !== null) this.#loop.wake();
-    if (signs === null) return;
-    signs.signal("membership");
-    for (const part of PARTS)
-      if (signs.hasSignalled(part))
-        this.#loop.progress(part, signs.diskWaitMs(part), signs.isIdle(part));
+    this.rpc.signal();
   }
 
   #receiveKernelLog(packet: Uint8Array, link: LinkName, from: NodeName): boolean {

@@ -2,9 +2,10 @@
  * The membership service's gRPC API. Local services use it to watch membership reports, signal that
  * they are alive, and supply the members of the current view.
  */
-import type { NodeName } from "@quorate/core";
+import type { NodeName, PolledSignal } from "@quorate/core";
 import type { MembershipInput, MembershipReport } from "@quorate/membership";
 import {
+  type LivenessSignals,
   type Logger,
   type RpcService,
   type RpcStream,
@@ -33,12 +34,19 @@ interface Watcher {
   /** Null for other clients, and for the services of 0.1.0, which do not name themselves. */
   readonly part: Part | null;
   readonly omitsSamePeers: boolean;
+  readonly hasOffer: boolean;
+  /** Null if the watcher asked for no keepalives. */
+  readonly stopKeepalives: (() => void) | null;
 }
 
 export interface MembershipRpc {
   readonly service: RpcService;
   /** Sends the report to all watchers. */
   publish(report: MembershipReport): void;
+  /** Writes this service's liveness signal to the shared records, if there are any. */
+  signal(): void;
+  /** Returns a new signal from the record of a service that is watching, or null. */
+  pollSignal(part: Part): PolledSignal | null;
   /** Ends all watch streams, which signals to the watchers that this process is about to exit. */
   end(): void;
 }
@@ -51,6 +59,8 @@ export interface MembershipRpcOptions {
   readonly seed: (members: readonly NodeName[]) => void;
   /** Announces that this node is leaving. Resolves once all links have sent the announcement. */
   readonly leave: () => Promise<void>;
+  /** The shared records, or null if all liveness signals are messages. */
+  readonly signals?: LivenessSignals | null;
   readonly log: Logger;
 }
 
@@ -67,6 +77,7 @@ export function createMembershipRpc({
   partEnded,
   seed,
   leave,
+  signals = null,
   log,
 }: MembershipRpcOptions): MembershipRpc {
   const watchers = new Map<RpcStream<WatchResponseProto>, Watcher>();
@@ -76,26 +87,38 @@ export function createMembershipRpc({
   // stream's lifetime would make a stopped service look hung, which gives it no time to restart.
   const mayBeWatching = (sender: Part): boolean =>
     [...watchers.values()].some(({ part }) => part === sender || part === null);
+  const offeredTo = (sender: Part): Watcher | null => {
+    for (const watcher of watchers.values())
+      if (watcher.part === sender && watcher.hasOffer) return watcher;
+    return null;
+  };
   const implementation = {
     watch: rpcStreamHandler<WatchRequestProto, WatchResponseProto>(
-      ({ signIntervalMs, part, omitSamePeers }, stream) => {
+      ({ signIntervalMs, part, omitSamePeers, wantsRecords }, stream) => {
         if (ending) return stream.end();
         const watcher = watcherFromProto(part);
         const report = present();
         if (report !== null) stream.send({ report: membershipReportToProto(report) });
-        watchers.set(stream, { part: watcher, omitsSamePeers: omitSamePeers === true });
+        const hasOffer = signals !== null && watcher !== null && wantsRecords === true;
+        if (hasOffer) {
+          signals.poll(watcher); // discards the last signal of the service's previous process
+          stream.send({ report: null, recordsId: signals.id });
+        }
+        const stopKeepalives = signIntervalMs > 0 ? sendKeepalives(stream, signIntervalMs) : null;
+        const omitsSamePeers = omitSamePeers === true;
+        watchers.set(stream, { part: watcher, omitsSamePeers, hasOffer, stopKeepalives });
         stream.onClose(() => {
+          stopKeepalives?.();
           watchers.delete(stream);
           if (watcher !== null && !ending) partEnded(watcher);
         });
-        if (signIntervalMs > 0)
-          sendKeepalives(stream, Math.max(signIntervalMs, SIGN_INTERVAL_MS_MIN));
       },
       { log, backlogMax: BACKLOG_MAX },
     ),
     reportProgress: rpcHandler<ReportProgressRequestProto, ReportProgressResponseProto>(
-      ({ part, diskWaitMs, isIdle }) => {
+      ({ part, diskWaitMs, isIdle, usesRecords }) => {
         const sender = partFromProto(part);
+        if (usesRecords === true) offeredTo(sender)?.stopKeepalives?.();
         if (mayBeWatching(sender)) progress(sender, diskWaitMs, isIdle === true);
         return {};
       },
@@ -122,6 +145,13 @@ export function createMembershipRpc({
         else stream.send((whole ??= { report: membershipReportToProto(report) }));
       }
     },
+    signal() {
+      if (signals === null || signals.signal("membership")) return;
+      for (const [stream, { hasOffer, stopKeepalives }] of watchers)
+        if (hasOffer && stopKeepalives !== null) stream.send({ report: null });
+    },
+    pollSignal: (part) =>
+      signals === null || offeredTo(part) === null ? null : signals.poll(part),
     end() {
       ending = true;
       for (const watcher of watchers.keys()) watcher.end();
@@ -137,10 +167,10 @@ function withoutPeers(report: MembershipReport): WatchResponseProto {
 /**
  * Sends keepalives to a watcher from the event loop that sends heartbeats, so that keepalives and
  * heartbeats stop together. The first keepalive is sent at once, so that the watcher knows to
- * expect more.
+ * expect more. Returns a function that stops the keepalives.
  */
-function sendKeepalives(stream: RpcStream<WatchResponseProto>, intervalMs: number): void {
+function sendKeepalives(stream: RpcStream<WatchResponseProto>, intervalMs: number): () => void {
   const send = (): void => void stream.send({ report: null });
   send();
-  stream.onClose(every(intervalMs, send));
+  return every(Math.max(intervalMs, SIGN_INTERVAL_MS_MIN), send);
 }

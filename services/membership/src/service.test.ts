@@ -513,10 +513,10 @@ test("on a worker thread, sends heartbeats while the main thread is busy, and cl
     "suspicion of n1",
   );
   const script = `
-    import { LivenessSignals, loadConfig, silentLogger } from ${JSON.stringify(join(import.meta.dirname, "../../../libs/runtime/src/index.ts"))};
+    import { createSignalMemory, loadConfig, silentLogger } from ${JSON.stringify(join(import.meta.dirname, "../../../libs/runtime/src/index.ts"))};
     import { startMembershipWorker } from ${JSON.stringify(join(import.meta.dirname, "worker.ts"))};
     const config = loadConfig({ file: process.env.QUORATE_CONFIG, env: {} });
-    const membership = startMembershipWorker({ config, log: silentLogger, signs: new LivenessSignals() });
+    const membership = startMembershipWorker({ config, log: silentLogger, signs: createSignalMemory() });
     await membership.start();
     console.log("started");
     await new Promise((resolve) => process.stdin.once("data", resolve).once("end", resolve));

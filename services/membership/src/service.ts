@@ -10,15 +10,17 @@ import { mkdirSync } from "node:fs";
 import { NearMissDetector, createMembership } from "@quorate/membership";
 import {
   type Clock,
-  type LivenessSignals,
   type Logger,
   type QuorateConfig,
+  type SignalMemory,
   createReadiness,
+  openSignalFiles,
   programVersion,
   readBootId,
   readRoster,
   serveRpc,
   serviceAddress,
+  signalsInMemory,
 } from "@quorate/runtime";
 import { HeartbeatHandler } from "./heartbeat-handler.ts";
 import { openHeartbeatKeys } from "./heartbeat-keys.ts";
@@ -44,11 +46,8 @@ export interface MembershipServiceOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly clock: Clock;
-  /**
-   * Shared-memory liveness signals of the services in the same process. If absent, the services
-   * send their signals over gRPC.
-   */
-  readonly signs?: LivenessSignals;
+  /** The memory for liveness signals, if the other services are threads of this process. */
+  readonly signs?: SignalMemory;
 }
 
 /** The precision with which a peer's silence is timed. */
@@ -123,6 +122,11 @@ async function start(
       },
     },
   );
+  const { run } = config.paths;
+  mkdirSync(run, { recursive: true });
+  const signals =
+    signs === undefined ? openSignalFiles({ run, log, creates: true }) : signalsInMemory(signs);
+  closers.push(() => signals?.close());
   const handler = new HeartbeatHandler({
     core,
     nearMisses,
@@ -132,12 +136,11 @@ async function start(
     known: roster,
     log,
     clock,
-    signs: signs ?? null,
+    signals,
   });
 
-  mkdirSync(config.paths.run, { recursive: true });
   const rpc = await serveRpc({
-    addresses: [serviceAddress(config.paths.run, "membership")],
+    addresses: [serviceAddress(run, "membership")],
     services: [handler.rpc.service],
     log,
   });

@@ -2,7 +2,7 @@
 import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { isQuorateError } from "@quorate/core";
-import { LivenessSignals, createLogger, systemClock } from "@quorate/runtime";
+import { createLogger, systemClock } from "@quorate/runtime";
 import { createMembershipService } from "./service.ts";
 import type { MembershipThreadData, ThreadReply, ThreadRequest } from "./worker.ts";
 
@@ -12,7 +12,7 @@ const membership = createMembershipService({
   config,
   log,
   clock: systemClock,
-  signs: new LivenessSignals(signs),
+  signs,
 });
 const post = (reply: ThreadReply): void => parentPort?.postMessage(reply);
 

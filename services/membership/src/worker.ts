@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError, type QuorateErrorCode, assert } from "@quorate/core";
 import {
-  type LivenessSignals,
+  type SignalMemory,
   type LogLevel,
   type Logger,
   type QuorateConfig,
@@ -22,7 +22,7 @@ export type ThreadRequest =
 
 export interface MembershipThreadData {
   readonly config: QuorateConfig;
-  readonly signs: LivenessSignals["counts"];
+  readonly signs: SignalMemory;
 }
 
 export type ThreadReply =
@@ -34,7 +34,7 @@ export interface MembershipWorkerOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   /** Liveness signals of the services in the same process. */
-  readonly signs: LivenessSignals;
+  readonly signs: SignalMemory;
   /**
    * Called if the thread exits unexpectedly after starting. By default the process crashes, as it
    * would if membership ran on the main thread.
@@ -74,7 +74,7 @@ export function startMembershipWorker({
         url: threadModule(),
         name: "membership",
         youngMb: YOUNG_MB,
-        data: { config, signs: signs.counts } satisfies MembershipThreadData,
+        data: { config, signs } satisfies MembershipThreadData,
         onMessage(reply) {
           switch (reply.kind) {
             case "started":

@@ -5,7 +5,7 @@
  */
 import { QuorateError } from "@quorate/core";
 import {
-  type LivenessSignals,
+  type SignalMemory,
   type LogLevel,
   type QuorateConfig,
   type WorkerHandle,
@@ -44,13 +44,13 @@ export class ServiceThread {
   readonly #waiting = new Map<number, (error: StepError | null) => void>();
   #lastId = 0;
 
-  constructor(signs: LivenessSignals) {
+  constructor(signs: SignalMemory) {
     const own = import.meta.url;
     this.#worker = startWorker<ServiceRequest, ServiceReply>({
       url: new URL(`./service-worker${own.endsWith(".ts") ? ".ts" : ".js"}`, own),
       name: "executor",
       youngMb: YOUNG_MB,
-      data: { signs: signs.counts } satisfies ServiceThreadData,
+      data: { signs } satisfies ServiceThreadData,
       onMessage: ({ id, error }) => {
         this.#waiting.get(id)?.(error);
         this.#waiting.delete(id);

@@ -6,7 +6,7 @@ import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { type QuorateErrorCode, isQuorateError, reasonOf } from "@quorate/core";
 import {
-  LivenessSignals,
+  type SignalMemory,
   type LogLevel,
   type QuorateConfig,
   type ServiceLogger,
@@ -48,7 +48,7 @@ type Hosted = Readonly<Partial<Record<ServiceStep, () => Promise<void>>>> & {
 };
 
 export interface ServiceThreadData {
-  readonly signs: LivenessSignals["counts"];
+  readonly signs: SignalMemory;
 }
 
 const { signs } = workerData as ServiceThreadData;
@@ -84,7 +84,7 @@ function create(service: HostedService, config: QuorateConfig): Hosted {
     log,
     clock: systemClock,
     locked: true,
-    signs: new LivenessSignals(signs),
+    signs,
   };
   return service === "executor" ? createExecutor(context) : createNotifier(context);
 }

@@ -4,7 +4,7 @@
  */
 import {
   type Clock,
-  LivenessSignals,
+  createSignalMemory,
   type Notify,
   type QuorateConfig,
   type ReloadPlan,
@@ -61,7 +61,7 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
     logs.set(service, log);
     return log;
   };
-  const signs = new LivenessSignals();
+  const signs = createSignalMemory();
   const membership = new RestartableService({
     config,
     make: (changed) => startMembershipWorker({ config: changed, log: logOf("membership"), signs }),

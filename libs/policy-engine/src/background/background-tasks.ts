@@ -1,5 +1,6 @@
 /** The periodic tasks that run beside the policy loop and write to the log as its clients. */
 import type { Finding } from "@quorate/health";
+import type { Housekeeping } from "../io/housekeeping.ts";
 import { AccessWatch } from "./access-watch.ts";
 import { AgentReader } from "./agent-reader.ts";
 import { type AlarmPorts, AlarmWatch } from "./alarm-watch.ts";
@@ -21,6 +22,7 @@ import { type FindSharedNodes, SharedNodeWatch } from "./shared-node-watch.ts";
 import type { TaskContext } from "./task-context.ts";
 
 export interface BackgroundPorts {
+  readonly housekeeping: Housekeeping;
   /** Returns this node's current findings, such as a full disk. */
   readonly findOwnProblems: () => Iterable<Finding>;
   readonly alarms: AlarmPorts;
@@ -37,7 +39,6 @@ export interface BackgroundPorts {
 }
 
 const TICK_MS = 1_000;
-const QUICK_TICK_MS = 250;
 
 export class BackgroundTasks {
   readonly alarms: AlarmWatch;
@@ -86,7 +87,7 @@ export class BackgroundTasks {
       timers.every(TICK_MS, () => {
         for (const task of tasks) task.tick();
       }),
-      timers.every(QUICK_TICK_MS, () => {
+      ports.housekeeping.add(() => {
         for (const task of [network, rolling, nodeTasks]) task.tick();
       }),
     ];

@@ -5,7 +5,14 @@
  * Peers accept proxy heartbeats only for a limited time, so an unnecessary proxy heartbeat does no
  * harm.
  */
-import { type Log, type MonotonicMs, type SessionId, Ticker, type Timers } from "@quorate/core";
+import {
+  type Log,
+  type MonotonicMs,
+  type SessionId,
+  Ticker,
+  type Timers,
+  WakeTimer,
+} from "@quorate/core";
 import { type Beat, type MembershipReport, daemonDownBeat } from "@quorate/membership";
 
 export interface ProxyConfig {
@@ -23,14 +30,18 @@ export interface ProxyPorts {
   readonly log: Log;
   /** Sends to all peers. */
   readonly send: (heartbeat: Beat) => void;
-  /** True if a membership thread in this process has shown liveness since the last call. */
-  readonly pollLiveness: () => boolean;
+  /** Returns the age of the signal that membership has written since the last call, or null. */
+  readonly pollLiveness: () => number | null;
   /** Called when the membership service fails in idle mode, which it then cannot end itself. */
   readonly onDownWhileIdle?: () => void;
 }
 
-/** In idle mode, the membership service is checked once per this many heartbeat intervals. */
-const IDLE_INTERVALS = 2.5;
+/**
+ * In idle mode, the check follows the limit for a hang by this many heartbeat intervals, as a
+ * periodic check does on average. The margin matters: a membership service whose predecessor in the
+ * ring has failed sleeps for two intervals.
+ */
+const IDLE_MARGIN_INTERVALS = 0.5;
 const NATS_LINK = "nats";
 /**
  * The membership service counts as hung after this fraction of the dead time without a liveness
@@ -47,6 +58,9 @@ export class ProxyHeartbeats {
   readonly #config: ProxyConfig;
   readonly #ports: ProxyPorts;
   readonly #ticker: Ticker;
+  /** Replaces the ticker in idle mode. */
+  readonly #deadline: WakeTimer;
+  #isEnabled: boolean;
   #sequence = 0;
   #lastReport: MembershipReport | null = null;
   /**
@@ -59,27 +73,26 @@ export class ProxyHeartbeats {
    */
   #aliveAtMs: MonotonicMs | null = null;
   #sentSinceAlive = 0;
-  /** False if liveness signals arrive as messages, which wake this process anyway. */
-  #isPolled = false;
 
   /** Starts the timer that sends the proxy heartbeats. */
   constructor(config: ProxyConfig, ports: ProxyPorts) {
     this.#config = config;
     this.#ports = ports;
     this.#ticker = new Ticker(ports.timers, () => this.tick());
-    if (config.natsLink) this.#ticker.start(config.beatIntervalMs);
+    this.#deadline = new WakeTimer(ports.timers, () => this.tick());
+    this.#isEnabled = config.natsLink;
+    this.#planCheck(null);
   }
 
   onReport(report: MembershipReport): void {
     this.#lastReport = report;
-    const intervals = report.isIdle === true && this.#isPolled ? IDLE_INTERVALS : 1;
-    this.#ticker.setPeriod(Math.round(intervals * this.#config.beatIntervalMs));
+    if (report.isIdle !== true) this.#planCheck(null);
     if (this.#aliveAtMs !== null) this.onLivenessSignal();
     this.#sentSinceAlive = 0;
     this.#isDown = false;
   }
 
-  onLivenessSignal(): void {
+  onLivenessSignal(ageMs: number = 0): void {
     const { timers, log } = this.#ports;
     if (!this.#isDown && this.#sentSinceAlive >= LOGGED_HEARTBEATS_MIN)
       log.warn(
@@ -87,7 +100,7 @@ export class ProxyHeartbeats {
         "the membership service was unresponsive; sent proxy heartbeats for it",
       );
     this.#sentSinceAlive = 0;
-    this.#aliveAtMs = timers.nowMs();
+    this.#aliveAtMs = Math.max(timers.nowMs() - ageMs, this.#aliveAtMs ?? -Infinity);
   }
 
   onStreamClosed(): void {
@@ -98,15 +111,18 @@ export class ProxyHeartbeats {
   }
 
   tick(): void {
-    const { clusterId, session, deadTimeMs } = this.#config;
-    if (this.#ports.pollLiveness()) {
-      this.#isPolled = true;
-      this.onLivenessSignal();
-    }
+    const { clusterId, session } = this.#config;
+    const ageMs = this.#ports.pollLiveness();
+    if (ageMs !== null) this.onLivenessSignal(ageMs);
     const report = this.#lastReport;
-    if (report === null || (!this.#isDown && this.#silentMs < HANG_FRACTION * deadTimeMs)) return;
+    if (report === null) return;
+    const limitMs = this.#silentMsMax(report);
+    if (!this.#isDown && this.#silentMs < limitMs) {
+      const fromMs = report.isIdle === true ? this.#aliveAtMs : null;
+      return this.#planCheck(fromMs === null ? null : fromMs + limitMs);
+    }
     if (report.isIdle === true) this.#ports.onDownWhileIdle?.();
-    this.#ticker.setPeriod(this.#config.beatIntervalMs);
+    this.#planCheck(null);
     this.#sequence += 1;
     this.#sentSinceAlive += 1;
     const progress = { policyEngineAgeMs: 0, executorAgeMs: null };
@@ -115,7 +131,23 @@ export class ProxyHeartbeats {
   }
 
   stop(): void {
+    this.#isEnabled = false;
     this.#ticker.stop();
+    this.#deadline.stop();
+  }
+
+  /** Checks once at `deadlineMs`, or at every heartbeat interval if that is null. */
+  #planCheck(deadlineMs: MonotonicMs | null): void {
+    if (!this.#isEnabled) return;
+    this.#deadline.set(deadlineMs);
+    if (deadlineMs !== null) this.#ticker.stop();
+    else if (!this.#ticker.isRunning) this.#ticker.start(this.#config.beatIntervalMs);
+  }
+
+  #silentMsMax({ isIdle }: MembershipReport): number {
+    const { deadTimeMs, beatIntervalMs } = this.#config;
+    const marginMs = isIdle === true ? IDLE_MARGIN_INTERVALS * beatIntervalMs : 0;
+    return HANG_FRACTION * deadTimeMs + marginMs;
   }
 
   get #silentMs(): number {

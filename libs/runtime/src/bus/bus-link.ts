@@ -56,6 +56,8 @@ export interface Link {
   readonly lost: Promise<string>;
   /** Bytes published since the server last answered a ping. */
   unconfirmedBytes: number;
+  /** Shortens the ping interval until the server has confirmed all published bytes. */
+  readonly pingSoon: () => void;
   /** Number of requests awaiting a reply on this connection. */
   pendingRequests: number;
 }
@@ -134,12 +136,14 @@ export async function openLink(server: string, index: number, common: LinkOption
     options,
     lost: Promise.resolve(""),
     unconfirmedBytes: 0,
+    pingSoon: () => {},
     pendingRequests: 0,
   };
   const closed = connection
     .closed()
     .then((error) => (error === undefined ? "closed by the server" : reasonOf(error)));
-  return Object.assign(link, { lost: Promise.race([closed, pingUntilSilent(link)]) });
+  const { lost, pingSoon } = pingUntilSilent(link);
+  return Object.assign(link, { lost: Promise.race([closed, lost]), pingSoon });
 }
 
 async function logIn(
@@ -211,9 +215,10 @@ function probeTcp(server: string): Promise<void> {
   return promise;
 }
 
-/** Pings the server at the thread's shared wake-ups. Resolves when the connection is lost. */
-function pingUntilSilent(link: Link): Promise<string> {
+/** Pings the server at the thread's shared wake-ups, until the connection is lost. */
+function pingUntilSilent(link: Link): Pick<Link, "lost" | "pingSoon"> {
   const lost = deferred<string>();
+  let stopExtra: (() => void) | null = null;
   let isWaiting = false;
   const ping = async (): Promise<void> => {
     if (link.connection.isClosed()) return lost.resolve("closed");
@@ -226,12 +231,23 @@ function pingUntilSilent(link: Link): Promise<string> {
     }
     link.unconfirmedBytes -= before;
     isWaiting = false;
+    if (link.unconfirmedBytes > 0) return;
+    stopExtra?.();
+    stopExtra = null;
   };
-  const stops = [
-    every(PING_INTERVAL_MS, () => void (link.unconfirmedBytes > 0 && ping()), { ref: false }),
-    every(QUIET_PING_INTERVAL_MS, () => void ping(), { ref: false }),
-  ];
-  return lost.promise.finally(() => stops.forEach((stop) => stop()));
+  const pingEvery = (ms: number): (() => void) => every(ms, () => void ping(), { ref: false });
+  const stop = pingEvery(QUIET_PING_INTERVAL_MS);
+  let isLost = false;
+  return {
+    lost: lost.promise.finally(() => {
+      isLost = true;
+      stop();
+      stopExtra?.();
+    }),
+    pingSoon() {
+      if (!isLost) stopExtra ??= pingEvery(PING_INTERVAL_MS);
+    },
+  };
 }
 
 async function answersPing(link: Link): Promise<boolean> {

@@ -517,6 +517,7 @@ class NatsBus implements Bus {
     try {
       link.connection.publish(subject, payload);
       link.unconfirmedBytes += payload.byteLength;
+      link.pingSoon();
     } catch (error) {
       this.#dropped += 1;
       this.#log.warn({ error, subject }, "bus message dropped");

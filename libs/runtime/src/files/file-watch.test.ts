@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { FileWatch } from "./file-watch.ts";
 
 /** Longer than any test waits, so a change can only be detected through inotify. */
@@ -28,7 +28,7 @@ function watched({ quietMs = HOUR_MS, afterRead = () => {} } = {}) {
   const pollOften = async () => {
     for (let count = 0; count < 10; count++) await poll();
   };
-  return { dir, file, counted, poll, pollOften };
+  return { watch, dir, file, counted, poll, pollOften };
 }
 
 test("an unchanged or missing file is read only twice", async () => {
@@ -83,4 +83,24 @@ test("reads on every poll if the directory does not exist", async () => {
 test("rereads periodically, because inotify can miss changes", async () => {
   const { counted, poll } = watched({ quietMs: 20 });
   await expect.poll(() => poll().then(() => counted.reads)).toBeGreaterThan(3);
+});
+
+test("scheduled polls are rare until a file changes", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { watch, file, pollOften } = watched();
+  const onDue = vi.fn<() => void>();
+  const pollsPerSecond = () => {
+    onDue.mockClear();
+    vi.advanceTimersByTime(1_000);
+    return onDue.mock.calls.length;
+  };
+  watch.schedule(250, onDue);
+  expect(pollsPerSecond()).toBe(4);
+  await pollOften();
+  expect(pollsPerSecond()).toBe(1);
+  writeFileSync(file, "new");
+  await expect.poll(pollsPerSecond).toBe(4);
+  watch.close();
+  expect(pollsPerSecond()).toBe(0);
 });

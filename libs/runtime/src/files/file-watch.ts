@@ -4,12 +4,16 @@
  */
 import { type FSWatcher, watch } from "node:fs";
 import { dirname } from "node:path";
+import { Ticker } from "@quorate/core";
+import { every } from "../time/timers.ts";
 
 /**
  * The maximum age of the cached value. A limit is needed because inotify misses some changes, such
  * as remote writes over NFS.
  */
 const QUIET_MS_MAX = 30_000;
+/** Polls of a cached value share the wake-up in which the thread pings the bus. */
+const QUIET_POLL_MS = 1_000;
 
 export class FileWatch<T> {
   readonly #files: readonly string[];
@@ -20,6 +24,7 @@ export class FileWatch<T> {
   /** The cached value, which was read while the watchers were active. */
   #known: { readonly value: T; readonly untilMs: number } | null = null;
   #isClosed = false;
+  #schedule: { readonly ticker: Ticker; readonly periodMs: number } | null = null;
 
   constructor(files: readonly string[], read: () => Promise<T>, quietMs: number = QUIET_MS_MAX) {
     this.#files = files;
@@ -42,11 +47,22 @@ export class FileWatch<T> {
     if (this.#watchers === null) this.#watch();
     else if (this.#watchers === before)
       this.#known = { value, untilMs: performance.now() + this.#quietMs };
+    if (this.#known !== null) this.#schedule?.ticker.setPeriod(QUIET_POLL_MS);
     return value;
+  }
+
+  /**
+   * Calls `onDue`, which should poll, until `close`: every `periodMs` while a file may have
+   * changed, and otherwise once a second.
+   */
+  schedule(periodMs: number, onDue: () => void): void {
+    this.#schedule = { ticker: new Ticker({ every }, onDue), periodMs };
+    this.#schedule.ticker.start(periodMs);
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#schedule?.ticker.stop();
     this.#forget();
   }
 
@@ -78,5 +94,6 @@ export class FileWatch<T> {
     for (const watcher of this.#watchers ?? []) watcher.close();
     this.#watchers = null;
     this.#known = null;
+    this.#schedule?.ticker.setPeriod(this.#schedule.periodMs);
   }
 }

@@ -5,7 +5,6 @@ import type { Logger } from "../logger.ts";
 import { readWhenChanged } from "../files/read-when-changed.ts";
 import { type KeyRing, isSameRing, readKeyRing, ringFiles } from "./key-ring.ts";
 import { type PacketSeal, createPacketSeal } from "./packet-hmac.ts";
-import { every } from "../time/timers.ts";
 
 export interface OpenedPacket {
   readonly body: Uint8Array;
@@ -98,7 +97,7 @@ export async function openKeyRing(options: {
   }
 
   const watch = new FileWatch(ringFiles(paths), reload);
-  const stop = every(POLL_MS, () => {
+  watch.schedule(POLL_MS, () => {
     if (waiting > 0) return; // the disk may be hung
     void (isWarned ? reload() : watch.poll()); // the watch would cache a failed read
   });
@@ -109,9 +108,6 @@ export async function openKeyRing(options: {
       return ring;
     },
     reload,
-    close() {
-      stop();
-      watch.close();
-    },
+    close: () => watch.close(),
   };
 }

@@ -5,7 +5,6 @@
 import { networkFileOf } from "../config/network-file.ts";
 import { FileWatch } from "../files/file-watch.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
-import { every } from "../time/timers.ts";
 
 /**
  * The interval for checking network.json. It must be well below the heartbeat timeout
@@ -21,7 +20,6 @@ export class Reloads {
   /** True if a reload was requested since the last one began. */
   #isWanted = false;
   #inProgress: Promise<void> = Promise.resolve();
-  #stopPolling = (): void => {};
   #isPolling = false;
 
   constructor(settings: ServiceSettings, take: TakeSettings) {
@@ -38,13 +36,12 @@ export class Reloads {
     this.#isRunning = true;
     this.#isWanted = false;
     if (wasWanted) this.#requestReload();
-    this.#stopPolling = every(POLL_MS, () => this.#pollNetwork());
+    this.#network.schedule(POLL_MS, () => this.#pollNetwork());
   }
 
   /** Stops handling reloads, and waits for any reload in progress. */
   async end(): Promise<void> {
     this.#isRunning = false;
-    this.#stopPolling();
     this.#network.close();
     await this.#inProgress;
   }

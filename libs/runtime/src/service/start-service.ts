@@ -1,6 +1,6 @@
 /** Service startup: loads the configuration and creates the logger, or exits with one message. */
 import { QUORATE_ERRORS, QuorateError, isQuorateError } from "@quorate/core";
-import type { LivenessSignals } from "./liveness-signals.ts";
+import type { SignalMemory } from "./liveness-signals.ts";
 import type { Clock } from "../time/clock.ts";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { configFileOf } from "../config/config.ts";
@@ -24,7 +24,7 @@ export interface ServiceOptions extends ServiceStart {
    */
   readonly locked?: boolean;
   /** Liveness signals shared with services in the same process. If absent, gRPC is used. */
-  readonly signs?: LivenessSignals;
+  readonly signs?: SignalMemory;
 }
 
 export interface StartedService {

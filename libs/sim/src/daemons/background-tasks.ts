@@ -54,6 +54,7 @@ export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): Ba
           machine: world.machineFacts.get(node.name) ?? {},
           stalls: alarms.stalls(),
         }),
+      housekeeping: loop.housekeeping,
       alarms,
       deviceChecks: {
         intervalMs: world.timing.deviceCheckIntervalMs,
@@ -104,7 +105,7 @@ function networkFile({
 
 export function startProxyHeartbeats(
   { node, world, session, timers }: EngineProcess,
-  membership: { readonly pollLiveness: () => boolean; readonly onDownWhileIdle: () => void },
+  membership: { readonly pollLiveness: () => number | null; readonly onDownWhileIdle: () => void },
 ): ProxyHeartbeats {
   const times = { beatIntervalMs: BEAT_MS, deadTimeMs: DEAD_MS };
   return new ProxyHeartbeats(

@@ -9,6 +9,7 @@ import {
 import { IsolatedAccuser } from "../checks/isolated-node-suspicions.ts";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
+import type { LivenessRecords } from "./liveness-records.ts";
 import type { Process } from "./process.ts";
 
 export const BEAT_MS = 100;
@@ -25,6 +26,7 @@ export interface MembershipParts {
   readonly world: Environment;
   readonly process: Process;
   readonly session: string;
+  readonly records: LivenessRecords;
   /** Passes a report to the node's other services. */
   readonly onReport: (report: MembershipReport) => void;
 }
@@ -36,6 +38,7 @@ export function startMembership({
   world,
   process,
   session,
+  records,
   onReport,
 }: MembershipParts): MembershipLoop {
   const { name, bootId, disk, listed } = node;
@@ -64,6 +67,8 @@ export function startMembership({
         world.sendBeat(name, effect, "membership");
       },
       report: (report) => void (process.isAlive && onReport(report)),
+      onTick: () => void records.write("membership"),
+      pollSignal: (part) => records.poll(part),
       readRoster: (onRead) => onRead(world.mutated("roster-not-read") ? known : disk.log.roster),
     },
     known,

@@ -54,7 +54,7 @@ const TURN_MS = 0.2;
 export interface EngineNeighbours {
   readonly seed: (members: readonly NodeName[]) => void;
   readonly executeLocal: (request: LocalRequest) => void;
-  readonly isMembershipResponsive: () => boolean;
+  readonly pollMembership: () => number | null;
   readonly onIdleChange: () => void;
 }
 
@@ -219,7 +219,7 @@ export class PolicyEngine {
     const parts = { node, world, process, session, timers };
     this.#tasks = startBackgroundTasks(parts, loop);
     this.#proxy = startProxyHeartbeats(parts, {
-      pollLiveness: this.#host.isMembershipResponsive,
+      pollLiveness: this.#host.pollMembership,
       onDownWhileIdle: () => loop.post({ kind: "membershipDown" }),
     });
   }

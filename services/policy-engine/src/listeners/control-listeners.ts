@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { type Caller, USERS_DOCUMENT, parseUsers, userOfKey } from "@quorate/access";
 import { child } from "@quorate/cib";
-import type { Engine } from "@quorate/policy-engine";
+import type { Engine, Housekeeping } from "@quorate/policy-engine";
 import { isSameNode, parseNetwork } from "@quorate/core";
 import {
   type Clock,
@@ -15,7 +15,6 @@ import {
   type QuorateConfig,
   type RpcService,
   type TlsRpcServer,
-  every,
   rpcListen,
   serveRpc,
   serveTlsRpc,
@@ -48,6 +47,8 @@ export interface ControlListenersOptions {
   readonly publicServices: readonly RpcService[];
   readonly login: LoginParts;
   readonly logins: Pick<LoginStore, "callerOf" | "revision">;
+  /** Runs the check of open connections for revoked rights. */
+  readonly housekeeping: Housekeeping;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -55,8 +56,6 @@ export interface ControlListenersOptions {
 /** A world-writable directory with the sticky bit, so users cannot touch each other's entries. */
 const PROOF_PLACE = "/tmp";
 const EVERYBODY = 0o666;
-/** How often open connections are checked for revoked rights. */
-const RECHECK_MS = 250;
 
 export async function openControlListeners(
   options: ControlListenersOptions,
@@ -111,7 +110,7 @@ export async function openControlListeners(
     return [child(cib.root, "configuration"), users, members, logins.revision()];
   };
   let seen = source();
-  const stop = every(RECHECK_MS, () => {
+  const stop = options.housekeeping.add(() => {
     const now = source();
     if (now.every((one, at) => one === seen[at])) return;
     seen = now;

@@ -11,9 +11,11 @@ import {
   readKeyRing,
   silentLogger,
   systemClock,
+  systemTimers,
   tlsFilesOf,
   writeTlsFiles,
 } from "@quorate/runtime";
+import { Housekeeping } from "@quorate/policy-engine";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   type SingleNodeCluster,
@@ -64,6 +66,7 @@ test("the open connections of a node end when it is removed", async () => {
     services: () => [],
     publicServices: [],
     login: { log: silentLogger },
+    housekeeping: new Housekeeping(systemTimers(systemClock)),
     clock: systemClock,
     log: silentLogger,
   } as unknown as ControlListenersOptions);

@@ -7,7 +7,7 @@ import { type NodeName, reasonOf } from "@quorate/core";
 import type { LocalRequest } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import {
-  type LivenessSignals,
+  type LivenessLink,
   type Logger,
   type QuorateConfig,
   createLocalRpcClient,
@@ -49,11 +49,7 @@ export interface LocalServicesOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly proxy: ProxyHeartbeats;
-  /**
-   * The shared memory through which services in the same process signal that they are alive, or
-   * null if the signals go over gRPC.
-   */
-  readonly signs: LivenessSignals | null;
+  readonly liveness: LivenessLink;
   /** Called before the report is posted to the engine. */
   readonly onReport: (report: MembershipReport) => void;
   readonly post: (input: EngineInput) => void;
@@ -69,7 +65,7 @@ export function createLocalServices({
   config,
   log,
   proxy,
-  signs,
+  liveness,
   onReport: notifyReport,
   post,
   diskWaitMs,
@@ -105,12 +101,9 @@ export function createLocalServices({
   }
 
   function reportProgress(): void {
-    if (signs !== null) return signs.signal("policyEngine", diskWaitMs(), isIdle());
-    const request = {
-      part: partToProto("policyEngine"),
-      diskWaitMs: diskWaitMs(),
-      isIdle: isIdle(),
-    };
+    const message = liveness.signal({ diskWaitMs: diskWaitMs(), isIdle: isIdle() });
+    if (message === null) return;
+    const request = { part: partToProto("policyEngine"), ...message };
     logFailure("progress", unaryCall(membership, "reportProgress", request, CALL_TIMEOUT_MS));
   }
 
@@ -118,19 +111,22 @@ export function createLocalServices({
     const reports = followStream<WatchResponseProto>({
       open: () =>
         membership.watch({
-          signIntervalMs: signs === null ? config.membership.beatIntervalMs : 0,
+          signIntervalMs: config.membership.beatIntervalMs,
           part: partToProto("policyEngine"),
           omitSamePeers: true,
+          wantsRecords: true,
         }),
-      onMessage: ({ report, samePeers }) => {
+      onMessage: ({ report, samePeers, recordsId }) => {
+        if (typeof recordsId === "string") liveness.onOffer(recordsId);
         if (report === undefined || report === null) proxy.onLivenessSignal();
         else onReport({ ...membershipReportFromProto(report), ...(samePeers ? { peers } : {}) });
       },
       onState: (state) => {
         log.info({ state }, "membership stream");
-        if (state === "closed") proxy.onStreamClosed();
         // A restarted membership process needs the member list again
-        if (state === "open") sendSeed();
+        if (state === "open") return sendSeed();
+        liveness.close();
+        proxy.onStreamClosed();
       },
       retryMs: RETRY_MS,
     });
@@ -172,6 +168,7 @@ export function createLocalServices({
     close() {
       proxy.stop();
       for (const close of closers) close();
+      liveness.close();
       membership.close();
       executor.close();
     },

@@ -2,7 +2,14 @@
  * The membership service runs as a thread in this test, so it signals that it is alive through
  * shared memory.
  */
-import { LivenessSignals, createRingSeal, loadConfig, silentLogger } from "@quorate/runtime";
+import {
+  LivenessLink,
+  createRingSeal,
+  createSignalMemory,
+  loadConfig,
+  signalsInMemory,
+  silentLogger,
+} from "@quorate/runtime";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,7 +28,10 @@ test("sends proxy heartbeats only while the membership thread hangs", () => {
   const nats = { servers: ["nats://127.0.0.1:1"] };
   writeFileSync(file, JSON.stringify({ cluster: "t", node: "n1", nodes, nats }));
   vi.useFakeTimers();
-  const signs = new LivenessSignals();
+  const memory = createSignalMemory();
+  const signs = signalsInMemory(memory);
+  const liveness = new LivenessLink({ service: "policyEngine", run: dir, memory });
+  liveness.onOffer(signs.id);
   let sent = 0;
   const proxy = startProxyHeartbeats({
     config: loadConfig({ file, env: {} }),
@@ -29,7 +39,7 @@ test("sends proxy heartbeats only while the membership thread hangs", () => {
     seal: createRingSeal({ key: "only-for-this-test", former: null }),
     clock: { nowMs: () => Date.now(), wallMs: () => Date.now() },
     log: silentLogger,
-    signs,
+    liveness,
   });
   const session = "s";
   proxy.onReport({

@@ -11,6 +11,7 @@ import type { EngineInput } from "@quorate/policy-engine";
 import type { MembershipReport } from "@quorate/membership";
 import {
   type Bus,
+  LivenessLink,
   connectBus,
   createRingSeal,
   createRpcClient,
@@ -195,13 +196,18 @@ beforeAll(async () => {
   bus = await connectBus({ servers: [nats.url], name: "policy-engine.n1", log: silentLogger });
   const config = loadConfig({ file: nodes[0]!.configFile, env: {} });
   const seal = createRingSeal({ key: KEY, former: null });
+  const liveness = new LivenessLink({
+    service: "policyEngine",
+    ...config.paths,
+    log: silentLogger,
+  });
   const proxy = startProxyHeartbeats({
     config,
     bus,
     seal,
     clock,
     log: silentLogger,
-    signs: null,
+    liveness,
   });
   // Proxy heartbeats are built from the last membership report, so wait for a complete report.
   let heard: MembershipReport | undefined;
@@ -212,7 +218,7 @@ beforeAll(async () => {
     config,
     log: silentLogger,
     proxy: proxy,
-    signs: null,
+    liveness,
     onReport: () => {},
     diskWaitMs: () => 0,
     isIdle: () => false,

@@ -8,7 +8,7 @@ import { ProxyHeartbeats } from "@quorate/policy-engine";
 import {
   type Bus,
   type Clock,
-  type LivenessSignals,
+  type LivenessLink,
   type Logger,
   type QuorateConfig,
   type RingSeal,
@@ -22,19 +22,12 @@ export interface ProxyOptions {
   readonly seal: Pick<RingSeal, "seal">;
   readonly clock: Clock;
   readonly log: Logger;
-  /**
-   * The shared memory through which the membership service signals that it is alive. Null if that
-   * service runs in another process and sends the signals over its gRPC stream.
-   */
-  readonly signs: LivenessSignals | null;
+  readonly liveness: LivenessLink;
   readonly onDownWhileIdle: () => void;
 }
 
-/** In idle mode, polls are so rare that even a new signal may be too old to show liveness. */
-const SIGNAL_INTERVALS_MAX = 1.5;
-
 export function startProxyHeartbeats(options: ProxyOptions): ProxyHeartbeats {
-  const { config, bus, seal, clock, log, signs, onDownWhileIdle } = options;
+  const { config, bus, seal, clock, log, liveness, onDownWhileIdle } = options;
   const { beatIntervalMs, deadTimeMs, natsLink } = config.membership;
   const subject = busSubjects(config.cluster).beat;
   const session = randomBytes(8).toString("hex");
@@ -46,9 +39,7 @@ export function startProxyHeartbeats(options: ProxyOptions): ProxyHeartbeats {
       send(heartbeat) {
         for (const packet of seal.seal(encodeHeartbeat(heartbeat))) bus.publish(subject, packet);
       },
-      pollLiveness: () =>
-        signs?.hasSignalled("membership") === true &&
-        signs.ageMs("membership") < SIGNAL_INTERVALS_MAX * beatIntervalMs,
+      pollLiveness: () => liveness.pollMembership(),
       onDownWhileIdle,
     },
   );

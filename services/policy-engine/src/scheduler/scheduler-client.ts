@@ -30,6 +30,8 @@ export interface SchedulerClient {
   ask(token: number, cib: Cib, wallMs: number, about?: DecisionAbout | null): void;
   /** Requests a warm-up run (see warm-up.ts). There is no reply. */
   warmUp(cib: Cib, wallMs: number): void;
+  /** True if the current thread needs no more warm-up runs. */
+  isWarm(): boolean;
   close(): Promise<void>;
 }
 
@@ -50,6 +52,7 @@ export function createSchedulerClient(options: SchedulerClientOptions): Schedule
   return {
     ask: (token, cib, wallMs, about = null) => client.ask(token, cib, wallMs, about),
     warmUp: (cib, wallMs) => client.warmUp(cib, wallMs),
+    isWarm: () => client.isWarm,
     close: () => client.close(),
   };
 }
@@ -79,8 +82,12 @@ class ThreadClient {
     this.#thread.post({ kind: "schedule", token, cib: this.#diffToSend(cib), wallMs, about });
   }
 
+  get isWarm(): boolean {
+    return this.#warmUps === WARM_UPS_MAX;
+  }
+
   warmUp(cib: Cib, wallMs: number): void {
-    if (this.#warmUps === WARM_UPS_MAX) return;
+    if (this.isWarm) return;
     this.#warmUps += 1;
     this.#thread?.post({ kind: "warmUp", cib: this.#diffToSend(cib), wallMs });
   }

@@ -1,7 +1,7 @@
 /** Startup, step 3: connects the policy loop to the disk, the bus and the other local services. */
 import { type EngineInput, type PersistEffect, PolicyLoop } from "@quorate/policy-engine";
 import type { Written } from "@quorate/core";
-import { systemTimers } from "@quorate/runtime";
+import { LivenessLink, systemTimers } from "@quorate/runtime";
 import type { NodeMetrics, NodeMetricsOptions } from "../metrics/node-metrics.ts";
 import { createLocalServices } from "../node/local-services.ts";
 import { createNodePort } from "../bus/peer-requests.ts";
@@ -31,6 +31,8 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
   const { engine, logStore, roster, restoredIndex, bus, ring } = parts;
   const { nodePort, scheduler, onReport, onStatus } = parts;
   const post = (input: EngineInput): void => loop.post(input);
+  const { run } = config.paths;
+  const liveness = new LivenessLink({ service: "policyEngine", run, memory: signs, log });
   const localServices = createLocalServices({
     config,
     log,
@@ -40,10 +42,10 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
       seal: ring,
       clock,
       log,
-      signs: signs ?? null,
+      liveness,
       onDownWhileIdle: () => post({ kind: "membershipDown" }),
     }),
-    signs: signs ?? null,
+    liveness,
     onReport,
     post,
     diskWaitMs: () => loop.diskWaitMs,

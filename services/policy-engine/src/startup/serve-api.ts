@@ -145,6 +145,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const listeners = await openControlListeners({
     config,
     engine,
+    housekeeping: loop.housekeeping,
     control,
     services: (callerOf) => [
       ...servicesFor(callerOf),

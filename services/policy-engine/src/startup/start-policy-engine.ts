@@ -1,8 +1,8 @@
 /** Starts the parts of a policy engine in order. shutdown.ts has the order in which they stop. */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import type { EngineInput, Engine } from "@quorate/policy-engine";
-import { busSubjects } from "@quorate/core";
+import type { EngineInput, PolicyLoop } from "@quorate/policy-engine";
+import { Ticker, busSubjects } from "@quorate/core";
 import { type Bus, createReadiness, every } from "@quorate/runtime";
 import { dcWorkToProto } from "@quorate/wire";
 import { createAnalyst } from "../analysis/analyst.ts";
@@ -36,9 +36,6 @@ import { listen } from "./subscriptions.ts";
  * has grown in the meantime, to leave the CPU to real work.
  */
 const WARM_UP_MS = 250;
-
-/** How often the readiness status for systemd is updated. */
-const READINESS_MS = 250;
 
 /** The time limit for one scheduler run. A run for the largest clusters takes about a second. */
 const SCHEDULE_TIMEOUT_MS = 60_000;
@@ -124,7 +121,7 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   });
   hear(bus);
   loop.start();
-  const timers = [every(READINESS_MS, onStatus), warmUpWhenIdle(engine, scheduler, clock)];
+  const timers = [loop.housekeeping.add(onStatus), warmUpWhenIdle(loop, scheduler, clock)];
   shutdown.on("timers", () => timers.forEach((cancel) => cancel()));
 
   const requests = createRequests(loop);
@@ -176,19 +173,27 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
 }
 
 /**
- * Starts a timer that warms up the scheduler while the node is idle. Returns a function that stops
- * the timer.
+ * Warms up each new scheduler thread while the node is idle. The timer also runs in idle mode, so
+ * that the thread is soon ready for a failover. Returns a function that stops the warm-up.
  */
 function warmUpWhenIdle(
-  engine: Engine,
+  { engine, housekeeping }: PolicyLoop,
   scheduler: ReturnType<typeof createSchedulerClient>,
   clock: StartOptions["clock"],
 ): () => void {
   let lastApplied = 0;
-  return every(WARM_UP_MS, () => {
+  const ticker = new Ticker({ every }, () => {
     const { applied, cib } = engine.replica;
     const isIdle = applied === lastApplied && engine.raftStatus.leader !== null;
     lastApplied = applied;
     if (isIdle) scheduler.warmUp(cib, clock.wallMs());
   });
+  const remove = housekeeping.add(() => {
+    if (scheduler.isWarm()) ticker.stop();
+    else if (!ticker.isRunning) ticker.start(WARM_UP_MS);
+  });
+  return () => {
+    remove();
+    ticker.stop();
+  };
 }

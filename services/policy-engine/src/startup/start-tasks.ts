@@ -90,6 +90,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     },
     {
       findOwnProblems: () => nodeFindings({ engine, node, machine: machine(), stalls: stalls() }),
+      housekeeping: loop.housekeeping,
       alarms: alarmPorts(loop, clock),
       deviceChecks: {
         intervalMs: config.fencing.rehearsalMinutes * 60_000,
