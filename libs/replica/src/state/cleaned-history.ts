@@ -10,6 +10,7 @@ import { type OperationResult, isFailure } from "@quorate/executor";
 import { holdersOf } from "./holder-ledger.ts";
 import type { CleanupMark, NodeRecord, Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
+import { resourceHistory } from "./status-section.ts";
 
 /**
  * The maximum number of cleaned-up resources to remember per node; the oldest entries are dropped.
@@ -72,6 +73,7 @@ export function isForgottenMonitor(
     replica.featureLevel >= INTERLOCK_LEVEL &&
     intervalMs > 0 &&
     !resourceIndex(replica).topOf.has(configuredId(resource)) &&
+    resourceHistory(replica.cib, node, resource) === null &&
     !holdersOf(replica.ledger, resource).some((one) => one.node === node) &&
     (replica.nodes.get(node)?.cleaned ?? []).some((mark) => mark.resource === resource)
   );
