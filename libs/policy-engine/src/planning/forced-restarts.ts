@@ -2,7 +2,7 @@
 import type { XmlElement } from "@quorate/cib";
 import { gainOf, usesOf } from "@quorate/interlock";
 import { configuredId } from "@quorate/replica";
-import type { Amendment, Decision } from "@quorate/scheduler";
+import { type Amendment, type Decision, displayId, workingStateOf } from "@quorate/scheduler";
 import { type Action, withPredecessors } from "@quorate/transition";
 import { isOperation } from "../io/action-to-operation.ts";
 
@@ -13,6 +13,7 @@ export function forcedRestarts(
   return [
     ...restartsWithoutPromotion(decision),
     ...circularMigrations(decision),
+    ...abandonedMigrations(decision),
     ...earlyMigrations(decision, configuration),
   ];
 }
@@ -79,4 +80,23 @@ function earlyMigrations(
       const reason = `its migration would not wait for ${late.resource}`;
       return [{ kind: "stop", resource, node, reason }];
     });
+}
+
+/**
+ * If an order turns a half-finished migration into a stop and a start, the scheduler stops only the
+ * source. The guest already runs on the target, and would lose the resources that it uses.
+ */
+function abandonedMigrations(decision: Decision): readonly Amendment[] {
+  return workingStateOf(decision).allResources.flatMap((guest): readonly Amendment[] => {
+    if (guest.partialMigration === null) return [];
+    const { source, target } = guest.partialMigration;
+    const resource = displayId(guest);
+    const has = (task: string, node: string): boolean =>
+      decision.graph.actions
+        .filter(isOperation)
+        .some((one) => one.resource === resource && one.task === task && one.node === node);
+    const node = target.name;
+    if (!has("stop", source.name) || has("migrate_from", node) || has("stop", node)) return [];
+    return [{ kind: "stop", resource, node, reason: "its migration cannot be completed" }];
+  });
 }
