@@ -61,7 +61,7 @@ async function copied(): Promise<readonly string[]> {
     const { first_seq: first, last_seq: last } = (await streams.info(name)).state;
     const ids: string[] = [];
     for (let seq = first; seq <= last; seq += 1) {
-      ids.push((await streams.getMessage(name, { seq }))?.header.get("Nats-Msg-Id") ?? "none");
+      ids.push((await streams.getMessage(name, { seq }))?.json<{ id: string }>().id ?? "none");
     }
     return ids;
   } finally {

@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { type NatsConnection, errors, headers } from "@nats-io/transport-node";
 import { QuorateError, isQuorateError, reasonOf } from "@quorate/core";
 import { type Link, type LinkOptions, openFirst } from "./bus-link.ts";
-import { flawOf } from "./jet-stream.ts";
+import { UNCONFIRMED, flawOf, storedAt } from "./jet-stream.ts";
 import { sleep } from "../time/long-timer.ts";
 
 export interface ExternalNatsOptions extends Omit<LinkOptions, "forServer" | "logins"> {
@@ -57,7 +57,9 @@ export function createExternalNats({
     try {
       if (isStored) {
         const { jetstream } = await import("@nats-io/jetstream");
-        await jetstream(connection).publish(subject, payload, { msgID: msgId, timeout: timeoutMs });
+        const sent = { msgID: msgId, timeout: timeoutMs };
+        const sequence = await storedAt(jetstream(connection).publish(subject, payload, sent));
+        if (sequence === null) throw new Error(UNCONFIRMED);
       } else {
         const named = headers();
         named.set("Nats-Msg-Id", msgId);

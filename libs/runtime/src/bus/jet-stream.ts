@@ -2,8 +2,8 @@
  * The JetStream copy of all events, for external subscribers (decision "Events"). Cluster decisions
  * never wait for it: every call has a timeout, and fails if JetStream is unavailable.
  */
-import type { JetStreamManager, StreamConfig } from "@nats-io/jetstream";
-import { type NatsConnection, errors, nanos } from "@nats-io/transport-node";
+import type { JetStreamManager, PubAck, StreamConfig } from "@nats-io/jetstream";
+import { type NatsConnection, errors, headers, nanos } from "@nats-io/transport-node";
 import {
   QuorateError,
   SUBJECT_WILDCARD,
@@ -68,6 +68,8 @@ const MAX_BYTES = 256 * 1_048_576;
  * election of the stream's leader, because `lastSequence` rejects later duplicates.
  */
 const DUPLICATE_WINDOW_MS = 60_000;
+/** Holds the id of an event that had to be stored without a message id. */
+const EVENT_ID_HEADER = "Quorate-Event-Id";
 /** Payload limit assumed if the server does not announce one. */
 const PAYLOAD_MAX = 1_048_576;
 /** Room for the headers (message id and stream name), which count towards the payload limit. */
@@ -98,10 +100,12 @@ export async function ensureEventStream(options: EventStreamOptions): Promise<Ev
     limited(options.bus, timeoutMs, "read last event", async (connection) => {
       const { streams } = await managerOf(connection);
       const subject = busSubjects(options.cluster).events(SUBJECT_WILDCARD);
-      // The last remaining message may be older than `last_seq`.
+      // The last remaining message may be older than `last_seq`. It is newer if the first answer
+      // came from a replica that lags, as it may during an election.
       const { last_seq: sequence } = (await streams.info(stream)).state;
       const last = await streams.getMessage(stream, { last_by_subj: subject });
-      return { sequence, eventId: last?.header.get("Nats-Msg-Id") || null };
+      const eventId = last?.header.get("Nats-Msg-Id") || last?.header.get(EVENT_ID_HEADER) || null;
+      return { sequence: Math.max(sequence, last?.seq ?? 0), eventId };
     });
   return {
     publishEvent: (subject, msgId, payload, lastSequence) =>
@@ -113,8 +117,14 @@ export async function ensureEventStream(options: EventStreamOptions): Promise<Ev
           streamName: stream,
           ...(lastSequence === undefined ? {} : { lastSequence }),
         };
-        const sent = { msgID: msgId, timeout: timeoutMs, expect };
-        return (await jetstream(connection).publish(subject, payload, sent)).seq;
+        const client = jetstream(connection, { timeout: timeoutMs });
+        const stored = await storedAt(client.publish(subject, payload, { msgID: msgId, expect }));
+        if (stored !== null) return stored;
+        if (lastSequence === undefined) throw new Error(UNCONFIRMED);
+        // The id is blocked. `lastSequence` alone prevents a duplicate of the earlier attempt.
+        const named = headers();
+        named.set(EVENT_ID_HEADER, msgId);
+        return (await client.publish(subject, payload, { headers: named, expect })).seq;
       }),
     end,
     hasMessage: (sequence) =>
@@ -130,6 +140,25 @@ export async function ensureEventStream(options: EventStreamOptions): Promise<Ev
       }),
     lastEventId: async () => (await end()).eventId,
   };
+}
+
+/** The error text for a null result of `storedAt`. */
+export const UNCONFIRMED = "the stream has not stored an earlier attempt, and still blocks its id";
+
+/**
+ * Resolves with the sequence number of a published message, or with null if its id is blocked.
+ * The leader of a replicated stream records an id before it stores the message, and keeps the id
+ * for the duplicate window even if the message is then rejected, or lost in an election.
+ * nats-server 2.10 acknowledges each retry with the sequence number 0; later versions reject it.
+ */
+export async function storedAt(published: Promise<PubAck>): Promise<number | null> {
+  try {
+    const { seq } = await published;
+    return seq > 0 ? seq : null;
+  } catch (error) {
+    if (hasCode(error, ID_IN_PROCESS)) return null;
+    throw error;
+  }
 }
 
 /**
@@ -231,10 +260,11 @@ async function createOrUpdate(
 
 /**
  * JetStream error codes. `UNPLACED`: too few servers have room for a replica. `NOT_CLUSTERED`: the
- * server is not part of a NATS cluster.
+ * server is not part of a NATS cluster. `ID_IN_PROCESS`: see `storedAt`.
  */
 const UNPLACED = [10_005, 10_023];
 const NOT_CLUSTERED = [10_074];
+const ID_IN_PROCESS = [10_158];
 
 function hasCode(error: unknown, codes: readonly number[]): boolean {
   return error instanceof Error && "code" in error && codes.includes(Number(error.code));
