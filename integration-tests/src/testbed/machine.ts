@@ -145,7 +145,7 @@ const HONOUR_NICE = 'nice > /proc/self/autogroup; exec "$0" "$@"';
  */
 function natsServer({ dir }: TestNode, { natsServer: program }: ProgramSettings): string[] {
   const own = `${dir}/data`;
-  const variables = Object.entries(natsServerEnvironment()).map((pair) => pair.join("="));
+  const variables = Object.entries(natsServerEnvironment(program)).map((pair) => pair.join("="));
   const server = [...variables, program];
   if (!existsSync(`${own}/nats-server.conf`))
     return ["/usr/bin/env", ...server, "-c", `${dir}/nats.conf`];
