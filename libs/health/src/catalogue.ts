@@ -680,6 +680,12 @@ export const OF_NODE = {
     command: "systemctl restart quorate-nats-server",
     accept: "possible",
   },
+  "jetstream-member": {
+    summary: "{node}: its nats-server stores no events: it runs, but has not joined JetStream",
+    remedy: "Run `{command}` there, on one node at a time",
+    command: "systemctl restart quorate-nats-server",
+    accept: "possible",
+  },
   "key/own": {
     summary: "{node} uses another cluster key than {peers}",
     remedy: "Copy cluster.key to it from a healthy node",

@@ -34,7 +34,7 @@ export {
   withoutConsequences,
 } from "./report.ts";
 export type { HealthReport } from "./report.ts";
-export { type BusState, busFindings, keyFindings } from "./rules/bus.ts";
+export { type BusState, type JetStreamFault, busFindings, keyFindings } from "./rules/bus.ts";
 export { configurationFindings } from "./rules/configuration.ts";
 export { fencingSetupFindings, overdueCheckFindings, targetFinding } from "./rules/fencing.ts";
 export type { FenceTarget } from "./rules/fencing.ts";

@@ -18,19 +18,21 @@ export interface BusState {
   readonly version: string | null;
 }
 
+/** The local nats-server does not run JetStream, or the other servers do not count it. */
+export type JetStreamFault = "off" | "left-out";
+
 export interface BusFacts {
   readonly bus?: BusState;
   /** Problems with the configuration of the local nats-server. */
   readonly busProblems?: readonly string[];
-  /** True if the local nats-server should run JetStream, but does not. */
-  readonly isJetStreamOff?: boolean;
+  readonly jetStreamFault?: JetStreamFault | null;
 }
 
 /** Nodes switch to a new cluster key one after another, which may take this long. */
 const NEW_KEY_MS = 60_000;
 
 export function* busFindings(node: NodeName, facts: BusFacts): Iterable<Finding> {
-  const { bus, busProblems: [cause] = [], isJetStreamOff = false } = facts;
+  const { bus, busProblems: [cause] = [], jetStreamFault } = facts;
   if (bus?.connected === false) yield finding("bus-down", { node });
   else if (bus?.usesOwn === false) yield finding("bus", { node, server: bus.ownServer });
   if (cause !== undefined) yield finding("bus-config", { node, cause });
@@ -38,7 +40,8 @@ export function* busFindings(node: NodeName, facts: BusFacts): Iterable<Finding>
     const words = { cause: outdatedNatsServerText(bus.version), advice: NATS_SERVER_REMEDY };
     yield finding("bus-version", { node, ...words });
   }
-  if (isJetStreamOff) yield finding("jetstream", { node });
+  if (jetStreamFault === "off") yield finding("jetstream", { node });
+  if (jetStreamFault === "left-out") yield finding("jetstream-member", { node });
 }
 
 /** If most peers have another key, this node has the wrong one. */

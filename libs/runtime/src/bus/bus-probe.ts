@@ -55,20 +55,28 @@ export async function probeBusServer(options: BusProbeOptions): Promise<BusProbe
   }
 }
 
+export interface JetStreamProbe {
+  readonly isOn: boolean;
+  /** Changes with every start of the server. */
+  readonly serverId: string;
+}
+
 /**
  * Resolves with whether the server runs JetStream, or with null if that is unknown. It logs in,
  * because nats-server logs an error for a connection that ends after the greeting. Never rejects.
  */
 export async function probeJetStream(
   options: Omit<BusProbeOptions, "revoked">,
-): Promise<boolean | null> {
+): Promise<JetStreamProbe | null> {
   const { server, paths, timeoutMs = TIMEOUT_MS } = options;
   try {
     const certificate = new X509Certificate(await readText(tlsFilesOf(paths).certFile));
     const [login] = await readBusLogins(paths);
     if (login === undefined) return null;
     const { outcome, greeting } = await logIn(new URL(server), { login, certificate, timeoutMs });
-    return outcome === "accepted" ? /"jetstream":\s*true/.test(greeting) : null;
+    const [, serverId] = /"server_id":\s*"(\w+)"/.exec(greeting) ?? [];
+    if (outcome !== "accepted" || serverId === undefined) return null;
+    return { isOn: /"jetstream":\s*true/.test(greeting), serverId };
   } catch {
     return null;
   }

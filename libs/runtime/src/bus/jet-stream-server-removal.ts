@@ -9,10 +9,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { QuorateError } from "@quorate/core";
 import { z } from "zod";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { natsLogin, validKeysOf } from "../keys/derived-keys.ts";
-import { readKeyRing } from "../keys/key-ring.ts";
-import { tlsFilesOf } from "../keys/tls-files.ts";
-import { openFirst } from "./bus-link.ts";
+import { connectSystemAccount } from "./system-account.ts";
 
 export interface ForgetServersOptions {
   /** URLs of nats-servers. */
@@ -36,7 +33,6 @@ export interface ForgottenServers {
   readonly others: readonly string[];
 }
 
-const LOGIN = "jetstream";
 const SILENT_MS_MIN = 30_000;
 const ANSWER_MS = 3_000;
 /** Servers that do not answer within this time are ignored when checking replication. */
@@ -104,14 +100,7 @@ type Member = z.infer<typeof MEMBER>;
  */
 export async function forgetServers(options: ForgetServersOptions): Promise<ForgottenServers> {
   const { servers, paths, nodes, silentMsMin = SILENT_MS_MIN } = options;
-  const logins = validKeysOf(await readKeyRing(paths)).map((key) => natsLogin(key, LOGIN));
-  const tls = { caFile: tlsFilesOf(paths).caFile };
-  const { connection } = await openFirst(servers, {
-    name: LOGIN,
-    logins: () => logins,
-    inbox: LOGIN,
-    tls,
-  });
+  const connection = await connectSystemAccount(servers, paths);
   const isGone = ({ active, offline }: Member): boolean =>
     active >= silentMsMin * NS_PER_MS || (offline && active === 0);
   try {

@@ -1,7 +1,8 @@
 /** Startup, step 2: loads the cluster key, configures the local nats-server and connects to it. */
-import type { BusState } from "@quorate/health";
+import type { BusState, JetStreamFault } from "@quorate/health";
 import {
   type Bus,
+  askJetStreamServers,
   configFileOf,
   connectServiceBus,
   openKeyRing,
@@ -20,8 +21,7 @@ export interface BusConnection {
   /** Null unless the cluster is configured with `secure: true`. */
   readonly busConfig: BusConfigSync | null;
   readonly busState: () => BusState;
-  /** True if the local nats-server should run JetStream, but does not. */
-  readonly isJetStreamOff: () => boolean;
+  readonly jetStreamFault: () => JetStreamFault | null;
 }
 
 export async function connectBus(
@@ -32,14 +32,15 @@ export async function connectBus(
   const ring = await openKeyRing({ paths: config.paths, log });
   shutdown.on("key ring", () => ring.close());
   const ownServer = (): string => live.present.nats.servers[0] ?? "";
+  const { paths } = config;
+  const busServer = createBusServer({ paths, log });
   let busConfig: BusConfigSync | null = null;
   if (config.secure) {
-    const { paths } = config;
     const configSync = createBusConfigSync({
       config,
       configFile: configFileOf(process.env),
       ring,
-      server: createBusServer({ paths, log }),
+      server: busServer,
       probe:
         config.nats.user === ""
           ? (revoked) => probeBusServer({ server: ownServer(), paths, revoked })
@@ -68,8 +69,13 @@ export async function connectBus(
   });
   // An administrator's own nats-server may run without JetStream on purpose.
   const isManaged = config.secure && config.nats.user === "";
-  const probe = (): Promise<boolean | null> =>
-    probeJetStream({ server: ownServer(), paths: config.paths });
-  const isJetStreamOff = isManaged ? watchJetStream({ probe, clock }) : (): boolean => false;
-  return { bus, ring, busConfig, busState, isJetStreamOff };
+  const watch = watchJetStream({
+    node: config.node,
+    probe: () => probeJetStream({ server: ownServer(), paths }),
+    askServers: () => askJetStreamServers({ server: ownServer(), paths }),
+    server: busServer,
+    clock,
+    log,
+  });
+  return { bus, ring, busConfig, busState, jetStreamFault: isManaged ? watch : () => null };
 }

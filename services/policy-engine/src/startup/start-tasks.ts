@@ -38,7 +38,7 @@ import { readNetwork, writeNetwork } from "@quorate/runtime";
 import type { NetworkFilePorts } from "@quorate/policy-engine";
 
 export interface TaskParts
-  extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "isJetStreamOff"> {
+  extends RollingParts, Pick<BusConnection, "busConfig" | "busState" | "jetStreamFault"> {
   readonly loop: PolicyLoop;
   readonly checkReadiness: CheckReadiness;
   readonly checkCopies: () => Promise<readonly Copy[]>;
@@ -55,7 +55,7 @@ export interface StartedTasks {
 
 export function startTasks(options: StartOptions, parts: TaskParts): StartedTasks {
   const { config, live, clock, log, shutdown } = options;
-  const { loop, busConfig, busState, isJetStreamOff, askGateway: ask } = parts;
+  const { loop, busConfig, busState, jetStreamFault, askGateway: ask } = parts;
   const { node } = config;
   const { engine } = loop;
   const disk = createDiskWatch({ path: config.paths.data, node, log });
@@ -74,7 +74,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
     ),
     bus: busState(),
     busProblems: busConfig?.problems() ?? [],
-    isJetStreamOff: isJetStreamOff(),
+    jetStreamFault: jetStreamFault(),
     configErrors: readConfigProblems(config.paths),
     unitProblems: readUnitProblems(config.paths.run),
     pacemaker: pacemaker(),

@@ -1,0 +1,52 @@
+/**
+ * Decides whether a nats-server has joined JetStream's Raft group. After a race at its start, a
+ * server older than 2.11 sends no Raft messages until it is restarted. It still receives them and
+ * serves the bus, so its own report looks healthy.
+ */
+
+/** One server's view of the group. */
+export interface JetStreamReport {
+  readonly server: string;
+  readonly leader: string | null;
+  readonly groupSize: number;
+  /** Only in the leader's report: the time since the last Raft message of each server. */
+  readonly followers: readonly { readonly server: string; readonly silentMs: number }[];
+}
+
+export type JetStreamMembership =
+  | { readonly kind: "member" | "unknown" }
+  /** The server needs a restart once this many checks in a row have found it left out. */
+  | { readonly kind: "left-out"; readonly restartAfterChecks: number };
+
+/** Checks are at least 5 s apart, so these outlast several elections. */
+const RESTART_AFTER_CHECKS = 6;
+/** Two minutes between two servers' turns. Nodes begin their checks up to a minute apart. */
+const TURN_CHECKS = 24;
+
+/**
+ * `reports` must have been requested through `server`, so that each proves a working route.
+ * `runningMs` is a lower bound of its uptime: older Raft messages may be from its previous process.
+ */
+export function jetStreamMembership(
+  { server, runningMs }: { readonly server: string; readonly runningMs: number },
+  reports: readonly JetStreamReport[],
+): JetStreamMembership {
+  const own = reports.find((report) => report.server === server);
+  if (own === undefined) return { kind: "unknown" };
+  const leader = reports.find((report) => report.leader === report.server);
+  if (leader !== undefined) {
+    const hasSent = leader.followers.some(
+      (follower) => follower.server === server && follower.silentMs < runningMs,
+    );
+    if (leader === own || hasSent) return { kind: "member" };
+    return { kind: "left-out", restartAfterChecks: RESTART_AFTER_CHECKS };
+  }
+  const canElect = reports.every(
+    (report) => report.leader === null && reports.length > Math.max(1, report.groupSize / 2),
+  );
+  if (!canElect) return { kind: "unknown" };
+  // A majority elects no leader, and any of its servers may be the cause. They take turns, so that
+  // the bus stays up.
+  const turn = reports.filter((report) => report.server < server).length;
+  return { kind: "left-out", restartAfterChecks: RESTART_AFTER_CHECKS + turn * TURN_CHECKS };
+}
