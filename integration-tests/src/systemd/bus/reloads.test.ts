@@ -1,7 +1,11 @@
 /**
  * Five machines with the Debian package join at once, and rotate their key. Both make all
  * nats-servers reload at the same time. QUORATE_TEST_BUS_ROUNDS sets how often each is done.
+ * QUORATE_TEST_NATS_SERVER is the path of a server to use instead of the packaged one.
  */
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { SITE_NATS_DIRECTORY } from "@quorate/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { type ObservedCluster, observe } from "../machines/observed-cluster.ts";
@@ -11,10 +15,16 @@ import {
   makeSystemdMachines,
 } from "../machines/systemd-machines.ts";
 import { CREATE_FENCE_DEVICE, initAndJoin } from "../machines/init-and-join.ts";
-import { archivedEvents, currentReplicas, lostSubscriptions } from "./inspect-bus.ts";
+import {
+  archivedEvents,
+  currentReplicas,
+  lostSubscriptions,
+  serverVersion,
+} from "./inspect-bus.ts";
 
 const LIMIT_MS = 15 * 60_000;
 const POLL = { timeout: 3 * 60_000, interval: 1_000 };
+const SITE_SERVER = process.env["QUORATE_TEST_NATS_SERVER"];
 const COUNT = process.env["QUORATE_TEST_BUS_ROUNDS"] || "2";
 if (!/^[1-9]\d*$/.test(COUNT)) {
   throw new Error(`QUORATE_TEST_BUS_ROUNDS is "${COUNT}": expected a number of at least 1`);
@@ -30,6 +40,7 @@ describe.runIf(HAS_MACHINES)("the bus of five nodes", { timeout: LIMIT_MS }, () 
     await onAll(async (machine) => {
       await machine.powerOn();
       await machine.must("apt install -y --no-install-recommends ./quorate_*.deb", LIMIT_MS);
+      if (SITE_SERVER) cpSync(SITE_SERVER, join(machine.root, SITE_NATS_DIRECTORY, "nats-server"));
     });
   }, LIMIT_MS);
   afterAll(async () => {
@@ -43,6 +54,7 @@ describe.runIf(HAS_MACHINES)("the bus of five nodes", { timeout: LIMIT_MS }, () 
     await cluster.pollingClient.stop();
     await initAndJoin([...cluster.machines.values()], { beforeJoin: CREATE_FENCE_DEVICE });
     await cluster.settled();
+    process.stdout.write(`nats-server ${await serverVersion(rack.machine("node1"))}\n`);
     await expectIntactBus();
   });
 
