@@ -108,6 +108,18 @@ function streamApi(cluster: string, calls: readonly string[], prefix = "$JS.API"
 /** TLS handshake timeout. A handshake can take seconds on a busy machine. */
 const TLS_SECONDS = 5;
 
+/**
+ * One route for each peer. By default nats-server 2.10 opens four, and pings each. Peers with that
+ * default accept a single route, whereas any other pool size must be equal on both sides.
+ *
+ * Version 2.9 has one route anyway. It rejects an unknown key unless the key is used as a variable.
+ * With such a use, the file stays valid whichever server is installed later.
+ */
+const SINGLE_ROUTE = [
+  `pool_size: -1`,
+  `connect_retries: $pool_size # lets nats-server 2.9 ignore pool_size; replaced below`,
+];
+
 type OneRole = Exclude<NatsRole, "node">;
 
 function permissions(cluster: string): Readonly<Record<OneRole, Permissions>> {
@@ -143,6 +155,7 @@ export function natsServerConfig(options: NatsServerOptions): string {
     `listen: ${quote(options.listen)}`,
     // Frequent pings detect a dead route within seconds, even if the route is idle. Versions of
     // nats-server before 2.9.16 delay the ping while they are sending on the route.
+    // Clients get them too: once a hung service is dropped, requests to it fail without a timeout.
     `ping_interval: "1s"`,
     `ping_max: 2`,
     `write_deadline: "2s"`,
@@ -158,6 +171,8 @@ export function natsServerConfig(options: NatsServerOptions): string {
       `  store_dir: ${quote(options.storeDir)}`,
       `  max_memory_store: 64MB`,
       `  max_file_store: 1GB`,
+      // Heartbeats queue behind the data for a replica that catches up: by default 64 MB.
+      ...(options.clusterListen === null ? [] : [`  max_outstanding_catchup: 1MB`]),
       `}`,
     );
   return `${lines.join("\n")}\n`;
@@ -184,6 +199,7 @@ function clusterBlock(options: NatsServerOptions): string[] {
           `  authorization { user: ${quote(routeUser.user)}, password: ${quote(routeUser.password)}, timeout: 2 }`,
         ]),
     ...tlsBlock(options.tls).map((line) => `  ${line}`),
+    ...SINGLE_ROUTE.map((line) => `  ${line}`),
     `  connect_retries: 1000000`,
     `  routes: [`,
     ...routes,

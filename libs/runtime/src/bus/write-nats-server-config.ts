@@ -34,8 +34,10 @@ export type BusChange = "none" | "reload" | "restart";
  * Matches the configuration lines whose change requires a restart of nats-server: the keys that it
  * reads only on startup, the line that enables clustering, and the digest of the administrator's
  * restart-only settings. deploy/containers/bin/bus has the same pattern.
+ * A reload of `pool_size` would close all routes, at times for longer than the dead time.
  */
-const FIXED = /^\s*(?:(?:server_name|listen|store_dir|# restart-only settings):.*|cluster \{)$/gm;
+const FIXED =
+  /^\s*(?:(?:server_name|listen|store_dir|pool_size|# restart-only settings):.*|cluster \{)$/gm;
 const POLICY_ENGINE_LOGIN = /user: "(policy-engine-\w+)", password: "(\w+)"/g;
 
 export function busConfigOf({ data }: Pick<QuorateConfig["paths"], "data">): string {
