@@ -141,6 +141,7 @@ export class Copies {
         copy.has.promoted = false;
         copy.failedTask ??= task;
       }
+      if (task === "monitor") this.#adoptStray(copy);
       copy.servesUntilMs.started = Infinity;
       if (task === "promote" || rc === RC.promoted) copy.servesUntilMs.promoted = Infinity;
     }
@@ -158,6 +159,15 @@ export class Copies {
       copy.monitoringSinceMs = null;
       copy.failedTask = null;
     }
+  }
+
+  /** The cluster knows a stray copy only by the name under which it has found that copy. */
+  #adoptStray({ node, resource, has }: Copy): void {
+    if (has.started) return;
+    const other = this.all.find((one) => one.node === node && isOtherName(one.resource, resource));
+    if (other?.isStray !== true) return;
+    Object.assign(has, other.has);
+    lose(other, -Infinity);
   }
 
   /** Both names of a renamed resource act on one copy. */
