@@ -1,5 +1,6 @@
 /** Measures the CPU use of a test cluster's processes. */
 import { readFileSync, readdirSync } from "node:fs";
+import { uptime } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** USER_HZ, the unit of CPU times in /proc. It is 100 on every Linux that we support. */
@@ -30,6 +31,12 @@ export function processorSecondsOf(pid: number): number {
   return ticksOf(String(pid)) / TICKS_PER_SECOND;
 }
 
+/** Returns how long a process has run (field 22 of /proc/PID/stat), or 0 if it has exited. */
+export function ageSecondsOf(pid: string): number {
+  const startTicks = statOf(pid)[19];
+  return startTicks === undefined ? 0 : uptime() - Number(startTicks) / TICKS_PER_SECOND;
+}
+
 /** True if the process's command line contains `word` and it is not an `nsenter` wrapper. */
 export function isProgram(pid: string, word: string): boolean {
   const [command = "", ...args] = read(`/proc/${pid}/cmdline`).split("\0");
@@ -38,9 +45,14 @@ export function isProgram(pid: string, word: string): boolean {
 
 /** Returns a process's user plus system time in ticks (fields 14 and 15 of /proc/PID/stat). */
 function ticksOf(pid: string): number {
-  const stat = read(`/proc/${pid}/stat`);
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const fields = statOf(pid);
   return Number(fields[11] ?? 0) + Number(fields[12] ?? 0);
+}
+
+/** Returns the fields of /proc/PID/stat from the third on. */
+function statOf(pid: string): readonly string[] {
+  const stat = read(`/proc/${pid}/stat`);
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
 }
 
 function read(file: string): string {

@@ -13,14 +13,14 @@ import { makeGroupOfRun } from "../../systemd/machines/control-group.ts";
 import { startClusterProcess } from "./cluster-process.ts";
 import type { Entry } from "./manager.ts";
 import { readOptions } from "./options.ts";
-import { installPackage } from "./packages.ts";
+import { installPackages } from "./packages.ts";
 import { makeReport } from "./report.ts";
 import { runRounds } from "./rounds.ts";
 import { type Sample, columnName } from "./samples.ts";
 import { renderReport, seconds } from "./table.ts";
 
 const options = readOptions();
-const { commit, toleranceMs, output } = options;
+const { commits, toleranceMs, output } = options;
 if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 const machine = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
 const startedMs = performance.now();
@@ -43,11 +43,10 @@ async function measure(): Promise<void> {
   // Only this release's image has fence_redfish
   process.env["QUORATE_TEST_DEBIAN"] = DEBIAN_12.version;
   say("building and installing the package");
-  const envOfCommit = commit === null ? {} : installPackage(runDir, commit);
-  const envOfCheckout = installPackage(runDir, null);
+  const envOf = installPackages(runDir, commits);
   await runRounds(options, {
     startCluster(column, nodes) {
-      const env = column.system === "against" ? envOfCommit : envOfCheckout;
+      const env = envOf(column.commit);
       return startClusterProcess({ ...column, nodes, toleranceMs }, { runDir, env });
     },
     onProgress: say,
@@ -60,7 +59,7 @@ function record(sample: Sample, timeline: readonly Entry[] = []): void {
   save();
   const done = samples.filter(({ kind }) => kind === "outage").length;
   const count = `${done}/${options.rounds.length * options.columns.length}`;
-  say(`${count} ${columnName(sample, commit)}: ${progressOf(sample)}`);
+  say(`${count} ${columnName(sample)}: ${progressOf(sample)}`);
   if (!options.showsTimeline) return;
   for (const { atMs, text } of timeline)
     process.stderr.write(`${seconds(atMs).padStart(14)} ${text}\n`);

@@ -5,7 +5,7 @@ import {
   usage,
   whole,
 } from "../../../../scripts/parse-dev-script-options.ts";
-import { commitOf } from "./packages.ts";
+import { commitsOf } from "./packages.ts";
 import type { Plan } from "./rounds.ts";
 import { ROWS, ROW_FAMILIES, type Row, VICTIMS, selectRows } from "./rows.ts";
 import type { Column } from "./samples.ts";
@@ -18,7 +18,7 @@ const HELP = `npm run bench -- failover [OPTIONS]
   --systems LIST       quorate,pacemaker
   --no-peer            the same as --systems quorate
   --agents LIST        Quorate's agents: heartbeat (Debian's), quorate (its own)
-  --against COMMIT     also measure the package of that commit
+  --against COMMIT     also measure the package of that commit; may be repeated
   --devices LIST       for power-loss and frozen: quick,slow (1 s per request)
   --victims LIST       the role of the active node: non-dc (default), dc
   --pause-tolerance T  the pause that both systems must survive (10s)
@@ -39,8 +39,8 @@ const TOLERANCE_S_MAX = 60;
 
 export interface Options extends Plan {
   readonly rows: readonly Row[];
-  /** The short hash of `--against`. */
-  readonly commit: string | null;
+  /** The short hashes of `--against`. */
+  readonly commits: readonly string[];
   readonly showsTimeline: boolean;
   readonly isJson: boolean;
   readonly output: string | null;
@@ -53,7 +53,7 @@ export function readOptions(): Options {
     systems: { type: "string", default: SYSTEMS.join(",") },
     "no-peer": { type: "boolean", default: false },
     agents: { type: "string", default: AGENTS.join(",") },
-    against: { type: "string" },
+    against: { type: "string", multiple: true },
     devices: { type: "string", default: DEVICES.join(",") },
     victims: { type: "string", default: "non-dc" },
     "pause-tolerance": { type: "string", default: "10s" },
@@ -85,16 +85,16 @@ export function readOptions(): Options {
   const runsOf = ({ id }: Row): number => (id.startsWith("power-loss-quick") ? runs : longRuns);
   const steps = whole("--search-steps", values["search-steps"], 0);
   const searchSteps = cases?.includes("pause") === true ? steps : null;
-  const commit = values.against === undefined ? null : commitOf(values.against);
+  const commits = commitsOf(values.against);
   const systems = listOf("--systems", values.systems, SYSTEMS);
   const providers = listOf("--agents", values.agents, AGENTS);
-  const columnsOf = (system: Column["system"]): Column[] =>
-    providers.map((agents) => ({ system, agents }));
+  const columnsOf = (version: Omit<Column, "agents">): Column[] =>
+    providers.map((agents) => ({ ...version, agents }));
   const pacemaker: Column = { system: "pacemaker", agents: "heartbeat" };
   const columns = [
     ...(systems.includes("pacemaker") && !values["no-peer"] ? [pacemaker] : []),
-    ...(commit === null ? [] : columnsOf("against")),
-    ...(systems.includes("quorate") ? columnsOf("quorate") : []),
+    ...commits.flatMap((commit) => columnsOf({ system: "against", commit })),
+    ...(systems.includes("quorate") ? columnsOf({ system: "quorate" }) : []),
   ];
   if (columns.length === 0 || (rows.length === 0 && searchSteps === null))
     usage("these options leave nothing to measure; see --help");
@@ -104,7 +104,7 @@ export function readOptions(): Options {
     rounds: rows.flatMap((row) => Array.from({ length: runsOf(row) }, () => row)),
     toleranceMs: toleranceOf(values["pause-tolerance"]),
     searchSteps,
-    commit,
+    commits,
     showsTimeline: values.timeline,
     isJson: values.json,
     output: values.output ?? null,

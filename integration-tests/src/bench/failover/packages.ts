@@ -6,12 +6,31 @@ import { usage } from "../../../../scripts/parse-dev-script-options.ts";
 import { makeImages, packProject } from "../../systemd/machines/images.ts";
 import { installation } from "@quorate/fixtures/installation";
 
+/** Returns the distinct commits that the options `--against` name. */
+export function commitsOf(names: readonly string[] = []): readonly string[] {
+  return [...new Set(names.map(commitOf))];
+}
+
+export function hasFile(commit: string, path: string): boolean {
+  const words = ["cat-file", "-e", `${commit}:${path}`];
+  return spawnSync("git", words, { cwd: installation.root }).status === 0;
+}
+
 /** Resolves a revision to its short hash, so that a branch that has moved gets a fresh build. */
-export function commitOf(name: string): string {
+function commitOf(name: string): string {
   const words = ["rev-parse", "--verify", "--short=8", "--end-of-options", `${name}^{commit}`];
   const { status, stdout } = spawnSync("git", words, { cwd: installation.root, encoding: "utf8" });
   if (status === 0) return stdout.trim();
   return usage(`--against: this clone has no commit "${name}"; try git fetch --unshallow`);
+}
+
+/** The returned function gives the environment for a commit, or else for the checkout. */
+export function installPackages(
+  runDir: string,
+  commits: readonly string[],
+): (commit?: string) => NodeJS.ProcessEnv {
+  const all = new Map([...commits, null].map((one) => [one, installPackage(runDir, one)]));
+  return (commit) => all.get(commit ?? null)!;
 }
 
 /** Returns the environment in which machines have that package installed. */
@@ -19,7 +38,9 @@ export function installPackage(runDir: string, commit: string | null): NodeJS.Pr
   makeImages({
     dir: join(runDir, `images-${commit ?? "checkout"}`),
     withNpmPackage: true,
-    ...(commit === null ? {} : { tarball: packageOf(commit, runDir) }),
+    ...(commit === null
+      ? {}
+      : { tarball: packageOf(commit, runDir), installCache: cacheOf(commit) }),
     withPacemaker: true,
     withAnsible: false,
     withServers: false,
@@ -31,7 +52,7 @@ export function installPackage(runDir: string, commit: string | null): NodeJS.Pr
 
 /** Returns the path of the commit's npm package. The first call builds it, and needs the registry. */
 function packageOf(commit: string, runDir: string): string {
-  const cached = join(installation.cacheDir, "packages", commit);
+  const cached = cacheOf(commit);
   if (!existsSync(cached)) {
     const [source, unfinished] = [join(runDir, commit), `${cached}.new`];
     rmSync(unfinished, { recursive: true, force: true });
@@ -42,4 +63,8 @@ function packageOf(commit: string, runDir: string): string {
     renameSync(unfinished, cached);
   }
   return join(cached, readdirSync(cached).find((name) => name.endsWith(".tgz")) ?? "");
+}
+
+function cacheOf(commit: string): string {
+  return join(installation.cacheDir, "packages", commit);
 }

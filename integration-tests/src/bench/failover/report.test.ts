@@ -5,10 +5,11 @@ import type { Column, Sample, Times } from "./samples.ts";
 import { renderReport } from "./table.ts";
 
 const PACEMAKER: Column = { system: "pacemaker", agents: "heartbeat" };
-const COMMIT: Column = { system: "against", agents: "quorate" };
+const COMMIT: Column = { system: "against", commit: "0123abcd", agents: "quorate" };
+const LATER: Column = { ...COMMIT, commit: "4567abcd" };
 const DEBIAN: Column = { system: "quorate", agents: "heartbeat" };
 const OWN: Column = { system: "quorate", agents: "quorate" };
-const COLUMNS = [PACEMAKER, COMMIT, DEBIAN, OWN];
+const COLUMNS = [PACEMAKER, COMMIT, LATER, DEBIAN, OWN];
 const ALL: RowSelection = { cases: null, devices: ["quick", "slow"], victims: ["non-dc"] };
 
 function run(column: Column, row: string, outageMs: number, steps: Partial<Times> = {}): Sample {
@@ -16,7 +17,7 @@ function run(column: Column, row: string, outageMs: number, steps: Partial<Times
 }
 
 function reportOf(samples: readonly Sample[], rows = ROWS): Report {
-  return makeReport(samples, { columns: COLUMNS, rows, toleranceMs: 10_000, commit: "0123abcd" });
+  return makeReport(samples, { columns: COLUMNS, rows, toleranceMs: 10_000 });
 }
 
 test.each<{ change: Partial<RowSelection>; want: string }>([
@@ -40,6 +41,13 @@ test("a line shows medians, ratios to Pacemaker and ranges", () => {
 kernel panic                       12.50            -      -         1.25   0.10
                              12.00-13.00                        1.00-4.00
 `);
+});
+
+test("each commit has its own table, and the goal is the fastest commit", () => {
+  const row = "power-loss-quick";
+  const report = reportOf([run(COMMIT, row, 2_400), run(LATER, row, 1_000), run(OWN, row, 1_200)]);
+  expect(renderReport(report)).toMatch(/0123abcd.* 1.20 +0.50\n.*4567abcd.* 1.00 +1.20 +1.20\n/s);
+  expect(report.goals).toMatchObject([{ value: 1.2, met: false }]);
 });
 
 test("goals are judged on medians, and only where they were measured", () => {

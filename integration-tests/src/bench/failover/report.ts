@@ -8,8 +8,6 @@ export interface Setting {
   readonly columns: readonly Column[];
   readonly rows: readonly Row[];
   readonly toleranceMs: number;
-  /** The commit given with `--against`. */
-  readonly commit: string | null;
 }
 
 /** The runs of one column, in ms. */
@@ -20,7 +18,7 @@ export interface Cell extends Column {
   readonly count: number;
   /** The median divided by Pacemaker's. */
   readonly ratioToPacemaker: number | null;
-  /** The median divided by that of `--against` with the same agents. */
+  /** The median divided by the lowest among the commits of `--against` with the same agents. */
   readonly ratioToCommit: number | null;
 }
 
@@ -63,7 +61,7 @@ const RATIO_TO_FENCE_REDFISH_MAX = 0.5;
 const RATIO_TO_COMMIT_MAX = 1.1;
 
 export function makeReport(samples: readonly Sample[], setting: Setting): Report {
-  const { columns, rows, toleranceMs, commit } = setting;
+  const { columns, rows, toleranceMs } = setting;
   const byRow = rows.map((row) => {
     const lines = figuresOf(row).map((figure) => lineOf(samples, { row, figure, columns }));
     return { lines, goals: lines.flatMap((line) => goalsOf(row, line, toleranceMs)) };
@@ -71,12 +69,11 @@ export function makeReport(samples: readonly Sample[], setting: Setting): Report
   return {
     columns,
     toleranceMs,
-    commit,
     lines: byRow.flatMap(({ lines }) => lines),
     goals: byRow.flatMap(({ goals }) => goals),
     pauses: columns.flatMap((column) => pauseLines(samples, column, toleranceMs)),
     errors: samples.flatMap((sample) =>
-      sample.kind === "error" ? [`${columnName(sample, commit)}: ${sample.message}`] : [],
+      sample.kind === "error" ? [`${columnName(sample)}: ${sample.message}`] : [],
     ),
   };
 }
@@ -102,6 +99,9 @@ function lineOf(
       const others = valuesOf(other);
       return others.length === 0 ? null : median(values) / median(others);
     };
+    const toCommits = columns
+      .filter(({ system, agents }) => system === "against" && agents === column.agents)
+      .flatMap((other) => ratioTo(other) ?? []);
     return [
       {
         ...column,
@@ -110,7 +110,7 @@ function lineOf(
         max: Math.max(...values),
         count: values.length,
         ratioToPacemaker: ratioTo({ system: "pacemaker", agents: "heartbeat" }),
-        ratioToCommit: ratioTo({ ...column, system: "against" }),
+        ratioToCommit: toCommits.length === 0 ? null : Math.max(...toCommits),
       },
     ];
   });

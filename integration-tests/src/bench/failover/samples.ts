@@ -2,8 +2,9 @@
 import type { AgentProvider } from "../../testbed/agents.ts";
 
 export interface Column {
-  /** The value "against" means Quorate at the commit given with `--against`. */
+  /** The value "against" means Quorate at `commit`, which was given with `--against`. */
   readonly system: "pacemaker" | "against" | "quorate";
+  readonly commit?: string;
   readonly agents: AgentProvider;
 }
 
@@ -31,10 +32,10 @@ export type Sample = Column &
   );
 
 export function isSameColumn(a: Column, b: Column): boolean {
-  return a.system === b.system && a.agents === b.agents;
+  return a.system === b.system && a.agents === b.agents && a.commit === b.commit;
 }
 
-export function columnName({ system, agents }: Column, commit: string | null): string {
+export function columnName({ system, agents, commit }: Column): string {
   const name = { pacemaker: "Pacemaker", quorate: "Quorate", against: commit ?? system }[system];
   return agents === "quorate" ? `${name}, own agents` : name;
 }

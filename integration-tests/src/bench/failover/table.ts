@@ -25,7 +25,7 @@ const NOTES: Readonly<Record<string, string>> = {
 };
 
 export function renderReport(report: Report): string {
-  const { columns, commit, toleranceMs, lines } = report;
+  const { columns, toleranceMs, lines } = report;
   const intro = `Seconds from the fault until a client, which asks every ${CLIENT_INTERVAL_MS} ms, has its page
 again: the median, and below it the range. Both tolerate a pause of ${toleranceMs / 1_000} s.
 Pacemaker and Quorate run Debian's IPaddr2, Filesystem and nginx. Own agents:
@@ -39,9 +39,14 @@ Quorate with its IPaddr2 and Filesystem, and systemd:nginx.`;
     .filter(({ system }) => system === "against")
     .map((column) =>
       compare(lines, {
-        head: [`With ${AGENT_NAMES[column.agents]} agents`, commit ?? "", "Quorate", "ratio"],
+        head: [
+          `With ${AGENT_NAMES[column.agents]} agents`,
+          column.commit ?? "",
+          "Quorate",
+          "ratio",
+        ],
         base: column,
-        others: [{ ...column, system: "quorate" }],
+        others: [{ system: "quorate", agents: column.agents }],
       }),
     );
   const head = ["Failure", "Pacemaker", "Quorate", "ratio", "own agents", "ratio"];
@@ -56,7 +61,7 @@ Quorate with its IPaddr2 and Filesystem, and systemd:nginx.`;
     table(PAUSE_WIDTHS, [
       ["Longest pause", "survived", "fenced", `tolerance of ${toleranceMs / 1_000} s`],
       ...report.pauses.map((pause) => [
-        columnName(pause, commit),
+        columnName(pause),
         seconds(pause.survivedMs),
         seconds(pause.fencedMs),
         pause.verified ? "verified" : "NOT VERIFIED",
@@ -79,7 +84,6 @@ interface Comparison {
 }
 
 function compare(lines: readonly Line[], { head, base, others }: Comparison): string {
-  const ratio = base.system === "pacemaker" ? "ratioToPacemaker" : "ratioToCommit";
   const texts = lines.flatMap(({ title, figure, cells }) => {
     const cellOf = (column: Column): Cell | undefined =>
       cells.find((cell) => isSameColumn(cell, column));
@@ -88,7 +92,7 @@ function compare(lines: readonly Line[], { head, base, others }: Comparison): st
       seconds(cellOf(base)?.median ?? null),
       ...others
         .map(cellOf)
-        .flatMap((cell) => [seconds(cell?.median ?? null), cell?.[ratio]?.toFixed(2) ?? "-"]),
+        .flatMap((cell) => [seconds(cell?.median ?? null), ratioOf(cell, cellOf(base))]),
     ];
     const ranges = [rangeOf(cellOf(base)), ...others.flatMap((one) => [rangeOf(cellOf(one)), ""])];
     return ranges.join("") === "" ? [medians] : [medians, ["", ...ranges]];
@@ -108,6 +112,10 @@ function goalCells({ title, agents, unit, value, limit, met }: Goal): string[] {
   const text = (number: number): string =>
     unit === "ms" ? `${(number / 1_000).toFixed(3)} s` : number.toFixed(2);
   return [title, AGENT_NAMES[agents], text(value), text(limit), met ? "met" : "MISSED"];
+}
+
+function ratioOf(cell: Cell | undefined, base: Cell | undefined): string {
+  return cell === undefined || base === undefined ? "-" : (cell.median / base.median).toFixed(2);
 }
 
 function rangeOf(cell: Cell | undefined): string {

@@ -11,6 +11,7 @@ import { duringFault } from "./faults.ts";
 import { type FenceDevice, startFenceDevices } from "./fence-devices.ts";
 import { type Entry, type Steps, WAIT } from "./manager.ts";
 import { startPacemaker } from "./pacemaker-manager.ts";
+import { hasFile } from "./packages.ts";
 import { startQuorate } from "./quorate-manager.ts";
 import { type Fault, type Row, isResourceFault } from "./rows.ts";
 import type { Column, Times } from "./samples.ts";
@@ -22,6 +23,8 @@ const REST_MS = 4_000;
 const AFTER_RECOVERY_MS = 1_000;
 /** A cluster may decide to fence a node just before its pause ends, and do so a little later. */
 const AFTER_PAUSE_MS = 3_000;
+/** The commit of `--against` may be older than this driver. */
+const REDFISH_DRIVER = "services/fencing-gateway/src/redfish";
 
 export interface ClusterOptions extends Column {
   readonly nodes: number;
@@ -45,12 +48,13 @@ export interface Trials {
 
 /** Boots the machines, and sets the cluster up. They run until the process exits. */
 export async function startTrials(options: ClusterOptions): Promise<Trials> {
-  const { system, agents, nodes, toleranceMs } = options;
+  const { system, commit, agents, nodes, toleranceMs } = options;
   // Pacemaker's layer also has Debian's fence agents
   const extraLayer = join(images()?.pacemaker ?? "", LAYER);
   const rack = await makeSystemdMachines({ machines: nodes, extraLayer, dataDisks: true });
   const machines = [...rack.machines.values()];
-  const hasOwnDriver = system === "quorate" && agents === "quorate";
+  const hasOwnDriver =
+    agents === "quorate" && (commit === undefined || hasFile(commit, REDFISH_DRIVER));
   const devices = await startFenceDevices(machines, hasOwnDriver ? "redfish" : "fence_redfish");
   await devices.restorePower();
   const site = { toleranceMs, resources: resourceDefinitions(agents) };

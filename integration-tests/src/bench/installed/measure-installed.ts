@@ -7,7 +7,8 @@ import { makeGroupOfRun } from "../../systemd/machines/control-group.ts";
 import type { Value } from "../cluster-metric-definitions.ts";
 import { installPackage } from "../failover/packages.ts";
 import { runBenchmarkProgram } from "../run-in-namespaces.ts";
-import type { InstalledSample, Layout } from "./main.ts";
+import type { InstalledSample } from "./main.ts";
+import type { Layout } from "./web-cluster.ts";
 
 export async function measureInstalled(layout: Layout): Promise<readonly InstalledSample[]> {
   const runDir = mkdtempSync(join(tmpdir(), "quorate-bench-"));

@@ -13,7 +13,8 @@ const POLL_MS = 100;
 /** Lets a manager notice a change before it is asked whether it is idle. */
 const REST_MS = 1_000;
 
-const { system, targets: size, rows, limitMs, isEased } = JSON.parse(process.argv[2] ?? "") as Plan;
+const plan = JSON.parse(process.argv[2] ?? "") as Plan;
+const { system, commit, targets: size, rows, limitMs, isEased } = plan;
 const isQuorate = system !== "pacemaker";
 const rack = await startRack();
 const { machines, devices } = rack;
@@ -151,6 +152,6 @@ async function settle(): Promise<SystemdMachine> {
 }
 
 function report(figure: Figure, measured: Measured): void {
-  const sample: Sample = { system, targets: size, isEased, figure, ...measured };
+  const sample: Sample = { system, commit, targets: size, isEased, figure, ...measured };
   process.stdout.write(`${JSON.stringify(sample)}\n`);
 }

@@ -15,7 +15,7 @@ import {
 } from "../../../../scripts/parse-dev-script-options.ts";
 import { cleanUpAfter } from "../../clean-up.ts";
 import { currentGroupOfRun, makeGroupOfRun } from "../../systemd/machines/control-group.ts";
-import { commitOf, installPackage } from "../failover/packages.ts";
+import { commitsOf, installPackages } from "../failover/packages.ts";
 import { runBenchmarkProgram } from "../run-in-namespaces.ts";
 import { type Plan, ROWS, type Sample, type Selection, easedPlan, plansOf } from "./plan.ts";
 import { goalLines, renderComparison, renderTable, sampleText } from "./table.ts";
@@ -29,7 +29,9 @@ const HELP = `npm run bench -- site [OPTIONS]
   --limit S      seconds after which a time counts as "more than" (default: 180);
                  a size above --targets gets proportionally more
   --no-peer      measure only Quorate
-  --against REV  also measure the package of that commit, in turns with this one
+  --no-tenth     do not repeat the edits with a tenth of --targets
+  --against REV  also measure the package of that commit, in turns with this one;
+                 may be repeated
 
 If Pacemaker does not start all targets within the limit, it gets less work,
 which the table marks as "eased": it fails over with only the victim's targets
@@ -45,7 +47,8 @@ const values = readToolOptions({
   runs: { type: "string", default: "1" },
   limit: { type: "string", default: "180" },
   "no-peer": { type: "boolean", default: false },
-  against: { type: "string" },
+  "no-tenth": { type: "boolean", default: false },
+  against: { type: "string", multiple: true },
   help: { type: "boolean", default: false },
 });
 if (values.help) {
@@ -58,7 +61,8 @@ const selection: Selection = {
   largest: whole("--largest", values.largest, TARGETS_MIN),
   limitMs: 1_000 * whole("--limit", values.limit, 1),
   withPeer: !values["no-peer"],
-  commit: values.against === undefined ? null : commitOf(values.against),
+  withTenth: !values["no-tenth"],
+  commits: commitsOf(values.against),
 };
 const runs = whole("--runs", values.runs, 1);
 if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
@@ -76,18 +80,17 @@ try {
 }
 const machine = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
 const goals = goalLines(samples, selection).join("\n");
-const comparison = selection.commit === null ? [] : [renderComparison(samples, selection.commit)];
+const comparison = selection.commits.map((commit) => renderComparison(samples, commit));
 process.stdout.write(`\n${[machine, renderTable(samples), ...comparison, goals].join("\n\n")}\n`);
 
 async function measureAll(): Promise<void> {
   if (!makeGroupOfRun(basename(runDir))) usage("this benchmark needs a writable cgroup2");
   const group = currentGroupOfRun();
   say("building and installing the package");
-  const envOfCommit = selection.commit === null ? {} : installPackage(runDir, selection.commit);
-  const envOfCheckout = installPackage(runDir, null);
+  const envOf = installPackages(runDir, selection.commits);
   const plans = Array.from({ length: runs }, (_, run) => plansOf(selection, run)).flat();
   for (const [at, plan] of plans.entries()) {
-    Object.assign(process.env, plan.system === "against" ? envOfCommit : envOfCheckout);
+    Object.assign(process.env, envOf(plan.commit));
     const eased = easedPlan(plan, await measure(plan, join(group, `cluster-${at}`)));
     if (eased !== null) await measure(eased, join(group, `eased-${at}`));
   }
@@ -99,7 +102,7 @@ async function measure(plan: Plan, group: string): Promise<readonly Sample[]> {
   const first = samples.length;
   mkdirSync(group);
   process.env["QUORATE_CONTROL_GROUP"] = group;
-  say(`${plan.system}, ${plan.targets} targets: setting up`);
+  say(`${plan.commit ?? plan.system}, ${plan.targets} targets: setting up`);
   try {
     await runBenchmarkProgram<Sample>("site/cluster-main.ts", [JSON.stringify(plan)], (sample) => {
       samples.push(sample);

@@ -3,12 +3,14 @@
 export const NODES = 5;
 export const ROWS = ["load", "edit", "failover", "cold", "growth", "apply"] as const;
 export type Row = (typeof ROWS)[number];
-/** `against` is Quorate at the commit of `--against`. */
+/** `against` is Quorate at a commit of `--against`. */
 export type System = "quorate" | "against" | "pacemaker";
 
 /** Every cluster loads its targets, whatever its rows are. */
 export interface Plan {
   readonly system: System;
+  /** Only for `against`. */
+  readonly commit?: string | undefined;
   readonly targets: number;
   readonly rows: readonly Row[];
   /** The time after which a measurement is given up. */
@@ -39,7 +41,7 @@ export interface Measured {
   readonly unfinished?: string;
 }
 
-export interface Sample extends Measured, Pick<Plan, "system" | "targets" | "isEased"> {
+export interface Sample extends Measured, Pick<Plan, "system" | "commit" | "targets" | "isEased"> {
   readonly figure: Figure;
 }
 
@@ -51,17 +53,19 @@ export interface Selection {
   readonly largest: number;
   readonly limitMs: number;
   readonly withPeer: boolean;
-  /** The short hash of `--against`. */
-  readonly commit: string | null;
+  /** If false, edits are not compared with a tenth of `targets`. */
+  readonly withTenth: boolean;
+  /** The short hashes of `--against`. */
+  readonly commits: readonly string[];
 }
 
 export function tenthOf(targets: number): number {
   return Math.round(targets / 10);
 }
 
-/** The commit and the checkout take turns to go first, so that a drift favours neither. */
+/** The commits and the checkout take turns to go first, so that a drift favours none. */
 export function plansOf(selection: Selection, run: number): readonly Plan[] {
-  const { rows, targets, largest, limitMs, withPeer, commit } = selection;
+  const { rows, targets, largest, limitMs, withPeer, withTenth, commits } = selection;
   const compared = ROWS.filter((row) => row !== "growth" && row !== "apply");
   const plan = (system: System, size: number, its: readonly Row[]): Plan => {
     const selected = its.filter((row) => rows.includes(row));
@@ -79,19 +83,19 @@ export function plansOf(selection: Selection, run: number): readonly Plan[] {
   // Released commits have no `apply`
   const sizes = rows.includes("apply") ? new Set([tenthOf(largest), targets, largest]) : [];
   const ofApply = [...sizes].map((size) => plan("quorate", size, ["apply"]));
-  const withCommit = (ours: Plan): readonly Plan[] => {
-    if (commit === null || ours.system !== "quorate") return [ours];
-    const theirs: Plan = { ...ours, system: "against" };
-    return run % 2 === 0 ? [theirs, ours] : [ours, theirs];
+  const withCommits = (ours: Plan): readonly Plan[] => {
+    if (ours.system !== "quorate") return [ours];
+    const all = [...commits.map((commit): Plan => ({ ...ours, system: "against", commit })), ours];
+    return all.map((_, at) => all[(at + run) % all.length]!);
   };
   return [
-    plan("quorate", tenthOf(targets), ["edit"]),
+    plan("quorate", tenthOf(targets), withTenth ? ["edit"] : []),
     plan("quorate", targets, compared),
     plan("pacemaker", targets, withPeer ? compared : []),
     ...ofGrowth,
   ]
     .filter((one) => one.rows.length > 0)
-    .flatMap(withCommit)
+    .flatMap(withCommits)
     .concat(ofApply);
 }
 

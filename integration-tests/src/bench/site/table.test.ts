@@ -16,7 +16,8 @@ test("a measurement that hit its limit is shown as a bound", () => {
 
 test("the comparison with a commit has medians, ranges and their ratio", () => {
   const samples = [
-    ...[70_000, 50_000, 60_000].map((ms) => load("against", ms)),
+    ...[70_000, 50_000, 60_000].map((ms) => load("against", ms, { commit: "abc" })),
+    load("against", 1_000, { commit: "def" }),
     ...[66_000, 90_000, 61_000].map((ms) => load("quorate", ms)),
   ];
   expect(renderComparison(samples, "abc")).toContain(
@@ -27,7 +28,7 @@ test("the comparison with a commit has medians, ranges and their ratio", () => {
 });
 
 test("the commit and the checkout take turns to go first", () => {
-  const selection = { ...SIZES, rows: ["load"], limitMs: 1, withPeer: false, commit: "abc" };
+  const selection = { ...SIZES, rows: ["load"], limitMs: 1, withPeer: false, commits: ["abc"] };
   const systems = [0, 1].flatMap((run) => plansOf(selection, run)).map(({ system }) => system);
   expect(systems).toEqual(["against", "quorate", "quorate", "against"]);
 });

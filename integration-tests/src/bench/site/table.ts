@@ -20,9 +20,9 @@ const LOG_BYTES_MAX = 4_096;
 const DC_MEGABYTES_MAX = 1_024;
 
 export function sampleText(sample: Sample): string {
-  const { system, targets, figure, unfinished } = sample;
+  const { system, commit, targets, figure, unfinished } = sample;
   const note = unfinished === undefined ? "" : ` (${unfinished})`;
-  return `${system}, ${targets} targets: ${TITLES[figure]}: ${cellOf(sample)}${note}`;
+  return `${commit ?? system}, ${targets} targets: ${TITLES[figure]}: ${cellOf(sample)}${note}`;
 }
 
 export function renderTable(samples: readonly Sample[]): string {
@@ -37,8 +37,9 @@ export function renderTable(samples: readonly Sample[]): string {
   return ["| | targets | Quorate | Pacemaker |", "| --- | --- | --- | --- |", ...rows].join("\n");
 }
 
-/** Compares the checkout with the commit of `--against`. A bound has no ratio. */
-export function renderComparison(samples: readonly Sample[], commit: string): string {
+/** Compares the checkout with one commit of `--against`. A bound has no ratio. */
+export function renderComparison(all: readonly Sample[], commit: string): string {
+  const samples = all.filter((one) => one.system !== "against" || one.commit === commit);
   const rows = (Object.keys(TITLES) as Figure[]).flatMap((figure) =>
     sizesOf(samples).flatMap((size) => {
       const base = summaryOf(samples, figure, size, "against");

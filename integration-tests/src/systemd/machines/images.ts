@@ -64,7 +64,12 @@ export interface Images {
  * Returns the image paths. Each name contains a hash of the source files that build the image, so
  * editing such a file forces a rebuild.
  */
-function imagesFor(tarball: string, debianPackage: string, rpms: readonly string[]): Images {
+function imagesFor(
+  tarball: string,
+  debianPackage: string,
+  rpms: readonly string[],
+  installCache: string = join(installation.cacheDir, "machines"),
+): Images {
   const cacheDir = debianCache();
   const release = selectedDebian();
   const prefix = release === DEBIAN_12 ? "debian" : `debian-${release.suite}`;
@@ -80,7 +85,7 @@ function imagesFor(tarball: string, debianPackage: string, rpms: readonly string
     lintian: join(cacheDir, `${prefix}-lintian-${hashOf(DEBIAN, LINTIAN)}`),
     rpmTools: join(cacheDir, `${prefix}-rpm-${hashOf(DEBIAN, RPM_TOOLS)}`),
     faketime: join(cacheDir, `${prefix}-faketime-${hashOf(DEBIAN, FAKETIME)}`),
-    installed: join(installation.cacheDir, "machines", release.suite, `${version}.tar`),
+    installed: join(installCache, release.suite, `${version}.tar`),
     debianPackage,
     rpms,
   };
@@ -112,6 +117,8 @@ export interface ImageOptions {
   readonly withNpmPackage: boolean;
   /** The npm package to install. Default: that of this checkout. */
   readonly tarball?: string;
+  /** A directory of its own for that installation, where later builds do not displace it. */
+  readonly installCache?: string;
   /** Whether tests need databases and file servers. */
   readonly withServers: boolean;
   /** Whether tests need the real Pacemaker. */
@@ -135,7 +142,12 @@ export function makeImages(options: ImageOptions): void {
     : "";
   const versions = options.withRpm === true ? [[], ["--version", NEWER_RPM]] : [];
   const rpms = versions.map((version) => makePackage(dir, "--rpm", ...version));
-  const made = imagesFor(tarball, withDebianPackage ? makePackage(dir) : "", rpms);
+  const made = imagesFor(
+    tarball,
+    withDebianPackage ? makePackage(dir) : "",
+    rpms,
+    options.installCache,
+  );
   const recipe = {
     tarball,
     withAnsible: options.withAnsible,
