@@ -32,6 +32,7 @@ function testsFrom(version) {
   const tests = ["src/upgrade-events.test.ts"];
   if (isShort) return tests;
   if (version === "0.1.0") tests.push("src/upgrade.test.ts");
-  if (version === selectReleases([]).at(-1).version) tests.push("src/upgrade-starts.test.ts");
+  if (version === selectReleases([]).at(-1).version)
+    tests.push("src/upgrade-starts.test.ts", "src/upgrade-liveness.test.ts");
   return tests;
 }

@@ -212,6 +212,7 @@ const SYSTEM = [
     "secure-bus",
     "services",
   ]),
+  clusters("local-liveness", "hung and killed services, and a full /run", 120, ["local-liveness"]),
   clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 200, [
     "drbd-handlers",
     "first-cluster",
@@ -408,8 +409,8 @@ const SYSTEM = [
     isExclusive: true,
   },
   {
-    ...clusters("upgrade", "rolling upgrades from every release", 680, [
-      "upgrade{,-events,-starts}",
+    ...clusters("upgrade", "rolling upgrades from every release", 820, [
+      "upgrade{,-events,-liveness,-starts}",
     ]),
     command: () => ["node", "scripts/test-upgrade.mjs"],
   },

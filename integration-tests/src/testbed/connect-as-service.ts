@@ -6,7 +6,7 @@ import type { Cluster } from "./cluster.ts";
 /** Resolves when the bus is connected. The connection has the permissions of `service`. */
 export async function connectAsService(
   cluster: Cluster,
-  service: "executor" | "notifier" | "policy-engine",
+  service: "executor" | "membership" | "notifier" | "policy-engine",
 ): Promise<Bus> {
   const file = join(cluster.machine("node1").place.dir, "quorate.yaml");
   const config = loadConfig({ file, env: {} });

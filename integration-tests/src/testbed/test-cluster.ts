@@ -31,6 +31,7 @@ import {
   watchOwnership,
 } from "./double-active-resource-detector.ts";
 import { findResourceAgents } from "./resource-agents.ts";
+import { mountRunDirectory } from "./run-directories.ts";
 
 export interface TestClusterOptions {
   readonly nodes: number;
@@ -163,6 +164,8 @@ async function bringUp(
     await mountDataDisks(layout, options.dataDiskMb);
     cleanups.push(() => removeDataDisks(layout, isKept()));
   }
+  if (KIND === "namespaces")
+    for (const place of layout.nodes) cleanups.push(mountRunDirectory(place));
   const sinks = (await options.sinks?.(layout)) ?? [];
   const agents = agentsOf(layout, disks, options);
   const deadTimeMs = options.deadTimeMs ?? Number(process.env["QUORATE_TEST_DEAD_TIME_MS"] ?? 0);
