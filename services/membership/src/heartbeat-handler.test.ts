@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type MembershipInput, NearMissDetector } from "@quorate/membership";
+import { type MembershipInput, NearMissDetector, daemonDownBeat } from "@quorate/membership";
 import {
+  createRingSeal,
   createRpcClient,
   createSignalMemory,
   serveRpc,
@@ -16,6 +17,8 @@ import { MembershipServiceClient, partToProto } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { HeartbeatHandler } from "./heartbeat-handler.ts";
 import { readSchedulingCounters } from "./kernel-cpu-delay-counters.ts";
+import { sealBeat } from "./packet.ts";
+import { openSignals } from "./service.ts";
 
 const TICK_MS = 250;
 
@@ -75,4 +78,32 @@ test("a service's last liveness signal does not revive it after it has exited", 
     await rpc.close(100);
     rmSync(dir, { recursive: true, force: true });
   }
+});
+
+test("in idle mode, a heartbeat that causes no tick still renews the liveness signal", () => {
+  const signals = signalsInMemory(createSignalMemory());
+  const ring = createRingSeal({ key: "only-for-this-test", former: null });
+  const handler = new HeartbeatHandler({
+    core: { isIdle: true, step: () => [] },
+    signals,
+    nearMisses: { onBeat: () => {} },
+    keys: { ring, noteCurrentKey: () => {} },
+    clusterId: "t",
+    paths: { data: "/nonexistent" },
+    log: silentLogger,
+    clock: systemClock,
+  });
+  const report = { node: "n2", bootId: "b", session: "s", peers: [] };
+  const progress = { policyEngineAgeMs: 0, executorAgeMs: 0 };
+  const sender = { report, progress, session: "s", sequence: 1 };
+  const beat = daemonDownBeat({ clusterId: "t", link: "nats", ...sender });
+  handler.onPacket(sealBeat(beat, ring)[0]!, "nats");
+  expect(signals.poll("membership")).not.toBeNull();
+});
+
+test("no records are offered if heartbeats are rarer than liveness signals", () => {
+  const open = (beatIntervalMs: number) =>
+    openSignals({ config: { membership: { beatIntervalMs } }, signs: createSignalMemory() });
+  expect(open(500)).not.toBeNull();
+  expect(open(2_000)).toBeNull();
 });

@@ -133,6 +133,8 @@ export class HeartbeatHandler {
     if (isCurrent) keys.noteCurrentKey(beat.from);
     nearMisses.onBeat(beat, clock.nowMs(), core.expectsAllFromMs);
     this.#loop.onBeat(link, beat);
+    // A ring heartbeat can postpone the next tick, which must not look like a hang
+    if (core.isIdle) this.rpc.signal();
   }
 
   /**

@@ -10,6 +10,7 @@ import { mkdirSync } from "node:fs";
 import { NearMissDetector, createMembership } from "@quorate/membership";
 import {
   type Clock,
+  type LivenessSignals,
   type Logger,
   type QuorateConfig,
   type SignalMemory,
@@ -53,6 +54,8 @@ export interface MembershipServiceOptions {
 /** The precision with which a peer's silence is timed. */
 const TICK_MS = 20;
 const CLOSE_DEADLINE_MS = 500;
+/** Records are polled once per heartbeat. Rarer polls would make a working service look slow. */
+const POLL_INTERVAL_MS_MAX = 500;
 
 export function createMembershipService(options: MembershipServiceOptions): MembershipService {
   const closers: (() => Promise<void> | void)[] = [];
@@ -79,9 +82,10 @@ export function createMembershipService(options: MembershipServiceOptions): Memb
  * fails before it can send competing heartbeats.
  */
 async function start(
-  { config, log, clock, signs }: MembershipServiceOptions,
+  options: MembershipServiceOptions,
   closers: (() => Promise<void> | void)[],
 ): Promise<LinkManager> {
+  const { config, log, clock } = options;
   const readiness = createReadiness(["beats"]);
   const links = linkNames(config);
   const [keys, bootId, roster] = await Promise.all([
@@ -124,8 +128,7 @@ async function start(
   );
   const { run } = config.paths;
   mkdirSync(run, { recursive: true });
-  const signals =
-    signs === undefined ? openSignalFiles({ run, log, creates: true }) : signalsInMemory(signs);
+  const signals = openSignals(options);
   closers.push(() => signals?.close());
   const handler = new HeartbeatHandler({
     core,
@@ -161,4 +164,15 @@ async function start(
   if (config.membership.natsLink) await linkManager.openNats();
   closers.push(() => handler.pause()); // runs first on close, while the links are still open
   return linkManager;
+}
+
+/** Returns the shared liveness records, or null if all signals must be messages. */
+export function openSignals({
+  config,
+  log,
+  signs,
+}: MembershipServiceOptions): LivenessSignals | null {
+  if (config.membership.beatIntervalMs > POLL_INTERVAL_MS_MAX) return null;
+  if (signs !== undefined) return signalsInMemory(signs);
+  return openSignalFiles({ run: config.paths.run, log, creates: true });
 }
