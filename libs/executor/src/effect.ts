@@ -68,6 +68,8 @@ export type ExecutorInput =
   | { readonly kind: "gone"; readonly callId: number }
   /** A watch has seen something that may be a failure, such as "process 4711 exited". */
   | { readonly kind: "noticed"; readonly resource: ResourceId; readonly event: string }
+  /** The disk may have failed. The next monitors write their records, which settles that. */
+  | { readonly kind: "diskInDoubt" }
   | { readonly kind: "tick" };
 
 /**

@@ -9,7 +9,7 @@ import type { ExecutorRequest, Operation } from "./types.ts";
  * Drives an executor core with a script of space-separated words, and returns the effects as text.
  *
  * Inputs (T.V is term.view; commands use the session and authority of the last claim):
- * - claim(T.V), close(T.V), ack(N), quorum+, quorum-, at(MS), tick, reboot, crash
+ * - claim(T.V), close(T.V), ack(N), quorum+, quorum-, at(MS), tick, reboot, crash, doubt
  * - SEQ:task:resource[:interval[:timeout[:start-delay]]]
  * - SEQ:cancel:resource:interval, SEQ:forget:resource, local:task:resource
  * - restart-N:task:resource (a step of restart number N), repeat, isolated (the first boot)
@@ -63,6 +63,7 @@ class Node {
     }
     if (word === "repeat") return this.#request({ kind: "repeatResults" });
     if (word === "isolated") return this.#request({ kind: "stopIsolated", bootId: "boot1" });
+    if (word === "doubt") return this.#step({ kind: "diskInDoubt" });
     if (word === "tick") return this.#step({ kind: "tick" });
     if (word.startsWith("quorum")) return this.#quorum(word.endsWith("+"));
     const [, name, argument] = /^(\w+)\((.*)\)$/.exec(word) ?? [];
@@ -658,6 +659,11 @@ describe("a repeated monitor", () => {
       name: "is recorded again after another operation has replaced its record",
       script: "3:notify:a 3=0 ack(3) at(1000) 4=0 at(1500)",
       want: "ok(3) * spawn3 | * report(3: 3=0) | ok(3) | * spawn4 | spawn5",
+    },
+    {
+      name: "writes once if the disk is in doubt",
+      script: "doubt at(1000) 3=0 at(1500)",
+      want: "* spawn3 | spawn4",
     },
     {
       name: "keeps its record while its processes linger",

@@ -174,6 +174,8 @@ class Core implements ExecutorCore {
         return this.#gone(input.callId);
       case "noticed":
         return this.#noticed(input, time);
+      case "diskInDoubt":
+        return this.#flights.distrust();
       case "tick":
         return this.#expire(time);
     }

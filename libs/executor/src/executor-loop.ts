@@ -170,6 +170,12 @@ export class ExecutorLoop {
     this.#post({ kind: "request", token, from, request });
   }
 
+  /** Makes the next monitors write to the disk, so that a stall or an error of it shows. */
+  doubtDisk(): void {
+    if (this.#isStopped || !this.#ticker.isRunning) return;
+    this.#loop.postLatest("diskInDoubt", { kind: "diskInDoubt" });
+  }
+
   /** True if inputs are pending, or if stopping now would lose the result of a running agent. */
   get isBusy(): boolean {
     return this.#loop.size > 0 || [...this.#runs.values()].some((run) => !run.mayBeLeft());

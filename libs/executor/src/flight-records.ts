@@ -22,6 +22,11 @@ export class FlightRecords {
     return flightRemoval(resource);
   }
 
+  /** Makes the next run of each resource write a record of its own. */
+  distrust(): void {
+    this.#byResource.clear();
+  }
+
   /**
    * Returns the call id of the record that also describes a repeat of `operation`, or null. The
    * search for a leftover agent uses its pid if there is one, and otherwise its name and action.

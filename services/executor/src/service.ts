@@ -23,6 +23,7 @@ import {
   readBootId,
   serveRpc,
   serviceAddress,
+  systemTimers,
 } from "@quorate/runtime";
 import {
   ExecutorServiceService,
@@ -36,6 +37,7 @@ import { type AgentRunner, notInstalled } from "./agents/agent-run.ts";
 import { createAgentTools } from "./tools/agent-tools.ts";
 import { awaitAgents, knownAgents } from "./agents/wait-for-missing-agent.ts";
 import { type ExecutorHost, hostExecutor, storedRecords } from "./run-executor-loop.ts";
+import { createDiskProbe } from "./disk-probe.ts";
 import { createExecutorService } from "./executor-service.ts";
 import { createFenceDeviceRunner } from "./agents/fence-device-agent.ts";
 import { BOOTED_MARK, createInitRunners } from "./agents/init-agent.ts";
@@ -113,7 +115,8 @@ async function startExecutor({
   closers.push(() => lock?.release());
   const readiness = createReadiness(["rpc"], { others: ["bus", "membership"] });
   mkdirSync(agentState(config), { recursive: true });
-  const store = openStore(join(config.paths.data, "executor"), {
+  const directory = join(config.paths.data, "executor");
+  const store = openStore(directory, {
     reserveBytes: RESERVE_BYTES,
     lockDirectory: join(config.paths.run, "executor.store"),
   });
@@ -166,6 +169,11 @@ async function startExecutor({
     operations: (query) => recorder.list(query),
   });
   const subjects = busSubjects(config.cluster);
+  const probeDisk = createDiskProbe({
+    directory,
+    timers: systemTimers(clock),
+    onDoubt: () => host.loop.doubtDisk(),
+  });
   const host: ExecutorHost = hostExecutor({
     core,
     store,
@@ -173,7 +181,10 @@ async function startExecutor({
     log,
     run: runners,
     watches,
-    result: (result) => service.publish(result),
+    result: (result) => {
+      service.publish(result);
+      if (result.operation.intervalMs > 0) void probeDisk();
+    },
     report: (to, report) => bus.publish(subjects.policy(to), encodeExecutorReport(report)),
     progress: (diskWaitMs) => membership.progress(diskWaitMs),
   });

@@ -21,11 +21,15 @@ const file = (): string => join(folder, "failed.json");
 const open = () =>
   openOperationRecorder({ node: "n1", file: file(), clock: systemClock, log: silentLogger });
 
-async function monitor(script: string, operation: Partial<SpawnRequest["operation"]> = {}) {
+async function monitor(
+  script: string,
+  operation: Partial<SpawnRequest["operation"]> = {},
+  opened = open(),
+) {
   mkdirSync(join(folder, "test"), { recursive: true });
   const agent = `#!/bin/sh\n[ $1 = meta-data ] && echo '${META_DATA}' && exit\ncd ${folder}\n${script}\n`;
   writeFileSync(join(folder, "test", "A"), agent, { mode: 0o755 });
-  const recorder = await open();
+  const recorder = await opened;
   const host = { node: "n1", ocfRoot: folder, stateDirectory: folder };
   const run = retryTimedOutMonitors(
     recorder.wrap(createOcfRunner({ directories: [folder], host })),
@@ -59,14 +63,15 @@ test("a failure is recorded without secrets, and survives a restart", async () =
   expect((await open()).list(ALL)).toEqual(records);
 });
 
-test("a monitor that keeps failing in the same way is saved once", async () => {
-  await monitor("exit 7");
+test("a monitor that keeps failing in the same way is saved once by each executor", async () => {
+  const recorder = open();
+  await monitor("exit 7", {}, recorder);
   await expect.poll(() => existsSync(file())).toBe(true);
   const saved = readFileSync(file(), "utf8");
-  expect((await monitor("exit 7")).records).toHaveLength(2);
-  await monitor("exit 0");
+  expect((await monitor("exit 7", {}, recorder)).records).toHaveLength(2);
+  await monitor("sleep 1.5", {}, recorder); // outlasts the pause between two saves
   expect(readFileSync(file(), "utf8")).toBe(saved);
-  await monitor("exit 1");
+  await monitor("exit 7");
   await expect.poll(() => readFileSync(file(), "utf8")).not.toBe(saved);
 });
 

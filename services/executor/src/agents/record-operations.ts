@@ -35,12 +35,15 @@ export async function openOperationRecorder(options: RecorderOptions): Promise<O
   const records = new OperationLog();
   for (const record of await readFailures(file, log)) records.add(record);
   let state: "saved" | "writing" | "changedWhileWriting" = "saved";
+  /** The operations whose failure this process has saved. An older failure may have ended since. */
+  const saved = new Set<string>();
 
   async function save(): Promise<void> {
     state = "writing";
-    await writeDurable(file, JSON.stringify(records.failures), 0o600).catch((error: unknown) =>
-      log.warn({ file, why: reasonOf(error) }, "cannot save the output of failed operations"),
-    );
+    await writeDurable(file, JSON.stringify(records.failures), 0o600).catch((error: unknown) => {
+      saved.clear();
+      log.warn({ file, why: reasonOf(error) }, "cannot save the output of failed operations");
+    });
     await sleep(WRITE_PAUSE_MS, undefined, { ref: false });
     if (state === "writing") state = "saved";
     else void save();
@@ -67,9 +70,11 @@ export async function openOperationRecorder(options: RecorderOptions): Promise<O
       isFailure: failed,
       ...output,
     };
-    const isNewFailure = failed && !records.isRepeat(record);
+    const key = `${resource}/${task}/${intervalMs}`;
+    const isNewFailure = failed && !(saved.has(key) && records.isRepeat(record));
     records.add(record);
     if (!isNewFailure) return;
+    saved.add(key);
     if (state === "saved") void save();
     else state = "changedWhileWriting";
   }
