@@ -67,6 +67,8 @@ async function restartInOrder(
   } finally {
     if (hasNotifier) await restart(NOTIFIER);
   }
+  // The new policy-engine may have changed the settings of nats-server, and restarted it again
+  if (units.includes(BUS_UNIT)) await awaitBus(services, seconds);
 }
 
 /** A node stays online without its nats-server, so `awaitAllNodes` would miss a broken one. */
