@@ -23,6 +23,14 @@ test.each([
 
 test("the servers of a majority without a leader restart in turn", () => {
   const reports = [report("b", null), report("a", null)];
-  expect(judge("a", reports)).toEqual({ kind: "left-out", restartAfterChecks: 6 });
-  expect(judge("b", reports)).toEqual({ kind: "left-out", restartAfterChecks: 30 });
+  expect(judge("a", reports)).toEqual({
+    kind: "left-out",
+    restartAfterChecks: 6,
+    reportAfterChecks: 48,
+  });
+  expect(judge("b", reports)).toEqual({
+    kind: "left-out",
+    restartAfterChecks: 30,
+    reportAfterChecks: 48,
+  });
 });

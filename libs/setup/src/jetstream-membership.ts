@@ -15,8 +15,12 @@ export interface JetStreamReport {
 
 export type JetStreamMembership =
   | { readonly kind: "member" | "unknown" }
-  /** The server needs a restart once this many checks in a row have found it left out. */
-  | { readonly kind: "left-out"; readonly restartAfterChecks: number };
+  /** Both limits count checks in a row. The report is for a server that was already restarted. */
+  | {
+      readonly kind: "left-out";
+      readonly restartAfterChecks: number;
+      readonly reportAfterChecks: number;
+    };
 
 /** Checks are at least 5 s apart, so these outlast several elections. */
 const RESTART_AFTER_CHECKS = 6;
@@ -39,14 +43,22 @@ export function jetStreamMembership(
       (follower) => follower.server === server && follower.silentMs < runningMs,
     );
     if (leader === own || hasSent) return { kind: "member" };
-    return { kind: "left-out", restartAfterChecks: RESTART_AFTER_CHECKS };
+    return {
+      kind: "left-out",
+      restartAfterChecks: RESTART_AFTER_CHECKS,
+      reportAfterChecks: RESTART_AFTER_CHECKS,
+    };
   }
   const canElect = reports.every(
     (report) => report.leader === null && reports.length > Math.max(1, report.groupSize / 2),
   );
   if (!canElect) return { kind: "unknown" };
   // A majority elects no leader, and any of its servers may be the cause. They take turns, so that
-  // the bus stays up.
+  // the bus stays up, and none is reported before all have had their turn.
   const turn = reports.filter((report) => report.server < server).length;
-  return { kind: "left-out", restartAfterChecks: RESTART_AFTER_CHECKS + turn * TURN_CHECKS };
+  return {
+    kind: "left-out",
+    restartAfterChecks: RESTART_AFTER_CHECKS + turn * TURN_CHECKS,
+    reportAfterChecks: reports.length * TURN_CHECKS,
+  };
 }

@@ -74,7 +74,7 @@ export function watchJetStream(options: JetStreamWatchOptions): () => JetStreamF
     }
     if (membership.kind !== "left-out" || own.failedChecks < membership.restartAfterChecks) return;
     if (hasRestarted) {
-      fault = "left-out";
+      if (own.failedChecks >= membership.reportAfterChecks) fault = "left-out";
       return;
     }
     hasRestarted = true;

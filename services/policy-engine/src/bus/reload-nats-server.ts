@@ -53,7 +53,7 @@ function ownServer(data: string): number | null {
  * nats-server reads its files when it starts. In a container without systemd, the script that runs
  * nats-server watches the files itself.
  */
-async function askSystemd(change: Exclude<BusChange, "none">): Promise<void> {
+export async function askSystemd(change: Exclude<BusChange, "none">): Promise<void> {
   if (!existsSync(BOOTED_MARK)) return;
   const job = change === "restart" ? "try-restart" : "try-reload-or-restart";
   const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };

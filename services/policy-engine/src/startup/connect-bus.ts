@@ -11,7 +11,7 @@ import {
 } from "@quorate/runtime";
 import { type BusConfigSync, createBusConfigSync } from "../bus/bus-config-sync.ts";
 import { watchJetStream } from "../bus/jetstream-watch.ts";
-import { createBusServer } from "../bus/reload-nats-server.ts";
+import { askSystemd, createBusServer } from "../bus/reload-nats-server.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { Readiness } from "@quorate/runtime";
 
@@ -33,14 +33,13 @@ export async function connectBus(
   shutdown.on("key ring", () => ring.close());
   const ownServer = (): string => live.present.nats.servers[0] ?? "";
   const { paths } = config;
-  const busServer = createBusServer({ paths, log });
   let busConfig: BusConfigSync | null = null;
   if (config.secure) {
     const configSync = createBusConfigSync({
       config,
       configFile: configFileOf(process.env),
       ring,
-      server: busServer,
+      server: createBusServer({ paths, log }),
       probe:
         config.nats.user === ""
           ? (revoked) => probeBusServer({ server: ownServer(), paths, revoked })
@@ -73,7 +72,8 @@ export async function connectBus(
     node: config.node,
     probe: () => probeJetStream({ server: ownServer(), paths }),
     askServers: () => askJetStreamServers({ server: ownServer(), paths }),
-    server: busServer,
+    // A server that was started by hand could only be reloaded, which repairs nothing
+    server: { take: askSystemd },
     clock,
     log,
   });
