@@ -13,7 +13,7 @@ const FOUND = [
   {
     mutation: "stale-term-obeyed",
     seed: 3,
-    timingSeed: 1,
+    timingSeed: 2,
     want: /^invariant 4: .* claimed is term \d+ view/,
   },
   {
@@ -64,7 +64,7 @@ const FOUND = [
   {
     mutation: "engine-loses-input",
     seed: 9,
-    timingSeed: 10,
+    timingSeed: 1,
     want: /^invariant 7: no convergence: .* runs on 0 nodes/,
   },
   { mutation: "executor-answers-early", seed: 1, want: /^invariant 4: n\d answers a claim for/ },
@@ -111,7 +111,12 @@ const FOUND = [
     seed: 14,
     want: /^invariant 10: n\d is declared lost .* after a total outage/,
   },
-  { mutation: "disk-wait-is-hang", seed: 16, want: /^invariant 10: .* after a disk stall/ },
+  {
+    mutation: "disk-wait-is-hang",
+    seed: 16,
+    timingSeed: 8,
+    want: /^invariant 10: .* after a disk stall/,
+  },
   { mutation: "announcement-ignored", seed: 4, want: /^invariant 10: .* after an announced pause/ },
   {
     mutation: "power-not-checked",
@@ -123,6 +128,7 @@ const FOUND = [
   {
     mutation: "power-check-is-fencing",
     seed: 2,
+    timingSeed: 3,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   {
@@ -164,7 +170,7 @@ const FOUND = [
   {
     mutation: "lease-needs-leader",
     seed: 393006156,
-    timingSeed: 61,
+    timingSeed: 96,
     want: /^invariant 8: the watchdog of n3/,
   },
   {
@@ -177,7 +183,7 @@ const FOUND = [
   {
     mutation: "expiry-erases-renewal",
     seed: 399410636,
-    timingSeed: 16,
+    timingSeed: 106,
     want: /^invariant 10: .* announced pause/,
   },
   {
@@ -198,7 +204,12 @@ const FOUND = [
   { mutation: "sbd-lease-not-awaited", seed: 2184, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-watch-not-announced", seed: 380, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-failed-write-counts", seed: 794, want: /^invariant 3: .* but it still runs/ },
-  { mutation: "sbd-message-not-rechecked", seed: 158, want: /^invariant 3: .* but it still runs/ },
+  {
+    mutation: "sbd-message-not-rechecked",
+    seed: 158,
+    timingSeed: 3,
+    want: /^invariant 3: .* but it still runs/,
+  },
   { mutation: "sbd-copy-trusted", seed: 4591, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-one-write-is-enough", seed: 54, want: /^invariant 3: .* but it still runs/ },
   {
