@@ -33,6 +33,7 @@ await runUntilSignal({
   settings,
   locksMemory: true,
   isRealTime: true,
+  v8Flags: ["--no-turbofan"], // saves memory; Maglev still optimizes the hot code
   deadlineMs: STOP_DEADLINE_MS,
   start: () => membership.current.start(),
   take: (plan) => membership.take(plan, "membership"),

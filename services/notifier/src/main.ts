@@ -19,6 +19,8 @@ const notifier = new RestartableService({
 await runUntilSignal({
   log,
   settings,
+  // No failover waits for the notifier, so it trades speed for memory
+  v8Flags: ["--no-turbofan", "--no-maglev", "--optimize-for-size"],
   deadlineMs: STOP_DEADLINE_MS,
   start: () => notifier.current.start(),
   take: (plan) => notifier.take(plan, "notifier"),

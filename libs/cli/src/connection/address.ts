@@ -24,14 +24,8 @@ export async function chooseAddress(
   const file = env["QUORATE_CONFIG"];
   if (file === undefined || file === "")
     return (await readContexts(env)).present ?? DEFAULT_ADDRESS;
-  const { DEFAULT_CONFIG_FILE, loadConfig, serviceAddress, verifyConfig } =
-    await import("@quorate/runtime"); // imported lazily: takes 0.5 s to load
-  const { reading } = verifyConfig({ file, env, service: "node" });
-  const written = reading?.holds(["paths", "run"]) === true ? reading.config?.paths.run : undefined;
-  const address =
-    written === undefined ? DEFAULT_ADDRESS : serviceAddress(written, "policy-engine");
-  if (address !== DEFAULT_ADDRESS || file === DEFAULT_CONFIG_FILE) return address;
-  return serviceAddress(loadConfig({ file, env }).paths.run, "policy-engine");
+  const { configuredAddress } = await import("./configured-address.ts");
+  return configuredAddress(file, env, DEFAULT_ADDRESS);
 }
 
 /** Treats a bare path as a unix socket address. */

@@ -199,7 +199,8 @@ function checkValue(value: unknown): Checked {
   const holds = (path: ConfigPath): boolean => !removed.some((other) => pathsOverlap(path, other));
   let rest = value;
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
-    const parsed = configSchema.safeParse(rest);
+    // Compiling the schema would take longer than this one check
+    const parsed = configSchema.safeParse(rest, { jitless: true });
     if (parsed.success) {
       const crossed = crossFieldProblems(parsed.data).filter(({ path, reads }) =>
         [path, ...reads].every(holds),

@@ -2,9 +2,9 @@
  * Returns unused memory to the kernel after a period of work. V8 and the C library otherwise keep
  * what they needed at the peak, because an idle process allocates too little to trigger a cleanup.
  */
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { getHeapStatistics } from "node:v8";
 import { every } from "../time/timers.ts";
+import { garbageCollector } from "./garbage-collector.ts";
 import { loadLibc } from "./libc.ts";
 
 export interface MemoryPorts {
@@ -23,6 +23,7 @@ const GROWTH_BYTES_MIN = 4 * 1_048_576;
 const USED_BYTES_MAX = 64 * 1_048_576;
 /** One compaction frees the garbage, and the next can then move objects out of sparse pages. */
 const PASSES = 2;
+const COMPACTION = { type: "major", execution: "sync", flavor: "last-resort" };
 /** Parameters of mallopt(3). */
 const M_TRIM_THRESHOLD = -1;
 const M_MMAP_THRESHOLD = -3;
@@ -43,17 +44,19 @@ export function createMemoryCheck({ busyMs, sizeBytes, release }: MemoryPorts): 
 
 /** Compacts this thread's heap when it is idle. Must not run in the membership thread. */
 export function compactHeapWhenIdle(): void {
-  // Garbage could otherwise fill a heap to four times its live size, beyond USED_BYTES_MAX
-  setFlagsFromString("--heap-growing-percent=50");
-  setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as (options: object) => void;
+  const collect = garbageCollector();
   const sizeBytes = (): number => getHeapStatistics().total_physical_size;
   const release = (): boolean => {
     if (getHeapStatistics().used_heap_size > USED_BYTES_MAX) return false;
-    collect({ type: "major", execution: "sync", flavor: "last-resort" });
+    collect(COMPACTION);
     return true;
   };
   every(CHECK_MS, createMemoryCheck({ busyMs: threadBusyMs, sizeBytes, release }));
+}
+
+/** Releases what loading the program has left behind, for a thread that must not pause later. */
+export function compactHeapNow(): void {
+  garbageCollector()(COMPACTION);
 }
 
 /** Trims the C library's heap, which all threads share. Needs glibc and the optional koffi. */

@@ -1,10 +1,12 @@
+import { flushCompileCache } from "node:module";
 import { isatty } from "node:tty";
+import { setFlagsFromString } from "node:v8";
 import { QUORATE_ERRORS, type QuorateError } from "@quorate/core";
 import type { Logger } from "../logger.ts";
 import { TimeLimit } from "../time/time-limit.ts";
 import { createMemoryLock } from "./memory-lock.ts";
 import { honourNice } from "./cpu-priority.ts";
-import { compactHeapWhenIdle, trimMallocWhenIdle } from "./release-memory.ts";
+import { compactHeapNow, compactHeapWhenIdle, trimMallocWhenIdle } from "./release-memory.ts";
 import { Reloads } from "./reloads.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { startFailure } from "./start-service.ts";
@@ -34,8 +36,10 @@ export interface Lifecycle {
    * node fenced.
    */
   readonly locksMemory?: boolean;
-  /** If true, the main thread must never pause, so its heap is not compacted. */
+  /** If true, the main thread must never pause, so its heap is compacted only before `start`. */
   readonly isRealTime?: boolean;
+  /** Set after `start`, because they invalidate cached code. They slow the start of any thread. */
+  readonly v8Flags?: readonly string[];
 }
 
 /**
@@ -67,11 +71,13 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   const reloads = settings === undefined || isatty(0) ? null : new Reloads(settings, take);
 
   honourNice(log);
+  // Node.js would hold the compiled code in memory, and write it only on exit, never after a crash.
+  // Once the service has started, it must not wait for the disk.
+  flushCompileCache();
   limitV8HelperThreads();
-  if (lifecycle.isRealTime !== true) {
-    compactHeapWhenIdle();
-    trimMallocWhenIdle();
-  }
+  if (lifecycle.isRealTime === true) compactHeapNow();
+  else compactHeapWhenIdle();
+  trimMallocWhenIdle();
   const lockMemory = lifecycle.locksMemory === true ? createMemoryLock(log) : null;
   lockMemory?.();
   setInterval(() => {}, 2 ** 30); // signal handlers alone do not keep the event loop alive (exit code 13)
@@ -85,6 +91,7 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
     process.exit(QUORATE_ERRORS[failure.code].exit);
   });
   lockMemory?.(); // again, because startup added threads and libraries
+  for (const flag of lifecycle.v8Flags ?? []) setFlagsFromString(flag);
   // Do not wait for the configuration to be saved: a slow disk must not delay shutdown.
   void settings?.started().then(() => reloads?.begin());
   log.info({ signal: await stopping }, "stopping");

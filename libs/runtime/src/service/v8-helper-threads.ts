@@ -1,11 +1,10 @@
 import { setFlagsFromString } from "node:v8";
 
-const FLAGS = [
-  "--no-parallel-scavenge",
-  "--no-concurrent-array-buffer-sweeping",
-  "--no-maglev-destroy-on-background",
-  "--concurrent-maglev-max-threads=1",
-];
+/**
+ * V8 accepts cached code only under the flags that it was compiled with, but ignores these two.
+ * Almost any other flag would make each new thread compile all of Node.js's own modules.
+ */
+const FLAGS = ["--no-parallel-scavenge", "--no-concurrent-array-buffer-sweeping"];
 
 /**
  * Keeps V8 from handing short tasks to its helper threads, in the whole process. Waking a helper

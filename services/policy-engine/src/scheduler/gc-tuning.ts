@@ -1,6 +1,18 @@
 /** Tunes garbage collection for the scheduler, whose objects live for only one decision. */
 import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { garbageCollector } from "@quorate/runtime";
+
+/** These flags apply to the whole process, and invalidate cached code, so they are set late. */
+const FLAGS = [
+  // V8 would allocate the scheduler's objects in the old space, and need a full collection every
+  // few decisions
+  "--no-allocation-site-pretenuring",
+  // Garbage could fill a heap to four times its live size, too much for `compactHeapWhenIdle`
+  "--heap-growing-percent=50",
+  // Waking a helper thread costs more than these tasks
+  "--no-maglev-destroy-on-background",
+  "--concurrent-maglev-max-threads=1",
+];
 
 /**
  * Sets V8 flags, and returns a function that runs a minor garbage collection. Call the returned
@@ -8,10 +20,7 @@ import { runInNewContext } from "node:vm";
  * many times longer during a run.
  */
 export function tuneGarbageCollector(): () => void {
-  // Without this flag, V8 allocates the scheduler's objects in the old space, and needs a full
-  // collection every few decisions.
-  setFlagsFromString("--no-allocation-site-pretenuring");
-  setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as (options: { readonly type: "minor" }) => void;
+  for (const flag of FLAGS) setFlagsFromString(flag);
+  const collect = garbageCollector();
   return () => collect({ type: "minor" });
 }

@@ -9,9 +9,6 @@
 import type { CliEnvironment } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
 import { runStatusCall, statusCall } from "./status-call.ts";
-import { parseFlags } from "../parse-flags.ts";
-import { runCrm } from "../run-crm.ts";
-import { toolNamed } from "../tools.ts";
 
 export interface ToolCallParts {
   readonly environment: Pick<CliEnvironment, "connect" | "user" | "wallMs">;
@@ -19,29 +16,6 @@ export interface ToolCallParts {
 }
 
 const NONE = "none";
-/**
- * The tools that can run inside this process, because they neither access files nor block. Calls
- * with a flag that OWN_PROCESS matches are the exception.
- */
-const TOOLS: ReadonlySet<string> = new Set([
-  "cibadmin",
-  "corosync-cfgtool",
-  "corosync-quorumtool",
-  "crm_attribute",
-  "crm_failcount",
-  "crm_mon",
-  "crm_node",
-  "crm_resource",
-  "crm_standby",
-  "crmadmin",
-  "pacemakerd",
-]);
-/**
- * Matches the flags that access a file, run an agent or take long, as they are written in the help
- * text (such as `--xml-file=FILE`). A call with such a flag needs a separate process.
- */
-const OWN_PROCESS =
-  /=(?:FILE|DEST)$|--xml-pipe|--interval=TIMESPEC|--(?:wait|validate|show-meta|list-ag|list-ocf)/;
 
 export async function answerToolCall(line: string, parts: ToolCallParts): Promise<string> {
   const words = wordsOf(line);
@@ -60,25 +34,26 @@ export async function answerToolCall(line: string, parts: ToolCallParts): Promis
   const writeError = (text: string): void => void (errors += text);
   const surroundings = { ...parts.environment, ...CLOSED, env, write, writeError };
   const environment = { ...surroundings, ...terminalOf(env) };
-  const run = runnerOf(name, args, environment, parts.version);
+  const run = await runnerOf(name, args, environment, parts.version);
   if (run === null) return NONE;
   const exit = await run();
   return `${exit} ${Buffer.byteLength(output)}\n${output}${errors}`;
 }
 
 /** Returns a function that runs the tool call, or null if the call needs a separate process. */
-function runnerOf(
+async function runnerOf(
   name: string,
   args: readonly string[],
   environment: CliEnvironment,
   version: string,
-): (() => Promise<number>) | null {
+): Promise<(() => Promise<number>) | null> {
   if (name === "quorate") {
     const status = statusCall(args, environment);
     return status === null ? null : () => runStatusCall(status, environment);
   }
-  if (!fitsHere(name, args, environment)) return null;
-  return () => runCrm([name, ...args], environment, { version });
+  // Loading these tools would delay the first `quorate status`
+  const { pacemakerCall } = await import("./pacemaker-call.ts");
+  return pacemakerCall(name, args, environment, version);
 }
 
 function terminalOf(
@@ -97,26 +72,6 @@ function wordsOf(line: string): readonly string[] {
     return line.split(" ").map(decodeURIComponent);
   } catch {
     return [];
-  }
-}
-
-/**
- * True if the tool call can run in this process. An invalid command line can run here too, because
- * the tool rejects it immediately.
- */
-function fitsHere(
-  called: string,
-  args: readonly string[],
-  { isTerminal }: CliEnvironment,
-): boolean {
-  const tool = toolNamed(called);
-  if (tool === null || !TOOLS.has(called)) return false;
-  try {
-    const { given } = parseFlags(tool.flags, args);
-    if (isTerminal && !given.has("oneShot")) return false;
-    return given.all.every(({ name }) => !OWN_PROCESS.test(tool.flags[name]?.spelling ?? ""));
-  } catch {
-    return !isTerminal;
   }
 }
 
