@@ -108,8 +108,14 @@ async function writeBundle({ projectDir, dist }, input, options, plugins = []) {
     // optional native addons of ssh2. gRPC loads proto-loader only for services that we do not offer.
     external: ["lmdb", "net-snmp", "cpu-features", /sshcrypto\.node$/, "@grpc/proto-loader"],
     plugins: [directImports({ projectDir }), ...plugins],
-    // Disable the standalone mode of the demo's fake servers, which is only used in a checkout
-    transform: { define: { "import.meta.main": "false" } },
+    transform: {
+      define: {
+        // Disable the standalone mode of the demo's fake servers, which is only used in a checkout
+        "import.meta.main": "false",
+        // ssh2 reads this variable when it loads, and ES modules lack it
+        __dirname: "import.meta.dirname",
+      },
+    },
   });
   const { output } = await bundle.write({
     dir: dist,

@@ -63,3 +63,20 @@ test.each([
   expect(startup?.code.match(/\P{ASCII}/u)?.[0]).toBeUndefined();
   expect(startup?.code).toContain("//! libs/runtime/src/rpc/rpc-client.ts\n");
 });
+
+test("the bundled SSH library connects, although it uses __dirname", async () => {
+  const output = await outputOf({
+    "main.js": `import { generateKeyPairSync } from "node:crypto";
+      const { default: ssh2 } = await import(${JSON.stringify(join(PROJECT, "node_modules/ssh2"))});
+      const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+      const hostKeys = [privateKey.export({ type: "pkcs1", format: "pem" })];
+      const server = new ssh2.Server({ hostKeys }, (peer) =>
+        peer.on("authentication", (attempt) => attempt.accept()));
+      await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
+      const target = { host: "127.0.0.1", port: server.address().port, username: "apc" };
+      await new Promise((resolve) => new ssh2.Client().on("ready", resolve).connect(target));
+      console.log("ready");
+      process.exit();`,
+  });
+  expect(output).toBe("ready");
+});
