@@ -18,6 +18,9 @@ exec_service() {
   semi_space=$1
   shift
   export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+  # Keeps the large blocks that loading needs out of the C heap, which would stay megabytes larger.
+  # The service raises this threshold once it has loaded: see release-memory.ts.
+  export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-32768}"
   exec "$node" --max-semi-space-size="$semi_space" "$main" "$@"
 }
 
