@@ -70,7 +70,7 @@ export async function writeBundles(directories) {
 }
 
 /**
- * Writes NAME.js, one file with all that it loads at startup, and the files that it loads on demand.
+ * Writes NAME.js, one file with all that it loads at startup, and those that it loads on demand.
  * @param {Directories} directories @param {string} name @param {string} entry
  */
 export async function writeServiceBundle(directories, name, entry) {
@@ -105,7 +105,7 @@ async function writeBundle({ projectDir, dist }, input, options, plugins = []) {
     resolve: { conditionNames: ["@quorate/source", "node", "import", "default"] },
     // These packages cannot be bundled. lmdb locates its native addon relative to its installation.
     // net-snmp fails in strict mode, which all ES modules use. cpu-features and sshcrypto.node are
-    // optional native addons of ssh2. gRPC loads proto-loader only for services that we do not offer.
+    // optional native addons of ssh2. gRPC loads proto-loader only for services that we lack.
     external: ["lmdb", "net-snmp", "cpu-features", /sshcrypto\.node$/, "@grpc/proto-loader"],
     plugins: [directImports({ projectDir }), ...plugins],
     transform: {

@@ -1,5 +1,5 @@
-// A rolldown plug-in that takes only the imported names from Node.js's built-in modules. An `import`
-// statement evaluates every export, and thereby loads parts that are meant to load on demand, such
+// A rolldown plug-in that takes only the imported names from Node.js's built-in modules.
+// `import` evaluates every export, and thereby loads parts that are meant to load on demand, such
 // as Web Crypto and the WebSocket client. The output needs Node.js 22 or later.
 const PREFIX = "\0builtin:";
 

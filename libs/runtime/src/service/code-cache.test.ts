@@ -16,8 +16,9 @@ const crashingService = (isRealTime: boolean): string => `
     writeSync(1, cachedDataVersionTag() === tag ? "accepted" : "rejected");
     process.kill(process.pid, "SIGKILL");
   }
+  const isRealTime = ${isRealTime};
   const v8Flags = ["--no-turbofan"];
-  await runUntilSignal({ log, start, v8Flags, stop: [], deadlineMs: 1, isRealTime: ${isRealTime} });`;
+  await runUntilSignal({ log, start, v8Flags, stop: [], deadlineMs: 1, isRealTime });`;
 
 test.each([false, true])("cached code stays valid and outlasts a crash (real time: %s)", (is) => {
   const cache = mkdtempSync(join(tmpdir(), "quorate-code-cache-"));
