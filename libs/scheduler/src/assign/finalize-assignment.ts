@@ -21,8 +21,8 @@ export function finalizeAssignment(resource: Resource, node: Node | null, choice
   }
   resource.nextRole = "Stopped";
   for (const action of resource.actions) {
-    // A demotion waits for the cancellation of the primary's monitor
-    if (action.task === "cancel") continue;
+    // A cancellation becomes unrunnable below. It must not block the demotion, which ends monitors
+    if (action.task === "cancel") for (const output of action.outputs) output.flags = 0;
     if (action.task === "stop") action.optional = false;
     else if (action.task === "start" || (action.intervalMs > 0 && action.targetRc !== 7))
       action.runnable = false;
