@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 
 /** Prints whether V8 still accepts the code that was cached before the start, and crashes. */
 const crashingService = (isRealTime: boolean): string => `
+  import { execSync } from "node:child_process";
   import { writeSync } from "node:fs";
   import { cachedDataVersionTag } from "node:v8";
   import { silentLogger as log } from "../logger.ts";
@@ -14,13 +15,14 @@ const crashingService = (isRealTime: boolean): string => `
   const tag = cachedDataVersionTag();
   async function start() {
     writeSync(1, cachedDataVersionTag() === tag ? "accepted" : "rejected");
-    process.kill(process.pid, "SIGKILL");
+    // process.kill would write the cache first
+    execSync("kill -KILL " + process.pid);
   }
   const isRealTime = ${isRealTime};
   const v8Flags = ["--no-turbofan"];
   await runUntilSignal({ log, start, v8Flags, stop: [], deadlineMs: 1, isRealTime });`;
 
-test.each([false, true])("cached code stays valid and outlasts a crash (real time: %s)", (is) => {
+test.each([false, true])("cached code stays valid, and is written unless real time: %s", (is) => {
   const cache = mkdtempSync(join(tmpdir(), "quorate-code-cache-"));
   onTestFinished(() => rmSync(cache, { recursive: true, force: true }));
   const args = ["--conditions=@quorate/source", "--input-type=module", "-e", crashingService(is)];
@@ -32,5 +34,5 @@ test.each([false, true])("cached code stays valid and outlasts a crash (real tim
     killSignal: "SIGKILL",
   });
   expect.soft(stdout, stderr).toBe("accepted");
-  expect(globSync("*/*", { cwd: cache })).not.toEqual([]);
+  expect(globSync("*/*", { cwd: cache }).length > 0).toBe(!is);
 });

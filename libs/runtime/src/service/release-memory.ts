@@ -55,12 +55,18 @@ export function compactHeapWhenIdle(): void {
 }
 
 /** Releases what loading the program has left behind, for a thread that must not pause later. */
-export function compactHeapNow(): void {
+export function releaseMemoryNow(): void {
   garbageCollector()(COMPACTION);
+  prepareMallocTrim()?.();
 }
 
 /** Trims the C library's heap, which all threads share. Needs glibc and the optional koffi. */
 export function trimMallocWhenIdle(): void {
+  const trim = prepareMallocTrim();
+  if (trim !== null) every(CHECK_MS, whenIdle(threadBusyMs, trim));
+}
+
+function prepareMallocTrim(): (() => void) | null {
   try {
     const libc = loadLibc();
     const trim = libc.func("int malloc_trim(size_t)");
@@ -69,12 +75,10 @@ export function trimMallocWhenIdle(): void {
     const mallopt = libc.func("int mallopt(int, int)");
     mallopt(M_TRIM_THRESHOLD, MALLOC_THRESHOLD_BYTES);
     mallopt(M_MMAP_THRESHOLD, MALLOC_THRESHOLD_BYTES);
-    every(
-      CHECK_MS,
-      whenIdle(threadBusyMs, () => trim(0)),
-    );
+    return () => void trim(0);
   } catch {
     // Without malloc_trim the process is only larger
+    return null;
   }
 }
 

@@ -6,7 +6,7 @@ import type { Logger } from "../logger.ts";
 import { TimeLimit } from "../time/time-limit.ts";
 import { createMemoryLock } from "./memory-lock.ts";
 import { honourNice } from "./cpu-priority.ts";
-import { compactHeapNow, compactHeapWhenIdle, trimMallocWhenIdle } from "./release-memory.ts";
+import { compactHeapWhenIdle, releaseMemoryNow, trimMallocWhenIdle } from "./release-memory.ts";
 import { Reloads } from "./reloads.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { startFailure } from "./start-service.ts";
@@ -72,12 +72,14 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
 
   honourNice(log);
   // Node.js would hold the compiled code in memory, and write it only on exit, never after a crash.
-  // Once the service has started, it must not wait for the disk.
-  flushCompileCache();
+  // A real-time service must be able to restart while its disk is stalled.
+  if (lifecycle.isRealTime !== true) flushCompileCache();
   limitV8HelperThreads();
-  if (lifecycle.isRealTime === true) compactHeapNow();
-  else compactHeapWhenIdle();
-  trimMallocWhenIdle();
+  if (lifecycle.isRealTime === true) releaseMemoryNow();
+  else {
+    compactHeapWhenIdle();
+    trimMallocWhenIdle();
+  }
   const lockMemory = lifecycle.locksMemory === true ? createMemoryLock(log) : null;
   lockMemory?.();
   setInterval(() => {}, 2 ** 30); // signal handlers alone do not keep the event loop alive (exit code 13)
