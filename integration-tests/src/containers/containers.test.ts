@@ -19,7 +19,7 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type GuideStep, guideSteps, isAsShown } from "../testbed/guide-steps.ts";
 import { installation } from "@quorate/fixtures/installation";
-import { STEP_TIMEOUT_MS } from "../testbed/test-cluster.ts";
+import { STEP_TIMEOUT_MS, measured } from "../testbed/test-cluster.ts";
 import { removeGroups } from "./container-cgroups.ts";
 import { type Engine, findEngine, startEngine } from "./docker-daemon.ts";
 import { IMAGES_MADE } from "./make-images.ts";
@@ -116,6 +116,24 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * STEP_TIMEOUT_MS }
     const now = bootIds();
     const changed = NODES.filter((_, at) => now[at] !== bootIdsBefore[at]);
     expect(changed).toEqual([before]);
+    await events.close();
+  });
+
+  test("a node whose services hang is fenced, and its group fails over", async () => {
+    const before = await placeOfGroup();
+    const events = await listen(NODES.find((name) => name !== before)!);
+    const { stdout } = run(`docker top quorate-${before} -o pid,args`);
+    const [, pid] = /^\s*(\d+) .*--max-semi-space-size/m.exec(stdout) ?? [];
+    expect(pid, stdout).toBeDefined();
+    const hungAtMs = performance.now();
+
+    process.kill(Number(pid), "SIGSTOP");
+
+    await expect.poll(() => events.types, LIMITS).toContain("node.lost");
+    measured("until a hung container is lost", performance.now() - hungAtMs);
+    await expect.poll(() => events.types, LIMITS).toContain("group.failover-completed");
+    expect(events.types).toContain("fencing.succeeded");
+    await expect.poll(online, LIMITS).toEqual(NODES);
     await events.close();
   });
 
