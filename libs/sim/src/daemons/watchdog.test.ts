@@ -14,7 +14,7 @@ interface Started {
 }
 
 function start(mutation: Mutation | null = null): Started {
-  const options = { seed: 3, nodes: 3, groups: 3, mutation, watchdogs: true, fenceDevice: false };
+  const options = { seed: 4, nodes: 3, groups: 3, mutation, watchdogs: true, fenceDevice: false };
   const world = new World(options);
   for (const node of world.nodes.values()) node.powerOn();
   world.run(12_000);
