@@ -169,8 +169,21 @@ export class TwinCluster {
     const machine = this.#machine(node);
     if (event === "power-cut") return machine.powerCut();
     if (event === "unplug") return setForwarding(node, false);
-    if (event === "start") await machine.powerOn().then(() => setForwarding(node, true));
+    if (event === "start") {
+      this.#clearIsolation(node);
+      await machine.powerOn();
+      await setForwarding(node, true);
+    }
     await machine.run(`systemctl ${event} ${this.#manager.units}`, COMMAND_MS);
+  }
+
+  /** The storage device's flag is local to the node that fenced, so the target's `on` misses it. */
+  #clearIsolation(target: Node): void {
+    for (const node of NODES) {
+      const dir = this.#onDisk(node, "var/lib/twin/orders");
+      for (const file of readdirSync(dir).filter((name) => name.endsWith(`.${target}`)))
+        writeFileSync(join(dir, file), "");
+    }
   }
 
   #write(node: Node, act: Extract<Act, { kind: "state" | "order" }>): void {

@@ -39,13 +39,7 @@ if [ "${0##*_}" = storage ]; then
   case $action in
   off) echo off >"$TWIN/orders/$device.$target" ;;
   on) : >"$TWIN/orders/$device.$target" ;;
-  status)
-    # The flag is local, and the later `on` runs on another node. So an `off` is reported only once
-    if [ -s "$TWIN/orders/$device.$target" ]; then
-      : >"$TWIN/orders/$device.$target"
-      end_call 2
-    fi
-    ;;
+  status) [ ! -s "$TWIN/orders/$device.$target" ] || end_call 2 ;;
   list) printf 'node%s,\n' 1 2 3 ;;
   esac
 else
