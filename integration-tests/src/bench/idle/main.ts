@@ -67,7 +67,8 @@ try {
   await cleanUp();
 }
 const intro = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}
-A rest of ${restMs / 1_000} s: syncs in ${syncsMs / 1_000} s, then CPU and wake-ups in ${loadMs / 1_000} s.
+A rest of ${restMs / 1_000} s: syncs in ${syncsMs / 1_000} s,
+then CPU and wake-ups in ${loadMs / 1_000} s.
 Wake-ups and syncs leave nats-server out.`;
 const table = renderTable(clusters[0]!, clusters.slice(1));
 process.stdout.write(`\n${[intro, table, ...errors].join("\n\n")}\n`);
