@@ -5,7 +5,7 @@
  *   npm install @nats-io/transport-node @nats-io/jetstream
  *   node follow-events.mjs CLUSTER tls://NODE:4222 POSITION-FILE
  *
- * NATS_USER, NATS_PASSWORD and NATS_CA_FILE in the environment: see docs/api.md.
+ * NATS_USER, NATS_PASSWORD and NATS_CA_FILE in the environment: see docs/reference/api.md.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/api.md as written, against a cluster that loses a node. */
+/** Runs the examples of docs/reference/api.md against a cluster that loses a node. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { cliArguments, installation } from "@quorate/fixtures/installation";
 import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
-const PAGE = readFileSync(join(installation.root, "docs", "api.md"), "utf8");
+const PAGE = readFileSync(join(installation.root, "docs", "reference", "api.md"), "utf8");
 const PYTHON = "/usr/bin/python3";
 const USER = "planner";
 

@@ -1,11 +1,12 @@
-/** Keeps the manual short enough to read, and every page findable from the README. */
+/** Keeps the manual short enough to read, and every page findable from its index. */
 import { expect, test } from "vitest";
 import { readText, textFiles } from "./project-files.ts";
 
 const WORDS_MAX = 25_000;
 const PAGES_MAX = 17;
-/** The pages in docs/ itself that are about Quorate's design, not about a task. */
-const NOT_TASKS = ["docs/architecture.md", "docs/benchmarks.md", "docs/decisions.md"];
+const INDEX = "docs/README.md";
+/** The index, and the pages in docs/ itself that are about Quorate's design, not about a task. */
+const NOT_TASKS = [INDEX, "docs/architecture.md", "docs/benchmarks.md", "docs/decisions.md"];
 
 const PAGES = textFiles("docs").filter((path) => path.endsWith(".md"));
 const TASK_PAGES = PAGES.filter((path) => /^docs\/[^/]+$/.test(path) && !NOT_TASKS.includes(path));
@@ -17,10 +18,10 @@ test("the task pages stay within their budget, counted as by `wc -w`", () => {
   expect(words.length).toBeLessThanOrEqual(WORDS_MAX);
 });
 
-test("the README links to every page except the decision records", () => {
-  const readme = readText("README.md");
-  const unlisted = PAGES.filter(
-    (path) => !path.startsWith("docs/adr/") && !readme.includes(`](${path})`),
+test("the index links to every page except the decision records", () => {
+  const index = readText(INDEX);
+  const unlisted = PAGES.filter((path) => path !== INDEX && !path.startsWith("docs/adr/")).filter(
+    (path) => !index.includes(`](${path.slice("docs/".length)})`),
   );
   expect(unlisted).toEqual([]);
 });

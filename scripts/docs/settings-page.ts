@@ -35,7 +35,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   "policyEngine.tickMs": "Length of a Raft tick",
   "policyEngine.electionTicks": "Least number of ticks without a leader before an election",
   "policyEngine.heartbeatTicks": "Ticks between Raft heartbeats; less than half of `electionTicks`",
-  "policyEngine.idleMode": "Allow [idle mode](../failures.md#idle-mode); all nodes must agree",
+  "policyEngine.idleMode": "Allow [idle mode](liveness.md#idle-mode); all nodes must agree",
   "policyEngine.nodeCheckMinutes": "Interval of this node's [node check](readiness.md#node-checks)",
   "policyEngine.claimTimeoutMs":
     "How long an executor may take to answer a new DC, unless `pause-tolerance` is longer",

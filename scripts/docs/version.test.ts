@@ -47,6 +47,10 @@ test("the changelog begins with this version", () => {
   expect(/^## (\S+)/m.exec(readText("CHANGELOG.md"))?.[1]).toBe(VERSION);
 });
 
+test("the README's status names this version", () => {
+  expect(readText("README.md")).toContain(`**Status: version ${VERSION}.**`);
+});
+
 const HAS_DPKG = spawnSync("dpkg", ["--version"]).status === 0;
 
 describe.runIf(HAS_DPKG)("the version of the Debian package", () => {
