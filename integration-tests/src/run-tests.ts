@@ -22,6 +22,7 @@ import {
   hasClockJumps,
   needsAnsible,
   needsDebianPackage,
+  needsLastRelease,
   needsPacemaker,
   needsRpm,
   needsSystemdMachines,
@@ -30,7 +31,7 @@ import {
   needsUmlMachines,
   testFiles,
 } from "./test-files.ts";
-import { makeOldPackage } from "./systemd/bus/old-package.ts";
+import { LAST_RELEASE, OLD_BUS_RELEASE, makeOldPackage } from "./systemd/bus/old-package.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { bundlePrograms, installation } from "@quorate/fixtures/installation";
@@ -134,7 +135,8 @@ function makeMachineImages(files: readonly string[]): void {
     return;
   }
   if (!hasControlGroup()) return;
-  if (files.includes("src/systemd/bus/upgrade.test.ts")) makeOldPackage(dir);
+  if (files.includes("src/systemd/bus/upgrade.test.ts")) makeOldPackage(dir, OLD_BUS_RELEASE);
+  if (files.some(needsLastRelease)) makeOldPackage(dir, LAST_RELEASE);
   makeImages({
     dir: join(dir, "images"),
     withAnsible: files.some(needsAnsible),

@@ -11,7 +11,7 @@ const SERVERS =
   /^src\/(databases\/|systemd\/(watches|harmless-commands|database-steps)\/|systemd\/unit-resources\/definitions)/;
 /** Tests whose machines get the Debian package instead of the npm package. */
 const DEBIAN_PACKAGE =
-  /^src\/systemd\/(ansible|bus\/\w+|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
+  /^src\/systemd\/(ansible|bus\/[\w-]+|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
 /** Tests whose machines get the RPM. */
 const RPM = /^src\/systemd\/rpm\//;
 /** Tests that make a machine's wall clock jump. */
@@ -55,6 +55,11 @@ export function hasClockJumps(file: string): boolean {
 /** True if the file tests the Debian package. */
 export function needsDebianPackage(file: string): boolean {
   return DEBIAN_PACKAGE.test(file);
+}
+
+/** True if the file installs the Debian package of the last release. */
+export function needsLastRelease(file: string): boolean {
+  return file === "src/systemd/bus/last-release.test.ts";
 }
 
 export function needsRpm(file: string): boolean {

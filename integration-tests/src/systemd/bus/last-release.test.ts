@@ -1,0 +1,65 @@
+/** Upgrades the last release as its package installs it, by the steps of docs/operations.md. */
+import { FEATURE_LEVEL } from "@quorate/core";
+import { describe, expect, test } from "vitest";
+import { ADDRESS } from "../machines/node-config-files.ts";
+import {
+  LIMIT_MS,
+  NODES,
+  POLL,
+  RESTART_BUS,
+  ROLL_BACK,
+  canInstall,
+  cluster,
+  expectAllEvents,
+  expectNothingTouched,
+  must,
+  upgrade,
+  useOldCluster,
+} from "./old-cluster.ts";
+import { LAST_RELEASE } from "./old-package.ts";
+
+// Skipped without root or the release's commit
+describe.runIf(canInstall(LAST_RELEASE))("the last release", { timeout: LIMIT_MS }, () => {
+  useOldCluster(LAST_RELEASE);
+
+  test("is encrypted, and has separate services", async () => {
+    expect(await must("node1", "cat /etc/quorate/quorate.yaml")).toMatch(/^\s*secure: true/m);
+    await must("node1", "systemctl is-active quorate-executor");
+  });
+
+  test("one node is upgraded and rolled back", async () => {
+    await upgrade("node1");
+    await must("node1", `${ROLL_BACK} && ${RESTART_BUS}`);
+    await expectAllEvents();
+  });
+
+  test.each(NODES)("%s is upgraded", upgrade);
+
+  test("the upgrade is finished", async () => {
+    expect(await must("node1", "quorate upgrade finish")).toMatch(
+      new RegExp(`now has feature level ${FEATURE_LEVEL}\\b`),
+    );
+    await expectAllEvents();
+  });
+
+  test("no resource was touched, and no warning is left", expectNothingTouched);
+
+  test("the address fails over after a power cut", async () => {
+    const [active] = await holders(NODES);
+    const others = NODES.filter((node) => node !== active);
+    const after = cluster.events.mark();
+    await cluster.machine(active).powerCut();
+    await expect.poll(() => holders(others), POLL).toHaveLength(1);
+    const steps = () =>
+      cluster.events
+        .find({ after })
+        .map(({ type }) => type)
+        .join(" ");
+    await expect.poll(steps, POLL).toMatch(/fencing\.succeeded.* resource\.started/);
+  });
+});
+
+async function holders(nodes) {
+  const shown = await Promise.all(nodes.map((node) => must(node, `ip addr show to ${ADDRESS}`)));
+  return nodes.filter((_, index) => shown[index] !== "");
+}
