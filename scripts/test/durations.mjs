@@ -5,6 +5,7 @@ import { globSync } from "node:fs";
 import { basename, join } from "node:path";
 import { projectDir } from "../setup.mjs";
 import { readJson, writeJson } from "./json-file.mjs";
+import { RESULTS_FILE, readResults } from "./release-results.mjs";
 import { UNIT_TESTS } from "./test-files.mjs";
 
 /**
@@ -77,7 +78,12 @@ export function recordDurations(suite, { counts, seconds, files }) {
 export function saveDurations(names) {
   const [committed, recorded] = [read(COMMITTED), read(RECORDED)];
   const files = [...unitDurations()].map(([file, old]) => [file, recorded.files[file] ?? old]);
-  const suites = names.map((name) => [name, recorded.suites[name] ?? committed.suites[name]]);
+  const passes = readResults(join(projectDir, RESULTS_FILE)).filter(
+    ({ counts }) => counts.failed === 0 && counts.passed > 0,
+  );
+  const released = Object.fromEntries(passes.map(({ name, seconds }) => [name, seconds]));
+  const newest = { ...committed.suites, ...released, ...recorded.suites };
+  const suites = names.map((name) => [name, newest[name]]);
   writeJson(COMMITTED, { suites: Object.fromEntries(suites), files: Object.fromEntries(files) });
   const count = files.filter(([file]) => file in recorded.files).length;
   return `Updated ${count} of ${files.length} files in scripts/test/durations.json.\n`;

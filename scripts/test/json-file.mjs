@@ -14,8 +14,13 @@ export function readJson(file, absent) {
 
 /** @param {string} file */
 export function writeJson(file, value) {
+  replaceFile(file, `${JSON.stringify(value, null, 2)}\n`);
+}
+
+/** @param {string} file @param {string} text */
+export function replaceFile(file, text) {
   mkdirSync(dirname(file), { recursive: true });
   const unfinished = `${file}.${process.pid}`;
-  writeFileSync(unfinished, `${JSON.stringify(value, null, 2)}\n`, { flush: true });
+  writeFileSync(unfinished, text, { flush: true });
   renameSync(unfinished, file);
 }

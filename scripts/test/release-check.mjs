@@ -1,16 +1,22 @@
-// The check of one commit, which may take several runs. A journal keeps each result, including
-// failures: a resumed check never gives a failed suite another try.
-import { readJson, writeJson } from "./json-file.mjs";
+// The release check, which may take several runs in several clones. A failed suite gets no other
+// try until a commit fixes it.
+import { readResults, toStoredResult, writeResults } from "./release-results.mjs";
+import { standingOf, stateOf } from "./release-standing.mjs";
 import { runSuites } from "./run-suites.mjs";
-import { summary, verdict } from "./summary.mjs";
 
 /** @typedef {import("./suites.mjs").Suite} Suite */
-/** @typedef {{ seconds: number, results: import("./run-suite.mjs").Result[] }} Journal */
+/** @typedef {import("./release-standing.mjs").Standing} Standing */
+/**
+ * @typedef {import("./release-standing.mjs").Rules & {
+ *   required: Suite[], catalogue: Suite[], resultsFile: string }} Check
+ */
 
-/** This many consecutive seeds run every repetition. */
-const ROTATION = 3;
 /** The variables that change which cases run, or how strictly. */
-const TEST_SETTING = /^QUORATE_(?:TEST|YEAR)_(?!KEEP$|LIMIT_MS$|SCREENSHOTS$)/;
+const TEST_SETTINGS = [
+  /^QUORATE_TEST_(?!KEEP$|LIMIT_MS$|SCREENSHOTS$)/,
+  /^QUORATE_(?:YEAR|PAUSES|WAITING|OLD)_/,
+  /^(?:QUORATE_AGENT_CASES|PVFS2_CLIENT_TIMEOUT)$/,
+];
 
 /**
  * A result is final, so it must not come from a run that leaves out cases.
@@ -19,71 +25,87 @@ const TEST_SETTING = /^QUORATE_(?:TEST|YEAR)_(?!KEEP$|LIMIT_MS$|SCREENSHOTS$)/;
  */
 export function whyUnfit({ uid, env }) {
   if (uid !== 0) return "the release check needs root, because many cases are skipped without it";
-  const settings = Object.keys(env).filter((name) => TEST_SETTING.test(name));
+  const settings = Object.keys(env).filter((name) => TEST_SETTINGS.some((one) => one.test(name)));
   if (settings.length === 0) return null;
   return `the environment changes what is tested; first run: unset ${settings.join(" ")}`;
 }
 
 /**
- * @param {Suite[]} catalogue @param {number | "all"} seed
- * @returns {Suite[]} the suites that a complete check needs
+ * A suite that is not required, or no longer exists, still counts if it has failed. After its fix,
+ * one that exists must pass.
+ * @param {Check} check
+ * @returns {{ outcome: "passed" | "failed" | "incomplete", standings: Standing[] }}
  */
-export function releaseSuites(catalogue, seed) {
-  const repetitions = catalogue.filter(({ isRepetition }) => isRepetition);
-  const isDue = (suite) =>
-    seed === "all" || repetitions.indexOf(suite) % ROTATION === seed % ROTATION;
-  return catalogue.filter((suite) => !suite.partOf && (!suite.isRepetition || isDue(suite)));
+export function judgeRelease(check) {
+  const { required, catalogue } = check;
+  const results = readResults(check.resultsFile);
+  const names = new Set([...required, ...results].map(({ name }) => name));
+  const isRelevant = ({ suite, state, result }) =>
+    required.includes(suite) ||
+    isFinal(state) ||
+    (catalogue.includes(suite) && result.counts.failed > 0);
+  const standings = [...names]
+    .map((name) => catalogue.find((suite) => suite.name === name) ?? { name })
+    .map((suite) => standingOf(suite, results, check))
+    .filter(isRelevant);
+  if (standings.some(({ state }) => state === "FAILED")) return { outcome: "failed", standings };
+  const isComplete = standings.every(({ state }) => state === "ok");
+  return { outcome: isComplete ? "passed" : "incomplete", standings };
+}
+
+/** @param {Suite[]} suites @param {Check} check @returns {Suite[]} those that need a run */
+export function pendingSuites(suites, check) {
+  const results = readResults(check.resultsFile);
+  return suites.filter((suite) => !isFinal(standingOf(suite, results, check).state));
 }
 
 /**
- * @param {object} check
- * @param {Suite[]} check.required
- * @param {Suite[]} [check.selected] the suites to run now, unless they have a result
- * @param {string} check.journalFile
- * @param {() => boolean} check.isUnchanged whether the checkout still equals the commit
- * @param {(suites: Suite[]) => import("./run-suites.mjs").RunOptions} check.prepare
- * @param {(text: string) => void} write
- * @returns {Promise<"passed" | "failed" | "incomplete">}
+ * @param {Record<string, Suite[]>} shards @param {Check} check
+ * @returns {string | undefined} the shard of the pending suite that has not run for longest
  */
-export async function checkRelease(check, write) {
-  const { required, selected = required } = check;
-  /** @type {Journal} */
-  const journal = readJson(check.journalFile, { seconds: 0, results: [] });
-  const isDone = ({ name }) => journal.results.some((one) => one.name === name && isFinal(one));
-  const pending = selected.filter((suite) => !isDone(suite));
-  if (pending.length > 0) await runPending(pending, { ...check, journal }, write);
-  // Results under another seed count too
-  const extra = journal.results.filter(({ name }) => !required.some((one) => one.name === name));
-  write(summary([...required, ...extra], journal.results, journal.seconds));
-  if (journal.results.some((result) => verdict(result) === "FAILED")) return "failed";
-  const isExcused = ({ name, isOptional }) =>
-    isOptional && journal.results.some((one) => one.name === name);
-  return required.every((suite) => isDone(suite) || isExcused(suite)) ? "passed" : "incomplete";
+export function stalestShard(shards, check) {
+  const endedMs = ({ result }) => (result === undefined ? 0 : Date.parse(result.endedAt));
+  return judgeRelease(check)
+    .standings.filter(({ state }) => !isFinal(state))
+    .toSorted((a, b) => endedMs(a) - endedMs(b))
+    .flatMap(({ suite }) => Object.keys(shards).filter((name) => shards[name].includes(suite)))[0];
 }
 
-/** A suite that lacked root, a package or an old release runs again. */
-function isFinal(result) {
-  return verdict(result) === "FAILED" || (verdict(result) === "ok" && result.notes.length === 0);
+/** Discards the results of the current commit, except failures. @param {Check} check */
+export function discardPasses({ resultsFile, history }) {
+  const isKept = ({ commit, counts }) => commit !== history.commit || counts.failed > 0;
+  writeResults(resultsFile, readResults(resultsFile).filter(isKept));
 }
 
-async function runPending(suites, { journal, journalFile, isUnchanged, prepare }, write) {
-  const startedMs = performance.now() - 1000 * journal.seconds;
-  const options = prepare(suites);
+/**
+ * @param {Suite[]} suites @param {Check} check
+ * @param {import("./run-suites.mjs").RunOptions & { write: (text: string) => void }} options
+ */
+export async function runAndRecord(suites, check, { write, ...options }) {
   const change = new AbortController();
   await runSuites(suites, write, {
     ...options,
     isQuiet: true,
     signal: AbortSignal.any([options.signal, change.signal]),
     onResult(suite, result, output) {
-      if (change.signal.aborted || !isUnchanged()) {
+      options.onResult?.(suite, result, output);
+      if (result.failure !== undefined) write(`${result.failure}\n`);
+      if (change.signal.aborted || check.history.editedFiles().length > 0) {
         write(`The checkout has changed, so the result of ${suite.name} does not count.\n`);
         change.abort();
-        return;
+      } else {
+        record(suite, toStoredResult(result, check.history.commit), check);
       }
-      journal.results = [...journal.results.filter(({ name }) => name !== suite.name), result];
-      journal.seconds = (performance.now() - startedMs) / 1000;
-      writeJson(journalFile, journal);
-      options.onResult?.(suite, result, output);
     },
   });
+}
+
+/** Replaces the suite's results, except a failure that a merge has brought in meanwhile. */
+function record(suite, result, check) {
+  const isKept = (old) => old.name !== suite.name || stateOf(suite, old, check) === "FAILED";
+  writeResults(check.resultsFile, [...readResults(check.resultsFile).filter(isKept), result]);
+}
+
+function isFinal(state) {
+  return state === "ok" || state === "FAILED";
 }

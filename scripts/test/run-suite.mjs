@@ -41,7 +41,10 @@ export async function runSuite(suite, write, options) {
   if (!hasPassed) counts.failed = Math.max(counts.failed, 1);
   const notes = [...new Set(output.match(/^Skipp(?:ed[ \d.]*|ing tests):.*/gm) ?? [])];
   let failure = counts.failed > 0 ? whyItFailed(output) : undefined;
-  if (suite.only !== undefined && counts.passed + counts.failed + counts.skipped === 0) {
+  const isUnmatched =
+    files.some((file) => !file.hasPassed && file.skipped === 0) ||
+    counts.passed + counts.skipped === 0;
+  if (suite.only !== undefined && counts.failed === 0 && isUnmatched) {
     counts.failed = 1;
     failure = `No test matches "${suite.only}". Correct it in scripts/test/suites.mjs.`;
   }

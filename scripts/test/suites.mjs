@@ -20,8 +20,8 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
  * @property {boolean} [isExclusive] it overloads the machine, so it runs alone even with `--jobs`
  * @property {boolean} [isLowPriority] it only computes, and yields the CPU to real clusters
  * @property {boolean} [isRepetition] it repeats the cases of another suite, more often or on another
- *   Debian; `release-check` rotates these
- * @property {boolean} [isOptional] it needs a program that Debian lacks; `release-check` may skip it
+ *   Debian; a release does not need it
+ * @property {boolean} [allowsNoSkips] `release-check` is incomplete if any of its tests is skipped
  * @property {string} [partOf] the suite that includes its cases, and replaces it in `release-check`
  * @property {string} [only] a pattern that selects tests by name; the suite fails if none matches
  * @property {boolean} [isFiltered] it runs only the files that a change affects
@@ -44,6 +44,10 @@ const SEEDS = { test: 12, ci: 150, system: 300 };
 const ON_LOOPBACK = { QUORATE_TEST_KIND: "loopback", QUORATE_TEST_DEAD_TIME_MS: "3000" };
 /** A first and a later cut of the link, with each of two nodes as the active one. */
 const DISTINCT_SPLITS = { QUORATE_TEST_SPLITS: "4" };
+/** These files are slow, so the suite `unit` lacks them. */
+const SAFETY_TESTS = ["libs/raft/src/safety.test.ts", "libs/sim/src/interlock.test.ts"];
+/** Raft's first hundred seeds, and the interlock at the current feature level. */
+const SHORT_SAFETY_RUN = String.raw`seed \d\d?$|^at the current feature level`;
 /** The unit tests that run more seeds or random cases if QUORATE_TEST_ALL_SEEDS is 1. */
 const SEEDED_TESTS = [
   "libs/sim/src/replication.test.ts",
@@ -72,6 +76,17 @@ const FAST = [
     count: countVitest,
   },
   unit("quick"),
+  {
+    name: "safety",
+    summary: "a short run of Raft's and the interlock's tests",
+    tier: "test",
+    seconds: 15,
+    files: SAFETY_TESTS,
+    only: SHORT_SAFETY_RUN,
+    command: () => ["vitest", "run", "--project", "unit", ...SAFETY_TESTS, "-t", SHORT_SAFETY_RUN],
+    isExclusive: true,
+    count: countVitest,
+  },
   {
     ...clusters("clusters", "a real failover on loopback", 25, ["node-loss"], FIRST_FAILOVER),
     tier: "test",
@@ -258,6 +273,9 @@ const SYSTEM = [
     isRepetition: true,
   },
   machines("bus-upgrade", "nats-server from 0.5.0, and back", 400, ["systemd/bus/upgrade"]),
+  machines("installed-upgrade", "the last release's package, upgraded and back", 400, [
+    "systemd/bus/last-release",
+  ]),
   machines("bus-disk", "the event archive's disk fails, under systemd", 240, ["systemd/bus-disk"]),
   machines("fence-agents", "Debian's fence agents in a running cluster", 330, ["fence-agents/*"]),
   machines("containers", "nodes in containers", 110, ["containers/*"]),
@@ -280,14 +298,14 @@ const SYSTEM = [
     "systemd/rolling/*",
   ]),
   {
-    ...machines("orangefs", "real OrangeFS, if PVFS2_PREFIX names one", 10, ["systemd/pvfs2/*"]),
-    isOptional: true,
+    ...machines("orangefs", "real OrangeFS, if PVFS2_PREFIX names one", 1800, ["systemd/pvfs2/*"]),
+    allowsNoSkips: true,
   },
   {
     ...ownKernels("pvfs2-mount", "OrangeFS's kernel client, with PVFS2_PREFIX", 600, [
       "uml/devices/pvfs2-mount",
     ]),
-    isOptional: true,
+    allowsNoSkips: true,
   },
   ownKernels("san", "multipath, fence_scsi, softdog and SBD on iSCSI", 1760, ["uml/devices/san"]),
   machines("lustre", "the Lustre recipe, with powerman and zfs-fuse", 600, ["systemd/lustre/*"]),
@@ -375,7 +393,10 @@ const SYSTEM = [
   ownKernels("nfs", "NFS on a shared disk, and an older setup", 900, [
     "uml/nfs/{older-setup,shared-disk}",
   ]),
-  ownKernels("drbd-steps", "NFS on DRBD under 20 moves and faults", 3500, ["uml/nfs/drbd"]),
+  {
+    ...ownKernels("drbd-steps", "NFS on DRBD under 20 moves and faults", 3500, ["uml/nfs/drbd"]),
+    allowsNoSkips: true,
+  },
   {
     ...machines("database-steps", "PostgreSQL 17 and MariaDB, 30 faults each", 3500, [
       "systemd/database-steps/{mariadb,postgresql}",

@@ -1,7 +1,8 @@
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
+import { LAST_RELEASE } from "../../integration-tests/src/systemd/bus/old-package.ts";
+import { selectReleases } from "../old-release.mjs";
 import { projectDir } from "../setup.mjs";
-import { releaseSuites } from "./release-check.mjs";
 import { GROUPS, SUITES, filesOf, named } from "./suites.mjs";
 
 const NOT_SOURCES = ["**/node_modules", "**/dist", "**/gen"];
@@ -19,11 +20,6 @@ test("every pattern of a suite matches a file", () => {
   expect(patterns.filter((pattern) => filesOf({ files: [pattern] }).length === 0)).toEqual([]);
 });
 
-test.each([0, 1, 2])("a release check runs every file in full: seed %i", (seed) => {
-  const whole = releaseSuites(SUITES, seed).filter(({ only }) => only === undefined);
-  expect(new Set(whole.flatMap(filesOf))).toEqual(new Set(SUITES.flatMap(filesOf)));
-});
-
 test.each(SUITES.filter(({ partOf }) => partOf))("$name is a part of $partOf", (suite) => {
   expect(named(suite.partOf).flatMap(filesOf)).toEqual(expect.arrayContaining(filesOf(suite)));
 });
@@ -34,6 +30,10 @@ test("the step names of version 0.3.0 still select something", () => {
   const known = [...SUITES.map(({ name }) => name), ...Object.keys(GROUPS)];
   expect(known).toEqual(expect.arrayContaining(steps));
   expect(new Set(known).size).toBe(known.length);
+});
+
+test("the installed upgrade starts from the last release", () => {
+  expect(LAST_RELEASE).toBe(selectReleases([]).at(-1).commit);
 });
 
 test("npm test needs no root", () => {

@@ -15,7 +15,7 @@ export function summary(suites, results, seconds) {
   const rest = missing > 0 ? `; ${missing} of ${suites.length} suites not run` : "";
   const totals = countsText(total(results.map(({ counts }) => counts)));
   const closing = `\n${totals} in ${duration(seconds)}${rest}\n`;
-  return [...failures, ...skipped(results), "\n", heading, ...rows, closing].join("");
+  return [...failures, ...describeSkipped(results), "\n", heading, ...rows, closing].join("");
 }
 
 /** @param {Result} result @returns {"ok" | "skipped" | "FAILED"} */
@@ -30,7 +30,7 @@ export function duration(seconds) {
 }
 
 /** @param {Result[]} results @returns {string[]} a paragraph for each reason */
-function skipped(results) {
+export function describeSkipped(results) {
   const entries = results.flatMap(({ name, files, notes }) => [
     ...notes.map((note) => [note.replace(/\.$/, ""), `the suite ${name}`]),
     ...files

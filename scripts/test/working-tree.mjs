@@ -13,11 +13,6 @@ export function changedFiles() {
   ];
 }
 
-/** @returns {string} the abbreviated id of the last commit */
-export function headCommit() {
-  return git("rev-parse", "HEAD")[0].slice(0, 10);
-}
-
 /** @returns {import("./changed.mjs").Project} */
 export function readProject() {
   const packages = find("{libs,services}/*/package.json").map((file) => ({

@@ -38,7 +38,10 @@ function inTurn(site, ...steps) {
   }
 }
 
-describe.each([INTERLOCK_LEVEL - 1, FEATURE_LEVEL])("at feature level %i", (featureLevel) => {
+describe.each([
+  ["an older", INTERLOCK_LEVEL - 1],
+  ["the current", FEATURE_LEVEL],
+])("at %s feature level", (_, featureLevel) => {
   function create(options) {
     const site = new ScriptedSite({ ...options, world: { foundingLevel: featureLevel } });
     site.world.power.slowness = ({ action }) => (action === "off" ? 5_000 : 0);
