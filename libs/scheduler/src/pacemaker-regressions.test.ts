@@ -25,9 +25,8 @@ test.each(NAMES)("%s", async (name) => {
 
 // Skipped without an installed crm_simulate of Pacemaker 3
 describe.runIf(oracleIsInstalled())("Pacemaker gives the same result", () => {
-  // Pacemaker 3 breaks the anti-colocation of the first case: see "Deliberate differences" in
-  // docs/internals/conformance.md.
-  // In the second it starts nothing: see `unexpected-only` in pacemaker-differences.md.
+  // Pacemaker 3 breaks the anti-colocation of the first case: see `interleaved-node-max` in
+  // pacemaker-differences.md. In the second it starts nothing: see `unexpected-only` there.
   const differing = ["pairs-by-what-is-written", "active-twice-and-wanted-elsewhere"];
   test.each(NAMES.filter((name) => !differing.includes(name)))("%s", async (name) =>
     expect((await compareWithPacemaker(read(name)))?.lines).toEqual([]),

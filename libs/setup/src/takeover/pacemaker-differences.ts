@@ -119,6 +119,26 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
     concerns: /"interleave".*<rsc_order /s,
   },
   {
+    id: "interleaved-node-max",
+    text: "interleaved clones are paired only if their clone-node-max is the same",
+    concerns: /"clone-node-max"/,
+  },
+  {
+    id: "blocked-instance",
+    text: "a colocated resource leaves a node on which an order keeps its clone stopped",
+    concerns: /<(clone|master) .*<rsc_order /s,
+  },
+  {
+    id: "cloned-group",
+    text: "a move does not stop all instances of a cloned group, and orders await its members",
+    concerns: /<(clone|master) (?:(?!<\/\1>).)*<group /s,
+  },
+  {
+    id: "optional-order",
+    text: "an optional order does not make a resource wait for a silent node",
+    concerns: /<(rsc_order|resource_set) [^>]*(kind="Optional"|score="0")/,
+  },
+  {
     id: "exit-codes",
     text: 'an unknown exit code is kept, and "degraded" is shown while it lasts',
   },
