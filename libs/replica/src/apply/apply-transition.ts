@@ -1,6 +1,7 @@
 /**
  * Records each transition and its outcome, so that `quorate why` can answer from the replicated
  * state. A transition opens its grants, and revokes those that it has not used.
+ * Below `INTERLOCK_LEVEL`, safety depends on the records too: see interrupted-migrations.ts.
  */
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
