@@ -40,10 +40,9 @@ export function judgeRelease(check) {
   const { required, catalogue } = check;
   const results = readResults(check.resultsFile);
   const names = new Set([...required, ...results].map(({ name }) => name));
-  const isRelevant = ({ suite, state, result }) =>
-    required.includes(suite) ||
-    isFinal(state) ||
-    (catalogue.includes(suite) && result.counts.failed > 0);
+  const hasFailed = ({ name }) => results.some((one) => one.name === name && one.counts.failed > 0);
+  const isRelevant = ({ suite, state }) =>
+    required.includes(suite) || isFinal(state) || (catalogue.includes(suite) && hasFailed(suite));
   const standings = [...names]
     .map((name) => catalogue.find((suite) => suite.name === name) ?? { name })
     .map((suite) => standingOf(suite, results, check))
@@ -90,19 +89,23 @@ export async function runAndRecord(suites, check, { write, ...options }) {
     onResult(suite, result, output) {
       options.onResult?.(suite, result, output);
       if (result.failure !== undefined) write(`${result.failure}\n`);
-      if (change.signal.aborted || check.history.editedFiles().length > 0) {
-        write(`The checkout has changed, so the result of ${suite.name} does not count.\n`);
+      for (const note of result.notes) write(`${note}\n`);
+      if (!change.signal.aborted && check.history.editedFiles().length > 0) {
+        write("The checkout has changed, so the check stops, and counts no further pass.\n");
         change.abort();
-      } else {
-        record(suite, toStoredResult(result, check.history.commit), check);
       }
+      if (!change.signal.aborted || result.counts.failed > 0)
+        record(suite, toStoredResult(result, check.history.commit), check);
     },
   });
 }
 
-/** Replaces the suite's results, except a failure that a merge has brought in meanwhile. */
+/** Replaces the suite's results, except failures: only a whole run after its fix replaces one. */
 function record(suite, result, check) {
-  const isKept = (old) => old.name !== suite.name || stateOf(suite, old, check) === "FAILED";
+  const isSkipped = stateOf(suite, result, check) === "skipped";
+  const isKept = (old) =>
+    old.name !== suite.name ||
+    (isSkipped ? old.counts.failed > 0 : stateOf(suite, old, check) === "FAILED");
   writeResults(check.resultsFile, [...readResults(check.resultsFile).filter(isKept), result]);
 }
 

@@ -239,3 +239,25 @@ test("an edit of the checkout stops the check", async () => {
   expect(await main.check(suites)).toBe("incomplete: a ok, b not run, c not run");
   expect(started()).toEqual(["a", "b"]);
 });
+
+test("an edit of the checkout does not erase a failure", async () => {
+  expect(await main.check([shell("a", "touch main/edited; exit 1")])).toBe("failed: a FAILED");
+});
+
+test("a trailer from a clone without the failed commit is no fix", async () => {
+  const other = main.fork();
+  other.commit("Change something else\n\nRetest: flaky", "else");
+  main.commit("Break it", "code");
+  await main.check([flaky]);
+  main.commit("Record");
+  main.git("pull", "--no-rebase", other.dir);
+  expect(main.status([flaky])).toBe("failed: flaky FAILED");
+});
+
+test("a skipped run does not replace a failure, and stores no path or host", async () => {
+  await main.check([flaky]);
+  main.commit("Fix\n\nRetest: flaky", "code");
+  await main.check([shell("flaky", "echo Skipped: no /home/x from mirror.example.org")]);
+  expect(main.status([], { catalogue: [flaky] })).toBe("incomplete: flaky skipped");
+  expect(readFileSync(main.resultsFile, "utf8")).toContain("Skipped: no ... from ...");
+});

@@ -9,7 +9,8 @@ import { describeSkipped, duration } from "./summary.mjs";
 /** @typedef {import("./release-standing.mjs").Standing} Standing */
 
 const PRODUCT = ["bin", "deploy", "libs", "proto", "services"];
-const NOT_PRODUCT = [":!*.test.ts", ":!*.md", ":!libs/sim", ":!libs/fixtures"];
+const HARNESS = ["integration-tests", "package-lock.json", "scripts/package"];
+const IGNORED = [":!*.test.ts", ":!*.md", ":!integration-tests/src/bench"];
 const LEGEND = {
   skipped: "the machine lacked something that the suite needs",
   outdated: "a later commit requires another run",
@@ -47,7 +48,7 @@ export function releaseReport(standings, rules) {
 function describeFixes({ history, freeze }) {
   if (freeze === null || !history.isAncestor(freeze)) return [];
   const unnamed = history
-    .commitsSince(freeze, [...PRODUCT, ...NOT_PRODUCT])
+    .commitsSince(freeze, [...PRODUCT, ...HARNESS, ...IGNORED])
     .filter(({ retests }) => retests.length === 0);
   const unknown = history
     .commitsSince(freeze)
@@ -55,7 +56,7 @@ function describeFixes({ history, freeze }) {
     .filter((word) => !SUITES.some((suite) => selects(word, suite)));
   return [
     paragraph(
-      "Product changes that name no suite to retest",
+      "Changes of product or harness that name no suite to retest",
       unnamed.map(({ commit }) => commit),
     ),
     paragraph("Names in Retest trailers that select no suite", unknown),

@@ -37,7 +37,7 @@ export function writeResults(file, results) {
 }
 
 /**
- * Leaves out the output of a failure, which has paths of the machine.
+ * Leaves out the output of a failure, and the paths and addresses in error messages.
  * @param {import("./run-suite.mjs").Result} result @param {string} commit @returns {StoredResult}
  */
 export function toStoredResult({ name, counts, seconds, files, notes }, commit) {
@@ -51,7 +51,7 @@ export function toStoredResult({ name, counts, seconds, files, notes }, commit) 
     files: files
       .filter(({ skipped }) => skipped > 0)
       .map(({ file, skipped, reason }) => ({ file, skipped, reason })),
-    notes,
+    notes: notes.map((note) => note.replaceAll(/\S*(?:\/|\w\.[a-z]|\d(?:\.\d+){3})\S*/g, "...")),
   };
 }
 

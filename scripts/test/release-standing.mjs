@@ -41,7 +41,8 @@ function hasFix({ name, commit, endedAt }, history) {
   const namesSuite = ({ retests }) => retests.includes(name);
   if (history.isAncestor(commit)) {
     const hasChanged = history.filesChangedSince(commit).length > 0;
-    return hasChanged && history.commitsSince(commit).some(namesSuite);
+    const fixes = history.commitsSince(commit).filter(namesSuite);
+    return hasChanged && fixes.some((fix) => history.isAncestor(commit, fix.commit));
   }
   const isLater = ({ authoredMs }) => authoredMs > Date.parse(endedAt);
   return history.commitsSince(null).filter(isLater).some(namesSuite);

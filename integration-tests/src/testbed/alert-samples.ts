@@ -24,7 +24,9 @@ export async function findAlertSamples(): Promise<AlertSamples | null> {
   const home = join(installation.cacheDir, "debian", "pacemaker-common");
   const agents = join(home, "usr/share/pacemaker/alerts");
   if (!existsSync(agents)) {
-    await unpackDebianPackage("pacemaker-common", home).catch(() => undefined);
+    await unpackDebianPackage("pacemaker-common", home).catch(() =>
+      process.stderr.write("Skipping tests: no Debian package pacemaker-common\n"),
+    );
   }
   const snmptrap = await findDebianProgram({ package: "snmp", name: "snmptrap" });
   const snmptrapd = await findDebianProgram({ package: "snmptrapd", name: "snmptrapd" });

@@ -22,7 +22,7 @@ export async function findDrbdFiles(): Promise<DrbdFiles | null> {
   const home = join(installation.cacheDir, "debian", "drbd-utils");
   const handlers = join(home, "usr/lib/drbd");
   if (!existsSync(handlers)) await unpackDebianPackage("drbd-utils", home).catch(() => undefined);
-  return existsSync(handlers)
-    ? { handlers, agent: join(home, "usr/lib/ocf/resource.d/linbit") }
-    : null;
+  if (existsSync(handlers)) return { handlers, agent: join(home, "usr/lib/ocf/resource.d/linbit") };
+  process.stderr.write("Skipping tests: no Debian package drbd-utils\n");
+  return null;
 }

@@ -40,7 +40,7 @@ export async function findPostgres(): Promise<Postgres | null> {
       () => null,
       (error: unknown) => String(error),
     );
-    if (why !== null) process.stderr.write(`Tests are skipped: no PostgreSQL: ${why}\n`);
+    if (why !== null) process.stderr.write(`Skipping tests: no PostgreSQL: ${why}\n`);
   }
   const [found] = globSync(`${PROGRAMS}/postgres`, { cwd: home });
   if (found === undefined) return null;

@@ -19,7 +19,7 @@ export async function findPythonGrpc(): Promise<Readonly<Record<string, string>>
       await unpackDebianPackage("python3-grpcio", home, { withDependencies: true });
     }
   } catch (error) {
-    process.stderr.write(`Not tested: no Debian package python3-grpcio: ${reasonOf(error)}\n`);
+    process.stderr.write(`Skipping tests: no Debian package python3-grpcio: ${reasonOf(error)}\n`);
     return null;
   }
   const machine = process.arch === "arm64" ? "aarch64" : "x86_64";
