@@ -35,7 +35,7 @@ process.exit(values.pauses ? pauseAtRandom() : restartAgain());
 
 function pauseAtRandom() {
   const rounds = whole("rounds", 1);
-  return test("src/systemd/disturbances/random-pauses.test.ts", (rounds + 1) * ROUND_MS_MAX, {
+  return test("src/systemd/disturbances/long.test.ts", (rounds + 1) * ROUND_MS_MAX, {
     QUORATE_PAUSES_ROUNDS: String(rounds),
     QUORATE_PAUSES_SEED: String(whole("seed", 0)),
   });
@@ -80,6 +80,7 @@ function test(file, limitMs, settings) {
     "integration-tests",
     "--",
     file,
+    ...(values.pauses ? ["-t", "random pauses"] : []),
   ];
   const env = { ...environment(), ...settings, QUORATE_TEST_LIMIT_MS: String(limitMs) };
   return spawnSync("npm", run, { cwd: projectDir, stdio: "inherit", env }).status ?? 1;

@@ -291,6 +291,17 @@ const SYSTEM = [
   },
   UNITS,
   onDebian13(UNITS),
+  {
+    ...machines(
+      "more-unit-moves",
+      "50 moves of a unit while systemd reloads",
+      240,
+      ["systemd/unit-resources/jobs"],
+      "moves outlast",
+    ),
+    env: { QUORATE_TEST_MOVES: "50" },
+    isRepetition: true,
+  },
   machines("cluster-stop", "stop, power off and start of three and two machines", 400, [
     "systemd/cluster-stop",
   ]),
@@ -337,16 +348,6 @@ const SYSTEM = [
     ]),
     env: DISTINCT_SPLITS,
   },
-  {
-    ...machines(
-      "more-splits",
-      "two nodes: 20 cut links",
-      450,
-      ["systemd/two-nodes/failures"],
-      "a cut link leaves exactly",
-    ),
-    isRepetition: true,
-  },
   machines("drill", "swapped cables and broken standbys, on two and three machines", 900, [
     "systemd/drill",
   ]),
@@ -373,8 +374,7 @@ const SYSTEM = [
   ]),
   {
     ...machines("long-disturbances", "long outages, load, memory, clock jumps", 780, [
-      "systemd/disturbances/{load-and-clock,long-outages,memory}",
-      "systemd/disturbances/{near-misses,random-pauses,suspects}",
+      "systemd/disturbances/{load-and-clock,long,memory}",
     ]),
     isExclusive: true,
   },
@@ -448,6 +448,7 @@ export const SUITES = [...FAST, ...CI, ...SYSTEM];
 export const GROUPS = {
   ci: CI,
   integration: named("failures", "nodes", "resources", "interfaces", "agents", "containers"),
+  "more-splits": named("more-fence-races"),
   quick: FAST,
 };
 

@@ -15,7 +15,7 @@ import {
   withUnits,
 } from "./unit-cluster.ts";
 
-const MOVES = 50;
+const MOVES = Number(process.env["QUORATE_TEST_MOVES"] ?? "10");
 const DISTURBANCE_PAUSE_MS_MAX = 1_500;
 /** Announces itself in /run/waiting, and then waits until the test removes that file. */
 const GATE = "touch /run/waiting; while [ -e /run/waiting ]; do sleep 0.1; done";

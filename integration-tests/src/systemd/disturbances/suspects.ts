@@ -3,11 +3,10 @@
  * long the cluster waits for such a node.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/systemd-machines.ts";
+import { expect, test } from "vitest";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { activeNode, dcNode, separateRoles } from "./find-dc-and-active-node.ts";
-import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
+import { TOLERANCE_MS } from "./shared-cluster.ts";
 import { statusText } from "./status-text.ts";
 import { EVENTUALLY, beginTrial } from "./trial.ts";
 
@@ -17,9 +16,7 @@ import { EVENTUALLY, beginTrial } from "./trial.ts";
 const LAST_HEARTBEAT_MS = 500;
 const BEYOND_TOLERANCE_MS = TOLERANCE_MS + 4_000;
 
-describe.runIf(HAS_MACHINES)("suspect nodes", { timeout: LIMIT_MS }, () => {
-  const shared = shareCluster();
-
+export function testSuspects(shared: () => ObservedCluster): void {
   test("the DC pauses for 8 s: a resource that fails elsewhere is recovered meanwhile", async () => {
     const cluster = shared();
     const { dc, active } = await separateRoles(cluster);
@@ -92,7 +89,7 @@ describe.runIf(HAS_MACHINES)("suspect nodes", { timeout: LIMIT_MS }, () => {
     await shorter.recover();
     expect(shorter.switchedOff()).toEqual([active]);
   });
-});
+}
 
 function lastPowerOffMs({ power }: ObservedCluster): number {
   return power.commands.findLast(({ command }) => command === "off")?.atMs ?? Number.NaN;

@@ -3,21 +3,19 @@
  * no restart. `npm run endurance -- --pauses` sets the number of interruptions and the seed.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/systemd-machines.ts";
+import { expect, test } from "vitest";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { blockPortsDuring } from "./disturb.ts";
 import { type Interruption, planInterruptions } from "./pause-plan.ts";
 import { activeNode, dcNode } from "./find-dc-and-active-node.ts";
-import { LIMIT_MS, shareCluster } from "./shared-cluster.ts";
+import { LIMIT_MS } from "./shared-cluster.ts";
 import { beginTrial } from "./trial.ts";
 
 const SEED = Number(process.env["QUORATE_PAUSES_SEED"] ?? "1");
 const COUNT = Number(process.env["QUORATE_PAUSES_ROUNDS"] ?? "5");
 const ROUND_MS_MAX = 60_000;
 
-describe.runIf(HAS_MACHINES)("random pauses", () => {
-  const shared = shareCluster();
+export function testRandomPauses(shared: () => ObservedCluster): void {
   const timeout = LIMIT_MS + COUNT * ROUND_MS_MAX;
 
   test(`${COUNT} pauses and outages of seed ${SEED} do no harm`, { timeout }, async () => {
@@ -40,7 +38,7 @@ describe.runIf(HAS_MACHINES)("random pauses", () => {
       expect(harm, again).toEqual([]);
     }
   });
-});
+}
 
 /** Performs the interruption, and returns a description of it. */
 async function interrupt(cluster: ObservedCluster, interruption: Interruption): Promise<string> {

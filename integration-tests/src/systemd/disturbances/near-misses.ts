@@ -3,19 +3,17 @@
  * the diagnosed cause, the warning and the output of `quorate report`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/systemd-machines.ts";
+import { expect, test } from "vitest";
+import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { blockPortsDuring } from "./disturb.ts";
 import { separateRoles } from "./find-dc-and-active-node.ts";
-import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
+import { TOLERANCE_MS } from "./shared-cluster.ts";
 import { beginTrial } from "./trial.ts";
 
 const TYPE = "node.near-miss";
 const DURATION_MS = TOLERANCE_MS * 0.6;
 
-describe.runIf(HAS_MACHINES)("near misses", { timeout: LIMIT_MS }, () => {
-  const shared = shareCluster();
-
+export function testNearMisses(shared: () => ObservedCluster): void {
   test("a long pause raises one warning unless it was announced, and is in the report", async () => {
     const cluster = shared();
     const { dc, active, spare } = await separateRoles(cluster);
@@ -43,5 +41,6 @@ describe.runIf(HAS_MACHINES)("near misses", { timeout: LIMIT_MS }, () => {
     await blockPortsDuring([...cluster.machines.keys()], () => sleep(DURATION_MS));
     const warning = await trial.waitFor({ type: TYPE });
     expect(warning.data["cause"]).toBe("network");
+    await trial.recover();
   });
-});
+}

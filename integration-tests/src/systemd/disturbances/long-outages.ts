@@ -1,11 +1,10 @@
 /** The network or all data disks fail for much longer than the pause tolerance. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, test } from "vitest";
-import { HAS_MACHINES } from "../machines/systemd-machines.ts";
+import { expect, test } from "vitest";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { blockPortsFor, stallDisksDuring } from "./disturb.ts";
 import { separateRoles } from "./find-dc-and-active-node.ts";
-import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
+import { TOLERANCE_MS } from "./shared-cluster.ts";
 import { statusText } from "./status-text.ts";
 import { beginTrial, harmlessChange } from "./trial.ts";
 
@@ -23,9 +22,7 @@ const FAST_TICKS = "policyEngine: { tickMs: 5, electionTicks: 200, heartbeatTick
  */
 const QUEUE_FILLED_MS = 112_000;
 
-describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
-  const shared = shareCluster();
-
+export function testLongOutages(shared: () => ObservedCluster): void {
   test("the switch is down for 30 s and its ports return one by one: nobody is fenced", async () => {
     const cluster = shared();
     const { dc, active, spare } = await separateRoles(cluster);
@@ -94,7 +91,7 @@ describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
     });
     expect(await trial.harm()).toEqual([]);
   });
-});
+}
 
 /**
  * Stalls the data disks of all nodes while `work` runs. `work` gets a function `change` that
