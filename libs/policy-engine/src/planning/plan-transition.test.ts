@@ -246,3 +246,23 @@ test.each([
   });
   expect(steps).toEqual(want);
 });
+
+test.each([
+  ["migrates while a disk starts on a third node", true, "disk", "", "migrate_from"],
+  ["migrates while a disk restarts there", true, "disk", "disk disk:monitor=1", "migrate_from"],
+  ["restarts if it needs all disks", false, "disk", "", "start"],
+  ["restarts if the target's disk must start", true, "", "", "start"],
+  ["restarts if the target's disk must restart", true, "disk disk:monitor=1", "", "start"],
+])("a cloned guest %s", (_, interleave, n2, n3, arrival) => {
+  const guest = primitive("vm", "allow-migrate=true");
+  const { steps } = plan({
+    resources: [clone("disks", DISK), clone("vms", guest, `clone-max=1 interleave=${interleave}`)],
+    constraints: [
+      order("disks", "vms"),
+      location("vms", "n1", "-INFINITY"),
+      location("vms", "n2", 100),
+    ],
+    nodes: { n1: "disk vm", n2, n3 },
+  });
+  expect(steps).toContain(`vm ${arrival} n2`);
+});
