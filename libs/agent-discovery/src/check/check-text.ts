@@ -9,6 +9,7 @@ import {
   orderCycleWarnings,
   parseCib,
   pauseToleranceErrors,
+  pingWarnings,
   runtimeWarnings,
   timeZoneErrors,
   timeZoneWarnings,
@@ -55,6 +56,7 @@ export function checkText(
   const warnings = [
     ...runtimeWarnings(cib.root),
     ...interleaveWarnings(cib),
+    ...pingWarnings(cib),
     ...fencingWarnings(cib.root, readings),
   ];
   const ofValues = [...pauseToleranceErrors(cib.root), ...timeZoneErrors(cib.root)];
