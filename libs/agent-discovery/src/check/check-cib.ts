@@ -11,6 +11,7 @@ import {
   resourcesOf,
   timeoutWarnings,
 } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
 import {
   allFenceDevices,
   declaredActionsOf,
@@ -27,6 +28,8 @@ import { schedulerWarnings } from "./scheduler-warnings.ts";
 
 export interface CheckEnvironment extends AgentEnvironment {
   wallMs(): number;
+  /** These nodes need no fence device. The CIB does not identify them. */
+  readonly witnesses?: readonly NodeName[];
 }
 
 /**
@@ -75,7 +78,8 @@ async function checkWithAgents(
   source: string | XmlElement,
   live: boolean,
 ): Promise<Checked> {
-  const checked = checkText(source, live);
+  const { witnesses = [] } = environment;
+  const checked = checkText(source, live, { witnesses });
   const devices = checked.cib === null ? [] : allFenceDevices(checked.cib.root);
   const agents = devices.map(({ agent }) => agent);
   const reported = await askFenceAgents(environment, agents);
@@ -85,5 +89,5 @@ async function checkWithAgents(
   });
   if (checked.cib === null || local.length === 0) return checked;
   const readings = mergeReadings([publishedReadings(checked.cib.root), new Map(local)]);
-  return checkText(source, live, { readings });
+  return checkText(source, live, { readings, witnesses });
 }

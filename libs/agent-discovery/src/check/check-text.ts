@@ -15,7 +15,7 @@ import {
   timeZoneWarnings,
   interleaveWarnings,
 } from "@quorate/cib";
-import type { Issue } from "@quorate/core";
+import type { Issue, NodeName } from "@quorate/core";
 import { type AgentReadings, fencingErrors, fencingWarnings } from "@quorate/fencing-gateway";
 import { watchdogErrors } from "@quorate/watchdog";
 import { machineTimeZone } from "@quorate/machine/agents";
@@ -31,6 +31,7 @@ export interface Checked {
 interface Surroundings {
   /** Describes fence agents by their metadata. */
   readonly readings?: AgentReadings;
+  readonly witnesses?: readonly NodeName[];
   readonly machineZone?: () => string | null;
 }
 
@@ -41,7 +42,7 @@ interface Surroundings {
 export function checkText(
   source: string | XmlElement,
   live: boolean,
-  { readings, machineZone = machineTimeZone }: Surroundings = {},
+  { readings, witnesses, machineZone = machineTimeZone }: Surroundings = {},
 ): Checked {
   const parsed = typeof source === "string" ? parseCib(source) : loadCib(source);
   if (!parsed.ok) return { cib: null, issues: parsed.error.issues, written: [] };
@@ -57,7 +58,7 @@ export function checkText(
     ...runtimeWarnings(cib.root),
     ...interleaveWarnings(cib),
     ...pingWarnings(cib),
-    ...fencingWarnings(cib.root, readings),
+    ...fencingWarnings(cib.root, readings, witnesses),
   ];
   const ofValues = [...pauseToleranceErrors(cib.root), ...timeZoneErrors(cib.root)];
   const written = [...issues, ...abbreviatedZoneWarnings(cib.root)];

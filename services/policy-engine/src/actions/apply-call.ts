@@ -94,7 +94,7 @@ function requireSameDefinitions(earlier: XmlElement | null, { root }: Cib): void
 }
 
 function planning(
-  { engine, reviewer, config }: HostParts,
+  { engine, reviewer, config, witnesses }: HostParts,
   { caller }: NodeHost,
   request: Request,
 ): Planning {
@@ -105,7 +105,11 @@ function planning(
     const { nodes, featureLevel, localMarks } = engine.replica;
     const { root } = editableInput({ cib, nodes, featureLevel, localMarks });
     const input = makeCib(withSection(root, configurationOf(cib.root)));
-    const planned = await reviewer.run("application", input, { ...job, intents });
+    const planned = await reviewer.run("application", input, {
+      ...job,
+      intents,
+      witnesses: witnesses(),
+    });
     if (planned.configuration === null) return planned;
     return { ...planned, obstacles: [...unfinishedWork(engine.replica), ...planned.obstacles] };
   };

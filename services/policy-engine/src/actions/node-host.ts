@@ -35,6 +35,7 @@ import { authorizeStatusChange, statusCommand, transientRemovals } from "./statu
 export interface HostParts extends CibChangerParts {
   readonly config: Pick<QuorateConfig, "node" | "paths">;
   readonly dcWork: LiveCluster["work"];
+  readonly witnesses: () => readonly string[];
   /** Identifies the caller. If absent, every caller may change everything. */
   readonly callerOf?: CallerOf;
 }
@@ -57,7 +58,7 @@ const askInTurn = createSerialQueue("requests for agent metadata");
 
 /** `call` is the gRPC call, and `by` the requester that it names. */
 export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
-  const { config, engine, requests, reviewer, clock, log } = parts;
+  const { config, engine, requests, reviewer, witnesses, clock, log } = parts;
   const { agentSecrets = UNKNOWN_AGENTS } = parts;
   const { replica } = engine;
   const caller = parts.callerOf?.(call) ?? { kind: "local" };
@@ -133,7 +134,7 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
         { replica, caller, agentSecrets, reviewer },
       );
     },
-    fencingWarnings,
+    fencingWarnings: (root) => fencingWarnings(root, undefined, witnesses()),
     async review(before, plan, dryRun) {
       if (plan.changes.length === 0) return [];
       // Agents run with the new parameters, so the caller must be allowed to set them
@@ -147,7 +148,12 @@ export function nodeHost(parts: HostParts, call: object, by: string): NodeHost {
       const cib = makeCib(part.before);
       const after = keepMaskedValues(part.after, part.before).element;
       const xml = serializeXml(child(after, "configuration")!);
-      const job = { xml, agents: agentEnvironment(config), mayWrite: !dryRun };
+      const job = {
+        xml,
+        agents: agentEnvironment(config),
+        witnesses: witnesses(),
+        mayWrite: !dryRun,
+      };
       const findings = await reviewer.run("review", cib, job);
       if (findings.length === 0) return [];
       const mask = await withoutSecrets(after);

@@ -42,6 +42,7 @@ export interface ApplicationJob {
   readonly dryRun: boolean;
   readonly caller: Caller;
   readonly agents: AgentEnvironment;
+  readonly witnesses: readonly string[];
 }
 
 export interface Application {
@@ -120,7 +121,7 @@ async function prepare(
   statements: readonly Statement[],
   { facts, job }: { readonly facts: Facts; readonly job: ApplicationJob },
 ): Promise<Prepared> {
-  const environment = { ...job.agents, wallMs: () => facts.nowMs };
+  const environment = { ...job.agents, witnesses: job.witnesses, wallMs: () => facts.nowMs };
   const intents = [...job.intents, { kind: "define", statements, mode: "apply" } as const];
   try {
     return await prepareChecked(

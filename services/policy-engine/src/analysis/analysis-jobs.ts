@@ -74,6 +74,7 @@ export interface ReviewJob {
   /** The new `configuration` element. */
   readonly xml: string;
   readonly agents: AgentEnvironment;
+  readonly witnesses: readonly string[];
 }
 
 export interface Jobs {
@@ -107,12 +108,12 @@ export const JOBS: Jobs = {
   sharedNodes: sharedNodeFindings,
   planRun,
   drillRestarts,
-  async review({ root: before }, nowMs, { xml, agents, mayWrite }) {
+  async review({ root: before }, nowMs, { xml, agents, witnesses, mayWrite }) {
     const { reviewChange } = await import("@quorate/agent-discovery");
     const parsed = parseXml(xml);
     if (!parsed.ok) return parsed.error;
     const after = withSection(before, withoutPlaces(parsed.value));
-    const environment = { ...agents, wallMs: () => nowMs };
+    const environment = { ...agents, witnesses, wallMs: () => nowMs };
     return reviewChange(environment, { before, after, isLive: true, validates: true, mayWrite });
   },
   async application(cib, nowMs, job) {

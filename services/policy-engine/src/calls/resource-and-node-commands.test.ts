@@ -54,6 +54,7 @@ type Name = "clearMoves" | "enableResource" | "moveResource" | "standbyNode";
 /** Returns the response, or the error text. */
 function ask(name: Name, request: object): Promise<unknown> {
   const { implementation } = createOperateService({
+    witnesses: () => [],
     engine: { replica } as object as Engine,
     requests: { submit, ask: () => Promise.resolve(null as never) },
     disk: { demandRoom: () => undefined },

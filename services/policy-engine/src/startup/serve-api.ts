@@ -10,6 +10,7 @@ import {
   serveRpc,
   serviceAddress,
   runProcess,
+  witnessesOf,
 } from "@quorate/runtime";
 import { CibServiceService, EventServiceService, PolicyServiceService } from "@quorate/wire";
 import type { CallerOf } from "../listeners/access-guard.ts";
@@ -79,6 +80,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const reviewer = createReviewer(clock);
   shutdown.on("validation", () => reviewer.close());
   const dcWork = (): ReturnType<typeof askDcWork> => askDcWork({ engine, queries });
+  const witnesses = (): readonly string[] => witnessesOf(options.live.present);
   const servicesFor = (callerOf?: CallerOf): RpcService[] => {
     const who = callerOf === undefined ? {} : { callerOf };
     const changing = { config, engine, requests, disk, clock, agentSecrets, reviewer, log, ...who };
@@ -93,8 +95,8 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
     return [
       { definition: PolicyServiceService, implementation: policyService },
       { definition: CibServiceService, implementation: createCibService(changing) },
-      createOperateService({ ...changing, dcWork }),
-      createActionService({ ...changing, analyst, dcWork }),
+      createOperateService({ ...changing, dcWork, witnesses }),
+      createActionService({ ...changing, analyst, dcWork, witnesses }),
       createHistoryService(changing),
       createDrillService({ ...changing, analyst }),
       createRollingService({ ...changing, queries, analyst, checkReadiness }),
