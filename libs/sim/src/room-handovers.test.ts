@@ -116,3 +116,21 @@ test("the winner of one outage offers a turn in the next", () => {
   set(other[0]!, "standby", "on");
   expect(strike()).toEqual(other);
 });
+
+test.each(["both ways", "outwards", "inwards", "for the bus"])(
+  "a DC in standby is not fenced if its link to the only worker fails %s",
+  (how) => {
+    const { world, struck, other, dc, set } = start({ ...CUT, shape: "2+2+witness-bmc" });
+    const { network, power, queue } = world;
+    const worker = activeOf(world)!.name;
+    for (const node of [...struck, ...other]) if (node !== worker) set(node, "standby", "on");
+    if (how === "both ways" || how === "outwards") network.cut.add(`${dc}>${worker}`);
+    if (how === "both ways" || how === "inwards") network.cut.add(`${worker}>${dc}`);
+    if (how === "for the bus")
+      network.blocksTcp = (...ends) => ends.includes(dc) && ends.includes(worker);
+    world.run(queue.nowMs + 45_000);
+    expect(power.commands.filter(({ action }) => action === "off")).toEqual([]);
+    expect([dc, worker, ...world.witnesses]).not.toContain(dcOf(world)!.name);
+    expect(activeOf(world)!.name).toBe(worker);
+  },
+);

@@ -1,34 +1,11 @@
 import { listedCalls } from "@quorate/access";
-import type { Intent } from "@quorate/operations";
 import { expect, test } from "vitest";
 import { AgentFaults } from "./agent-faults.ts";
 import { calmWorld } from "./calm-run.ts";
 import { drawPairedSite } from "./draw-paired-site.ts";
 import { drawSite } from "./draw-site.ts";
 import type { Terminal } from "./step.ts";
-import { STEPS } from "./steps.ts";
-
-/** A new kind of intent fails the type check until it is listed, and the test until it is drawn. */
-const INTENTS: Record<Intent["kind"], true> = {
-  set: true,
-  property: true,
-  rename: true,
-  move: true,
-  ban: true,
-  clear: true,
-  create: true,
-  clone: true,
-  delete: true,
-  group: true,
-  ungroup: true,
-  "add-operation": true,
-  "update-operation": true,
-  "remove-operation": true,
-  "add-constraint": true,
-  "update-constraint": true,
-  node: true,
-  define: true,
-};
+import { INTENTS, STEPS } from "./steps.ts";
 
 /** The gRPC methods that no step stands for, by the reason. */
 const EXCUSED: Readonly<Record<string, string>> = {

@@ -1,4 +1,5 @@
 /** Every kind of line in a site's script. steps.test.ts checks that no changing call is missing. */
+import type { Intent } from "@quorate/operations";
 import { CLUSTER_STEPS } from "./cluster-steps.ts";
 import { DOCUMENT_STEPS } from "./document-steps.ts";
 import { MISHAPS } from "./mishaps.ts";
@@ -12,4 +13,26 @@ export const STEPS: Readonly<Record<string, Step>> = {
   ...DOCUMENT_STEPS,
   ...MISHAPS,
   ...PAIR_STEPS,
+};
+
+/** A new intent fails the type check until it is listed, and the test until it is drawn. */
+export const INTENTS: Readonly<Record<Intent["kind"], true>> = {
+  set: true,
+  property: true,
+  rename: true,
+  move: true,
+  ban: true,
+  clear: true,
+  create: true,
+  clone: true,
+  delete: true,
+  group: true,
+  ungroup: true,
+  "add-operation": true,
+  "update-operation": true,
+  "remove-operation": true,
+  "add-constraint": true,
+  "update-constraint": true,
+  node: true,
+  define: true,
 };
