@@ -87,7 +87,7 @@ A fault of a witness delays nothing. Network faults affect the traffic between t
 recipients remain reachable. With SBD, the fence device is the shared disks.
 
 A program that *keeps crashing* lives for up to 3 s. The node of such an executor is lost 12 s, or T if that is longer, after the fifth
-restart; the DC's node after the eighth. With a short T or slow restarts, that can exceed the limit below. There is only
+restart; the DC's node after the eighth. For this fault, the limits below count from that restart. There is only
 [the problem \`executor\`](problems.md) if each process lives for 5 s, if several nodes are affected, or if
 [a failover would not help](../adr/0034-liveness-record.md#crash-loops): the quorum needs the node, one of its services would run
 nowhere else, or a node was fenced for this reason in the last hour. The last two do not delay the failover of a known failure.

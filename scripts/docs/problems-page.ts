@@ -22,6 +22,13 @@ const SECTIONS = {
   view: "The answering node's view\n\nThese are not recorded. [Other events](events.md) and direct alarms report lost nodes and lost quorum.",
 };
 
+const DIRECT_ALARMS = `## Only in alerts
+
+The critical problem \`cannot-commit\` is a [direct alarm](../alerts.md#alarms-without-quorum) from a node that cannot record anything:
+it has no quorum or no DC, its data disk hangs, or its membership or policy-engine is down. The alarm names the cause and the remedy.
+\`quorate health\` does not use this name.
+`;
+
 export function problemsPage(): string {
   const sections = Object.entries(SECTIONS).map(([scope, head]) => {
     const rows = [...CATALOGUE].flatMap(([name, entry]) =>
@@ -29,7 +36,7 @@ export function problemsPage(): string {
     );
     return `## ${head}\n\n| condition | severity | meaning | remedy |\n|---|---|---|---|\n${rows.join("\n")}\n`;
   });
-  return [INTRODUCTION, ...sections].join("\n");
+  return [INTRODUCTION, ...sections, DIRECT_ALARMS].join("\n");
 }
 
 function rowOf(name: string): string {

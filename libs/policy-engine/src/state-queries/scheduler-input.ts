@@ -1,7 +1,7 @@
 /**
  * Builds the scheduler's input from the replicated state. Every caller starts from this document,
  * and adds only its own knowledge, such as running operations. A node without quorum and a
- * prediction therefore decide as the DC does.
+ * prediction therefore get the same input as the DC. Only the DC applies all graph passes.
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
