@@ -13,20 +13,20 @@ import { detachLoopDevices } from "./testbed/loop-devices.ts";
 import { killAllOf } from "./testbed/processes.ts";
 
 /** Triggers the cleanup, and resolves when it is done. */
-export type CleanUp = () => Promise<void>;
+export type CleanUp = (options?: { readonly keepsFiles: boolean }) => Promise<void>;
 
 /** Schedules the cleanup of `dir`. Call this function before creating anything in the directory. */
 export function cleanUpAfter(dir: string): CleanUp {
   const program = [process.execPath, ...process.execArgv, import.meta.filename, dir];
   // wait in a shell, which needs far less memory than Node
-  const script = 'cat >/dev/null; exec "$@"';
+  const script = '[ -z "$(cat)" ] || export QUORATE_TEST_KEEP=1; exec "$@"';
   const waiting = spawn("sh", ["-c", script, "sh", ...program], {
     stdio: ["pipe", "inherit", "inherit"],
     detached: true, // so that Ctrl-C does not kill the waiting shell
   });
   const done = new Promise<void>((resolve) => waiting.once("close", () => resolve()));
-  return () => {
-    waiting.stdin.end();
+  return (options) => {
+    waiting.stdin.end(options?.keepsFiles ? "keep" : undefined);
     return done;
   };
 }

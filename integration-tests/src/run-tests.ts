@@ -5,7 +5,8 @@
  * As root, and with the necessary tools, machines are namespaces, and the whole run has private
  * network, mount and PID namespaces. Otherwise machines are processes on 127.0.0.0/8, and tests
  * that need more are skipped. No process, mount, loop device or file is left behind, however the
- * run ends. With QUORATE_TEST_KEEP=1, the logs of all nodes are kept and their path is printed.
+ * run ends. With QUORATE_TEST_KEEP=1, the logs of all nodes are kept and their path is printed;
+ * with QUORATE_TEST_KEEP=failed, only after a failure.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -35,26 +36,17 @@ import { LAST_RELEASE, OLD_BUS_RELEASE, makeOldPackage } from "./systemd/bus/old
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { bundlePrograms, installation } from "@quorate/fixtures/installation";
-import { PRIVATE_NAMESPACES } from "./testbed/private-namespaces.ts";
+import { NEEDED_FOR_NAMESPACES, PRIVATE_NAMESPACES } from "./testbed/private-namespaces.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 import { makeUmlImages } from "./uml/machines/images.ts";
 
-/** `fuser` is needed by Debian's Filesystem agent. */
-const NEEDED_FOR_NAMESPACES = [
-  "unshare",
-  "nsenter",
-  "ip",
-  "losetup",
-  "mkfs.ext4",
-  "mount",
-  "fuser",
-];
 /**
  * A run that takes longer than this is killed, in case it hangs despite the tests' own timeouts. The
  * longest suite takes 50 minutes when it runs alone.
  */
 const LIMIT_MS = Number(process.env["QUORATE_TEST_LIMIT_MS"] ?? 90 * 60_000);
 const GRACE_MS = 20_000;
+const KEEPS_FAILURE = process.env["QUORATE_TEST_KEEP"] === "failed";
 
 const packageDir = join(import.meta.dirname, "..");
 const words = process.argv.slice(2);
@@ -105,15 +97,17 @@ async function runTests(): Promise<number> {
   }
   const vitest = startVitest(files);
   const limit = setTimeout(() => vitest.kill("SIGKILL"), LIMIT_MS);
+  let isStopped = false;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
+      isStopped = true;
       vitest.kill("SIGTERM"); // harmless if the terminal has already signalled the tests
       setTimeout(() => vitest.kill("SIGKILL"), GRACE_MS).unref();
     });
   }
   await once(vitest, "close");
   clearTimeout(limit);
-  await cleanUp();
+  await cleanUp({ keepsFiles: KEEPS_FAILURE && vitest.exitCode !== 0 && !isStopped });
   return vitest.exitCode ?? 1;
 }
 
@@ -125,7 +119,8 @@ function startVitest(files: readonly string[]): ChildProcess {
   // The name is short, because the path of a Unix socket is limited to 107 bytes
   const testDir = join(dir, "0");
   mkdirSync(testDir);
-  const env = { ...process.env, QUORATE_TEST_KIND: kind, QUORATE_TEST_DIR: testDir };
+  const keep = KEEPS_FAILURE ? { QUORATE_TEST_KEEP: "1" } : {};
+  const env = { ...process.env, ...keep, QUORATE_TEST_KIND: kind, QUORATE_TEST_DIR: testDir };
   return spawn(command, args, { cwd: packageDir, stdio: "inherit", env });
 }
 

@@ -35,6 +35,7 @@ const SYSTEM_DIR = "integration-tests/";
  * administrative action and three disturbances.
  */
 const YEAR_SEED = "950599";
+const WORKLOADS = `${SYSTEM_DIR}src/workloads/main.ts`;
 const SHORT_NOTIFY_RUN = ["--events", "200", "--seconds", "35", "--optional"];
 /** The name of the test in node-loss.test.ts that `npm test` runs. */
 const FIRST_FAILOVER = "a crashed node is fenced";
@@ -166,7 +167,8 @@ const CI = [
     summary: "three minutes of random faults",
     seconds: 210,
     needsRoot: true,
-    command: () => program("integration-tests/src/chaos/main.ts", "--minutes", "3", "--optional"),
+    files: [`${SYSTEM_DIR}src/chaos.test.ts`],
+    command: () => program(WORKLOADS, "chaos", "--minutes", "3", "--optional"),
     count: countVerdict,
   },
 ].map((suite) => ({ ...suite, tier: "ci" }));
@@ -417,7 +419,8 @@ const SYSTEM = [
     summary: "event delivery under random faults",
     seconds: 60,
     needsRoot: true,
-    command: () => program("integration-tests/src/chaos-notify/main.ts", ...SHORT_NOTIFY_RUN),
+    files: [`${SYSTEM_DIR}src/chaos-notify.test.ts`],
+    command: () => program(WORKLOADS, "chaos:notify", ...SHORT_NOTIFY_RUN),
     count: countVerdict,
   },
   {

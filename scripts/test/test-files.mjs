@@ -7,6 +7,7 @@ const TOOL_TESTS = [
   "chaos-notify/*",
   "testbed/*",
   "twin/*",
+  "workloads/*",
   "systemd/**/*plan",
 ].map((pattern) => `integration-tests/src/${pattern}.test.ts`);
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Fault } from "./fault.ts";
 import { AFTERMATH_MS, Health, faultyNodes } from "./health.ts";
-import { NODES } from "./options.ts";
+import { NODES } from "./nodes.ts";
 
 const NOBODY: ReadonlySet<string> = new Set();
 const cut = (from: string, to: string): Fault => ({ kind: "one-way", from, to });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type PlannedFault, touchedNodes } from "./fault.ts";
-import { NODES, PROGRAMS } from "./options.ts";
+import { NODES, PROGRAMS } from "./nodes.ts";
 import { type Round, planRounds } from "./plan.ts";
 
 const MINUTE_MS = 60_000;

@@ -1,4 +1,5 @@
 /** The result of a chaos run, as data (`--json`) and as a table of at most 80 columns. */
+import { seconds } from "../workloads/schedule.ts";
 import type { FaultKind } from "./fault.ts";
 import type { Gap } from "./longest-downtime-tracker.ts";
 import type { WriteCounts } from "./cib-writers.ts";
@@ -93,21 +94,6 @@ function line(name: string, value: number | string): string {
 }
 
 /** Truncates the text to `width`, with an ellipsis. */
-export function fit(text: string, width: number): string {
+function fit(text: string, width: number): string {
   return text.length <= width ? text : `${text.slice(0, width - 1)}…`;
-}
-
-/** Wraps the text between words. A word longer than `width` is not split. */
-export function wrap(text: string, width: number): string {
-  const lines = [""];
-  for (const word of text.split(" ")) {
-    const longer = `${lines.at(-1)} ${word}`.trimStart();
-    if (longer.length <= width) lines[lines.length - 1] = longer;
-    else lines.push(word);
-  }
-  return lines.join("\n");
-}
-
-export function seconds(ms: number): string {
-  return (ms / 1000).toFixed(1);
 }

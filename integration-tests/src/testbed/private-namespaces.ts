@@ -1,5 +1,16 @@
 /** Command prefixes that run a program in namespaces that disappear when it exits. */
 
+/** `fuser` is needed by Debian's Filesystem agent. */
+export const NEEDED_FOR_NAMESPACES = [
+  "unshare",
+  "nsenter",
+  "ip",
+  "losetup",
+  "mkfs.ext4",
+  "mount",
+  "fuser",
+];
+
 const MOUNTS_AND_PROCESSES = [
   "--mount",
   "--propagation",

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { seconds } from "../../workloads/schedule.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { blockPortsDuring } from "./disturb.ts";
 import { type Interruption, planInterruptions } from "./pause-plan.ts";
@@ -56,8 +57,4 @@ async function interrupt(cluster: ObservedCluster, interruption: Interruption): 
   if (kind === "pause") await cluster.machine(node).pauseDuring(wait);
   else await blockPortsDuring([node], wait);
   return `${what}, ${node}${node === roles.dc ? ", DC" : ""}${node === roles.active ? ", active" : ""}`;
-}
-
-function seconds(ms: number): string {
-  return (ms / 1_000).toFixed(1);
 }

@@ -1,15 +1,6 @@
-/** The options that main.ts passes to the process inside the namespaces. */
+/** The nodes of a chaos run, and their processes. */
 import type { NodeLayout } from "../testbed/cluster-addresses-and-paths.ts";
 import type { ProgramName } from "../testbed/machine.ts";
-
-export interface ChaosOptions {
-  readonly seed: number;
-  readonly minutes: number;
-  readonly layout: NodeLayout;
-  readonly logLevel: string;
-  /** The file to write the result to as JSON, or null for none. */
-  readonly json: string | null;
-}
 
 export const NODES = ["node1", "node2", "node3", "node4", "node5"] as const;
 

@@ -1,32 +1,29 @@
 /**
- * One run of `npm run chaos:notify`. main.ts starts this program in its own namespaces. It raises
- * events on three nodes while injecting faults into the nodes and into recipients of every kind.
- * Exits with 1 if a recipient did not get the right events.
+ * The workload of `npm run chaos:notify`. It raises events on three nodes while injecting faults
+ * into the nodes and into recipients of every kind. Every recipient must get every event.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng, eventId, reasonOf } from "@quorate/core";
-import type { Bus } from "@quorate/runtime";
-import { PROGRAMS } from "../chaos/options.ts";
-import { fit, seconds } from "../chaos/result.ts";
+import { PROGRAMS } from "../chaos/nodes.ts";
 import { startSupervisor } from "../chaos/supervisor.ts";
 import { installation } from "@quorate/fixtures/installation";
 import type { Layout } from "../testbed/cluster-addresses-and-paths.ts";
 import { connectAsService } from "../testbed/connect-as-service.ts";
 import type { Release } from "../testbed/machine.ts";
-import { startTestCluster } from "../testbed/test-cluster.ts";
-import { type Arrival, type SentEvent, checkArrivals } from "./check-delivered-events.ts";
+import { KIND, type TestCluster, startTestCluster } from "../testbed/test-cluster.ts";
+import { type Run, type StartedWorkload, type Workload, setting } from "../workloads/runner.ts";
+import { injectSchedule } from "../workloads/schedule.ts";
+import { type SentEvent, checkArrivals } from "./check-delivered-events.ts";
 import { readEventCopy } from "./jetstream-events.ts";
-import { describeFault } from "./fault.ts";
-import { type MailServer, SMTP_PORT, startMailServer } from "./mail-server.ts";
-import type { NotifyChaosOptions } from "./options.ts";
+import { type PlannedFault, describeFault } from "./fault.ts";
+import { type MailServer, SMTP_PORT, findExim, startMailServer } from "./mail-server.ts";
 import { createFaultInjector } from "./fault-injector.ts";
 import { planFaults } from "./plan.ts";
 import { type NotifyResult, violationsOf, renderResult } from "./result.ts";
 import { type WebServer, makeCertificate, startWebServer } from "./web-server.ts";
 
-const COLUMNS = 80;
 const NODES = ["node1", "node2", "node3"] as const;
 const TYPE = "chaos.note";
 const RESOURCES = ["web", "database", "files"] as const;
@@ -40,37 +37,52 @@ const RETRY_MS = 250;
 const STANDSTILL_MS_MAX = 90_000;
 const POLL_MS = 1_000;
 
-const options = JSON.parse(process.argv[2] ?? "") as NotifyChaosOptions;
-const startedMs = performance.now();
-let servers: Servers;
-const cluster = await startTestCluster({
-  nodes: NODES.length,
-  groups: 0,
-  programs: "services",
-  logLevel: options.logLevel,
-  releaseOf: (): Release => ({
-    program: (name) => installation.program(name),
-    env: { NODE_EXTRA_CA_CERTS: servers.trusted },
-  }),
-  async sinks(layout) {
-    servers = await startServers(layout);
-    return servers.sinks;
-  },
-});
-cluster.owners.stop();
+const seed = setting("CHAOS_SEED", 1);
+/** How long events are raised and faults are injected. */
+const ms = setting("CHAOS_MS", 0);
+const events = setting("CHAOS_EVENTS", 0);
 /** The numbers of the events that the cluster acknowledged. */
 const confirmed = new Set<string>();
-let result: NotifyResult;
-try {
-  result = await runWithFaults(servers!);
-} finally {
-  await cluster.close();
-  await Promise.all([servers!.good.close(), servers!.bad.close(), servers!.mail.close()]);
+/** Set once, by `start`. */
+let cluster: TestCluster;
+
+type Plan = readonly PlannedFault[];
+
+export const CHAOS_NOTIFY: Workload<Plan> = {
+  name: "chaos:notify",
+  command: `npm run chaos:notify -- --seed ${seed} --seconds ${ms / 1_000} --events ${events}`,
+  steps: events > 0 && KIND === "namespaces" ? [planFaults({ seed, ms })] : [],
+  start,
+};
+
+async function start({ say, violate, defer }: Run): Promise<StartedWorkload<Plan>> {
+  let servers: Servers;
+  cluster = await startTestCluster({
+    nodes: NODES.length,
+    groups: 0,
+    programs: "services",
+    logLevel: process.env["QUORATE_CHAOS_LOG_LEVEL"] ?? "info",
+    releaseOf: (): Release => ({
+      program: (name) => installation.program(name),
+      env: { NODE_EXTRA_CA_CERTS: servers.trusted },
+    }),
+    async sinks(layout) {
+      servers = await startServers(layout);
+      for (const server of [servers.good, servers.bad, servers.mail]) defer(() => server.close());
+      return servers.sinks;
+    },
+  });
+  defer(() => cluster.close());
+  cluster.owners.stop();
+  return {
+    async perform(plan) {
+      const result = await runWithFaults(plan, servers, say);
+      process.stdout.write(`\n${renderResult(result)}\n`);
+      violationsOf(result).forEach(violate);
+      return true;
+    },
+  };
 }
-process.stdout.write(`\n${renderResult(result)}\n`);
-const flaws = violationsOf(result);
-for (const flaw of flaws) process.stdout.write(`WRONG: ${flaw}\n`);
-process.exit(flaws.length === 0 ? 0 : 1);
 
 interface Servers {
   /**
@@ -91,7 +103,8 @@ async function startServers({ dir, hostAddress: address }: Layout): Promise<Serv
   const wrong = makeCertificate(dir, "stranger", address);
   const good = await startWebServer({ address, certificate, wrong });
   const bad = await startWebServer({ address, certificate, wrong });
-  const mail = await startMailServer({ exim: options.exim, dir: join(dir, "mail"), address });
+  const exim = (await findExim())!; // the launcher has fetched it
+  const mail = await startMailServer({ exim, dir: join(dir, "mail"), address });
   const match = [TYPE];
   const smtp = { host: address, port: SMTP_PORT };
   const from = "quorate@example.org";
@@ -103,9 +116,8 @@ async function startServers({ dir, hostAddress: address }: Layout): Promise<Serv
   return { good, bad, mail, trusted: certificate.file, sinks };
 }
 
-async function runWithFaults({ good, bad, mail }: Servers): Promise<NotifyResult> {
-  const { seed, ms, events } = options;
-  const plan = planFaults({ seed, ms });
+async function runWithFaults(plan: Plan, servers: Servers, say: Run["say"]): Promise<NotifyResult> {
+  const { good, bad, mail } = servers;
   const programs = PROGRAMS.services;
   const supervisor = startSupervisor({
     cluster,
@@ -114,12 +126,9 @@ async function runWithFaults({ good, bad, mail }: Servers): Promise<NotifyResult
     onPowerOn: (node) => say(`${node}: switched on`),
   });
   const injector = createFaultInjector({ cluster, supervisor, web: bad, mail });
-  const faults = plan.map(async ({ atMs, forMs, fault }) => {
-    await sleep(atMs);
-    say(`${describeFault(fault)}, for ${seconds(forMs)} s`);
-    const end = await injector.begin(fault);
-    await sleep(forMs);
-    await end();
+  const faults = injectSchedule(plan, (fault, duration) => {
+    say(`${describeFault(fault)}, for ${duration}`);
+    return injector.begin(fault);
   });
   const prng = new Prng(seed);
   const raised = Array.from({ length: events }, async (_, at) => {
@@ -128,11 +137,14 @@ async function runWithFaults({ good, bad, mail }: Servers): Promise<NotifyResult
     await sleep((at * ms) / events);
     await raise({ number: String(at), resource, node });
   });
-  await Promise.all([...faults, ...raised]);
+  await Promise.all([faults, ...raised]);
   say("all faults have ended, and all events were raised");
   const bus = await connectAsService(cluster, "notifier");
   const check = async (): Promise<NotifyResult> => {
-    const copy = await readCopy(bus);
+    const copy = await readEventCopy(bus, cluster.layout.cluster, TYPE).catch((error: unknown) => {
+      say(`JetStream: ${reasonOf(error)}`);
+      return [];
+    });
     const sent = sentEvents();
     const recipients = [
       { name: "good-web", arrivals: good.arrivals() },
@@ -208,19 +220,4 @@ function sentEvents(): readonly SentEvent[] {
 function lostEvents(): readonly string[] {
   const known = new Set(cluster.events.find({ type: TYPE }).map(({ data }) => data["number"]));
   return [...confirmed].filter((number) => !known.has(number));
-}
-
-async function readCopy(bus: Bus): Promise<readonly Arrival[]> {
-  try {
-    return await readEventCopy(bus, cluster.layout.cluster, TYPE);
-  } catch (error) {
-    say(`JetStream: ${reasonOf(error)}`);
-    return [];
-  }
-}
-
-/** Prints a line of at most 80 columns, prefixed with the elapsed time. */
-function say(text: string): void {
-  const time = seconds(performance.now() - startedMs).padStart(7);
-  process.stdout.write(`${fit(`${time} ${text}`, COLUMNS)}\n`);
 }

@@ -1,61 +1,55 @@
-/**
- * One chaos run: five nodes, random faults, writing clients and an observer. main.ts starts this
- * program in its own namespaces. Exits with 1 if an invariant was violated.
- */
+/** The workload of `npm run chaos`: five nodes, random faults, writing clients and an observer. */
 import { writeFileSync } from "node:fs";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@quorate/core";
 import { startTestCluster } from "../testbed/test-cluster.ts";
+import { type Run, type StartedWorkload, type Workload, setting } from "../workloads/runner.ts";
+import { injectSchedule, seconds } from "../workloads/schedule.ts";
 import { type FaultKind, describeFault } from "./fault.ts";
 import { addLockResources } from "./double-start-detector.ts";
 import { startObserver } from "./observer.ts";
-import { type ChaosOptions, NODES, PROGRAMS } from "./options.ts";
-import { type FaultInjector, createFaultInjector } from "./fault-injector.ts";
+import { NODES, PROGRAMS } from "./nodes.ts";
+import { createFaultInjector } from "./fault-injector.ts";
 import { type Round, planRounds } from "./plan.ts";
 import { waitUntilSettled } from "./wait-until-settled.ts";
-import { type ChaosResult, type Violation, fit, renderResult, seconds, wrap } from "./result.ts";
+import { type ChaosResult, type Violation, renderResult } from "./result.ts";
 import { startSupervisor } from "./supervisor.ts";
 import { startWriters } from "./cib-writers.ts";
 
 const GROUPS = 2;
 const LOCKS = 5;
 const DATA_DISK_MB = 256;
-const COLUMNS = 80;
 
-const options = JSON.parse(process.argv[2] ?? "") as ChaosOptions;
-const startedMs = performance.now();
-const stalls = monitorEventLoopDelay();
-stalls.enable();
-const programs = PROGRAMS[options.layout];
-const violations: Violation[] = [];
-const violate = (violation: Violation): void => {
-  violations.push(violation);
-  say(`WRONG: ${violation.kind}:`);
-  process.stdout.write(`${wrap(violation.text, COLUMNS)}\n`);
+const seed = setting("CHAOS_SEED", 1);
+const minutes = setting("CHAOS_MINUTES", 0);
+const layout = process.env["QUORATE_CHAOS_PROGRAMS"] === "node" ? "node" : "services";
+const programs = PROGRAMS[layout];
+
+export const CHAOS: Workload<Round> = {
+  name: "chaos",
+  command: `npm run chaos -- --seed ${seed} --minutes ${minutes} --programs ${layout}`,
+  steps: minutes > 0 ? planRounds({ seed, ms: minutes * 60_000, nodes: NODES, programs }) : [],
+  start,
 };
 
-raisePriority();
-say(`seed ${options.seed}; seconds since ${new Date().toISOString()}`);
-const cluster = await startTestCluster({
-  nodes: NODES.length,
-  groups: GROUPS,
-  programs: options.layout,
-  logLevel: options.logLevel,
-  dataDiskMb: DATA_DISK_MB,
-});
-let result: ChaosResult;
-try {
-  result = await runWithFaults();
-} finally {
-  await cluster.close();
-}
-process.stdout.write(`\n${renderResult(result)}\n`);
-if (options.json !== null) writeFileSync(options.json, `${JSON.stringify(result, null, 2)}\n`);
-process.exit(violations.length === 0 ? 0 : 1);
-
-async function runWithFaults(): Promise<ChaosResult> {
-  const { seed, minutes } = options;
+async function start({ say, defer, ...run }: Run): Promise<StartedWorkload<Round>> {
+  const stalls = monitorEventLoopDelay();
+  stalls.enable();
+  const violations: Violation[] = [];
+  const violate = (violation: Violation): void => {
+    violations.push(violation);
+    run.violate(`${violation.kind}: ${violation.text}`);
+  };
+  raisePriority();
+  const cluster = await startTestCluster({
+    nodes: NODES.length,
+    groups: GROUPS,
+    programs: layout,
+    logLevel: process.env["QUORATE_CHAOS_LOG_LEVEL"] ?? "info",
+    dataDiskMb: DATA_DISK_MB,
+  });
+  defer(() => cluster.close());
   const locks = await addLockResources(cluster.layout, cluster.client("node1"), LOCKS);
   const early = await waitUntilSettled(cluster, locks, null, () => {});
   if (early.length > 0) throw new Error(`the cluster did not start: ${early[0]!.text}`);
@@ -87,9 +81,14 @@ async function runWithFaults(): Promise<ChaosResult> {
   const writers = startWriters(cluster, new Prng(seed));
   const faults: FaultKind[] = [];
   let restMs = 0;
-  for (const round of planRounds({ seed, ms: minutes * 60_000, nodes: NODES, programs })) {
+  const perform = async (round: Round): Promise<boolean> => {
     writers.resume();
-    await perform(round, injector);
+    const injected = injectSchedule(round.faults, async (fault, duration) => {
+      say(`${describeFault(fault)}, for ${duration}`);
+      await injector.begin(fault);
+      return () => injector.end(fault);
+    });
+    await Promise.all([sleep(round.ms), injected]);
     faults.push(...round.faults.map(({ fault }) => fault.kind));
     const healedMs = performance.now();
     await writers.pause();
@@ -99,35 +98,30 @@ async function runWithFaults(): Promise<ChaosResult> {
     const roundRestMs = performance.now() - healedMs;
     restMs = Math.max(restMs, roundRestMs);
     wrong.forEach(violate);
-    if (wrong.length > 0) break;
+    if (wrong.length > 0) return false;
     say(`everything runs, and every write is there, ${seconds(roundRestMs)} s after the faults`);
     await writers.clear();
-  }
-  await Promise.all([observer.stop(), supervisor.stop()]);
-  return {
-    seed,
-    minutes,
-    faults,
-    fencings: observer.fencings(),
-    withoutDc: observer.longestWithoutDc(),
-    outage: observer.longestOutage(),
-    restMs,
-    writes: writers.counts(),
-    stallMs: stalls.max / 1e6,
-    violations,
+    return true;
   };
-}
-
-/** Resolves when the round is over and all its faults have ended. */
-async function perform({ ms, faults }: Round, injector: FaultInjector): Promise<void> {
-  const happen = faults.map(async ({ atMs, forMs, fault }) => {
-    await sleep(atMs);
-    say(`${describeFault(fault)}, for ${seconds(forMs)} s`);
-    await injector.begin(fault);
-    await sleep(forMs);
-    await injector.end(fault);
-  });
-  await Promise.all([sleep(ms), ...happen]);
+  const finish = async (): Promise<void> => {
+    await Promise.all([observer.stop(), supervisor.stop()]);
+    const result: ChaosResult = {
+      seed,
+      minutes,
+      faults,
+      fencings: observer.fencings(),
+      withoutDc: observer.longestWithoutDc(),
+      outage: observer.longestOutage(),
+      restMs,
+      writes: writers.counts(),
+      stallMs: stalls.max / 1e6,
+      violations,
+    };
+    process.stdout.write(`\n${renderResult(result)}\n`);
+    const json = process.env["QUORATE_CHAOS_JSON"];
+    if (json) writeFileSync(json, `${JSON.stringify(result, null, 2)}\n`);
+  };
+  return { perform, finish };
 }
 
 /**
@@ -141,10 +135,4 @@ function raisePriority(): void {
   } catch {
     // the kernel has no autogroup support
   }
-}
-
-/** Prints a line of at most 80 columns, prefixed with the elapsed time. */
-function say(text: string): void {
-  const time = seconds(performance.now() - startedMs).padStart(7);
-  process.stdout.write(`${fit(`${time} ${text}`, COLUMNS)}\n`);
 }
