@@ -6,7 +6,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 const RESOURCES = `primitive ping ocf:test:ping
 clone pings ping
 primitive app ocf:test:Service
-primitive ip ocf:test:Service`;
+primitive ip ocf:test:Service
+location connected app rule -inf: pingd lt 1`;
 let cluster: SimulatedCluster;
 
 beforeAll(async () => void (cluster = await startSimulatedCluster()));
@@ -19,6 +20,7 @@ test.each([
   ["colocation tie -inf: pings app", 1],
   ["colocation tie inf: ip pings app", 1],
   ["colocation tie inf: pings ( ip app )", 1],
+  ["colocation tie 0: pings app", 0],
   ["order tie Optional: app pings", 0],
   ["order tie Mandatory: app:stop pings:stop", 0],
   ["order tie Mandatory: pings ip app", 0],
@@ -27,6 +29,16 @@ test.each([
   ["colocation tie inf: ( ip app ) pings", 0],
 ])("%s: %i warnings", (constraint, count) => {
   cluster.load(`${RESOURCES}\n${constraint}`);
+  expect(pingWarnings(cluster.cib())).toHaveLength(count);
+});
+
+test.each([
+  ["no rule reads the attribute", "pingd", "rack", 0],
+  ["the attribute has another name", "test:ping", "test:ping params name=uplink", 0],
+  ["the attribute is the score", "-inf: pingd lt 1", "pingd: defined rack", 1],
+  ["the ping is in a group", "clone pings ping", "group both ping\nclone pings both", 1],
+])("%s", (_, from, to, count) => {
+  cluster.load(`${RESOURCES.replace(from, to)}\norder tie Mandatory: app pings`);
   expect(pingWarnings(cluster.cib())).toHaveLength(count);
 });
 
