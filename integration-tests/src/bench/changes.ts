@@ -1,5 +1,5 @@
 /**
- * Measures the cost of a configuration change. `runBenchmarkProgram` starts this program in private
+ * Measures the cost of a configuration change. `runProgram` starts this program in private
  * namespaces: `node changes.ts --seconds N --many N`. Concurrent writers change options of a
  * five-node cluster through the API. Each writer waits for the reply before it sends its next
  * change. Prints one JSON line per measurement.
@@ -13,6 +13,7 @@ import { startTestCluster } from "../testbed/test-cluster.ts";
 import { IDLE_WARM_UP_MS } from "./idle-cost.ts";
 import { nodeMemories } from "./node-memory.ts";
 import { isProgram, processorSecondsOf } from "./process-cpu.ts";
+import { percentile } from "./table.ts";
 
 export type ChangesSample =
   | {
@@ -89,8 +90,8 @@ try {
       kind: "changes",
       writers,
       perSecond: timesMs.length / took,
-      p50Ms: quantile(timesMs, 0.5),
-      p99Ms: quantile(timesMs, 0.99),
+      p50Ms: percentile(timesMs, 50),
+      p99Ms: percentile(timesMs, 99),
       leaderMs: each[0]!,
       followerMs: each.slice(1).reduce((sum, ms) => sum + ms, 0) / followers.length,
     });
@@ -167,11 +168,6 @@ async function nodeProcesses(): Promise<ReadonlyMap<string, number>> {
     found.set(name, Number(pid));
   }
   return found;
-}
-
-function quantile(numbers: readonly number[], part: number): number {
-  const sorted = numbers.toSorted((a, b) => a - b);
-  return sorted[Math.floor(part * (sorted.length - 1))] ?? Number.NaN;
 }
 
 function print(sample: ChangesSample): void {

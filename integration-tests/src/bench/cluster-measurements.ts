@@ -2,12 +2,12 @@
 import type { ChangesSample } from "./changes.ts";
 import type { RowName, Value } from "./cluster-metric-definitions.ts";
 import type { Plan, Sample } from "./five-nodes/samples.ts";
-import { type Side, measureSide } from "./five-nodes/run-plan-on-cluster.ts";
-import { costValues, measureInstalled } from "./installed/measure-installed.ts";
+import type { PeerPlan } from "./five-nodes/pacemaker-side.ts";
+import type { InstalledSample } from "./installed/main.ts";
+import type { Layout } from "./installed/web-cluster.ts";
+import { runProgram } from "./launcher.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
-import { numberOf, withPeerCluster } from "./pacemaker-baseline-cluster.ts";
-import { runBenchmarkProgram } from "./run-in-namespaces.ts";
 import { simulateOurs, simulatePeer } from "./simulate.ts";
 
 /** The number of concurrent writers in the throughput measurement. */
@@ -33,14 +33,9 @@ export interface Source {
   readonly rows: readonly RowName[];
   /** If true, the measurement takes minutes and runs only in the first turn. */
   readonly isOnce?: boolean;
-  /** If true, Pacemaker is measured without the scripts in `dir`. */
-  readonly bringsPeer?: boolean;
   ours(turn: Turn): Promise<readonly Value[]>;
-  /**
-   * Takes the same measurement on Pacemaker; absent if Pacemaker has no equivalent. `dir` holds the
-   * scripts that create a Pacemaker cluster.
-   */
-  peer?(turn: Turn, dir: string): Promise<readonly Value[]>;
+  /** Takes the same measurement on Pacemaker; absent if Pacemaker has no equivalent. */
+  peer?(turn: Turn): Promise<readonly Value[]>;
 }
 
 /** Measures a cluster of five nodes with resource groups. */
@@ -48,19 +43,17 @@ const fiveNodes: Source = {
   rows: ["crash", "cold", "status"],
   async ours(turn) {
     const plan = planOf(turn, turn.rows.has("status") ? ["status"] : []);
-    return (await samplesOf({ system: "quorate" }, plan)).flatMap(valuesOf);
+    return (await samplesOf(plan)).flatMap(valuesOf);
   },
-  async peer(turn, dir) {
+  async peer(turn) {
     const plan = planOf(turn, []);
-    if (plan.failovers + plan.colds === 0) return [];
-    return (await samplesOf({ system: "pacemaker", peer: dir }, plan)).flatMap(valuesOf);
+    return plan.failovers + plan.colds === 0 ? [] : measurePeer(plan);
   },
 };
 
 /** Measures the CPU time and memory of three installed machines. */
 const installed: Source = {
   rows: ["installed"],
-  bringsPeer: true,
   async ours() {
     const separate = costValues("services", await measureInstalled("services"));
     return [...separate, ...costValues("single", await measureInstalled("single"))];
@@ -83,8 +76,8 @@ const changes: Source = {
   rows: ["change", "writers"],
   async ours({ rows }) {
     const writers = [...(rows.has("change") ? [1] : []), ...(rows.has("writers") ? [MANY] : [])];
-    const words = ["--writers", writers.join(",")];
-    const samples = await runBenchmarkProgram<ChangesSample>("changes.ts", words);
+    const options = { writers: writers.join(",") };
+    const samples = await runProgram<ChangesSample>("changes.ts", options);
     return samples.flatMap((sample): Value[] => {
       if (sample.kind !== "changes") return [];
       if (sample.writers > 1) return [{ figure: "writers", value: sample.perSecond }];
@@ -94,18 +87,7 @@ const changes: Source = {
       ];
     });
   },
-  /**
-   * Pacemaker's times include the startup of `cibadmin`, which runs on a node that is not the DC.
-   */
-  async peer({ rows }, dir) {
-    if (!rows.has("change")) return [];
-    const records = await withPeerCluster({ dir, nodes: 5 }, (measure) =>
-      measure("cibw", "-k", "50"),
-    );
-    return records
-      .filter(({ op }) => op === "cibadmin_modify@nondc")
-      .map((record) => ({ figure: "change", value: numberOf(record, "median") }));
-  },
+  peer: async ({ rows }) => (rows.has("change") ? measurePeer({ changes: 50 }) : []),
 };
 
 /** Measures whether a node's memory grows or its throughput drops over many changes. */
@@ -113,17 +95,15 @@ const lasting: Source = {
   rows: ["lasting"],
   isOnce: true,
   async ours() {
-    const words = ["--writers", "", "--many", LASTING_CHANGES];
-    return (await runBenchmarkProgram<ChangesSample>("changes.ts", words)).flatMap(
-      (sample): Value[] => {
-        if (sample.kind !== "lasting") return [];
-        const { beforeMb, afterMb, perSecond } = sample;
-        return [
-          ...afterMb.map((mb, at): Value => ({ figure: "grown", value: mb / beforeMb[at]! })),
-          { figure: "pace", value: perSecond.at(-1)! / perSecond[0]! },
-        ];
-      },
-    );
+    const options = { writers: "", many: LASTING_CHANGES };
+    return (await runProgram<ChangesSample>("changes.ts", options)).flatMap((sample): Value[] => {
+      if (sample.kind !== "lasting") return [];
+      const { beforeMb, afterMb, perSecond } = sample;
+      return [
+        ...afterMb.map((mb, at): Value => ({ figure: "grown", value: mb / beforeMb[at]! })),
+        { figure: "pace", value: perSecond.at(-1)! / perSecond[0]! },
+      ];
+    });
   },
 };
 
@@ -131,19 +111,11 @@ const dummies: Source = {
   rows: ["dummies"],
   isOnce: true,
   async ours() {
-    const words = ["--resources", String(DUMMIES)];
-    const samples = await runBenchmarkProgram<ManyStarted>("many-resources.ts", words);
+    const options = { resources: DUMMIES };
+    const samples = await runProgram<ManyStarted>("many-resources.ts", options);
     return samples.map(({ allMs }) => ({ figure: "dummies", value: allMs / 1_000 }));
   },
-  async peer(_turn, dir) {
-    const options = ["-k", "1", "--prims", String(DUMMIES)];
-    const records = await withPeerCluster({ dir, nodes: 3, isEmpty: true }, (measure) =>
-      measure("scale", ...options),
-    );
-    return records
-      .filter(({ started }) => started === DUMMIES)
-      .map((record) => ({ figure: "dummies", value: numberOf(record, "all_started") / 1_000 }));
-  },
+  peer: () => measurePeer({ size: { nodes: 3, groups: 0 }, dummies: DUMMIES }),
 };
 
 /** Measures a cluster of sixteen real nodes. */
@@ -152,7 +124,7 @@ const sixteen: Source = {
   isOnce: true,
   async ours() {
     const plan = planOf({ rows: new Set(["crash"]), runs: 3, colds: 0 }, ["rest"]);
-    const samples = await samplesOf({ system: "quorate", witnesses: WITNESSES }, plan);
+    const samples = await samplesOf(plan, WITNESSES);
     return samples.flatMap((sample): Value[] => {
       if (sample.kind === "rest") return [{ figure: "sixteen", value: sample.daemonsPercent }];
       return sample.kind === "failover" ? [{ figure: "sixteenCrash", value: sample.lastMs }] : [];
@@ -165,11 +137,8 @@ const manyPeers: Source = {
   rows: ["many"],
   isOnce: true,
   async ours() {
-    const samples = await runBenchmarkProgram<ManyPeersSample>("many-peers/main.ts", []);
-    const ofFive = await runBenchmarkProgram<ManyPeersSample>("many-peers/main.ts", [
-      "--nodes",
-      "5",
-    ]);
+    const samples = await runProgram<ManyPeersSample>("many-peers/main.ts", {});
+    const ofFive = await runProgram<ManyPeersSample>("many-peers/main.ts", { nodes: 5 });
     const ratio = ({ kind, percent }: Extract<ManyPeersSample, { percent: number }>): number => {
       const small = ofFive.find((sample) => sample.kind === kind);
       return small !== undefined && "percent" in small ? percent / small.percent : Number.NaN;
@@ -212,15 +181,35 @@ function planOf({ rows, runs, colds }: Turn, idleMeasurements: Plan["idleMeasure
   };
 }
 
-async function samplesOf(side: Side, plan: Plan): Promise<readonly Sample[]> {
-  const samples: Sample[] = [];
-  await measureSide(side, plan, (sample) => {
-    samples.push(sample);
-    process.stderr.write(`${JSON.stringify(sample)}\n`);
-  });
-  const failure = samples.find((sample) => sample.kind === "error");
-  if (failure !== undefined) throw new Error(failure.message);
-  return samples;
+function samplesOf(plan: Plan, witnesses = 0): Promise<readonly Sample[]> {
+  return runProgram("five-nodes/quorate-side.ts", { plan: JSON.stringify(plan), witnesses });
+}
+
+async function measurePeer(plan: PeerPlan): Promise<readonly Value[]> {
+  const options = { plan: JSON.stringify(plan) };
+  return (await runProgram<Sample>("five-nodes/pacemaker-side.ts", options)).flatMap(valuesOf);
+}
+
+function measureInstalled(layout: Layout): Promise<readonly InstalledSample[]> {
+  return runProgram("installed/main.ts", { layout });
+}
+
+function costValues(
+  column: Exclude<Layout, "pacemaker">,
+  samples: readonly InstalledSample[],
+): readonly Value[] {
+  return samples.flatMap(({ load, percent, megabytes, anonymousMegabytes }): Value[] =>
+    load === "idle"
+      ? [
+          { figure: `${column}Cpu`, value: percent },
+          { figure: `${column}Memory`, value: megabytes },
+        ]
+      : [
+          { figure: `${column}ClientCpu`, value: percent },
+          { figure: `${column}ClientMemory`, value: megabytes },
+          { figure: `${column}Anonymous`, value: anonymousMegabytes },
+        ],
+  );
 }
 
 function valuesOf(sample: Sample): Value[] {
@@ -238,9 +227,11 @@ function valuesOf(sample: Sample): Value[] {
     case "cold":
       return [{ figure: "cold", value: sample.runningMs }];
     case "status":
-      return [{ figure: "status", value: sample.tookMs }];
+    case "change":
+      return [{ figure: sample.kind, value: sample.tookMs }];
+    case "dummies":
+      return [{ figure: "dummies", value: sample.tookMs / 1_000 }];
     case "rest":
-    case "error":
       return [];
   }
 }

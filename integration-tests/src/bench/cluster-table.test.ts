@@ -9,9 +9,9 @@ test("prints median, range and goal for each measured figure, and marks a missed
   const ours = [...values("crash", 950, 800, 870), ...values("servicesCpu", 8.84, 7.5)];
   const peer = [...values("crash", 12_823), ...values("servicesCpu", 1.2)];
   expect(`\n${renderLines(linesOf(ours, peer))}\n`).toBe(`
-median (least-most)                       quorate           pacemaker       goal
-crash: all runs again, ms           870 (800-950)               12823   <= 900
-idle node: % of a core           8.17 (7.50-8.84)                1.20   <= 2 x !
+median (least-most)                 quorate  pacemaker     goal
+crash: all runs again, ms     870 (800-950)      12823  <= 900
+idle node: % of a core     8.17 (7.50-8.84)       1.20  <= 2 x!
 `);
 });
 

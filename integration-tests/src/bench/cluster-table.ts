@@ -6,7 +6,7 @@ import {
   type FigureName,
   type Value,
 } from "./cluster-metric-definitions.ts";
-import { median } from "./median.ts";
+import { spreadText, summarize, table } from "./table.ts";
 
 export interface Side {
   readonly median: number;
@@ -31,8 +31,6 @@ export interface Line {
   readonly isMet: boolean | null;
 }
 
-const WIDTHS = { title: 29, side: 20, goal: 11 } as const;
-
 /** Returns a line for each figure that was measured, in the order of `FIGURES`. */
 export function linesOf(ours: readonly Value[], peer: readonly Value[]): readonly Line[] {
   return FIGURE_NAMES.flatMap((figure) => {
@@ -44,19 +42,13 @@ export function linesOf(ours: readonly Value[], peer: readonly Value[]): readonl
 }
 
 export function renderLines(lines: readonly Line[]): string {
-  const head = renderCells(["median (least-most)", "quorate", "pacemaker", "goal"]);
-  return [head, ...lines.map(renderLine)].join("\n");
+  return table([["median (least-most)", "quorate", "pacemaker", "goal"], ...lines.map(cellsOf)]);
 }
 
-function renderLine({ figure, ours, peer, isMet: met }: Line): string {
+function cellsOf({ figure, ours, peer, isMet: met }: Line): readonly string[] {
   const { title, digits = 0 }: Figure = FIGURES[figure];
-  const goal = `${goalText(figure)}${met === false ? " !" : "  "}`;
-  return renderCells([title, spread(ours, digits), spread(peer, digits), goal]);
-}
-
-function renderCells([title, ours, peer, goal]: readonly [string, string, string, string]): string {
-  const sides = [ours, peer].map((cell) => cell.padStart(WIDTHS.side));
-  return [title.padEnd(WIDTHS.title), ...sides, goal.padStart(WIDTHS.goal)].join("").trimEnd();
+  const goal = `${goalText(figure)}${met === false ? "!" : " "}`;
+  return [title, spread(ours, digits), spread(peer, digits), goal];
 }
 
 function sideOf(figure: FigureName, values: readonly Value[]): Side | null {
@@ -64,8 +56,8 @@ function sideOf(figure: FigureName, values: readonly Value[]): Side | null {
     .filter((one) => one.figure === figure && Number.isFinite(one.value))
     .map(({ value }) => value);
   if (found.length === 0) return null;
-  const [least, most] = [Math.min(...found), Math.max(...found)];
-  return { median: median(found), least, most, count: found.length };
+  const { min: least, max: most, ...rest } = summarize(found);
+  return { ...rest, least, most };
 }
 
 function isMet(figure: FigureName, { ours, peer }: Pick<Line, "ours" | "peer">): boolean | null {
@@ -86,9 +78,5 @@ function goalText(figure: FigureName): string {
 }
 
 function spread(side: Side | null, digits: number): string {
-  if (side === null) return "-";
-  const [middle, least, most] = [side.median, side.least, side.most].map((value) =>
-    value.toFixed(value < 100 ? digits : 0),
-  );
-  return side.count === 1 ? `${middle}` : `${middle} (${least}-${most})`;
+  return spreadText(side === null ? [] : { ...side, min: side.least, max: side.most }, digits);
 }

@@ -4,7 +4,7 @@
  * resources, but the other nodes are down and no resource runs. Exits with 1 if a goal is missed.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
@@ -15,19 +15,22 @@ import { type Cleanups, runCleanups } from "../testbed/cleanups.ts";
 import { bundlePrograms } from "@quorate/fixtures/installation";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { largeCib } from "./large-cib.ts";
-import { median } from "./median.ts";
+import { printReport, say } from "./output.ts";
 import { processorSecondsOf } from "./process-cpu.ts";
+import { median, spreadText, table } from "./table.ts";
 
 const EVENTS = 30;
 const LOADS = 7;
 const BROWSERS = 10;
 const WATCH_SECONDS = 30;
 
+const rows = [["", "median (range)", "goal"]];
+
 function report(what: string, samples: readonly number[], unit: string, goal: number): void {
   const value = median(samples);
-  const range = samples.length > 1 ? `, at most ${Math.round(Math.max(...samples))}` : "";
-  const verdict = `goal ${goal}${value > goal ? ": MISSED" : ""}`;
-  process.stdout.write(`${what.padEnd(46)}${Math.round(value)} ${unit}${range} (${verdict})\n`);
+  const verdict = value > goal ? "MISSED" : "met";
+  say(what);
+  rows.push([`${what}, ${unit}`, spreadText(samples, 0), String(goal), verdict]);
   if (value > goal) process.exitCode = 1;
 }
 
@@ -144,7 +147,7 @@ async function benchLargeCluster(cleanups: Cleanups): Promise<void> {
 }
 
 bundlePrograms();
-process.stdout.write(`Medians; ${cpus().length} cores, ${cpus()[0]?.model}. About 3 minutes.\n`);
+say("this takes about 3 minutes");
 const browser = await launchBrowser();
 try {
   for (const bench of [benchFiveNodes, benchLargeCluster]) {
@@ -152,5 +155,6 @@ try {
     await bench(cleanups).finally(() => runCleanups(cleanups));
   }
 } finally {
+  printReport(table(rows));
   await browser.close();
 }

@@ -10,6 +10,6 @@ const UNUSABLE_MS = 0.7 * TOKEN_MS;
  * with a long consensus timeout keeps this difference small. With the default consensus timeout of
  * 1.2 * `token`, Pacemaker would wait 1.47 times the tolerance.
  */
-export function corosyncTimeouts(toleranceMs: number): { tokenMs: number; consensusMs: number } {
-  return { tokenMs: TOKEN_MS, consensusMs: toleranceMs + UNUSABLE_MS - TOKEN_MS };
+export function corosyncTimeouts(toleranceMs: number): Record<string, number> {
+  return { token: TOKEN_MS, token_coefficient: 0, consensus: toleranceMs + UNUSABLE_MS - TOKEN_MS };
 }

@@ -3,7 +3,8 @@ import { parseCib } from "@quorate/cib";
 import { evaluateReadiness } from "@quorate/policy-engine";
 import { withoutNegativeProbes } from "@quorate/scheduler";
 import { LARGE_CIB_NOW_MS, largeCib } from "./large-cib.ts";
-import { median } from "./median.ts";
+import { printReport } from "./output.ts";
+import { spreadText, table } from "./table.ts";
 
 const RUNS = 5;
 const DOMAINS = 8;
@@ -40,13 +41,9 @@ function measure(xml: string): { readonly wall: number; readonly cpu: number } {
 }
 
 measure(LABELLED);
-for (const [count, xml] of [
-  [0, PLAIN],
-  [DOMAINS, LABELLED],
-] as const) {
+const rows = Object.entries({ 0: PLAIN, [DOMAINS]: LABELLED }).map(([count, xml]) => {
   const runs = Array.from({ length: RUNS }, () => measure(xml));
-  const of = (key: "wall" | "cpu"): string => median(runs.map((run) => run[key])).toFixed(2);
-  process.stdout.write(
-    `${count} domains: ${of("wall")} s, CPU ${of("cpu")} s (median of ${RUNS})\n`,
-  );
-}
+  const [wall, cpu] = [runs.map((run) => run.wall), runs.map((run) => run.cpu)];
+  return [`${count} domains`, spreadText(wall, 2), spreadText(cpu, 2)];
+});
+printReport(table([[`median of ${RUNS} runs (range)`, "seconds", "CPU seconds"], ...rows]));

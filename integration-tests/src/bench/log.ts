@@ -4,18 +4,18 @@
  * Startup time depends on the number of entries since the last snapshot. So each log size is
  * measured with several starts, spread over one snapshot interval.
  */
-import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "@quorate/fixtures/nats-server";
 import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { bundlePrograms, installation } from "@quorate/fixtures/installation";
-import { median } from "./median.ts";
 import { type Start, type Stored, makeLogNode } from "./log-benchmark-node.ts";
+import { jsonText, printReport } from "./output.ts";
+import { type Summary, median, spreadText, summarize, table } from "./table.ts";
 
 type Measured = Stored & Start;
 
 interface Row {
   readonly entries: number;
-  readonly startMs: { readonly median: number; readonly min: number; readonly max: number };
+  readonly startMs: Summary;
   /** The median CPU time of a start. */
   readonly processorMs: number;
   /** The maximum number of entries that any measured start replayed. */
@@ -53,7 +53,8 @@ for (const size of [...SIZES.filter((each) => each < most), most]) {
   rows.push(rowOf(await measure(size)));
 }
 await node.close();
-process.stdout.write(values.json ? `${JSON.stringify(rows, null, 2)}\n` : textOf(rows));
+if (values.json) process.stdout.write(jsonText(rows));
+else printRows(rows);
 process.exit(0);
 
 /**
@@ -86,7 +87,7 @@ function rowOf(measured: readonly Measured[]): Row {
   const times = measured.map(({ startMs }) => Math.round(startMs));
   return {
     entries: most(({ entries }) => entries),
-    startMs: { median: median(times), min: Math.min(...times), max: Math.max(...times) },
+    startMs: summarize(times),
     processorMs: median(measured.map(({ processorMs }) => processorMs)),
     behind: most(({ behind }) => behind),
     diskBytes: most(({ diskBytes }) => diskBytes),
@@ -94,37 +95,27 @@ function rowOf(measured: readonly Measured[]): Row {
   };
 }
 
-function textOf(measured: readonly Row[]): string {
-  const lines = measured.map(({ entries, startMs, processorMs, behind, diskBytes, fileBytes }) =>
-    lineOf([
-      entries.toLocaleString("en"),
-      `${Math.round(startMs.median)} (${startMs.min}-${startMs.max})`,
-      String(Math.round(processorMs)),
-      behind.toLocaleString("en"),
-      megabytes(diskBytes),
-      megabytes(fileBytes),
-    ]),
-  );
+function printRows(measured: readonly Row[]): void {
+  const lines = measured.map(({ entries, startMs, processorMs, behind, diskBytes, fileBytes }) => [
+    entries.toLocaleString("en"),
+    spreadText(startMs, 0),
+    String(Math.round(processorMs)),
+    behind.toLocaleString("en"),
+    megabytes(diskBytes),
+    megabytes(fileBytes),
+  ]);
   const last = measured.at(-1)!;
   const isMet = last.startMs.max <= GOAL.startMs && last.diskBytes <= GOAL.bytes;
-  const model = cpus()[0]?.model.trim() ?? "unknown processor";
-  return `
-A cluster of one quorate-node; ${runs} starts at each size, until it answers with quorum.
-${availableParallelism()} cores, ${model}.
-
-${lineOf(["", "start, ms:", "of that", "entries it", "data, MB:", ""])}
-${lineOf(["log entries", "median (min-max)", "processor", "applies", "on disk", "in files"])}
-${lines.join("\n")}
-
-Goal: ${GOAL.startMs / 1_000} s and ${megabytes(GOAL.bytes)} MB at most: ${isMet ? "met" : "MISSED"}.
-`;
-}
-
-function lineOf([first = "", ...cells]: readonly string[]): string {
-  const widths = [20, 11, 12, 11, 10];
-  return [first.padEnd(12), ...cells.map((cell, at) => cell.padStart(widths[at]!))]
-    .join("")
-    .trimEnd();
+  const verdict = isMet ? "met" : "MISSED";
+  printReport(
+    `A cluster of one quorate-node; ${runs} starts at each size, until it answers with quorum.`,
+    table([
+      ["", "start, ms:", "of that", "entries it", "data, MB:"],
+      ["log entries", "median (min-max)", "processor", "applies", "on disk", "in files"],
+      ...lines,
+    ]),
+    `Goal: ${GOAL.startMs / 1_000} s and ${megabytes(GOAL.bytes)} MB at most: ${verdict}.`,
+  );
 }
 
 function megabytes(bytes: number): string {

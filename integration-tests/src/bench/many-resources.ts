@@ -1,5 +1,5 @@
 /**
- * Measures adding many small resources at once. `runBenchmarkProgram` starts this program in its
+ * Measures adding many small resources at once. `runProgram` starts this program in its
  * own namespaces: `node many-resources.ts --resources N`. Three nodes probe and then start all the
  * resources. Prints one JSON line.
  */

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type NotifySample, notifyTable, percentile } from "./notify-table.ts";
+import { type NotifySample, notifyTable } from "./notify-table.ts";
+import { percentile } from "./table.ts";
 
 const trips = (...lateMs: readonly number[]): NotifySample[] =>
   lateMs.map((ms) => ({ kind: "trip", commitMs: 10, receivedMs: 10 + ms }));
@@ -20,15 +21,15 @@ test("prints a row for every figure, within 80 columns", () => {
   expect(notifyTable(samples)).toEqual({
     isMet: true,
     text: `
-quiet cluster, 3 events, ms                        median        p99       most
-  raised to committed                                10.0       10.0       10.0
-  committed to received (goal: 30, 250)               3.0       40.0       40.0
-  raised to received                                 13.0       50.0       50.0
-backlog of 10,000, events/s (goal: 500)               800
-  processor time of the notifier, ms/event           0.32
-a webhook takes nothing; resident memory, MB     notifier  policy-e.
-  after 25,000 events                                 120        400
-  after 100,000 events                                150        400
+quiet cluster, 3 events, ms                     median        p99  most
+  raised to committed                             10.0       10.0  10.0
+  committed to received (goal: 30, 250)            3.0       40.0  40.0
+  raised to received                              13.0       50.0  50.0
+backlog of 10,000, events/s (goal: 500)            800
+  processor time of the notifier, ms/event        0.32
+a webhook takes nothing; resident memory, MB  notifier  policy-e.
+  after 25,000 events                              120        400
+  after 100,000 events                             150        400
 `.trim(),
   });
 });

@@ -1,4 +1,5 @@
 /** Formats the results of the notifier benchmark and checks them against the goals. Pure. */
+import { percentile, table } from "./table.ts";
 
 /** The latency of one event to a webhook. */
 export interface Trip {
@@ -37,9 +38,6 @@ export const GOALS = {
   growthBytes: 100_000_000,
 } as const;
 
-const NAME_WIDTH = 46;
-const CELL_WIDTH = 11;
-
 export interface NotifyTable {
   readonly text: string;
   readonly isMet: boolean;
@@ -51,13 +49,13 @@ export function notifyTable(samples: readonly NotifySample[]): NotifyTable {
   const memory = samples.filter((sample) => sample.kind === "memory");
   const rows = [...tripRows(trips), ...backlogs.flatMap(backlogRows), ...memoryRows(memory)];
   return {
-    text: rows.map(({ text }) => text).join("\n"),
+    text: table(rows.map(({ cells }) => cells)),
     isMet: rows.every(({ isMet }) => isMet),
   };
 }
 
 interface Row {
-  readonly text: string;
+  readonly cells: readonly string[];
   readonly isMet: boolean;
 }
 
@@ -111,17 +109,9 @@ function memoryRows(memory: readonly Memory[]): readonly Row[] {
 }
 
 function row(name: string, cells: readonly string[], isMet = true): Row {
-  const padded = cells.map((cell) => cell.padStart(CELL_WIDTH)).join("");
-  return { text: `${name.padEnd(NAME_WIDTH)}${padded}${isMet ? "" : "  MISSED"}`.trimEnd(), isMet };
+  return { cells: [name, ...cells, isMet ? "" : "MISSED"], isMet };
 }
 
 function spread(values: readonly number[]): readonly string[] {
   return [50, 99, 100].map((percent) => percentile(values, percent).toFixed(1));
-}
-
-/** Returns the percentile by the nearest-rank method. */
-export function percentile(values: readonly number[], percent: number): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const rank = Math.max(1, Math.ceil((percent / 100) * sorted.length));
-  return sorted[rank - 1] ?? Number.NaN;
 }

@@ -17,7 +17,8 @@ import { createAnalyst } from "../../../services/policy-engine/src/analysis/anal
 import { startSingleNodeCluster } from "@quorate/fixtures/single-node-cluster";
 import { bundlePrograms, installation } from "@quorate/fixtures/installation";
 import { LARGE_CIB_NOW_MS, largeCib } from "./large-cib.ts";
-import { median } from "./median.ts";
+import { printReport, say } from "./output.ts";
+import { spreadText, table } from "./table.ts";
 
 const execFileAsync = promisify(execFile);
 const RUNS = 5;
@@ -30,6 +31,8 @@ const XML = largeCib({ nodes: NODES, resources: 1_000, scenario: "steady" }).rep
   `$1>${HOSTS}</primitive>`,
 );
 
+const rows = [[`median of ${RUNS} runs (range)`, "seconds"]];
+
 async function report(what: string, run: () => unknown, runs = RUNS): Promise<void> {
   const seconds: number[] = [];
   while (seconds.length < runs) {
@@ -37,8 +40,8 @@ async function report(what: string, run: () => unknown, runs = RUNS): Promise<vo
     await run();
     seconds.push((performance.now() - startMs) / 1_000);
   }
-  const range = `${Math.min(...seconds).toFixed(2)} to ${Math.max(...seconds).toFixed(2)}`;
-  process.stdout.write(`${what.padEnd(52)}${median(seconds).toFixed(2)} s (${range})\n`);
+  say(what);
+  rows.push([what, spreadText(seconds, 2)]);
 }
 
 function run(command: string, args: readonly string[]): string {
@@ -137,7 +140,7 @@ async function benchHistory(): Promise<void> {
 }
 
 bundlePrograms();
-process.stdout.write(`Median of ${RUNS} runs, with their range\n`);
 await benchReadiness();
 if (!process.argv.includes("--no-peer")) await benchPeer();
 await benchHistory();
+printReport(table(rows));

@@ -11,7 +11,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { LARGE_CIB_NOW_MS, SCENARIOS, type Scenario, largeCib } from "./large-cib.ts";
-import { measure } from "./measure-process.ts";
+import { type Cost, measure } from "./measure-process.ts";
+import { printReport, say } from "./output.ts";
+import { median, ratioText, spreadText, table } from "./table.ts";
 
 interface Case {
   readonly nodes: number;
@@ -46,13 +48,13 @@ const repeat = whole("--repeat", values.repeat, 1);
 const cases = values.cases.split(",").map(readCase);
 const dir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
 process.on("exit", () => rmSync(dir, { recursive: true, force: true }));
-process.stdout.write(
-  `CPU seconds, median of ${repeat} (least to most). memory: peak MB. equal: as many actions in both graphs.\n`,
-);
-process.stdout.write(
-  "nodes  rsc scenario |  MB | crm_simulate        mem | ours from text        mem  ratio | from memory, ms      | equal\n",
-);
-for (const one of cases) await runCase(one);
+const rows = [
+  ["case", "CIB MB", "crm_simulate", "MB", "ours", "MB", "ratio", "in memory, ms", "equal"],
+];
+for (const one of cases) rows.push(await runCase(one));
+const intro = `CPU seconds, median of ${repeat} (range), and peak memory.
+equal: as many actions in both graphs.`;
+printReport(intro, table(rows));
 
 function readCase(text: string): Case {
   const [, nodes, resources, scenario = "recover"] = /^(\d+)x(\d+)(?::(\w+))?$/.exec(text) ?? [];
@@ -61,14 +63,16 @@ function readCase(text: string): Case {
   return { nodes: Number(nodes), resources: Number(resources), scenario: scenario as Scenario };
 }
 
-async function runCase(one: Case): Promise<void> {
+async function runCase(one: Case): Promise<string[]> {
+  const title = `${one.nodes}x${one.resources}:${one.scenario}`;
+  say(title);
   const file = join(dir, `${one.nodes}-${one.resources}-${one.scenario}.xml`);
   const graph = join(dir, "graph.xml"),
     options = ["-x", file, "-R", "-Q", "-G", graph];
   const text = largeCib(one);
   writeFileSync(file, text);
-  const peer: Sample[] = [];
-  const cold: Sample[] = [];
+  const peer: Cost[] = [];
+  const cold: Cost[] = [];
   let theirs: number | null = null;
   for (let round = 0; round < repeat; round++) {
     const run = await measure(["crm_simulate", ...options], {
@@ -98,51 +102,19 @@ async function runCase(one: Case): Promise<void> {
   );
   if (memory === null) throw new Error("the in-memory scheduler benchmark failed");
   const ours = JSON.parse(memory.stdout) as Ours;
-  const rounds = ours.cpuMs.slice(ROUNDS_WARM).toSorted((a, b) => a - b);
-  const ratio =
-    peer.length === 0
-      ? "   -"
-      : (median(cold.map(({ cpuS }) => cpuS)) / median(peer.map(({ cpuS }) => cpuS))).toFixed(2);
-  const columns = [
-    `${pad(one.nodes, 5)} ${pad(one.resources, 4)} ${one.scenario.padEnd(8)}`,
-    pad((text.length / 1e6).toFixed(1), 4),
-    `${spread(peer)} ${mb(peer)}`,
-    `${spread(cold)} ${mb(cold)} ${pad(ratio, 5)}`,
-    `${pad(median(rounds).toFixed(0), 5)} (${rounds[0]!.toFixed(0)}-${rounds.at(-1)!.toFixed(0)})`.padEnd(
-      20,
-    ),
-    theirs === null
-      ? "crm_simulate is missing"
-      : theirs === ours.actions
-        ? `yes, ${ours.actions}`
-        : `NO: ${theirs} and ${ours.actions}`,
+  const equal = theirs === ours.actions ? `yes, ${theirs}` : `NO: ${theirs} and ${ours.actions}`;
+  return [
+    title,
+    (text.length / 1e6).toFixed(1),
+    ...[peer, cold].flatMap(cellsOf),
+    ratioText(median(cold.map(({ cpuS }) => cpuS)), median(peer.map(({ cpuS }) => cpuS))),
+    spreadText(ours.cpuMs.slice(ROUNDS_WARM), 0),
+    theirs === null ? "crm_simulate is missing" : equal,
   ];
-  process.stdout.write(`${columns.join(" | ")}\n`);
 }
 
-type Sample = NonNullable<Awaited<ReturnType<typeof measure>>>;
-
-function spread(samples: readonly Sample[]): string {
-  if (samples.length === 0) return "-".padEnd(18);
-  const seconds = samples.map(({ cpuS }) => cpuS).toSorted((a, b) => a - b);
-  return `${median(seconds).toFixed(2)} (${seconds[0]!.toFixed(2)}-${seconds.at(-1)!.toFixed(2)})`.padEnd(
-    18,
-  );
-}
-
-function mb(samples: readonly Sample[]): string {
-  return pad(
-    samples.length === 0
-      ? "-"
-      : String(Math.round(median(samples.map(({ peakKb }) => peakKb)) / 1024)),
-    5,
-  );
-}
-
-function median(numbers: readonly number[]): number {
-  return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Number.NaN;
-}
-
-function pad(value: number | string, width: number): string {
-  return String(value).padStart(width);
+function cellsOf(runs: readonly Cost[]): readonly string[] {
+  const times = runs.map(({ cpuS }) => cpuS);
+  const megabytes = median(runs.map(({ peakKb }) => peakKb / 1_024));
+  return [spreadText(times, 2), runs.length === 0 ? "-" : megabytes.toFixed(0)];
 }

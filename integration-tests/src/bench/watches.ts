@@ -2,10 +2,10 @@
  * `npm run bench -- watches [--resources N --rounds N]`: compares the idle CPU use of a node whose
  * resources are watched with that of an equal node without watches. Needs root.
  */
-import { findNatsServer } from "@quorate/fixtures/nats-server";
-import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
-import { bundlePrograms, installation } from "@quorate/fixtures/installation";
-import { runBenchmarkProgram } from "./run-in-namespaces.ts";
+import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
+import { launch, runProgram } from "./launcher.ts";
+import { printReport } from "./output.ts";
+import { ratioText, sum, table } from "./table.ts";
 import type { WatchCost } from "./watches-ours.ts";
 
 const values = readToolOptions({
@@ -14,26 +14,19 @@ const values = readToolOptions({
 });
 const resources = whole("--resources", values.resources, 1);
 const rounds = whole("--rounds", values.rounds, 1);
-if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
-await findNatsServer(installation.cacheDir);
-bundlePrograms();
-const words = ["--resources", String(resources), "--rounds", String(rounds)];
-const costs = await runBenchmarkProgram<WatchCost>("watches-ours.ts", words);
+const costs = await launch(["namespace"], () =>
+  runProgram<WatchCost>("watches-ours.ts", { resources, rounds }),
+);
 
 const mean = (isWatched: boolean, key: "percent" | "wakes"): number =>
-  costs.filter((cost) => cost.isWatched === isWatched).reduce((sum, cost) => sum + cost[key], 0) /
-  rounds;
-const row = (isWatched: boolean): string =>
-  [
-    `watch=${isWatched}`.padEnd(12),
-    `${mean(isWatched, "percent").toFixed(2).padStart(7)} %`,
-    mean(isWatched, "wakes").toFixed(0).padStart(16),
-  ].join(" ");
-process.stdout.write(`
-An idle node with ${resources} daemons, each monitored once a minute. Agents are not counted.
-
-             of a core   wakes a second
-${row(true)}
-${row(false)}
-ratio        ${(mean(true, "percent") / mean(false, "percent")).toFixed(2).padStart(7)}
-`);
+  sum(costs.filter((cost) => cost.isWatched === isWatched).map((cost) => cost[key])) / rounds;
+const rows = [true, false].map((isWatched) => [
+  `watch=${isWatched}`,
+  mean(isWatched, "percent").toFixed(2),
+  mean(isWatched, "wakes").toFixed(0),
+]);
+const ratio = ratioText(mean(true, "percent"), mean(false, "percent"));
+printReport(
+  `An idle node with ${resources} daemons, each monitored once a minute. Agents are not counted.`,
+  table([["", "% of a core", "wakes a second"], ...rows, ["ratio", ratio]]),
+);

@@ -1,9 +1,8 @@
 /** The few things that the twin does differently for Pacemaker and for Quorate. */
-import { randomBytes } from "node:crypto";
 import { type XmlElement, attribute, makeCib } from "@quorate/cib";
 import { schedule } from "@quorate/scheduler";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
-import { corosyncConf } from "../systemd/takeover/pacemaker-cluster.ts";
+import { formPacemaker, isDcIdle } from "../systemd/machines/pacemaker.ts";
 
 export const SIDES = ["pacemaker", "quorate"] as const;
 export type Side = (typeof SIDES)[number];
@@ -24,18 +23,8 @@ const TOKEN_MS = 5_000;
 const PACEMAKER: ClusterManager = {
   units: "pacemaker corosync",
   versionCommand: "pacemakerd --version | head -1",
-  async form(machines) {
-    const script = `set -e
-printf %s '${corosyncConf(TOKEN_MS)}' > /etc/corosync/corosync.conf
-(umask 077; printf %s '${randomBytes(128).toString("hex")}' > /etc/corosync/authkey)
-systemctl start pacemaker`;
-    await Promise.all(machines.map((machine) => machine.must(script)));
-  },
-  async isIdle(machine, cib) {
-    const dc = `node${attribute(cib, "dc-uuid")}`;
-    const { stdout } = await machine.run(`crmadmin --quiet --timeout 3s --status ${dc} 2>&1`);
-    return stdout.includes("S_IDLE");
-  },
+  form: (machines) => formPacemaker(machines, { totem: { token: TOKEN_MS }, startsAtBoot: false }),
+  isIdle: (machine, cib) => isDcIdle(machine, `node${attribute(cib, "dc-uuid")}`),
 };
 
 const QUORATE: ClusterManager = {

@@ -11,11 +11,10 @@ import {
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type XmlElement, attribute, parseXml } from "@quorate/cib";
-import { images } from "../systemd/machines/images.ts";
 import type { SystemdMachine } from "../systemd/machines/machine.ts";
 import { setForwarding } from "../systemd/machines/network.ts";
-import { LAYER } from "../systemd/machines/overlay.ts";
-import { type SystemdMachines, makeSystemdMachines } from "../systemd/machines/systemd-machines.ts";
+import { makePacemakerMachines } from "../systemd/machines/pacemaker.ts";
+import type { SystemdMachines } from "../systemd/machines/systemd-machines.ts";
 import { until } from "../testbed/until.ts";
 import { CallLog } from "./call-log.ts";
 import type { ClusterManager } from "./cluster-managers.ts";
@@ -57,8 +56,7 @@ export class TwinCluster {
   #bootsBefore: readonly number[] = [];
 
   static async start(manager: ClusterManager): Promise<TwinCluster> {
-    const extraLayer = join(images()?.pacemaker ?? "", LAYER);
-    const rack = await makeSystemdMachines({ machines: NODES.length, extraLayer });
+    const rack = await makePacemakerMachines({ machines: NODES.length });
     const cluster = new TwinCluster(rack, manager);
     try {
       await cluster.#form();

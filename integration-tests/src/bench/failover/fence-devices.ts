@@ -5,12 +5,16 @@
  */
 import { startRedfishServer } from "@quorate/fixtures/redfish-server";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
+import { makePacemakerMachines } from "../../systemd/machines/pacemaker.ts";
 import { type Outlet, startPowerSwitch } from "../../systemd/machines/power-switch.ts";
+import type { SystemdMachines } from "../../systemd/machines/systemd-machines.ts";
 import { BRIDGE, ip } from "../../testbed/bridge.ts";
 import { type Device, REQUEST_MS } from "./rows.ts";
 
 const DEVICE_ADDRESS = "10.77.0.200";
 const LOGIN = { user: "admin", password: "benchmark" } as const;
+
+type RedfishType = "redfish" | "fence_redfish";
 
 export interface FenceDevice {
   readonly id: string;
@@ -26,10 +30,21 @@ export interface FenceDevices {
   restorePower(): Promise<void>;
 }
 
-/** The servers run until the process exits. */
-export async function startFenceDevices(
+/** Boots machines behind these devices. All of them run until the process exits. */
+export async function bootMachines(
+  count: number,
+  redfishType: RedfishType = "fence_redfish",
+): Promise<{ rack: SystemdMachines; machines: readonly SystemdMachine[]; devices: FenceDevices }> {
+  const rack = await makePacemakerMachines({ machines: count, dataDisks: true });
+  const machines = [...rack.machines.values()];
+  const devices = await startFenceDevices(machines, redfishType);
+  await devices.restorePower();
+  return { rack, machines, devices };
+}
+
+async function startFenceDevices(
   machines: readonly SystemdMachine[],
-  redfishType: "redfish" | "fence_redfish",
+  redfishType: RedfishType,
 ): Promise<FenceDevices> {
   await ip("addr", "add", `${DEVICE_ADDRESS}/24`, "dev", BRIDGE);
   const outlets = new Map(machines.map((machine) => [machine.name, outletOf(machine)]));

@@ -5,7 +5,8 @@ import {
   usage,
   whole,
 } from "../../../../scripts/parse-dev-script-options.ts";
-import { commitsOf } from "./packages.ts";
+import { say } from "../output.ts";
+import { commitsOf } from "../packages.ts";
 import type { Plan } from "./rounds.ts";
 import { ROWS, ROW_FAMILIES, type Row, VICTIMS, selectRows } from "./rows.ts";
 import type { Column } from "./samples.ts";
@@ -73,8 +74,8 @@ export function readOptions(): Options {
   }
   const cases = values.cases === undefined ? null : listOf("--cases", values.cases, CASES);
   if (whole("--colds", values.colds, 0) > 0 || cases?.includes("rest") === true)
-    warn("Cold starts and idle cost are measured by: npm run bench -- cluster --rows cold,rest");
-  if (values.peer !== undefined) warn("--peer has no effect: Pacemaker comes from Debian.");
+    say("Cold starts and idle cost are measured by: npm run bench -- cluster --rows cold,rest");
+  if (values.peer !== undefined) say("--peer has no effect: Pacemaker comes from Debian.");
   const rows = selectRows({
     cases,
     devices: listOf("--devices", values.devices, DEVICES),
@@ -116,8 +117,4 @@ function toleranceOf(text: string): number {
   if (count >= TOLERANCE_S_MIN && count <= TOLERANCE_S_MAX) return count * 1_000;
   const range = `from ${TOLERANCE_S_MIN}s to ${TOLERANCE_S_MAX}s`;
   return usage(`--pause-tolerance is whole seconds ${range}; not "${text}"`);
-}
-
-function warn(text: string): void {
-  process.stderr.write(`${text}\n`);
 }

@@ -37,9 +37,9 @@ test("a line shows medians, ratios to Pacemaker and ranges", () => {
     ...[12_000, 13_000, 12_500].map((ms) => run(PACEMAKER, "panic", ms)),
     ...[1_000, 4_000, 1_250].map((ms) => run(OWN, "panic", ms)),
   ];
-  expect(renderReport(reportOf(samples))).toContain(`
-kernel panic                       12.50            -      -         1.25   0.10
-                             12.00-13.00                        1.00-4.00
+  expect(renderReport(reportOf(samples)).replaceAll(/ +/g, " ")).toContain(`
+kernel panic 12.50 - - 1.25 0.10
+ 12.00-13.00 1.00-4.00
 `);
 });
 

@@ -1,5 +1,5 @@
 /** Turns the samples of the failover benchmark into medians, ratios and goals. */
-import { median } from "../median.ts";
+import { type Summary, median, summarize } from "../table.ts";
 import { JUST_ABOVE, JUST_BELOW, type PauseLimit, pauseLimit } from "./pause-search.ts";
 import { type Row, isResourceFault } from "./rows.ts";
 import { type Column, type Sample, type Times, columnName, isSameColumn } from "./samples.ts";
@@ -11,11 +11,7 @@ export interface Setting {
 }
 
 /** The runs of one column, in ms. */
-export interface Cell extends Column {
-  readonly median: number;
-  readonly min: number;
-  readonly max: number;
-  readonly count: number;
+export interface Cell extends Column, Summary {
   /** The median divided by Pacemaker's. */
   readonly ratioToPacemaker: number | null;
   /** The median divided by the lowest among the commits of `--against` with the same agents. */
@@ -105,10 +101,7 @@ function lineOf(
     return [
       {
         ...column,
-        median: median(values),
-        min: Math.min(...values),
-        max: Math.max(...values),
-        count: values.length,
+        ...summarize(values),
         ratioToPacemaker: ratioTo({ system: "pacemaker", agents: "heartbeat" }),
         ratioToCommit: toCommits.length === 0 ? null : Math.max(...toCommits),
       },

@@ -4,17 +4,19 @@
  * is measured.
  */
 import { reasonOf } from "@quorate/core";
-import type { ClusterProcess } from "./cluster-process.ts";
+import type { PrivateProcess } from "../../testbed/private-process.ts";
 import { searchPauseLimit } from "./pause-search.ts";
 import { type Fault, type Row, isResourceFault } from "./rows.ts";
 import type { Column, Sample } from "./samples.ts";
 import { MEMBERS } from "./site.ts";
-import type { Outcome } from "./trials.ts";
+import type { Outcome, Trials } from "./trials.ts";
 
 /** Separates the faults of two columns, so that their recoveries do not coincide. */
 const STAGGER_MS = 3_000;
 /** Covers the period of both managers' heartbeats. */
 const HEARTBEAT_WINDOW_MS = 1_000;
+
+type ClusterProcess = PrivateProcess<Trials>;
 
 export interface Plan {
   /** The slowest first. */
@@ -67,7 +69,7 @@ async function runOn(
     return failed;
   }
   async function prepare(row: Row): Promise<void> {
-    for (const column of await onAll(`before ${row.title}`, (one) => one.prepare(row))) {
+    for (const column of await onAll(`before ${row.title}`, (one) => one.call("prepare", row))) {
       await clusters.get(column)?.close();
       clusters.delete(column);
     }
@@ -79,7 +81,7 @@ async function runOn(
     ports.onProgress("fencing a node once, so that the time of an `off` is known");
     await prepare(first);
     await onAll("first fencing", (cluster, _column, position) =>
-      cluster.measure({ fault: "frozen", delayMs: position * STAGGER_MS }),
+      cluster.call("measure", { fault: "frozen", delayMs: position * STAGGER_MS }),
     );
   }
   for (const [at, row] of rounds.entries()) {
@@ -90,15 +92,15 @@ async function runOn(
     const delays = faultDelays(row.fault, { phase, columns: clusters.size });
     await onAll(row.title, async (cluster, column, position) => {
       const trial = { fault: row.fault, delayMs: delays[position]! };
-      const { times, timeline } = await cluster.measure(trial);
+      const { times, timeline } = await cluster.call("measure", trial);
       ports.onSample({ ...column, kind: "outage", row: row.id, ...times }, timeline);
     });
   }
   if (searchSteps === null) return;
   await onAll("pause", (cluster, column) =>
     searchPauseLimit({ toleranceMs, steps: searchSteps }, async (pauseMs) => {
-      await cluster.prepare({ fault: "frozen", device: "quick", victim: "non-dc" });
-      const survived = await cluster.survivesPause(pauseMs);
+      await cluster.call("prepare", { fault: "frozen", device: "quick", victim: "non-dc" });
+      const survived = await cluster.call("survivesPause", pauseMs);
       ports.onSample({ ...column, kind: "pause", pauseMs, survived });
       return survived;
     }),

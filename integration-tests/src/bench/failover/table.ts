@@ -1,13 +1,10 @@
 /** The failover benchmark's report as tables of at most 80 columns. */
+import { ratioText, seconds, table } from "../table.ts";
 import { CLIENT_INTERVAL_MS } from "./client.ts";
 import { PACEMAKER_RACE_DELAY_S } from "./pacemaker-manager.ts";
 import type { Cell, Goal, Line, Report } from "./report.ts";
 import { type Column, columnName, isSameColumn } from "./samples.ts";
 
-/** The first column is aligned left, the others right. */
-const LINE_WIDTHS = [27, 13, 13, 7, 13, 7];
-const PAUSE_WIDTHS = [27, 13, 13, 27];
-const GOAL_WIDTHS = [41, 10, 10, 10, 9];
 const STEP_TITLES = { noticedMs: "  until noticed", fencingMs: "  the fencing alone" } as const;
 const AGENT_NAMES = { heartbeat: "Debian's", quorate: "own" } as const;
 
@@ -58,7 +55,7 @@ Quorate with its IPaddr2 and Filesystem, and systemd:nginx.`;
       .map(([, note]) => `- ${note}`)
       .join("\n"),
     ...ofCommit,
-    table(PAUSE_WIDTHS, [
+    table([
       ["Longest pause", "survived", "fenced", `tolerance of ${toleranceMs / 1_000} s`],
       ...report.pauses.map((pause) => [
         columnName(pause),
@@ -67,10 +64,7 @@ Quorate with its IPaddr2 and Filesystem, and systemd:nginx.`;
         pause.verified ? "verified" : "NOT VERIFIED",
       ]),
     ]),
-    table(GOAL_WIDTHS, [
-      ["Goal", "agents", "median", "at most", "result"],
-      ...report.goals.map(goalCells),
-    ]),
+    table([["Goal", "agents", "median", "at most", "result"], ...report.goals.map(goalCells)]),
     report.errors.map((error) => `Failed: ${error}`).join("\n"),
   ]
     .filter((part) => part !== "")
@@ -92,20 +86,15 @@ function compare(lines: readonly Line[], { head, base, others }: Comparison): st
       seconds(cellOf(base)?.median ?? null),
       ...others
         .map(cellOf)
-        .flatMap((cell) => [seconds(cell?.median ?? null), ratioOf(cell, cellOf(base))]),
+        .flatMap((cell) => [
+          seconds(cell?.median ?? null),
+          ratioText(cell?.median, cellOf(base)?.median),
+        ]),
     ];
     const ranges = [rangeOf(cellOf(base)), ...others.flatMap((one) => [rangeOf(cellOf(one)), ""])];
     return ranges.join("") === "" ? [medians] : [medians, ["", ...ranges]];
   });
-  return table(LINE_WIDTHS, [head, ...texts]);
-}
-
-/** Formats a table whose first line is the heading. Returns "" if there are no other lines. */
-export function table(widths: readonly number[], lines: readonly (readonly string[])[]): string {
-  if (lines.length < 2) return "";
-  const pad = (cell: string, column: number): string =>
-    column === 0 ? cell.padEnd(widths[0]!) : ` ${cell}`.padStart(widths[column]!);
-  return lines.map((cells) => cells.map(pad).join("").trimEnd()).join("\n");
+  return table([head, ...texts]);
 }
 
 function goalCells({ title, agents, unit, value, limit, met }: Goal): string[] {
@@ -114,14 +103,6 @@ function goalCells({ title, agents, unit, value, limit, met }: Goal): string[] {
   return [title, AGENT_NAMES[agents], text(value), text(limit), met ? "met" : "MISSED"];
 }
 
-function ratioOf(cell: Cell | undefined, base: Cell | undefined): string {
-  return cell === undefined || base === undefined ? "-" : (cell.median / base.median).toFixed(2);
-}
-
 function rangeOf(cell: Cell | undefined): string {
   return cell === undefined || cell.count < 2 ? "" : `${seconds(cell.min)}-${seconds(cell.max)}`;
-}
-
-export function seconds(ms: number | null): string {
-  return ms === null ? "-" : (ms / 1_000).toFixed(2);
 }

@@ -1,17 +1,14 @@
-/** The trials on one cluster. The procedure is the same for both cluster managers. */
-import { join } from "node:path";
+/** The process of one cluster. The procedure is the same for both cluster managers. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { observe } from "../../systemd/machines/observed-cluster.ts";
-import { images } from "../../systemd/machines/images.ts";
-import { LAYER } from "../../systemd/machines/overlay.ts";
-import { makeSystemdMachines } from "../../systemd/machines/systemd-machines.ts";
+import { serveCalls } from "../../testbed/private-process.ts";
 import { until } from "../../testbed/until.ts";
+import { hasFile } from "../packages.ts";
 import { awaitPage } from "./client.ts";
 import { duringFault } from "./faults.ts";
-import { type FenceDevice, startFenceDevices } from "./fence-devices.ts";
+import { type FenceDevice, bootMachines } from "./fence-devices.ts";
 import { type Entry, type Steps, WAIT } from "./manager.ts";
 import { startPacemaker } from "./pacemaker-manager.ts";
-import { hasFile } from "./packages.ts";
 import { startQuorate } from "./quorate-manager.ts";
 import { type Fault, type Row, isResourceFault } from "./rows.ts";
 import type { Column, Times } from "./samples.ts";
@@ -47,16 +44,12 @@ export interface Trials {
 }
 
 /** Boots the machines, and sets the cluster up. They run until the process exits. */
-export async function startTrials(options: ClusterOptions): Promise<Trials> {
+async function startTrials(options: ClusterOptions): Promise<Trials> {
   const { system, commit, agents, nodes, toleranceMs } = options;
-  // Pacemaker's layer also has Debian's fence agents
-  const extraLayer = join(images()?.pacemaker ?? "", LAYER);
-  const rack = await makeSystemdMachines({ machines: nodes, extraLayer, dataDisks: true });
-  const machines = [...rack.machines.values()];
   const hasOwnDriver =
     agents === "quorate" && (commit === undefined || hasFile(commit, REDFISH_DRIVER));
-  const devices = await startFenceDevices(machines, hasOwnDriver ? "redfish" : "fence_redfish");
-  await devices.restorePower();
+  const redfishType = hasOwnDriver ? "redfish" : "fence_redfish";
+  const { rack, machines, devices } = await bootMachines(nodes, redfishType);
   const site = { toleranceMs, resources: resourceDefinitions(agents) };
   const startObserved = async (): ReturnType<typeof startQuorate> => {
     const cluster = observe(rack);
@@ -133,3 +126,5 @@ export async function startTrials(options: ClusterOptions): Promise<Trials> {
 function between(fromMs: number | null, toMs: number | null): number | null {
   return fromMs === null || toMs === null ? null : toMs - fromMs;
 }
+
+serveCalls(startTrials);

@@ -1,12 +1,12 @@
 /**
- * Measures a Quorate cluster of five nodes, as in the demo. run-plan-on-cluster.ts starts this
+ * Measures a Quorate cluster of five nodes, as in the demo. cluster-measurements.ts starts this
  * program in private namespaces. `--witnesses N` adds nodes that only vote.
  */
 import { execFile } from "node:child_process";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { whole, readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
+import { readToolOptions, whole } from "../../../../scripts/parse-dev-script-options.ts";
 import { installation } from "@quorate/fixtures/installation";
 import { startTestCluster } from "../../testbed/test-cluster.ts";
 import { until } from "../../testbed/until.ts";
@@ -53,7 +53,7 @@ try {
   cluster.owners.stop();
   if (plan.idleMeasurements.length > 0) await sleep(IDLE_WARM_UP_MS);
   for (const kind of plan.idleMeasurements) await measurements[kind]();
-  await runTrials(underTest(), plan);
+  await runTrials(underTest(), plan.failovers);
   for (let cold = 0; cold < plan.colds; cold++) await coldStart();
 } finally {
   await cluster.close();
@@ -81,7 +81,7 @@ function underTest(): ClusterUnderTest {
         cluster.events.find({ type, node, after })[0]?.atMs ?? null;
       const startOf = (resource: string): number | null =>
         cluster.events.find({ type: "resource.started", resource, after })[0]?.atMs ?? null;
-      return () => ({
+      return async () => ({
         noticedMs: at("node.lost"),
         confirmedMs: at("fencing.succeeded"),
         lastMs: lastStart(groups, startOf),

@@ -33,9 +33,8 @@ export type Sample =
   | { readonly kind: "cold"; readonly runningMs: number }
   /** Percent of a core that the daemons of an idle node use. */
   | { readonly kind: "rest"; readonly daemonsPercent: number }
-  /** The duration of one run of `quorate status -1`. */
-  | { readonly kind: "status"; readonly tookMs: number }
-  | { readonly kind: "error"; readonly message: string };
+  /** The duration of `quorate status -1`, of the median change, or of starting all dummies. */
+  | { readonly kind: "status" | "change" | "dummies"; readonly tookMs: number };
 
 export function print(sample: Sample): void {
   process.stdout.write(`${JSON.stringify(sample)}\n`);

@@ -1,7 +1,7 @@
 /** Runs the failover trials, with the same procedure for both cluster managers. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../testbed/until.ts";
-import { type Phases, type Plan, print } from "./samples.ts";
+import { type Phases, print } from "./samples.ts";
 
 /** The timeout and poll interval for waiting on either cluster manager. */
 export const WAIT = { timeoutMs: 120_000, pollMs: 100 };
@@ -21,14 +21,14 @@ export interface ClusterUnderTest {
   /** Waits until every node that has power is online and every group runs. */
   settle(): Promise<Placement>;
   /** Call before injecting the fault. Returns a function that reads the failover's progress. */
-  watch(victim: string, groups: readonly number[]): () => Steps;
+  watch(victim: string, groups: readonly number[]): () => Promise<Steps>;
   /** Cuts the power at the power switch. */
   powerOff(node: string): Promise<void>;
   powerOn(node: string): Promise<void>;
 }
 
-export async function runTrials(cluster: ClusterUnderTest, plan: Plan): Promise<void> {
-  for (let round = 0; round < plan.failovers; round++)
+export async function runTrials(cluster: ClusterUnderTest, failovers: number): Promise<void> {
+  for (let round = 0; round < failovers; round++)
     print({ kind: "failover", ...(await failOver(cluster, round)) });
 }
 
@@ -38,8 +38,8 @@ async function failOver(cluster: ClusterUnderTest, round: number): Promise<Phase
   const faultMs = Date.now();
   await cluster.powerOff(victim);
   const what = `the resources of ${victim} to start elsewhere`;
-  const lastMs = await until(what, () => steps().lastMs, WAIT);
-  const { noticedMs, confirmedMs } = steps();
+  const lastMs = await until(what, async () => (await steps()).lastMs, WAIT);
+  const { noticedMs, confirmedMs } = await steps();
   // The fencing may have switched the node on again
   await cluster.powerOff(victim);
   await cluster.settle();

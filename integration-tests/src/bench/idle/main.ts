@@ -4,17 +4,15 @@
  * measurements.ts.
  */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync } from "node:fs";
-import { availableParallelism, cpus, tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
 import { readToolOptions, usage, whole } from "../../../../scripts/parse-dev-script-options.ts";
-import { cleanUpAfter } from "../../clean-up.ts";
-import { makeGroupOfRun } from "../../systemd/machines/control-group.ts";
-import { commitsOf, installPackages } from "../failover/packages.ts";
+import { type PrivateProcess, startPrivateProcess } from "../../testbed/private-process.ts";
 import { type Layout, NODES } from "../installed/web-cluster.ts";
-import { type PrivateProcess, startPrivateProcess } from "../private-process.ts";
+import { launch } from "../launcher.ts";
+import { printReport, say } from "../output.ts";
+import { commitsOf, installPackages, installedVersions } from "../packages.ts";
 import type { Measurements } from "./measurements.ts";
 import { type Column, type Reading, renderTable } from "./table.ts";
 
@@ -25,13 +23,13 @@ const HELP = `npm run bench -- idle [OPTIONS]
   --rest S          seconds until the first status (default: 900); below 240,
                     the figures include work that follows the setup
 `;
-const PROGRAM = join(import.meta.dirname, "cluster-main.ts");
+const PROGRAM = join(import.meta.dirname, "measurements.ts");
 const REST_S_MIN = 40;
 /** Covers the first checks of the fence devices, of the nodes and of the readiness. */
 const WARM_UP_MS = 120_000;
 const LOAD_MS = 180_000;
 
-interface Cluster extends Column, PrivateProcess<keyof Measurements> {
+interface Cluster extends Column, PrivateProcess<Measurements> {
   readonly readings: Reading[];
 }
 
@@ -50,36 +48,27 @@ const restMs = 1_000 * whole("--rest", values.rest, REST_S_MIN);
 const warmUpMs = Math.min(WARM_UP_MS, restMs / 2);
 const loadMs = Math.min(LOAD_MS, (restMs - warmUpMs) / 2);
 const syncsMs = restMs - warmUpMs - loadMs;
-if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 if (spawnSync("perf", ["version"]).status !== 0)
   usage("this benchmark counts syncs with perf; install the package linux-perf");
 
 const clusters: Cluster[] = [];
 const errors: string[] = [];
-const runDir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-const cleanUp = cleanUpAfter(runDir);
-try {
-  startClusters();
+await launch(["systemd"], async (runDir) => {
+  startClusters(runDir);
   await onAll("ready");
   if (errors.length === 0) await measure();
-} finally {
   await Promise.all(clusters.map(({ close }) => close()));
-  await cleanUp();
-}
-const intro = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}
-A rest of ${restMs / 1_000} s: syncs in ${syncsMs / 1_000} s,
+});
+const intro = `A rest of ${restMs / 1_000} s: syncs in ${syncsMs / 1_000} s,
 then CPU and wake-ups in ${loadMs / 1_000} s.
 Wake-ups and syncs leave nats-server out.`;
-const table = renderTable(clusters[0]!, clusters.slice(1));
-process.stdout.write(`\n${[intro, table, ...errors].join("\n\n")}\n`);
+printReport(installedVersions(), intro, renderTable(clusters[0]!, clusters.slice(1)), ...errors);
 process.exitCode = errors.length > 0 ? 1 : 0;
 
-function startClusters(): void {
-  if (!makeGroupOfRun(basename(runDir))) usage("this benchmark needs a writable cgroup2");
-  say("building and installing the package");
+function startClusters(runDir: string): void {
   const envOf = installPackages(runDir, commits);
   const start = (name: string, layout: Layout, commit?: string): void => {
-    const child = startPrivateProcess(PROGRAM, { layout }, { runDir, env: envOf(commit) });
+    const child = startPrivateProcess<Measurements>(PROGRAM, { layout }, envOf(commit));
     clusters.push({ ...child, name, readings: [] });
   };
   start("Quorate", "services");
@@ -111,7 +100,7 @@ async function onAll(step: keyof Measurements, argument?: number): Promise<void>
 /** A failed step leaves its figures unknown, and the run continues. */
 async function on(cluster: Cluster, step: keyof Measurements, argument?: number): Promise<void> {
   try {
-    const readings = await cluster.call<readonly Reading[]>(step, argument);
+    const readings = await cluster.call(step, argument);
     cluster.readings.push(...readings);
     for (const { node, figure, value, detail } of readings) {
       const shares = detail === undefined ? "" : ` (${detail})`;
@@ -122,8 +111,4 @@ async function on(cluster: Cluster, step: keyof Measurements, argument?: number)
     errors.push(text);
     say(text);
   }
-}
-
-function say(text: string): void {
-  process.stderr.write(`${String(Math.round(performance.now() / 1_000)).padStart(4)} s  ${text}\n`);
 }

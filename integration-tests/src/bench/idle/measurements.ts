@@ -1,15 +1,17 @@
-/** The measurements on one cluster. The procedure is the same for both cluster managers. */
+/** The process of one cluster. The procedure is the same for both cluster managers. */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { currentGroupOfRun, removeGroup } from "../../systemd/machines/control-group.ts";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
+import { serveCalls } from "../../testbed/private-process.ts";
 import { awaitPage } from "../failover/client.ts";
 import { WAIT } from "../failover/manager.ts";
 import { countThreads } from "../idle-cost.ts";
 import { memoryOf, processesOfUnits } from "../installed/node-cost.ts";
 import { type Layout, startWebCluster } from "../installed/web-cluster.ts";
 import { ageSecondsOf, processorSecondsOf } from "../process-cpu.ts";
+import { sum } from "../table.ts";
 import { countSyncs } from "./sync-count.ts";
 import type { Reading } from "./table.ts";
 
@@ -32,7 +34,7 @@ export interface Measurements {
   coldStart(): Readings;
 }
 
-export async function startMeasurements({ layout }: { layout: Layout }): Promise<Measurements> {
+async function startMeasurements({ layout }: { layout: Layout }): Promise<Measurements> {
   const { machines, manager, units } = await startWebCluster(layout);
   const services = layout === "pacemaker" ? units : SERVICES;
   const statusCommand = layout === "pacemaker" ? "crm_mon --one-shot" : "quorate status";
@@ -145,6 +147,4 @@ function unitSeconds(node: string, units: string): number {
   return sum(times.map(Number)) / 1e6;
 }
 
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
-}
+serveCalls(startMeasurements);

@@ -7,7 +7,7 @@ function syncs(name: string, ...values: number[]): Column {
 
 test("a row has medians, ranges and ratios, and a missing figure is not zero", () => {
   const others = [syncs("abc", 4, 120, 0), syncs("def", 0), syncs("Pacemaker")];
-  expect(renderTable(syncs("Quorate", 1, 0, 9), others)).toContain(
-    "| syncs | 1 (0 - 9) | 4 (0 - 120) | 0.25 | 0 (0 - 0) | - | unknown | - |",
+  expect(renderTable(syncs("Quorate", 1, 0, 9), others).replaceAll(/ {2,}/g, " | ")).toContain(
+    "syncs | 1 (0-9) | 4 (0-120) | 0.25 | 0 | - | - | -\n",
   );
 });

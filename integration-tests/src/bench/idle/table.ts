@@ -1,5 +1,5 @@
 /** Renders the readings of all nodes as medians, ranges and ratios. */
-import { median } from "../median.ts";
+import { median, ratioText, spreadText, table } from "../table.ts";
 
 export type Figure =
   | "percent"
@@ -42,20 +42,8 @@ export function renderTable(ours: Column, others: readonly Column[]): string {
     const own = valuesOf(ours);
     const compared = others
       .map(valuesOf)
-      .flatMap((its) => [cellOf(its, digits), ratioOf(own, its)]);
-    return [title, cellOf(own, digits), ...compared];
+      .flatMap((its) => [spreadText(its, digits), ratioText(median(own), median(its))]);
+    return [title, spreadText(own, digits), ...compared];
   });
-  const lines = [head, head.map(() => "---"), ...rows];
-  return lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
-}
-
-function cellOf(values: readonly number[], digits: number): string {
-  if (values.length === 0) return "unknown";
-  const range = [Math.min(...values), Math.max(...values)].map((one) => one.toFixed(digits));
-  return `${median(values).toFixed(digits)} (${range.join(" - ")})`;
-}
-
-function ratioOf(ours: readonly number[], theirs: readonly number[]): string {
-  if (ours.length === 0 || theirs.length === 0 || median(theirs) === 0) return "-";
-  return (median(ours) / median(theirs)).toFixed(2);
+  return table([head, ...rows]);
 }

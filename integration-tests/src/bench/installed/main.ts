@@ -1,10 +1,11 @@
 /**
- * `main.ts LAYOUT`: sets up three Debian machines, and prints the cost of each node as JSON lines,
- * first idle and then with a client. cluster-measurements.ts runs it in private namespaces.
+ * `main.ts --layout NAME`: sets up three Debian machines, and prints the cost of each node as JSON
+ * lines, first idle and then with a client. cluster-measurements.ts runs it in private namespaces.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
 import { currentGroupOfRun } from "../../systemd/machines/control-group.ts";
 import { ADDRESS } from "../../systemd/machines/node-config-files.ts";
 import { startPollingClient } from "../../systemd/machines/polling-client.ts";
@@ -28,7 +29,8 @@ const WATCHED_MS = 40_000;
 /** Lets the clients' first connections pass, and the code that they need be compiled. */
 const CLIENT_WARM_UP_MS = 10_000;
 
-const { machines, units } = await startWebCluster(process.argv[2] as Layout);
+const { layout } = readToolOptions({ layout: { type: "string" } });
+const { machines, units } = await startWebCluster(layout as Layout);
 
 await sleep(IDLE_WARM_UP_MS);
 await measure("idle");

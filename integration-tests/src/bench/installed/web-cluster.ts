@@ -1,14 +1,8 @@
 /** Three Debian machines that run an address, a file system and nginx, with a fence device. */
-import { join } from "node:path";
-import { images } from "../../systemd/machines/images.ts";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
 import { observe } from "../../systemd/machines/observed-cluster.ts";
-import { LAYER } from "../../systemd/machines/overlay.ts";
-import {
-  type SystemdMachines,
-  makeSystemdMachines,
-} from "../../systemd/machines/systemd-machines.ts";
-import { startFenceDevices } from "../failover/fence-devices.ts";
+import type { SystemdMachines } from "../../systemd/machines/systemd-machines.ts";
+import { bootMachines } from "../failover/fence-devices.ts";
 import type { Manager } from "../failover/manager.ts";
 import { startPacemaker } from "../failover/pacemaker-manager.ts";
 import { startQuorate } from "../failover/quorate-manager.ts";
@@ -28,11 +22,7 @@ const TOLERANCE_MS = 10_000;
 
 /** Resolves when the resources run. The machines run until the process exits. */
 export async function startWebCluster(layout: Layout): Promise<WebCluster> {
-  const extraLayer = join(images()?.pacemaker ?? "", LAYER);
-  const rack = await makeSystemdMachines({ machines: NODES, extraLayer, dataDisks: true });
-  const machines = [...rack.machines.values()];
-  const devices = await startFenceDevices(machines, "fence_redfish");
-  await devices.restorePower();
+  const { rack, machines, devices } = await bootMachines(NODES);
   const manager = await startManager(rack, layout);
   for (const device of devices.select("quick")) await manager.addDevice(device);
   await manager.settle();

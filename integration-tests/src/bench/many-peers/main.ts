@@ -1,5 +1,5 @@
 /**
- * Measures one real node among many emulated nodes. `runBenchmarkProgram` starts this program in
+ * Measures one real node among many emulated nodes. `runProgram` starts this program in
  * private namespaces: `node main.ts --nodes 64 --seconds 20`. The measurements are the real node's
  * idle CPU use as DC and as follower, and how soon the DC reports a lost node. Prints one JSON line
  * per measurement.

@@ -3,48 +3,40 @@
  * Debian's Patroni. Needs root. Exits with 1 if a trial failed or lost a row; a missed goal is only
  * reported. Read next: trials.ts.
  */
-import { mkdtempSync, writeFileSync } from "node:fs";
-import { availableParallelism, cpus, tmpdir } from "node:os";
-import { basename, join, resolve } from "node:path";
+import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
 import { DEBIAN_12 } from "@quorate/fixtures/debian-release";
-import { orUsage, usage } from "../../../../scripts/parse-dev-script-options.ts";
-import { cleanUpAfter } from "../../clean-up.ts";
-import { makeGroupOfRun } from "../../systemd/machines/control-group.ts";
-import { seconds } from "../failover/table.ts";
-import { type PrivateProcess, startPrivateProcess } from "../private-process.ts";
+import { orUsage } from "../../../../scripts/parse-dev-script-options.ts";
+import { type PrivateProcess, startPrivateProcess } from "../../testbed/private-process.ts";
+import { launch } from "../launcher.ts";
+import { HARDWARE, saveJson, say } from "../output.ts";
+import { seconds } from "../table.ts";
 import { buildImages } from "./images.ts";
 import { readOptions } from "./options.ts";
 import type { Outcome, Results, Sample, System } from "./samples.ts";
 import { isValid, renderResults } from "./table.ts";
 import type { ClusterOptions, Trial, Trials } from "./trials.ts";
 
-const PROGRAM = join(import.meta.dirname, "cluster-main.ts");
+const PROGRAM = join(import.meta.dirname, "trials.ts");
 
 const { cases, systems, runs, patroniTimeouts, showsTimeline, output } = readOptions();
-if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
-const machine = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
-const results: Results = { machine, settings: {}, samples: [], errors: [] };
-const clusters = new Map<System, PrivateProcess<keyof Trials>>();
+const results: Results = { machine: HARDWARE, settings: {}, samples: [], errors: [] };
+const clusters = new Map<System, PrivateProcess<Trials>>();
+const save = (): void => saveJson(output, results);
 orUsage(save);
 
-const runDir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-const cleanUp = cleanUpAfter(runDir);
-try {
-  await startClusters();
+await launch(["systemd"], async (runDir) => {
+  await startClusters(runDir);
   for (const fault of cases) {
     // The runs divide the period evenly, so that a few of them give its true median
     for (let run = 0; run < runs; run += 1) await runRound({ fault, phase: (run + 0.5) / runs });
   }
-} finally {
   await Promise.all([...clusters.values()].map((cluster) => cluster.close()));
-  await cleanUp();
-}
+});
 process.stdout.write(`\n${renderResults(results)}\n`);
 process.exitCode = isValid(results) ? 0 : 1;
 
-async function startClusters(): Promise<void> {
-  if (!makeGroupOfRun(basename(runDir))) usage("this benchmark needs a writable cgroup2");
+async function startClusters(runDir: string): Promise<void> {
   // Patroni's configuration names the PostgreSQL of this release
   process.env["QUORATE_TEST_DEBIAN"] = DEBIAN_12.version;
   say("building and installing the package");
@@ -52,7 +44,7 @@ async function startClusters(): Promise<void> {
   say("starting the clusters");
   const starts = systems.map(async (system) => {
     const options: ClusterOptions = { system, patroniTimeouts };
-    clusters.set(system, startPrivateProcess(PROGRAM, options, { runDir, env: process.env }));
+    clusters.set(system, startPrivateProcess(PROGRAM, options));
     const settings = await call<string>(system, "settings");
     if (settings !== null) results.settings[system] = settings;
   });
@@ -73,7 +65,7 @@ async function call<T>(system: System, method: keyof Trials, trial?: Trial): Pro
   const cluster = clusters.get(system);
   if (cluster === undefined) return null;
   try {
-    return await cluster.call<T>(method, trial);
+    return (await cluster.call(method, trial)) as T;
   } catch (error) {
     const message = `${system}, ${trial?.fault ?? "before a trial"}: ${reasonOf(error)}`;
     results.errors.push(message);
@@ -89,19 +81,8 @@ function record(sample: Sample): void {
   const { system, fault, outageMs, lostRows, timeline } = sample;
   results.samples.push(sample);
   save();
-  say(`${system}, ${fault}: ${seconds(outageMs)} s, ${lostRows} rows lost`);
-  if (!showsTimeline) return;
-  for (const { atMs, text } of timeline)
-    process.stderr.write(`${seconds(atMs).padStart(14)} ${text}\n`);
-}
-
-function say(text: string): void {
-  process.stderr.write(`${process.uptime().toFixed(0).padStart(4)} s  ${text}\n`);
-}
-
-function save(): void {
-  if (output === null) return;
-  // npm runs a script in the project's directory
-  const path = resolve(process.env["INIT_CWD"] ?? ".", output);
-  writeFileSync(path, `${JSON.stringify(results, null, 2)}\n`);
+  say(
+    `${system}, ${fault}: ${seconds(outageMs)} s, ${lostRows} rows lost`,
+    showsTimeline ? timeline : [],
+  );
 }

@@ -18,7 +18,7 @@ test.each([
   { ms: 12_000, want: "12.00 0.60 0.5: MISSED" },
 ])("the goal compares the medians: $want", ({ ms, want }) => {
   const text = render([...PATRONI, powerCut("quorate", ms)]);
-  expect(text).toContain(`power cut 20.00 (18.00 - 30.00) ${want}`);
+  expect(text).toContain(`power cut 20.00 (18.00-30.00) ${want}`);
 });
 
 test("a run that lost a row meets no goal", () => {

@@ -1,10 +1,8 @@
 /** The results of the PostgreSQL benchmark as text. */
-import { seconds, table } from "../failover/table.ts";
-import { median } from "../median.ts";
+import { median, spreadText, table } from "../table.ts";
 import { COMMIT_INTERVAL_MS } from "./outage.ts";
 import { CASES, type Case, type Results, SYSTEMS, type Sample } from "./samples.ts";
 
-const WIDTHS = [14, 22, 22, 7, 13];
 /** `goal` is the highest ratio of Quorate's median to Patroni's. */
 const ROWS: Readonly<Record<Case, { title: string; goal: number | null }>> = {
   kill: { title: "server killed", goal: 1 },
@@ -26,7 +24,7 @@ export function renderResults(results: Results): string {
     machine,
     `Seconds without a commit, for a client that tries every ${COMMIT_INTERVAL_MS} ms: median (range)`,
     "",
-    table(WIDTHS, [head, ...cases.map((fault) => cellsOf(fault, results))]),
+    table([head, ...cases.map((fault) => cellsOf(fault, results))]),
     "",
     ...SYSTEMS.filter((name) => name in settings).flatMap((name) => [
       settings[name],
@@ -40,19 +38,13 @@ function cellsOf(fault: Case, results: Results): readonly string[] {
   const { title, goal } = ROWS[fault];
   const samples = results.samples.filter((sample) => sample.fault === fault);
   const [patroni = [], quorate = []] = SYSTEMS.map((name) =>
-    samples.filter(({ system }) => system === name).map(({ outageMs }) => outageMs),
+    samples.filter(({ system }) => system === name).map(({ outageMs }) => outageMs / 1_000),
   );
   const ratio = median(quorate) / median(patroni);
-  const cells = [title, figureOf(patroni), figureOf(quorate)];
+  const cells = [title, spreadText(patroni, 2), spreadText(quorate, 2)];
   if (Number.isNaN(ratio)) return [...cells, "-", "-"];
   if (goal === null || !isValid(results)) return [...cells, ratio.toFixed(2), "-"];
   return [...cells, ratio.toFixed(2), `${goal.toFixed(1)}: ${ratio <= goal ? "met" : "MISSED"}`];
-}
-
-function figureOf(times: readonly number[]): string {
-  if (times.length < 2) return seconds(times[0] ?? null);
-  const range = `${seconds(Math.min(...times))} - ${seconds(Math.max(...times))}`;
-  return `${seconds(median(times))} (${range})`;
 }
 
 function lossOf(samples: readonly Sample[]): string {

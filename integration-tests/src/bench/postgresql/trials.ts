@@ -1,5 +1,6 @@
-/** The trials on one cluster. The procedure is the same for both managers. */
+/** The process of one cluster. The procedure is the same for both managers. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { serveCalls } from "../../testbed/private-process.ts";
 import { until } from "../../testbed/until.ts";
 import { duringFault } from "../failover/faults.ts";
 import { type Entry, WAIT } from "../failover/manager.ts";
@@ -35,7 +36,7 @@ export interface Trials {
 }
 
 /** Boots the machines, and starts the database and its client. They run until the process exits. */
-export async function startTrials({ system, patroniTimeouts }: ClusterOptions): Promise<Trials> {
+async function startTrials({ system, patroniTimeouts }: ClusterOptions): Promise<Trials> {
   const database = await (system === "patroni" ? startPatroni(patroniTimeouts) : startQuorate());
   const { rack } = database;
   const firstPrimary = rack.machine((await settle(database)).primary);
@@ -116,3 +117,5 @@ function clientEntries({ fromMs, toMs }: Gap): readonly Entry[] {
     { atMs: toMs, text: "client: commits again" },
   ];
 }
+
+serveCalls(startTrials);

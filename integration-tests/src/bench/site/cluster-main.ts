@@ -1,5 +1,6 @@
-/** `cluster-main.ts PLAN`: measures one cluster, and prints each sample as a line of JSON. */
+/** `cluster-main.ts --plan JSON`: measures one cluster, and prints each sample as a JSON line. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
 import { until } from "../../testbed/until.ts";
 import { startPacemakerSite, startQuorateSite } from "./managers.ts";
@@ -13,7 +14,7 @@ const POLL_MS = 100;
 /** Lets a manager notice a change before it is asked whether it is idle. */
 const REST_MS = 1_000;
 
-const plan = JSON.parse(process.argv[2] ?? "") as Plan;
+const plan = JSON.parse(readToolOptions({ plan: { type: "string" } }).plan ?? "") as Plan;
 const { system, commit, targets: size, rows, limitMs, isEased } = plan;
 const isQuorate = system !== "pacemaker";
 const rack = await startRack();

@@ -3,20 +3,11 @@
  * installed package and with Debian's Pacemaker. Needs root. Exits with 1 if a measurement failed;
  * a missed goal is only reported. Read next: plan.ts, then cluster-main.ts.
  */
-import { mkdirSync, mkdtempSync } from "node:fs";
-import { availableParallelism, cpus, tmpdir } from "node:os";
-import { basename, join } from "node:path";
 import { reasonOf } from "@quorate/core";
-import {
-  oneOf,
-  readToolOptions,
-  usage,
-  whole,
-} from "../../../../scripts/parse-dev-script-options.ts";
-import { cleanUpAfter } from "../../clean-up.ts";
-import { currentGroupOfRun, makeGroupOfRun } from "../../systemd/machines/control-group.ts";
-import { commitsOf, installPackages } from "../failover/packages.ts";
-import { runBenchmarkProgram } from "../run-in-namespaces.ts";
+import { oneOf, readToolOptions, whole } from "../../../../scripts/parse-dev-script-options.ts";
+import { SIGNALS, launch, runProgram } from "../launcher.ts";
+import { printReport, say } from "../output.ts";
+import { commitsOf, installPackages, installedVersions } from "../packages.ts";
 import { type Plan, ROWS, type Sample, type Selection, easedPlan, plansOf } from "./plan.ts";
 import { goalLines, renderComparison, renderTable, sampleText } from "./table.ts";
 
@@ -65,46 +56,33 @@ const selection: Selection = {
   commits: commitsOf(values.against),
 };
 const runs = whole("--runs", values.runs, 1);
-if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 
 const samples: Sample[] = [];
 // A signal must end the whole run, and not just the current cluster
-for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, interrupt);
+for (const signal of SIGNALS) process.once(signal, interrupt);
 let isInterrupted = false;
-const runDir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-const cleanUp = cleanUpAfter(runDir);
-try {
-  await measureAll();
-} finally {
-  await cleanUp();
-}
-const machine = `${availableParallelism()} cores, ${cpus()[0]?.model.trim() ?? "unknown processor"}`;
+await launch(["systemd"], measureAll);
 const goals = goalLines(samples, selection).join("\n");
 const comparison = selection.commits.map((commit) => renderComparison(samples, commit));
-process.stdout.write(`\n${[machine, renderTable(samples), ...comparison, goals].join("\n\n")}\n`);
+printReport(installedVersions(), renderTable(samples), ...comparison, goals);
 
-async function measureAll(): Promise<void> {
-  if (!makeGroupOfRun(basename(runDir))) usage("this benchmark needs a writable cgroup2");
-  const group = currentGroupOfRun();
-  say("building and installing the package");
+async function measureAll(runDir: string): Promise<void> {
   const envOf = installPackages(runDir, selection.commits);
   const plans = Array.from({ length: runs }, (_, run) => plansOf(selection, run)).flat();
-  for (const [at, plan] of plans.entries()) {
+  for (const plan of plans) {
     Object.assign(process.env, envOf(plan.commit));
-    const eased = easedPlan(plan, await measure(plan, join(group, `cluster-${at}`)));
-    if (eased !== null) await measure(eased, join(group, `eased-${at}`));
+    const eased = easedPlan(plan, await measure(plan));
+    if (eased !== null) await measure(eased);
   }
 }
 
-/** Runs one cluster in a new control group. Its samples count even if it fails later. */
-async function measure(plan: Plan, group: string): Promise<readonly Sample[]> {
+/** Runs one cluster. Its samples count even if it fails later. */
+async function measure(plan: Plan): Promise<readonly Sample[]> {
   if (isInterrupted) return [];
   const first = samples.length;
-  mkdirSync(group);
-  process.env["QUORATE_CONTROL_GROUP"] = group;
   say(`${plan.commit ?? plan.system}, ${plan.targets} targets: setting up`);
   try {
-    await runBenchmarkProgram<Sample>("site/cluster-main.ts", [JSON.stringify(plan)], (sample) => {
+    await runProgram<Sample>("site/cluster-main.ts", { plan: JSON.stringify(plan) }, (sample) => {
       samples.push(sample);
       say(sampleText(sample));
     });
@@ -118,8 +96,4 @@ async function measure(plan: Plan, group: string): Promise<readonly Sample[]> {
 function interrupt(): void {
   isInterrupted = true;
   process.exitCode = 1;
-}
-
-function say(text: string): void {
-  process.stderr.write(`${String(Math.round(performance.now() / 1_000)).padStart(4)} s  ${text}\n`);
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { connectClient } from "@quorate/client";
 import { initAndJoin } from "../../systemd/machines/init-and-join.ts";
 import type { SystemdMachine } from "../../systemd/machines/machine.ts";
+import { idleDc } from "../../systemd/machines/pacemaker.ts";
 import { startPacemaker } from "../failover/pacemaker-manager.ts";
 import type { Rack } from "./rack.ts";
 import { type Target, asStatements, asXml } from "./targets.ts";
@@ -60,10 +61,8 @@ export async function startPacemakerSite({ machines, devices }: Rack): Promise<S
       return `${buffer} cibadmin --modify --scope configuration --timeout 600 --xml-file site.xml`;
     },
     async idleDc() {
-      const asked = machines.find((one) => one.isOn())!;
-      const dc = (await asked.must("crmadmin --timeout 3s --dc_lookup --quiet")).trim();
-      const state = await asked.must(`crmadmin --timeout 3s --status ${dc} 2>&1`);
-      return state.includes("S_IDLE") ? (machines.find(({ name }) => name === dc) ?? null) : null;
+      const dc = await idleDc(machines.find((one) => one.isOn())!);
+      return machines.find(({ name }) => name === dc) ?? null;
     },
   };
 }

@@ -11,7 +11,7 @@ function load(system: Sample["system"], value: number, more: Partial<Sample> = {
 
 test("a measurement that hit its limit is shown as a bound", () => {
   const table = renderTable([load("quorate", 20_000), load("pacemaker", 180_000, UNFINISHED)]);
-  expect(table).toContain("| load and start | 1000 | 20 s | more than 180 s |");
+  expect(table).toContain("load and start     1000     20 s  more than 180 s");
 });
 
 test("the comparison with a commit has medians, ranges and their ratio", () => {
@@ -21,10 +21,10 @@ test("the comparison with a commit has medians, ranges and their ratio", () => {
     ...[66_000, 90_000, 61_000].map((ms) => load("quorate", ms)),
   ];
   expect(renderComparison(samples, "abc")).toContain(
-    "| 1000 | 60 s (50 s - 70 s) | 66 s (61 s - 90 s) | 1.10 |",
+    "1000  60 s (50 s - 70 s)  66 s (61 s - 90 s)   1.10",
   );
   samples.push(load("quorate", 180_000, UNFINISHED));
-  expect(renderComparison(samples, "abc")).toContain("| unknown |");
+  expect(renderComparison(samples, "abc")).toContain("  unknown");
 });
 
 test("the commit and the checkout take turns to go first", () => {

@@ -1,5 +1,5 @@
 /** Renders the samples as a table, and compares them with the goals. */
-import { median } from "../median.ts";
+import { median, ratioText, table } from "../table.ts";
 import { type Figure, type Sample, type Selection, type System, tenthOf } from "./plan.ts";
 
 const TITLES: Readonly<Record<Figure, string>> = {
@@ -31,10 +31,10 @@ export function renderTable(samples: readonly Sample[]): string {
       const ours = summaryOf(samples, figure, size);
       const theirs = summaryOf(samples, figure, size, "pacemaker");
       if (ours === null && theirs === null) return [];
-      return `| ${TITLES[figure]} | ${size} | ${cellOf(ours)} | ${cellOf(theirs)} |`;
+      return [[TITLES[figure], String(size), cellOf(ours), cellOf(theirs)]];
     }),
   );
-  return ["| | targets | Quorate | Pacemaker |", "| --- | --- | --- | --- |", ...rows].join("\n");
+  return table([["", "targets", "Quorate", "Pacemaker"], ...rows]);
 }
 
 /** Compares the checkout with one commit of `--against`. A bound has no ratio. */
@@ -46,13 +46,12 @@ export function renderComparison(all: readonly Sample[], commit: string): string
       const ours = summaryOf(samples, figure, size);
       if (base === null || ours === null) return [];
       const isBound = base.unfinished !== undefined || ours.unfinished !== undefined;
-      const ratio = isBound ? "unknown" : (ours.value / base.value).toFixed(2);
+      const ratio = isBound ? "unknown" : ratioText(ours.value, base.value);
       const cells = [base, ours].map((one) => cellOf(one) + rangeOf(runsOf(samples, one)));
-      return `| ${TITLES[figure]} | ${size} | ${cells.join(" | ")} | ${ratio} |`;
+      return [[TITLES[figure], String(size), ...cells, ratio]];
     }),
   );
-  const head = [`| | targets | ${commit} | Quorate | ratio |`, "| --- | --- | --- | --- | --- |"];
-  return [...head, ...rows].join("\n");
+  return table([["", "targets", commit, "Quorate", "ratio"], ...rows]);
 }
 
 /** Returns one line for each goal whose figures were measured. */

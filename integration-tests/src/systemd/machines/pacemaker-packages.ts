@@ -1,4 +1,4 @@
-/** Debian's Pacemaker with pcs, Redis and SSH, for tests that take over a running cluster. */
+/** Debian's Pacemaker with pcs, Redis and SSH, for takeovers, the twin and the benchmarks. */
 import { DEBIAN_12, selectedDebian } from "@quorate/fixtures/debian-release";
 import { makeLayer } from "./layer.ts";
 
@@ -10,8 +10,10 @@ const PACKAGES = [
   "redis-server",
   "openssh-server",
   "openssh-client",
-  // For the cluster of two nodes, which runs Pacemaker 2.1
-  ...(selectedDebian() === DEBIAN_12 ? ["fence-agents", "ipmitool", "iputils-ping"] : []),
+  // The cluster of two nodes runs Pacemaker 2.1 with IPMI, and the benchmarks need fence_redfish
+  ...(selectedDebian() === DEBIAN_12
+    ? ["fence-agents", "ipmitool", "iputils-ping"]
+    : ["fence-agents-redfish"]),
 ];
 /** The test configures these before it starts them. */
 const SERVICES = ["pacemaker", "corosync", "pcsd", "redis-server"];

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { STEP_MS, WAIT_MS } from "../docs-page-runner.ts";
+import { pacemakerSettled } from "../machines/pacemaker.ts";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
-import { pacemakerSettled } from "./pacemaker-cluster.ts";
 import { ALERT_LOG, PAIR, type PcsPair, SITE_UNIT, startPcsPair } from "./pcs-pair.ts";
 import { startStrictClients } from "./strict-clients.ts";
 

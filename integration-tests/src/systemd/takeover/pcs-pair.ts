@@ -6,13 +6,17 @@ import { join } from "node:path";
 import { findDebianProgram } from "@quorate/fixtures/debian-programs";
 import { type IpmiSim, startIpmiSim } from "@quorate/fixtures/ipmi-sim";
 import { until } from "../../testbed/until.ts";
-import { images } from "../machines/images.ts";
 import { TEST_ADDRESS } from "../machines/network.ts";
 import { ADDRESS } from "../machines/node-config-files.ts";
-import { LAYER } from "../machines/overlay.ts";
+import {
+  SYSTEM_SECTION,
+  configurePacemaker,
+  makePacemakerMachines,
+  pacemakerSettled,
+} from "../machines/pacemaker.ts";
 import { PAGE } from "../machines/shared-disk.ts";
-import { type SystemdMachines, makeSystemdMachines } from "../machines/systemd-machines.ts";
-import { FENCE_PASSWORD, pacemakerSettled } from "./pacemaker-cluster.ts";
+import type { SystemdMachines } from "../machines/systemd-machines.ts";
+import { FENCE_PASSWORD } from "./pacemaker-cluster.ts";
 
 export interface PcsPair {
   readonly rack: SystemdMachines;
@@ -47,33 +51,26 @@ systemctl enable --now --quiet ssh pcsd`;
 const CLUSTER = `set -e
 pcs host auth ${PAIR.join(" ")} -u hacluster -p hacluster
 pcs cluster setup shop node1 addr=10.77.0.1 node2 addr=10.77.0.2 totem token=10000 --force --enable`;
-/** The machines may not enlarge their socket buffers. */
-const START = `printf 'system {\\n  allow_knet_handle_fallback: yes\\n}\\n' >> /etc/corosync/corosync.conf
+const START = `printf %s '${SYSTEM_SECTION}' >> /etc/corosync/corosync.conf
 pcs cluster start`;
 const bmc = (node: string, at: number): string =>
   `p stonith create bmc-${node} fence_ipmilan ip=${TEST_ADDRESS} ipport=${FIRST_IPMI_PORT + at} \\
   username=admin password=${FENCE_PASSWORD} lanplus=1 cipher=3 pcmk_host_list=${node} \\
   ${at === 0 ? "delay=5" : ""}
 p constraint location bmc-${node} avoids ${node}`;
-/** Pacemaker would take the load of the host for its own, and slow down. */
-const RESOURCES = `set -e
-pcs cluster cib new.xml
-p() { pcs -f new.xml "$@"; }
-p property set dc-deadtime=3s load-threshold=10000%
+const RESOURCES = `p property set dc-deadtime=3s
 ${PAIR.map(bmc).join("\n")}
 p resource create ping ocf:pacemaker:ping host_list=${TEST_ADDRESS} dampen=5s multiplier=1000 clone
 p resource create address ocf:heartbeat:IPaddr2 ip=${ADDRESS} cidr_netmask=24 --group web
 p resource create server systemd:nginx --group web
 p constraint location web rule score=-INFINITY pingd lt 1 or not_defined pingd
 p alert create id=log path=/usr/local/bin/log-alert
-p alert recipient add log value=${ALERT_LOG}
-pcs cluster cib-push new.xml --config`;
+p alert recipient add log value=${ALERT_LOG}`;
 
 export async function startPcsPair(): Promise<PcsPair> {
   const program = await findDebianProgram({ package: "openipmi", name: "ipmi_sim" });
   if (program === null) throw new Error("ipmi_sim is not available");
-  const extraLayer = join(images()?.pacemaker ?? "", LAYER);
-  const rack = await makeSystemdMachines({ machines: PAIR.length, extraLayer });
+  const rack = await makePacemakerMachines({ machines: PAIR.length });
   const bmcs: IpmiSim[] = [];
   const close = async (): Promise<void> => {
     await Promise.all(bmcs.map((one) => one.close()));
@@ -109,10 +106,9 @@ async function setUp(rack: SystemdMachines): Promise<void> {
   await first.must("ssh-keyscan node2 > /root/.ssh/known_hosts");
   await first.must(CLUSTER);
   await Promise.all(machines.map((machine) => machine.must(START)));
-  const shows = (text: RegExp) => async (): Promise<boolean> =>
-    text.test((await first.run("crm_mon -1")).stdout);
-  await until("Pacemaker to have both nodes", shows(/Online: \[ node1 node2 \]/), WAIT);
-  await first.must(RESOURCES);
-  await until("nginx to run", shows(/server\s.*Started/), WAIT);
+  await configurePacemaker(machines, RESOURCES);
+  const isServing = async (): Promise<boolean> =>
+    /server\s.*Started/.test((await first.run("crm_mon -1")).stdout);
+  await until("nginx to run", isServing, WAIT);
   await pacemakerSettled(rack);
 }

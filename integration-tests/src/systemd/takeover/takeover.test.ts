@@ -12,13 +12,9 @@ import {
   makePageReader,
   sectionsOf,
 } from "../docs-page-runner.ts";
+import { pacemakerSettled } from "../machines/pacemaker.ts";
 import { HAS_MACHINES, type SystemdMachines } from "../machines/systemd-machines.ts";
-import {
-  FENCE_PASSWORD,
-  NODES,
-  pacemakerSettled,
-  startPacemakerCluster,
-} from "./pacemaker-cluster.ts";
+import { FENCE_PASSWORD, NODES, startPacemakerCluster } from "./pacemaker-cluster.ts";
 import { startStrictClients } from "./strict-clients.ts";
 
 const SECTIONS = sectionsOf("docs/from-pacemaker.md").filter(({ steps }) => steps.length > 0);

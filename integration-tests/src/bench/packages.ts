@@ -1,10 +1,12 @@
 /** Builds the images of machines with this checkout's package, or with that of a commit. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { usage } from "../../../../scripts/parse-dev-script-options.ts";
-import { makeImages, packProject } from "../../systemd/machines/images.ts";
 import { installation } from "@quorate/fixtures/installation";
+import { usage } from "../../../scripts/parse-dev-script-options.ts";
+import { images, makeImages, packProject } from "../systemd/machines/images.ts";
+import { LAYER } from "../systemd/machines/overlay.ts";
+import { say } from "./output.ts";
 
 /** Returns the distinct commits that the options `--against` name. */
 export function commitsOf(names: readonly string[] = []): readonly string[] {
@@ -29,12 +31,25 @@ export function installPackages(
   runDir: string,
   commits: readonly string[],
 ): (commit?: string) => NodeJS.ProcessEnv {
+  process.env["QUORATE_TEST_DEBIAN"] ||= "13"; // which has Pacemaker 3
+  say("building and installing the package");
   const all = new Map([...commits, null].map((one) => [one, installPackage(runDir, one)]));
   return (commit) => all.get(commit ?? null)!;
 }
 
+/** Lists the software in the image that the machines booted. Returns "" if there were none. */
+export function installedVersions(): string {
+  const made = images();
+  if (made === null) return "";
+  const debian = readFileSync(join(made.debian, "etc/debian_version"), "utf8").trim();
+  const database = `--admindir=${join(made.pacemaker, LAYER, "var/lib/dpkg")}`;
+  const names = ["pacemaker", "corosync", "pcs", "resource-agents"];
+  const listed = execFileSync("dpkg-query", [database, "--show", ...names], { encoding: "utf8" });
+  return `Debian ${debian}\n${listed.trim().replaceAll("\t", " ")}`;
+}
+
 /** Returns the environment in which machines have that package installed. */
-export function installPackage(runDir: string, commit: string | null): NodeJS.ProcessEnv {
+function installPackage(runDir: string, commit: string | null): NodeJS.ProcessEnv {
   makeImages({
     dir: join(runDir, `images-${commit ?? "checkout"}`),
     withNpmPackage: true,
