@@ -5,12 +5,18 @@ import { join } from "node:path";
 
 const PACKAGE_FOLDER = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/;
 const LICENCE_FILE = /^(licen[cs]e|copying|notice)([.-].*)?$/i;
+/** Packages whose published files already contain a dependency, which the bundler cannot see. */
+const EMBEDDED = { "@dagrejs/dagre": "@dagrejs/graphlib" };
 const RULE = "=".repeat(80);
 
 /** @param {readonly string[]} modules paths of all files of the bundle @returns {string} */
 export function licenceTexts(modules) {
   const packages = Map.groupBy(modules, (module) => PACKAGE_FOLDER.exec(module)?.[0] ?? "");
   packages.delete(""); // our own modules
+  for (const [outer, inner] of Object.entries(EMBEDDED)) {
+    const folder = [...packages.keys()].find((one) => one.endsWith(`/${outer}`));
+    if (folder !== undefined) packages.set(folder.replace(outer, inner), []);
+  }
   const sections = [...packages]
     .map(([folder, files]) => licenceOf(folder, files))
     .toSorted((a, b) => (a.title < b.title ? -1 : 1));
@@ -21,7 +27,8 @@ export function licenceTexts(modules) {
 
 /** @param {string} folder @param {readonly string[]} modules */
 function licenceOf(folder, modules) {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  const { name, version, license = manifest.licenses[0].type } = manifest;
   const files = readdirSync(folder).filter((file) => LICENCE_FILE.test(file));
   const texts = files.map((file) => readFileSync(join(folder, file), "utf8").trim());
   if (texts.length === 0) texts.push(...copyrightComments(modules));
