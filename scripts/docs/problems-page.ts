@@ -59,6 +59,8 @@ function rowOf(name: string): string {
     blocksWork && "rolling work waits",
     hasOwnEvents && "no `cluster.problem`",
   ];
-  const fix = remedy === "" || remedy === "ADVICE" ? command && `\`${command}\`` : remedy;
+  // Markdown would take the XML in a remedy for an HTML tag, and hide it
+  const text = remedy.replaceAll("<", "\\<");
+  const fix = remedy === "" || remedy === "ADVICE" ? command && `\`${command}\`` : text;
   return `| \`${name}\` | ${terms.filter(Boolean).join("; ")} | ${about ?? summary} | ${fix ?? ""} |`;
 }
