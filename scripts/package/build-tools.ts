@@ -15,24 +15,33 @@ export class BuildError extends Error {}
 
 /** The command that installs each build tool. */
 const INSTALL = {
+  "apt-ftparchive": "apt install apt-utils",
   "apt-get": "build the package on Debian",
+  createrepo_c: "apt install createrepo-c",
   "dpkg-deb": "build the package on Debian",
   "dpkg-source": "apt install dpkg-dev",
+  git: "apt install git",
+  gpg: "apt install gnupg",
   readelf: "apt install binutils",
   micromamba: "install micromamba, the package manager for conda-forge, into a directory in PATH",
   rpmbuild: "apt install rpm",
+  rpmsign: "apt install rpm",
   strip: "apt install binutils",
 } as const;
 
 export type BuildTool = keyof typeof INSTALL;
 
-/** @throws BuildError that lists every missing tool, and how to install it. */
-export function requireTools(tools: readonly BuildTool[]): void {
+export function missingTools(tools: readonly BuildTool[]): readonly BuildTool[] {
   const path = (process.env["PATH"] ?? "").split(":");
-  const missing = tools.filter((tool) => !path.some((dir) => existsSync(join(dir, tool))));
+  return tools.filter((tool) => !path.some((dir) => existsSync(join(dir, tool))));
+}
+
+/** @throws BuildError that lists every missing tool, and how to install it. */
+export function requireTools(tools: readonly BuildTool[], product = "package"): void {
+  const missing = missingTools(tools);
   if (missing.length === 0) return;
   const lines = missing.map((tool) => `  ${tool} is missing: ${INSTALL[tool]}`);
-  throw new BuildError(["Cannot build the package:", ...lines].join("\n"));
+  throw new BuildError([`Cannot build the ${product}:`, ...lines].join("\n"));
 }
 
 export interface RunOptions {

@@ -25,7 +25,7 @@ import {
 
 const TEMPLATES = "scripts/package/debian";
 /** In the payload, because the container images contain nothing else. */
-const NATS_LICENCES = `${PAYLOAD}/dist/LICENCES-nats-server.txt`;
+export const NATS_LICENCES: string = `${PAYLOAD}/dist/LICENCES-nats-server.txt`;
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", arm64: "arm64" };
 
 /** Writes the package into `directory`, and returns its path. */

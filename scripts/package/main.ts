@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { readToolOptions, usage } from "../parse-dev-script-options.ts";
-import { BuildError, output } from "./build-tools.ts";
+import { BuildError } from "./build-tools.ts";
 import { buildDebianPackage } from "./debian.ts";
 import { dependencyFolders, readPackage } from "./dependencies.ts";
-import { PROJECT_DIR } from "./package-tree.ts";
+import { PROJECT_DIR, sourceEpoch } from "./package-tree.ts";
 import { buildRpm } from "./rpm.ts";
 
 const options = readToolOptions({
@@ -26,9 +26,7 @@ if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
 
 const work = mkdtempSync(join(tmpdir(), "quorate-package-"));
 try {
-  const epoch =
-    process.env["SOURCE_DATE_EPOCH"] ??
-    output("git", ["log", "-1", "--format=%ct"], { cwd: PROJECT_DIR });
+  const epoch = sourceEpoch();
   const dependencies = dependencyFolders(PROJECT_DIR);
   const build = { version, epoch, dependencies, work, root: join(work, "root") };
   const file = (options.rpm === true ? buildRpm : buildDebianPackage)(build, directory);

@@ -63,10 +63,22 @@ export function writeCommonFiles(build: PackageBuild, zshCompletions: string): v
   writeSystemFiles(build.root, zshCompletions);
 }
 
+/** Returns the time of a package's files: that of the last commit. */
+export function sourceEpoch(): string {
+  return (
+    process.env["SOURCE_DATE_EPOCH"] ??
+    output("git", ["log", "-1", "--format=%ct"], { cwd: PROJECT_DIR })
+  );
+}
+
+/** Packs the built project into `directory`, and returns the path of the npm package. */
+export function packNpmPackage(directory: string): string {
+  const pack = ["pack", "--ignore-scripts", "--silent", "--pack-destination", directory];
+  return join(directory, output("npm", pack, { cwd: PROJECT_DIR }).split("\n").at(-1) ?? "");
+}
+
 function writePayload({ version, dependencies, work, root }: PackageBuild): void {
-  const pack = ["pack", "--ignore-scripts", "--silent", "--pack-destination", work];
-  const tarball = output("npm", pack, { cwd: PROJECT_DIR }).split("\n").at(-1) ?? "";
-  output("tar", ["--extract", "--file", join(work, tarball), "--directory", work]);
+  output("tar", ["--extract", "--file", packNpmPackage(work), "--directory", work]);
   const payload = join(root, PAYLOAD);
   mkdirSync(dirname(payload), { recursive: true });
   renameSync(join(work, "package"), payload);
@@ -166,6 +178,6 @@ export function read(file: string): string {
   return readFileSync(join(PROJECT_DIR, file), "utf8");
 }
 
-function digest(algorithm: string, content: string | Uint8Array): string {
+export function digest(algorithm: string, content: string | Uint8Array): string {
   return createHash(algorithm).update(content).digest("hex");
 }

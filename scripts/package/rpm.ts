@@ -26,6 +26,7 @@ import { unmetNeeds } from "./rpm/symbol-versions.ts";
 import { rhel8Toolchain } from "./rpm/toolchain.ts";
 
 const LICENCES = "usr/share/licenses/quorate";
+export const NATS_LICENCES: string = `${LICENCES}/nats-server.txt`;
 const LMDB = "node_modules/@lmdb/lmdb-linux-x64/node.napi.glibc.node";
 
 /** Writes the package into `directory`, and returns its path. */
@@ -41,7 +42,7 @@ export function buildRpm(build: PackageBuild, directory: string): string {
   output("strip", ["--strip-unneeded", "-o", join(root, PAYLOAD, LMDB), addon]);
   copyFileSync(nats.program, join(root, PAYLOAD, "bin/nats-server"));
   writeLicences(build);
-  copyFileSync(nats.licences, join(root, LICENCES, "nats-server.txt"));
+  copyFileSync(nats.licences, join(root, NATS_LICENCES));
   setModes(root);
   const unmet = unmetNeeds(root, toolchain);
   if (unmet.length > 0) {

@@ -1,7 +1,6 @@
 /** The compiler and the libraries of RHEL 8, as conda-forge packages them: GCC 8.5, glibc 2.28. */
-import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { cachePath, output, requireTools } from "../build-tools.ts";
+import { condaEnvironment } from "../conda-environment.ts";
 
 const PACKAGES = ["sysroot_linux-64=2.28", "gxx_impl_linux-64=8.5"];
 const TARGET = "x86_64-conda-linux-gnu";
@@ -17,17 +16,7 @@ export interface Toolchain {
 
 /** Returns the toolchain's paths, and installs it in the cache on first use. */
 export function rhel8Toolchain(): Toolchain {
-  const prefix = cachePath("rpm/toolchain", PACKAGES);
-  // A conda environment contains its own path, so it cannot be built elsewhere and renamed
-  const complete = join(prefix, "complete");
-  if (!existsSync(complete)) {
-    requireTools(["micromamba"]);
-    process.stderr.write(`Installing ${prefix} ...\n`);
-    rmSync(prefix, { recursive: true, force: true });
-    const channel = ["--override-channels", "--channel", "conda-forge"];
-    output("micromamba", ["create", "--yes", "--prefix", prefix, ...channel, ...PACKAGES]);
-    writeFileSync(complete, "");
-  }
+  const prefix = condaEnvironment("rpm/toolchain", PACKAGES);
   return {
     cc: join(prefix, "bin", `${TARGET}-gcc`),
     cxx: join(prefix, "bin", `${TARGET}-g++`),
