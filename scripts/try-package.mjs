@@ -232,7 +232,9 @@ export const wrong: number = status.cluster;
 async function installOnMachine() {
   const image = join(home, "image");
   const unpacked = join(image, "usr", "lib", "quorate-versions", "new");
-  await run("npm", ["install", "-g", "--prefix", unpacked, ...(await npmOptions()), source], {
+  // Otherwise npm installs a link to its temporary clone, and then deletes the clone
+  const options = [...(await npmOptions()), ...(existsSync(source) ? [] : ["--install-links"])];
+  await run("npm", ["install", "-g", "--prefix", unpacked, ...options, source], {
     limitMs: INSTALL_MS,
   });
   await run(join(unpacked, "bin", "quorate"), ["install", "--root", image], {
