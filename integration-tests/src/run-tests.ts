@@ -25,6 +25,7 @@ import {
   needsDebianPackage,
   needsLastRelease,
   needsPacemaker,
+  needsRelease,
   needsRpm,
   needsSystemdMachines,
   needsServers,
@@ -33,6 +34,8 @@ import {
   testFiles,
 } from "./test-files.ts";
 import { LAST_RELEASE, OLD_BUS_RELEASE, makeOldPackage } from "./systemd/bus/old-package.ts";
+import { makeRelease, testRelease } from "./release/test-release.ts";
+import { makeFreshImage } from "./systemd/release/fresh-image.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { bundlePrograms, installation } from "@quorate/fixtures/installation";
@@ -82,16 +85,18 @@ async function runTests(): Promise<number> {
     process.stderr.write(`No test file has ${filters.join(" or ")} in its name.\n`);
     return 1;
   }
+  if (files.some(needsRelease)) makeRelease(dir);
   const ofMachines = files.filter(needsSystemdMachines);
   if (kind === "namespaces" && ofMachines.length > 0) makeMachineImages(ofMachines);
   const ofUml = files.filter(needsUmlMachines);
   if (kind === "namespaces" && ofUml.length > 0 && hasControlGroup())
     await makeUmlImages(join(dir, "uml"));
-  if (files.some((file) => file.includes("console/"))) await findChromium();
+  if (files.some((file) => /console\/|release\/site/.test(file))) await findChromium();
   if (files.some((file) => file.includes("debian-servers/"))) await fetchDebianServers();
   // Without namespaces, each test downloads what it needs
   if (kind === "namespaces") await downloadPrograms(files);
-  if (ofMachines.length + ofUml.length < files.length) bundlePrograms();
+  if (files.some((file) => ![...ofMachines, ...ofUml].includes(file) && !needsRelease(file)))
+    bundlePrograms();
   if (kind === "namespaces" && files.some((file) => file.includes("containers/"))) {
     await makeContainerImages(join(dir, "engine"), `${basename(dir)}-engine`);
   }
@@ -132,10 +137,16 @@ function makeMachineImages(files: readonly string[]): void {
   if (!hasControlGroup()) return;
   if (files.includes("src/systemd/bus/upgrade.test.ts")) makeOldPackage(dir, OLD_BUS_RELEASE);
   if (files.some(needsLastRelease)) makeOldPackage(dir, LAST_RELEASE);
+  if (testRelease() !== null) {
+    for (const file of files.filter(needsRelease))
+      makeFreshImage(file.includes("/dnf") ? "dnf" : "apt");
+  }
   makeImages({
     dir: join(dir, "images"),
     withAnsible: files.some(needsAnsible),
-    withNpmPackage: !files.every((file) => needsDebianPackage(file) || needsRpm(file)),
+    withNpmPackage: !files.every(
+      (file) => needsDebianPackage(file) || needsRpm(file) || needsRelease(file),
+    ),
     withRpm: files.some(needsRpm),
     withServers: files.some(needsServers),
     withPacemaker: files.some(needsPacemaker),

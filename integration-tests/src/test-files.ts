@@ -62,19 +62,24 @@ export function needsLastRelease(file: string): boolean {
   return file === "src/systemd/bus/last-release.test.ts";
 }
 
+/** True if the file tests the folder of `npm run release`. */
+export function needsRelease(file: string): boolean {
+  return /^src\/(systemd\/)?release\//.test(file);
+}
+
 export function needsRpm(file: string): boolean {
   return RPM.test(file);
 }
 
 /**
  * Returns the test files, relative to `packageDir`, whose path contains one of the filters. Without
- * filters, returns all test files except those that boot full Debian machines.
+ * filters, returns all test files except those that need full Debian machines or a release.
  */
 export function testFiles(packageDir: string, filters: readonly string[]): string[] {
   return globSync("src/**/*.test.ts", { cwd: packageDir })
     .filter((file) =>
       filters.length === 0
-        ? !needsSystemdMachines(file) && !needsUmlMachines(file)
+        ? !needsSystemdMachines(file) && !needsUmlMachines(file) && !needsRelease(file)
         : filters.some((filter) => file.includes(filter)),
     )
     .toSorted();

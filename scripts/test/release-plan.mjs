@@ -36,9 +36,10 @@ export const SHARDS = {
   drbd: list("drbd-steps"),
   operations: list("administration nodes interfaces on-call console rolling loopback"),
   packages: list("upgrade bus bus-upgrade bus-disk debian-servers containers rpm ansible guide"),
+  publishing: list("release-folder apt-repository dnf-repository npm-package"),
   soak: list("more-bus more-fence-races more-unit-moves"),
   "soak-databases": list("postgresql-steps mariadb-steps"),
-  "soak-debian": list("debian-13 unit-resources-13 ansible-13 debian-package-13"),
+  "soak-debian": list("debian-13 unit-resources-13 ansible-13 debian-package-13 apt-repository-13"),
 };
 
 /**

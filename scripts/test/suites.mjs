@@ -174,6 +174,9 @@ const CI = [
 ].map((suite) => ({ ...suite, tier: "ci" }));
 
 const ANSIBLE = machines("ansible", "the Ansible role", 350, ["systemd/ansible"]);
+const APT = machines("apt-repository", "installing and upgrading by apt", 420, [
+  "systemd/release/apt-*",
+]);
 const UNITS = machines("unit-resources", "systemd units as resources", 900, [
   "systemd/unit-resources/*",
 ]);
@@ -324,6 +327,18 @@ const SYSTEM = [
   machines("lustre", "the Lustre recipe, with powerman and zfs-fuse", 600, ["systemd/lustre/*"]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
   machines("rpm", "the RPM and its page, with dnf, zypper and firewalld", 240, ["systemd/rpm/*"]),
+  clusters("release-folder", "npm run release, and its site in Chromium", 240, ["release/*"]),
+  APT,
+  onDebian13(APT),
+  machines("dnf-repository", "the signed repository, with dnf and zypper", 180, [
+    "systemd/release/dnf",
+  ]),
+  {
+    name: "npm-package",
+    summary: "failovers from the npm package and a git URL",
+    seconds: 600,
+    command: () => program("integration-tests/src/release/try-npm-package.ts"),
+  },
   ANSIBLE,
   onDebian13(ANSIBLE),
   onDebian13(machines("debian-package", "the Debian package", 240, ["systemd/debian-package"])),

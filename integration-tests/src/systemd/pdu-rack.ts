@@ -4,7 +4,7 @@ import { until } from "../testbed/until.ts";
 import { WAIT_MS } from "./docs-page-runner.ts";
 import { TEST_ADDRESS } from "./machines/network.ts";
 import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
-import { makeSystemdMachines } from "./machines/systemd-machines.ts";
+import { type SystemdMachinesOptions, makeSystemdMachines } from "./machines/systemd-machines.ts";
 
 const SNMP_PORT = 161;
 
@@ -19,14 +19,12 @@ export interface PduRack {
   close(): Promise<void>;
 }
 
-export interface PduRackOptions {
+export interface PduRackOptions extends Omit<SystemdMachinesOptions, "machines"> {
   /** The PDU's SNMP write community. Default: `private`. */
   readonly community?: string;
-  /** A further layer for the machines' disks. */
-  readonly extraLayer?: string;
 }
 
-/** Resolves when all machines have booted. Each has Quorate's Debian package in /root. */
+/** Resolves when all machines have booted. By default, each has the Debian package in /root. */
 export async function startPduRack(
   machines: number,
   { community = "private", ...disks }: PduRackOptions = {},

@@ -28,9 +28,11 @@ export interface SystemdMachinesOptions {
   readonly machines: number;
   /**
    * How Quorate is provided: `installed` (the default), or as a package file in /root of a fresh
-   * Debian.
+   * Debian, or not at all.
    */
-  readonly quorate?: "installed" | "npm package" | "Debian package" | "RPM";
+  readonly quorate?: "installed" | "npm package" | "Debian package" | "RPM" | "none";
+  /** The root directory of another Debian than the default one. */
+  readonly base?: string;
   /** If true, databases and file servers are installed. Default: false. */
   readonly servers?: boolean;
   /** The path of a further layer, which lies directly below Quorate's. */
@@ -66,7 +68,7 @@ export async function makeSystemdMachines(
     cleanups.push(removeLan);
     const { quorate = "installed" } = options;
     const layer = mountLayer(dir, made, quorate);
-    const base = quorate === "installed" ? made.debian : made.bare;
+    const base = options.base ?? (quorate === "installed" ? made.debian : made.bare);
     const extra = options.extraLayer === undefined ? [] : [options.extraLayer];
     cleanups.push(() => void execFileSync("umount", ["--lazy", layer]));
     const sharedDisk = makeSharedDisk(dir);
@@ -119,7 +121,7 @@ function mountLayer(dir: string, made: Images, quorate: SystemdMachinesOptions["
     const file = quorate === "RPM" ? (made.rpms[0] ?? "") : made.debianPackage;
     mkdirSync(home, { mode: 0o700 });
     copyFileSync(file, join(home, basename(file)));
-  } else {
+  } else if (quorate !== "none") {
     // /root includes npm's cache, because the machines have no internet access
     const part = quorate === "npm package" ? ["./root"] : [];
     const from = ["--extract", "--xattrs", "--xattrs-include=*", "--file", made.installed];
