@@ -52,7 +52,9 @@ export interface NatsServerOptions {
    */
   readonly clusterAdvertise?: string;
   /**
-   * The `clusterListen` address of every server. The list may include this server's own address.
+   * The `clusterListen` address of every server, including this one. A server with an empty store
+   * takes the number of routes as the size of JetStream's Raft group. With one route too few, half
+   * of the servers could elect a second leader, which knows no streams.
    */
   readonly routes: readonly string[];
   readonly storeDir: string;
@@ -185,9 +187,7 @@ function clusterBlock(options: NatsServerOptions): string[] {
     routeUser === undefined
       ? ""
       : `${encodeURIComponent(routeUser.user)}:${encodeURIComponent(routeUser.password)}@`;
-  const routes = options.routes
-    .filter((route) => route !== options.clusterListen)
-    .map((route) => `    ${quote(`nats-route://${login}${route}`)}`);
+  const routes = options.routes.map((route) => `    ${quote(`nats-route://${login}${route}`)}`);
   return [
     `cluster {`,
     `  name: ${quote(options.cluster)}`,

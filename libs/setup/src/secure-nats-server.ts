@@ -48,16 +48,15 @@ function secureNatsServer(server: SecureNatsServer): NatsServerOptions {
   if (own === undefined) {
     throw new QuorateError("QUORATE_CONFIG_INVALID", `${node} is not in the cluster's network`);
   }
-  const others = nodes.filter((one) => one !== own);
   const host = listenHost(own.address);
-  const isSingleNode = others.length === 0; // in cluster mode, JetStream would wait for a second server
+  const isSingleNode = nodes.length === 1; // in cluster mode, JetStream would wait for a second server
   return {
     name: node,
     cluster,
     listen: withPort(host, ports.nats),
     clusterListen: isSingleNode ? null : withPort(host, ports.routes),
     clusterAdvertise: withPort(own.address, ports.routes),
-    routes: others.map(({ address }) => withPort(address, ports.routes)),
+    routes: nodes.map(({ address }) => withPort(address, ports.routes)),
     storeDir: server.storeDir,
     users: logins.map(({ role, user, password }) => ({ name: user, password, role, inbox: role })),
     observersApart: true,

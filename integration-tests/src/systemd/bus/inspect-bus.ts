@@ -45,10 +45,17 @@ export function serverVersion(via: SystemdMachine): Promise<string> {
 }
 
 /** Counts the replicas of the event stream that are up to date. */
-export function currentReplicas(via: SystemdMachine): Promise<number> {
+export async function currentReplicas(via: SystemdMachine): Promise<number> {
+  return countCurrent(await streamClusterInfo(via));
+}
+
+export function countCurrent({ leader, replicas = [] }: StreamInfo["cluster"]): number {
+  return leader === undefined ? 0 : 1 + replicas.filter(({ current }) => current).length;
+}
+
+export function streamClusterInfo(via: SystemdMachine): Promise<StreamInfo["cluster"]> {
   return asService(via, "notifier", async (connection) => {
-    const { leader, replicas = [] } = (await askStream<StreamInfo>(connection, "INFO")).cluster;
-    return leader === undefined ? 0 : 1 + replicas.filter(({ current }) => current).length;
+    return (await askStream<StreamInfo>(connection, "INFO")).cluster;
   });
 }
 

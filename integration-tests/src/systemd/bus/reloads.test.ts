@@ -6,7 +6,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { SITE_NATS_DIRECTORY } from "@quorate/core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { SystemdMachine } from "../machines/machine.ts";
 import { type ObservedCluster, observe } from "../machines/observed-cluster.ts";
 import {
@@ -17,9 +17,10 @@ import {
 import { CREATE_FENCE_DEVICE, initAndJoin } from "../machines/init-and-join.ts";
 import {
   archivedEvents,
-  currentReplicas,
+  countCurrent,
   lostSubscriptions,
   serverVersion,
+  streamClusterInfo,
 } from "./inspect-bus.ts";
 
 const LIMIT_MS = 15 * 60_000;
@@ -71,7 +72,10 @@ describe.runIf(HAS_MACHINES)("the bus of five nodes", { timeout: LIMIT_MS }, () 
 
 async function expectIntactBus(): Promise<void> {
   const first = rack.machine("node1");
-  await expect.poll(() => currentReplicas(first), POLL).toBe(5);
+  await vi.waitFor(async () => {
+    const info = await streamClusterInfo(first);
+    expect(countCurrent(info), `current replicas in ${JSON.stringify(info)}`).toBe(5);
+  }, POLL);
   await onAll(async (machine) => {
     // A service may be reconnecting, but a lost subscription stays lost
     await expect

@@ -57,14 +57,14 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-test("nats-server accepts a full configuration, which omits the route to itself", () => {
+test("nats-server accepts a full configuration, which includes the route to itself", () => {
   const routeUser = { user: "route", password: "p@ss/w:ord" };
   const text = natsServerConfig(options({ users, routeUser }));
   expect([
     text.includes('6222"\n  authorization'),
     text.includes("p%40ss%2Fw%3Aord@127.0.0.1:6223"),
     text.includes("@127.0.0.1:6222"),
-  ]).toEqual([true, true, false]);
+  ]).toEqual([true, true, true]);
   const file = join(dir, "check.conf");
   writeFileSync(file, text);
   expect(() => execFileSync(binary, ["-t", "-c", file], { stdio: "pipe" })).not.toThrow();
