@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { addressBook, directoryDisk, mountPoint } from "./agents.ts";
 import type { TestNode } from "./cluster-addresses-and-paths.ts";
 import { type Machine, type ProgramName, type MachineEnvironment, programsOf } from "./machine.ts";
-import { writeBootId } from "./node-files.ts";
+import { beginBoot } from "./node-files.ts";
 import { cutPower } from "./machine-processes.ts";
 import { type Daemon, startDaemon } from "./processes.ts";
 
@@ -26,7 +26,7 @@ export function loopbackMachine(place: TestNode, options: MachineEnvironment): M
     place,
     powerOn() {
       if (on || !options.hasPower()) return Promise.resolve();
-      writeBootId(place);
+      beginBoot(place);
       for (const { name } of programsOf(place, options.programs)) start(name);
       on = true;
       return Promise.resolve();

@@ -16,7 +16,7 @@ import {
   type MachineEnvironment,
   programsOf,
 } from "./machine.ts";
-import { writeBootId } from "./node-files.ts";
+import { beginBoot } from "./node-files.ts";
 import type { OwnDisks } from "./private-root-disks.ts";
 import { unshareArgs } from "./private-namespaces.ts";
 import { type Daemon, firstChild, startDaemon } from "./processes.ts";
@@ -59,7 +59,7 @@ export function namespaceMachine(place: TestNode, options: NamespaceOptions): Ma
   };
 
   async function boot(): Promise<void> {
-    writeBootId(place);
+    beginBoot(place);
     rmSync(`${place.dir}/run/booted`, { force: true }); // left by the previous boot
     const script = `${place.dir}/init.sh`;
     writeFileSync(script, initScript(place, options), { mode: 0o755 });

@@ -1,6 +1,6 @@
 /** Writes the files that a machine needs before it boots: configuration, keys and boot id. */
 import { randomUUID } from "node:crypto";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ClusterNetwork } from "@quorate/core";
 import { writeBusFiles, writeNetwork } from "@quorate/runtime";
@@ -95,9 +95,10 @@ function networkOf(place: TestNode, settings: NodeSettings): ClusterNetwork {
 
 /**
  * Writes a new boot id. Test machines share the host's kernel, so each machine keeps a fake boot id
- * in a file.
+ * in a file. Also clears the agents' state, which a real machine loses with its /run.
  */
-export function writeBootId(place: TestNode): string {
+export function beginBoot(place: TestNode): string {
+  rmSync(join(place.dir, "run", "agents"), { recursive: true, force: true });
   const bootId = randomUUID();
   writeFileSync(join(place.dir, "boot-id"), `${bootId}\n`);
   return bootId;
