@@ -4,7 +4,7 @@ import { type JetStreamReport, jetStreamMembership } from "./jetstream-membershi
 /** `silentMs` is the time since this server's last Raft message from the server b. */
 function report(server: string, leader: string | null, silentMs?: number): JetStreamReport {
   const followers = silentMs === undefined ? [] : [{ server: "b", silentMs }];
-  return { server, leader, groupSize: 3, followers };
+  return { server, version: "2.10.27", leader, groupSize: 3, followers };
 }
 const judge = (server: string, reports: readonly JetStreamReport[]) =>
   jetStreamMembership({ server, runningMs: 60_000 }, reports);
@@ -19,6 +19,11 @@ test.each([
   ["is in a minority", "unknown", [report("b", null)]],
 ])("a server that %s: %s", (_, kind, reports) => {
   expect(judge("b", reports).kind).toBe(kind);
+});
+
+test("new servers that wait for an absent one are not restarted", () => {
+  const reports = ["a", "b"].map((server) => ({ ...report(server, null), version: "2.15.1" }));
+  expect(judge("a", reports).kind).toBe("unknown");
 });
 
 test("the servers of a majority without a leader restart in turn", () => {

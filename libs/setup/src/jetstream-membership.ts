@@ -7,6 +7,7 @@
 /** One server's view of the group. */
 export interface JetStreamReport {
   readonly server: string;
+  readonly version: string;
   readonly leader: string | null;
   readonly groupSize: number;
   /** Only in the leader's report: the time since the last Raft message of each server. */
@@ -52,7 +53,9 @@ export function jetStreamMembership(
   const canElect = reports.every(
     (report) => report.leader === null && reports.length > Math.max(1, report.groupSize / 2),
   );
-  if (!canElect) return { kind: "unknown" };
+  // With an empty store, version 2.15 waits for every configured server, and a restart cannot help
+  const hasStartRace = /^2\.(?:\d|10)\./.test(own.version);
+  if (!canElect || !hasStartRace) return { kind: "unknown" };
   // A majority elects no leader, and any of its servers may be the cause. They take turns, so that
   // the bus stays up, and none is reported before all have had their turn.
   const turn = reports.filter((report) => report.server < server).length;

@@ -15,8 +15,9 @@ const GROUP = z.object({
   cluster_size: z.number(),
   replicas: z.array(PEER).default([]),
 });
+const SERVER = z.object({ name: z.string(), ver: z.string() });
 const ANSWER = z.object({
-  server: z.object({ name: z.string() }),
+  server: SERVER,
   data: z.object({ disabled: z.boolean().default(false), meta_cluster: GROUP.optional() }),
 });
 
@@ -34,7 +35,7 @@ export async function askJetStreamServers(options: {
     const wait = { strategy: "timer", maxWait: ANSWER_MS } as const;
     for await (const answer of await connection.requestMany(SUBJECT, "{}", wait)) {
       const { server, data } = ANSWER.parse(answer.json());
-      if (!data.disabled) reports.push(reportOf(server.name, data.meta_cluster));
+      if (!data.disabled) reports.push(reportOf(server, data.meta_cluster));
     }
     return reports;
   } finally {
@@ -42,11 +43,20 @@ export async function askJetStreamServers(options: {
   }
 }
 
-function reportOf(server: string, group: z.infer<typeof GROUP> | undefined): JetStreamReport {
+function reportOf(
+  { name: server, ver: version }: z.infer<typeof SERVER>,
+  group: z.infer<typeof GROUP> | undefined,
+): JetStreamReport {
   // A server without a cluster leads itself
-  if (group === undefined) return { server, leader: server, groupSize: 1, followers: [] };
+  if (group === undefined) return { server, version, leader: server, groupSize: 1, followers: [] };
   const followers = group.replicas
     .filter(({ active }) => active > 0)
     .map(({ name, active }) => ({ server: name, silentMs: active / NS_PER_MS }));
-  return { server, leader: group.leader || null, groupSize: group.cluster_size, followers };
+  return {
+    server,
+    version,
+    leader: group.leader || null,
+    groupSize: group.cluster_size,
+    followers,
+  };
 }
