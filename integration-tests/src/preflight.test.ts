@@ -5,11 +5,11 @@ import type { PreflightFinding } from "@quorate/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { KIND, type TestCluster, startTestCluster, testAgents } from "./testbed/test-cluster.ts";
 
-/** An agent that reports a missing program in `validate-all`, except on node1. */
+/** An agent whose `validate-all` misses the program with its resource's name, except on node1. */
 const AGENT = `#!/bin/sh
 case $1 in
   meta-data) echo '<resource-agent name="Needy"><actions><action name="validate-all"/></actions></resource-agent>';;
-  validate-all) [ $(uname -n) = node1 ] || { echo "ocf-exit-reason:Setup problem: couldn't find command: fuser" >&2; exit 5; };;
+  validate-all) [ $(uname -n) = node1 ] || { echo "ocf-exit-reason:Setup problem: couldn't find command: $OCF_RESOURCE_INSTANCE" >&2; exit 5; };;
   *) exit 7;;
 esac
 `;
@@ -68,7 +68,8 @@ test.runIf(KIND === "namespaces")("reports each problem with a remedy", async ()
   const xml = `<group id="new">${off("new")}
     <primitive id="strange" class="ocf" provider="quorate" type="IPaddr2">
       <instance_attributes id="s-i"><nvpair id="s-ip" name="ip" value="${taken}"/></instance_attributes>
-    </primitive><primitive id="needy" class="ocf" provider="test" type="Needy"/></group>`;
+    </primitive><primitive id="needy" class="ocf" provider="test" type="Needy"/>
+    <primitive id="fuser" class="ocf" provider="test" type="Needy"/></group>`;
   const create = ["cib", "create", "--section", "resources", "--xml-text", xml];
   const created = await cluster.cli("node1", ...create);
   expect(created, created.stderr).toMatchObject({ code: 0 });
@@ -86,12 +87,16 @@ test.runIf(KIND === "namespaces")("reports each problem with a remedy", async ()
     "error addresses null",
     "error programs node2",
     "error programs node3",
+    "error programs node3",
     "warning names node3",
+    "warning programs node2",
   ]);
   const texts = found.map(({ text }) => text).join("\n");
   expect(texts).toContain(`${disk} (server0_fs) is not the same as on node1: it holds ext4`);
   expect(texts).toContain(`${taken} (strange) is used by a machine outside the cluster`);
-  expect(texts).toContain("ocf:test:Needy needs the program fuser");
+  expect(texts).toContain("ocf:test:Needy needs the program needy");
+  // fuser is installed, so node2 suspects the sandbox, which hides its server's mount
+  expect(texts).toContain("(fuser) was not checked: validate-all needs the program fuser");
   expect(found.every(({ remedy }) => remedy !== null)).toBe(true);
   const { stdout } = await cluster.cli("node3", "preflight");
   process.stdout.write(stdout);

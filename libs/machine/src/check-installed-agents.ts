@@ -81,11 +81,16 @@ async function missingFor(
   const text = `the programs that agents need were not checked: ${obstacle}`;
   if (run === null && !inspector.problems.some((one) => one.text === text))
     inspector.note("programs", text);
-  if (run?.code !== OCF_EXIT.notInstalled || obstacle !== null) return [];
-  return run.stderr
+  if (run?.code !== OCF_EXIT.notInstalled) return [];
+  const missing = run.stderr
     .split("\n")
     .flatMap((line) => missingProgram(agentErrorText(line)) ?? [])
     .slice(0, 1);
+  if (obstacle === null) return missing;
+  // A program with a path may be on a shared disk, and the check of each start reports that
+  if (missing.some(({ name }) => !name.includes("/")))
+    inspector.note("programs", `${need.name} (${need.resource}) was not checked: ${obstacle}`);
+  return [];
 }
 
 /** Also true if systemd does not answer, since the unit may then exist. */
