@@ -77,6 +77,8 @@ const LINES: readonly (string | readonly string[] | { line: string; refusal: Reg
   "property set batch-limit=20",
   "property list",
   "configure show",
+  "apply HOME/site.crm",
+  "wait resource applied",
   "pcs resource status",
   "crm crm_mon -1",
   "cib query",
@@ -191,6 +193,7 @@ beforeAll(async () => {
   admin = await logInAs(cluster, "ada", "administrator");
   const recipient = { name: "extra", kind: "webhook", url: webhook.url };
   writeFileSync(join(admin.home, "recipient.yaml"), JSON.stringify(recipient));
+  writeFileSync(join(admin.home, "site.crm"), "primitive applied ocf:test:Scripted\n");
 });
 afterAll(async () => {
   await cluster?.close();
