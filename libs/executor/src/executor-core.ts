@@ -108,6 +108,7 @@ class Core implements ExecutorCore {
    * idle.
    */
   #closers: number[] = [];
+  #hasWritten = false;
   #lastCallId: number;
   #restoredAtMs: MonotonicMs = 0;
   #effects: ExecutorEffect[] = [];
@@ -210,7 +211,16 @@ class Core implements ExecutorCore {
     time: Time,
   ): void {
     const reply = this.#answer(request, { token, from }, time);
+    if (from === "bus") this.#proveDisk();
     if (reply !== null) this.#effects.push({ kind: "reply", token, reply });
+  }
+
+  /**
+   * The end of a leftover needs a write, so on a full disk this process is about to exit. If it
+   * answered first, the DC would begin its wait anew. Source: docs/adr/0034-liveness-record.md.
+   */
+  #proveDisk(): void {
+    if (this.#leftovers.size > 0 && !this.#hasWritten) this.#persist([bootRecord(this.#bootId)]);
   }
 
   /** Returns the reply to a request, or null if the reply will be sent later. */
@@ -874,7 +884,9 @@ class Core implements ExecutorCore {
   }
 
   #persist(records: readonly StoredRecord[]): void {
-    if (records.length > 0) this.#effects.push({ kind: "persist", records });
+    if (records.length === 0) return;
+    this.#hasWritten = true;
+    this.#effects.push({ kind: "persist", records });
   }
 
   #accepted(): ExecutorReply {

@@ -11,6 +11,7 @@ test.each<[FaultId, ShapeId, Victim]>([
   ["mute", "watchdog", "active"],
   ["large-packets-dropped", "two-witness", "active-dc"],
   ["disk-hung", "two", "active"],
+  ["disk-full", "two-witness", "active"],
   ["power-loss-with-fence-device", "two", "standby"],
   ["executor-dead", "two", "active"],
   ["process-table-full", "three", "active"],
