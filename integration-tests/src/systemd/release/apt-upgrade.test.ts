@@ -30,7 +30,8 @@ const [UPGRADE = "", RESTART = "", ...ROLL_BACK] = publishedCommands(
 const FINISH = ROLL_BACK.pop()!;
 const UNITS = "quorate-{membership,policy-engine,executor,fencing-gateway,notifier,nats-server}";
 const SERVICE_PIDS = `systemctl show --property=MainPID --value ${UNITS} | grep .`;
-const WEB_SERVER = "ps --no-headers -C nginx -o pid,cmd || true";
+/** The resource agent's processes are called nginx too. */
+const WEB_SERVER = "ps --no-headers -C nginx -o pid,cmd | grep -F 'nginx: ' || true";
 
 let cluster: ObservedCluster;
 let server: WebServer;
