@@ -1,4 +1,4 @@
-// What the release check asks git.
+// The git queries of the release check.
 import { spawnSync } from "node:child_process";
 import { RESULTS_FILE } from "./release-results.mjs";
 

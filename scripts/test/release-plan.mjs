@@ -1,4 +1,4 @@
-// What a release needs: the gate, the shards, and the commit from which their results count.
+// Defines the gate, the shards, and the commit from which their results count.
 import { GROUPS, SUITES, named } from "./suites.mjs";
 
 /** @typedef {import("./suites.mjs").Suite} Suite */

@@ -36,7 +36,7 @@ export function stateOf(suite, result, rules) {
   return counts.passed === 0 || hasGaps ? "skipped" : "ok";
 }
 
-/** Only a change that names the suite ends its failure. A rebase or an unrelated commit does not. */
+/** True if a later change names the failed suite in a `Retest` trailer. */
 function hasFix({ name, commit, endedAt }, history) {
   const namesSuite = ({ retests }) => retests.includes(name);
   if (history.isAncestor(commit)) {

@@ -1,4 +1,4 @@
-/** What a benchmark prints: its progress on stderr, and its results on stdout. */
+/** Writes a benchmark's progress to stderr, and its results to stdout. */
 import { writeFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 import { resolve } from "node:path";

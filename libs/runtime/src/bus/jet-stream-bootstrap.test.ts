@@ -17,7 +17,7 @@ const NODES = [1, 2, 3, 4].map((at) => ({
   witness: false,
 }));
 
-test("two new servers of four elect no leader, but all do", { timeout: 90_000 }, async () => {
+test("two new servers of four elect no leader, but three do", { timeout: 90_000 }, async () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-jetstream-bootstrap-"));
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const binary = await findNatsServer(installation.cacheDir);
@@ -40,7 +40,9 @@ test("two new servers of four elect no leader, but all do", { timeout: 90_000 },
   const waiting = { leader: null, groupSize: 4 };
   await expect.poll(reports, POLL).toMatchObject([waiting, waiting]);
 
-  await Promise.all(["n3", "n4"].map(start));
+  await start("n3");
+  // Version 2.15 waits for all configured servers
+  if (Number((await reports())[0].version.split(".")[1]) >= 15) await start("n4");
   const hasLeader = async (): Promise<boolean> =>
     (await reports()).some(({ leader }) => leader !== null);
   await expect.poll(hasLeader, POLL).toBe(true);
