@@ -102,6 +102,16 @@ export function awaitReplication(database: Database): Promise<SystemdMachine> {
   });
 }
 
+/** A move is refused until a monitor has given the replica a promotion score. */
+export async function awaitPromotable(database: Database, replica: SystemdMachine): Promise<void> {
+  const { cluster, server } = database;
+  await waitFor(database, `a promotion score for ${replica.name}`, async () => {
+    const { nodes } = await cluster.client(replica.name).status();
+    const attributes = nodes.find(({ name }) => name === replica.name)?.attributes;
+    return Number(attributes?.[`master-${server.primitive}`]) >= 0;
+  });
+}
+
 /** Prints a line of progress, with the time as the journals show it. */
 export function report(text: string): void {
   process.stdout.write(`${new Date().toISOString().slice(11, 21)} ${text}\n`);

@@ -22,6 +22,7 @@ import type { StepKind } from "./plan.ts";
 import { awaitCommits, expectNoLoss } from "./rows.ts";
 import {
   type BusyDatabase,
+  awaitPromotable,
   awaitReplication,
   findPrimary,
   instancesOf,
@@ -67,6 +68,7 @@ export const STEPS: Readonly<Record<StepKind, (scene: Scene) => Promise<unknown>
   "replica-kill": (scene) => killServer(scene, scene.replica),
   switchover: async (scene) => {
     const { server, replica } = scene;
+    await awaitPromotable(scene, replica);
     await replica.must(`quorate resource move ${server.clone} ${replica.name}`);
     expect((await awaitReplication(scene)).name).toBe(replica.name);
   },
@@ -200,6 +202,7 @@ async function leaveStaleReplicaAlone(scene: Scene): Promise<void> {
 async function rebalance(scene: Scene): Promise<void> {
   const { cluster, server, replica } = scene;
   const { name } = replica;
+  await awaitPromotable(scene, replica);
   await replica.must(`quorate configure location home ${server.clone} role=Promoted 50: ${name}`);
   expect(await replica.must("quorate resource rebalance")).toContain("Moving the primary");
   expect((await cluster.client(name).cibQuery("constraints")).xml).not.toContain("cli-");

@@ -57,6 +57,7 @@ interface Move {
 
 const UNFIT_ADVICE =
   "Nothing was changed. Repair that copy, or use --force to risk an outage or lost data";
+const LATE_SCORE_NOTE = "A copy that has just started gets its score at the next monitor";
 
 /** Implements `--keep`: sets the move constraint and returns without waiting for the move. */
 export async function moveAndKeep(cli: Cli, intent: MoveIntent): Promise<number> {
@@ -148,7 +149,7 @@ function refuseIfVetoed({ cli, request }: Move, cib: Cib): void {
   if (request.kind === "ban") return;
   const veto = promotionVeto(new Draft(cib.root), request, factsOf(cli, cib));
   if (veto === null) return;
-  throw new CommandFailure(EXIT.unsafe, `${veto}. ${UNFIT_ADVICE}`);
+  throw new CommandFailure(EXIT.unsafe, `${veto}. ${LATE_SCORE_NOTE}. ${UNFIT_ADVICE}`);
 }
 
 async function send({ cli, request: { kind, ...request } }: Move): Promise<void> {
