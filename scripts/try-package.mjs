@@ -232,9 +232,8 @@ export const wrong: number = status.cluster;
 async function installOnMachine() {
   const image = join(home, "image");
   const unpacked = join(image, "usr", "lib", "quorate-versions", "new");
-  // Otherwise npm installs a link to its temporary clone, and then deletes the clone
-  const options = [...(await npmOptions()), ...(existsSync(source) ? [] : ["--install-links"])];
-  await run("npm", ["install", "-g", "--prefix", unpacked, ...options, source], {
+  const tarball = existsSync(source) ? source : await packGitUrl();
+  await run("npm", ["install", "-g", "--prefix", unpacked, ...(await npmOptions()), tarball], {
     limitMs: INSTALL_MS,
   });
   await run(join(unpacked, "bin", "quorate"), ["install", "--root", image], {
@@ -244,6 +243,18 @@ async function installOnMachine() {
   const output = await run(join(image, "usr", "lib", "quorate", "bin", "quorate"), ["--version"]);
   expect(output.trim() === version, `the installed command printed: ${output}`);
   expect(!existsSync(unpacked), "the directory that npm unpacked was not removed");
+}
+
+/**
+ * `npm install -g GIT_URL` can lose files: npm builds the clone with a second global installation,
+ * which replaces the directory that the first is still filling.
+ * @returns {Promise<string>} the path of the tarball
+ */
+async function packGitUrl() {
+  const packed = join(home, "packed");
+  mkdirSync(packed);
+  await run("npm", ["pack", ...(await npmOptions()), source], { cwd: packed, limitMs: INSTALL_MS });
+  return join(packed, readdirSync(packed)[0]);
 }
 
 /** @param {string[]} wrapper @param {NodeJS.ProcessEnv} env */
