@@ -57,7 +57,7 @@ interface Move {
 
 const UNFIT_ADVICE =
   "Nothing was changed. Repair that copy, or use --force to risk an outage or lost data";
-const LATE_SCORE_NOTE = "A copy that has just started gets its score at the next monitor";
+const LATE_SCORE_NOTE = "A copy that has just started may have to wait for the next monitor";
 
 /** Implements `--keep`: sets the move constraint and returns without waiting for the move. */
 export async function moveAndKeep(cli: Cli, intent: MoveIntent): Promise<number> {
