@@ -15,11 +15,11 @@ const ROTATION = 3;
 
 const list = (names) => named(...names.split(/\s+/));
 /** A shard has the first, and other suites of the gate include the cases of the others. */
-const ONLY_IN_CI = list("guide loopback clusters short-fencing");
+const ONLY_IN_CI = list("loopback clusters short-fencing");
 
 /** The suites that must pass on the released tree itself. @type {Suite[]} */
 export const GATE = [
-  ...list("installed-upgrade failures resources agents sbd fence-agents harmless-commands"),
+  ...list("installed-upgrade failures sbd fence-agents"),
   ...[...GROUPS.quick, ...GROUPS.ci].filter((suite) => !ONLY_IN_CI.includes(suite)),
 ].toSorted((a, b) => SUITES.indexOf(a) - SUITES.indexOf(b));
 
@@ -30,7 +30,7 @@ export const SHARDS = {
   simulations: list("all-seeds more-simulation matrix layouts"),
   stress: list("disturbances long-disturbances year chaos-notify endurance local-liveness"),
   pacemaker: list("twin takeover takeover-pcs"),
-  workloads: list("unit-resources databases watches"),
+  workloads: list("unit-resources databases watches resources agents harmless-commands"),
   replication: list("database-steps"),
   storage: list("orangefs pvfs2-mount lustre"),
   kernels: list("uml uml-kernel san nfs"),

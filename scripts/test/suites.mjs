@@ -153,7 +153,6 @@ const CI = [
   },
   machines("debian-package", "the Debian package and its page", 190, ["systemd/debian-package"]),
   machines("tutorial", "getting-started.md, word for word", 90, ["systemd/getting-started"]),
-  machines("guide", "the npm install guide, word for word", 175, ["systemd/guide"]),
   {
     name: "bare-machine",
     summary: "the demo and npm package on a bare Debian",
@@ -326,6 +325,7 @@ const SYSTEM = [
   ownKernels("san", "multipath, fence_scsi, softdog and SBD on iSCSI", 1760, ["uml/devices/san"]),
   machines("lustre", "the Lustre recipe, with powerman and zfs-fuse", 600, ["systemd/lustre/*"]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
+  machines("guide", "the npm install guide, word for word", 175, ["systemd/guide"]),
   machines("rpm", "the RPM and its page, with dnf, zypper and firewalld", 240, ["systemd/rpm/*"]),
   clusters("release-folder", "npm run release, and its site in Chromium", 240, ["release/*"]),
   APT,
