@@ -27,7 +27,8 @@ export function requireOnlySignedFiles(dir: string, key: SigningKey): void {
   if (hasList && !key.hasSigned(list)) {
     throw new BuildError(
       `${list} has no valid signature by the key ${key.fingerprint}.\n` +
-        "Use the key of the earlier releases, or choose another folder.",
+        "Use the key of the earlier releases, or choose another folder.\n" +
+        "If the key has a new subkey, select the earlier signer with --key 'FINGERPRINT!'.",
     );
   }
   const signed = new Set(hasList ? readFileSync(list, "utf8").split("\n") : []);

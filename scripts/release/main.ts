@@ -15,11 +15,18 @@ import {
   bundlePrograms,
   includePackage,
   keepEarlierPackages,
+  withdrawnFormats,
 } from "./packages.ts";
 import { writeAptRepository, writeDnfRepository } from "./repositories.ts";
 import { openSigningKey } from "./signing-key.ts";
 import { writeSite } from "./site/site.ts";
-import { type Source, hasPassedReleaseCheck, readSource, requireSuccessor } from "./source.ts";
+import {
+  type Source,
+  hasPassedReleaseCheck,
+  readSource,
+  requireOutsideCheckout,
+  requireSuccessor,
+} from "./source.ts";
 import { withStaging } from "./staging.ts";
 import { RELEASE_TOOLS } from "./tools.ts";
 
@@ -28,6 +35,7 @@ const NOT_CHECKED =
 
 const options = readReleaseOptions();
 const { dir, url } = options;
+process.umask(0o022); // the web server must be able to read the folder
 const work = mkdtempSync(join(tmpdir(), "quorate-release-"));
 let isInterrupted = false;
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
@@ -46,8 +54,9 @@ try {
 async function main(): Promise<void> {
   if (process.arch !== "x64") throw new BuildError("A release can be built only on x86-64");
   requireTools(RELEASE_TOOLS, "release");
+  requireOutsideCheckout(dir);
   const key = openSigningKey(options.key, work);
-  const source = readSource(dir, options.allowsDirty);
+  const source = readSource(options.allowsDirty);
   const isChecked = hasPassedReleaseCheck();
   await withStaging(dir, (stage) => build({ ...source, stage, work, key, url }));
   process.stdout.write(`Quorate ${source.version} is in ${dir}
@@ -55,6 +64,8 @@ async function main(): Promise<void> {
   signed by   ${key.fingerprint}
   publish at  ${url}/
 `);
+  const withdrawn = withdrawnFormats(dir, source.version);
+  if (withdrawn.length > 0) process.stdout.write(`  withdrawn   ${withdrawn.join(", ")}\n`);
   if (!isChecked) process.stderr.write(NOT_CHECKED);
 }
 

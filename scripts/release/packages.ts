@@ -1,12 +1,22 @@
 /** Puts the packages into a release folder: earlier ones, included ones and this checkout's. */
-import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 import { BuildError, output } from "../package/build-tools.ts";
 import { NATS_LICENCES as DEBIAN_NATS, buildDebianPackage } from "../package/debian.ts";
+import { toDebianVersion } from "../package/debian-version.ts";
 import { dependencyFolders } from "../package/dependencies.ts";
 import {
   PAYLOAD,
   PROJECT_DIR,
+  digest,
   packNpmPackage,
   sourceEpoch,
   write,
@@ -55,7 +65,37 @@ export function includePackage(release: Release, file: string): void {
   if (!/^quorate[_-]\d[^/]*$/.test(name)) {
     throw new BuildError(`--include ${file} is not a package of Quorate, but ${name}`);
   }
-  addPackage(release, file, join(PACKAGE_DIRS[format], name));
+  requireIntact(file, release.work);
+  const copy = addPackage(release, file, join(PACKAGE_DIRS[format], name));
+  const sbom = join(release.stage, SBOM_DIR, `${name}.cdx.json`);
+  if (!existsSync(sbom) || readFileSync(sbom).includes(digest("sha256", readFileSync(copy))))
+    return;
+  throw new BuildError(
+    `--include ${file} differs from the withdrawn ${name}.\n` +
+      "A published package never changes. Include the original file, or a higher version.",
+  );
+}
+
+/** The indexing tools omit or accept a damaged package, and still exit with 0. */
+function requireIntact(file: string, work: string): void {
+  try {
+    if (file.endsWith(".deb")) output("dpkg-deb", ["--contents", file]);
+    else output("rpm", ["--dbpath", work, "--checksig", "--nosignature", file]);
+  } catch (error) {
+    if (!(error instanceof BuildError)) throw error;
+    throw new BuildError(`--include ${file} is damaged. Copy or build it again.\n${error.message}`);
+  }
+}
+
+/** Returns the formats in which the folder no longer has a package of this version. */
+export function withdrawnFormats(dir: string, version: string): readonly string[] {
+  const isOfVersion = (name: string): boolean =>
+    [`_${toDebianVersion(version)}_`, `-${toDebianVersion(version)}-`, `-${version}.tgz`].some(
+      (part) => name.includes(part),
+    );
+  return Object.entries(PACKAGE_DIRS)
+    .filter(([, path]) => !readdirSync(join(dir, path)).some(isOfVersion))
+    .map(([format]) => format);
 }
 
 /** Builds dist/, which all packages contain. */

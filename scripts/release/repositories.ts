@@ -14,6 +14,7 @@ export function writeAptRepository(dir: string, key: SigningKey): void {
   const suite = join(cwd, "dists", SUITE);
   const files = readdirSync(join(dir, PACKAGE_DIRS.deb));
   const architectures = new Set(files.map((file) => file.replace(/^.*_|\.deb$/g, "")));
+  architectures.add("amd64"); // apt needs an index even if all packages are withdrawn
   for (const architecture of architectures) {
     const index = output("apt-ftparchive", ["--arch", architecture, "packages", "pool"], { cwd });
     const file = join(suite, `main/binary-${architecture}/Packages`);

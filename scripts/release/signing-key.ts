@@ -7,7 +7,7 @@ import { BuildError, output } from "../package/build-tools.ts";
 /** The number of the algorithm in RFC 4880, section 9.1. */
 const RSA = "1";
 /** Positions in gpg's status line VALIDSIG. */
-const VALIDSIG = { algorithm: 6, primaryKey: 9 };
+const VALIDSIG = { signingKey: 0, algorithm: 6 };
 
 export interface SigningKey {
   readonly fingerprint: string;
@@ -18,7 +18,7 @@ export interface SigningKey {
   /** Writes a copy of the file that contains its signature. */
   clearSign(file: string, copy: string): void;
   signRpm(file: string): void;
-  /** True if FILE.asc is a valid signature of the file by this key. */
+  /** True if FILE.asc is a valid signature of the file by the same subkey: users may have no newer one. */
   hasSigned(file: string): boolean;
 }
 
@@ -30,7 +30,10 @@ export function openSigningKey(name: string, work: string): SigningKey {
   const fingerprint = findSecretKey(name);
   // gpg's own input is a pipe, so pinentry must be told the terminal
   const env = isatty(0) ? { GPG_TTY: readlinkSync("/proc/self/fd/0") } : {};
-  const options = ["--batch", "--armor", "--digest-algo", "SHA256", "--local-user", fingerprint];
+  // Without the exclamation mark, gpg signs with the newest subkey
+  const signer = name.endsWith("!") ? name : fingerprint;
+  const trial = join(work, "trial");
+  const options = ["--batch", "--armor", "--digest-algo", "SHA256", "--local-user", signer];
   const gpg = (...args: readonly string[]): string => output("gpg", [...options, ...args], { env });
   const key: SigningKey = {
     fingerprint,
@@ -39,13 +42,12 @@ export function openSigningKey(name: string, work: string): SigningKey {
     clearSign: (file, copy) => gpg("--output", copy, "--clearsign", file),
     signRpm(file) {
       const program = `__gpg ${output("sh", ["-c", "command -v gpg"])}`;
-      const macros = [program, `_gpg_name ${fingerprint}`, "_gpg_digest_algo sha256"];
+      const macros = [program, `_gpg_name ${signer}`, "_gpg_digest_algo sha256"];
       const defines = macros.flatMap((macro) => ["--define", macro]);
       output("rpmsign", [...defines, "--addsign", file], { env });
     },
-    hasSigned: (file) => verify(file)[VALIDSIG.primaryKey] === fingerprint,
+    hasSigned: (file) => verify(file)[VALIDSIG.signingKey] === verify(trial)[VALIDSIG.signingKey],
   };
-  const trial = join(work, "trial");
   writeFileSync(trial, "A test of the signing key\n");
   try {
     key.sign(trial);

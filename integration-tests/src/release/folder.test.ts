@@ -10,10 +10,21 @@ import {
   readdirSync,
   renameSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { basename, join } from "node:path";
+import { installation } from "@quorate/fixtures/installation";
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  test,
+} from "vitest";
 import { type Keyring, makeKeyring } from "./keyring.ts";
 import { VERSION, runRelease, testRelease } from "./test-release.ts";
 
@@ -66,6 +77,18 @@ describe.runIf(folder !== "")("npm run release", { timeout: 15 * 60_000 }, () =>
     expectRefusal("\n  index.html\n");
   });
 
+  test("refuses a folder inside the checkout", () => {
+    symlinkSync(installation.root, join(dir, "link"));
+    const { status, stderr } = runRelease(join(dir, "link/dist/release"), keyring.env);
+    expect([status, stderr]).toEqual([1, expect.stringContaining("is inside the checkout")]);
+  });
+
+  test.each([`apt/pool/${DEB}`, `rpm/packages/${RPM}`])("refuses a truncated %s", (path) => {
+    const file = join(dir, basename(path));
+    writeFileSync(file, readFileSync(join(folder, path)).subarray(0, 5_000_000));
+    expectRefusal("is damaged", "--include", file);
+  });
+
   test("does not run twice at once", () => {
     mkdirSync(join(dir, ".release-unfinished"));
     expectRefusal("Another release is writing");
@@ -113,6 +136,30 @@ describe.runIf(folder !== "")("npm run release", { timeout: 15 * 60_000 }, () =>
       expectRefusal("Use the key of the earlier releases", "--key=other@example.org");
       appendFileSync(join(dir, "apt/pool", DEB), "\n");
       expectRefusal(`\n  apt/pool/${DEB}\n`);
+    });
+
+    test("signs with no subkey that users lack", () => {
+      const rotated = makeKeyring();
+      onTestFinished(() => rotated.remove());
+      rotated.gpg("--import", secretKeyFile);
+      const [, fingerprint] = /^fpr:+(\w+)/m.exec(rotated.gpg("--with-colons", "--list-keys"))!;
+      rotated.gpg("--quick-add-key", fingerprint, "rsa2048", "sign");
+      expect(runRelease(dir, rotated.env).stderr).toContain("has a new subkey");
+      const { status, stderr } = runRelease(dir, rotated.env, `--key=${fingerprint}!`);
+      expect(status, stderr).toBe(0);
+      shell(`${VERIFY} && gpg --verify apt/dists/stable/InRelease`);
+    });
+
+    test("withdraws packages, and accepts no other file in their place", () => {
+      shell(
+        `rm apt/pool/* && mkdir -m 755 rebuilt && dpkg-deb -e ${folder}/apt/pool/${DEB} rebuilt/DEBIAN`,
+      );
+      const { stdout, stderr } = runRelease(dir, keyring.env);
+      expect(stdout, stderr).toContain("withdrawn   deb\n");
+      expect(shell("cat apt/dists/stable/main/binary-amd64/Packages").trim()).toBe("");
+      expect(shell("cat manual/downloads.html")).toContain("are withdrawn: deb.");
+      shell("dpkg-deb --nocheck --build rebuilt");
+      expectRefusal("differs from the withdrawn", "--include", join(dir, "rebuilt.deb"));
     });
 
     test("replaces no published package", () => {

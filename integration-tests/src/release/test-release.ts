@@ -42,7 +42,7 @@ export function makeRelease(work: string): void {
   makeOldPackage(work, LAST_RELEASE);
   if (!existsSync(oldPackage(LAST_RELEASE))) return;
   // Tests release into the folder again, which needs the commit that it was built from
-  process.env[RELEASE] = buildOnce(`release ${readSource(work, true).commit}`, work, build);
+  process.env[RELEASE] = buildOnce(`release ${readSource(true).commit}`, work, build);
 }
 
 /** Releases this checkout into `folder`. Later options in `args` override the default ones. */

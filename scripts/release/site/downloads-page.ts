@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CHECKSUMS, PACKAGE_DIRS, PUBLIC_KEY, SBOM_DIR } from "../layout.ts";
-import type { Release } from "../packages.ts";
+import { type Release, withdrawnFormats } from "../packages.ts";
 
 export function downloadsPage({ stage, version, commit, key, url }: Release): string {
   const rows = Object.values(PACKAGE_DIRS).flatMap((dir) =>
@@ -15,10 +15,15 @@ export function downloadsPage({ stage, version, commit, key, url }: Release): st
         return `| [${name}](../${dir}/${name}) | ${megabytes} MB | ${link} |`;
       }),
   );
-  const tarball = `${PACKAGE_DIRS.npm}/quorate-${version}.tgz`;
+  const withdrawn = withdrawnFormats(stage, version);
+  const notice =
+    withdrawn.length === 0
+      ? ""
+      : ` **These packages of it are withdrawn: ${withdrawn.join(", ")}.**`;
+  const tarball = `${PACKAGE_DIRS.npm}/quorate-${withdrawn.includes("npm") ? "VERSION" : version}.tgz`;
   return `# Downloads
 
-The latest release is Quorate ${version}, built from commit \`${commit}\`.
+The latest release is Quorate ${version}, built from commit \`${commit}\`.${notice}
 Install it with [apt](docs/install.md#add-the-apt-repository), or with
 [dnf or zypper](docs/recipes/rhel-and-suse.md#add-the-repository), which check its signature.
 Read the [changelog](CHANGELOG.md) before you upgrade.
