@@ -18,7 +18,7 @@ export interface SigningKey {
   /** Writes a copy of the file that contains its signature. */
   clearSign(file: string, copy: string): void;
   signRpm(file: string): void;
-  /** True if FILE.asc is a valid signature of the file by the same subkey: users may have no newer one. */
+  /** True if FILE.asc is a valid signature of the file by the subkey that signs now. */
   hasSigned(file: string): boolean;
 }
 
@@ -46,7 +46,7 @@ export function openSigningKey(name: string, work: string): SigningKey {
       const defines = macros.flatMap((macro) => ["--define", macro]);
       output("rpmsign", [...defines, "--addsign", file], { env });
     },
-    hasSigned: (file) => verify(file)[VALIDSIG.signingKey] === verify(trial)[VALIDSIG.signingKey],
+    hasSigned: (file) => verify(file)[VALIDSIG.signingKey] === trialFields[VALIDSIG.signingKey],
   };
   writeFileSync(trial, "A test of the signing key\n");
   try {
@@ -56,7 +56,8 @@ export function openSigningKey(name: string, work: string): SigningKey {
     const advice = "Check that it has not expired, and that gpg can ask for its passphrase.";
     throw new BuildError(`Cannot sign with the key ${fingerprint}. ${advice}\n${error.message}`);
   }
-  if (verify(trial)[VALIDSIG.algorithm] !== RSA) {
+  const trialFields = verify(trial);
+  if (trialFields[VALIDSIG.algorithm] !== RSA) {
     throw new BuildError(
       `The key ${fingerprint} does not sign with RSA, which the rpm of RHEL 8 needs.\n` +
         "Create a key with: gpg --quick-generate-key NAME rsa4096 sign never",

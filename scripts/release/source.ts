@@ -31,7 +31,7 @@ export function readSource(allowsDirty: boolean): Source {
   const head = git("rev-parse", "HEAD");
   if (changed.length === 0) return { version, commit: head };
   if (!allowsDirty) {
-    const title = "The checkout has uncommitted changes. Commit them, or pass --allow-dirty:";
+    const title = "These changes are not committed. Commit or remove them, or pass --allow-dirty:";
     throw new BuildError([title, ...changed.slice(0, SHOWN_CHANGES_MAX)].join("\n  "));
   }
   const contents = changed.map((file) => {

@@ -151,9 +151,7 @@ describe.runIf(folder !== "")("npm run release", { timeout: 15 * 60_000 }, () =>
     });
 
     test("withdraws packages, and accepts no other file in their place", () => {
-      shell(
-        `rm apt/pool/* && mkdir -m 755 rebuilt && dpkg-deb -e ${folder}/apt/pool/${DEB} rebuilt/DEBIAN`,
-      );
+      shell(`mkdir -m 755 rebuilt && dpkg-deb -e apt/pool/${DEB} rebuilt/DEBIAN && rm apt/pool/*`);
       const { stdout, stderr } = runRelease(dir, keyring.env);
       expect(stdout, stderr).toContain("withdrawn   deb\n");
       expect(shell("cat apt/dists/stable/main/binary-amd64/Packages").trim()).toBe("");

@@ -19,8 +19,9 @@ export function downloadsPage({ stage, version, commit, key, url }: Release): st
   const notice =
     withdrawn.length === 0
       ? ""
-      : ` **These packages of it are withdrawn: ${withdrawn.join(", ")}.**`;
-  const tarball = `${PACKAGE_DIRS.npm}/quorate-${withdrawn.includes("npm") ? "VERSION" : version}.tgz`;
+      : ` **These package formats are withdrawn: ${withdrawn.join(", ")}.**`;
+  const example = withdrawn.includes("npm") ? "VERSION" : version;
+  const tarball = `${PACKAGE_DIRS.npm}/quorate-${example}.tgz`;
   return `# Downloads
 
 The latest release is Quorate ${version}, built from commit \`${commit}\`.${notice}
