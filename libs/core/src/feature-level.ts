@@ -4,8 +4,8 @@
  * downgraded with its data; afterwards none can. A new cluster starts at the highest level that all
  * its nodes support.
  *
- * Release 0.2.0 supports level 2, 0.3.0 level 4, 0.4.0 level 5, 0.5.0 level 6, 0.6.0 level 7, and
- * 0.7.0 level 8.
+ * Release 0.2.0 supports level 2, 0.3.0 level 4, 0.4.0 level 5, 0.5.0 level 6, 0.6.0 level 7,
+ * 0.7.0 level 8, and 0.8.0 level 9.
  *
  * 1. The first release, 0.1.0.
  * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs a snapshot. Also
@@ -37,13 +37,15 @@
  * 8. The holder ledger records where each resource may be active.
  *    The last definition of a deleted primitive is kept until its last holder has ended.
  *    An increment of a transient attribute is refused if the value has changed meanwhile.
+ * 9. Every DC probes after maintenance, and fences no node for a rejected definition or for the
+ *    resources that a stopped node has left running.
  */
 
 /**
  * The highest feature level that this version supports. Raise it whenever anything is added to the
  * replicated state, because nodes at the same level must have identical states.
  */
-export const FEATURE_LEVEL = 8;
+export const FEATURE_LEVEL = 9;
 /** The feature level that is assumed for a node that reports none. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
@@ -136,3 +138,5 @@ export const INTERLOCK_LEVEL = 8;
 export const INCREMENT_LEVEL = 8;
 /** From this feature level on, no DC hands back a turn that it got through a witness. */
 export const WITNESS_TURN_LEVEL = 8;
+/** From this feature level on, every DC allows for mistyped values and for work by hand. */
+export const MANUAL_WORK_LEVEL = 9;

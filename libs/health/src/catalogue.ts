@@ -116,6 +116,16 @@ export const OF_DC = {
     blocksWork: true,
     legacy: "none",
   },
+  "resource-on-stopped-node": {
+    severity: "critical",
+    summary:
+      "{id} may still run on the stopped node {node}. Nobody monitors it, and it starts nowhere else",
+    remedy:
+      "Run `{command}`, or `quorate fence node {node}`. If {node} is off, run `quorate fence confirm {node}`",
+    command: "quorate node start {node}",
+    delayMs: 0,
+    legacy: "none",
+  },
   "action-held/copy": {
     about: "a start or promotion could make one copy too many; critical if the service is down",
     summary: "{cause}",

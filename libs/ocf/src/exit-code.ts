@@ -1,6 +1,6 @@
 /**
  * Exit codes of resource agents. Source: OCF Resource Agent API 1.1, section "Exit status codes".
- * The degraded codes are Pacemaker's, and `neverRun` is specific to Quorate.
+ * The degraded codes are Pacemaker's, and those from `neverRun` on are specific to Quorate.
  */
 
 export const OCF_EXIT = {
@@ -18,6 +18,10 @@ export const OCF_EXIT = {
   promotedDegraded: 191,
   /** Never returned by an agent: the agent was missing or could not be run. */
   neverRun: 192,
+  /** A stop has failed, and fencing would not help. The resource is blocked, whatever `on-fail` says. */
+  stopBlocked: 201,
+  /** A probe has failed on a node where the resource was not expected. `on-fail` does not apply. */
+  possiblyRunning: 202,
 } as const;
 
 /** The name of each exit code in status output. */
@@ -35,6 +39,8 @@ const NAMES: ReadonlyMap<number, string> = new Map([
   [OCF_EXIT.degraded, "degraded"],
   [OCF_EXIT.promotedDegraded, "promoted (degraded)"],
   [OCF_EXIT.neverRun, "agent not run"],
+  [OCF_EXIT.stopBlocked, "blocked"],
+  [OCF_EXIT.possiblyRunning, "may be running"],
 ]);
 
 export function ocfExitName(rc: number): string {

@@ -10,18 +10,23 @@ import { withoutFailedLeaving, withoutLeaveRequest } from "./leave-request.ts";
 import { withoutPrivateAttributes } from "./private-attributes.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
 import type { DeletionState } from "./deleted-holders.ts";
+import { withStoppedNodes } from "./stopped-nodes.ts";
 import { withDeleted } from "./with-deleted.ts";
+import { withFormerOrders } from "./with-former-orders.ts";
 
-type InputState = Pick<Replica, "cib" | "nodes" | "featureLevel" | "localMarks">;
+type InputState = Pick<
+  Replica,
+  "cib" | "nodes" | "featureLevel" | "localMarks" | "ledger" | "notes"
+>;
 
 export function schedulerInput(replica: InputState & DeletionState): Cib {
-  return withDeleted(editableInput(replica), replica);
+  return withFormerOrders(withDeleted(editableInput(replica), replica), replica);
 }
 
 /** Returns the input without deleted resources, for a client who reads it or tries changes on it. */
 export function editableInput(replica: InputState): Cib {
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
-  return withTimeZoneInForce(known, replica.featureLevel);
+  return withTimeZoneInForce(withStoppedNodes(known, replica), replica.featureLevel);
 }
 
 /** Returns the scheduler's input as it would be after the node's loss was committed. */

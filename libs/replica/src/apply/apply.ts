@@ -27,6 +27,7 @@ import { withIncident } from "../events/incidents.ts";
 import { withMiswiring } from "../events/miswiring.ts";
 import { noteReach } from "../state/unreachable-nodes.ts";
 import { markInterruptedMigrations } from "../state/interrupted-migrations.ts";
+import { updateNotes } from "../state/ledger-notes.ts";
 import { pruneLocalMarks } from "../state/local-marks.ts";
 import { presumeArrivals } from "../state/presumed-arrivals.ts";
 import { trimOutbox } from "../events/outbox-trim.ts";
@@ -53,6 +54,7 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   }
   pruneStagedPatches(replica);
   updateDeletions(replica, command);
+  updateNotes(replica, command, cib);
   // Remember each request's outcome, so that a duplicate gets the same answer. The exception is a
   // rejected initial CIB, which may be fixed and proposed again.
   if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))

@@ -8,6 +8,7 @@ import { INTERLOCK_LEVEL, QuorateError } from "@quorate/core";
 import { NO_DRILLS, isEmpty } from "./drill-state.ts";
 import type { Replica } from "./replica.ts";
 import { seedDeletions } from "./seed-deletions.ts";
+import { NO_NOTES } from "./ledger-notes.ts";
 import { seedLedger } from "./seed-ledger.ts";
 import { type Tree, elementOf, treeOf } from "./tree-patch.ts";
 
@@ -44,6 +45,8 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly stagedPatches?: Entries<Replica["stagedPatches"]>;
   /** Absent before feature level 8, and unless a deleted resource has a holder. */
   readonly deletions?: Replica["deletions"];
+  /** Absent in snapshots from releases before 0.8.0. */
+  readonly notes?: Replica["notes"];
   /** Absent before the first rolling run. */
   readonly run?: NonNullable<Replica["run"]>;
   /** Absent before feature level 8. */
@@ -89,6 +92,7 @@ export function stateOf(replica: Replica): ReplicaState {
     ...(deletions.length === 0 || featureLevel < INTERLOCK_LEVEL ? {} : { deletions }),
     ...(run === null ? {} : { run }),
     ...(featureLevel < INTERLOCK_LEVEL ? {} : { ledger }),
+    notes: replica.notes,
     transition,
     lastChange,
     requests: [...replica.requests],
@@ -119,6 +123,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
     localMarks: new Map(),
   });
   replica.deletions = state.deletions ?? [];
+  replica.notes = { ...NO_NOTES, ...state.notes };
   replica.drills = state.drills ?? NO_DRILLS;
   replica.fences.splice(0, Infinity, ...state.fences);
   replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));
@@ -161,7 +166,7 @@ function reset<T>(set: Set<T>, values: readonly T[]): void {
  * version may reword a message, and each replica keeps the wording of the version that applied the
  * entry.
  */
-export function comparableState(state: ReplicaState): ReplicaState {
+export function comparableState({ notes: _notes, ...state }: ReplicaState): ReplicaState {
   const blank = <T extends { readonly message: string }>(item: T): T => ({ ...item, message: "" });
   const deadLetters = state.deadLetters?.map((one) => ({ ...one, event: blank(one.event) }));
   return {

@@ -141,8 +141,7 @@ export function createActionService(parts: ActionParts): RpcService {
       statuses,
       checksReadiness,
     };
-    const { nodes, featureLevel, localMarks } = replica;
-    const input = editableInput({ cib: real, nodes, featureLevel, localMarks });
+    const input = editableInput({ ...replica, cib: real });
     const predicted = await analyst.run(
       "predict",
       isGuess ? await host.readable(input) : input,

@@ -102,8 +102,7 @@ function planning(
   const name = request.name ?? "the text";
   const job = { text, name, prune, allowRestart, dryRun, caller, agents: agentEnvironment(config) };
   return async (cib, intents) => {
-    const { nodes, featureLevel, localMarks } = engine.replica;
-    const { root } = editableInput({ cib, nodes, featureLevel, localMarks });
+    const { root } = editableInput({ ...engine.replica, cib });
     const input = makeCib(withSection(root, configurationOf(cib.root)));
     const planned = await reviewer.run("application", input, {
       ...job,

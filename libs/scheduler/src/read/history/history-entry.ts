@@ -60,6 +60,8 @@ export const RC = {
   degradedPromoted: 191,
   /** The executor could not run the agent. */
   neverRun: 192,
+  stopBlocked: 201,
+  possiblyRunning: 202,
   /** The placeholder exit code of an operation that is still in progress. */
   unknown: 193,
 } as const;

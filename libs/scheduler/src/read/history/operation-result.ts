@@ -228,6 +228,8 @@ function hasFailedSince({ lastFailure }: Replay, pending: HistoryEntry): boolean
  */
 function reactionTo({ cluster, resource }: Replay, { task, intervalMs, rc }: HistoryEntry): OnFail {
   const onFail = onFailOf(cluster, resource, task, intervalMs);
+  if (task === "stop" && rc === RC.stopBlocked) return onFail === "ignore" ? onFail : "block";
+  if (task === "monitor" && intervalMs === 0 && rc === RC.possiblyRunning) return "restart";
   if (rc !== RC.neverRun) return onFail;
   if (task === "start" && onFail === "fence") return "restart";
   if (task === "demote" && onFail !== "fence") return "block";
