@@ -6,7 +6,7 @@ import { installation } from "@quorate/fixtures/installation";
 import { withoutNpm } from "../machines/image-shell.ts";
 
 /** scripts/test/suites.test.ts keeps this current. */
-export const LAST_RELEASE = "1c426f77";
+export const LAST_RELEASE = "05fe54b2";
 /** Release 0.5.0 was the last one that ran Debian's own nats-server. */
 export const OLD_BUS_RELEASE = "6ce7c0d3";
 const BUILD_MS = 30 * 60_000;
