@@ -1,8 +1,8 @@
-// `record.mjs RELEASE_DIR OUTPUT`: records one Raft log for each fault profile of that release's
-// simulator, and those of scripted-log.mjs, in the release's wire format. Each log is saved with
-// the replicated state that the release's own applyCommand produces from it.
-import { globSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+// `record.mjs RELEASE_DIR OUTPUT`: records one Raft log for each fault profile and each stored site
+// of that release's simulator, and those of scripted-log.mjs, in the release's wire format. Each
+// log is saved with the replicated state that the release's own applyCommand produces from it.
+import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { plainState } from "./plain-state.mjs";
 import { SCRIPTED_NODES, scriptedSteps } from "./scripted-log.mjs";
@@ -31,7 +31,7 @@ const { FEATURE_LEVEL = 1 } = await load("libs/core/src/index.ts");
 const { parseCib } = await load("libs/cib/src/index.ts");
 
 /** Returns the bootstrap nodes and the committed commands of one simulator run. */
-function simulate(seed, profile) {
+function simulate(options) {
   const commands = new Map();
   let nodes = null;
   const { applying } = Checker.prototype;
@@ -40,7 +40,7 @@ function simulate(seed, profile) {
     commands.set(entry.index, entry.command);
     applying.call(this, node, entry);
   };
-  runScenario({ seed, profile });
+  runScenario(options);
   Checker.prototype.applying = applying;
   return { nodes, commands: [...commands].sort(([a], [b]) => a - b) };
 }
@@ -51,6 +51,15 @@ function recordScript() {
   return Object.entries(scriptedSteps(FEATURE_LEVEL)).map(([step, added]) => {
     for (const command of added) commands.push([commands.length + 1, command]);
     return record(`script, ${step}`, { nodes: SCRIPTED_NODES, commands });
+  });
+}
+
+/** Only sites delete, rename and unmanage resources, and so test the rules of the holder ledger. */
+function recordSites() {
+  const files = globSync("libs/sim/testdata/sites/*.json", { cwd: release }).sort();
+  return files.map((file) => {
+    const { seed, site } = JSON.parse(readFileSync(join(release, file), "utf8"));
+    return record(`site, ${basename(file, ".json")}`, simulate({ seed, site }));
   });
 }
 
@@ -65,8 +74,9 @@ function record(profile, { nodes, commands }) {
 }
 
 const logs = [...new Set([...PROFILES, ...NAMED_PROFILES])].map((profile, position) =>
-  record(profile, simulate(1 + position, profile)),
+  record(profile, simulate({ seed: 1 + position, profile })),
 );
 if (FEATURE_LEVEL >= SCRIPT_LEVEL_MIN) logs.push(...recordScript());
+logs.push(...recordSites());
 writeFileSync(output, gzipSync(JSON.stringify(logs), { level: 9 }));
 process.stdout.write(`${output}: ${logs.length} logs\n`);

@@ -16,10 +16,15 @@ function logsOf(version: string) {
   return JSON.parse(gunzipSync(readFileSync(file)).toString());
 }
 
-function replay({ nodes, emptyCib, entries }) {
+function replicaAfter({ nodes, emptyCib, entries }) {
   const replica = createReplica(nodes, parseCib(emptyCib).value.cib);
   for (const [index, hex] of entries)
     applyCommand(replica, index, decodeCommand(Buffer.from(hex, "hex")));
+  return replica;
+}
+
+function replay(log) {
+  const replica = replicaAfter(log);
   // Below feature level 8, the holder ledger is not part of the replicated state
   expect(stateOf(replica)).not.toHaveProperty("ledger");
   const { stagedPatches, deletions, ledger: _local, ...state } = plainState(replica);
@@ -33,6 +38,10 @@ function replayWithoutDrills(log) {
   expect(drills).toEqual({ current: null, fencings: [], starts: [], quarantine: [] });
   return state;
 }
+
+test.each(logsOf("0.7.0"))("a log of 0.7.0 replays to exactly its state: $profile", (log) => {
+  expect(plainState(replicaAfter(log))).toEqual(log.state);
+});
 
 test.each(logsOf("0.6.0"))("a log of 0.6.0 replays to exactly its state: $profile", (log) => {
   expect({ ...replay(log), stagedPatches: {} }).toEqual(log.state);
