@@ -39,7 +39,7 @@ export function runCalmly(world: World, site: Site): Convergence {
     converge({ world, history: new CibHistory(), administrator: null });
   for (const node of world.nodes.values()) node.powerOn();
   world.run(SCRIPT_BEGINS_MS);
-  if (site.kind === "harmless") {
+  if (site.kind === "harmless" || site.kind === "maintained") {
     // Any command makes the scheduler run, which may revise its placement even though nothing has
     // changed: see testdata/pacemaker/second-decision-differs.xml
     for (let round = 0; round < SETTLING_ROUNDS; round++) {
@@ -47,7 +47,8 @@ export function runCalmly(world: World, site: Site): Convergence {
       const settled = settle();
       if (settled.violation !== null) return settled;
     }
-    workload.judge.forbidStops();
+    if (site.kind === "harmless") workload.judge.forbidStops();
+    else workload.judge.forbidInterruptions();
   }
   const isHealthy = site.kind === "harmless" && workload.judge.isComplete(site.nodes);
   const beganAtMs = world.queue.nowMs;
@@ -55,7 +56,7 @@ export function runCalmly(world: World, site: Site): Convergence {
   const convergence = settle();
   if (convergence.violation !== null || site.hasLyingScheduler === true) return convergence;
   if (isHealthy) demandSilence(world, workload, beganAtMs);
-  // A harmless run forbids stops, so no outage may be added to it
-  else if (site.kind !== "harmless" || workload.outages.hasOutage) demandAlarm(world, workload);
+  // No outage may be added to a run that forbids stops
+  else if (site.kind === "scripted" || workload.outages.hasOutage) demandAlarm(world, workload);
   return convergence;
 }

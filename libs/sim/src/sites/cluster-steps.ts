@@ -100,13 +100,13 @@ export const CLUSTER_STEPS: Readonly<Record<string, Step>> = {
   "start-by-hand": {
     weight: 0,
     takes: ["primitive", "node"],
-    perform({ world, agents }, id, name) {
+    perform({ world, hands }, id, name) {
       const node = world.nodes.get(name)!;
       const hasLeft = world.names.every((other) => {
         const record = world.nodes.get(other)!.engine?.replica.nodes.get(name);
         return record?.condition === "left" && record.bootId === node.bootId;
       });
-      if (hasLeft) agents.startByHand(node, id);
+      if (hasLeft) hands.startOutside(node, id);
     },
   },
   rolling: {
@@ -158,7 +158,7 @@ export const CLUSTER_STEPS: Readonly<Record<string, Step>> = {
   },
 };
 
-export function isShuttingDown({ cib }: Replica, node: string): boolean {
+export function isShuttingDown({ cib }: Pick<Replica, "cib">, node: string): boolean {
   return transientAttribute(cib, node, SYSTEM_SHUTDOWN) === "1";
 }
 

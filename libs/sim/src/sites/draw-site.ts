@@ -1,20 +1,35 @@
 /** Draws a site, and the script of an administrator who does not wait for the cluster. */
-import { FEATURE_LEVEL } from "@quorate/core";
+import { FEATURE_LEVEL, INTERLOCK_LEVEL } from "@quorate/core";
 import { Dice } from "./dice.ts";
 import { drawConfiguration } from "./draw-configuration.ts";
-import { type Site, flatten, nodeNames, primitivesOf, slowestMs } from "./site.ts";
+import {
+  type Configured,
+  type Episode,
+  drawEpisode,
+  drawHarmlessEpisode,
+} from "./draw-episodes.ts";
+import {
+  type Site,
+  type SiteResource,
+  flatten,
+  nodeNames,
+  primitivesOf,
+  slowestMs,
+} from "./site.ts";
 import type { Argument, Step } from "./step.ts";
 import { STEPS } from "./steps.ts";
 
 export interface SiteShape extends Pick<Site, "kind" | "nodes"> {
   /** Leaves nodes and cluster alone, because another actor of the run relies on them. */
   readonly onlyResources?: boolean;
+  /** The lowest feature level at which the cluster may begin. */
+  readonly levelMin?: number;
 }
-
-type Configured = Omit<Site, "script">;
 
 /** A script among random faults ends before they do. */
 const AMONG_FAULTS_MS = 28_000;
+/** The first starts are usually over by then. */
+const STARTED_MS = 4_000;
 const PROPERTIES = {
   "batch-limit": ["1", "3"],
   "node-action-limit": ["1", "2"],
@@ -26,11 +41,65 @@ const PROPERTIES = {
 export function drawCalmSite(seed: number, nodes: number | undefined): Site | null {
   const dice = new Dice(seed ^ 0xca_1b);
   if (dice.percent(33)) return null;
-  const kind = dice.percent(30) ? "harmless" : "scripted";
+  const share = dice.below(100);
+  const settled = share < 20 ? "harmless" : "maintained";
+  const kind = share < 36 ? settled : "scripted";
   return drawSite(seed, { kind, nodes: nodes ?? dice.oneOf([2, 2, 3, 3, 3, 4]) });
 }
 
-export function drawSite(seed: number, { kind, nodes, onlyResources = false }: SiteShape): Site {
+/** Returns the level at which a cluster begins if it is not the newest: one of the two before. */
+export function olderLevelOf(seed: number): number {
+  return FEATURE_LEVEL - (new Dice(seed ^ 0x1e_7e1).percent(65) ? 1 : 2);
+}
+
+export function drawSite(seed: number, shape: SiteShape): Site {
+  const { kind, onlyResources = false, levelMin = 0 } = shape;
+  const plain = drawPlainSite(seed, shape);
+  const dice = new Dice(seed ^ 0xfa_111b);
+  // Without the holder ledger, the cluster cannot tell what was done by hand
+  const level = Math.max(olderLevelOf(seed), levelMin, kind === "maintained" ? INTERLOCK_LEVEL : 0);
+  const site: Site = {
+    ...plain,
+    ...(plain.featureLevel === undefined ? {} : { featureLevel: level }),
+    resources: plain.resources.map((one) => withValidation(dice, one)),
+  };
+  if (kind === "maintained") {
+    const harmless = drawHarmlessEpisode(dice, site);
+    return { ...harmless.site, script: timed(dice, harmless.episode, 0) };
+  }
+  const hasLedger = (site.featureLevel ?? FEATURE_LEVEL) >= INTERLOCK_LEVEL;
+  if (kind === "harmless" || !hasLedger || dice.percent(25)) return site;
+  const episodes = Array.from({ length: dice.oneOf([1, 1, 2]) }, () =>
+    timed(dice, drawEpisode(dice, site, onlyResources), STARTED_MS + dice.below(8_000)),
+  );
+  // Many other commands would often end the maintenance or the resource before the episode does
+  const others = dice.percent(50) ? site.script : site.script.filter(() => dice.percent(25));
+  const script = [...others, ...episodes.flat()]
+    .filter((line) => kind !== "faults" || timeOf(line) < AMONG_FAULTS_MS)
+    .toSorted((a, b) => timeOf(a) - timeOf(b));
+  return { ...site, script };
+}
+
+function withValidation(dice: Dice, resource: SiteResource): SiteResource {
+  if ("agent" in resource)
+    return dice.percent(35) ? { ...resource, validatesOnlyInStart: true } : resource;
+  return { ...resource, members: resource.members.map((one) => withValidation(dice, one)) };
+}
+
+function timed(dice: Dice, episode: Episode, fromMs: number): readonly string[] {
+  let atMs = fromMs;
+  return episode.flatMap((line) => {
+    atMs += typeof line === "number" ? line : 100 + dice.below(dice.oneOf([300, 1_500, 3_000]));
+    return typeof line === "number" ? [] : `${atMs} ${line}`;
+  });
+}
+
+function timeOf(line: string): number {
+  return Number.parseInt(line, 10);
+}
+
+/** Draws a site whose administrator makes no typo, and leaves running machines alone. */
+function drawPlainSite(seed: number, { kind, nodes, onlyResources = false }: SiteShape): Site {
   const dice = new Dice(seed ^ 0x51_7e5);
   const site: Configured = {
     kind,

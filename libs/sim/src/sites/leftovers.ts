@@ -4,6 +4,7 @@
  */
 import { CLUSTER_STOP_DOCUMENT, type XmlElement, configurationOf } from "@quorate/cib";
 import { type Replica, isOpenRun, transientAttribute } from "@quorate/replica";
+import { TYPO } from "./judge/call.ts";
 import { descendants, idOf, named, pairsOf } from "./judge/elements.ts";
 
 /** Returns script lines, without their times. */
@@ -58,6 +59,9 @@ function undoingsOf(element: XmlElement): readonly string[] {
     if (standby === "on") lines.push(`unstandby ${attributes["uname"]}`);
     if (maintenance === "true") lines.push(`unmaintain-node ${attributes["uname"]}`);
   }
+  if (name === "primitive")
+    for (const [parameter, value] of Object.entries(pairsOf(element, "instance_attributes")))
+      if (value.startsWith(TYPO)) lines.push(`unset-parameter ${idOf(element)} ${parameter}`);
   const meta = pairsOf(element, "meta_attributes");
   if (meta["is-managed"] === "false") lines.push(`manage ${idOf(element)}`);
   if (meta["maintenance"] === "true") lines.push(`unmaintain ${idOf(element)}`);

@@ -284,7 +284,7 @@ function deletes(): Step["perform"] {
     at.change({ kind: "delete", ids, ...(style === "pcs" ? { style } : {}) });
 }
 
-function creation(id: string): Extract<Intent, { kind: "create" }> {
+export function creation(id: string): Extract<Intent, { kind: "create" }> {
   const operations = [{ name: "monitor", options: new Map([["interval", "4s"]]) }];
   const agent = `ocf:${PROVIDER}:Service`;
   return { kind: "create", id, agent, parameters: new Map(), meta: new Map(), operations };

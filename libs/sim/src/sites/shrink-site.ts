@@ -56,7 +56,10 @@ function withOneSimpler(resources: readonly SiteResource[]): readonly (readonly 
 function simpler(resource: SiteResource): readonly SiteResource[] {
   const metas = withoutOneKey(resource.meta ?? {}).map((meta) => ({ ...resource, meta }));
   if ("agent" in resource)
-    return [...withoutOneKey(resource, ["onFail", "meta", "workMs", "checkMs"]), ...metas];
+    return [
+      ...withoutOneKey(resource, ["onFail", "meta", "workMs", "checkMs", "validatesOnlyInStart"]),
+      ...metas,
+    ];
   const fewer = resource.members.length > 1 ? withoutSome(resource.members, 1) : [];
   const lists = [...fewer, ...withOneSimpler(resource.members)];
   return [...lists.map((members) => ({ ...resource, members })), ...metas];
@@ -76,7 +79,7 @@ function withoutLastNode(site: Site): readonly Site[] {
 }
 
 function withoutMentions(site: Site, ids: readonly string[]): Site {
-  const isKept = (text: string): boolean => !text.split(/[ ']/).some((word) => ids.includes(word));
+  const isKept = (text: string): boolean => !text.split(/[ ':]/).some((word) => ids.includes(word));
   return {
     ...site,
     constraints: site.constraints.filter(isKept),

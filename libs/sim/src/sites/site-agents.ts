@@ -2,6 +2,9 @@
  * The resource agents of a site. A start or promotion takes effect when it begins, and a stop or
  * demotion when it ends, so an interrupted call leaves the dangerous state behind.
  *
+ * A call reaches only the copy at the place that its `path` names (processes.ts). An agent rejects a
+ * mistyped value in every action, or with `validatesOnlyInStart` in that one.
+ *
  * - `Service` can reload its parameter `verbosity`.
  * - `Disk` cannot stop while a resource that was started on top of it runs.
  * - `Database` writes its promotion score, and notes the primary that a notification names. Like
@@ -13,24 +16,25 @@
  * the state. So a drawn 7 kills the resource, a monitor's 0 demotes it, and other codes of success
  * give way to the true one.
  */
-import { type BootId, Prng } from "@quorate/core";
+import { Prng } from "@quorate/core";
 import type { Operation, RunOutcome } from "@quorate/executor";
 import type { Machine } from "../machine.ts";
 import type { AgentWork } from "../daemons/agents.ts";
 import type { World } from "../world.ts";
 import { AgentFaults, type Spoiling } from "./agent-faults.ts";
-import { type Call, RC, isOtherName, meaningOf, originalName, primitiveOf } from "./judge/call.ts";
-import type { Role, Tie } from "./judge/rules.ts";
+import {
+  type Call,
+  RC,
+  TYPO,
+  isOtherName,
+  meaningOf,
+  originalName,
+  primitiveOf,
+} from "./judge/call.ts";
+import type { Role } from "./judge/rules.ts";
 import type { SiteJudge } from "./judge/site-judge.ts";
+import { type Process, Processes } from "./processes.ts";
 import { QUICK_MS, type Site, type SitePrimitive, primitivesOf } from "./site.ts";
-
-/** The state of a running copy, beyond its role. */
-interface Process {
-  /** Its ties to the resources on its node that it keeps busy. */
-  uses: readonly Tie[];
-  /** After a failed start, monitors fail until the stop. */
-  isBroken: boolean;
-}
 
 /** The role that an agent cannot end while it has a user, by `type task`. */
 const BUSY_ROLES: Readonly<Record<string, Role>> = {
@@ -38,15 +42,15 @@ const BUSY_ROLES: Readonly<Record<string, Role>> = {
   "Database demote": "promoted",
   "Database stop": "promoted",
 };
-const RELOAD = { action: "reload-agent", restartParameters: ["path"] };
+const VALIDATION_MS = 5;
+const RELOAD = { action: "reload-agent", restartParameters: ["path", "size"] };
 
 export class SiteAgents {
   readonly faults: AgentFaults = new AgentFaults();
+  readonly processes: Processes = new Processes();
   readonly #world: World;
   readonly #judge: SiteJudge;
   readonly #primitives: ReadonlyMap<string, SitePrimitive>;
-  /** By boot and resource. An entry counts only while the resource is active. */
-  readonly #processes = new Map<BootId, Map<string, Process>>();
 
   constructor(world: World, judge: SiteJudge, { resources }: Site) {
     this.#world = world;
@@ -67,17 +71,13 @@ export class SiteAgents {
     this.#judge.onSeenStopped(node, id);
   }
 
-  startByHand(node: Machine, id: string): void {
-    if (this.#judge.rules.primitives.get(id)?.isUnique !== false || node.active.has(id)) return;
-    this.#world.note(`  ${id} is started by hand on ${node.name}`);
-    this.#launch(node, id);
-    this.#judge.onStartByHand(node.name, id);
-  }
-
-  /** An administrator who unties two resources ends the use. Deleting or unmanaging one does not. */
-  onConfiguration(): void {
-    for (const [id, process] of [...this.#processes.values()].flatMap((all) => [...all])) {
-      const needed = this.#judge.foundationsOf(id).flatMap(({ primaries }) => primaries);
+  /**
+   * Untying two resources ends the use once the stops that it causes are over. Deleting or
+   * unmanaging one does not end it.
+   */
+  onTiesChanged(): void {
+    for (const process of this.processes.all) {
+      const needed = this.#judge.foundationsOf(process.resource).flatMap((tie) => tie.primaries);
       process.uses = process.uses.filter(({ primaries }) => needed.includes(primaries[0]!));
     }
   }
@@ -86,29 +86,43 @@ export class SiteAgents {
     const { resource, task, intervalMs, meta, timeoutMs } = operation;
     const target = this.#world.nodes.get(meta["migrate_target"] ?? "");
     const targetBootId = target?.bootId;
+    const rejection = this.#rejectionOf(operation);
     const call: Call = {
       node: node.name,
       resource,
       task,
       intervalMs,
+      place: placeOf(operation),
+      parameters: parametersOf(operation),
+      isRejected: rejection !== null,
       orderedAtMs,
       target: target?.name ?? null,
     };
-    const text = `${task} of ${resource} on ${node.name}`;
+    const text = `${task} of ${resource} on ${node.name} ${call.parameters}`.trim();
     if (intervalMs === 0) this.#world.note(`  > ${text}`);
     this.#judge.onBegin(call);
-    const spoiling = this.faults.take(call) ?? this.#world.agentFault(operation);
-    if (task === "start") this.#launch(node, resource);
-    if (task === "promote" && node.active.has(resource)) node.agents.promoted.add(resource);
-    if (task === "start" || task === "promote") this.#beginUse(node, resource);
     const onKill = (): void => this.#judge.onKill(call);
+    if (rejection !== null) {
+      const reject = (): RunOutcome => {
+        this.#world.note(`  < ${text}: ${rejection}`);
+        this.#judge.onEnd(call, rejection);
+        return { status: "done", rc: rejection, exitReason: "a parameter has an invalid value" };
+      };
+      return { durationMs: VALIDATION_MS, end: reject, onKill };
+    }
+    const spoiling = this.faults.take(call) ?? this.#world.agentFault(operation);
+    const own = (): Process | undefined => this.processes.at(node, resource, call.place);
+    if (task === "start") this.processes.launch(node, resource, call.place);
+    if (task === "promote" && own() !== undefined) node.agents.promoted.add(resource);
+    if (task === "start" || task === "promote") this.#beginUse(node, resource);
     const end = (): RunOutcome => {
       const isTargetGone =
         task === "migrate_to" && (!target!.powered || target!.bootId !== targetBootId);
       const isBusy = this.#isBusy(node, operation);
       const rc = isTargetGone || isBusy ? RC.error : this.#exitCode(node, operation, spoiling);
       const fails = meaningOf(call, rc) === RC.error;
-      if (fails && task === "start") this.#processesOn(node).get(resource)!.isBroken = true;
+      const process = own();
+      if (fails && task === "start" && process !== undefined) process.isBroken = true;
       if (!fails) this.#writeAttributes(node, operation);
       if (intervalMs === 0 || rc !== operation.targetRc) this.#world.note(`  < ${text}: ${rc}`);
       this.#judge.onEnd(call, rc, isBusy);
@@ -117,7 +131,7 @@ export class SiteAgents {
         status: spoiling === "hang" ? "timeout" : "done",
         rc,
         exitReason: isBusy ? "the device is busy" : "",
-        ...(canReload && node.active.has(resource) ? { reload: RELOAD } : {}),
+        ...(canReload && process !== undefined ? { reload: RELOAD } : {}),
       };
     };
     return { durationMs: spoiling === "hang" ? timeoutMs : this.#durationMs(call), end, onKill };
@@ -130,10 +144,11 @@ export class SiteAgents {
     const meaning = meaningOf(operation, spoiling);
     if (meaning === RC.error || task === "notify") return spoiling;
     if (meaning === RC.notRunning) {
-      node.agents.lose(resource);
+      this.processes.end(node, resource, placeOf(operation));
       return spoiling;
     }
-    if (task === "monitor" && spoiling === RC.ok) node.agents.promoted.delete(resource);
+    const isThere = this.processes.at(node, resource, placeOf(operation)) !== undefined;
+    if (task === "monitor" && spoiling === RC.ok && isThere) node.agents.promoted.delete(resource);
     const rc = this.#work(node, operation);
     return rc === meaning ? spoiling : rc;
   }
@@ -149,49 +164,49 @@ export class SiteAgents {
     return 1 + new Prng(seed >>> 0).below(limitMs);
   }
 
-  #processesOn({ bootId }: Machine): Map<string, Process> {
-    if (!this.#processes.has(bootId)) this.#processes.set(bootId, new Map());
-    return this.#processes.get(bootId)!;
-  }
-
-  #launch(node: Machine, resource: string): void {
-    this.#processesOn(node).set(resource, { uses: [], isBroken: false });
-    node.agents.active.add(resource);
+  /** Returns the exit code for a mistyped value, or null. */
+  #rejectionOf({ resource, task, parameters }: Operation): number | null {
+    const typo = Object.values(parameters).find((value) => value.startsWith(TYPO));
+    const { validatesOnlyInStart = false } =
+      this.#primitives.get(originalName(primitiveOf(resource))) ?? {};
+    if (typo === undefined || (validatesOnlyInStart && task !== "start")) return null;
+    return Number(typo.slice(TYPO.length));
   }
 
   #beginUse(node: Machine, resource: string): void {
-    if (!node.active.has(resource)) return;
-    this.#processesOn(node).get(resource)!.uses = this.#judge
-      .foundationsOf(resource)
-      .filter(({ primaries, primaryRole }) => hasRole(node, primaries[0]!, primaryRole));
+    const ties = this.#judge.foundationsOf(resource).filter((tie) => tie.untiedAtMs === undefined);
+    this.processes.beginUse(node, resource, ties);
   }
 
-  #isBusy(node: Machine, { agent, resource, task }: Operation): boolean {
+  #isBusy(node: Machine, operation: Operation): boolean {
+    const { agent, resource, task } = operation;
     const role = BUSY_ROLES[`${agent.type} ${task}`];
-    if (role === undefined || !hasRole(node, resource, role)) return false;
-    return [...this.#processesOn(node)].some(([id, { uses }]) =>
-      uses.some(
-        ({ primaries, primaryRole, dependentRole }) =>
-          primaries[0] === resource && primaryRole === role && hasRole(node, id, dependentRole),
-      ),
-    );
+    const isThere = this.processes.at(node, resource, placeOf(operation)) !== undefined;
+    return role !== undefined && isThere && this.processes.isUsed(node, resource, role);
   }
 
-  #work(node: Machine, { resource, task, meta }: Operation): number {
+  #work(node: Machine, operation: Operation): number {
+    const { resource, task, meta } = operation;
     const { agents } = node;
-    const oldName = [...agents.active].find((id) => isOtherName(id, resource));
-    if (task === "stop") for (const id of [resource, oldName ?? resource]) agents.lose(id);
+    const { processes } = this;
+    const place = placeOf(operation);
+    const oldName = [...agents.active].find(
+      (id) => isOtherName(id, resource) && processes.at(node, id, place) !== undefined,
+    );
+    if (task === "stop")
+      for (const id of [resource, oldName ?? resource]) processes.end(node, id, place);
     if (task === "stop" || task === "notify") return RC.ok;
     if (task === "monitor" && oldName !== undefined)
       return agents.promoted.has(oldName) ? RC.promoted : RC.ok;
-    if (!agents.active.has(resource)) return task === "monitor" ? RC.notRunning : RC.error;
-    if (this.#processesOn(node).get(resource)!.isBroken) return RC.error;
+    const process = processes.at(node, resource, place);
+    if (process === undefined) return task === "monitor" ? RC.notRunning : RC.error;
+    if (process.isBroken) return RC.error;
     if (task === "demote") agents.promoted.delete(resource);
     if (task === "migrate_to") {
       const target = this.#world.nodes.get(meta["migrate_target"]!)!;
       if (target.active.has(resource)) return RC.error;
-      agents.lose(resource);
-      this.#launch(target, resource);
+      processes.end(node, resource, place);
+      processes.launch(target, resource, place);
       this.#beginUse(target, resource);
     }
     return task === "monitor" && agents.promoted.has(resource) ? RC.promoted : RC.ok;
@@ -213,6 +228,11 @@ export class SiteAgents {
   }
 }
 
-function hasRole({ agents }: Machine, resource: string, role: Role): boolean {
-  return (role === "started" ? agents.active : agents.promoted).has(resource);
+function parametersOf({ parameters }: Operation): string {
+  const names = Object.keys(parameters).toSorted();
+  return names.map((name) => `${name}=${parameters[name]}`).join(" ");
+}
+
+function placeOf({ parameters }: Operation): string {
+  return parameters["path"] ?? "";
 }

@@ -1,9 +1,9 @@
 /** Connects a site's agents, administrator and judge to a simulated cluster. */
-import { type XmlElement, configurationOf, leasedMoves } from "@quorate/cib";
+import { type Cib, type DcWork, type XmlElement, configurationOf, leasedMoves } from "@quorate/cib";
 import { type NodeName, assert } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { Engine } from "@quorate/policy-engine";
-import type { Replica } from "@quorate/replica";
+import { type Replica, transientAttribute } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import type { AgentWork } from "../daemons/agents.ts";
 import type { Machine } from "../machine.ts";
@@ -15,6 +15,8 @@ import type { OutageJudge } from "./judge/outage-judge.ts";
 import { SiteJudge } from "./judge/site-judge.ts";
 import { leftoverDeletions, leftoverFailures, leftoverSettings } from "./leftovers.ts";
 import { LyingScheduler } from "./lying-scheduler.ts";
+import { ManualWork } from "./manual-work.ts";
+import { NodeExchange } from "./node-exchange.ts";
 import { watchOutages } from "./outage-watch.ts";
 import { SiteAgents } from "./site-agents.ts";
 import { PROVIDER } from "./site-cib.ts";
@@ -41,6 +43,19 @@ export class SiteWorkload implements Workload {
   readonly #world: World;
   readonly #site: Site;
   readonly #agents: SiteAgents;
+  readonly #hands: ManualWork;
+  readonly #exchange: NodeExchange;
+  /** The node that `home:ID` stands for, from its first mention on. */
+  readonly #homes = new Map<string, string>();
+  /** The boots that have begun to leave at their system's shutdown, and have not returned. */
+  readonly #shutDown = new Set<string>();
+  /** The nodes that were asked to leave, as of this CIB. */
+  #leaving: { readonly cib: Cib | null; readonly nodes: readonly string[] } = {
+    cib: null,
+    nodes: [],
+  };
+  /** The epoch of the oldest untying whose stops may still be due. */
+  #untiedInEpoch: number | null = null;
   /** When each operation was first sent, by its transition key. */
   readonly #orderedAtMs = new Map<string, number>();
   /** When the configuration first changed during or after each transition. */
@@ -68,7 +83,9 @@ export class SiteWorkload implements Workload {
       hasFaults: site.kind === "faults",
       judgesOnlyHarm: site.hasLyingScheduler === true,
       now: () => world.queue.nowMs,
-      isWrittenOff: (name) => world.power.liedAbout(bootOf(name)) || world.power.isBlocked(name),
+      isWrittenOff: (name) =>
+        world.nodes.has(name) &&
+        (world.power.liedAbout(bootOf(name)) || world.power.isBlocked(name)),
       onFatalFailure: (name) => world.checker.fatalFailures.add(bootOf(name)),
       onViolation: (violation) => world.fail(violation),
     });
@@ -78,6 +95,12 @@ export class SiteWorkload implements Workload {
       replica: () => this.#leader?.replica,
     });
     this.#agents = new SiteAgents(world, this.judge, site);
+    const { judge } = this;
+    const { processes, faults } = this.#agents;
+    const dcWork = (): DcWork | null =>
+      this.#workSince(this.#leader?.replica.cib.version.epoch ?? 0);
+    this.#hands = new ManualWork({ world, judge, processes, faults, dcWork });
+    this.#exchange = new NodeExchange(world, judge);
     const primitives = primitivesOf(site.resources);
     const timesMs = primitives.map(({ workMs = QUICK_MS, checkMs = QUICK_MS }) => workMs + checkMs);
     const calls = CALLS_PER_COPY * site.nodes;
@@ -146,15 +169,48 @@ export class SiteWorkload implements Workload {
     // A command may wait for the answer to a ping, and cannot be withdrawn meanwhile
     for (const operation of engine.queuedOperations) this.onOrder(operation);
     this.#followConfiguration(replica);
-    for (const [name, { order, bootId, condition }] of replica.nodes) {
+    this.#followUntying();
+    this.#followNodes(replica);
+  }
+
+  #followNodes({ nodes, cib }: Replica): void {
+    if (cib !== this.#leaving.cib) {
+      const isLeaving = (name: string): boolean =>
+        (transientAttribute(cib, name, "shutdown") ?? "0") !== "0";
+      this.#leaving = { cib, nodes: [...nodes.keys()].filter(isLeaving) };
+    }
+    for (const [name, { order, bootId, condition }] of nodes) {
       const machine = this.#world.nodes.get(name)!;
-      if (bootId !== machine.bootId) continue;
-      if (order !== undefined) this.judge.onFenceRequest(name);
-      if (condition !== "left") continue;
-      this.judge.onNodeStopped(name);
+      const isCurrent = bootId === machine.bootId;
+      const isLeaving = this.#leaving.nodes.includes(name);
+      if (isCurrent && order !== undefined) this.judge.onFenceRequest(name);
+      if (isCurrent && condition === "member" && !isLeaving) {
+        this.judge.onPresence(name, "present");
+        this.#shutDown.delete(bootId);
+        continue;
+      }
+      const hasLeft = isCurrent && condition === "left";
+      this.judge.onPresence(name, hasLeft ? "left" : "absent");
+      if (isCurrent && isShuttingDown({ cib }, name)) this.#shutDown.add(bootId);
+      if (!hasLeft || !this.#shutDown.has(bootId)) continue;
+      this.judge.onSystemDown(name);
       // The judge does not see the plain group that runs beside a site among random faults
       if ([...machine.active].some((id) => /^g\d/.test(id))) this.judge.onFenceRequest(name);
     }
+  }
+
+  #followUntying(): void {
+    const work = this.#untiedInEpoch === null ? null : this.#workSince(this.#untiedInEpoch);
+    if (work === null) return;
+    this.judge.onSettled(work.resources);
+    this.#agents.onTiesChanged();
+    if (!this.judge.hasFormerUses) this.#untiedInEpoch = null;
+  }
+
+  /** Returns the DC's work, or null if it has yet to decide on the configuration of this epoch. */
+  #workSince(epoch: number): DcWork | null {
+    const work = this.#leader?.engine.dcWork ?? null;
+    return (work?.version?.epoch ?? -1) >= epoch ? work : null;
   }
 
   #followConfiguration(replica: Replica): void {
@@ -164,7 +220,9 @@ export class SiteWorkload implements Workload {
     if (!this.#outdatedAtMs.has(replica.transition))
       this.#outdatedAtMs.set(replica.transition, this.#world.queue.nowMs);
     this.judge.onConfiguration(configuration);
-    this.#agents.onConfiguration();
+    this.#agents.onTiesChanged();
+    this.#hands.onConfiguration();
+    if (this.judge.hasFormerUses) this.#untiedInEpoch ??= replica.cib.version.epoch;
     if (this.#configurations.length > 0 || this.judge.rules.primitives.size > 0)
       this.#configurations.push(configuration);
   }
@@ -181,6 +239,8 @@ export class SiteWorkload implements Workload {
   whyUnsettled(): string {
     const [leased] = this.#leader === null ? [] : leasedMoves(this.#leader.replica.cib.root);
     if (leased !== undefined) return `a rebalancing has left ${leased.id}`;
+    const { current } = this.#exchange;
+    if (current !== null) return `the administrator still works on ${current}`;
     const [line] = this.#leftovers();
     if (line !== undefined) return `the administrator repeats: ${line}`;
     return this.judge.whyUnsettled(this.#leader?.engine.refusals);
@@ -207,15 +267,40 @@ export class SiteWorkload implements Workload {
   /** Carries out one line of a script. `choice` selects one of the nodes that answer. */
   type(line: string, choice = 0): void {
     const world = this.#world;
-    const [name = "", ...words] = line.split(" ");
+    const [name = "", ...words] = line.split(" ").map((word) => this.#resolve(word));
     const step = STEPS[name];
     assert(step !== undefined, `${name} is a step`);
-    const usable = world.names.map((one) => world.nodes.get(one)!).filter(isUsable);
+    const usable = world.names
+      .filter((one) => one !== this.#exchange.current)
+      .map((one) => world.nodes.get(one)!)
+      .filter(isUsable);
     const node = usable[choice % usable.length];
     if (node === undefined) return;
-    world.note(`${node.name}# ${line}`);
+    world.note(`${node.name}# ${[name, ...words].join(" ")}`);
     world.allowForCommand();
-    step.perform(new NodeTerminal(world, this.#agents, node, this.#configurations), ...words);
+    const surroundings = {
+      world,
+      agents: this.#agents,
+      hands: this.#hands,
+      exchange: this.#exchange,
+      configurations: this.#configurations,
+    };
+    step.perform(new NodeTerminal(surroundings, node), ...words);
+  }
+
+  /** Replaces `home:ID` by the node with the resource's highest role, and `spare:ID` by the next. */
+  #resolve(word: string): string {
+    const [, kind, id] = /^(home|spare):(.+)/.exec(word) ?? [];
+    if (id === undefined) return word;
+    const { names, nodes } = this.#world;
+    const primitive = [...this.judge.rules.primitives.values()].find(({ path }) =>
+      path.includes(id),
+    );
+    const host = (role: "promoted" | "active"): string | undefined =>
+      names.find((name) => nodes.get(name)!.agents[role].has(primitive?.id ?? id));
+    const home = this.#homes.get(id) ?? host("promoted") ?? host("active") ?? names[0]!;
+    this.#homes.set(id, home);
+    return kind === "home" ? home : names[(names.indexOf(home) + 1) % names.length]!;
   }
 }
 

@@ -5,10 +5,11 @@ export type Pairs = Readonly<Record<string, string>>;
 export interface Site {
   /**
    * - `harmless`: the script begins once the site has settled, and may stop nothing.
+   * - `maintained`: the same, but the script works by hand. It may stop nothing that runs.
    * - `scripted`: nothing fails, unless the script says so.
    * - `faults`: the script runs among the random faults of a seed.
    */
-  readonly kind: "harmless" | "scripted" | "faults";
+  readonly kind: "harmless" | "maintained" | "scripted" | "faults";
   readonly nodes: number;
   /** The feature level at which the cluster is created. Default: the newest. */
   readonly featureLevel?: number;
@@ -44,6 +45,8 @@ export interface SitePrimitive {
   readonly workMs?: number;
   /** The same for monitors, probes and notifications. */
   readonly checkMs?: number;
+  /** Default: the agent rejects a mistyped value in every action. */
+  readonly validatesOnlyInStart?: boolean;
   readonly meta?: Pairs;
   /** `on-fail` by the name of the operation. */
   readonly onFail?: Pairs;

@@ -4,6 +4,8 @@ import type { Intent } from "@quorate/operations";
 import type { RequestCommand } from "@quorate/policy-engine";
 import type { Replica } from "@quorate/replica";
 import type { World } from "../world.ts";
+import type { ManualWork } from "./manual-work.ts";
+import type { NodeExchange } from "./node-exchange.ts";
 import type { SiteAgents } from "./site-agents.ts";
 
 /** A kind of id, or a list of words. `two-tops` is two top-level resources, in their order. */
@@ -15,10 +17,9 @@ export type Request = Unsent<RequestCommand>;
 /** The node on which the administrator types a command. */
 export interface Terminal {
   readonly world: World;
-  readonly agents: Pick<
-    SiteAgents,
-    "onCleanedUp" | "onSeenStopped" | "faults" | "startByHand" | "onCrashLoop"
-  >;
+  readonly agents: Pick<SiteAgents, "onCleanedUp" | "onSeenStopped" | "faults" | "onCrashLoop">;
+  readonly hands: ManualWork;
+  readonly exchange: NodeExchange;
   readonly replica: Replica;
   /** Every configuration of the site so far, oldest first. */
   readonly configurations: readonly XmlElement[];

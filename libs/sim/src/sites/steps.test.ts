@@ -20,15 +20,22 @@ const EXCUSED: Readonly<Record<string, string>> = {
     SilenceRecipients EndSilences`,
   "is made by one service to another, and not by an administrator": `PollAlarms MayLive Watch
     ReportProgress Seed Leave Submit WatchResults Fence`,
-  "faults/administrator.ts changes the members beside the site":
-    "ChangeNode ConfirmFence Enter Admit",
+  "faults/administrator.ts adds machines beside the site": "Enter Admit",
   "may lose acknowledged changes, and so has its own profile": "Recover",
   "only asks devices for their status, as the simulated device checks do": "RehearseFencing",
 };
 
-const LINES = Array.from({ length: 300 }, (_, seed) =>
-  drawSite(seed, { kind: "scripted", nodes: 3 }).script.map((line) => line.split(" ").slice(1)),
+const LINES = Array.from({ length: 600 }, (_, seed) =>
+  drawSite(seed, { kind: "scripted", nodes: 3 }).script.map((line) =>
+    line
+      .replaceAll(/(home|spare):\S+/g, "n1")
+      .split(" ")
+      .slice(1),
+  ),
 ).flat();
+
+/** Has every method, and does nothing. */
+const IDLE = new Proxy({}, { get: () => () => {} });
 
 test("every step is drawn", () => {
   const paired = Array.from({ length: 50 }, (_, seed) => drawPairedSite(seed).script).flat();
@@ -52,11 +59,12 @@ test("every kind of intent is drawn", () => {
     replica: world.nodes.get("n1")!.engine!.replica,
     agents: {
       faults: new AgentFaults(),
-      startByHand() {},
       onCleanedUp() {},
       onSeenStopped() {},
       onCrashLoop() {},
     },
+    hands: IDLE,
+    exchange: IDLE,
     configurations: [],
     replace() {},
     restart() {},

@@ -2,6 +2,7 @@
 import type { Intent } from "@quorate/operations";
 import { CLUSTER_STEPS } from "./cluster-steps.ts";
 import { DOCUMENT_STEPS } from "./document-steps.ts";
+import { FALLIBLE_STEPS } from "./fallible-steps.ts";
 import { MISHAPS } from "./mishaps.ts";
 import { PAIR_STEPS } from "./pair-steps.ts";
 import { RESOURCE_STEPS } from "./resource-steps.ts";
@@ -11,6 +12,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   ...RESOURCE_STEPS,
   ...CLUSTER_STEPS,
   ...DOCUMENT_STEPS,
+  ...FALLIBLE_STEPS,
   ...MISHAPS,
   ...PAIR_STEPS,
 };

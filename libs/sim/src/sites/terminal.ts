@@ -64,9 +64,19 @@ const FILE_AUTHOR = "file";
 const POLL_MS = 250;
 const COMMAND_MS_MAX = 60_000;
 
+/** What all terminals of a site share. */
+export interface Surroundings extends Pick<
+  Terminal,
+  "world" | "hands" | "exchange" | "configurations"
+> {
+  readonly agents: SiteAgents;
+}
+
 export class NodeTerminal implements Terminal {
   readonly world: World;
   readonly agents: SiteAgents;
+  readonly hands: Terminal["hands"];
+  readonly exchange: Terminal["exchange"];
   readonly replica: Replica;
   readonly configurations: readonly XmlElement[];
   readonly #node: SimNode;
@@ -75,14 +85,11 @@ export class NodeTerminal implements Terminal {
   #author = "root";
 
   /** The node's policy-engine must be running. */
-  constructor(
-    world: World,
-    agents: SiteAgents,
-    node: SimNode,
-    configurations: readonly XmlElement[],
-  ) {
+  constructor({ world, agents, hands, exchange, configurations }: Surroundings, node: SimNode) {
     this.world = world;
     this.agents = agents;
+    this.hands = hands;
+    this.exchange = exchange;
     this.replica = node.engine!.replica;
     this.configurations = configurations;
     this.#node = node;

@@ -6,6 +6,12 @@ export interface Call {
   readonly resource: string;
   readonly task: string;
   readonly intervalMs: number;
+  /** The value of `path`. The call reaches no copy at another place. */
+  readonly place: string;
+  /** All parameters, as one text. */
+  readonly parameters: string;
+  /** True if the agent refuses a mistyped value, and does nothing else. */
+  readonly isRejected: boolean;
   /** The node to which a migration leads. */
   readonly target: string | null;
   /**
@@ -25,6 +31,12 @@ export const RC = {
   degradedPromoted: 191,
 } as const;
 
+/** The codes with which an agent says that the resource cannot run on its node. */
+export const CANNOT_RUN: ReadonlySet<number> = new Set([2, 5, 6]);
+
+/** The prefix of a mistyped value. The rest is the code with which an agent rejects it. */
+export const TYPO = "typo-";
+
 /** The suffix of a resource's new name. Both names stand for the same disk or process. */
 export const RENAMED = "-renamed";
 
@@ -41,6 +53,10 @@ export function meaningOf({ task }: Pick<Call, "task">, rc: number): number {
   if (rc === RC.ok || (task === "monitor" && rc === RC.degraded)) return RC.ok;
   if (task === "monitor" && (rc === RC.promoted || rc === RC.degradedPromoted)) return RC.promoted;
   return rc === RC.notRunning ? rc : RC.error;
+}
+
+export function isProbe({ task, intervalMs }: Pick<Call, "task" | "intervalMs">): boolean {
+  return task === "monitor" && intervalMs === 0;
 }
 
 export function primitiveOf(resource: string): string {

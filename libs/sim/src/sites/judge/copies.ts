@@ -1,5 +1,5 @@
 /** The state of each resource on each node, as far as the agents' calls and the power show it. */
-import { type Call, RC, isOtherName, meaningOf, primitiveOf } from "./call.ts";
+import { CANNOT_RUN, type Call, RC, isOtherName, isProbe, meaningOf, primitiveOf } from "./call.ts";
 import type { Role } from "./rules.ts";
 
 export interface Copy {
@@ -8,13 +8,29 @@ export interface Copy {
   readonly primitive: string;
   /** True from the beginning of a start or promotion until a call shows that the role is gone. */
   readonly has: Record<Role, boolean>;
+  /** Where it runs on its node. Empty if any call can show that it is gone. */
+  readonly places: Set<string>;
+  /** When it was last started. */
+  startedAtMs: number;
   /**
    * A call that was ordered before this time may rely on the role. It is infinite after a successful
    * start or promotion, and finite after a loss of which the DC has yet to learn.
    */
   readonly servesUntilMs: Record<Role, number>;
-  /** For a copy that was started by hand, the time from which the cluster could ask about it. */
-  visibleFromMs: number;
+  /** For a role that was taken by hand, the time from which the cluster could ask about it. */
+  readonly visibleFromMs: Record<Role, number>;
+  /** True from manual work on a member until the end of the maintenance. */
+  isInMaintenance: boolean;
+  /** True if it was promoted by hand, and no probe has found that since. */
+  isPromotedByHand: boolean;
+  /** True if it was taken to its place by hand, and no call has found it there. */
+  isRemounted: boolean;
+  /** True if it has got its place or role by hand. */
+  isTakenByHand: boolean;
+  /** The role that was ended by hand. As after a crash, `has` changes when a call shows it. */
+  endedByHand: Role | null;
+  /** True while its node is out of the cluster, so that nothing can stop it. */
+  isStranded: boolean;
   /** True if it was started by hand or forgotten on request, and no call has found it since. */
   isStray: boolean;
   /** True for a stray copy that was forgotten on request, or whose probe exited with 2, 5 or 6. */
@@ -23,8 +39,6 @@ export interface Copy {
   isPhantom: boolean;
   /** The last task that has failed since the last successful stop. */
   failedTask: string | null;
-  /** True if its last probe has failed, so that nobody knows whether it runs. */
-  isInDoubt: boolean;
   /** True if it is active, and its last probe has exited with 2 or 5. Its stop would fail. */
   isUnconfirmed: boolean;
   /** True from a migration to another node until the stop that completes it. */
@@ -43,9 +57,6 @@ export const ROLES: readonly Role[] = ["started", "promoted"];
 /** The role that a task brings about, and the one that it ends. */
 export const GAINS: Readonly<Record<string, Role>> = { start: "started", promote: "promoted" };
 export const ENDS: Readonly<Record<string, Role>> = { stop: "started", demote: "promoted" };
-
-/** The codes with which an agent says that the resource cannot run on its node. */
-const CANNOT_RUN: ReadonlySet<number> = new Set([2, 5, 6]);
 
 export class Copies {
   readonly #copies = new Map<string, Copy>();
@@ -68,14 +79,20 @@ export class Copies {
       primitive: primitiveOf(resource),
       has: { started: false, promoted: false },
       servesUntilMs: { started: -Infinity, promoted: -Infinity },
-      visibleFromMs: -Infinity,
+      places: new Set(),
+      startedAtMs: -Infinity,
+      visibleFromMs: { started: -Infinity, promoted: -Infinity },
+      isInMaintenance: false,
+      isPromotedByHand: false,
+      isRemounted: false,
+      isTakenByHand: false,
+      endedByHand: null,
+      isStranded: false,
       isStray: false,
       isHidden: false,
       isPhantom: false,
       failedTask: null,
-      isInDoubt: false,
       isUnconfirmed: false,
-
       hasMigrated: false,
       busyWith: null,
       monitoringSinceMs: null,
@@ -87,40 +104,53 @@ export class Copies {
   }
 
   onBegin(call: Call, nowMs: number): void {
-    const { node, task, intervalMs, orderedAtMs } = call;
+    const { task, intervalMs, orderedAtMs, place, isRejected } = call;
     const copy = this.of(call);
     copy.busyWith = intervalMs > 0 ? null : call;
     copy.monitoringSinceMs = intervalMs > 0 ? nowMs : null;
-    if (intervalMs > 0) return void copy.monitoredAtMs.set(intervalMs, nowMs);
-    for (const other of this.#copies.values())
-      if (other.node === node && orderedAtMs !== null)
-        other.visibleFromMs = Math.min(other.visibleFromMs, nowMs);
+    if (intervalMs > 0 && reaches(call, copy)) copy.monitoredAtMs.set(intervalMs, nowMs);
+    if (intervalMs > 0) return;
+    if (isProbe(call) && orderedAtMs !== null) reveal(copy, nowMs);
+    if (task !== "notify") copy.monitoredAtMs.clear();
+    if (task === "start" && !isRejected) launch(copy, place, nowMs);
+    if (!reaches(call, copy)) return;
     copy.isPhantom = false;
-    if (task in GAINS) copy.has[GAINS[task]!] = true;
+    if (task === "promote") {
+      copy.has.promoted = true;
+      copy.endedByHand = null;
+    }
     if (task in ENDS) {
       const untilMs = orderedAtMs === null ? nowMs + this.#noticedMs : -Infinity;
       endService(copy, task === "stop" ? ROLES : ["promoted"], untilMs);
     }
-    if (task !== "notify") copy.monitoredAtMs.clear();
   }
 
   onEnd(call: Call, exitCode: number, nowMs: number): void {
     const rc = meaningOf(call, exitCode);
-    const { task, intervalMs, resource, target } = call;
+    const { task, intervalMs, resource, target, place } = call;
     const copy = this.of(call);
     copy.busyWith = null;
     copy.monitoringSinceMs = null;
     if (intervalMs === 0) {
       copy.endedAtMs.set(task, nowMs);
-      copy.isStray &&= task === "monitor" && CANNOT_RUN.has(exitCode);
-      copy.isHidden = copy.isStray;
+      const hasLooked = reaches(call, copy) && !(task === "monitor" && CANNOT_RUN.has(exitCode));
+      copy.isStray &&= !hasLooked;
+      copy.isHidden = copy.isStray && (copy.isHidden || CANNOT_RUN.has(exitCode));
     }
     if (task === "notify") return;
     if (intervalMs === 0)
       copy.isUnconfirmed = copy.has.started && task === "monitor" && [2, 5].includes(exitCode);
-
-    copy.isInDoubt =
-      task === "monitor" && intervalMs === 0 && rc === RC.error && !CANNOT_RUN.has(exitCode);
+    if (isProbe(call) && copy.isPromotedByHand) {
+      if (rc === RC.error) copy.visibleFromMs.promoted = Infinity;
+      copy.isPromotedByHand = rc !== RC.promoted;
+    }
+    const isGone = rc === RC.notRunning || (task === "stop" && rc === RC.ok);
+    if (!reaches(call, copy) || (isGone && copy.places.size > 1)) {
+      if (isGone) copy.places.delete(place);
+      if (rc === RC.error) copy.failedTask = task;
+      else if (rc === RC.notRunning && !isProbe(call)) copy.failedTask ??= task;
+      return;
+    }
     if (rc === RC.error) copy.failedTask = task;
     else if (rc === RC.notRunning) {
       if (task !== "monitor") copy.failedTask = task;
@@ -128,22 +158,72 @@ export class Copies {
       // With `on-fail=ignore` the cluster continues to rely on the resource
       lose(copy, intervalMs > 0 ? Infinity : nowMs + this.#noticedMs);
     } else if (task === "stop") {
-      this.#stopOtherName(copy);
+      this.#stopOtherName(copy, call);
       lose(copy, Infinity);
       copy.failedTask = null;
     } else if (task === "demote") copy.has.promoted = false;
     else if (task === "migrate_to") {
       lose(copy, Infinity);
       copy.hasMigrated = true;
-      this.of({ node: target!, resource }).has.started = true;
+      launch(this.of({ node: target!, resource }), place, nowMs);
     } else {
       if (task === "monitor" && rc === RC.ok && copy.has.promoted) {
         copy.has.promoted = false;
         copy.failedTask ??= task;
       }
       if (task === "monitor") this.#adoptStray(copy);
+      copy.isRemounted = false;
       copy.servesUntilMs.started = Infinity;
       if (task === "promote" || rc === RC.promoted) copy.servesUntilMs.promoted = Infinity;
+    }
+  }
+
+  /** Also called when a copy is taken to another place. */
+  onStartByHand(copy: Copy, place: string, nowMs: number): void {
+    // After a crash or a stop by hand, the cluster still expects the copy
+    const isExpected = copy.has.started && !copy.isStray;
+    copy.isRemounted ||= isExpected && !copy.places.has(place);
+    copy.places.clear();
+    launch(copy, place, nowMs);
+    copy.isTakenByHand = true;
+    if (isExpected) return;
+    copy.visibleFromMs.started = Infinity;
+    copy.isStray = true;
+  }
+
+  onPromotionByHand(copy: Copy): void {
+    copy.endedByHand = null;
+    copy.isTakenByHand = true;
+    if (copy.has.promoted) return;
+    copy.has.promoted = true;
+    copy.isPromotedByHand = true;
+    copy.visibleFromMs.promoted = Infinity;
+  }
+
+  onEndByHand(copy: Copy, role: Role): void {
+    if (copy.isPromotedByHand) copy.has.promoted = false;
+    copy.isPromotedByHand = false;
+    copy.endedByHand = role;
+    if (role === "promoted") return;
+    if (copy.isRemounted) copy.places.clear();
+    copy.isRemounted = false;
+    if (copy.isStray) lose(copy, -Infinity);
+  }
+
+  /** Called when the cluster stops asking a node. What it has not found there, it cannot know. */
+  onAbsent(node: string): void {
+    for (const copy of this.all.filter((one) => one.node === node)) {
+      copy.isInMaintenance = false;
+      if (copy.isStray) copy.visibleFromMs.started = Infinity;
+      if (copy.isPromotedByHand) copy.visibleFromMs.promoted = Infinity;
+    }
+  }
+
+  /** Lets the stranded copies of a node run on, on a machine that the cluster does not know. */
+  onMachineReplaced(node: string, oldMachine: string): void {
+    for (const copy of this.all.filter((one) => one.node === node && one.isStranded)) {
+      const old = { ...structuredClone(copy), node: oldMachine };
+      if (copy.has.started) this.#copies.set(`${oldMachine} ${copy.resource}`, old);
     }
   }
 
@@ -158,22 +238,24 @@ export class Copies {
       copy.busyWith = null;
       copy.monitoringSinceMs = null;
       copy.failedTask = null;
+      copy.isStranded = false;
     }
   }
 
   /** The cluster knows a stray copy only by the name under which it has found that copy. */
-  #adoptStray({ node, resource, has }: Copy): void {
+  #adoptStray({ node, resource, has, places }: Copy): void {
     if (has.started) return;
     const other = this.all.find((one) => one.node === node && isOtherName(one.resource, resource));
     if (other?.isStray !== true) return;
     Object.assign(has, other.has);
+    for (const place of other.places) places.add(place);
     lose(other, -Infinity);
   }
 
   /** Both names of a renamed resource act on one copy. */
-  #stopOtherName({ node, resource, has }: Copy): void {
+  #stopOtherName({ node, resource, has }: Copy, call: Call): void {
     const other = this.all.find((one) => one.node === node && isOtherName(one.resource, resource));
-    if (other === undefined) return;
+    if (other === undefined || !reaches(call, other)) return;
     const isPhantom = has.started && other.servesUntilMs.started === Infinity;
     if (!isPhantom && !other.has.started) return;
     lose(other, -Infinity);
@@ -181,16 +263,38 @@ export class Copies {
   }
 }
 
-function lose(copy: Copy, servesUntilMs: number): void {
-  copy.isInDoubt = false;
-  copy.isUnconfirmed = false;
+/** False if the agent rejects the call, or looks at a place at which the copy does not run. */
+export function reaches({ place, isRejected }: Call, { places }: Copy): boolean {
+  return !isRejected && (places.size === 0 || places.has(place));
+}
 
+/** Notes that the cluster can now ask about the roles that the copy has got by hand. */
+export function reveal(copy: Copy, nowMs: number): void {
+  copy.isInMaintenance = false;
+  for (const role of ROLES) copy.visibleFromMs[role] = Math.min(copy.visibleFromMs[role], nowMs);
+}
+
+function launch(copy: Copy, place: string, nowMs: number): void {
+  if (!copy.has.started) copy.startedAtMs = nowMs;
+  copy.has.started = true;
+  copy.places.add(place);
+  if (copy.endedByHand === "started") copy.endedByHand = null;
+}
+
+function lose(copy: Copy, servesUntilMs: number): void {
+  copy.isUnconfirmed = false;
+  copy.places.clear();
+  copy.isInMaintenance = false;
+  copy.isPromotedByHand = false;
+  copy.isRemounted = false;
+  copy.isTakenByHand = false;
+  copy.endedByHand = null;
   for (const role of ROLES) copy.has[role] = false;
   copy.hasMigrated = false;
   copy.isStray = false;
   copy.isHidden = false;
   copy.isPhantom = false;
-  copy.visibleFromMs = -Infinity;
+  for (const role of ROLES) copy.visibleFromMs[role] = -Infinity;
   endService(copy, ROLES, servesUntilMs);
 }
 

@@ -17,6 +17,8 @@ export class FencingGrounds {
   readonly #loopsUntilMs = new Map<string, number>();
   /** The call on each node that has failed because the cluster ordered it under a user. */
   readonly #provoked = new Map<string, string>();
+  /** The last failure on each node that must block its resource, and fence nothing. */
+  readonly #falseGrounds = new Map<string, string>();
   #loopFencedAtMs = -Infinity;
 
   constructor(now: () => number) {
@@ -42,7 +44,12 @@ export class FencingGrounds {
     this.#provoked.set(node, call);
   }
 
+  onFalseGround(node: string, failure: string): void {
+    this.#falseGrounds.set(node, failure);
+  }
+
   onPowerLoss(node: string): void {
+    this.#falseGrounds.delete(node);
     this.#provoked.delete(node);
     this.#allowedUntilMs.set(node, this.#now() + FENCED_WITHIN_MS);
   }
@@ -57,8 +64,9 @@ export class FencingGrounds {
   onSwitchOff(node: string, { hasFailedService, hasUnmanagedService }: Load): string | null {
     const nowMs = this.#now();
     if (nowMs <= (this.#allowedUntilMs.get(node) ?? 0)) return null;
+    const after = this.#falseGrounds.has(node) ? `, after ${this.#falseGrounds.get(node)}` : "";
     if (nowMs > (this.#loopsUntilMs.get(node) ?? 0))
-      return `a healthy node is switched off: ${node}`;
+      return `a healthy node is switched off: ${node}${after}`;
     if (hasFailedService) return null;
     const what = `${node} is fenced for a crash loop`;
     if (hasUnmanagedService) return `${what}, although it runs an unmanaged service`;

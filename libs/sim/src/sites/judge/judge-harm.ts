@@ -3,7 +3,7 @@
  * demotion under a user on the same node. Nothing that Pacemaker does is an excuse here.
  */
 import { type Call, describe, isOtherName, primitiveOf } from "./call.ts";
-import { type Copy, ENDS, GAINS } from "./copies.ts";
+import { type Copy, ENDS, GAINS, reaches } from "./copies.ts";
 import { type Role, type Rules, type Tie, withDependents } from "./rules.ts";
 
 export interface Situation {
@@ -35,7 +35,11 @@ export function isPinned({ primitive, node }: Copy, { copies, rules }: Situation
   const above = withDependents(primitive, "stops-before", rules);
   return copies
     .filter((one) => one.node === node && above.has(one.primitive))
-    .some((one) => isBlocked(one, rules) || (isActive(one) && !isManaged(one, rules)));
+    .some((one) => isBlocked(one, rules) || (isActive(one) && !isControlled(one, rules)));
+}
+
+function isControlled(copy: Copy, rules: Rules): boolean {
+  return isManaged(copy, rules) && !copy.isStranded;
 }
 
 /** A failed promotion of a stopped instance leaves only the higher role in doubt. */
@@ -63,6 +67,11 @@ function oneTooMany(call: Call, role: Role, { rules, known }: Situation): string
   const what = `one ${role === "started" ? "copy" : "promotion"} too many: ${describe(call)}`;
   if (others.length >= (rules.primitives.get(id)?.most[role] ?? Infinity))
     return `${what} while it is ${role} on ${others.map(({ node }) => node).join(", ")}`;
+  const own = holders.find(
+    ({ resource, node }) => resource === call.resource && node === call.node,
+  );
+  if (role === "started" && own?.places.has(call.place) === false && own.places.size > 0)
+    return `${what} while it runs there under another path`;
   // `clone-node-max` is 1 in every site
   const neighbour = holders.find(
     ({ primitive, resource, node }) =>
@@ -74,7 +83,7 @@ function oneTooMany(call: Call, role: Role, { rules, known }: Situation): string
 function underLocalUser(call: Call, situation: Situation): string | null {
   const { rules, copies, known, cannotWait } = situation;
   const own = copies.find(({ node, resource }) => node === call.node && resource === call.resource);
-  if (own === undefined) return null;
+  if (own === undefined || !reaches(call, own)) return null;
   // The orders of a deleted name end with its copy
   const wasFoundAs = (id: string): boolean =>
     copies.some(
@@ -93,12 +102,15 @@ function underLocalUser(call: Call, situation: Situation): string | null {
     if (kind !== "stops-before" || !isPrimary) continue;
     const endsRole = own.has[primaryRole] && (call.task === "stop" || primaryRole === "promoted");
     if (!endsRole || copies.some((other) => standsIn(other, call, tie))) continue;
+    const isBound = ({ startedAtMs }: Copy): boolean => startedAtMs < (tie.untiedAtMs ?? Infinity);
     const isUsed = known
       .filter(({ primitive, node }) => primitive === dependent && node === call.node)
+      .filter((user) => isBound(own) && isBound(user))
       .filter(({ has, hasMigrated }) => has[dependentRole] || hasMigrated)
       .some((user) => !(cannotWait && isPinned(user, situation)));
+    const whom = tie.untiedAtMs === undefined ? "a user" : "a former user";
     if (isUsed)
-      return `under a user: ${describe(call)} while ${dependent} is ${dependentRole} there`;
+      return `under ${whom}: ${describe(call)} while ${dependent} is ${dependentRole} there`;
   }
   return null;
 }

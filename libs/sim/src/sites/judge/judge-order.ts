@@ -1,6 +1,6 @@
 /** Judges the order of starts, and that of stops on different nodes, under one configuration. */
 import { type Call, describe, primitiveOf } from "./call.ts";
-import { type Copy, ENDS, GAINS } from "./copies.ts";
+import { type Copy, ENDS, GAINS, reaches } from "./copies.ts";
 import { type Situation, isManaged, isPinned } from "./judge-harm.ts";
 import { EARLY_STARTS, EARLY_STOPS, mayFollow } from "./pacemaker-exceptions.ts";
 import { type Role, type Rules, type Tie, withDependents } from "./rules.ts";
@@ -57,11 +57,11 @@ function neededElsewhere(call: Call, role: Role, situation: Situation): string |
   const own = holders.find(
     ({ node, resource }) => node === call.node && resource === call.resource,
   );
-  if (own === undefined) return null;
+  if (own === undefined || !reaches(call, own)) return null;
   for (const tie of rules.ties) {
     const { kind, dependent, dependentRole, primaries, primaryRole } = tie;
     if (kind !== "stops-before" || primaries[0] !== id || primaryRole !== role) continue;
-    if (tie.isAnyOf === true || isLocal(tie, rules)) continue;
+    if (tie.isAnyOf === true || tie.untiedAtMs !== undefined || isLocal(tie, rules)) continue;
     if (holders.some((one) => one !== own && one.servesUntilMs[role] === Infinity)) continue;
     const users = known.filter(
       ({ primitive, node, has }) =>
@@ -101,6 +101,6 @@ function isStuckTwice(id: string, copies: readonly Copy[], rules: Rules): boolea
   return (
     !rules.primitives.get(id)!.isCloned &&
     active.length > 1 &&
-    active.some((copy) => !isManaged(copy, rules))
+    active.some((copy) => !isManaged(copy, rules) || copy.isStranded)
   );
 }

@@ -49,6 +49,8 @@ function surplus(copy: Copy, rules: Rules, active: readonly Copy[]): readonly st
   // Nothing probes a resource that was deleted
   if (primitive === undefined)
     return copy.isStray ? [] : [`${copy.resource} was deleted, and runs on ${copy.node}`];
+  if ([...copy.places].some((place) => place !== primitive.place))
+    return [`${copy.resource} runs on ${copy.node} under a path that is not configured`];
   return ROLES.flatMap((role) => {
     const holders = active.filter(({ resource, has }) => resource === copy.resource && has[role]);
     if (holders.length <= primitive.most[role]) return [];

@@ -1,5 +1,6 @@
 /** Reads what a configuration demands of its primitives. Covers the syntax that sites use. */
 import type { XmlElement } from "@quorate/cib";
+import { TYPO } from "./call.ts";
 import { descendants, idOf, named, pairsOf } from "./elements.ts";
 
 export type Role = "started" | "promoted";
@@ -8,6 +9,9 @@ export interface Primitive {
   readonly id: string;
   /** The ids of the group and clone around it, and its own. */
   readonly path: readonly string[];
+  /** The value of its parameter `path`. */
+  readonly place: string;
+  readonly isMistyped: boolean;
   readonly isCloned: boolean;
   readonly isInterleaved: boolean;
   readonly isUnique: boolean;
@@ -40,6 +44,8 @@ export interface Tie {
   readonly isAnyOf?: boolean;
   /** The deleted primary for which the tie is remembered. Its alternatives follow today's orders. */
   readonly onlyPrimary?: string;
+  /** When a change removed the tie. It then binds only the copies that ran at that time. */
+  readonly untiedAtMs?: number;
 }
 
 export interface Rules {
@@ -103,9 +109,12 @@ function readPrimitive(path: readonly XmlElement[], isMaintenanceMode: boolean):
     children.map(({ attributes }) => attributes),
   );
   const hasStopPolicy = operations.some((one) => one["name"] === "stop" && "on-fail" in one);
+  const parameters = pairsOf(path.at(-1)!, "instance_attributes");
   return {
     id: idOf(path.at(-1)!),
     path: path.map(idOf),
+    place: parameters["path"] ?? "",
+    isMistyped: Object.values(parameters).some((value) => value.startsWith(TYPO)),
     isCloned: clone !== null,
     isInterleaved: has("interleave", "true"),
     isUnique,

@@ -23,13 +23,15 @@ const EDITS = {
     `<primitive id="${id}" provider="p"/>`,
     `<primitive id="${id}" provider="p"><meta_attributes><nvpair name="is-managed" value="false"/></meta_attributes></primitive>`,
   ],
+  manage: () => ["", ""],
+  untie: () => [/<\/?group[^>]*>/g, ""],
   delete: (id) => [`<primitive id="${id}" provider="p"/>`, ""],
   rename: (id) => [`id="${id}"`, `id="${id}-renamed"`],
 };
 
 /**
- * Returns the first objection. Each event is `TASK RESOURCE NODE [RC]`, an edit with its resource,
- * or one of `others`. With the code `busy`, a call only ends.
+ * Returns the first objection. Each event is `TASK RESOURCE NODE [RC [PATH]]`, an edit with its
+ * resource, or one of `others`. With the code `busy`, a call only ends.
  */
 function verdictOf(events: string, { constraint = "", refusals = [] } = {}): string {
   const objections: string[] = [];
@@ -52,8 +54,15 @@ function verdictOf(events: string, { constraint = "", refusals = [] } = {}): str
     harmless: () => judge.forbidStops(),
     wait: () => (nowMs += 1_000),
     loop: (node) => judge.onCrashLoop(node),
-    left: (node) => judge.onNodeStopped(node),
-    "by-hand": (id, node) => judge.onStartByHand(node, id),
+    left: (node) => judge.onPresence(node, "left"),
+    "by-hand": (id, node) =>
+      judge.onStartByHand({ node, resource: id }, { place: "", isInMaintenance: false }),
+    "system-down": (node) => judge.onSystemDown(node),
+    maintained: () => judge.forbidInterruptions(),
+    settled: () => judge.onSettled([]),
+    "hand-start": (resource, node) =>
+      judge.onStartByHand({ node, resource }, { place: "", isInMaintenance: true }),
+    "hand-stop": (resource, node) => judge.onEndByHand({ node, resource }, "started"),
     "seen-stopped": (id, node) => judge.onSeenStopped(node, id),
     off(node) {
       judge.onSwitchOff(node);
@@ -63,9 +72,19 @@ function verdictOf(events: string, { constraint = "", refusals = [] } = {}): str
   configure("<constraints>", `$&${constraint}`);
   for (const event of events.split(", ")) {
     nowMs += 100;
-    const [task = "", resource = "", node = "", rc = "0"] = event.split(" ");
+    const [task = "", resource = "", node = "", rc = "0", place = ""] = event.split(" ");
     const intervalMs = task === "monitor" ? 4_000 : 0;
-    const call = { task, resource, node, intervalMs, target: null, orderedAtMs: nowMs };
+    const call = {
+      task,
+      resource,
+      node,
+      intervalMs,
+      place,
+      parameters: place,
+      isRejected: place === "typo",
+      target: null,
+      orderedAtMs: nowMs,
+    };
     if (task === "probe") call.task = "monitor";
     if (task === "stop-alone") Object.assign(call, { task: "stop", orderedAtMs: null });
     if (task in EDITS) configure(...EDITS[task](resource));
@@ -120,6 +139,43 @@ test.each([
   [UP, /ip is started nowhere/],
   [`${UP}, start ip n1`, /ip on n1 lacks its monitor/],
 ])("%s: %s", (events, want) => {
+  expect(verdictOf(events)).toMatch(want);
+});
+
+const PROBED = `probe app n1 7, probe app n2 7, ${UP}`;
+const MOVED = `${PROBED}, unmanage app, hand-stop app n1, hand-start app n2`;
+const SPARE = `${PROBED}, unmanage app, manage app, probe app n2 1`;
+/** The verdict on an unfinished run in which no call was wrong. */
+const NO_OBJECTION = /^(?!site: )/;
+
+test.each([
+  ["start ip n1, stop ip n1 0 new, start ip n2 0 new", /one copy too many/],
+  ["start ip n1, probe ip n1 7 new, start ip n1 0 new", /under another path/],
+  ["start ip n1, stop ip n1, start ip n1 0 new", NO_OBJECTION],
+  ["start ip n1 6 typo, stop ip n1 6 typo, off n1", /n1, after the rejected stop of ip/],
+  ["start ip n1 6 typo, stop ip n1 6 typo, probe ip n1 7, start ip n2", NO_OBJECTION],
+  ["start ip n1 5, stop ip n1 5, off n1", /n1, after the rejected stop of ip/],
+  ["start ip n2, stop ip n2, start ip n1 5, stop ip n1 5, off n1", NO_OBJECTION],
+  ["start ip n1 5, stop ip n1 1, off n1", NO_OBJECTION],
+  [`${SPARE}, stop app n2 1, off n2`, /n2, after the failed stop of app on n2, a spare/],
+  [`${PROBED}, probe app n2 1, stop app n2 1, off n2`, NO_OBJECTION],
+  [`maintained, ${SPARE}, stop app n2`, NO_OBJECTION],
+  [`maintained, ${SPARE}, stop app n1`, /the only copy gives way to a possible one on n2/],
+  [`${MOVED}, manage app, probe app n1 7, stop app n1, start app n1`, /one copy too many/],
+  [`maintained, ${MOVED}, manage app, probe app n1 7, stop app n1`, NO_OBJECTION],
+  [`maintained, ${MOVED}, manage app, probe app n2, stop app n2`, /by hand is not adopted/],
+  [
+    `${PROBED}, unmanage app, manage app, probe app n1 7, start app n1`,
+    /start of app on n1 before the stop of its former holder n1/,
+  ],
+  [`${PROBED}, unmanage app, manage app, probe app n1 7, stop app n1, start app n1`, NO_OBJECTION],
+  [`${UP}, untie, stop disk n1`, /under a former user: stop of disk on n1/],
+  [`${UP}, untie, stop app n1, start app n1, stop disk n1`, NO_OBJECTION],
+  [`${UP}, untie, settled, stop disk n1`, NO_OBJECTION],
+  [`${UP}, left n1, off n1`, /a healthy node is switched off: n1/],
+  ["probe ip n1 1, left n1, off n1", /a healthy node is switched off: n1/],
+  [`${UP}, left n1, system-down n1, off n1`, NO_OBJECTION],
+])("a fallible administrator: %s: %s", (events, want) => {
   expect(verdictOf(events)).toMatch(want);
 });
 

@@ -4,15 +4,30 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import { Violation } from "../../checks/violation.ts";
-import { type Call, RC, describe, meaningOf, primitiveOf } from "./call.ts";
-import { Copies, type Copy } from "./copies.ts";
+import { AfterMaintenance } from "./after-maintenance.ts";
+import { type Call, RC, describe, meaningOf, originalName, primitiveOf } from "./call.ts";
+import { Copies, type Copy, reveal } from "./copies.ts";
 import { DeletedResources } from "./deleted-resources.ts";
 import { FencingGrounds } from "./fencing-grounds.ts";
 import { type Situation, isManaged, judgeHarm } from "./judge-harm.ts";
 import { missingServices } from "./judge-health.ts";
 import { judgeOrder } from "./judge-order.ts";
 import { type Refused, judgeRefusal, judgeRest } from "./judge-rest.ts";
-import { type Rules, type Tie, readRules } from "./rules.ts";
+import { judgeInterruption } from "./judge-interruption.ts";
+import { RejectedDefinitions } from "./rejected-definitions.ts";
+import { type Role, type Rules, type Tie, readRules } from "./rules.ts";
+import { UntiedResources } from "./untied-resources.ts";
+
+/** `left` is a node that was stopped on request. `absent` is any other that the DC does not probe. */
+export type Presence = "present" | "absent" | "left";
+
+type Place = Pick<Call, "node" | "resource">;
+
+interface ManualStart {
+  readonly place: string;
+  /** False on a node that is out of the cluster. */
+  readonly isInMaintenance: boolean;
+}
 
 export interface JudgePorts {
   /** The provider of the agents that are judged. */
@@ -46,11 +61,18 @@ export class SiteJudge {
   /** Every configuration so far, oldest first, with the resources deleted until then. */
   readonly #versions: { readonly sinceMs: number; readonly rules: Rules }[] = [];
   readonly #deleted = new DeletedResources();
+  readonly #untied = new UntiedResources();
+  readonly #rejected = new RejectedDefinitions();
+  readonly #afterMaintenance = new AfterMaintenance();
+  readonly #presence = new Map<string, Presence>();
   readonly #grounds: FencingGrounds;
   /** When each node was last seen to shut down. */
   readonly #shuttingDownAtMs = new Map<string, number>();
   #rules = NO_RULES;
+  /** The same with the last definitions of deleted resources. */
+  #rulesWithDeleted = NO_RULES;
   #forbidsStops = false;
+  #forbidsInterruptions = false;
   #lastWorkAtMs = 0;
 
   constructor(ports: JudgePorts) {
@@ -77,6 +99,24 @@ export class SiteJudge {
     return missingServices(this.rules, this.#copies.all);
   }
 
+  /** The copies that only the administrator knows, at a place that is no longer configured. */
+  get abandonedCopies(): readonly Copy[] {
+    const primitives = [...this.rules.primitives.values()];
+    return this.#copies.all.filter(({ primitive, places, isStray, isRemounted }) => {
+      if (!isStray && !isRemounted) return false;
+      const defined = primitives.find(({ id }) => originalName(id) === originalName(primitive));
+      return defined !== undefined && places.size > 0 && !places.has(defined.place);
+    });
+  }
+
+  get hasFormerUses(): boolean {
+    return this.#untied.ties.length > 0;
+  }
+
+  isPresent(node: string): boolean {
+    return (this.#presence.get(node) ?? "present") === "present";
+  }
+
   /** True if every service runs. Each instance of a unique clone is one. */
   isComplete(nodes: number): boolean {
     const running = (id: string): number =>
@@ -93,6 +133,11 @@ export class SiteJudge {
     this.#forbidsStops = true;
   }
 
+  /** Declares that the site is healthy, and that each running copy should stay as it is. */
+  forbidInterruptions(): void {
+    this.#forbidsInterruptions = true;
+  }
+
   /** Returns the ties by which the resource uses others, if they run on its node. */
   foundationsOf(resource: string): readonly Tie[] {
     return (this.#versions.at(-1)?.rules.ties ?? []).filter(
@@ -104,8 +149,17 @@ export class SiteJudge {
   onConfiguration(configuration: XmlElement): void {
     const before = this.#rules;
     this.#rules = readRules(configuration, this.#ports.provider);
-    const rules = this.#deleted.onChange({ before, after: this.#rules });
-    this.#versions.push({ sinceMs: this.#ports.now(), rules });
+    const change = { before, after: this.#rules };
+    this.#rulesWithDeleted = this.#deleted.onChange(change);
+    this.#untied.onChange(change, this.#ports.now());
+    this.#afterMaintenance.onChange(change, this.#ports.now());
+    this.#addVersion();
+    this.#revealManualWork();
+  }
+
+  /** Called when the DC has decided on an untying. It still has work for the `busy` primitives. */
+  onSettled(busy: readonly string[]): void {
+    if (this.#untied.onSettled(busy)) this.#addVersion();
   }
 
   onBegin(call: Call): void {
@@ -116,16 +170,32 @@ export class SiteJudge {
       this.#object(
         `${call.resource} counts as started on ${call.node} after the stop of its old name`,
       );
+    const copy = this.#copies.of(call);
+    if (this.#forbidsInterruptions && DISRUPTIVE.has(call.task))
+      this.#objectIf(judgeInterruption(call, copy, this.#copies.all));
+    const missingStop = this.#afterMaintenance.onBegin(call, copy, this.rules);
+    if (!this.#ports.judgesOnlyHarm) this.#objectIf(missingStop);
+    if (call.intervalMs === 0 && call.orderedAtMs !== null) this.#onReached(call.node);
     this.#copies.onBegin(call, this.#ports.now());
   }
 
   /** `wasBusy` is true if a stop or demotion has failed because a user still ran. */
   onEnd(call: Call, rc: number, wasBusy = false): void {
-    if (wasBusy && this.#objection(call, judgeHarm) !== null)
-      this.#grounds.onProvokedFailure(call.node, describe(call));
-    else if (this.#isFailure(call, rc)) this.onFailure(call);
-    if (call.intervalMs === 0) this.#lastWorkAtMs = this.#ports.now();
+    const copy = this.#copies.of(call);
+    const isProvoked = wasBusy && this.#objection(call, judgeHarm) !== null;
+    const isFailure = this.#isFailure(call, rc);
     this.#copies.onEnd(call, rc, this.#ports.now());
+    this.#afterMaintenance.onEnd(call, rc, copy);
+    this.#rejected.onEnd(call, rc);
+    if (isProvoked) this.#grounds.onProvokedFailure(call.node, describe(call));
+    else if (this.#rejected.explains(call, rc))
+      this.#grounds.onFalseGround(call.node, `the rejected ${describe(call)}`);
+    else if (isFailure && this.#afterMaintenance.isFailedSpare(copy))
+      this.#grounds.onFalseGround(call.node, `the failed ${describe(call)}, a spare`);
+    else if (isFailure) this.onFailure(call);
+    if (call.intervalMs > 0) return;
+    this.#lastWorkAtMs = this.#ports.now();
+    this.#revealManualWork();
   }
 
   /** Called if a restarted executor kills the agent. */
@@ -152,13 +222,25 @@ export class SiteJudge {
   /** Called when the administrator finds no process of the primitive, and tells the cluster so. */
   onSeenStopped(node: string, id: string): void {
     this.#copies.onSeenStopped(node, id);
+    this.#afterMaintenance.forget((copy) => copy.node === node && copy.primitive === id);
   }
 
-  onStartByHand(node: string, resource: string): void {
-    const copy = this.#copies.of({ node, resource });
-    copy.has.started = true;
-    copy.visibleFromMs = Infinity;
-    copy.isStray = true;
+  /** Also called when a copy is taken to another place. */
+  onStartByHand(where: Place, { place, isInMaintenance }: ManualStart): void {
+    const copy = this.#copies.of(where);
+    this.#copies.onStartByHand(copy, place, this.#ports.now());
+    copy.isInMaintenance = isInMaintenance;
+    copy.isStranded = this.#presence.get(copy.node) === "left";
+  }
+
+  onPromotionByHand(where: Place): void {
+    const copy = this.#copies.of(where);
+    this.#copies.onPromotionByHand(copy);
+    copy.isInMaintenance = this.isPresent(copy.node);
+  }
+
+  onEndByHand(where: Place, role: Role): void {
+    this.#copies.onEndByHand(this.#copies.of(where), role);
   }
 
   /** Called when an operation is sent to a node whose operating system shuts down. */
@@ -166,15 +248,25 @@ export class SiteJudge {
     this.#shuttingDownAtMs.set(node, this.#ports.now());
   }
 
+  onPresence(node: string, presence: Presence): void {
+    if (this.#presence.get(node) === presence) return;
+    this.#presence.set(node, presence);
+    for (const copy of this.#copies.all)
+      if (copy.node === node) copy.isStranded = presence === "left";
+    if (presence === "present") return;
+    this.#copies.onAbsent(node);
+    this.#afterMaintenance.forget((copy) => copy.node === node);
+  }
+
   /**
-   * Called for as long as a node stays out after it has left. If a copy that may run there is
-   * managed again, only a fencing can stop that copy: see active-on-stopped-node.xml.
+   * Called for as long as a node stays out after it has left at its system's shutdown. If a copy
+   * there is managed again, only a fencing shows that it is gone: see active-on-stopped-node.xml.
    */
-  onNodeStopped(node: string): void {
+  onSystemDown(node: string): void {
     const isOutOfControl = this.#copies.all.some(
       (copy) =>
         copy.node === node &&
-        (copy.has.started || copy.isInDoubt) &&
+        (copy.has.started || copy.failedTask !== null) &&
         !copy.isStray &&
         isManaged(copy, this.rules),
     );
@@ -204,16 +296,26 @@ export class SiteJudge {
       hasUnmanagedService: copies.some(
         (one) =>
           one.has.started &&
+          !one.isStray &&
           !isManaged(one, this.rules) &&
           !this.rules.primitives.get(one.primitive)?.isCloned,
       ),
     };
     const objection =
       this.#grounds.provocation(node) ?? (hasFaults ? null : this.#grounds.onSwitchOff(node, load));
-    if (objection !== null) this.#object(objection);
+    this.#objectIf(objection);
+    this.onPowerLoss(oldMachineOf(node));
+  }
+
+  /** Called before a new machine takes the node's name. Returns the name of the old machine. */
+  onMachineReplaced(node: string): string {
+    this.#copies.onMachineReplaced(node, oldMachineOf(node));
+    return oldMachineOf(node);
   }
 
   onPowerLoss(node: string): void {
+    this.#rejected.onPowerLoss(node);
+    this.#afterMaintenance.forget((copy) => copy.node === node);
     this.#grounds.onPowerLoss(node);
     this.#copies.onPowerLoss(node, this.#ports.now());
   }
@@ -225,10 +327,41 @@ export class SiteJudge {
     const nowMs = this.#ports.now();
     const active = this.#copies.all.filter(({ has }) => has.started);
     const unexplained = refusals.flatMap((refused) => {
-      const call = { ...refused, intervalMs: 0, target: null, orderedAtMs: nowMs };
+      const { place = "" } =
+        this.#rulesWithDeleted.primitives.get(primitiveOf(refused.resource)) ?? {};
+      const definition = { place, parameters: "", isRejected: false };
+      const call = { ...refused, ...definition, intervalMs: 0, target: null, orderedAtMs: nowMs };
       return judgeRefusal(refused, active, this.#objection(call, judgeHarm) !== null);
     });
     return unexplained[0] ?? judgeRest(this.rules, active, nowMs)[0] ?? "";
+  }
+
+  #addVersion(): void {
+    const rules = this.#rulesWithDeleted;
+    const ties = [...rules.ties, ...this.#untied.ties];
+    this.#versions.push({ sinceMs: this.#ports.now(), rules: { ...rules, ties } });
+  }
+
+  /** True if the copy is managed, and no other one is left on a node in maintenance. */
+  #isWatched(copy: Copy): boolean {
+    const { rules } = this;
+    const isKeptBy = ({ resource, node, has }: Copy): boolean =>
+      resource === copy.resource && has.started && rules.nodesInMaintenance.has(node);
+    return isManaged(copy, rules) && !this.#copies.all.some(isKeptBy);
+  }
+
+  /** From the end of a maintenance on, the cluster must look before it acts. */
+  #revealManualWork(): void {
+    for (const copy of this.#copies.all)
+      if (copy.isInMaintenance && this.#isWatched(copy)) reveal(copy, this.#ports.now());
+  }
+
+  /** A DC that sends one operation to a node could also ask it about any other resource. */
+  #onReached(node: string): void {
+    if (!this.isPresent(node)) return;
+    for (const copy of this.#copies.all)
+      if (copy.node === node && copy.isStray && this.#isWatched(copy))
+        reveal(copy, this.#ports.now());
   }
 
   /** True if the cluster has come to rest without probing a renamed resource again. */
@@ -248,7 +381,7 @@ export class SiteJudge {
     const objection =
       this.#objection(call, judgeHarm) ??
       (this.#ports.judgesOnlyHarm ? null : this.#objection(call, judgeOrder));
-    if (objection !== null) this.#object(objection);
+    this.#objectIf(objection);
   }
 
   /** A call is right if any configuration since its order allows it. */
@@ -258,10 +391,14 @@ export class SiteJudge {
   ): string | null {
     const orderedAtMs = call.orderedAtMs ?? 0;
     const copies = this.#copies.all;
-    const known = copies.filter(
-      ({ node, visibleFromMs, isHidden }) =>
-        visibleFromMs < orderedAtMs && !isHidden && !this.#ports.isWrittenOff(node),
-    );
+    const known = copies
+      .filter(({ visibleFromMs, isHidden }) => visibleFromMs.started < orderedAtMs && !isHidden)
+      .filter(({ node }) => !this.#ports.isWrittenOff(node))
+      .map((copy) =>
+        copy.visibleFromMs.promoted < orderedAtMs
+          ? copy
+          : { ...copy, has: { ...copy.has, promoted: false } },
+      );
     const cannotWait =
       call.orderedAtMs === null ||
       orderedAtMs <= (this.#shuttingDownAtMs.get(call.node) ?? -Infinity);
@@ -272,7 +409,15 @@ export class SiteJudge {
     return objections.includes(null) ? null : (objections[0] ?? null);
   }
 
+  #objectIf(text: string | null): void {
+    if (text !== null) this.#object(text);
+  }
+
   #object(text: string): void {
     this.#ports.onViolation(new Violation(`site: ${text}`));
   }
+}
+
+function oldMachineOf(node: string): string {
+  return `old-${node}`;
 }
