@@ -4,3 +4,10 @@
  * Pacemaker has no such mark: it erases the history instead.
  */
 export const UNVERIFIED_ATTRIBUTE = "quorate-unverified";
+
+/**
+ * The further attribute of an unverified `lrm_resource` whose probe follows maintenance. With the
+ * value `first`, that probe also precedes a restart or reload for new parameters. The attribute
+ * appears only in the scheduler's input.
+ */
+export const RECHECK_ATTRIBUTE = "quorate-recheck";

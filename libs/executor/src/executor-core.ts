@@ -5,16 +5,18 @@
  *
  * See also command-admission.ts (command admission), restart-permits.ts (restarts without quorum),
  * resource-queues.ts (scheduling), resource-watches.ts (early monitors), early-recoveries.ts
- * (repeated attempts) and store-records.ts (persistent state). Source: decision "Authority".
+ * (repeated attempts), agent-calls.ts (changed definitions) and store-records.ts (persistent state). Source: decision "Authority".
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";
 import { isActivation, tiedActivation, withoutTies } from "./activations.ts";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
+import { DefinitionTracker } from "./definition-tracker.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
 import { isFailure } from "./failure.ts";
 import { FlightRecords } from "./flight-records.ts";
-import { isLastingFailure, withoutMarks } from "./lasting-failure.ts";
+import { isLastingFailure } from "./lasting-failure.ts";
+import { withoutMarks } from "./marks.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
 import { isolationStops } from "./isolation-stops.ts";
@@ -91,6 +93,7 @@ class Core implements ExecutorCore {
   /** True if a stop or demotion has begun without quorum in this session and term. */
   #hasStoppedLocally = false;
   readonly #history: History;
+  readonly #definitions: DefinitionTracker;
   readonly #permits: RestartPermits;
   readonly #queues: ResourceQueues;
   readonly #flights = new FlightRecords();
@@ -124,7 +127,9 @@ class Core implements ExecutorCore {
       incarnation: session,
       membershipLossMs: config.membershipLossMs,
     });
-    this.#history = new History(sameBoot ? this.#stored.history : []);
+    const results = sameBoot ? this.#stored.history : [];
+    this.#history = new History(results.map(({ held: _held, ...result }) => result));
+    this.#definitions = new DefinitionTracker(results);
     this.#permits = new RestartPermits(sameBoot ? this.#stored.permits : [], this.#history);
     this.#queues = new ResourceQueues(config.parallelMax, (run) => this.#recoveries.isPaused(run));
     this.#lastCallId = Math.max(
@@ -526,6 +531,7 @@ class Core implements ExecutorCore {
   #forget(resource: string, time: Time): void {
     this.#watches.forget(resource);
     this.#recoveries.forget(resource);
+    this.#definitions.forget(resource);
     this.#cancel((operation) => operation.resource === resource, time);
     this.#persist(this.#history.forget((operation) => operation.resource === resource));
   }
@@ -579,7 +585,9 @@ class Core implements ExecutorCore {
   ): void {
     const run = this.#queues.run(callId);
     if (run === null) return;
-    const next = this.#recoveries.afterAgent(run, outcome, lingering, time.nowMs);
+    const step = this.#definitions.afterAgent(run, outcome);
+    if ("call" in step) return this.#spawnAgain(run, step.call, time);
+    const next = this.#recoveries.afterAgent(run, step.outcome, lingering, time.nowMs);
     this.#advance(run, next, lingering, time);
   }
 
@@ -595,13 +603,16 @@ class Core implements ExecutorCore {
 
   #advance(run: Run, next: NextStep, lingering: boolean, time: Time): void {
     if (next.kind === "wait") return;
-    if (next.kind === "spawn") {
-      this.#persist([this.#flights.put(this.#flight(run))]);
-      // The history does not show the failed start that a stop may have to undo
-      return this.#spawn(run, next.operation, next.operation.task !== "start", time);
-    }
+    if (next.kind === "spawn")
+      return this.#spawnAgain(run, this.#definitions.begin(run, next.operation), time);
     if (next.kind === "cancel") run.cancelled = true;
     this.#finish(run, next.outcome, lingering, time);
+  }
+
+  #spawnAgain(run: Run, call: Operation, time: Time): void {
+    this.#persist([this.#flights.put(this.#flight(run))]);
+    // The history does not show the failed start that a stop may have to undo
+    this.#spawn(run, call, call.task !== "start", time);
   }
 
   #finish(run: Run, outcome: RunOutcome, lingering: boolean, time: Time): void {
@@ -619,7 +630,8 @@ class Core implements ExecutorCore {
   /** The flight record stays for processes that linger, and is renewed for a monitor's repeats. */
   #store(run: Run, result: OperationResult): void {
     const { resource, intervalMs } = run.operation;
-    const history = this.#history.put(result);
+    const held = intervalMs === 0 ? this.#definitions.of(resource) : undefined;
+    const history = this.#history.put(result, held);
     if (this.#queues.isBlocked(resource)) return this.#persist(history);
     const willRepeat = intervalMs > 0 && !run.cancelled;
     const flight = willRepeat
@@ -672,7 +684,7 @@ class Core implements ExecutorCore {
     const cause = hasFailed ? this.#watches.causeOf(run.operation) : null;
     const reasons = [cause ?? "", outcome.exitReason].filter((reason) => reason !== "");
     return {
-      operation: run.operation,
+      operation: this.#definitions.reported(run),
       callId: run.callId,
       status,
       rc,
@@ -714,6 +726,7 @@ class Core implements ExecutorCore {
     };
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
+    this.#definitions.onResultWithoutRun(result);
     return this.#history.put(result);
   }
 
@@ -789,7 +802,7 @@ class Core implements ExecutorCore {
     const isRecorded = repeat && this.#flights.covering(operation) !== null;
     if (!isRecorded) this.#persist([this.#flights.put(this.#flight(run)), ...ended]);
     if (operation.task === "stop") this.#recoveries.onStop(operation, time.nowMs);
-    this.#spawn(run, operation, active, time);
+    this.#spawn(run, this.#definitions.begin(run, operation), active, time);
   }
 
   #spawn({ callId }: Run, operation: Operation, active: boolean, time: Time): void {

@@ -4,12 +4,18 @@ import type { OperationResult } from "./types.ts";
 
 /** OCF exit codes that report a definite resource state. */
 const DEFINITE = new Set([0, 7, 8, 190, 191]);
+const REJECTIONS = new Set([2, 5, 6]);
 const NOT_INSTALLED = 5;
 const PROMOTED = 8;
 const DEGRADED = 190;
 const PROMOTED_DEGRADED = 191;
 
 type Outcome = Pick<OperationResult, "operation" | "status" | "rc">;
+
+/** True for "invalid parameter", "not installed" and "not configured". */
+export function isRejection(rc: number): boolean {
+  return REJECTIONS.has(rc);
+}
 
 /** True if the exit code reports a resource state rather than an error. */
 export function isDefinite(rc: number): boolean {

@@ -3,7 +3,7 @@ import type { ResourceId, WallMs } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";
 import { type StoredRecord } from "./effect.ts";
 import { isFailure } from "./failure.ts";
-import { historyRemoval, historyRecord, operationKey } from "./store-records.ts";
+import { type StoredResult, historyRemoval, historyRecord, operationKey } from "./store-records.ts";
 import type { Operation, OperationResult } from "./types.ts";
 import type { Period } from "./watch-target.ts";
 
@@ -128,10 +128,10 @@ export class History {
    * Records a result and returns the records to persist. Ignores cancelled and stateless
    * operations.
    */
-  put(result: OperationResult): StoredRecord[] {
+  put(result: OperationResult, held?: StoredResult["held"]): StoredRecord[] {
     if (result.status === "cancelled" || STATELESS.has(result.operation.task)) return [];
     this.#results.set(operationKey(result.operation), result);
-    return [historyRecord(result)];
+    return [historyRecord(held === undefined ? result : { ...result, held })];
   }
 
   forget(which: (operation: Operation) => boolean): StoredRecord[] {

@@ -11,7 +11,13 @@ export type {
   WatchListener,
   WatchPort,
 } from "./executor-loop.ts";
-export { isDefinite, isDegradedPrimary, isFailure, isFailureAtLevel } from "./failure.ts";
+export {
+  isDefinite,
+  isDegradedPrimary,
+  isFailure,
+  isFailureAtLevel,
+  isRejection,
+} from "./failure.ts";
 export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
 export { CANCELLED_BY_DC, History, changesState, isProbe, isReload } from "./history.ts";
 export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";
@@ -33,3 +39,12 @@ export type { DaemonTarget, WatchTarget } from "./watch-target.ts";
 export { watchesKernelObject } from "./watch-target.ts";
 export { isActivation, withTies } from "./activations.ts";
 export { AT_THRESHOLD_META, LAST_NODE_META } from "./lasting-failure.ts";
+export {
+  BLOCKS_META,
+  CONFIRMS_META,
+  HOLDER_META,
+  RECHECK_META,
+  hasHolder,
+  isRecheck,
+} from "./marks.ts";
+export type { Blocking } from "./marks.ts";

@@ -33,12 +33,6 @@ export function leavesStopped(start: Operation, rc: number): boolean {
   );
 }
 
-/** Removes the DC's marks, which are not meant for agents. */
-export function withoutMarks(operation: Operation): Operation {
-  const { [AT_THRESHOLD_META]: _threshold, [LAST_NODE_META]: _last, ...meta } = operation.meta;
-  return { ...operation, meta };
-}
-
 export function onFailOf({ meta }: Operation): string {
   return meta["on_fail"]?.toLowerCase() ?? "";
 }

@@ -4,6 +4,7 @@
  */
 import type { Authority, BootId, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
 import type { StoredRecord } from "./effect.ts";
+import type { Held } from "./held-definitions.ts";
 import type { Operation, OperationResult } from "./types.ts";
 
 /**
@@ -38,6 +39,12 @@ export interface PermitRecord {
   readonly transitionKey: string;
 }
 
+/** Releases before 0.8.0 store no `held`, and neither does a recurring operation. */
+export interface StoredResult extends OperationResult {
+  /** The resource's definitions after this result. */
+  readonly held?: Held;
+}
+
 interface BootRecord {
   readonly format: 1;
   readonly bootId: BootId;
@@ -47,7 +54,7 @@ export interface Stored {
   /** The boot id under which the records were written. Null if the store is empty. */
   readonly bootId: BootId | null;
   readonly gate: GateRecord;
-  readonly history: readonly OperationResult[];
+  readonly history: readonly StoredResult[];
   readonly flights: readonly FlightRecord[];
   readonly permits: readonly PermitRecord[];
   /** Keys of the records to delete after a reboot. */
@@ -91,7 +98,7 @@ export function recordedAuthority({ key, value }: StoredRecord): Authority | nul
   return key === GATE_KEY && value !== null ? (JSON.parse(value) as GateRecord).authority : null;
 }
 
-export function historyRecord(result: OperationResult): StoredRecord {
+export function historyRecord(result: StoredResult): StoredRecord {
   return { key: HISTORY_PREFIX + operationKey(result.operation), value: JSON.stringify(result) };
 }
 
@@ -122,7 +129,7 @@ export function permitRemoval(resource: string): StoredRecord {
 export function readStored(records: Iterable<StoredRecord>): Stored {
   let bootId: BootId | null = null;
   let gate = EMPTY_GATE;
-  const history: OperationResult[] = [];
+  const history: StoredResult[] = [];
   const flights: FlightRecord[] = [];
   const permits: PermitRecord[] = [];
   const volatileKeys: string[] = [];
@@ -130,7 +137,7 @@ export function readStored(records: Iterable<StoredRecord>): Stored {
     if (value === null) continue;
     if (key === BOOT_KEY) bootId = (JSON.parse(value) as BootRecord).bootId;
     if (key === GATE_KEY) gate = JSON.parse(value) as GateRecord;
-    if (key.startsWith(HISTORY_PREFIX)) history.push(JSON.parse(value) as OperationResult);
+    if (key.startsWith(HISTORY_PREFIX)) history.push(JSON.parse(value) as StoredResult);
     if (key.startsWith(FLIGHT_PREFIX)) flights.push(JSON.parse(value) as FlightRecord);
     if (key.startsWith(PERMIT_PREFIX)) permits.push(JSON.parse(value) as PermitRecord);
     if (VOLATILE_PREFIXES.some((prefix) => key.startsWith(prefix))) volatileKeys.push(key);

@@ -116,6 +116,17 @@ export const OF_DC = {
     blocksWork: true,
     legacy: "none",
   },
+  "resource-unconfirmed/beside": {
+    about:
+      "a copy may run beside the confirmed one, and cannot be stopped; critical if that prevents a recovery",
+    summary: "{cause}. Until that is ruled out, it is not moved or recovered",
+    remedy:
+      "Make sure that it is stopped there, then run `quorate resource confirm-stopped {resource} --node {node}`",
+    command: "quorate resource log {resource}",
+    delayMs: 0,
+    blocksWork: true,
+    legacy: "none",
+  },
   "resource-on-stopped-node": {
     severity: "critical",
     summary:

@@ -2,6 +2,6 @@ export { Interlock, gainOf } from "./interlock.ts";
 export type { Facts, Step } from "./interlock.ts";
 export { refusalText } from "./refusal.ts";
 export type { PossibleCopy, Refusal, Role } from "./refusal.ts";
-export { leavesOrphansRunning } from "./limits.ts";
+export { leavesOrphansRunning, limitOf } from "./limits.ts";
 export { earlierMembers, usesOf } from "./uses.ts";
 export type { Use } from "./uses.ts";

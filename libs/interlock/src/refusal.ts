@@ -21,18 +21,22 @@ export interface Refusal {
   /**
    * `unconfirmed`: a probe could not tell whether a holder still runs.
    * `deleted`: the resource may be a new name for a deleted one that has not stopped.
+   * `possible`: a copy may run beside the confirmed one, and cannot be stopped.
    */
-  readonly rule: "copies" | "users" | "unconfirmed" | "deleted";
+  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "possible";
   readonly task: string;
   readonly resource: ResourceId;
   readonly node: NodeName;
   /** The copies that are in the way. */
   readonly holders: readonly PossibleCopy[];
+  /** For `possible`: why the copy was not stopped. */
+  readonly detail?: string;
 }
 
 const NAMED_HOLDERS_MAX = 3;
 
-export function refusalText({ rule, task, resource, node, holders }: Refusal): string {
+export function refusalText({ rule, task, resource, node, holders, detail }: Refusal): string {
+  if (rule === "possible") return `${resource} may also run on ${node}: ${detail}`;
   if (rule === "unconfirmed")
     return `${resource} may still run on ${node}, and its agent there cannot check that`;
   const describe = (one: PossibleCopy): string => {

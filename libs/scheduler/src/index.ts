@@ -73,3 +73,4 @@ export { cloneMetaOf, startCalls } from "./start-calls.ts";
 export { afterDrbdResync } from "./why/data-safety-constraints.ts";
 export { withConstraint, withoutConstraint } from "./why/cib-edits.ts";
 export type { Amendment } from "./actions/amendments.ts";
+export { unplannedStops } from "./unplanned-stops.ts";

@@ -45,7 +45,7 @@ import { followMembership } from "./membership-link.ts";
 import { createOcfRunner } from "./agents/ocf-agent.ts";
 import { openOperationRecorder } from "./agents/record-operations.ts";
 import { retryTimedOutMonitors } from "./agents/retry-timed-out-monitor.ts";
-import { stopAsStarted } from "./agents/stop-with-start-parameters.ts";
+import { withStopActivity } from "./agents/stop-activity.ts";
 import { serveToolCalls } from "./tools/tool-calls.ts";
 import { UnitOverrides, knownUnits } from "./agents/unit-overrides.ts";
 import { yieldToPacemaker } from "./agents/yield-to-pacemaker.ts";
@@ -162,7 +162,7 @@ async function startExecutor({
     hasQuorum: (operation) => mayBegin({ ...operation, task: "start" }),
     nowMs: () => clock.nowMs(),
   });
-  const runners = stopAsStarted(yielding, store);
+  const runners = withStopActivity(yielding, store);
   const service = createExecutorService({
     log,
     request: (request, answer) => host.loop.request(request, "local", answer),

@@ -11,7 +11,7 @@ interface Copy {
 
 /** The interlock's refusal, with its text as the `cause`. */
 export interface HeldAction extends Copy {
-  readonly rule: "copies" | "users" | "unconfirmed" | "deleted";
+  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "possible";
   readonly task: string;
   readonly holders: readonly Copy[];
   readonly cause: string;
@@ -22,6 +22,12 @@ export function holdFinding(held: HeldAction, state: ClusterState): Finding {
   const { rule, task, resource, node, holders } = held;
   const instances = instancesOf(state, resource);
   const head = { resource, node, cause: held.cause.replace(/^the /, "The ") };
+  const others = instances.filter(({ runningOn }) => !runningOn.includes(node));
+  const servesElsewhere = others.some((one) => !one.failed && one.runningOn.length > 0);
+  if (rule === "possible") {
+    const found = finding("resource-unconfirmed/beside", { resource, node, cause: held.cause });
+    return servesElsewhere ? found : { ...found, severity: "critical" };
+  }
   if (rule === "unconfirmed") {
     const found = finding("resource-unconfirmed", { resource, node });
     const isLeftAlone = instances.length > 0 && instances.every(({ managed }) => !managed);

@@ -4,10 +4,19 @@
  * its action is listed as refused. Pure. Source: docs/internals/interlock.md.
  */
 import { type Cib, configurationOf } from "@quorate/cib";
-import type { NodeName } from "@quorate/core";
-import type { Refusal, Step } from "@quorate/interlock";
+import type { NodeName, ResourceId } from "@quorate/core";
+import { type Refusal, type Step, limitOf } from "@quorate/interlock";
 import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
 import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
+import { listedCopies } from "../state-queries/possible-copies.ts";
+import {
+  holdsBeside,
+  lastingDoubts,
+  refusalOfDoubt,
+  withCorrectionsProbed,
+  withRecheckMarks,
+  withStopsOfHidden,
+} from "./doubtful-copies.ts";
 import { bansFromFailedInstances } from "./failed-instances.ts";
 import { forcedRestarts } from "./forced-restarts.ts";
 import { strandedStops, withoutHeldShutdowns, withoutUsersOfFailed } from "./held-actions.ts";
@@ -30,18 +39,32 @@ export function planTransition(
     original.state.haveQuorum && !isAtSystemShutdown(cib, node);
   const unconfirmed = unconfirmedIn(cib).filter(({ node }) => mayHold(node));
   const pins = new Map(unconfirmed.map((one) => [keyOf(one), one]));
+  const listed = original.state.haveQuorum ? listedCopies(cib) : [];
+  const doubts = lastingDoubts(original, listed);
+  const hidden = new Set(listed.filter(({ isHidden }) => isHidden).map(keyOf));
+  const unresolved = [...doubts, ...unconfirmed.filter((one) => hidden.has(keyOf(one)))];
+  const hasRoom = (id: ResourceId): boolean =>
+    limitOf(configuration, id, "started").total === Infinity;
+  const holds = new Map<string, Amendment>();
   const spared = new Map<string, Amendment>();
   const bans = new Map<string, Amendment>();
   const stops = new Map<string, Amendment>();
   for (;;) {
     const amendments = [
       ...[...pins.values()].map(pinOf),
+      ...holds.values(),
       ...stops.values(),
       ...spared.values(),
       ...bans.values(),
     ];
-    const decision =
+    const scheduled =
       amendments.length === 0 ? original : schedule(cib, nowMs, ranked, { amendments });
+    const kept = holdsBeside(scheduled, unresolved, hasRoom)
+      .filter((one) => one.kind !== "pin" || mayHold(one.node))
+      .filter((one) => !holds.has(`${one.kind} ${keyOf(one)}`));
+    for (const one of kept) holds.set(`${one.kind} ${keyOf(one)}`, one);
+    if (kept.length > 0) continue;
+    const decision = { ...scheduled, graph: withStopsOfHidden(scheduled, listed) };
     const banned = bansFromFailedInstances(decision, configuration).filter(
       (one) => !bans.has(`${one.kind} ${keyOf(one)}`),
     );
@@ -53,7 +76,8 @@ export function planTransition(
     for (const one of restarts) stops.set(keyOf(one), one);
     if (restarts.length > 0) continue;
     const { graph, conflicts, upcoming } = orderUsersFirst(decision, configuration);
-    const stays = ({ user, isManaged }: Conflict): boolean => !isManaged || pins.has(keyOf(user));
+    const stays = ({ user, isManaged }: Conflict): boolean =>
+      !isManaged || pins.has(keyOf(user)) || holds.has(`pin ${keyOf(user)}`);
     const canStop = (one: Conflict): boolean =>
       !stays(one) && !stops.has(`${one.user.role} ${keyOf(one.user)}`);
     // Without `upcoming`, other users would stop for a step, and start again once it is refused
@@ -74,15 +98,23 @@ export function planTransition(
         ...decision,
         graph: withoutUsersOfFailed({ ...decision, graph }, refusals, configuration),
       };
-      const stranded = (pins.size === 0 ? [] : strandedStops(original.graph, safe)).filter(
-        (one) => mayHold(one.node) && !spared.has(keyOf(one)) && !pins.has(keyOf(one)),
-      );
-      if (stranded.length === 0)
+      const stranded = (
+        pins.size + holds.size === 0 ? [] : strandedStops(original.graph, safe)
+      ).filter((one) => mayHold(one.node) && !spared.has(keyOf(one)) && !pins.has(keyOf(one)));
+      if (stranded.length === 0) {
+        const staying = [...holds.values()].filter(({ kind }) => kind === "pin");
+        const rest = withoutHeldShutdowns(safe, [
+          ...refusals.filter((one) => !hidden.has(keyOf(one))),
+          ...spared.values(),
+          ...staying,
+        ]);
+        const complete = withCorrectionsProbed({ ...original, graph: rest }, listed);
         return {
           ...safe,
-          graph: withoutHeldShutdowns(safe, [...refusals, ...spared.values()]),
-          refusals,
+          graph: withRecheckMarks(complete, original, cib),
+          refusals: [...refusals, ...doubts.map(refusalOfDoubt)],
         };
+      }
       for (const one of stranded) spared.set(keyOf(one), sparingOf(one));
     }
   }

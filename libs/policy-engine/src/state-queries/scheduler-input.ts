@@ -10,6 +10,8 @@ import { withoutFailedLeaving, withoutLeaveRequest } from "./leave-request.ts";
 import { withoutPrivateAttributes } from "./private-attributes.ts";
 import { withTimeZoneInForce } from "./rule-times.ts";
 import type { DeletionState } from "./deleted-holders.ts";
+import { withPossibleCopies } from "./possible-copies.ts";
+import { withRechecks } from "./with-rechecks.ts";
 import { withStoppedNodes } from "./stopped-nodes.ts";
 import { withDeleted } from "./with-deleted.ts";
 import { withFormerOrders } from "./with-former-orders.ts";
@@ -26,7 +28,8 @@ export function schedulerInput(replica: InputState & DeletionState): Cib {
 /** Returns the input without deleted resources, for a client who reads it or tries changes on it. */
 export function editableInput(replica: InputState): Cib {
   const known = withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica);
-  return withTimeZoneInForce(withStoppedNodes(known, replica), replica.featureLevel);
+  const judged = withPossibleCopies(withRechecks(known, replica.notes.rechecks), replica);
+  return withTimeZoneInForce(withStoppedNodes(judged, replica), replica.featureLevel);
 }
 
 /** Returns the scheduler's input as it would be after the node's loss was committed. */

@@ -22,7 +22,7 @@ import type { PendingDeletion } from "./pending-deletion.ts";
 import { type DrillState, NO_DRILLS } from "./drill-state.ts";
 import type { EventDraft } from "./event-draft.ts";
 import { type HolderLedger, emptyLedger } from "./holder-ledger.ts";
-import { type LedgerNotes, NO_NOTES } from "./ledger-notes.ts";
+import { type LedgerNotes, restoredNotes } from "./ledger-notes.ts";
 import type { Roster } from "./member-list.ts";
 import type { ResourceIndex } from "./resource-index.ts";
 import type { RollingRun } from "./rolling-run.ts";
@@ -264,7 +264,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
     view: { id: 0, dc: null, members: [], atMs: 0 },
     nodes: new Map(),
     ledger: emptyLedger(),
-    notes: NO_NOTES,
+    notes: restoredNotes(),
     fences: [],
     fencedBootIds: new Set(),
     drills: NO_DRILLS,

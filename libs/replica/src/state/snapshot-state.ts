@@ -8,7 +8,7 @@ import { INTERLOCK_LEVEL, QuorateError } from "@quorate/core";
 import { NO_DRILLS, isEmpty } from "./drill-state.ts";
 import type { Replica } from "./replica.ts";
 import { seedDeletions } from "./seed-deletions.ts";
-import { NO_NOTES } from "./ledger-notes.ts";
+import { type StoredNotes, restoredNotes, storedNotes } from "./ledger-notes.ts";
 import { seedLedger } from "./seed-ledger.ts";
 import { type Tree, elementOf, treeOf } from "./tree-patch.ts";
 
@@ -46,7 +46,7 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   /** Absent before feature level 8, and unless a deleted resource has a holder. */
   readonly deletions?: Replica["deletions"];
   /** Absent in snapshots from releases before 0.8.0. */
-  readonly notes?: Replica["notes"];
+  readonly notes?: StoredNotes;
   /** Absent before the first rolling run. */
   readonly run?: NonNullable<Replica["run"]>;
   /** Absent before feature level 8. */
@@ -92,7 +92,7 @@ export function stateOf(replica: Replica): ReplicaState {
     ...(deletions.length === 0 || featureLevel < INTERLOCK_LEVEL ? {} : { deletions }),
     ...(run === null ? {} : { run }),
     ...(featureLevel < INTERLOCK_LEVEL ? {} : { ledger }),
-    notes: replica.notes,
+    notes: storedNotes(replica.notes),
     transition,
     lastChange,
     requests: [...replica.requests],
@@ -123,7 +123,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
     localMarks: new Map(),
   });
   replica.deletions = state.deletions ?? [];
-  replica.notes = { ...NO_NOTES, ...state.notes };
+  replica.notes = restoredNotes(state.notes);
   replica.drills = state.drills ?? NO_DRILLS;
   replica.fences.splice(0, Infinity, ...state.fences);
   replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));

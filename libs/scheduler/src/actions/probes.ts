@@ -2,6 +2,7 @@
  * Plans probes: a resource's state on a node must be known before it is started (see
  * libs/scheduler/rules/3-actions.md B).
  */
+import { RECHECK_ATTRIBUTE } from "@quorate/cib";
 import { singleAssignedNode } from "../assign/colocation-scores.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -29,10 +30,15 @@ export function planProbes(cluster: Cluster, histories: readonly NodeHistory[]):
 }
 
 /** Plans the probes of histories that give only the last known state. */
-function probeUnverified(cluster: Cluster, { node, unverified }: NodeHistory): void {
+function probeUnverified(cluster: Cluster, history: NodeHistory): void {
+  const { node, unverified, recorded, resources } = history;
   if (unverified.length === 0 || !isProbed(node)) return;
+  const rechecked = new Set(
+    resources.filter((_, at) => recorded[at]!.element.attributes[RECHECK_ATTRIBUTE] === "first"),
+  );
   for (const resource of unverified) {
-    if (topOf(resource).orphan || hasChangeToComplete(resource, node)) continue;
+    if (topOf(resource).orphan) continue;
+    if (hasChangeToComplete(resource, node, rechecked.has(resource))) continue;
     const probe = planProbe(cluster, resource, node);
     // A probe that expects "promoted" would fail on an instance that was demoted by hand
     if (probe?.targetRc === RC.runningPromoted) probe.targetRc = RC.ok;
@@ -41,13 +47,14 @@ function probeUnverified(cluster: Cluster, { node, unverified }: NodeHistory): v
 
 /**
  * True if a migration is half done, or a new definition has yet to take effect. A probe would
- * replace the record of that, and the remaining operations verify the state as well.
+ * replace the record of that, and the remaining operations verify the state as well. A probe after
+ * maintenance keeps the record, because the executor reports the definition that it finds running.
  */
-function hasChangeToComplete(resource: Resource, node: Node): boolean {
+function hasChangeToComplete(resource: Resource, node: Node, isRechecked: boolean): boolean {
   const { partialMigration: migration, danglingSources, actions, runningOn } = resource;
   const reasons = actions.filter(({ intervalMs }) => intervalMs === 0).map(({ reason }) => reason);
   if (!resource.managed || reasons.includes(UNKNOWN_PARAMETERS)) return false;
-  if (reasons.includes(DEFINITION_CHANGE) && runningOn.includes(node)) return true;
+  if (!isRechecked && reasons.includes(DEFINITION_CHANGE) && runningOn.includes(node)) return true;
   return [migration?.source, migration?.target, ...danglingSources].includes(node);
 }
 

@@ -3,12 +3,12 @@
  * libs/scheduler/rules/3-actions.md G).
  */
 import type { Action, ActionKind, Graph } from "@quorate/transition";
-import { actionKey } from "../actions/find-or-create-action.ts";
+import { actionKey, blankAction } from "../actions/find-or-create-action.ts";
 import { ORDER } from "../model/action.ts";
 import { stopsUnpinnedCopy } from "../actions/amendments.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { nodeContext } from "../model/cluster.ts";
-import type { Ordering, PlannedAction, Resource } from "../model/working-types.ts";
+import type { Node, Ordering, PlannedAction, Resource } from "../model/working-types.ts";
 import type { StuckWarning } from "../types.ts";
 import { cloneOf, displayId } from "../model/resource.ts";
 import { viewOf } from "../order/collective-action-flags.ts";
@@ -164,10 +164,18 @@ export function isKept({ first, next, flags }: Ordering): boolean {
   return true;
 }
 
+/** Describes a stop that the decision does not contain. It waits for no other action. */
+export function unplannedStop(cluster: Cluster, resource: Resource, node: Node): Action {
+  const key = actionKey(resource, "stop", 0);
+  const stop = blankAction(cluster, { resource, node, task: "stop", key, optional: false });
+  stop.reason = "a failed probe";
+  return describe(cluster, stop, { id: 0, after: [], notifyMeta: null });
+}
+
 interface Emission {
   readonly id: number;
   readonly after: readonly number[];
-  readonly notifyMeta: NotifyMeta;
+  readonly notifyMeta: NotifyMeta | null;
 }
 
 function describe(
@@ -236,7 +244,7 @@ function parametersOf(
   return sorted(parameters);
 }
 
-function metaOf(action: PlannedAction, notifyMeta: NotifyMeta): Record<string, string> {
+function metaOf(action: PlannedAction, notifyMeta: NotifyMeta | null): Record<string, string> {
   const meta = new Map<string, string>();
   for (const [name, value] of action.meta) {
     const written = name.replaceAll("-", "_");
@@ -245,7 +253,7 @@ function metaOf(action: PlannedAction, notifyMeta: NotifyMeta): Record<string, s
       meta.set(written, value);
   }
   for (const [name, value] of action.extraMeta ?? []) meta.set(name, value);
-  for (const [name, value] of notifyMeta.of(action)) meta.set(name, value);
+  for (const [name, value] of notifyMeta?.of(action) ?? []) meta.set(name, value);
   if (action.cancels !== null) meta.set("interval", String(action.intervalMs));
   if (action.targetRc !== null) meta.set("op_target_rc", String(action.targetRc));
   if (action.node !== null)

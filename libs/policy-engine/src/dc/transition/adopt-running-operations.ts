@@ -13,7 +13,7 @@ import type { ResourceId } from "@quorate/core";
 import { type Operation, changesState, isProbe } from "@quorate/executor";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
-import type { Replica } from "@quorate/replica";
+import { type Replica, lastUnwatchedTransition } from "@quorate/replica";
 import { holdBack } from "./hold-back.ts";
 
 export interface Reconciled {
@@ -33,7 +33,7 @@ export function reconcile(
   replica: Replica,
 ): Reconciled {
   if (open.length === 0) return { graph, adopted: new Map(), left: [], held: new Set() };
-  const all = adopt(graph, open);
+  const all = adopt(graph, open, replica);
   const changing = all.left.filter(({ operation }) => decidesState(operation));
   const resources = changing.map(({ operation }) => operation.resource);
   const busy = new Set(changing.map(({ node }) => node));
@@ -41,7 +41,7 @@ export function reconcile(
     ({ task, node }) => task === "do_shutdown" && busy.has(node!),
   );
   const { graph: rest, held } = holdBack(graph, { resources, actions, followers: "wait" }, replica);
-  const { adopted, left } = rest === graph ? all : adopt(rest, open);
+  const { adopted, left } = rest === graph ? all : adopt(rest, open, replica);
   return { graph: rest, held, adopted, left };
 }
 
@@ -50,16 +50,29 @@ export function decidesState(operation: Operation): boolean {
   return changesState(operation.task) || isProbe(operation);
 }
 
-function adopt(graph: Graph, open: readonly OpenOperation[]): Pick<Reconciled, "adopted" | "left"> {
+function adopt(
+  graph: Graph,
+  open: readonly OpenOperation[],
+  replica: Replica,
+): Pick<Reconciled, "adopted" | "left"> {
   const adopted = new Map<ActionId, OpenOperation>();
   const left: OpenOperation[] = [];
   for (const one of open) {
     const action = graph.actions.find((other) => !adopted.has(other.id) && isSame(other, one));
-    const mayAdopt = action !== undefined && !comesAfterChange(graph, action, open);
+    const mayAdopt =
+      action !== undefined &&
+      !isOutdatedProbe(one, replica) &&
+      !comesAfterChange(graph, action, open);
     if (mayAdopt && !changesUnverified(graph, action)) adopted.set(action.id, one);
     else left.push(one);
   }
   return { adopted, left };
+}
+
+/** A probe that began in maintenance may have missed the last work by hand. */
+function isOutdatedProbe({ node, operation }: OpenOperation, { notes }: Replica): boolean {
+  const last = lastUnwatchedTransition(notes.rechecks, node, operation.resource);
+  return isProbe(operation) && Number(operation.transitionKey.split(":")[1]) <= last;
 }
 
 /**

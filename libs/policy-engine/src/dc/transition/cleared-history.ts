@@ -18,7 +18,7 @@ export function clearedHistory(
   for (const { task, node, resource } of graph.actions) {
     if (node === null || resource === null) continue;
     const hasHistory = (cib: Cib): boolean => resourceHistory(cib, node, resource) !== null;
-    if (task === "delete" && hasHistory(planned) && !hasHistory(current))
+    if (["delete", "lrm_delete"].includes(task) && hasHistory(planned) && !hasHistory(current))
       return `the history of ${resource} on ${node} was deleted`;
     if (task !== "clear_failcount") continue;
     const hasFailure = (cib: Cib): boolean => {

@@ -20,6 +20,7 @@ import type { HeldPlan } from "./hold-back.ts";
 import type { HolderProbes } from "./holder-probes.ts";
 import { type HolderContext, withoutBlockedStarts } from "./unreachable-holders.ts";
 import { withoutWaitingSuccessors } from "./successor-wait.ts";
+import { withOperationMarks } from "./operation-marks.ts";
 import { withProbesFirst } from "./unverified-states.ts";
 
 export interface AdaptedPlan extends Reconciled {
@@ -132,6 +133,13 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     name: "hold back starts for unreachable holders",
     reason: "A start that the interlock refuses after its stop would leave the service down.",
     apply: (plan, context) => withHold(plan, withoutBlockedStarts(plan.graph, context)),
+  },
+  {
+    name: "mark operations in doubt",
+    reason:
+      "An executor must know whether the ledger has a holder, and the stop of a rejected or merely " +
+      "possible copy must not get its node fenced.",
+    apply: (plan, { replica }) => ({ ...plan, graph: withOperationMarks(plan.graph, replica) }),
   },
   {
     name: "adopt running operations",

@@ -20,6 +20,8 @@ import {
 } from "@quorate/replica";
 import type { Graph } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
+import { withMarksApplied } from "./operation-marks.ts";
+import { isHidden, withoutOutweighed } from "../../state-queries/possible-copies.ts";
 import { withUnconfirmed } from "../../planning/unconfirmed-copies.ts";
 
 type Place = Pick<Holder, "resource" | "node">;
@@ -123,11 +125,14 @@ export class HolderProbes {
       if (mayBeActive(history)) return asUnverified(history);
       return presumedActive(history, history, this.#replica.transition);
     };
-    const due = this.#current("disputed", "unconfirmed").reduce(
-      (cib, { resource, node }) =>
-        changeNodeState(cib, node, (state) => changeResourceHistory(state, resource, marked)),
-      input,
-    );
+    const judged = withoutOutweighed(input, this.#current("unconfirmed"), this.#replica);
+    const due = this.#current("disputed", "unconfirmed")
+      .filter((one) => !isHidden(judged, one))
+      .reduce(
+        (cib, { resource, node }) =>
+          changeNodeState(cib, node, (state) => changeResourceHistory(state, resource, marked)),
+        judged,
+      );
     return [...groupBy(this.#current("unconfirmed"), ({ node }) => node)].reduce(
       (cib, [node, doubts]) =>
         withUnconfirmed(
@@ -165,9 +170,10 @@ export function withoutInconclusiveProbes(
   replica: Replica,
   node: NodeName,
 ): readonly OperationResult[] {
-  return results.map((result) => {
-    const { resource } = result.operation;
-    const isKept = !isInconclusive(result) || holderAt(replica, { resource, node }) === undefined;
+  return results.map((reported) => {
+    const holder = holderAt(replica, { resource: reported.operation.resource, node });
+    const result = withMarksApplied(reported, holder?.role === "promoted");
+    const isKept = !isInconclusive(result) || holder === undefined;
     return isKept ? result : { ...result, status: "cancelled" };
   });
 }

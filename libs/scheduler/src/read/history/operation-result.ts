@@ -271,6 +271,11 @@ function applySuccess(replay: Replay, entry: HistoryEntry, rc: number): void {
       case "monitor":
         clears = replay.lastFailure !== null && replay.lastFailure.key === entry.key;
         atLeastActive();
+        // A probe after maintenance has replaced the entry of the recovery
+        if (isProbe(entry) && isAfter(entry, replay.lastFailure)) {
+          clears = true;
+          if (rc === RC.ok) replay.role = active;
+        }
         break;
       case "start":
         replay.role = "Started";
@@ -300,6 +305,10 @@ function applySuccess(replay: Replay, entry: HistoryEntry, rc: number): void {
     }
   }
   if (clears) clearFailures(replay);
+}
+
+function isAfter(entry: HistoryEntry, failure: HistoryEntry | null): boolean {
+  return failure !== null && entry.callId > failure.callId;
 }
 
 /**

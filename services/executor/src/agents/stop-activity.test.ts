@@ -1,10 +1,10 @@
 /**
- * Tests which parameters a stop uses and whether the resource counts as active, given its history.
+ * Tests whether a resource counts as active at its stop, given its history.
  */
 import type { ExecutorEffect, Operation, OperationResult } from "@quorate/executor";
 import { expect, test } from "vitest";
 import { settled } from "./agent-run.ts";
-import { stopAsStarted } from "./stop-with-start-parameters.ts";
+import { withStopActivity } from "./stop-activity.ts";
 
 /** Parses `start=a` (a successful start with parameter a) or `start=a!1` (exit code 1). */
 function resultOf(text: string, callId: number): OperationResult {
@@ -29,32 +29,29 @@ function operationOf(task: string, value: string): Operation {
 }
 
 test.each([
-  { name: "a start", history: "start=old", want: "old", active: true },
-  { name: "a start that failed half-way", history: "start=old!1", want: "old", active: true },
-  { name: "a start without an agent", history: "start=old!5", want: "old", active: false },
+  { name: "a start", history: "start=old", active: true },
+  { name: "a start that failed half-way", history: "start=old!1", active: true },
+  { name: "a start without an agent", history: "start=old!5", active: false },
   {
     name: "new parameters without a restart",
     history: "start=older reload-agent=old",
-    want: "old",
     active: true,
   },
   {
     name: "a probe that found the resource running",
     history: "start=older stop=older monitor=old",
-    want: "old",
     active: true,
   },
   {
     name: "a probe that found the resource stopped",
     history: "monitor=old!7",
-    want: "now",
     active: false,
   },
-  { name: "a probe that failed", history: "monitor=old!1", want: "now", active: true },
-  { name: "a stop that failed", history: "start=old stop=older!1", want: "old", active: true },
-  { name: "a successful stop", history: "start=old stop=old", want: "now", active: false },
-  { name: "no operation", history: "", want: "now", active: true },
-])("after $name, a stop uses the parameter value '$want'", ({ history, want, active }) => {
+  { name: "a probe that failed", history: "monitor=old!1", active: true },
+  { name: "a stop that failed", history: "start=old stop=older!1", active: true },
+  { name: "a successful stop", history: "start=old stop=old", active: false },
+  { name: "no operation", history: "", active: true },
+])("after $name, active is $active", ({ history, active }) => {
   const results = history
     .split(" ")
     .filter(Boolean)
@@ -67,7 +64,7 @@ test.each([
       }),
   };
   const seen: unknown[] = [];
-  const run = stopAsStarted(({ operation, active: mayRun }) => {
+  const run = withStopActivity(({ operation, active: mayRun }) => {
     seen.push([operation, mayRun]);
     return settled({ status: "done", rc: 0, exitReason: "" });
   }, store);
@@ -77,7 +74,7 @@ test.each([
     run({ kind: "spawn", ...given, operation } satisfies ExecutorEffect);
   }
   expect(seen).toEqual([
-    [{ ...operationOf("stop", want), timeoutMs: 5 }, active],
+    [{ ...operationOf("stop", "now"), timeoutMs: 5 }, active],
     [{ ...operationOf("start", "now"), timeoutMs: 5 }, false],
   ]);
 });

@@ -1,14 +1,9 @@
 /**
- * Stops a resource with the agent and parameters that it was started with. The configuration may
- * have changed or been deleted since. With different parameters, the agent would find nothing to
- * stop and report success while the resource keeps running. Source: Pacemaker's controller does the
- * same (`stop_params`).
- *
- * This module also determines whether the resource may be active, which decides the result of a
- * stop whose agent cannot be run.
+ * Determines whether a resource may be active, which decides the result of a stop whose agent cannot
+ * be run.
  */
 import type { OperationResult } from "@quorate/executor";
-import { OCF_EXIT, meansActive } from "@quorate/ocf";
+import { OCF_EXIT } from "@quorate/ocf";
 import type { Store } from "@quorate/runtime";
 import type { AgentRunner } from "./agent-run.ts";
 
@@ -21,20 +16,14 @@ const BEGAN_NOTHING: ReadonlySet<number> = new Set([
   OCF_EXIT.neverRun,
 ]);
 
-/**
- * Wraps `run` so that a stop uses the parameters of the last start. `store` holds the last result
- * of each operation.
- */
-export function stopAsStarted(run: AgentRunner, store: Pick<Store, "range">): AgentRunner {
+/** Wraps `run` to set `active` for a stop. `store` holds the last result of each operation. */
+export function withStopActivity(run: AgentRunner, store: Pick<Store, "range">): AgentRunner {
   return (request) => {
     const { operation } = request;
     if (operation.task !== "stop") return run(request);
-    const results = readResults(operation.resource, store);
-    const last = results.at(-1);
+    const last = readResults(operation.resource, store).at(-1);
     const active = request.active || last === undefined || !saysStopped(last);
-    const up = results.slice(results.findLastIndex(isStopped) + 1).findLast(isUp);
-    const { agent, parameters } = up?.operation ?? operation;
-    return run({ ...request, active, operation: { ...operation, agent, parameters } });
+    return run({ ...request, active });
   };
 }
 
@@ -48,11 +37,6 @@ function readResults(resource: string, store: Pick<Store, "range">): OperationRe
     ({ operation: { task } }) => BRING_UP.has(task) || task === "stop" || task === "monitor",
   );
   return telling.toSorted((a, b) => a.callId - b.callId);
-}
-
-function isUp({ operation, status, rc }: OperationResult): boolean {
-  if (operation.task === "monitor") return status === "done" && meansActive(rc);
-  return BRING_UP.has(operation.task);
 }
 
 function isStopped({ operation, status, rc }: OperationResult): boolean {

@@ -1,0 +1,153 @@
+/**
+ * Turns one operation into calls of its agent, so that a probe or stop covers every definition
+ * under which the resource may be active. Nearly always there is one call.
+ * Source: docs/internals/interlock.md.
+ */
+import { OCF_EXIT } from "@quorate/ocf";
+import type { RunOutcome } from "./effect.ts";
+import {
+  type Definition,
+  type Held,
+  cannotCall,
+  hasSucceeded,
+  heldAfter,
+  isRunning,
+  isSameDefinition,
+  isStopped,
+} from "./held-definitions.ts";
+import { isProbe } from "./history.ts";
+import { RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
+import type { Operation } from "./types.ts";
+
+export interface Conclusion {
+  readonly outcome: RunOutcome;
+  readonly held: Held;
+  /** Set if a probe has found the resource under a definition other than its own. */
+  readonly foundAs?: Definition;
+}
+
+/** Yields each call, and receives its outcome. No call follows a timeout, whose agent may live. */
+export type AgentCalls = Generator<Operation, Conclusion, RunOutcome>;
+
+interface Answer {
+  readonly call: Operation;
+  readonly outcome: RunOutcome;
+}
+
+export function* agentCalls(operation: Operation, held: Held): AgentCalls {
+  if (operation.agent.class === "stonith") return { outcome: yield operation, held };
+  if (isProbe(operation)) return yield* probe(operation, held);
+  if (operation.task === "stop") return yield* stop(operation, held);
+  const isHeld = operation.task === "demote" && held[0]?.state === "found";
+  const outcome = yield isHeld ? under(operation, held[0]!) : operation;
+  return { outcome, held: heldAfter(held, operation, outcome) };
+}
+
+/**
+ * The resource is stopped only if it is under all definitions. A cleanup asks to adopt the
+ * configured definition, whereas the end of maintenance must not hide that it has changed.
+ */
+function* probe(operation: Operation, before: Held): AgentCalls {
+  const preferred = isRecheck(operation) && before[0]?.state === "found" ? [before[0]] : [];
+  const answers: Answer[] = [];
+  for (const definition of distinct([...preferred, operation, ...before])) {
+    const call = isSameDefinition(definition, operation) ? operation : under(operation, definition);
+    answers.push({ call, outcome: yield call });
+    if (answers.at(-1)!.outcome.status === "timeout") break;
+  }
+  // In reverse, so that the first definition that was found leads the list
+  const after = (held: Held, all: readonly Answer[]): Held =>
+    all.reduceRight((list, { call, outcome }) => heldAfter(list, call, outcome), held);
+  const found = answers.find(({ outcome }) => isRunning(outcome));
+  if (found !== undefined) {
+    // A definition that was found stopped may have left something for the next stop
+    const held = after(
+      before,
+      answers.filter(({ outcome }) => !isStopped(outcome)),
+    );
+    return {
+      outcome: found.outcome,
+      held,
+      ...(found.call !== operation && { foundAs: found.call }),
+    };
+  }
+  const failure = answers.find(({ outcome }) => !isStopped(outcome) && !cannotCall(outcome));
+  if (failure !== undefined) return { outcome: failure.outcome, held: after(before, answers) };
+  const held = after(before, answers);
+  // Without a holder in the ledger, an administrator has confirmed the stop
+  const unknown = answers.find(({ call }) =>
+    call === operation ? false : hasHolder(operation) && mayRun(held, call),
+  );
+  const own = answers.find(({ call }) => call === operation)!.outcome;
+  if (!isStopped(own)) return { outcome: own, held };
+  if (unknown !== undefined) return { outcome: asInconclusive(unknown.outcome), held };
+  return yield* stopFormerHolder(operation, before, own);
+}
+
+/** A copy that has vanished in maintenance may have crashed, and left something behind. */
+function* stopFormerHolder(operation: Operation, held: Held, absence: RunOutcome): AgentCalls {
+  const timeoutMs = Number(operation.meta[RECHECK_META] ?? 0);
+  if (timeoutMs === 0 || !hasHolder(operation)) return { outcome: absence, held: [] };
+  const { op_target_rc: _expected, ...rest } = operation.meta;
+  const meta = { ...rest, timeout: String(timeoutMs) };
+  const stopped = yield* stop({ ...operation, task: "stop", targetRc: 0, timeoutMs, meta }, held);
+  const { outcome } = stopped;
+  if (hasSucceeded(outcome) || cannotCall(outcome)) return { outcome: absence, held: [] };
+  const exitReason = withReason("it is not running, but its stop has failed", outcome);
+  return { ...stopped, outcome: { status: "done", rc: OCF_EXIT.possiblyRunning, exitReason } };
+}
+
+/**
+ * A definition that can no longer be called is dropped if its agent had rejected it, or if the copy
+ * has been found and stopped under another one.
+ */
+function* stop(operation: Operation, before: Held): AgentCalls {
+  const hasCopy = before.some(({ state }) => state !== "rejected");
+  let held = before;
+  let success: RunOutcome | null = null;
+  const uncallable: Answer[] = [];
+  for (const definition of hasCopy ? before : distinct([...before, operation])) {
+    const call = under(operation, definition);
+    const outcome = yield call;
+    held = heldAfter(held, call, outcome);
+    if (hasSucceeded(outcome)) success = outcome;
+    else if (cannotCall(outcome)) uncallable.push({ call, outcome });
+    else return { outcome, held };
+  }
+  const hasStoppedCopy = before[0]?.state === "found" && !mayRun(held, before[0]);
+  const left = uncallable.find(({ call }) => mayRun(held, call));
+  if (success !== null && (left === undefined || hasStoppedCopy))
+    return { outcome: success, held: [] };
+  const failure = { outcome: (left ?? uncallable.at(-1)!).outcome, held };
+  if (left === undefined || before.some((one) => isSameDefinition(one, operation))) return failure;
+  // The change may describe the same copy, such as a new path to its configuration file
+  const check = { ...operation, task: "monitor", targetRc: OCF_EXIT.notRunning };
+  if (!isRunning(yield check)) return failure;
+  const outcome = yield operation;
+  return { outcome, held: hasSucceeded(outcome) ? [] : held };
+}
+
+function under(operation: Operation, { agent, parameters }: Definition): Operation {
+  return { ...operation, agent, parameters };
+}
+
+function distinct(definitions: readonly Definition[]): readonly Definition[] {
+  return definitions.filter(
+    (one, at) => definitions.findIndex((other) => isSameDefinition(one, other)) === at,
+  );
+}
+
+function mayRun(held: Held, definition: Definition): boolean {
+  return held.some((one) => one.state !== "rejected" && isSameDefinition(one, definition));
+}
+
+/** "Not configured" would be taken for a verdict on the current definition, on all nodes. */
+function asInconclusive(outcome: RunOutcome): RunOutcome {
+  const rc = outcome.rc === OCF_EXIT.notInstalled ? outcome.rc : OCF_EXIT.invalidParameter;
+  const exitReason = withReason("it cannot be checked under its previous definition", outcome);
+  return { status: "done", rc, exitReason };
+}
+
+function withReason(text: string, { exitReason }: RunOutcome): string {
+  return exitReason === "" ? text : `${text}: ${exitReason}`;
+}

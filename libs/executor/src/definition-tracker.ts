@@ -1,0 +1,71 @@
+/**
+ * Keeps each resource's held definitions, and the agent calls of the runs in progress. The list is
+ * stored in the record of each result, so that every release deletes it with the history.
+ */
+import type { ResourceId } from "@quorate/core";
+import { type AgentCalls, agentCalls } from "./agent-calls.ts";
+import type { RunOutcome } from "./effect.ts";
+import { type Definition, type Held, hasSucceeded, heldAfter } from "./held-definitions.ts";
+import type { Run } from "./resource-queues.ts";
+import type { StoredResult } from "./store-records.ts";
+import type { Operation, OperationResult } from "./types.ts";
+
+export class DefinitionTracker {
+  readonly #held = new Map<ResourceId, Held>();
+  readonly #calls = new WeakMap<Run, AgentCalls>();
+  readonly #foundAs = new WeakMap<Run, Definition>();
+
+  constructor(history: readonly StoredResult[]) {
+    for (const { held, ...result } of history.toSorted((a, b) => a.callId - b.callId)) {
+      if (held === undefined) this.onResultWithoutRun(result);
+      else this.#set(result.operation.resource, held);
+    }
+  }
+
+  of(resource: ResourceId): Held {
+    return this.#held.get(resource) ?? [];
+  }
+
+  /** Begins an attempt of the run, and returns its first call. */
+  begin(run: Run, operation: Operation): Operation {
+    if (operation.intervalMs > 0) return operation;
+    const calls = agentCalls(operation, this.of(operation.resource));
+    this.#calls.set(run, calls);
+    return calls.next().value as Operation;
+  }
+
+  /** Call when an agent has exited. Returns the next call, or the outcome of the attempt. */
+  afterAgent(run: Run, outcome: RunOutcome): { call: Operation } | { outcome: RunOutcome } {
+    const next = run.cancelled ? undefined : this.#calls.get(run)?.next(outcome);
+    if (next === undefined) return { outcome };
+    if (next.done !== true) return { call: next.value };
+    this.#calls.delete(run);
+    this.#set(run.operation.resource, next.value.held);
+    if (next.value.foundAs !== undefined) this.#foundAs.set(run, next.value.foundAs);
+    return { outcome: next.value.outcome };
+  }
+
+  /** Returns the operation for the run's result, whose digest tells the scheduler what runs. */
+  reported(run: Run): Operation {
+    const { agent, parameters } = this.#foundAs.get(run) ?? run.operation;
+    return this.#foundAs.has(run) ? { ...run.operation, agent, parameters } : run.operation;
+  }
+
+  /** Call for the result of a run that an earlier process has begun, or an earlier release. */
+  onResultWithoutRun({ operation, status, rc, exitReason }: OperationResult): void {
+    if (status === "cancelled") return;
+    const outcome = { status: status === "lost" ? "error" : status, rc, exitReason } as const;
+    const { resource, task } = operation;
+    const isOver = task === "stop" && hasSucceeded(outcome);
+    this.#set(resource, isOver ? [] : heldAfter(this.of(resource), operation, outcome));
+  }
+
+  forget(resource: ResourceId): void {
+    this.#held.delete(resource);
+  }
+
+  #set(resource: ResourceId, held: Held): void {
+    if (held.length === 0) this.#held.delete(resource);
+    else this.#held.set(resource, held);
+  }
+}

@@ -1,0 +1,40 @@
+/** The meta attributes by which the DC qualifies an operation. No agent sees them. */
+import { AT_THRESHOLD_META, LAST_NODE_META } from "./lasting-failure.ts";
+import type { Operation } from "./types.ts";
+
+/** On a probe: the ledger has a holder on this node. */
+export const HOLDER_META = "quorate_holder";
+/**
+ * On a probe that follows maintenance. The value is the timeout, in ms, of the stop that a former
+ * holder gets if it is found stopped, or 0 if it must not be touched.
+ */
+export const RECHECK_META = "quorate_recheck";
+/** On such a probe: if it finds the copy running, the plan stays valid. */
+export const CONFIRMS_META = "quorate_confirms";
+/** On a stop: its failure fences no node. The value is a `Blocking`. */
+export const BLOCKS_META = "quorate_blocks";
+
+const MARKS: ReadonlySet<string> = new Set([
+  AT_THRESHOLD_META,
+  LAST_NODE_META,
+  HOLDER_META,
+  RECHECK_META,
+  CONFIRMS_META,
+  BLOCKS_META,
+]);
+
+/** `always`: after any failure. `rejection`: only after exit code 2, 5 or 6. */
+export type Blocking = "always" | "rejection";
+
+export function isRecheck({ meta }: Operation): boolean {
+  return meta[RECHECK_META] !== undefined;
+}
+
+export function hasHolder({ meta }: Operation): boolean {
+  return meta[HOLDER_META] !== undefined;
+}
+
+export function withoutMarks(operation: Operation): Operation {
+  const meta = Object.entries(operation.meta).filter(([name]) => !MARKS.has(name));
+  return { ...operation, meta: Object.fromEntries(meta) };
+}

@@ -1,0 +1,66 @@
+/**
+ * Marks the probes and stops whose failures must not fence a node, and gives those failures their
+ * own exit codes for the log. The marks travel with each operation, so every later DC translates
+ * an executor's history in the same way. Source: docs/internals/interlock.md.
+ */
+import {
+  BLOCKS_META,
+  HOLDER_META,
+  type OperationResult,
+  hasHolder,
+  isFailure,
+  isProbe,
+  isRecheck,
+  isRejection,
+} from "@quorate/executor";
+import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
+import { type Replica, doubtfulCopy, holdersOf } from "@quorate/replica";
+import type { Action, Graph } from "@quorate/transition";
+import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
+
+export function withOperationMarks(graph: Graph, replica: Replica): Graph {
+  const actions = graph.actions.map((action): Action => {
+    const marks = isOperation(action) ? marksOf(action, replica) : null;
+    return marks === null ? action : { ...action, meta: { ...action.meta, ...marks } };
+  });
+  return { ...graph, actions };
+}
+
+/** `isPromoted` is true if the ledger has a promoted holder on the result's node. */
+export function withMarksApplied(result: OperationResult, isPromoted: boolean): OperationResult {
+  const { operation, rc } = result;
+  if (!isFailure(result)) return result;
+  if (operation.task === "stop") {
+    const blocks = operation.meta[BLOCKS_META];
+    const isBlocked = blocks === "always" || (blocks === "rejection" && isRejection(rc));
+    return isBlocked && rc !== OCF_EXIT.neverRun ? recoded(result, OCF_EXIT.stopBlocked) : result;
+  }
+  if (!isRecheck(operation) || rc === OCF_EXIT.promotedFailed) return result;
+  // "Not configured" would stop the resource on all nodes
+  if (isRejection(rc)) return recoded(result, OCF_EXIT.invalidParameter);
+  if (!hasHolder(operation)) return recoded(result, OCF_EXIT.possiblyRunning);
+  // The probe replaces the record of the promotion, and the copy still needs its demotion
+  const keepsRole = isPromoted && rc !== OCF_EXIT.possiblyRunning;
+  return keepsRole ? recoded(result, OCF_EXIT.promotedFailed) : result;
+}
+
+function marksOf(action: OperationAction, replica: Replica): Record<string, string> | null {
+  if (action.task === "stop") {
+    const blocks = doubtfulCopy(replica, action)?.blocks ?? null;
+    return blocks === null ? null : { [BLOCKS_META]: blocks };
+  }
+  if (!isProbe(action)) return null;
+  const isHeld = holdersOf(replica.ledger, action.resource).some(
+    ({ resource, node }) => node === action.node && resource === action.resource,
+  );
+  return isHeld ? { [HOLDER_META]: "true" } : null;
+}
+
+function recoded(result: OperationResult, rc: number): OperationResult {
+  if (result.rc === rc) return result;
+  const { status, exitReason } = result;
+  const code = `the agent exited with ${result.rc}, ${ocfExitName(result.rc)}`;
+  const original = status === "timeout" ? "the agent timed out" : code;
+  const reason = exitReason === "" ? original : `${exitReason}; ${original}`;
+  return { ...result, status: "done", rc, exitReason: status === "lost" ? exitReason : reason };
+}

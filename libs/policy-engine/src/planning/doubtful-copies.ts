@@ -1,0 +1,144 @@
+/**
+ * Plans for the copies that the scheduler's input lists as doubtful, and marks the probes that
+ * follow maintenance. Source: docs/internals/interlock.md.
+ */
+import { type Cib, RECHECK_ATTRIBUTE } from "@quorate/cib";
+import { CONFIRMS_META, RECHECK_META, isProbe } from "@quorate/executor";
+import { type Refusal, gainOf } from "@quorate/interlock";
+import { operationDigest } from "@quorate/ocf";
+import { configuredId, resourceHistory } from "@quorate/replica";
+import { type Amendment, type Decision, unplannedStops } from "@quorate/scheduler";
+import { type Action, type Graph, withEdges } from "@quorate/transition";
+import { isLowering, isOperation } from "../io/action-to-operation.ts";
+import type { ListedCopy } from "../state-queries/possible-copies.ts";
+
+/** The timeout that an operation gets instead of 0. */
+const STOP_TIMEOUT_DEFAULT_MS = 20_000;
+
+/** Returns the hidden copies that stay in doubt throughout the decision. */
+export function lastingDoubts(
+  decision: Decision,
+  listed: readonly ListedCopy[],
+): readonly ListedCopy[] {
+  const hidden = listed.filter(({ isHidden }) => isHidden);
+  if (hidden.length === 0) return [];
+  const stopOf = unplannedStops(decision);
+  return hidden.filter(({ needs, resource, node }) =>
+    needs === "stop" ? stopOf(resource, node)?.isManaged !== true : needs === "nothing",
+  );
+}
+
+export function refusalOfDoubt({ resource, node, detail }: ListedCopy): Refusal {
+  const holders = [{ resource, node, role: "started", basis: "active" } as const];
+  return { rule: "possible", task: "stop", resource, node, holders, detail };
+}
+
+/**
+ * Keeps the confirmed copies as they are if the decision would start or promote one. The interlock
+ * would refuse that start only after the stop. A clone without roles merely avoids the node.
+ */
+export function holdsBeside(
+  { graph, state }: Decision,
+  doubts: readonly Pick<ListedCopy, "resource" | "node">[],
+  hasRoom: (primitive: string) => boolean,
+): readonly Amendment[] {
+  const gains = graph.actions.filter(isOperation).flatMap((action) => gainOf(action) ?? []);
+  return doubts.flatMap(({ resource, node }): Amendment[] => {
+    const own = gains.filter((gain) => gain.resource === resource);
+    const reason = `it may also run on ${node}`;
+    const ban = { kind: "ban", resource, node, reason } as const;
+    if (own.length === 0) return [];
+    if (hasRoom(configuredId(resource)) && own.every(({ role }) => role === "started"))
+      return [ban];
+    const places = state.resources
+      .filter(({ id, configId, anonymous }) => (anonymous ? configId : id) === resource)
+      .flatMap(({ runningOn }) => runningOn);
+    const promotions = own.filter(({ role }) => role === "promoted");
+    return [
+      ban,
+      ...places.map((place): Amendment => ({ kind: "pin", resource, node: place, reason })),
+      ...promotions.map((one): Amendment => ({ ...ban, kind: "ban-promotion", node: one.node })),
+    ];
+  });
+}
+
+/** Turns the probe of each hidden copy into its stop, which the resource's other changes await. */
+export function withStopsOfHidden(decision: Decision, listed: readonly ListedCopy[]): Graph {
+  const { graph } = decision;
+  const due = listed.filter(({ isHidden, needs }) => isHidden && needs === "stop");
+  if (due.length === 0) return graph;
+  const stopOf = unplannedStops(decision);
+  const replaced = new Map<number, Action>();
+  for (const probe of graph.actions.filter(isOperation).filter(isProbe)) {
+    const { id, resource, node, after } = probe;
+    if (!due.some((one) => one.resource === resource && one.node === node)) continue;
+    const stop = stopOf(resource, node);
+    const skipped = { ...probe, kind: "pseudo", task: "skipped" } as const;
+    replaced.set(id, stop?.isManaged === true ? { ...stop.action, id, after } : skipped);
+  }
+  // The scheduler orders the stops of users after probes, and now they must come first
+  const actions = graph.actions.map(
+    (one) => replaced.get(one.id) ?? { ...one, after: one.after.filter((id) => !replaced.has(id)) },
+  );
+  const changes = graph.actions
+    .filter(isOperation)
+    .filter((one) => isLowering(one) || gainOf(one) !== null);
+  const edges = [...replaced.values()].flatMap((stop) =>
+    changes
+      .filter(({ resource }) => resource === stop.resource)
+      .map(({ id }) => ({ first: stop.id, next: id })),
+  );
+  return withEdges({ ...graph, actions }, edges).graph;
+}
+
+/** Deletes the history of each blocked stop whose parameters have changed, so that a probe follows. */
+export function withCorrectionsProbed(decision: Decision, listed: readonly ListedCopy[]): Graph {
+  const { graph } = decision;
+  const blocked = listed.filter(({ blockedDigest }) => blockedDigest !== undefined);
+  if (blocked.length === 0) return graph;
+  const stopOf = unplannedStops(decision);
+  const deletions = blocked
+    .flatMap(({ resource, node, blockedDigest }) => {
+      const stop = stopOf(resource, node)?.action;
+      return stop === undefined || operationDigest(stop.parameters) === blockedDigest ? [] : stop;
+    })
+    .map((stop, at): Action => ({
+      ...stop,
+      id: graph.actions.length + at,
+      kind: "cluster",
+      task: "lrm_delete",
+      key: `${stop.resource}_lrm_delete_0`,
+      parameters: {},
+      meta: {},
+      agent: null,
+      reason: "the definition has changed since its stop was blocked",
+    }));
+  return { ...graph, actions: [...graph.actions, ...deletions] };
+}
+
+/** Tells the executor which probes follow maintenance, and how long a former holder's stop may take. */
+export function withRecheckMarks(graph: Graph, decision: Decision, cib: Cib): Graph {
+  const isRecheck = (action: Action): boolean =>
+    isOperation(action) &&
+    isProbe(action) &&
+    resourceHistory(cib, action.node, action.resource)?.attributes[RECHECK_ATTRIBUTE] !== undefined;
+  if (!graph.actions.some(isRecheck)) return graph;
+  const stopOf = unplannedStops(decision);
+  const unsettled = new Set([
+    ...decision.actions.map(({ resource }) => configuredId(resource)),
+    ...decision.state.resources
+      .filter(({ failed, role }) => failed || role === "Promoted" || role === "Unpromoted")
+      .map(({ configId }) => configId),
+  ]);
+  const actions = graph.actions.map((action) => {
+    if (!isRecheck(action)) return action;
+    const stop = stopOf(action.resource!, action.node!);
+    const timeoutMs =
+      stop?.isManaged === true ? stop.action.timeoutMs || STOP_TIMEOUT_DEFAULT_MS : 0;
+    const meta = { ...action.meta, [RECHECK_META]: String(timeoutMs) };
+    // Otherwise each copy that runs would cost a new decision
+    const confirms = action.targetRc === 0 && !unsettled.has(configuredId(action.resource!));
+    return { ...action, meta: confirms ? { ...meta, [CONFIRMS_META]: "true" } : meta };
+  });
+  return { ...graph, actions };
+}

@@ -1,0 +1,54 @@
+/** Makes the probes due that follow maintenance. Source: docs/adr/0044-unverified-states.md. */
+import {
+  type Cib,
+  RECHECK_ATTRIBUTE,
+  UNVERIFIED_ATTRIBUTE,
+  type XmlElement,
+  child,
+  withAttributes,
+} from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import {
+  type Rechecks,
+  changeNodeState,
+  historyOf,
+  needsRecheck,
+  withHistory,
+} from "@quorate/replica";
+
+export function withRechecks(cib: Cib, rechecks: Rechecks): Cib {
+  if (rechecks.primitives.size + rechecks.nodes.size === 0) return cib;
+  return changeHistories(cib, (history, node) => {
+    if (history.children.length === 0 || !needsRecheck(rechecks, node, history)) return history;
+    // The scheduler would not repeat a probe that is newer than the mark
+    const callIds = history.children.map(({ attributes }) => Number(attributes["call-id"]));
+    const mark = `${Math.max(...callIds)}:0`;
+    return withAttributes(history, { [UNVERIFIED_ATTRIBUTE]: mark, [RECHECK_ATTRIBUTE]: "first" });
+  });
+}
+
+/**
+ * An executor before 0.8.0 probes only the configured definition. Its probe must not precede the
+ * stop of an earlier one.
+ */
+export function withOlderExecutors(cib: Cib, older: readonly NodeName[]): Cib {
+  if (older.length === 0) return cib;
+  return changeHistories(cib, (history, node) =>
+    older.includes(node) && history.attributes[RECHECK_ATTRIBUTE] !== undefined
+      ? withAttributes(history, { [RECHECK_ATTRIBUTE]: "unchanged" })
+      : history,
+  );
+}
+
+function changeHistories(
+  cib: Cib,
+  change: (history: XmlElement, node: NodeName) => XmlElement,
+): Cib {
+  return (child(cib.root, "status")?.children ?? []).reduce((changed, state) => {
+    const node = state.attributes["uname"] ?? "";
+    const before = historyOf(state);
+    const after = before.map((history) => change(history, node));
+    if (after.every((one, at) => one === before[at])) return changed;
+    return changeNodeState(changed, node, () => withHistory(state, after));
+  }, cib);
+}

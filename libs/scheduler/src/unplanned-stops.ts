@@ -1,0 +1,34 @@
+/** Computes the stop that a resource would get on a node, although a decision has none there. */
+import type { NodeName, ResourceId } from "@quorate/core";
+import type { Action } from "@quorate/transition";
+import { groupedBy } from "./model/group-by.ts";
+import { displayId } from "./model/resource.ts";
+import { unplannedStop } from "./report/graph.ts";
+import { workingStateOf } from "./report/working-state.ts";
+import type { Decision } from "./types.ts";
+
+export interface UnplannedStop {
+  readonly action: Action;
+  /** False if the resource or the node is in maintenance, or the resource is unmanaged or blocked. */
+  readonly isManaged: boolean;
+}
+
+/** The returned function takes the id that the resource's actions have. */
+export function unplannedStops(
+  decision: Decision,
+): (resource: ResourceId, node: NodeName) => UnplannedStop | null {
+  const cluster = workingStateOf(decision);
+  const primitives = cluster.allResources.filter(({ kind }) => kind === "primitive");
+  const byId = groupedBy(primitives, displayId);
+  return (id, name) => {
+    const node = cluster.nodes.find((one) => one.name === name);
+    const instances = byId.get(id) ?? [];
+    if (node === undefined || instances.length === 0) return null;
+    const resource =
+      instances.find(({ runningOn }) => runningOn.includes(node)) ??
+      instances.find(({ runningOn }) => runningOn.length === 0) ??
+      instances[0]!;
+    const isManaged = !node.maintenance && (resource.managed || resource.amended === "pin");
+    return { action: unplannedStop(cluster, resource, node), isManaged };
+  };
+}
