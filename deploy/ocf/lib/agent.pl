@@ -15,6 +15,8 @@ $^W = 1; # like `use warnings`, which takes longer to load than the agent
 
 our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_ARGS, $OCF_ERR_UNIMPLEMENTED) = (0, 1, 2, 3);
 our ($OCF_ERR_PERM, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $OCF_NOT_RUNNING) = (4, 5, 6, 7);
+# Specific to Quorate: a stop has failed, and the resource is blocked instead of its node fenced.
+our $OCF_STOP_BLOCKED = 201;
 
 my $WNOHANG = 1;
 my $OUTPUT_MAX = 65_536;

@@ -7,12 +7,13 @@
 use strict;
 
 our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $OCF_NOT_RUNNING);
+our $OCF_STOP_BLOCKED;
 
 BEGIN {
     my $folder = __FILE__ =~ s{[^/]*\z}{}r;
     require "$folder$_.pl"
         for qw(agent mounts mount-record mount-owner mount-covers mount-users),
-        qw(disk-holders disk-paths);
+        qw(disk-holders disk-paths foreign-directories other-resources);
 }
 
 # File systems that several nodes may mount at once.
@@ -187,8 +188,10 @@ sub start {
     my $directory = mount_point() // finish($OCF_ERR_CONFIGURED, 'directory leads to /');
     my @mounts = mounted_at($directory);
     return adopt($mounts[-1]) if @mounts;
+    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, uptime_ms() + left_ms(),
+        recorded_disk(), configured_disk());
     # Without a record, the stop after a failed start has no reason to touch the disk.
-    forget_mount() if !grep { is_held($_) } recorded_disk();
+    forget_mount() if !grep { is_held($_) || mounted_at($_->{directory}) } recorded_disk();
     my ($below) = grep { is_within($_->{directory}, $directory) } read_mounts();
     finish($OCF_ERR_GENERIC, "a mount on $directory would hide the one on $below->{directory}")
         if defined $below;
@@ -235,12 +238,15 @@ sub stop {
     remove_status_file() if check_level() == 20 && @mounts;
     unmount_all($directory, $until_ms, @mounts);
     unmount_all($directory, $until_ms, own_mounts($directory)) while wait_for_unfinished($until_ms);
-    # The disk can outlive its mount point: after `umount -l`, `mount --move` or a failed stop.
+    # The disk can outlive its mount point: after `umount -l`, a bind mount or a failed stop.
     unmount_all($directory, $until_ms, recorded_disk()) if !grep { is_recorded($_) } @mounts;
-    wait_for_unrecorded($_, $until_ms) for @mounts ? () : configured_disk();
-    record_stopped();
+    my @configured = @mounts ? () : configured_disk();
+    wait_for_unrecorded($_, $until_ms) for @configured;
     unlink note_file();
     restore_covers($directory);
+    refuse_foreign_directories($OCF_STOP_BLOCKED, $directory, $until_ms,
+        $disk // (), recorded_disk(), @configured);
+    record_stopped();
     return $OCF_SUCCESS;
 }
 
@@ -312,13 +318,15 @@ sub confirm_stopped {
     my ($directory) = @_;
     # A recurring monitor has failed either way, so waiting would only delay the recovery.
     my $until_ms = manager_says('interval') ? 0 : uptime_ms() + left_ms();
+    my $disk = configured_disk();
     for my $mount (recorded_disk()) {
-        my ($copy) = grep { is_copy($_, $mount) && $_->{directory} ne '/' } read_mounts();
+        my ($copy) = own_copies([read_mounts()], $directory, $mount);
         finish($OCF_ERR_GENERIC, "$copy->{source} is mounted on $copy->{directory}, not $directory")
             if defined $copy;
         wait_for_release($mount, $until_ms);
     }
-    my $disk = configured_disk();
+    refuse_foreign_directories($OCF_ERR_GENERIC, $directory, $until_ms,
+        recorded_disk(), $disk // ());
     wait_for_unrecorded($disk, $until_ms) if defined $disk;
     record_stopped($disk && $disk->{source});
 }
@@ -369,6 +377,20 @@ sub has_option {
 
 sub is_bind_mount {
     return has_option('bind') || has_option('rbind');
+}
+
+# True if the resource has a disk that a mount on a second node could destroy.
+sub is_for_one_node {
+    return has_disk_type() && !is_bind_mount() && !$FOR_ALL_NODES{parameter('fstype')}
+        && !is_true(parameter('force_clones'));
+}
+
+# True if the resource may run on another node while this mount of its disk exists.
+sub allows_other_nodes {
+    my ($mount) = @_;
+    my $fstype = $mount->{fstype};
+    return 1 if $FOR_ALL_NODES{$fstype};
+    return has_option('ro') && $mount->{fs_options} =~ /^ro\b/ && !$REPLAYS_JOURNAL{$fstype};
 }
 
 sub refuse_clone {
@@ -559,8 +581,8 @@ sub is_supported {
     return (read_file('/proc/filesystems') // '') =~ /^\w*\t\Q$name\E$/m;
 }
 
-# Unmounts the given mounts of a directory, and everything mounted on them. Also unmounts other
-# mounts of the same file system, because the disk must be free for another node.
+# Unmounts the given mounts of a directory, and everything mounted on them. Also unmounts their
+# bind mounts, because the disk must be free for another node.
 sub unmount_all {
     my ($directory, $until_ms, @mounts) = @_;
     return if !@mounts;
@@ -592,11 +614,13 @@ sub next_to_unmount {
     my %is_own = map { $_->{id} => 1 } own_mounts($directory);
     my @wanted = grep { $is_own{$_->{id}} } @all;
     for my $mount (grep { holds_disk($_) } @mounts) {
-        push @wanted, grep { is_copy($_, $mount) && $_->{directory} ne '/' } @all;
+        push @wanted, own_copies(\@all, $directory, $mount);
     }
     my %is_parent = map { $_->{parent} => 1 } @all;
     my @free = grep { !$is_parent{$_->{id}} } with_mounts_on(\@all, @wanted);
-    my ($elsewhere) = grep { !is_within($_->{directory}, $directory) } @free;
+    # Younger mounts go first, because a bind mount is recognized by its origin.
+    my ($elsewhere) = sort { $b->{position} <=> $a->{position} }
+        grep { !is_within($_->{directory}, $directory) } @free;
     return $elsewhere // $free[0];
 }
 

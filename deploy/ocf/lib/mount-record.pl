@@ -24,9 +24,30 @@ sub resource_name {
     return ($ENV{OCF_RESOURCE_INSTANCE} // 'default') =~ s{/}{_}gr;
 }
 
+# Returns the resource's id in the configuration, without the number of a clone instance.
+sub base_name {
+    return resource_name() =~ s/:\d+\z//r;
+}
+
 sub is_recorded {
     my ($mount) = @_;
-    my $recorded = recorded_mount() // return 0;
+    return matches_record($mount, recorded_mount() // return 0);
+}
+
+# Returns the given mounts that other resources have recorded as theirs.
+sub recorded_by_others {
+    my (@mounts) = @_;
+    my @files = map { state_directory() . "/$_" }
+        grep { /^Filesystem-.*\.mount\z/s } names_in(state_directory());
+    my @records = map { read_record($_) } grep { $_ ne record_file() } @files;
+    return grep {
+        my $mount = $_;
+        grep { matches_record($mount, $_) } @records;
+    } @mounts;
+}
+
+sub matches_record {
+    my ($mount, $recorded) = @_;
     # A subvolume can be renamed while it is mounted.
     my $part = defined $recorded->{subvolume} ? 'subvolume' : 'root';
     return !grep { $recorded->{$_} ne ($mount->{$_} // '') } $part,
@@ -35,7 +56,12 @@ sub is_recorded {
 
 # Returns the recorded mount, which may be gone by now, or an empty list.
 sub recorded_mount {
-    my @values = split /\0/, read_file(record_file()) // '';
+    return read_record(record_file());
+}
+
+sub read_record {
+    my ($path) = @_;
+    my @values = split /\0/, read_file($path) // '';
     return if @values < @RECORDED;
     return { map { $_ => shift @values } @RECORDED, 'subvolume' };
 }
@@ -50,30 +76,56 @@ sub recorded_source {
 
 sub record_mount {
     my ($mount) = @_;
+    keep_previous_directories($mount) if !is_recorded($mount);
     write_record(record_of($mount));
+}
+
+# After a change of `directory`, the disk can be mounted on both. Both stay the resource's.
+sub keep_previous_directories {
+    my ($new) = @_;
+    my $old = recorded_mount() // return;
+    my %was_ours = map { $_ => 1 } $old->{directory}, previous_directories();
+    my @kept = grep { $was_ours{$_} && $_ ne $new->{directory} }
+        map { $_->{directory} } grep { is_copy($_, $old) } read_mounts();
+    return unlink previous_file() if !@kept;
+    write_state(previous_file(), join("\0", @kept));
+}
+
+sub previous_directories {
+    return split /\0/, read_file(previous_file()) // '';
+}
+
+sub previous_file {
+    return record_file() =~ s/mount\z/previous/r;
 }
 
 # $source is the device that the resource would mount now, if that is known.
 sub record_stopped {
     my ($source) = @_;
     write_record(stopped_prefix() . ($source // recorded_source() // ''));
+    unlink previous_file();
 }
 
 sub stopped_prefix {
     return join("\0", 'stopped', parameter('directory'), parameter('device'), '');
 }
 
-# A failure is only logged: without the record, the devices are compared.
 sub write_record {
     my ($text) = @_;
-    my ($path, $file) = record_file();
+    write_state(record_file(), $text);
+}
+
+# A failure is only logged: without the record, the devices are compared.
+sub write_state {
+    my ($path, $text) = @_;
+    my $file;
     return if (read_file($path) // '') eq $text;
     mkdir $path =~ s{/[^/]*\z}{}r;
     open($file, '>', $path) && syswrite($file, $text) or log_line("$path: $!");
 }
 
 sub forget_mount {
-    unlink record_file();
+    unlink record_file(), previous_file();
 }
 
 1;

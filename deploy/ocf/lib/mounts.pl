@@ -7,6 +7,7 @@ my $READS_MAX = 10;
 
 # Returns the mounts in this mount namespace, or in that of process $pid. Each has:
 #   id, parent      ids of the mount and of its parent mount
+#   position        line in the table, which lists older mounts first
 #   device          MAJOR:MINOR of the file system
 #   root            the mounted subtree of the file system; / for all of it
 #   directory, source, fstype
@@ -24,12 +25,13 @@ sub read_mounts {
         last if defined $text && $text eq $before;
     }
     die "$file cannot be read: $!\n" if !defined $text && !defined $pid;
-    return map { read_mount($_) } split /\n/, $text // '';
+    my $position = 0;
+    return map { read_mount($_, $position++) } split /\n/, $text // '';
 }
 
 # Source: proc(5), /proc/pid/mountinfo.
 sub read_mount {
-    my ($line) = @_;
+    my ($line, $position) = @_;
     my ($start, $end) = split / - /, $line, 2;
     my ($id, $parent, $device, $root, $directory, $options, @tags) = split / /, $start;
     my ($fstype, $source, $fs_options) = split / /, $end;
@@ -37,6 +39,7 @@ sub read_mount {
     return {
         id => $id,
         parent => $parent,
+        position => $position,
         device => $device,
         root => plain($root),
         directory => plain($directory),

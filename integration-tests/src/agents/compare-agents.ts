@@ -204,7 +204,12 @@ function act(
       parameters: { ...each.parameters, ...step.parameters },
       meta: each.meta ?? {},
     },
-    { node: "node1", ocfRoot: side.ocfRoot, stateDirectory: "/run/resource-agents" },
+    {
+      node: "node1",
+      ocfRoot: side.ocfRoot,
+      stateDirectory: "/run/resource-agents",
+      ...(each.oursOnly === undefined ? {} : { sbinDirectory: "/run/stand-ins" }),
+    },
   );
   const { PATH: _, ...rest } = environment;
   return machine.run([side.file, step.action], { ...rest, HA_BIN: join(OURS, "helpers") });

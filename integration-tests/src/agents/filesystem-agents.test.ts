@@ -431,6 +431,7 @@ const otherDisk = (directory: string): string =>
 const IS_MOUNTED = "$ mountpoint mnt";
 const IS_FREE = '$ test -z "$(findmnt -n -S "$(readlink disk)")"';
 const LEAVES_FOREIGN = ["monitor 7", "start 1", "stop 0", IS_MOUNTED];
+const LEAVES_MOVED = ["stop 201", "$ umount moved", "stop 0", IS_FREE];
 const BY_PATH = { ...DISK, device: "/run/path" };
 const BIND = { device: "/run/data/a", directory: "/run/mnt", fstype: "none", options: "bind" };
 
@@ -575,8 +576,7 @@ const OWNERSHIP: readonly AgentCase[] = [
     steps: [
       "start 0",
       "$ mkdir moved; mount --move mnt moved",
-      "stop 0",
-      IS_FREE,
+      ...LEAVES_MOVED,
       "start 0",
       "$ exec 3>mnt/file; sleep 2001 >/dev/null 2>&1 & echo $! >pid; umount -l mnt",
       { action: "stop", code: 1, parameters: { CRM_meta_timeout: "2000" } },
@@ -591,8 +591,7 @@ const OWNERSHIP: readonly AgentCase[] = [
       "$ ln -s disk path",
       "start 0",
       "$ mkdir moved; mount --move mnt moved; rm path",
-      "stop 0",
-      IS_FREE,
+      ...LEAVES_MOVED,
       "$ ln -s disk path",
       "start 0",
       "$ exec 3>mnt/file; sleep 2001 >/dev/null 2>&1 & echo $! >pid; umount -l mnt; rm path",
@@ -608,8 +607,7 @@ const OWNERSHIP: readonly AgentCase[] = [
       "$ cat disk >twin",
       "start 0",
       "$ mkdir moved; mount --move mnt moved; mount -o loop twin mnt",
-      "stop 0",
-      IS_FREE,
+      ...LEAVES_MOVED,
     ],
   },
   {
@@ -841,7 +839,13 @@ const HOLDERS: readonly AgentCase[] = [
   {
     name: "a moved mount is not stopped",
     parameters: DISK,
-    steps: ["start 0", "$ mkdir moved; mount --move mnt moved", "monitor 1", "stop 0", "monitor 7"],
+    steps: [
+      "start 0",
+      "$ mkdir moved; mount --move mnt moved",
+      "monitor 1",
+      ...LEAVES_MOVED,
+      "monitor 7",
+    ],
   },
   {
     name: "a disk that is only claimed is stopped",
@@ -873,15 +877,214 @@ const HOLDERS: readonly AgentCase[] = [
   },
 ];
 
+/** Returns a script that runs an action of another resource, whose directory is /run/NAME. */
+const otherResource = (name: string, action: string, parameters: Record<string, string>): string =>
+  [
+    `env OCF_RESOURCE_INSTANCE=${name} OCF_RESKEY_directory=/run/${name}`,
+    ...Object.entries(parameters).map(([key, value]) => `OCF_RESKEY_${key}=${value}`),
+    `${import.meta.dirname}/../../../deploy/ocf/quorate/Filesystem ${action}`,
+  ].join(" ");
+/** Turns on mount propagation, as systemd does. */
+const SHARED = "$ mount --make-rshared /";
+const BY_HAND = "$ mkdir -p hand; mount disk hand";
+const USER = "$ cd hand; sleep 2001 >/dev/null 2>&1 & echo $! >/run/pid";
+const IS_UNTOUCHED =
+  "$ mountpoint hand; ! mountpoint mnt && grep -a sleep /proc/$(cat pid)/cmdline";
+const BLOCKS = [USER, "monitor 1", "stop 201", "start 1", "stop 201", IS_UNTOUCHED];
+const REMEDY = [
+  "$ kill -9 $(cat pid); until umount hand; do sleep 0.1; done",
+  "stop 0",
+  "monitor 7",
+];
+const NAMES_DIRECTORY = new RegExp(
+  ["monitor", "stop", "start"]
+    .map((action) => `${action} .*is mounted on /run/hand, not on /run/mnt: unmount it, then run`)
+    .join(" `quorate resource cleanup r`\\s+"),
+);
+const inNew = (action: string, code: number): AgentStep => ({
+  action,
+  code,
+  parameters: { directory: "/run/new" },
+});
+
+const ELSEWHERE: readonly AgentCase[] = [
+  ...Object.entries({
+    "before any action": [],
+    "after a stop": ["start 0", "stop 0"],
+    "in place of our mount": ["start 0", "$ umount mnt"],
+  }).map(([when, before]) => ({
+    name: `a mount by hand ${when} blocks until it is unmounted`,
+    parameters: DISK,
+    steps: [SHARED, ...before, BY_HAND, ...BLOCKS, ...REMEDY, "start 0", "stop 0"],
+    says: NAMES_DIRECTORY,
+  })),
+  {
+    name: "a disk is found by its label, with and without udev's link",
+    parameters: { ...DISK, device: "LABEL=shared" },
+    steps: [UDEV, BY_HAND, "monitor 1", "$ rm -r /dev/disk", ...BLOCKS, ...REMEDY],
+    says: NAMES_DIRECTORY,
+  },
+  {
+    name: "an image that was mounted by hand blocks, and another image does not",
+    parameters: { ...DISK, device: "/run/image", options: "loop" },
+    steps: [
+      otherDisk("second"),
+      "$ mkfs.ext4 -q image 8M; mkdir hand; mount -o loop image hand",
+      ...BLOCKS,
+      ...REMEDY,
+    ],
+    says: NAMES_DIRECTORY,
+  },
+  {
+    name: "a bind mount that outlives a mount by hand blocks",
+    parameters: DISK,
+    steps: ["$ mount disk mnt; mkdir mnt/a hand; mount --bind mnt/a hand; umount mnt", ...BLOCKS],
+  },
+  {
+    name: "beside a mount by hand ours is healthy, and a stop unmounts only ours and its binds",
+    parameters: DISK,
+    steps: [
+      SHARED,
+      "start 0",
+      BY_HAND,
+      USER,
+      "$ mkdir mnt/a copy theirs; mount --bind mnt copy; mount --bind hand/a theirs",
+      "monitor 0",
+      { action: "monitor", code: 0, intervalMs: 10_000 },
+      "stop 201",
+      IS_UNTOUCHED,
+      "$ ! mountpoint copy && umount theirs",
+      ...REMEDY,
+    ],
+    says: /is mounted on \/run\/hand, \/run\/theirs, not on \/run\/mnt: unmount them/,
+  },
+  {
+    name: "a mount by hand stays if ours is a bind mount of it",
+    parameters: DISK,
+    steps: [BY_HAND, USER, "$ mount --bind hand mnt", "monitor 0", "stop 201", IS_UNTOUCHED],
+  },
+  {
+    name: "a stop removes the bind mounts and the propagated copies of our mount",
+    parameters: DISK,
+    steps: [
+      SHARED,
+      "$ mkdir -p way/in jail; mount --bind way jail",
+      { action: "start", code: 0, parameters: { directory: "/run/way/in" } },
+      `$ mountpoint jail/in; mkdir way/in/a peer slave part
+        mount --bind way/in peer
+        mount --bind --make-slave way/in slave
+        mount --bind --make-private way/in/a part`,
+      { action: "stop", code: 0, parameters: { directory: "/run/way/in" } },
+      IS_FREE,
+    ],
+  },
+  {
+    name: "a stop removes a bound subdirectory that has outlived our mount",
+    parameters: DISK,
+    steps: [
+      "start 0",
+      "$ mkdir mnt/a part; mount --bind mnt/a part; umount mnt",
+      "monitor 1",
+      "stop 0",
+      IS_FREE,
+    ],
+  },
+  {
+    name: "the bind mount of another resource does not count, but its source does",
+    parameters: DISK,
+    steps: [
+      SHARED,
+      BY_HAND,
+      `$ ${otherResource("export", "start", { device: "/run/hand", options: "bind" })}`,
+      "monitor 1",
+      "$ umount hand",
+      "monitor 7",
+      "start 0",
+    ],
+    says: /is mounted on \/run\/hand, not/,
+  },
+  {
+    name: "after a change of the directory, the previous one is still ours",
+    parameters: DISK,
+    steps: [
+      SHARED,
+      ...["stop 0", inNew("stop", 0)].flatMap((stop) => [
+        "start 0",
+        inNew("monitor", 1),
+        "monitor 0",
+        stop,
+        IS_FREE,
+      ]),
+    ],
+  },
+  ...Object.entries({ moved: "umount mnt", "mounted on both": ":" }).flatMap(([how, script]) =>
+    [false, true].map((isNewFirst) => {
+      const probes = [`monitor ${how === "moved" ? 1 : 0}`, inNew("monitor", 0)];
+      return {
+        name: `${how} by hand, and probed in the ${isNewFirst ? "new" : "old"} directory first`,
+        parameters: DISK,
+        steps: [
+          SHARED,
+          "start 0",
+          `$ ${script}; mkdir new; mount disk new`,
+          ...(isNewFirst ? probes.toReversed() : probes),
+          inNew("monitor", 0),
+          inNew("stop", 0),
+          "stop 0",
+          IS_FREE,
+          "$ mount disk mnt",
+          inNew("stop", 201),
+        ],
+      };
+    }),
+  ),
+  ...[{ force_clones: "true" }, { fstype: "gfs2" }].map((parameters) => ({
+    name: `with ${Object.entries(parameters).flat().join("=")} nothing blocks`,
+    parameters: { ...DISK, ...parameters },
+    steps: [BY_HAND, "monitor 7", "stop 0", "$ mountpoint hand"],
+  })),
+  {
+    name: "a read-only disk without a journal blocks only if it is mounted for writing",
+    parameters: { ...DISK, fstype: "ext2", options: "ro" },
+    steps: [
+      "$ mkfs.ext2 -q -F disk",
+      BY_HAND,
+      "monitor 1",
+      "$ mount -o remount,ro hand",
+      "monitor 7",
+    ],
+  },
+];
+
 const mkfsBtrfs = canCompareAgents
   ? await findDebianProgram({ package: "btrfs-progs", name: "mkfs.btrfs" })
   : null;
 const hasBtrfs = mkfsBtrfs !== null && readFileSync("/proc/filesystems", "utf8").includes("btrfs");
 const SUBVOLUME = { ...DISK, fstype: "btrfs", options: "subvol=a", run_fsck: "no" };
-/** Creates the subvolumes a and b, and leaves the top level mounted on /run/top. */
+const subvolumeResource = (name: string, action: string, subvolume = name): string =>
+  otherResource(name, action, {
+    device: "/run/disk",
+    fstype: "btrfs",
+    options: `subvol=${subvolume}`,
+    run_fsck: "no",
+  });
+/** Creates the subvolumes a and b. Another resource keeps the top level mounted on /run/top. */
 const BTRFS = `$ PATH=$PATH:${dirname(mkfsBtrfs ?? "")}; loop=$(readlink disk)
   truncate -s 130M "$(losetup -n -O BACK-FILE $loop)"; losetup -c $loop; mkfs.btrfs -q -f $loop
-  mkdir top; mount disk top; btrfs subvolume create top/a; btrfs subvolume create top/b`;
+  ${subvolumeResource("top", "start", "/")}
+  btrfs subvolume create top/a; btrfs subvolume create top/b`;
+
+/** Fakes a cluster that has one other resource, with the directory /run/b. */
+const configured = (provider: string, device: string): string => `$ cat >stand-ins/cibadmin <<END
+#!/bin/sh
+echo '<primitive id="b" class="ocf" provider="${provider}" type="Filesystem">
+  <instance_attributes id="b-a">
+    <nvpair id="b-1" name="device" value="${device}"/>
+    <nvpair id="b-2" name="directory" value="/run/b/"/>
+  </instance_attributes>
+</primitive>'
+END
+chmod 755 stand-ins/cibadmin`;
 
 const SUBVOLUMES: readonly AgentCase[] = [
   ...["subvol=/a/", "subvolid=256"].map((options) => ({
@@ -914,6 +1117,68 @@ const SUBVOLUMES: readonly AgentCase[] = [
     name: "ours stays ours when it is renamed",
     parameters: SUBVOLUME,
     steps: [BTRFS, "start 0", "$ mv top/a top/old", "monitor 0", "stop 0", "$ ! mountpoint mnt"],
+  },
+  ...["/", "a", "b"].map((subvolume) => ({
+    name: `${subvolume} blocks if it was mounted by hand`,
+    parameters: SUBVOLUME,
+    steps: [
+      BTRFS,
+      `$ umount top; mkdir hand; mount -o subvol=${subvolume} disk hand`,
+      ...BLOCKS,
+      ...REMEDY,
+    ],
+    says: NAMES_DIRECTORY,
+  })),
+  {
+    name: "that of another resource does not count, nor do its bind mounts",
+    parameters: SUBVOLUME,
+    steps: [
+      SHARED,
+      BTRFS,
+      `$ umount top; ${subvolumeResource("b", "start")}; mkdir copy; mount --bind b copy`,
+      "monitor 7",
+      "start 0",
+      "stop 0",
+      "$ mountpoint b; mountpoint copy",
+    ],
+  },
+  {
+    name: "that of another resource does not count if its first probe comes a moment later",
+    parameters: SUBVOLUME,
+    steps: [
+      BTRFS,
+      `$ umount top; mkdir b; mount -o subvol=b disk b
+        (sleep 0.5; ${subvolumeResource("b", "monitor")}) >/dev/null 2>&1 &`,
+      "monitor 7",
+    ],
+  },
+  {
+    name: "that of a resource with Debian's agent does not count",
+    parameters: SUBVOLUME,
+    steps: [
+      BTRFS,
+      "$ umount top; mkdir b; mount -o subvol=b disk b",
+      configured("heartbeat", "/run/disk"),
+      "monitor 7",
+      "start 0",
+      "stop 0",
+      configured("heartbeat", "/dev/another"),
+      "monitor 1",
+      configured("quorate", "/run/disk"),
+      "monitor 1",
+    ],
+  },
+  {
+    name: "a stop of the top level leaves that of another resource",
+    parameters: { ...SUBVOLUME, options: "subvol=/" },
+    steps: [
+      BTRFS,
+      "$ umount top",
+      "start 0",
+      `$ ${subvolumeResource("b", "start")}`,
+      "stop 0",
+      "$ mountpoint b",
+    ],
   },
 ];
 
@@ -1040,6 +1305,7 @@ describe.runIf(canCompareAgents)("Filesystem behaves like Debian's agent", () =>
   test.concurrent.each(wantedCases([...CASES, ...OWNERSHIP]))("$name", compare);
   test.concurrent.each(oursOnly(EVIDENCE))("evidence: $name", compare);
   test.concurrent.each(oursOnly(HOLDERS))("holders: $name", compare);
+  test.concurrent.each(oursOnly(ELSEWHERE))("other directories: $name", compare);
   // Skipped without btrfs
   test.runIf(hasBtrfs).concurrent.each(oursOnly(SUBVOLUMES))("subvolumes: $name", compare);
 });
