@@ -7,6 +7,7 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import { protectedUsesOf } from "./former-uses.ts";
 import {
   isPingNode,
   isUniqueClone,
@@ -15,7 +16,7 @@ import {
   requiresFencing,
 } from "./limits.ts";
 import type { PossibleCopy, Refusal, Role } from "./refusal.ts";
-import { type Use, usesOf } from "./uses.ts";
+import type { Use } from "./uses.ts";
 
 /** An operation, with the node that runs it. */
 export interface Step {
@@ -81,7 +82,7 @@ export class Interlock {
   usesEndedBy(step: Step): readonly Use[] {
     const role = step.task === "stop" || step.task === "demote" ? this.#roleOf(step) : null;
     if (role === null) return [];
-    return usesOf(this.#facts.configuration, primitiveOf(step)).filter(
+    return protectedUsesOf(this.#facts.configuration, primitiveOf(step)).filter(
       (use) => has({ role }, use.role) && ends(step, use.role) && !this.#hasSubstitute(step, use),
     );
   }

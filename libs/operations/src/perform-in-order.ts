@@ -62,7 +62,7 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
     const change = { before: tried.before.root, after: tried.root };
     const stops = stopsBefore(request.intents, change, host.factsOf(tried.before));
     const ordersDeletions = !sparesUsers(request.intents) && (await live.ordersDeletions());
-    return { ...tried, stops, ordersDeletions };
+    return { ...tried, stops, ordersDeletions, sparesUsers: sparesUsers(request.intents) };
   }
   await awaitRenameable(request.intents, { ...host, live });
   const done = await (mayDelete(request)

@@ -74,6 +74,8 @@ export interface Performed extends Prepared {
   readonly stops?: readonly CibOperation[];
   /** In a dry run, true if the cluster would order the stops of deleted resources. */
   readonly ordersDeletions?: boolean;
+  /** In a dry run, true for `delete --no-stop`. */
+  readonly sparesUsers?: boolean;
 }
 
 export interface ChangeHost {

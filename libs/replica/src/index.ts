@@ -48,6 +48,7 @@ export {
 export type { Grant, Holder } from "./state/holder-ledger.ts";
 export { recordClaim, recordLedgerResult, releaseNode } from "./state/ledger-updates.ts";
 export { seedingObjection } from "./state/seed-deletions.ts";
+export type { Settled } from "./state/command.ts";
 export type { FormerOrder } from "./state/former-orders.ts";
 export { seedLedger } from "./state/seed-ledger.ts";
 export { historiesOf } from "./state/reported-history.ts";

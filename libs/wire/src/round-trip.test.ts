@@ -568,6 +568,14 @@ const command: Arbitrary<Command> = fc.oneof(
     detail: line,
   }),
   record({
+    kind: fc.constant("transitionEnded"),
+    ...at,
+    transition: nat,
+    outcome: fc.constant("complete"),
+    detail: line,
+    settled: record({ index: fromOne, except: names }),
+  }),
+  record({
     kind: fc.constant("drill"),
     ...asked,
     by: line,

@@ -494,6 +494,7 @@ export class Dc {
     if (!isViewChanging) {
       if (schedulerTrigger.wanted !== null) this.#transitions.abort(schedulerTrigger.wanted, time);
       this.#transitions.advance(this.#context(leading), time);
+      if (this.#activity(leading) === "idle") this.#transitions.onIdle(time);
     }
     const authority = executors.authority ?? { term: leading.term, view: 0 };
     suspectMembers.checkPower(authority, this.#transitions.devicesInUse, time);

@@ -4,7 +4,7 @@
 import type { Cib } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
 import type { FenceRequest } from "@quorate/fencing-gateway";
-import type { Decision } from "@quorate/scheduler";
+import type { Decision, ResourceState } from "@quorate/scheduler";
 import type { Command, CommandOutcome } from "@quorate/replica";
 import type { Refusal } from "@quorate/interlock";
 import type { ExecutorRequest, LocalRequest } from "@quorate/executor";
@@ -12,6 +12,8 @@ import type { ExecutorRequest, LocalRequest } from "@quorate/executor";
 /** The part of a scheduler decision that the engine needs. The rest is only for display. */
 export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings"> & {
   readonly refusals?: readonly Refusal[];
+  /** Has at least the unmanaged resources. */
+  readonly state?: { readonly resources: readonly Pick<ResourceState, "configId" | "managed">[] };
 };
 
 /**

@@ -7,6 +7,7 @@ import { configuredId } from "@quorate/replica";
 import type { Decision } from "@quorate/scheduler";
 import { type Action, type Edge, type Graph, withEdges } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../io/action-to-operation.ts";
+import { formerEdges, withBindingEdges } from "./former-orderings.ts";
 
 /** A user that the decision leaves running, or that it can stop only afterwards. */
 export interface Conflict {
@@ -63,7 +64,12 @@ export function orderUsersFirst(decision: Decision, configuration: XmlElement): 
     }),
   );
   const returns = ending.flatMap((step) => returnEdges(step, interlock, operationsOf));
-  const ordered = withEdges(graph, [...users.flatMap(({ edge }) => edge ?? []), ...returns]);
+  const former = formerEdges(graph, configuration);
+  const ordered = withEdges(withBindingEdges(graph, former), [
+    ...users.flatMap(({ edge }) => edge ?? []),
+    ...returns,
+    ...former,
+  ]);
   const conflicts = users.filter(({ edge }) => edge === undefined || ordered.rejected.has(edge));
   // A user that would migrate onto the node before the step must stop on its source instead
   const arrivals = [...ordered.rejected].flatMap(({ first, next }) => {
@@ -99,7 +105,8 @@ export function withUsersStoppedFirst(graph: Graph, configuration: XmlElement): 
       .map(({ id }) => ({ first: id, next: step.id })),
   );
   const returns = ending.flatMap((step) => returnEdges(step, interlock, operationsOf));
-  return withEdges(graph, [...stops, ...returns]).graph;
+  const former = formerEdges(graph, configuration);
+  return withEdges(withBindingEdges(graph, former), [...stops, ...returns, ...former]).graph;
 }
 
 /** Returns the stops and demotions on healthy nodes that are wanted, but not in the graph. */

@@ -20,13 +20,20 @@ import {
 import { type ResourceState, injectOperation, readState, simulateGraph } from "@quorate/scheduler";
 import { orderedAction } from "../state-queries/manual-fencing.ts";
 import { withDeleted } from "../state-queries/with-deleted.ts";
+import { withFormerOrders } from "../state-queries/with-former-orders.ts";
+import { formerOrderTexts } from "./former-order-texts.ts";
 import { type Plan, planTransition } from "../planning/plan-transition.ts";
 import { knownHolds } from "../problems/held-actions.ts";
+
+interface SimulatedPlan extends Plan {
+  /** Describes the stops that keep an order which the change removes. */
+  readonly keptOrders: readonly string[];
+}
 
 export interface SimulatedReplica {
   readonly replica: Replica;
   /** The scheduler's decisions so far. */
-  readonly decisions: readonly Plan[];
+  readonly decisions: readonly SimulatedPlan[];
   /** @throws QuorateError if the state machine rejects the command */
   apply(this: void, commandOf: (about: CommandHeader) => Command): void;
   /**
@@ -50,15 +57,17 @@ export interface DeletionSteps {
   readonly stops?: readonly CibOperation[];
   /** True if the cluster stops deleted resources under their last definition. */
   readonly ordersDeletions?: boolean;
+  /** True for `delete --no-stop`. */
+  readonly sparesUsers?: boolean;
 }
 
 export function simulatedReplica(
   start: Cib,
   nowMs: number,
-  { stops = [], ordersDeletions = false }: DeletionSteps = {},
+  { stops = [], ordersDeletions = false, sparesUsers = false }: DeletionSteps = {},
 ): SimulatedReplica {
   const replica = replicaOf(start, nowMs);
-  const decisions: Plan[] = [];
+  const decisions: SimulatedPlan[] = [];
   let index = 0;
   const apply = (commandOf: (about: CommandHeader) => Command): void => {
     index += 1;
@@ -73,16 +82,20 @@ export function simulatedReplica(
       replica.deletions = ordersDeletions
         ? replica.deletions.map((one) => ({ ...one, sparesUsers: false }))
         : [];
+    const { notes } = replica;
+    if (sparesUsers)
+      notes.formerOrders = notes.formerOrders.map((one) => ({ ...one, isBinding: false }));
     if (known !== null) replica.cib = afterReprobe(replica.cib, known, nowMs);
   };
   const transition = (): void => {
-    const input = withDeleted(replica.cib, replica);
+    const input = withFormerOrders(withDeleted(replica.cib, replica), replica);
     const decision = planTransition(input, nowMs, "acted");
     const fencing = decision.fencing.map((one) => {
       const op = orderedAction(replica, one.node, one.op);
       return op === "off" || op === "reboot" ? { ...one, op } : one;
     });
-    decisions.push({ ...decision, fencing });
+    const keptOrders = formerOrderTexts(decision.graph, configurationOf(input.root));
+    decisions.push({ ...decision, fencing, keptOrders });
     const { root } = simulateGraph(input, decision, nowMs).after;
     replica.cib = makeCib(withSection(root, configurationOf(replica.cib.root)));
   };
@@ -93,8 +106,7 @@ export function simulatedReplica(
     const actions = stop.actions.filter(({ task, blocked }) => !blocked || task === "Stop");
     decisions.push({ ...stop, actions });
   };
-  const settle = (): void => {
-    if (index === 0) return;
+  const runTransitions = (): void => {
     const { deletions } = replica;
     if (deletions.length > 0) {
       stopDeleted();
@@ -103,6 +115,11 @@ export function simulatedReplica(
       if (replica.deletions === deletions) return;
     }
     transition();
+  };
+  const settle = (): void => {
+    if (index === 0) return;
+    runTransitions();
+    replica.notes.formerOrders = [];
   };
   if (stops.length > 0) {
     const { root } = replica.cib;
@@ -115,15 +132,13 @@ export function simulatedReplica(
   return { replica, decisions, apply, settle };
 }
 
-/** Describes the actions that stay held after the last simulated transition. */
+/** Describes the stops in a removed order, and the actions that stay held in the end. */
 export function holdWarnings({
   replica,
   decisions,
 }: Pick<SimulatedReplica, "replica" | "decisions">): string[] {
-  return decisions
-    .slice(-1)
-    .flatMap((plan) => knownHolds(replica.cib, plan))
-    .map(({ text }) => text);
+  const holds = decisions.slice(-1).flatMap((plan) => knownHolds(replica.cib, plan));
+  return [...decisions.flatMap(({ keptOrders }) => keptOrders), ...holds.map(({ text }) => text)];
 }
 
 /**

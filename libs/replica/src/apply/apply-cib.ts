@@ -16,6 +16,7 @@ import { CHANGE_DETAILS_LEVEL, type WallMs } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { rememberDeletion } from "../state/deletions.ts";
 import { draft } from "../state/event-draft.ts";
+import { rememberUntying } from "../state/former-orders.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 import { withConfiguredNodes } from "../state/status-section.ts";
 
@@ -76,6 +77,7 @@ export function storeChangedCib(
   const before = replica.cib;
   replica.cib = withConfiguredNodes(keepStatus(changed, replica.cib), [...replica.nodes.keys()]);
   rememberDeletion(replica, before, sparesUsers);
+  rememberUntying(replica, before, sparesUsers);
   replica.lastChange = { atMs, by };
   const version = formatVersion(changed.version);
   const message = `${by} changed ${section} (${kind}); the CIB is now ${version}`;

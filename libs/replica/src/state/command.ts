@@ -75,6 +75,12 @@ export interface OffTime {
   readonly elapsedMs: number;
 }
 
+/** The changes up to the entry `index` cause no further stops, except of these primitives. */
+export interface Settled {
+  readonly index: LogIndex;
+  readonly except: readonly ResourceId[];
+}
+
 export type Command =
   /** A new view (the agreed list of members). The view's id is the log index of this entry. */
   | {
@@ -189,6 +195,7 @@ export type Command =
       readonly detail: string;
       /** The transition keys of the granted operations that were never sent. */
       readonly revoked?: readonly string[];
+      readonly settled?: Settled;
     }
   /** Clears a resource's failures, and makes its probes due. A null `node` means all nodes. */
   | {

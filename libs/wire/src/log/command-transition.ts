@@ -53,6 +53,8 @@ export function transitionEndedToProto(command: TransitionEnded): TransitionEnde
     outcome: outcomes.toProto(command.outcome, inEnded("outcome")),
     detail: command.detail,
     revoked: command.revoked ?? [],
+    settledIndex: count(command.settled?.index ?? 0, inEnded("settled_index")),
+    unsettled: command.settled?.except ?? [],
   };
 }
 
@@ -68,6 +70,9 @@ export function transitionEndedFromProto(
     outcome,
     detail: proto.detail,
     ...(proto.revoked.length === 0 ? {} : { revoked: proto.revoked }),
+    ...(proto.settledIndex === 0
+      ? {}
+      : { settled: { index: proto.settledIndex, except: proto.unsettled } }),
   };
 }
 

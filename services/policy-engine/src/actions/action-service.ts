@@ -137,6 +137,7 @@ export function createActionService(parts: ActionParts): RpcService {
     const job = {
       stops,
       ordersDeletions,
+      sparesUsers: sparesUsers(request?.intents ?? []),
       operation: isGuess ? operation : admitted,
       statuses,
       checksReadiness,

@@ -55,9 +55,16 @@ export async function perform(
 async function predict(
   { analyst }: PerformParts,
   host: NodeHost,
-  { before, changes, transient, stops = [], ordersDeletions = false }: Performed,
+  {
+    before,
+    changes,
+    transient,
+    stops = [],
+    ordersDeletions = false,
+    sparesUsers = false,
+  }: Performed,
 ): Promise<ChangeEffect | null> {
   if (changes.length + transient.length === 0) return null;
   await host.check({ changes, transient });
-  return analyst.run("effect", before, { changes, transient, stops, ordersDeletions });
+  return analyst.run("effect", before, { changes, transient, stops, ordersDeletions, sparesUsers });
 }

@@ -12,6 +12,7 @@ export interface PredictionJob {
   /** The operations that stop resources before `operation` deletes them. */
   readonly stops: readonly CibOperation[];
   readonly ordersDeletions: boolean;
+  readonly sparesUsers?: boolean;
   readonly operation: CibOperation | null;
   readonly statuses: readonly StatusChange[];
   /** The readiness check runs the scheduler once for each node. */

@@ -16,11 +16,15 @@ export function decisionInBrief(decision: DecisionInBrief): DecisionInBrief {
     const candidates = assignment.candidates.filter((one, at) => at < each || one === alternative);
     return { ...assignment, candidates };
   };
+  const unmanaged = (decision.state?.resources ?? [])
+    .filter(({ managed }) => !managed)
+    .map(({ configId, managed }) => ({ configId, managed }));
   return {
     graph,
     assignments: assignments.filter(({ resource }) => acted.has(resource)).map(trimmed),
     actions,
     warnings,
     refusals,
+    ...(unmanaged.length > 0 && { state: { resources: unmanaged } }),
   };
 }

@@ -44,6 +44,7 @@ import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
 import { PendingNotifications } from "./pending-notifications.ts";
 import { DcInterlock } from "./dc-interlock.ts";
 import { DeletionWatch } from "./deletion-watch.ts";
+import { Settlement } from "./settlement.ts";
 import type { UnresponsiveNodes } from "./unresponsive-nodes.ts";
 import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
@@ -97,6 +98,7 @@ export class TransitionController {
   readonly #deletions: DeletionWatch;
   readonly #publisher: PendingPublisher;
   #interlock: DcInterlock;
+  #settlement: Settlement;
   #run: TransitionRun | null = null;
   /** Running operations that are not part of the current transition. */
   #leftover: readonly OpenOperation[] = [];
@@ -120,6 +122,7 @@ export class TransitionController {
     this.#deletions = new DeletionWatch(options.replica);
     this.#publisher = new PendingPublisher(options.replica);
     this.#interlock = new DcInterlock(options.replica);
+    this.#settlement = new Settlement(options.replica);
     this.#planned = options.replica.cib;
     this.#pendingNotifications = new PendingNotifications(options.replica);
   }
@@ -206,6 +209,7 @@ export class TransitionController {
     this.#transition = 0;
     this.#held = new Set();
     this.#interlock = new DcInterlock(this.#options.replica);
+    this.#settlement = new Settlement(this.#options.replica);
     this.#fencing.abandon();
     this.#unfencing.abandon();
     this.#fenceDelays.forget();
@@ -218,6 +222,7 @@ export class TransitionController {
     this.#ended = [];
     const { replica } = this.#options;
     this.#deletions.onInput();
+    this.#settlement.onInput();
     this.#planned = replica.cib;
     return withPending(this.#interlock.onInput(schedulerInput(replica)), this.#leftover, wallMs);
   }
@@ -257,6 +262,7 @@ export class TransitionController {
     if ("outdatedBy" in plan) return ports.want(`${textOf(plan.outdatedBy.operation)} ended`);
     const { graph } = plan;
     this.#held = plan.held;
+    this.#settlement.onPlan(decision, plan);
     this.#interlock.onPlan([...(decision.refusals ?? []), ...plan.refusals]);
     if (!graph.actions.some(({ kind }) => kind !== "pseudo")) {
       if (plan.held.size === 0) this.#lastFailure = null;
@@ -342,6 +348,23 @@ export class TransitionController {
     const cleared = clearedHistory(run.graph, { planned: this.#planned, current: replica.cib });
     const why = cleared ?? unmonitoredPromotion(run.graph);
     if (why !== null) ports.want(why);
+  }
+
+  /**
+   * Call while nothing is in progress and no decision is due. An empty transition carries the
+   * report, because older releases must be able to apply it.
+   */
+  onIdle({ wallMs: atMs }: Time): void {
+    const settled = this.#settlement.take();
+    if (settled === null) return;
+    this.#transition = this.nextTransition;
+    const entry = { atMs, transition: this.#transition };
+    const detail = "the cluster has settled, and the removed orders no longer apply";
+    const commands: readonly Command[] = [
+      { kind: "transitionStarted", ...entry, trigger: "orders were removed", reasons: [] },
+      { kind: "transitionEnded", ...entry, outcome: "complete", detail, settled },
+    ];
+    for (const command of commands) this.#options.ports.emit({ kind: "propose", command });
   }
 
   /** Aborts the transition. Commands already sent to executors and gateways keep running. */
@@ -514,6 +537,7 @@ export class TransitionController {
   #close({ outcome, detail }: NonNullable<TransitionRun["end"]>, { wallMs: atMs }: Time): void {
     const transition = this.#run?.transition ?? 0;
     if (this.#run !== null) this.#pendingNotifications.onEnd(this.#run);
+    this.#settlement.onUnfinished([...(this.#run?.unfinished ?? []), ...this.refusals]);
     this.#run = null;
     const revoked = this.#interlock.closeGrants();
     const command = { atMs, transition, outcome, detail, ...(revoked.length > 0 && { revoked }) };
