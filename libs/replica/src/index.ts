@@ -47,6 +47,7 @@ export {
 } from "./state/holder-ledger.ts";
 export type { Grant, Holder } from "./state/holder-ledger.ts";
 export { recordClaim, recordLedgerResult, releaseNode } from "./state/ledger-updates.ts";
+export { isForgottenMonitor } from "./state/cleaned-history.ts";
 export { seedingObjection } from "./state/seed-deletions.ts";
 export type { Settled } from "./state/command.ts";
 export type { FormerOrder } from "./state/former-orders.ts";

@@ -385,8 +385,11 @@ export class Dc {
       case "cibPatch":
         if (command.isLast) this.#onChange(leading, command, outcome, time);
         break;
-      case "cib":
       case "cleanup":
+        leading.executors.onCleanup({ resource: command.resource, before }, time);
+        this.#onChange(leading, command, outcome, time);
+        break;
+      case "cib":
         this.#onChange(leading, command, outcome, time);
         break;
       case "attribute": {

@@ -33,6 +33,12 @@ import {
   REQUEST_TIMEOUT_MS,
 } from "./executor-link.ts";
 import { withoutInconclusiveProbes } from "./holder-probes.ts";
+import {
+  type AppliedCleanup,
+  type Cancellation,
+  monitorsAfterCleanup,
+  monitorsAtClaim,
+} from "./leftover-monitors.ts";
 import type { TransitionController } from "./transition-controller.ts";
 import { withoutStaleAbsences } from "./unverified-states.ts";
 
@@ -260,6 +266,17 @@ export class Executors {
     this.#options.ports.want(`${node} joined`);
   }
 
+  /** Call when a `cleanup` entry was applied. */
+  onCleanup(cleanup: AppliedCleanup, time: Time): void {
+    for (const link of this.links.values())
+      this.#cancel(link, monitorsAfterCleanup(this.#options.replica, link.node, cleanup), time);
+  }
+
+  /** No transition waits for these commands. */
+  #cancel(link: ExecutorLink, monitors: readonly Cancellation[], { nowMs }: Time): void {
+    for (const body of monitors) this.#request(link.send("leftover", body, nowMs));
+  }
+
   #newLink(node: NodeName, authority: Authority): ExecutorLink {
     const { node: dc, replica, liveness, ports } = this.#options;
     const mayBePaused = (): boolean => node !== dc && liveness.allowsPauses;
@@ -379,6 +396,7 @@ export class Executors {
       .map((operation) => grantFor(node, operation));
     const command = { atMs: time.wallMs, node, bootId, session, history, inProgress };
     ports.emit({ kind: "propose", command: { kind: "joined", ...command } });
+    this.#cancel(link, monitorsAtClaim(replica, node, reply.history), time);
   }
 
   #forLog(node: NodeName, results: readonly OperationResult[]): readonly OperationResult[] {
