@@ -15,6 +15,7 @@ import {
 } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
+const otherAgent = (id) => primitive(id).replace('type="Simulated"', 'type="Other"');
 const onN1 = (...ids) => ids.map((id) => prefer(id, "n1", 500)).join("");
 const primitives = (...ids) => ids.map((id) => primitive(id)).join("");
 const grouped = (...ids) => ({ resources: group("g", ...ids), constraints: onN1("g") });
@@ -360,7 +361,7 @@ describe("a successor", () => {
     act(site);
     site.run(1_000);
     push(site, {
-      resources: primitives("data", "db"),
+      resources: otherAgent("data") + primitive("db"),
       constraints: onN1("db") + prefer("data", "n2", 500),
     });
     expect(site.changes(0)).toEqual(["start data@n2"]);
@@ -381,7 +382,7 @@ describe("a successor", () => {
     const site = settled({ ...ALONE, resources: stopping("disk", 'on-fail="block"') });
     site.attribute("n1", "maintenance", "true");
     site.run(1_000);
-    push(site, { resources: primitive("app"), constraints: prefer("app", "n2", 500) });
+    push(site, { resources: otherAgent("app"), constraints: prefer("app", "n2", 500) });
     site.exitCode = ({ task, resource }) => (task === "stop" && resource === "disk" ? 1 : null);
     site.attribute("n1", "maintenance", null);
     for (const role of ["Stopped", "Started"]) {
@@ -391,15 +392,13 @@ describe("a successor", () => {
     expect(site.on("app")).toEqual(["n2"]);
   });
 
-  test("waits for a copy on a stopped node only if it has the same parameters", () => {
+  test("waits for a copy on a stopped node only if it has the same agent", () => {
     const site = settled(ALONE);
     for (const name of ["maintenance", "shutdown"]) {
       site.attribute("n1", name, "1");
       site.run(8_000);
     }
-    const other = `<primitive id="web" class="ocf" provider="quorate" type="Simulated">
-      ${pairs("instance_attributes", "web-p", { port: 80 })}</primitive>`;
-    push(site, { resources: primitive("data") + other });
+    push(site, { resources: primitive("data") + otherAgent("web") });
     expect([site.on("data"), site.on("web").length]).toEqual([[], 1]);
     expect(site.dc.engine.refusals).toMatchObject([
       { rule: "deleted", resource: "data", holders: [{ resource: "disk", node: "n1" }] },

@@ -1,5 +1,5 @@
 /** Tells which holders of deleted primitives are about to stop, and which resources wait for them. */
-import { configurationOf } from "@quorate/cib";
+import { clusterValue, configurationOf } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { usesOf } from "@quorate/interlock";
 import {
@@ -47,20 +47,36 @@ export function waitingSuccessors(
   for (const deletion of replica.deletions) {
     const served = new Set(deletion.served?.map(({ id }) => id));
     const awaited = awaitedHolders(replica, deletion);
-    const hidden = deletion.primitives.flatMap((primitive) =>
-      holdersOf(replica, primitive)
-        .filter((holder) => outlookOf(replica, primitive, holder) === "hidden")
-        .map((holder) => ({ primitive, holder })),
-    );
-    for (const id of deletion.successors) {
-      if (served.has(id) || waiting.has(id)) continue;
-      const twins = hidden.filter(
-        ({ primitive }) => likenessOf(replica.cib, id, primitive) === "parameters",
-      );
-      const holders = [...awaited, ...twins.map(({ holder }) => holder)];
-      if (holders.length > 0) waiting.set(id, holders);
-    }
+    for (const id of awaited.length === 0 ? [] : deletion.successors)
+      if (!served.has(id) && !waiting.has(id)) waiting.set(id, awaited);
   }
+  return waiting;
+}
+
+/**
+ * Maps each successor that may be a new name to the holders of its possible old names. It may be
+ * probed, but not started. Its parameters may have changed with its name, so only the agent counts.
+ */
+export function possibleNewNames(
+  replica: DeletionState,
+): ReadonlyMap<ResourceId, readonly Holder[]> {
+  const { cib, nodes } = replica;
+  const stopsDeleted = clusterValue(cib, "stop-orphan-resources");
+  const waiting = new Map<ResourceId, readonly Holder[]>();
+  for (const { primitives, successors } of replica.deletions)
+    for (const primitive of primitives) {
+      const holders = holdersOf(replica, primitive).filter(
+        (one) =>
+          outlookOf(replica, primitive, one) !== "abandoned" ||
+          (stopsDeleted && nodes.get(one.node)?.condition === "member"),
+      );
+      for (const id of holders.length === 0 ? [] : successors) {
+        const likeness = likenessOf(cib, id, primitive);
+        // If deleted resources are never stopped, only an equal definition waits
+        const isAlike = stopsDeleted ? likeness !== "none" : likeness === "parameters";
+        if (isAlike) waiting.set(id, [...(waiting.get(id) ?? []), ...holders]);
+      }
+    }
   return waiting;
 }
 

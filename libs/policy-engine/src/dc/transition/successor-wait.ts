@@ -1,26 +1,33 @@
 /**
  * A resource that was created with or after a deletion may be the deleted one under a new name. Its
  * probe would find the old copy, and the old name's stop would then end that copy unnoticed. So it
- * is neither probed nor started until that stop. Source: docs/internals/deleted-resources.md.
+ * is neither probed nor started until that stop. While maintenance delays the stop, only the starts
+ * of resources with the same agent wait. Source: docs/internals/deleted-resources.md.
  */
 import type { ResourceId } from "@quorate/core";
 import { isProbe } from "@quorate/executor";
-import type { Refusal } from "@quorate/interlock";
+import { type Refusal, gainOf } from "@quorate/interlock";
 import { type Holder, configuredId } from "@quorate/replica";
 import { type Action, type Graph, withPredecessors, withoutActions } from "@quorate/transition";
 import { type OperationAction, isLowering, isOperation } from "../../io/action-to-operation.ts";
-import { type DeletionState, waitingSuccessors } from "../../state-queries/deleted-holders.ts";
+import {
+  type DeletionState,
+  possibleNewNames,
+  waitingSuccessors,
+} from "../../state-queries/deleted-holders.ts";
 import { type HeldPlan, strandedPrimitives } from "./hold-back.ts";
 
 export function withoutWaitingSuccessors(
   graph: Graph,
   replica: DeletionState,
 ): HeldPlan & { readonly refusals: readonly Refusal[] } {
-  const waiting = waitingSuccessors(replica);
+  const successors = waitingSuccessors(replica);
+  const waiting = new Map([...possibleNewNames(replica), ...successors]);
   if (waiting.size === 0) return { graph, held: new Set(), refusals: [] };
   const postponed = graph.actions
     .filter(isOperation)
-    .filter((one) => waiting.has(primitiveOf(one)) && !isLowering(one))
+    .filter((one) => waiting.has(primitiveOf(one)))
+    .filter((one) => (successors.has(primitiveOf(one)) ? !isLowering(one) : gainOf(one) !== null))
     // A broken fence device must be replaceable while the stop waits for a fencing
     .filter(({ agent }) => agent?.class !== "stonith");
   // The scheduler orders stops after these probes, and the awaited stop may be among them
