@@ -31,6 +31,7 @@ import { refuse } from "./refusal.ts";
 import { renameObstacle } from "./rename-obstacle.ts";
 import { type Survivors, survivorsOf } from "./surviving-members.ts";
 import { undoIntents } from "./temporary-stop.ts";
+import { successorWarnings } from "./waiting-successors.ts";
 
 type LiveHost = ChangeHost & { readonly live: LiveCluster };
 
@@ -58,7 +59,7 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
   const { live } = host;
   if (live === undefined) return performAtOnce(request, host);
   if (request.dryRun) {
-    const tried = await tryChange(request, host);
+    const tried = withSuccessorWarnings(await tryChange(request, host), host);
     const change = { before: tried.before.root, after: tried.root };
     const stops = stopsBefore(request.intents, change, host.factsOf(tried.before));
     const ordersDeletions = !sparesUsers(request.intents) && (await live.ordersDeletions());
@@ -68,7 +69,13 @@ export async function performChange(request: ChangeRequest, host: ChangeHost): P
   const done = await (mayDelete(request)
     ? deleteAndWait(request, { ...host, live })
     : performAtOnce(request, request.intents.some(isConditional) ? conditionalHost(host) : host));
-  return { ...done, issues: [...done.issues, ...(await awaitMaintenance(request.intents, host))] };
+  const { issues } = withSuccessorWarnings(done, host);
+  return { ...done, issues: [...issues, ...(await awaitMaintenance(request.intents, host))] };
+}
+
+function withSuccessorWarnings(done: Performed, host: ChangeHost): Performed {
+  const warnings = successorWarnings(done.before, done.root, host.factsOf(done.before));
+  return { ...done, issues: [...done.issues, ...warnings.map(warningOf)] };
 }
 
 /**
