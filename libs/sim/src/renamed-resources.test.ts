@@ -1,11 +1,10 @@
 /** Tests that a resource which is renamed and changed at once never runs twice. */
 import { child, configurationOf, serializeXml } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { pairs, prefer, primitive } from "./directed/scripted-cib.ts";
+import { group, pairs, prefer, primitive } from "./directed/scripted-cib.ts";
 import { ScriptedSite } from "./directed/scripted-site.ts";
 
-function running(properties = {}) {
-  const resources = primitive("disk");
+function running(properties = {}, resources = primitive("disk")) {
   const site = new ScriptedSite({ resources, constraints: prefer("disk", "n1", 500), properties });
   site.need("disk", () => site.on("disk").length > 0);
   site.run(1_000);
@@ -14,17 +13,17 @@ function running(properties = {}) {
   return site;
 }
 
-/** Replaces disk by data, which has another size and prefers n2. */
-function rename(site) {
+/** Replaces disk by data, which has another size. */
+function rename(site, { resources = primitive("data"), node = "n2" } = {}) {
   const old = configurationOf(site.dc.engine.replica.cib.root);
   const text = (elements) => elements.map((one) => serializeXml(one)).join("");
   const devices = child(old, "resources").children.filter(({ attributes }) =>
     attributes.id.startsWith("bmc-"),
   );
-  const data = primitive("data").replace('value="0"', 'value="1"');
+  const data = resources.replace('value="0"', 'value="1"');
   const xml = `<configuration>${text([child(old, "crm_config"), child(old, "nodes")])}
     <resources>${data}${text(devices)}</resources>
-    <constraints>${prefer("data", "n2", 500)}</constraints></configuration>`;
+    <constraints>${prefer("data", node, 500)}</constraints></configuration>`;
   const operation = { kind: "replace", section: "configuration", xml, force: false };
   site.send({ kind: "cib", operation });
   site.run(4_000);
@@ -52,6 +51,27 @@ test.each([
   expect(site.changes(0)).toEqual([]);
   set(site, false);
   expectHandover(site);
+});
+
+test.each([
+  { name: "its node", set: ofNode, when: "before" },
+  { name: "its node", set: ofNode, when: "after" },
+  { name: "the cluster", set: ofCluster, when: "before" },
+  { name: "the cluster", set: ofCluster, when: "after" },
+])("in maintenance of $name, a change by hand $when the renaming restarts nothing", (given) => {
+  const site = running({}, group("g", "disk", "db"));
+  given.set(site, true);
+  site.run(1_000);
+  const renameInGroup = () => rename(site, { resources: group("g", "data", "db"), node: "n1" });
+  if (given.when === "after") renameInGroup();
+  const { agents } = site.node("n1");
+  agents.lose("disk");
+  agents.active.add("data");
+  if (given.when === "before") renameInGroup();
+  given.set(site, false);
+  site.run(8_000);
+  expect(site.changes(0).filter((one) => one !== "stop disk@n1")).toEqual([]);
+  expect([site.on("data"), site.dc.engine.replica.deletions]).toEqual([["n1"], []]);
 });
 
 test("the old name of a resource in maintenance stops first", () => {

@@ -14,6 +14,7 @@ import {
 } from "@quorate/cib";
 import { CHANGE_DETAILS_LEVEL, type WallMs } from "@quorate/core";
 import type { Command } from "../state/command.ts";
+import { recheckDeleted } from "../state/deleted-rechecks.ts";
 import { rememberDeletion } from "../state/deletions.ts";
 import { draft } from "../state/event-draft.ts";
 import { rememberUntying } from "../state/former-orders.ts";
@@ -76,6 +77,7 @@ export function storeChangedCib(
 ): Applied {
   const before = replica.cib;
   replica.cib = withConfiguredNodes(keepStatus(changed, replica.cib), [...replica.nodes.keys()]);
+  recheckDeleted(replica, before);
   rememberDeletion(replica, before, sparesUsers);
   rememberUntying(replica, before, sparesUsers);
   replica.lastChange = { atMs, by };
