@@ -13,10 +13,10 @@ import { isActivation, tiedActivation, withoutTies } from "./activations.ts";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
 import { DefinitionTracker } from "./definition-tracker.ts";
 import { EarlyRecoveries, type NextStep } from "./early-recoveries.ts";
-import { isFailure } from "./failure.ts";
+import { isDefinite, isFailure } from "./failure.ts";
 import { FlightRecords } from "./flight-records.ts";
 import { isLastingFailure } from "./lasting-failure.ts";
-import { withoutMarks } from "./marks.ts";
+import { isRecheck, withoutMarks } from "./marks.ts";
 import { Gate, type Refusal } from "./command-admission.ts";
 import { CANCELLED_BY_DC, History, changesState, isProbe, isTask } from "./history.ts";
 import { isolationStops } from "./isolation-stops.ts";
@@ -620,11 +620,19 @@ class Core implements ExecutorCore {
     const result = this.#resultOf(run, outcome, time);
     if (run.repeat) return this.#repeated(run, result, time);
     this.#store(run, result);
+    if (isRecheck(run.operation)) this.#cancelOutdatedMonitors(result, time);
     if (!this.#permits.withholds(result)) this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
     if (run.operation.intervalMs === 0) return;
     if (run.cancelled) this.#endRecurring((other) => isSame(other, run.operation));
     else this.#recurring.set(run.operation, this.#nextRunMs(result, time));
+  }
+
+  /** The monitors of an unmanaged resource keep running, and would report work by hand as a failure. */
+  #cancelOutdatedMonitors({ operation: probe, status, rc }: OperationResult, time: Time): void {
+    if (status !== "done" || !isDefinite(rc)) return;
+    for (const monitor of this.#recurring.of(probe.resource))
+      if (isFailure({ operation: monitor, status, rc })) this.#cancelForDc(monitor, time);
   }
 
   /** The flight record stays for processes that linger, and is renewed for a monitor's repeats. */

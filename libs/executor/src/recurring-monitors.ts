@@ -1,7 +1,7 @@
 /**
  * The schedule of recurring monitors. A monitor is due one interval after its previous run ended.
  */
-import type { MonotonicMs } from "@quorate/core";
+import type { MonotonicMs, ResourceId } from "@quorate/core";
 import { operationKey } from "./store-records.ts";
 import type { Operation } from "./types.ts";
 
@@ -43,6 +43,11 @@ export class RecurringMonitors {
       this.#entries.get(operationKey(operation))?.operation.transitionKey ===
       operation.transitionKey
     );
+  }
+
+  of(resource: ResourceId): Operation[] {
+    const all = Array.from(this.#entries.values(), ({ operation }) => operation);
+    return all.filter((operation) => operation.resource === resource);
   }
 
   remove(which: (operation: Operation) => boolean): void {

@@ -2,9 +2,9 @@
  * Plans for the copies that the scheduler's input lists as doubtful, and marks the probes that
  * follow maintenance. Source: docs/internals/interlock.md.
  */
-import { type Cib, RECHECK_ATTRIBUTE } from "@quorate/cib";
+import { type Cib, RECHECK_ATTRIBUTE, type XmlElement } from "@quorate/cib";
 import { CONFIRMS_META, RECHECK_META, isProbe } from "@quorate/executor";
-import { type Refusal, gainOf } from "@quorate/interlock";
+import { type Refusal, gainOf, usesOf } from "@quorate/interlock";
 import { operationDigest } from "@quorate/ocf";
 import { configuredId, resourceHistory } from "@quorate/replica";
 import { type Amendment, type Decision, unplannedStops } from "@quorate/scheduler";
@@ -15,17 +15,35 @@ import type { ListedCopy } from "../state-queries/possible-copies.ts";
 /** The timeout that an operation gets instead of 0. */
 const STOP_TIMEOUT_DEFAULT_MS = 20_000;
 
-/** Returns the hidden copies that stay in doubt throughout the decision. */
-export function lastingDoubts(
+/**
+ * Returns the listed copies, without the stops that must wait. A stop under a user would restart
+ * that user, which is worth it only if the resource has to start or be promoted.
+ */
+export function withStopsDeferred(
   decision: Decision,
   listed: readonly ListedCopy[],
+  configuration: XmlElement,
 ): readonly ListedCopy[] {
-  const hidden = listed.filter(({ isHidden }) => isHidden);
-  if (hidden.length === 0) return [];
+  if (!listed.some(needsStop)) return listed;
+  const { graph, state } = decision;
   const stopOf = unplannedStops(decision);
-  return hidden.filter(({ needs, resource, node }) =>
-    needs === "stop" ? stopOf(resource, node)?.isManaged !== true : needs === "nothing",
+  const gaining = new Set(graph.actions.filter(isOperation).map((one) => gainOf(one)?.resource));
+  const hasUser = ({ resource, node }: ListedCopy): boolean =>
+    usesOf(configuration, configuredId(resource)).some(({ role, users }) =>
+      state.resources.some(
+        (one) => role === "started" && users.includes(one.configId) && one.runningOn.includes(node),
+      ),
+    );
+  const mayStop = (copy: ListedCopy): boolean =>
+    stopOf(copy.resource, copy.node)?.isManaged === true &&
+    (gaining.has(copy.resource) || !hasUser(copy));
+  return listed.map((one) =>
+    !needsStop(one) || mayStop(one) ? one : { ...one, needs: "nothing" },
   );
+}
+
+function needsStop({ isHidden, needs }: ListedCopy): boolean {
+  return isHidden && needs === "stop";
 }
 
 export function refusalOfDoubt({ resource, node, detail }: ListedCopy): Refusal {
@@ -65,16 +83,17 @@ export function holdsBeside(
 /** Turns the probe of each hidden copy into its stop, which the resource's other changes await. */
 export function withStopsOfHidden(decision: Decision, listed: readonly ListedCopy[]): Graph {
   const { graph } = decision;
-  const due = listed.filter(({ isHidden, needs }) => isHidden && needs === "stop");
+  const due = listed.filter(({ isHidden, needs }) => isHidden && needs !== "probe");
   if (due.length === 0) return graph;
   const stopOf = unplannedStops(decision);
   const replaced = new Map<number, Action>();
   for (const probe of graph.actions.filter(isOperation).filter(isProbe)) {
     const { id, resource, node, after } = probe;
-    if (!due.some((one) => one.resource === resource && one.node === node)) continue;
-    const stop = stopOf(resource, node);
+    const copy = due.find((one) => one.resource === resource && one.node === node);
+    if (copy === undefined) continue;
+    const stop = copy.needs === "stop" ? stopOf(resource, node) : null;
     const skipped = { ...probe, kind: "pseudo", task: "skipped" } as const;
-    replaced.set(id, stop?.isManaged === true ? { ...stop.action, id, after } : skipped);
+    replaced.set(id, stop === null ? skipped : { ...stop.action, id, after });
   }
   // The scheduler orders the stops of users after probes, and now they must come first
   const actions = graph.actions.map(

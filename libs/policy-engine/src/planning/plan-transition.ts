@@ -11,10 +11,10 @@ import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
 import { listedCopies } from "../state-queries/possible-copies.ts";
 import {
   holdsBeside,
-  lastingDoubts,
   refusalOfDoubt,
   withCorrectionsProbed,
   withRecheckMarks,
+  withStopsDeferred,
   withStopsOfHidden,
 } from "./doubtful-copies.ts";
 import { bansFromFailedInstances } from "./failed-instances.ts";
@@ -39,8 +39,10 @@ export function planTransition(
     original.state.haveQuorum && !isAtSystemShutdown(cib, node);
   const unconfirmed = unconfirmedIn(cib).filter(({ node }) => mayHold(node));
   const pins = new Map(unconfirmed.map((one) => [keyOf(one), one]));
-  const listed = original.state.haveQuorum ? listedCopies(cib) : [];
-  const doubts = lastingDoubts(original, listed);
+  const listed = original.state.haveQuorum
+    ? withStopsDeferred(original, listedCopies(cib), configuration)
+    : [];
+  const doubts = listed.filter(({ isHidden, needs }) => isHidden && needs === "nothing");
   const hidden = new Set(listed.filter(({ isHidden }) => isHidden).map(keyOf));
   const unresolved = [...doubts, ...unconfirmed.filter((one) => hidden.has(keyOf(one)))];
   const hasRoom = (id: ResourceId): boolean =>

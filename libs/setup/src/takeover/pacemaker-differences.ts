@@ -144,6 +144,10 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
   },
   { id: "recovered-failure", text: "a demote does not revive a failure that was recovered" },
   { id: "stop-parameters", text: "the stop after a failed start gets that start's parameters" },
+  { id: "held-definition", text: "a resource is probed and demoted as it was started" },
+  { id: "probes-after-maintenance", text: "resources are probed when their maintenance ends" },
+  { id: "possible-copy", text: "a failed probe on a spare node does not stop the running copy" },
+  { id: "rejected-definition", text: "a value that the agent rejects blocks, and fences no node" },
   { id: "deleted-resource", text: "a deleted resource stops in order, under its last definition" },
   {
     id: "attributes",

@@ -4,7 +4,7 @@
  * Source: docs/internals/interlock.md.
  */
 import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
-import { type NodeName, type Time, assert } from "@quorate/core";
+import { type NodeName, type Time, assert, type WallMs } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { PossibleCopy, Refusal } from "@quorate/interlock";
 import {
@@ -26,6 +26,7 @@ import { Grants } from "./grants.ts";
 import type { PassContext } from "./graph-passes.ts";
 import { HolderProbes } from "./holder-probes.ts";
 import type { OpenOperation } from "./in-flight-operations.ts";
+import { MaintenanceRules } from "./maintenance-rules.ts";
 import { endsOfInstanceMigrations } from "./instance-migrations.ts";
 import type { TransitionRun } from "./transition-run.ts";
 
@@ -33,6 +34,7 @@ export class DcInterlock {
   readonly #replica: Replica;
   readonly #grants: Grants;
   readonly #probes: HolderProbes;
+  readonly #maintenance = new MaintenanceRules();
   #configuration: XmlElement;
   /** The actions that the last plan has left out. */
   #foreseen: readonly Refusal[] = [];
@@ -65,10 +67,11 @@ export class DcInterlock {
   }
 
   /** Call before every scheduler run. Returns the input to use. */
-  onInput(input: Cib): Cib {
+  onInput(input: Cib, wallMs: WallMs): Cib {
     this.#configuration = configurationOf(input.root);
     this.#dispute(endsOfInstanceMigrations(this.#replica));
-    return this.#probes.withDueProbes(input);
+    const { transition } = this.#replica;
+    return this.#probes.withDueProbes(this.#maintenance.withDueProbes(input, transition, wallMs));
   }
 
   /** Marks the holders in doubt in the input of a forecast. */

@@ -224,7 +224,11 @@ export class TransitionController {
     this.#deletions.onInput();
     this.#settlement.onInput();
     this.#planned = replica.cib;
-    return withPending(this.#interlock.onInput(schedulerInput(replica)), this.#leftover, wallMs);
+    return withPending(
+      this.#interlock.onInput(schedulerInput(replica), wallMs),
+      this.#leftover,
+      wallMs,
+    );
   }
 
   /** Returns the input for a decision that will not be executed. */
