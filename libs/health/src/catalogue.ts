@@ -146,6 +146,24 @@ export const OF_DC = {
     blocksWork: true,
     legacy: "none",
   },
+  "action-held/deleted": {
+    about: "a deleted resource cannot stop, which delays every later one; critical if that is down",
+    summary: "{cause}. No resource created since the deletion starts until {id} has stopped",
+    remedy:
+      "Stop {id} on {peer} by hand, then run `quorate resource confirm-stopped {id} --node {peer}`",
+    command: "quorate why {resource}",
+    blocksWork: true,
+    legacy: "none",
+  },
+  "action-held/renamed": {
+    about: "a resource has the agent of a deleted one that is left running; critical if it is down",
+    summary: "{cause}. {resource} has the same agent, and may be its new name",
+    remedy:
+      "Let the cluster stop {id}: start {peer} if it is stopped, and end the maintenance. Or stop {id} by hand, then run `quorate resource confirm-stopped {id} --node {peer}`",
+    command: "quorate why {resource}",
+    blocksWork: true,
+    legacy: "none",
+  },
   "action-held/unmanaged": {
     about:
       "a stop or demotion waits for an unmanaged user on its node; critical if that prevents a recovery",

@@ -20,10 +20,11 @@ export interface PossibleCopy {
 export interface Refusal {
   /**
    * `unconfirmed`: a probe could not tell whether a holder still runs.
-   * `deleted`: the resource may be a new name for a deleted one that has not stopped.
+   * `deleted`: the resource was created since a deletion whose stop is due.
+   * `renamed`: it has the agent of a deleted resource that has not stopped, and may be its new name.
    * `possible`: a copy may run beside the confirmed one, and cannot be stopped.
    */
-  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "possible";
+  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible";
   readonly task: string;
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -40,7 +41,7 @@ export function refusalText({ rule, task, resource, node, holders, detail }: Ref
   if (rule === "unconfirmed")
     return `${resource} may still run on ${node}, and its agent there cannot check that`;
   const describe = (one: PossibleCopy): string => {
-    if (rule === "deleted")
+    if (rule === "deleted" || rule === "renamed")
       return `the deleted resource ${one.resource} may still run on ${one.node}`;
     return rule === "copies" ? copyText(one, task) : useText(one, task);
   };

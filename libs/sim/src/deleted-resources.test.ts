@@ -335,6 +335,18 @@ describe("a successor", () => {
     expect([site.on("data"), site.dc.engine.refusals]).toEqual([["n1"], []]);
   });
 
+  test("that waits for a blocked stop has a condition that says so, and its remedy works", () => {
+    const site = afterFailedStop("block");
+    site.run(45_000);
+    expect(site.dc.engine.replica.outbox.map(({ message }) => message).join()).toContain(
+      "No resource created since the deletion starts until disk has stopped",
+    );
+    const confirmation = { deletesHistory: true, confirmsStop: true };
+    site.send({ kind: "cleanup", resource: "disk", node: "n1", ...confirmation });
+    site.run(3_000);
+    expect(site.on("data")).toEqual(["n1"]);
+  });
+
   test.each([
     { onFail: "ignore", offs: [] },
     { onFail: "fence", offs: ["n1"] },
@@ -401,7 +413,7 @@ describe("a successor", () => {
     push(site, { resources: primitive("data") + otherAgent("web") });
     expect([site.on("data"), site.on("web").length]).toEqual([[], 1]);
     expect(site.dc.engine.refusals).toMatchObject([
-      { rule: "deleted", resource: "data", holders: [{ resource: "disk", node: "n1" }] },
+      { rule: "renamed", resource: "data", holders: [{ resource: "disk", node: "n1" }] },
     ]);
     site.cleanup("disk");
     site.run(3_000);

@@ -11,11 +11,17 @@ interface Copy {
 
 /** The interlock's refusal, with its text as the `cause`. */
 export interface HeldAction extends Copy {
-  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "possible";
+  readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible";
   readonly task: string;
   readonly holders: readonly Copy[];
   readonly cause: string;
 }
+
+const HOLDER_ENTRIES = {
+  copies: "action-held/copy",
+  deleted: "action-held/deleted",
+  renamed: "action-held/renamed",
+} as const;
 
 /** Critical if the resource does not serve in the role that it should, or is not recovered. */
 export function holdFinding(held: HeldAction, state: ClusterState): Finding {
@@ -37,7 +43,7 @@ export function holdFinding(held: HeldAction, state: ClusterState): Finding {
   const holder = holders.find((one) => activeCopy(state, one) === undefined) ?? holders[0];
   const found =
     rule !== "users" && holder !== undefined
-      ? finding("action-held/copy", { ...head, id: holder.resource, peer: holder.node })
+      ? finding(HOLDER_ENTRIES[rule], { ...head, id: holder.resource, peer: holder.node })
       : userFinding(head, holders, state);
   const serves = instances.some(
     ({ failed, runningOn, role }) =>

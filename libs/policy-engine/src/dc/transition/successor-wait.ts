@@ -40,7 +40,9 @@ export function withoutWaitingSuccessors(
   return {
     graph: withoutStrandingStops(graph, rest, replica),
     held: new Set(postponed.map(primitiveOf)),
-    refusals: refusalsOf(onePerPrimitive(postponed), waiting, rest),
+    refusals: refusalsOf(onePerPrimitive(postponed), waiting, rest).map((one): Refusal =>
+      successors.has(configuredId(one.resource)) ? one : { ...one, rule: "renamed" },
+    ),
   };
 }
 
