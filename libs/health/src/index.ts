@@ -45,6 +45,7 @@ export {
   failCountFindings,
   unmonitoredFindings,
   lastingFindings,
+  strandedFindings,
   rootCauses,
   shortfallFinding,
   withFindings,

@@ -90,7 +90,7 @@ export { RosterPublisher } from "./member-list-publisher.ts";
 export { ExpectedPauses } from "./state-queries/expected-pause.ts";
 export { LEAVE_REQUEST, SYSTEM_SHUTDOWN, isAskedToLeave } from "./state-queries/leave-request.ts";
 export { GRAPH_PASSES } from "./dc/transition/graph-passes.ts";
-export { fenceRequest, whyNotFenced } from "./state-queries/manual-fencing.ts";
+export { fenceRequest, stoppedFenceRequest, whyNotFenced } from "./state-queries/manual-fencing.ts";
 export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
 export { FenceOperation } from "./dc/fencing/fence-operation.ts";
 export { WatchdogCountdown } from "./dc/fencing/watchdog-countdown.ts";

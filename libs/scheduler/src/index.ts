@@ -74,3 +74,4 @@ export { afterDrbdResync } from "./why/data-safety-constraints.ts";
 export { withConstraint, withoutConstraint } from "./why/cib-edits.ts";
 export type { Amendment } from "./actions/amendments.ts";
 export { unplannedStops } from "./unplanned-stops.ts";
+export { FENCE_DUE, SYSTEM_SHUTDOWN } from "./read/nodes.ts";

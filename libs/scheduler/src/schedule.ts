@@ -29,6 +29,7 @@ import { applyStoredOrderings, orderProbes } from "./order/apply-stored-ordering
 import { addInternalOrderings } from "./order/internal-orderings.ts";
 import { breakLoadLoops } from "./order/migration-deadlocks.ts";
 import { blockFromStart, propagate } from "./order/propagate.ts";
+import { settleStrandedProviders } from "./order/stranded-providers.ts";
 import { reportState } from "./read/to-public-cluster-state.ts";
 import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
@@ -99,6 +100,7 @@ function decide(cib: Cib, nowMs: number, options: RunOptions): Decision {
   for (const resource of cluster.resources) planActions(cluster, resource);
   orderRemoteActions(cluster);
   planFencingAndShutdown(cluster);
+  settleStrandedProviders(cluster);
 
   order(cluster);
   const more = newAbsentPrimaries(cluster, absent);

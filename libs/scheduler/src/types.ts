@@ -20,6 +20,8 @@ export interface NodeState {
   readonly standbyOnFail: boolean;
   readonly maintenance: boolean;
   readonly shutdown: boolean;
+  /** The primitives that this stopped node has left running, and that are not in maintenance. */
+  readonly stranded?: readonly ResourceId[];
   readonly health: "green" | "yellow" | "red";
   readonly attributes: Readonly<Record<string, string>>;
 }

@@ -32,8 +32,8 @@ test("a spare that ran only a fence device is not fenced, and can return", () =>
   expect([site.offs, site.changes(0), site.on("bmc-n1").length]).toEqual([[], [], 1]);
 });
 
-test("a service that was left running starts elsewhere only after the node is fenced", () => {
+test("a service that was left running starts nowhere else, and its node is not fenced", () => {
   const site = siteWithStopped("n1");
-  expect(site.within(20_000, () => site.on("app").length > 1)).toBe(false);
-  expect([site.offs, site.on("app").length]).toEqual([["n1"], 1]);
+  site.run(20_000);
+  expect([site.offs, site.on("app")]).toEqual([[], ["n1"]]);
 });

@@ -3,11 +3,12 @@
  * critical, and one with less redundancy than configured gets a warning.
  */
 import type { NodeName } from "@quorate/core";
-import type { Decision, FailCount } from "@quorate/scheduler";
+import { type Decision, type FailCount, workingStateOf } from "@quorate/scheduler";
 import type { Shortfall } from "../services/shortfall.ts";
 import type { Finding } from "../condition.ts";
 import { entryOf, finding } from "../finding.ts";
 import { judgeServices } from "../services/judge-services.ts";
+import { strandedResources } from "../services/stranded-resources.ts";
 
 const NAMED_MAX = 20;
 
@@ -28,6 +29,12 @@ export function shortfallFinding(shortfall: Shortfall, paused: NodeName | null =
 /** Returns the findings that remain once a decision has been carried out. */
 export function decisionFindings(decision: Decision): Finding[] {
   return lastingFindings(judgeServices(decision));
+}
+
+/** Returns only the findings about resources that stopped nodes have left running. */
+export function strandedFindings(decision: Decision): Finding[] {
+  const shortfalls = [...strandedResources(workingStateOf(decision)).values()].flat();
+  return shortfalls.map((one) => shortfallFinding(one));
 }
 
 export function lastingFindings(shortfalls: readonly Shortfall[]): Finding[] {

@@ -33,6 +33,10 @@ export function currentProblems(
         featureLevel >= INTERLOCK_LEVEL && !holders.some(({ node }) => node === problem.node);
       return isEnded ? [] : [problem];
     }
+    if (problem.kind === "resource-on-stopped-node") {
+      const { stranded } = state.nodes.find(({ name }) => name === problem.node) ?? {};
+      return stranded === undefined ? [] : [problem];
+    }
     if (isHold(problem)) return isUserReleased(problem, state) ? [] : [problem];
     const family = familyOf(state, resource);
     if (family === null) return [];

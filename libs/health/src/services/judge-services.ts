@@ -27,6 +27,7 @@ import { bansOn, hasTargetRole, isBannedByRule } from "./intended-stops.ts";
 import { locationNamed } from "./location-rules.ts";
 import { outagesOf } from "./outages.ts";
 import { barredNodes } from "./barred-nodes.ts";
+import { strandedResources } from "./stranded-resources.ts";
 
 /**
  * SAP HANA promotes only name servers. These are the scores of the other hosts at the primary site,
@@ -49,7 +50,11 @@ export function judgeServices(decision: Decision): readonly Shortfall[] {
 
 function* shortfallsOf(cluster: Cluster, stuckKeys: ReadonlySet<string>): Iterable<Shortfall> {
   const outages = outagesOf(cluster, stuckKeys);
+  const stranded = strandedResources(cluster);
   for (const top of cluster.resources) {
+    const unwatched = stranded.get(top) ?? [];
+    yield* unwatched;
+    if (unwatched.some(({ needs }) => needs !== undefined)) continue;
     const leaves = leavesOf(top).filter(({ orphan }) => !orphan);
     const outage = abandoned(cluster, top, leaves) ?? outages.get(top);
     if (outage !== undefined) yield outage;
@@ -94,7 +99,9 @@ function abandoned(cluster: Cluster, top: Resource, leaves: readonly Resource[])
           blockedText(blocked.configId, cluster.failedOperations),
         );
   }
-  const failed = leaves.find((leaf) => leaf.failed && !leaf.managed);
+  const isStranded = (leaf: Resource): boolean =>
+    leaf.runningOn.some(({ stranded }) => stranded.includes(leaf));
+  const failed = leaves.find((leaf) => leaf.failed && !leaf.managed && !isStranded(leaf));
   if (failed !== undefined) return about("resource-failed", failed);
   const givenUp = leaves.find((leaf) => leaf.stoppedOnFail && !hasTargetRole(leaf, "Stopped"));
   if (givenUp === undefined || cluster.options.isClusterStopping === true) return null;

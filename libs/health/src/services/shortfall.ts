@@ -6,7 +6,7 @@ export interface Shortfall {
   readonly name:
     | `resource-stopped/${"unplaced" | "waiting" | "on-fail"}`
     | `resource-blocked/${"failure" | "multiple-active"}`
-    | `resource-${"unpromoted" | "failed" | "multiple-active" | "banned"}`
+    | `resource-${"unpromoted" | "failed" | "multiple-active" | "banned" | "on-stopped-node"}`
     | `redundancy/${"unpromotable" | "instance" | "barred"}`
     | `node-${"standby" | "health"}`;
   readonly node: NodeName | null;

@@ -38,6 +38,7 @@ export function maskedProblems(
     if (kind === "key-former" && found.some((one) => one.kind === "key" && one.node === node)) {
       return true;
     }
+    if (kind === "resource-on-stopped-node") return false;
     if (resource === null) return isNodeLost && !OF_LOST_NODES.has(kind);
     state ??= readState(replica.cib, wallMs);
     const family = familyOf(state, resource);

@@ -8,6 +8,7 @@ import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
+import { leftRunning } from "../state-queries/stopped-nodes.ts";
 
 /**
  * The store that a packet's sender uses. `known`: the store in the member list. `copy`: a copy or
@@ -70,17 +71,19 @@ export class PeerStores {
 }
 
 /**
- * True if the boot that was declared lost may still be running: that boot is not confirmed off, and
- * the node's heartbeats now carry a different boot id (`heard`).
+ * True if a boot that was declared lost, or that left resources running, may still be running: it
+ * is not confirmed off, and the node's heartbeats now carry a different boot id (`heard`).
  */
 export function mayStillRun(
-  { nodes, cib }: Pick<Replica, "cib" | "nodes">,
+  { nodes, cib, ledger }: Pick<Replica, "cib" | "nodes" | "ledger">,
   { node, bootId: heard }: { readonly node: NodeName; readonly bootId: BootId | null },
 ): boolean {
   const { condition = "pending", bootId = null } = nodes.get(node) ?? {};
+  if (bootId === null || bootId === heard) return false;
+  if (condition === "left") return leftRunning({ nodes, ledger }, node).length > 0;
   const isOpen = condition === "lost" || condition === "fencing";
   // Without fencing, the lost node's resources have already started elsewhere
-  return isOpen && bootId !== null && bootId !== heard && isFencingEnabled(cib.root);
+  return isOpen && isFencingEnabled(cib.root);
 }
 
 /**

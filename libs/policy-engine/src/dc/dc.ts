@@ -32,6 +32,7 @@ import type { UpgradeCheck } from "./fencing/gateway-selection.ts";
 import { type PowerOnContext, PowerOnRetries } from "./fencing/power-on-retries.ts";
 import { RejoiningVoters } from "./fencing/rejoining-voters.ts";
 import type { RecentChecks } from "./fencing/query-suspect-power-state.ts";
+import { StoppedNodeWatch } from "./fencing/stopped-node-watch.ts";
 import { SuspectMembers } from "./view/suspect-members.ts";
 import { AttributeDampening } from "./attribute-dampening.ts";
 import { Executors } from "./transition/executors.ts";
@@ -73,6 +74,7 @@ interface Leading {
   readonly clusterStop: ClusterStop;
   readonly dampening: AttributeDampening;
   readonly suspectMembers: SuspectMembers;
+  readonly stoppedNodes: StoppedNodeWatch;
   readonly probes: GatewayProbes;
   readonly deviceRetries: DeviceRetries;
   readonly powerOns: PowerOnRetries;
@@ -209,6 +211,7 @@ export class Dc {
         isUpgraded: this.#isUpgraded,
         emit,
       }),
+      stoppedNodes: new StoppedNodeWatch({ node, name, replica, recentChecks, emit }),
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
       powerOns: new PowerOnRetries({ node, name, replica, emit }),
@@ -279,6 +282,7 @@ export class Dc {
     for (const command of leading.deviceRetries.tick(time))
       this.#emit({ kind: "propose", command });
     leading.powerOns.tick(this.#powerOnContext(leading), time);
+    this.#watchStoppedNodes(leading, time);
     leading.schedulerTrigger.tick(time);
     if (leading.failureDates.isClockSetBack(time))
       leading.schedulerTrigger.want("the clock was set back");
@@ -312,6 +316,7 @@ export class Dc {
       return;
     }
     this.#transitions.onFenceReply(probe?.reply ?? reply, this.#context(leading), time);
+    leading.stoppedNodes.onFenceReply(reply, time);
     if (leading.suspectMembers.onFenceReply(reply, time)) this.#advance(time);
   }
 
@@ -334,6 +339,7 @@ export class Dc {
     const trigger = leading?.schedulerTrigger.onDecision(token, decision) ?? null;
     if (leading === null || trigger === null) return;
     this.#transitions.renewDelays();
+    leading.stoppedNodes.onDecision();
     // Discard the decision if the state changed while the scheduler was running
     if (leading.schedulerTrigger.wanted === null) {
       const { term, suspectMembers } = leading;
@@ -408,11 +414,14 @@ export class Dc {
       case "rolling":
         if (this.#replica.cib !== before) this.#want("the rolling run advanced");
         break;
+      case "members":
+        if (command.change === "remove" && outcome.error === null)
+          this.#want(`${command.by} removed ${command.node}`);
+        break;
       case "drill":
       case "transitionStarted":
       case "transitionEnded":
       case "alarm":
-      case "members":
       case "letters":
       case "cursor":
         break;
@@ -511,6 +520,13 @@ export class Dc {
     const input = leading.dampening.asBefore(this.#transitions.schedulerInput(time));
     const cib = leading.failureDates.corrected(input, this.#replica.nodes.keys(), time);
     schedulerTrigger.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
+  }
+
+  #watchStoppedNodes(leading: Leading, time: Time): void {
+    if (this.#report?.connectedQuorum !== true || leading.executors.authority === null) return;
+    const { devicesInUse } = this.#transitions;
+    const context = { ...this.#powerOnContext(leading), devicesInUse };
+    leading.stoppedNodes.advance(this.#report, context, time);
   }
 
   /** Transfers leadership if another node would be a better DC. */

@@ -10,6 +10,7 @@ import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { withResults } from "./uncommitted-results.ts";
 import { withoutFailedLeaving } from "../state-queries/leave-request.ts";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
+import { withStoppedNodes } from "../state-queries/stopped-nodes.ts";
 import { type Replica, changeNodeState, lastKnownCib, setNodeStatus } from "@quorate/replica";
 
 export interface Outlook {
@@ -44,9 +45,10 @@ export function outlookOf(input: OutlookInput): Outlook {
     const why = whyMissing(replica, { other, peer, hasQuorum: report?.connectedQuorum ?? false });
     if (why !== null) missing.set(other, why);
   }
+  const known = withStoppedNodes(withoutPrivateAttributes(lastKnownCib(replica)), replica);
   const lost = [...missing.keys()].reduce(
     (cib, other) => changeNodeState(cib, other, (state) => setNodeStatus(state, "lost")),
-    withoutFailedLeaving(withoutPrivateAttributes(lastKnownCib(replica)), replica, missing),
+    withoutFailedLeaving(known, replica, missing),
   );
   const cib = report?.connectedQuorum === true ? lost : withResults(lost, node, own);
   return { cib, missing, awaited: awaitedNodes(replica) };

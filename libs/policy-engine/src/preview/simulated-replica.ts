@@ -9,6 +9,7 @@ import {
   withSection,
 } from "@quorate/cib";
 import { INTERLOCK_LEVEL, QuorateError, type QuorateErrorCode } from "@quorate/core";
+import { strandedFindings } from "@quorate/health";
 import {
   type Command,
   type Replica,
@@ -19,6 +20,7 @@ import {
 } from "@quorate/replica";
 import { type ResourceState, injectOperation, readState, simulateGraph } from "@quorate/scheduler";
 import { orderedAction } from "../state-queries/manual-fencing.ts";
+import { withStoppedNodes } from "../state-queries/stopped-nodes.ts";
 import { withDeleted } from "../state-queries/with-deleted.ts";
 import { withFormerOrders } from "../state-queries/with-former-orders.ts";
 import { formerOrderTexts } from "./former-order-texts.ts";
@@ -88,7 +90,8 @@ export function simulatedReplica(
     if (known !== null) replica.cib = afterReprobe(replica.cib, known, nowMs);
   };
   const transition = (): void => {
-    const input = withFormerOrders(withDeleted(replica.cib, replica), replica);
+    const known = withStoppedNodes(replica.cib, replica);
+    const input = withFormerOrders(withDeleted(known, replica), replica);
     const decision = planTransition(input, nowMs, "acted");
     const fencing = decision.fencing.map((one) => {
       const op = orderedAction(replica, one.node, one.op);
@@ -137,7 +140,9 @@ export function holdWarnings({
   replica,
   decisions,
 }: Pick<SimulatedReplica, "replica" | "decisions">): string[] {
-  const holds = decisions.slice(-1).flatMap((plan) => knownHolds(replica.cib, plan));
+  const holds = decisions
+    .slice(-1)
+    .flatMap((plan) => [...knownHolds(replica.cib, plan), ...strandedFindings(plan)]);
   return [...decisions.flatMap(({ keptOrders }) => keptOrders), ...holds.map(({ text }) => text)];
 }
 

@@ -278,12 +278,14 @@ export class ClientRequests {
     const { config, store, consensus, observations, replica, isDc } = this.#options;
     if (!isDc()) return null;
     const { node } = command;
-    const bootId = observations.report?.peers.find((peer) => peer.node === node)?.bootId ?? null;
+    const peer = observations.report?.peers.find((one) => one.node === node);
+    const bootId = peer?.bootId ?? null;
     const known = {
       replica,
       members: membersOf(store.identity) ?? {},
       isAnswering: node === config.node || consensus.isUpToDate(node),
       mayStillRun: mayStillRun(replica, { node, bootId }),
+      isInKnownBoot: peer?.state === "alive" && bootId === replica.nodes.get(node)?.bootId,
       isTwoNode: this.#options.twoNode.peer !== null,
     };
     return this.#options.members.decide(command, known, nowMs);

@@ -12,7 +12,7 @@ import {
   withNode,
   withoutNode,
 } from "@quorate/core";
-import { GONE } from "./member-change-plan.ts";
+import { holdsNothing } from "./member-change-holders.ts";
 import type { Replica } from "@quorate/replica";
 
 export interface JoinRequest {
@@ -38,9 +38,9 @@ export interface JoinContext {
   readonly off: readonly NodeName[];
 }
 
-/** Returns the nodes that have left or were fenced. */
-export function nodesOff({ nodes }: Pick<Replica, "nodes">): readonly NodeName[] {
-  return [...nodes].filter(([, { condition }]) => GONE.has(condition)).map(([node]) => node);
+/** Returns the nodes that were fenced, or have left with no resource running. */
+export function nodesOff(replica: Pick<Replica, "nodes" | "ledger">): readonly NodeName[] {
+  return [...replica.nodes.keys()].filter((node) => holdsNothing(replica, node));
 }
 
 export function planJoin(request: JoinRequest, known: JoinContext): Result<ClusterNetwork, string> {

@@ -3,16 +3,18 @@
  * change. Runs only on the leader.
  */
 import { type NodeName, SNAPSHOTS_LEVEL } from "@quorate/core";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { Hello } from "../io/store-identity.ts";
 import {
   type MemberChange,
   type MemberList,
-  type NodeCondition,
   type Replica,
+  isLost,
   votersOf,
 } from "@quorate/replica";
 import { anotherMachineText } from "../consensus/peer-store-id-tracker.ts";
 import { joinAdvice } from "../consensus/join-advice.ts";
+import { holdsNothing, mayHoldText } from "./member-change-holders.ts";
 
 export interface MemberChangeRequest {
   readonly change: MemberChange;
@@ -21,7 +23,7 @@ export interface MemberChangeRequest {
 
 export interface MemberChangeContext {
   readonly members: MemberList;
-  readonly replica: Pick<Replica, "nodes" | "featureLevel">;
+  readonly replica: Replica;
   /** Recent hello messages from nodes whose store belongs to no cluster, by node. */
   readonly applicants: ReadonlyMap<NodeName, Hello>;
   /**
@@ -29,10 +31,12 @@ export interface MemberChangeContext {
    */
   readonly isAnswering: boolean;
   /**
-   * True if the node was declared lost and may still be running: it is not confirmed off, and no
-   * heartbeats arrive with the boot id that was lost.
+   * True if the node was lost or left resources running, and may still be running: it is not
+   * confirmed off, and no heartbeats arrive with the id of that boot.
    */
   readonly mayStillRun: boolean;
+  /** True if the node's heartbeats arrive, and carry the boot id that the log knows. */
+  readonly isInKnownBoot: boolean;
   /** True if another membership change is awaiting commit. */
   readonly isChanging: boolean;
   /** True if two-node mode is active. Default: false. */
@@ -44,11 +48,6 @@ export type MembersPlan =
   | { readonly ok: false; readonly why: string };
 
 const MEMBERS_MAX = 64;
-/**
- * The node conditions that guarantee that a node runs no resources. `pending` is not included,
- * because a node that was never seen might run resources.
- */
-export const GONE: ReadonlySet<NodeCondition> = new Set(["left", "fenced"]);
 
 export function planMembers(asked: MemberChangeRequest, known: MemberChangeContext): MembersPlan {
   if (known.replica.featureLevel < SNAPSHOTS_LEVEL) {
@@ -96,7 +95,33 @@ function replace(node: NodeName, known: MemberChangeContext): MembersPlan {
   if (mayStillRun) {
     return no(anotherMachineText(node));
   }
-  return withNewStore(node, { members, applicants, replica });
+  const plan = withNewStore(node, { members, applicants, replica });
+  const refusal = plan.ok ? whyNotReplaced(node, known) : null;
+  return refusal === null ? plan : no(refusal);
+}
+
+/** A member keeps its holders if only its store changes. */
+function whyNotReplaced(
+  node: NodeName,
+  { replica, isInKnownBoot }: MemberChangeContext,
+): string | null {
+  if (holdsNothing(replica, node)) return null;
+  // Without fencing, a lost node holds nothing
+  if (isLost(replica, node) && !isFencingEnabled(replica.cib.root)) return null;
+  const condition = replica.nodes.get(node)?.condition;
+  // A node that was never seen stays uncovered, whichever store it has
+  if (condition === "pending" || (condition === "member" && isInKnownBoot)) return null;
+  if (condition === "left" && isInKnownBoot) {
+    return (
+      `${node} was stopped, but may still run resources. ` +
+      `Run \`quorate node start ${node}\` first`
+    );
+  }
+  if (condition !== "member") return mayHoldText(replica, node);
+  return (
+    `${node} may still run resources. ` +
+    "Try again when `quorate status` shows that it has joined, or was fenced"
+  );
 }
 
 function withNewStore(
@@ -121,13 +146,7 @@ function remove(node: NodeName, { members, replica }: MemberChangeContext): Memb
   const member = members[node];
   if (member === undefined) return no(`${node} does not belong to the cluster`);
   if (member.votes && votersOf(members).length === 1) return no(`${node} is the only voter`);
-  const condition = replica.nodes.get(node)?.condition ?? "pending";
-  if (!GONE.has(condition)) {
-    return no(
-      `${node} may still run resources. Stop it first (quorate node stop ${node}), ` +
-        `or power it off (quorate fence node ${node} --off)`,
-    );
-  }
+  if (!holdsNothing(replica, node)) return no(mayHoldText(replica, node));
   const { [node]: _gone, ...rest } = members;
   return yes(rest);
 }

@@ -16,10 +16,10 @@ import {
   transientAttributes,
   withTransientAttributes,
 } from "@quorate/replica";
+import { SYSTEM_SHUTDOWN } from "@quorate/scheduler";
 
 export const LEAVE_REQUEST = "shutdown";
-/** Marks a leave as part of the operating system's shutdown, which nothing can hold up. */
-export const SYSTEM_SHUTDOWN = "#system-shutdown";
+export { SYSTEM_SHUTDOWN };
 
 const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
 

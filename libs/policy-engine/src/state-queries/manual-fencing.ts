@@ -11,9 +11,13 @@ import {
   type FenceOrder,
   type NodeCondition,
   type Replica,
+  historyOf,
+  isActive,
   nodeAttribute,
+  nodeState,
 } from "@quorate/replica";
 import { planQuery } from "./fence-planning.ts";
+import { leftRunning, stoppedNodeFencing } from "./stopped-nodes.ts";
 
 type AttributeChange = Extract<Command, { kind: "attribute" }>;
 
@@ -26,6 +30,15 @@ export function fenceRequest(
   about: Pick<AttributeChange, "atMs" | "requestId" | "node">,
 ): AttributeChange {
   return { kind: "attribute", ...about, name: FENCE_REQUEST, value: "true", order };
+}
+
+/** Returns the command that must follow `fenceRequest` for a stopped node, and otherwise null. */
+export function stoppedFenceRequest(
+  replica: Pick<Replica, "nodes">,
+  { by }: FenceOrder,
+  about: Pick<AttributeChange, "atMs" | "requestId" | "node">,
+): AttributeChange | null {
+  return stoppedNodeFencing(replica, `fencing was asked for by ${by}`, about);
 }
 
 /**
@@ -50,7 +63,7 @@ export function orderedAction(
 export function whyNotFenced(replica: Replica, node: NodeName): string | null {
   const record = replica.nodes.get(node);
   const absence = record === undefined ? "is not a node of this cluster" : ABSENT[record.condition];
-  if (absence !== null) return `${node} ${absence}`;
+  if (absence !== null && !hasLeftResources(replica, node)) return `${node} ${absence}`;
   const { root } = replica.cib;
   if (!isFencingEnabled(root)) return "fencing is disabled (stonith-enabled=false)";
   if (isSelfFencing(root, node)) return null;
@@ -58,6 +71,16 @@ export function whyNotFenced(replica: Replica, node: NodeName): string | null {
   if (fencePlan(query).length > 0) return null;
   const { cause, remedy } = deviceGap(query);
   return `${cause}. ${remedy}`;
+}
+
+/** The history counts too, because the replica of a dry run has no ledger yet. */
+function hasLeftResources(replica: Replica, node: NodeName): boolean {
+  const state = nodeState(replica.cib, node);
+  if (state === null || replica.nodes.get(node)?.condition !== "left") return false;
+  return (
+    leftRunning(replica, node).length > 0 ||
+    historyOf(state).some((one) => isActive(one) && one.attributes["class"] !== "stonith")
+  );
 }
 
 const ABSENT: Readonly<Record<NodeCondition, string | null>> = {

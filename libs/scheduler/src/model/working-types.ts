@@ -45,6 +45,12 @@ export interface Node {
    * decisions apply only then, alike for the DC and for every client that predicts its decisions.
    */
   isRecordedByQuorate: boolean;
+  /** True if it has left Quorate cleanly, and not for the system's shutdown: it may still be on. */
+  isStopped: boolean;
+  /** True for a stopped node that is to be fenced even if no resource is managed. */
+  isFenceDue: boolean;
+  /** The primitives that a stopped node has left running, and that would otherwise be managed. */
+  readonly stranded: Resource[];
   /** Null unless the node takes part in a rolling run. */
   rolling: RollingMarks | null;
   /** True if the node has no `node_state` entry, so the cluster has never seen it. */

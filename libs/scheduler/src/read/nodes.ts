@@ -18,6 +18,11 @@ import type { RuleContext } from "./rules.ts";
 import { readUtilization } from "./utilization.ts";
 import { parseScore } from "@quorate/cib";
 
+/** Marks a leave as part of the operating system's shutdown, which nothing can hold up. */
+export const SYSTEM_SHUTDOWN = "#system-shutdown";
+/** The attribute of `node_state` that sets `isFenceDue`. It is never stored. */
+export const FENCE_DUE = "quorate-fence-due";
+
 export interface NodeSource {
   readonly section: XmlElement;
   readonly dcId: string | null;
@@ -99,6 +104,9 @@ export function createNode(
     maintenance: false,
     shutdown: false,
     isRecordedByQuorate: false,
+    isStopped: false,
+    isFenceDue: false,
+    stranded: [],
     rolling: null,
     unseen: true,
     connection: null,
@@ -187,6 +195,7 @@ function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void 
   node.unseen = false;
   node.unclean = false;
   node.isRecordedByQuorate = entry.attributes["crm-debug-origin"] === "quorate";
+  node.isFenceDue = entry.attributes[FENCE_DUE] === "true";
   node.rolling = readRollingMarks(entry);
   node.standby = isTrue(node.attributes.get("standby")) || node.rolling?.isDrained === true;
   node.maintenance = isTrue(node.attributes.get("maintenance"));
@@ -194,6 +203,9 @@ function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void 
   if (cluster.options.fencingEnabled) readStateWithFencing(cluster, node, entry);
   else readStateWithoutFencing(node, entry);
   if (node.fenceReason !== null) node.fenceCause = entry.attributes["fence-reason"] ?? null;
+  const { inCcm, expected } = membershipState(entry);
+  const isPoweringOff = node.shutdown && node.attributes.has(SYSTEM_SHUTDOWN);
+  node.isStopped = hasLeftCleanly(node) && !inCcm && expected === "down" && !isPoweringOff;
 }
 
 /** True for a node of Quorate that is offline, and needs no fencing so far. */

@@ -73,6 +73,7 @@ function reportNode(node: Node): NodeState {
     standbyOnFail: node.standbyOnFail,
     maintenance: node.maintenance,
     shutdown: node.shutdown,
+    ...(node.stranded.length === 0 ? {} : { stranded: node.stranded.map(({ id }) => id) }),
     health: node.health,
     attributes: Object.fromEntries(
       inNameOrder(node.attributes).filter(([name]) => !AUTOMATIC.has(name)),

@@ -148,7 +148,14 @@ function resourceObstacles({
         ),
       );
     isRoleReported ||= own.disabled;
-    if (own.blocked && own.runningOn.length > 1)
+    const stopped = state.nodes.find(({ stranded }) => stranded?.includes(own.id))?.name;
+    if (stopped !== undefined)
+      lines.push({
+        text:
+          `${own.configId} may still run on the stopped node ${stopped}, and starts nowhere ` +
+          `else. Run \`quorate node start ${stopped}\`, or fence the node`,
+      });
+    else if (own.blocked && own.runningOn.length > 1)
       lines.push({
         text:
           `Its multiple-active is block: stop ${own.configId} manually on all nodes but one, ` +

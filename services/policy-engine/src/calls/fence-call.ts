@@ -7,6 +7,7 @@ import {
   type EventSubscriptions,
   fenceRequest,
   fencingBudgets,
+  stoppedFenceRequest,
   whyNotFenced,
 } from "@quorate/policy-engine";
 import type { FenceOrder, FenceRecord } from "@quorate/replica";
@@ -57,6 +58,9 @@ export function fenceCall(
     const { index } = await requests.submit((requestId) =>
       fenceRequest(order, { atMs: clock.wallMs(), requestId, node }),
     );
+    const about = { atMs: clock.wallMs(), requestId: "", node };
+    const ofStopped = stoppedFenceRequest(engine.replica, order, about);
+    if (ofStopped !== null) await requests.submit((requestId) => ({ ...ofStopped, requestId }));
     log.warn({ node, action, by }, "fencing requested");
     const ended = endedAfter(parts, node, index);
     const known = ended();

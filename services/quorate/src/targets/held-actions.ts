@@ -21,7 +21,9 @@ export async function warnOfHolds(cli: Cli, client: QuorateClient): Promise<read
       writeWarnings(cli, holds.map(unheld));
       return [];
     }
-    for (const text of holdTexts(holds)) cli.environment.writeError(`warning: ${text}\n`);
+    const stranded = await fetchStranded(client, status);
+    for (const text of [...holdTexts(holds), ...holdTexts(stranded, "resources on stopped nodes")])
+      cli.environment.writeError(`warning: ${text}\n`);
     return holds;
   } catch {
     // The change is stored, so the command must not fail. The DC still reports any hold
@@ -45,12 +47,24 @@ export async function fetchHolds(
   return [...unconfirmed, ...predictHolds(await fetchCib(client), atMs, leaving)];
 }
 
-export function holdTexts(holds: readonly Finding[]): readonly string[] {
+async function fetchStranded(
+  client: QuorateClient,
+  { nodes, atMs }: ClusterStatus,
+): Promise<readonly Finding[]> {
+  if (!nodes.some(({ online, resourceCount }) => !online && resourceCount > 0)) return [];
+  const { predictStranded } = await import("./predict-holds.ts");
+  return predictStranded(await fetchCib(client), atMs);
+}
+
+export function holdTexts(
+  holds: readonly Finding[],
+  what: string = "held actions",
+): readonly string[] {
   const shown = holds
     .slice(0, SHOWN_MAX)
     .map(({ summary, remedy }) => `${summary}.\n    ${remedy}`);
   const more = holds.length - shown.length;
-  return more === 0 ? shown : [...shown, `Further held actions: ${more}`];
+  return more === 0 ? shown : [...shown, `Further ${what}: ${more}`];
 }
 
 /** Most clusters have no such resource, and so need no scheduler run. */

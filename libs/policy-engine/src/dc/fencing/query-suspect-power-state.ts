@@ -41,8 +41,10 @@ const TIMEOUT_MS_MAX = 20_000;
  */
 const TIMEOUT_MS_MIN = 200;
 
+type Subject = Pick<Suspect, "node" | "episode" | "leftMs">;
+
 export interface PowerCheckContext {
-  readonly suspects: readonly Suspect[];
+  readonly suspects: readonly Subject[];
   readonly authority: Authority;
   /** The members that can act as a gateway. */
   readonly members: readonly NodeName[];
@@ -155,7 +157,7 @@ export class PowerChecks {
     supply.checks += 1;
   }
 
-  #dropEnded(suspects: readonly Suspect[]): void {
+  #dropEnded(suspects: readonly Subject[]): void {
     for (const [node, { episode, levels }] of this.#watches) {
       if (suspects.some((one) => one.node === node && one.episode === episode)) continue;
       this.#watches.delete(node);
@@ -163,7 +165,7 @@ export class PowerChecks {
     }
   }
 
-  #newWatch({ node, episode }: Suspect): Watch {
+  #newWatch({ node, episode }: Subject): Watch {
     const { cib } = this.#replica;
     if (!isFencingEnabled(cib.root)) return { episode, levels: [] };
     const cutsPower = (device: FenceDevice): boolean =>
@@ -188,7 +190,7 @@ export class PowerChecks {
 
   #checkIfDue(
     supply: Supply,
-    { node: target, leftMs }: Suspect,
+    { node: target, leftMs }: Subject,
     context: PowerCheckContext,
     nowMs: MonotonicMs,
   ): readonly DcEffect[] {

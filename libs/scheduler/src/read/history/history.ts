@@ -13,7 +13,7 @@ import type { Node, Resource } from "../../model/working-types.ts";
 import { rank } from "../../model/role.ts";
 import { addActive } from "./active-resources.ts";
 import { hasLeftCleanly } from "../nodes.ts";
-import { RC, STATUS } from "./history-entry.ts";
+import { RC, STATUS, isProbe } from "./history-entry.ts";
 import { hasObsoleteId, resourceOfHistory } from "./match-history-to-resource.ts";
 import { addNodePriority } from "../node-priorities.ts";
 import { applyOperation } from "./operation-result.ts";
@@ -84,7 +84,21 @@ function isReadable(cluster: Cluster, node: Node): boolean {
   if (node.kind === "guest")
     return connection?.role === "Started" && connection.container?.role === "Started";
   if (node.kind === "remote") return connection?.role === "Started" || cluster.options.shutdownLock;
-  return node.online || cluster.options.fencingEnabled || cluster.options.shutdownLock;
+  return node.isStopped || needsAllHistories(cluster, node);
+}
+
+function needsAllHistories({ options }: Cluster, node: Node): boolean {
+  return node.online || options.fencingEnabled || options.shutdownLock;
+}
+
+/** False if the last operation has stopped the resource, or has found no copy. */
+function mayShowCopy({ entries }: RecordedHistory): boolean {
+  const last = entries.at(-1);
+  if (last === undefined) return false;
+  if (last.task === "stop") return last.rc !== RC.ok;
+  const rejections: readonly number[] = [RC.invalidParameter, RC.notInstalled, RC.notConfigured];
+  if (isProbe(last) && rejections.includes(last.rc)) return false;
+  return last.task !== "monitor" || last.rc !== RC.notRunning;
 }
 
 interface HistoryCaches {
@@ -113,7 +127,10 @@ function readNodeHistory(
   const obsolete = new Set(
     record.unverified.filter((at) => hasObsoleteId(cluster, recorded[at]!.element)),
   );
+  // Without fencing, Pacemaker reads nothing of an offline node
+  const readsOnlyCopies = node.isStopped && !needsAllHistories(cluster, node);
   const resources = recorded.map((history, at) => {
+    if (readsOnlyCopies && !mayShowCopy(history)) return null;
     if (obsolete.size > 0 && obsolete.has(at) && node.online) return null;
     const absent = absences === null ? -1 : absences[at]!;
     const found = absent === -1 ? null : cluster.allResources[absent]!;
@@ -226,6 +243,7 @@ function conclude(replay: Replay): void {
     if (replay.onFail !== "stop" || resource.agent.class === "stonith") replay.onFail = "ignore";
   }
   const active = rank(replay.role) > rank("Stopped");
+  if (node.isStopped) spareStoppedNode(replay, active);
   if (active && !node.online && !node.maintenance && resource.managed)
     loseActive(cluster, resource, node);
   const onFail = node.unclean ? "ignore" : replay.onFail;
@@ -259,6 +277,20 @@ function hasEndedWithNode({ resource, node, role, entries, onFail }: Replay): bo
       ? rc === RC.ok
       : task === "monitor" && intervalMs === 0 && (rc === RC.notRunning || rc === RC.notConfigured);
   return last.rc === RC.notRunning || entries.every(showsNoCopy);
+}
+
+/**
+ * A stopped node may be healthy, and its resources may serve. Pacemaker would fence it for a copy
+ * that becomes managed, or for an earlier failure. Here the copy stays unmanaged instead, so it
+ * starts nowhere else. The other instances of a clone are not affected.
+ */
+function spareStoppedNode(replay: Replay, active: boolean): void {
+  const { resource, node } = replay;
+  if (replay.onFail === "fence") replay.onFail = active ? "restart" : "ignore";
+  if (!active || node.maintenance) return;
+  const isStranded = resource.runningOn.some(({ stranded }) => stranded.includes(resource));
+  if (resource.managed || isStranded) node.stranded.push(resource);
+  resource.managed = false;
 }
 
 function makeStopsOptional(resource: Resource, node: Node): void {

@@ -45,9 +45,12 @@ export function quorumWarning(status: ClusterStatus, name: string): string | nul
 
 /** Returns what keeps the whole cluster from stopping, each with its remedy. */
 export function stopObstacles(status: ClusterStatus): readonly string[] {
+  // The resources of a stopped node run on whatever the cluster does
+  const isOut = (name: string): boolean =>
+    status.nodes.some((one) => one.name === name && !one.online && !one.unclean && !one.pending);
   const active = status.resources
     .flatMap(primitivesOf)
-    .filter(({ agent, nodes }) => agent?.class !== "stonith" && nodes.length > 0);
+    .filter(({ agent, nodes }) => agent?.class !== "stonith" && !nodes.every(isOut));
   const unfenced = (status.problems ?? []).filter(
     ({ kind, severity }) => kind === "fencing" && severity === "critical",
   );

@@ -5,8 +5,8 @@ import { isQuorateError } from "@quorate/core";
 import { configuredId, historyOf, isActive, nodeState } from "@quorate/replica";
 
 /**
- * Returns a sentence about them, or null if there are none. Reads the history, because the status
- * leaves out the resources of an offline node if fencing is disabled.
+ * Returns a sentence about them, or null if there are none. Reads the history, because without
+ * fencing the status leaves out the resources of a node that has left at the system's shutdown.
  */
 export async function leftRunningText(cli: Cli, node: string): Promise<string | null> {
   const cib = await fetchCib(await cli.client()).catch((error: unknown) => {

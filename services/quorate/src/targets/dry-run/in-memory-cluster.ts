@@ -18,6 +18,7 @@ import {
   admitCibOperation,
   fenceRequest,
   simulatedReplica,
+  stoppedFenceRequest,
   whyNotFenced,
 } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
@@ -88,6 +89,8 @@ export function inMemoryCluster(
       const why = whyNotFenced(replica, node);
       if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `nothing would be fenced: ${why}`);
       apply((about) => fenceRequest({ action, by }, { ...about, node }));
+      if (replica.nodes.get(node)?.condition === "left")
+        apply((about) => stoppedFenceRequest(replica, { action, by }, { ...about, node })!);
       calls.push({ method: "FenceNode", node });
       return { outcome: "succeeded", detail: "", action };
     },
