@@ -13,7 +13,7 @@ BEGIN {
     my $folder = __FILE__ =~ s{[^/]*\z}{}r;
     require "$folder$_.pl"
         for qw(agent mounts mount-record mount-owner mount-covers mount-users),
-        qw(disk-holders disk-paths foreign-directories other-resources);
+        qw(disk-holders disk-paths foreign-directories other-agents);
 }
 
 # File systems that several nodes may mount at once.

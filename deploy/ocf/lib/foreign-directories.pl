@@ -14,7 +14,8 @@ sub refuse_foreign_directories {
     my ($code, $directory, $until_ms, @disks) = @_;
     return if !is_for_one_node();
     @disks = unnamed_disks() if !@disks || has_option('loop');
-    my @foreign;
+    # The first search may have to ask the cluster, which must not shorten the wait.
+    my @foreign = foreign_mounts($directory, @disks) or return;
     return if becomes_false($until_ms, sub { @foreign = foreign_mounts($directory, @disks) });
     my @places = map { $_->{directory} } @foreign;
     my $more = splice(@places, least(scalar @places, $DIRECTORIES_SHOWN)) ? ' and more' : '';
@@ -29,11 +30,18 @@ sub foreign_mounts {
     my @mounts = grep { is_on_any($_, @disks) } read_mounts() or return;
     # The disk of the root file system is not shared.
     return if grep { $_->{directory} eq '/' } @mounts;
-    my @known = mounts_of_others(@mounts);
+    my @rest = grep { $_->{directory} ne $directory && !is_recorded($_) && !allows_other_nodes($_) }
+        @mounts;
+    @rest = without_mounts([recorded_by_others(@mounts)], @rest) or return;
+    return without_mounts([configured_for_other_agents(@rest)], @rest);
+}
+
+# Returns the given mounts without those in @$known and their bind mounts.
+sub without_mounts {
+    my ($known, @mounts) = @_;
     return grep {
         my $mount = $_;
-        $mount->{directory} ne $directory && !is_recorded($mount) && !allows_other_nodes($mount)
-            && !grep { $_ == $mount || is_bound_from($mount, $_) } @known;
+        !grep { $_ == $mount || is_bound_from($mount, $_) } @$known;
     } @mounts;
 }
 
@@ -74,7 +82,7 @@ sub own_copies {
     my @own = grep { $is_own_place{$_->{directory}} || is_recorded($_) } @copies;
     return @own if @own == @copies;
     # Another resource's bind mount would keep the disk in use; its subvolume is not our business.
-    my %is_known = map { $_->{id} => 1 } mounts_of_others(@copies);
+    my %is_known = map { $_->{id} => 1 } recorded_by_others(@copies);
     push @own, grep { $is_known{$_->{id}} && is_same_subvolume($_, $of) } @copies;
     my %is_own = map { $_->{id} => 1 } @own;
     my @rest = grep { !$is_own{$_->{id}} && !$is_known{$_->{id}} } @copies;

@@ -1,30 +1,26 @@
-# Recognizes the mounts of other file system resources. Part of file-system.pl. Licence: Apache-2.0.
+# Recognizes the mounts of resources with ocf:heartbeat:Filesystem. That agent leaves no record, so
+# only the cluster's configuration can identify them. Part of file-system.pl. Licence: Apache-2.0.
 use strict;
 
 my $configured;
 
-# Returns the given mounts that belong to other resources.
-sub mounts_of_others {
+# Returns the given mounts that belong to such resources.
+sub configured_for_other_agents {
     my (@mounts) = @_;
-    my %is_known = map { $_->{id} => 1 } recorded_by_others(@mounts);
-    return grep { $is_known{$_->{id}} || is_configured_for_other_agent($_) } @mounts;
-}
-
-# ocf:heartbeat:Filesystem leaves no record, so only the configuration can identify its mounts.
-sub is_configured_for_other_agent {
-    my ($mount) = @_;
     $configured //= [resources_of_other_agents()];
-    return scalar grep {
-        ($_->{directory} // '') =~ s{/+\z}{}r eq $mount->{directory}
-            && (($_->{device} // '') eq parameter('device') || ($_->{options} // '') =~ /\br?bind\b/);
+    my %is_their_place = map { $_ => 1 } map { ($_->{directory} // '') =~ s{/+\z}{}r } grep {
+        ($_->{device} // '') eq parameter('device') || ($_->{options} // '') =~ /\br?bind\b/;
     } @$configured;
+    return grep { $is_their_place{$_->{directory}} } @mounts;
 }
 
 # Returns the parameters of each such resource, or an empty list if the cluster does not answer.
 sub resources_of_other_agents {
     my $tools = $ENV{HA_SBIN_DIR} // return;
     my $path = '//primitive[@type="Filesystem"]';
-    my $xml = look_up(sub { become("$tools/cibadmin", '--query', '--xpath', $path) }) // return;
+    # The first call on a busy node takes seconds, because the executor must load the tool.
+    my ($code, $xml) = run_program(left_ms() / 2, "$tools/cibadmin", '--query', '--xpath', $path);
+    return if ($code // 1) != 0;
     my @resources;
     while ($xml =~ m{<primitive( [^>]*[^/])>(.*?)</primitive>}gs) {
         my ($head, $body) = ($1, $2);
