@@ -13,6 +13,7 @@ import { expect, test } from "vitest";
 import {
   clone,
   group,
+  metaOf,
   order,
   pairs,
   prefer,
@@ -182,6 +183,28 @@ test("every rearrangement of a group stops in the old order", () => {
     const waits = (at) => withPredecessors(graph.actions, [stops[at]]).has(stops[at + 1].id);
     expect([members, refusals, [0, 1, 2].map(waits)]).toEqual([members, [], [true, true, true]]);
   }
+});
+
+test.each([
+  {
+    name: "ordered=false",
+    from: SHOP,
+    operation: { kind: "modify", section: "resources", xml: metaOf("g", { ordered: false }) },
+  },
+  {
+    name: "the deletion of a constraint",
+    from: ORDERED,
+    operation: { kind: "delete", section: "constraints", xml: '<rsc_order id="o-disk-db"/>' },
+  },
+])("an edit of a single element is noticed: $name", ({ from, operation }) => {
+  const site = settled(from);
+  setProperty(site, { "maintenance-mode": true });
+  site.meta("db", { priority: 1 });
+  site.run(500);
+  expect(remembered(site)).toEqual([]);
+  site.send({ kind: "cib", operation: { parentId: null, allowCreate: true, ...operation } });
+  site.run(500);
+  expect(remembered(site)[0]).toMatchObject({ provider: "disk", users: ["db"] });
 });
 
 test("a reversed group starts in its new order", () => {

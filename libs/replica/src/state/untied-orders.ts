@@ -2,6 +2,7 @@
 import { type Cib, type XmlElement, configurationOf } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import type { HolderLedger } from "./holder-ledger.ts";
+import { keepsAllOrders } from "./order-changes.ts";
 import { type LinkEnd, type OrderLink, orderLinks } from "./order-links.ts";
 import { type ResourceIndex, resourceIndex } from "./resource-index.ts";
 
@@ -41,8 +42,8 @@ const LINKS = new WeakMap<XmlElement, Links>();
 /** Leaves out deleted primitives, whose orders deletions.ts remembers. */
 export function untiedOrders(before: Cib, replica: ChangedState): readonly UntiedOrder[] {
   const { cib, ledger } = replica;
-  if (ledger.holders.size === 0 || configurationOf(before.root) === configurationOf(cib.root))
-    return [];
+  if (ledger.holders.size === 0) return [];
+  if (keepsAllOrders(configurationOf(before.root), configurationOf(cib.root))) return [];
   const [old, now] = [linksIn(before), linksIn(cib)];
   const lost = [...old.byKey].filter(([key]) => !now.byKey.has(key));
   const providers = new Set(lost.flatMap(([, link]) => link.providers.ids));
