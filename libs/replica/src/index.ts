@@ -157,3 +157,4 @@ export { type DoubtfulCopy, doubtfulCopy } from "./state/doubtful-copies.ts";
 export { maintenanceSettings } from "./state/maintenance-settings.ts";
 export { type Rechecks, lastUnwatchedTransition, needsRecheck } from "./state/rechecks.ts";
 export { withHistory } from "./state/status-section.ts";
+export { holderDefinition } from "./state/holder-definitions.ts";

@@ -165,6 +165,21 @@ test("a parameter that is changed and cleaned up in maintenance restarts nothing
   expect(stops.map(({ parameters }) => parameters.size)).toEqual(["1", "0"]);
 });
 
+test("an executor that has lost its store is told the old definition", () => {
+  const site = settled();
+  site.exitCode = ({ task, parameters }) =>
+    task === "monitor" && parameters.size === "1" && site.changes(0).length === 0 ? 7 : null;
+  inMaintenance(site, () => {
+    setSize(site, "db", 1);
+    const { services, disk } = site.node("n1");
+    services.kill("executor");
+    disk.executor.clear();
+    services.start("executor");
+    site.run(3_000);
+  });
+  expect(site.calls.find(({ task }) => task === "stop")?.parameters.size).toBe("0");
+});
+
 test("a parameter that is changed without a cleanup takes effect", () => {
   const site = settled();
   inMaintenance(site, () => setSize(site, "db", 1));

@@ -13,8 +13,8 @@ import {
   isProbe,
   isRejection,
 } from "@quorate/executor";
-import { OCF_EXIT, meansActive, operationDigest } from "@quorate/ocf";
-import type { Command } from "./command.ts";
+import { OCF_EXIT, operationDigest } from "@quorate/ocf";
+import { showsDefinition } from "./holder-definitions.ts";
 import { evidenceOf } from "./holder-evidence.ts";
 import { holdersOf } from "./holder-ledger.ts";
 import type { Replica } from "./replica.ts";
@@ -41,45 +41,30 @@ export function doubtfulCopy(
   return notes.doubtful.get(keyOf(resource, node));
 }
 
-/** Call after every command. `isReconfigured` is true if it has changed the configuration. */
-export function updateDoubtfulCopies(
-  replica: Replica,
-  command: Command,
-  isReconfigured: boolean,
-): void {
+/** Call for every result that was not cancelled, in the order of the calls. */
+export function noteDoubt(replica: Replica, node: NodeName, result: OperationResult): void {
   const { doubtful, proven } = replica.notes;
-  if (command.kind === "results" || command.kind === "joined") {
-    const results = command.kind === "joined" ? command.history : command.results;
-    const counted = results.filter(
-      ({ status, operation }) => status !== "cancelled" && operation.agent.class !== "stonith",
-    );
-    for (const result of counted.toSorted((a, b) => a.callId - b.callId))
-      noteResult(replica, command.node, result);
-    if (command.kind === "results") return;
-  }
-  for (const [key, one] of doubtful) if (isOver(replica, one)) doubtful.delete(key);
-  if (!isReconfigured) return;
-  const { topOf } = resourceIndex(replica);
-  for (const id of proven.keys())
-    if (!topOf.has(id) && !replica.ledger.holders.has(id)) proven.delete(id);
-}
-
-function noteResult(replica: Replica, node: NodeName, result: OperationResult): void {
-  const { doubtful, proven } = replica.notes;
-  const { operation, rc } = result;
+  const { operation } = result;
   const { resource, task, intervalMs } = operation;
   if (intervalMs > 0 || task === "notify") return;
   const [key, primitive] = [keyOf(resource, node), configuredId(resource)];
   const known = proven.get(primitive) ?? [];
-  const isRunning = !isFailure(result) && task !== "stop" && meansActive(rc);
-  // A demotion is called under the held definition, and so proves nothing about its own
-  if (isRunning && task !== "demote" && !known.includes(digestOf(operation)))
-    proven.set(primitive, [digestOf(operation), ...known].slice(0, PROVEN_PER_PRIMITIVE_MAX));
   const isUnproven = (): boolean => !known.includes(digestOf(operation));
+  if (showsDefinition(result) && isUnproven())
+    proven.set(primitive, [digestOf(operation), ...known].slice(0, PROVEN_PER_PRIMITIVE_MAX));
   const doubt = doubtAfter(result, doubtful.get(key), isUnproven);
   const bootId = replica.nodes.get(node)?.bootId ?? null;
   if (doubt === null) doubtful.delete(key);
   else doubtful.set(key, { resource, node, bootId, ...doubt });
+}
+
+/** Call after a command that may have ended holders without a result, or deleted primitives. */
+export function pruneDoubts(replica: Replica): void {
+  const { doubtful, proven } = replica.notes;
+  for (const [key, one] of doubtful) if (isOver(replica, one)) doubtful.delete(key);
+  const { topOf } = resourceIndex(replica);
+  for (const id of proven.keys())
+    if (!topOf.has(id) && !replica.ledger.holders.has(id)) proven.delete(id);
 }
 
 type Doubt = Pick<DoubtfulCopy, "isUnexpected" | "blocks">;

@@ -3,11 +3,13 @@
  * 0.8.0 drops them. So replicas do not compare them, no command's outcome may depend on them, and
  * they need no feature level. Source: docs/internals/interlock.md.
  */
-import { type Cib, configurationOf } from "@quorate/cib";
-import type { ResourceId } from "@quorate/core";
+import type { Cib } from "@quorate/cib";
+import type { NodeName, ResourceId } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
 import type { Command } from "./command.ts";
-import { type DoubtfulCopy, updateDoubtfulCopies } from "./doubtful-copies.ts";
+import { type DoubtfulCopy, noteDoubt, pruneDoubts } from "./doubtful-copies.ts";
 import { type FormerOrder, formerOrdersAfter } from "./former-orders.ts";
+import { type HolderDefinition, noteDefinition, pruneDefinitions } from "./holder-definitions.ts";
 import { type Rechecks, updateRechecks } from "./rechecks.ts";
 import type { Replica } from "./replica.ts";
 
@@ -16,9 +18,23 @@ export interface LedgerNotes {
   readonly rechecks: Rechecks;
   /** By resource and node. */
   readonly doubtful: Map<string, DoubtfulCopy>;
+  /** By resource and node. */
+  readonly definitions: Map<string, HolderDefinition>;
   /** The digests of the last definitions under which each primitive has run, newest first. */
   readonly proven: Map<ResourceId, readonly string[]>;
 }
+
+/** The commands that can end a holder without a result, or delete a primitive. */
+const PRUNING: ReadonlySet<Command["kind"]> = new Set([
+  "view",
+  "joined",
+  "fenceEnded",
+  "fenceConfirmed",
+  "cleanup",
+  "members",
+  "cib",
+  "cibPatch",
+]);
 
 type Entries<V> = readonly (readonly [string, V])[];
 
@@ -28,6 +44,7 @@ export interface StoredNotes {
   readonly recheckedPrimitives: Entries<number>;
   readonly recheckedNodes: Entries<number>;
   readonly doubtful: Entries<DoubtfulCopy>;
+  readonly definitions: Entries<HolderDefinition>;
   readonly proven: Entries<readonly string[]>;
 }
 
@@ -39,6 +56,7 @@ export function restoredNotes(stored: Partial<StoredNotes> = {}): LedgerNotes {
       nodes: new Map(stored.recheckedNodes),
     },
     doubtful: new Map(stored.doubtful),
+    definitions: new Map(stored.definitions),
     proven: new Map(stored.proven),
   };
 }
@@ -47,6 +65,7 @@ export function storedNotes({
   formerOrders,
   rechecks,
   doubtful,
+  definitions,
   proven,
 }: LedgerNotes): StoredNotes {
   return {
@@ -54,14 +73,26 @@ export function storedNotes({
     recheckedPrimitives: [...rechecks.primitives],
     recheckedNodes: [...rechecks.nodes],
     doubtful: [...doubtful],
+    definitions: [...definitions],
     proven: [...proven],
   };
 }
 
 /** Call after every command. `before` is the CIB that the command has found. */
 export function updateNotes(replica: Replica, command: Command, before: Cib): void {
-  const isReconfigured = configurationOf(before.root) !== configurationOf(replica.cib.root);
   replica.notes.formerOrders = formerOrdersAfter(replica, command, before);
   updateRechecks(replica, command, before);
-  updateDoubtfulCopies(replica, command, isReconfigured);
+  if (command.kind === "results") noteResults(replica, command.node, command.results);
+  if (command.kind === "joined") noteResults(replica, command.node, command.history);
+  if (!PRUNING.has(command.kind)) return;
+  pruneDoubts(replica);
+  pruneDefinitions(replica);
+}
+
+function noteResults(replica: Replica, node: NodeName, results: readonly OperationResult[]): void {
+  for (const result of results.toSorted((a, b) => a.callId - b.callId)) {
+    if (result.status === "cancelled" || result.operation.agent.class === "stonith") continue;
+    noteDoubt(replica, node, result);
+    noteDefinition(replica, node, result);
+  }
 }

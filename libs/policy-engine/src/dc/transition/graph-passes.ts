@@ -139,7 +139,10 @@ export const GRAPH_PASSES: readonly GraphPass[] = [
     reason:
       "An executor must know whether the ledger has a holder, and the stop of a rejected or merely " +
       "possible copy must not get its node fenced.",
-    apply: (plan, { replica }) => ({ ...plan, graph: withOperationMarks(plan.graph, replica) }),
+    apply: (plan, { replica, probes }) => ({
+      ...plan,
+      graph: withOperationMarks(plan.graph, replica, (one) => probes.isUnconfirmed(one)),
+    }),
   },
   {
     name: "adopt running operations",

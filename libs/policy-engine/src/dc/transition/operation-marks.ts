@@ -14,14 +14,29 @@ import {
   isRejection,
 } from "@quorate/executor";
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
-import { type Replica, doubtfulCopy, holdersOf } from "@quorate/replica";
+import {
+  type Replica,
+  doubtfulCopy,
+  holderDefinition,
+  holdersOf,
+  resourceHistory,
+} from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
 import { type OperationAction, isOperation } from "../../io/action-to-operation.ts";
 
-export function withOperationMarks(graph: Graph, replica: Replica): Graph {
+export function withOperationMarks(
+  graph: Graph,
+  replica: Replica,
+  isUnconfirmed: (probe: OperationAction) => boolean,
+): Graph {
   const actions = graph.actions.map((action): Action => {
-    const marks = isOperation(action) ? marksOf(action, replica) : null;
-    return marks === null ? action : { ...action, meta: { ...action.meta, ...marks } };
+    if (!isOperation(action)) return action;
+    const marks = marksOf(action, replica);
+    if (marks === null) return action;
+    const marked = { ...action, meta: { ...action.meta, ...marks } };
+    return isProbe(action) && !isUnconfirmed(action)
+      ? underHeldDefinition(marked, replica)
+      : marked;
   });
   return { ...graph, actions };
 }
@@ -42,6 +57,14 @@ export function withMarksApplied(result: OperationResult, isPromoted: boolean): 
   // The probe replaces the record of the promotion, and the copy still needs its demotion
   const keepsRole = isPromoted && rc !== OCF_EXIT.possiblyRunning;
   return keepsRole ? recoded(result, OCF_EXIT.promotedFailed) : result;
+}
+
+/** An executor that has no history of a holder has lost its store, and knows no definition. */
+function underHeldDefinition(probe: OperationAction, replica: Replica): Action {
+  const held = holderDefinition(replica, probe);
+  if (held === undefined || resourceHistory(replica.cib, probe.node, probe.resource) !== null)
+    return probe;
+  return { ...probe, agent: held.agent, parameters: held.parameters };
 }
 
 function marksOf(action: OperationAction, replica: Replica): Record<string, string> | null {

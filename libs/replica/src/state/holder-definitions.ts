@@ -1,0 +1,60 @@
+/**
+ * The definition under which each holder was last found running. The executor has the complete
+ * list; this one serves if the node has lost its store without a reboot. It contains secrets, and no
+ * client may read it.
+ */
+import type { BootId, NodeName, ResourceId } from "@quorate/core";
+import { type Operation, type OperationResult, isFailure } from "@quorate/executor";
+import { meansActive } from "@quorate/ocf";
+import { evidenceOf } from "./holder-evidence.ts";
+import { holdersOf } from "./holder-ledger.ts";
+import type { Replica } from "./replica.ts";
+
+export interface HolderDefinition extends Pick<Operation, "agent" | "parameters"> {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly bootId: BootId | null;
+}
+
+/** A demotion is called under the held definition, and so shows nothing about its own. */
+const SHOWING: ReadonlySet<string> = new Set([
+  "start",
+  "monitor",
+  "migrate_from",
+  "reload",
+  "reload-agent",
+]);
+
+export function holderDefinition(
+  replica: Replica,
+  { resource, node }: Pick<HolderDefinition, "resource" | "node">,
+): HolderDefinition | undefined {
+  const known = replica.notes.definitions.get(`${resource} ${node}`);
+  return known !== undefined && isHeld(replica, known) ? known : undefined;
+}
+
+/** True if the result shows that the resource runs under the definition of its operation. */
+export function showsDefinition(result: OperationResult): boolean {
+  const { task, intervalMs } = result.operation;
+  return intervalMs === 0 && SHOWING.has(task) && !isFailure(result) && meansActive(result.rc);
+}
+
+export function noteDefinition(replica: Replica, node: NodeName, result: OperationResult): void {
+  const { resource, agent, parameters } = result.operation;
+  const { definitions } = replica.notes;
+  const bootId = replica.nodes.get(node)?.bootId ?? null;
+  if (evidenceOf(result) === "stopped") definitions.delete(`${resource} ${node}`);
+  else if (showsDefinition(result))
+    definitions.set(`${resource} ${node}`, { resource, node, bootId, agent, parameters });
+}
+
+/** Call after a command that may have ended holders without a result. */
+export function pruneDefinitions(replica: Replica): void {
+  const { definitions } = replica.notes;
+  for (const [key, one] of definitions) if (!isHeld(replica, one)) definitions.delete(key);
+}
+
+function isHeld({ nodes, ledger }: Replica, { resource, node, bootId }: HolderDefinition): boolean {
+  const isSameBoot = nodes.get(node)?.bootId === bootId;
+  return isSameBoot && holdersOf(ledger, resource).some((one) => one.node === node);
+}
