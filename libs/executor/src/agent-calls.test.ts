@@ -87,6 +87,24 @@ test.each([
     0,
     "",
   ],
+  [
+    "a confirmation ends a definition that keeps failing",
+    "a?",
+    "monitor b",
+    {},
+    "monitor b=7,monitor a=1",
+    7,
+    "",
+  ],
+  [
+    "the failed stop of a failed start's definition blocks",
+    "b a?",
+    "stop b",
+    {},
+    "stop b=0,stop a=1",
+    201,
+    "a?",
+  ],
   ["a reload replaces the definition", "a", "reload-agent b", {}, "reload-agent b=0", 0, "b"],
 ])("%s", (_name, before, text, meta, script, rc, after) => {
   const answers = script.split(",").map((one) => one.split("="));
@@ -101,6 +119,7 @@ test("every sequence of operations on three directories", () => {
   const paths = ["a", "b", "c"];
   const operations = paths.flatMap((path) => [
     ...["start", "stop", "monitor"].map((task) => operationOf(task, path)),
+    operationOf("start", path, {}),
     operationOf("monitor", path, RECHECK),
   ]);
   // A failure may follow the work. A rejection does none, and concerns only an unused directory
@@ -131,7 +150,7 @@ test("every sequence of operations on three directories", () => {
         const next = { mounts: [...mounts].toSorted(), held };
         states.set(JSON.stringify(next), next);
       }
-  expect(states.size).toBeGreaterThan(100);
+  expect([...states.values()].some(({ mounts }) => mounts.length === paths.length)).toBe(true);
 });
 
 test("the definitions are rebuilt from the history of an older release", () => {
@@ -147,4 +166,9 @@ test("the definitions are rebuilt from the history of an older release", () => {
   expect(new DefinitionTracker(results).of("r")).toEqual(heldOf("a"));
   const stored = [...results, { ...results[1], callId: 2, held: heldOf("c b") }];
   expect(new DefinitionTracker(stored).of("r")).toEqual(heldOf("c b"));
+});
+
+test("a start beside a copy under another definition fails without a call", () => {
+  const done = run(operationOf("start", "b"), heldOf("a"), () => 0);
+  expect([done.calls, done.outcome.rc, done.held]).toEqual([[], 1, heldOf("a")]);
 });

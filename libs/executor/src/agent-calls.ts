@@ -1,6 +1,7 @@
 /**
  * Turns one operation into calls of its agent, so that a probe or stop covers every definition
- * under which the resource may be active. Nearly always there is one call.
+ * under which the resource may be active. Nearly always there is one call. A start beside a
+ * copy under another definition has none, and fails.
  * Source: docs/internals/interlock.md.
  */
 import { OCF_EXIT } from "@quorate/ocf";
@@ -16,6 +17,7 @@ import {
   isStopped,
 } from "./held-definitions.ts";
 import { isProbe } from "./history.ts";
+import { onFailOf } from "./lasting-failure.ts";
 import { RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
 import type { Operation } from "./types.ts";
 
@@ -37,7 +39,15 @@ interface Answer {
 export function* agentCalls(operation: Operation, held: Held): AgentCalls {
   if (operation.agent.class === "stonith") return { outcome: yield operation, held };
   if (isProbe(operation)) return yield* probe(operation, held);
-  if (operation.task === "stop") return yield* stop(operation, held);
+  if (operation.task === "stop") {
+    const stopped = yield* stop(operation, held);
+    // The ledger ends the holder too
+    return onFailOf(operation) === "ignore" ? { ...stopped, held: [] } : stopped;
+  }
+  if (operation.task === "start" && hasHolder(operation) && runsAsOther(held, operation)) {
+    const exitReason = "it may still run under its previous definition";
+    return { outcome: { status: "done", rc: OCF_EXIT.error, exitReason }, held };
+  }
   const isHeld = operation.task === "demote" && held[0]?.state === "found";
   const outcome = yield isHeld ? under(operation, held[0]!) : operation;
   return { outcome, held: heldAfter(held, operation, outcome) };
@@ -60,23 +70,25 @@ function* probe(operation: Operation, before: Held): AgentCalls {
     all.reduceRight((list, { call, outcome }) => heldAfter(list, call, outcome), held);
   const found = answers.find(({ outcome }) => isRunning(outcome));
   if (found !== undefined) {
-    // A definition that was found stopped may have left something for the next stop
-    const held = after(
-      before,
-      answers.filter(({ outcome }) => !isStopped(outcome)),
-    );
+    // The other answers change nothing: a definition that is stopped may have left something behind
+    const running = answers.filter(({ outcome }) => isRunning(outcome));
+    const held = after(before, running);
     return {
       outcome: found.outcome,
       held,
       ...(found.call !== operation && { foundAs: found.call }),
     };
   }
-  const failure = answers.find(({ outcome }) => !isStopped(outcome) && !cannotCall(outcome));
-  if (failure !== undefined) return { outcome: failure.outcome, held: after(before, answers) };
+  // Without a holder in the ledger, an administrator has confirmed that the others are stopped
+  const isRelevant = ({ call, outcome }: Answer): boolean =>
+    call === operation || hasHolder(operation) || outcome.status === "timeout";
   const held = after(before, answers);
-  // Without a holder in the ledger, an administrator has confirmed the stop
-  const unknown = answers.find(({ call }) =>
-    call === operation ? false : hasHolder(operation) && mayRun(held, call),
+  const failure = answers
+    .filter(isRelevant)
+    .find(({ outcome }) => !isStopped(outcome) && !cannotCall(outcome));
+  if (failure !== undefined) return { outcome: failure.outcome, held };
+  const unknown = answers.find(
+    ({ call }) => call !== operation && hasHolder(operation) && mayRun(held, call),
   );
   const own = answers.find(({ call }) => call === operation)!.outcome;
   if (!isStopped(own)) return { outcome: own, held };
@@ -106,17 +118,21 @@ function* stop(operation: Operation, before: Held): AgentCalls {
   let held = before;
   let success: RunOutcome | null = null;
   const uncallable: Answer[] = [];
+  const hasStoppedCopy = (): boolean => before[0]?.state === "found" && !mayRun(held, before[0]);
   for (const definition of hasCopy ? before : distinct([...before, operation])) {
     const call = under(operation, definition);
     const outcome = yield call;
     held = heldAfter(held, call, outcome);
     if (hasSucceeded(outcome)) success = outcome;
     else if (cannotCall(outcome)) uncallable.push({ call, outcome });
-    else return { outcome, held };
+    else
+      return {
+        outcome: hasStoppedCopy() && isOnlyPossible(held) ? blocked(outcome) : outcome,
+        held,
+      };
   }
-  const hasStoppedCopy = before[0]?.state === "found" && !mayRun(held, before[0]);
   const left = uncallable.find(({ call }) => mayRun(held, call));
-  if (success !== null && (left === undefined || hasStoppedCopy))
+  if (success !== null && (left === undefined || hasStoppedCopy()))
     return { outcome: success, held: [] };
   const failure = { outcome: (left ?? uncallable.at(-1)!).outcome, held };
   if (left === undefined || before.some((one) => isSameDefinition(one, operation))) return failure;
@@ -125,6 +141,20 @@ function* stop(operation: Operation, before: Held): AgentCalls {
   if (!isRunning(yield check)) return failure;
   const outcome = yield operation;
   return { outcome, held: hasSucceeded(outcome) ? [] : held };
+}
+
+function runsAsOther(held: Held, definition: Definition): boolean {
+  return !mayRun(held, definition) && held.some(({ state }) => state !== "rejected");
+}
+
+function isOnlyPossible(held: Held): boolean {
+  return held.every(({ state }) => state !== "found");
+}
+
+/** The copy itself has stopped, and the failure may be no more than a typo in a failed start. */
+function blocked(outcome: RunOutcome): RunOutcome {
+  const exitReason = withReason("its stop has failed under an earlier definition", outcome);
+  return { status: "done", rc: OCF_EXIT.stopBlocked, exitReason };
 }
 
 function under(operation: Operation, { agent, parameters }: Definition): Operation {

@@ -10,6 +10,9 @@ import type { Run } from "./resource-queues.ts";
 import type { StoredResult } from "./store-records.ts";
 import type { Operation, OperationResult } from "./types.ts";
 
+/** The next call of the agent, or the outcome of the attempt. */
+export type AttemptStep = { readonly call: Operation } | { readonly outcome: RunOutcome };
+
 export class DefinitionTracker {
   readonly #held = new Map<ResourceId, Held>();
   readonly #calls = new WeakMap<Run, AgentCalls>();
@@ -26,18 +29,21 @@ export class DefinitionTracker {
     return this.#held.get(resource) ?? [];
   }
 
-  /** Begins an attempt of the run, and returns its first call. */
-  begin(run: Run, operation: Operation): Operation {
-    if (operation.intervalMs > 0) return operation;
+  /** Begins an attempt of the run. */
+  begin(run: Run, operation: Operation): AttemptStep {
+    if (operation.intervalMs > 0) return { call: operation };
     const calls = agentCalls(operation, this.of(operation.resource));
     this.#calls.set(run, calls);
-    return calls.next().value as Operation;
+    return this.#follow(run, calls.next());
   }
 
-  /** Call when an agent has exited. Returns the next call, or the outcome of the attempt. */
-  afterAgent(run: Run, outcome: RunOutcome): { call: Operation } | { outcome: RunOutcome } {
-    const next = run.cancelled ? undefined : this.#calls.get(run)?.next(outcome);
-    if (next === undefined) return { outcome };
+  /** Call when an agent has exited. */
+  afterAgent(run: Run, outcome: RunOutcome): AttemptStep {
+    const calls = run.cancelled ? undefined : this.#calls.get(run);
+    return calls === undefined ? { outcome } : this.#follow(run, calls.next(outcome));
+  }
+
+  #follow(run: Run, next: ReturnType<AgentCalls["next"]>): AttemptStep {
     if (next.done !== true) return { call: next.value };
     this.#calls.delete(run);
     this.#set(run.operation.resource, next.value.held);

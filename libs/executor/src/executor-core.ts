@@ -603,8 +603,11 @@ class Core implements ExecutorCore {
 
   #advance(run: Run, next: NextStep, lingering: boolean, time: Time): void {
     if (next.kind === "wait") return;
-    if (next.kind === "spawn")
-      return this.#spawnAgain(run, this.#definitions.begin(run, next.operation), time);
+    if (next.kind === "spawn") {
+      const step = this.#definitions.begin(run, next.operation);
+      if ("call" in step) return this.#spawnAgain(run, step.call, time);
+      return this.#finish(run, step.outcome, false, time);
+    }
     if (next.kind === "cancel") run.cancelled = true;
     this.#finish(run, next.outcome, lingering, time);
   }
@@ -810,7 +813,9 @@ class Core implements ExecutorCore {
     const isRecorded = repeat && this.#flights.covering(operation) !== null;
     if (!isRecorded) this.#persist([this.#flights.put(this.#flight(run)), ...ended]);
     if (operation.task === "stop") this.#recoveries.onStop(operation, time.nowMs);
-    this.#spawn(run, this.#definitions.begin(run, operation), active, time);
+    const step = this.#definitions.begin(run, operation);
+    if ("call" in step) this.#spawn(run, step.call, active, time);
+    else this.#finish(run, step.outcome, false, time);
   }
 
   #spawn({ callId }: Run, operation: Operation, active: boolean, time: Time): void {

@@ -2,7 +2,7 @@
 import { AT_THRESHOLD_META, LAST_NODE_META } from "./lasting-failure.ts";
 import type { Operation } from "./types.ts";
 
-/** On a probe: the ledger has a holder on this node. */
+/** On a probe or start: the ledger has a holder on this node. */
 export const HOLDER_META = "quorate_holder";
 /**
  * On a probe that follows maintenance. The value is the timeout, in ms, of the stop that a former

@@ -121,7 +121,7 @@ export const OF_DC = {
       "a copy may run beside the confirmed one, and cannot be stopped; critical if that prevents a recovery",
     summary: "{cause}. Until that is ruled out, it is not moved or recovered",
     remedy:
-      "Make sure that it is stopped there, then run `quorate resource confirm-stopped {resource} --node {node}`",
+      "Stop it there by hand, and repair the agent's fault: see `{command}`. Then run `quorate resource cleanup {resource} --node {node}`",
     command: "quorate resource log {resource}",
     delayMs: 0,
     blocksWork: true,

@@ -3,7 +3,7 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import type { Action } from "@quorate/transition";
 import { groupedBy } from "./model/group-by.ts";
 import { displayId } from "./model/resource.ts";
-import { unplannedStop } from "./report/graph.ts";
+import { unplannedAction } from "./report/graph.ts";
 import { workingStateOf } from "./report/working-state.ts";
 import type { Decision } from "./types.ts";
 
@@ -13,14 +13,14 @@ export interface UnplannedStop {
   readonly isManaged: boolean;
 }
 
-/** The returned function takes the id that the resource's actions have. */
+/** The returned function takes the id that the resource's actions have, and may name another task. */
 export function unplannedStops(
   decision: Decision,
-): (resource: ResourceId, node: NodeName) => UnplannedStop | null {
+): (resource: ResourceId, node: NodeName, task?: string) => UnplannedStop | null {
   const cluster = workingStateOf(decision);
   const primitives = cluster.allResources.filter(({ kind }) => kind === "primitive");
   const byId = groupedBy(primitives, displayId);
-  return (id, name) => {
+  return (id, name, task = "stop") => {
     const node = cluster.nodes.find((one) => one.name === name);
     const instances = byId.get(id) ?? [];
     if (node === undefined || instances.length === 0) return null;
@@ -29,6 +29,6 @@ export function unplannedStops(
       instances.find(({ runningOn }) => runningOn.length === 0) ??
       instances[0]!;
     const isManaged = !node.maintenance && (resource.managed || resource.amended === "pin");
-    return { action: unplannedStop(cluster, resource, node), isManaged };
+    return { action: unplannedAction(cluster, { resource, node, task }), isManaged };
   };
 }

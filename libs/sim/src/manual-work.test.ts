@@ -1,6 +1,7 @@
 /** Tests the end of maintenance, changed definitions and mistyped values. */
 import { planTransition, schedulerInput } from "@quorate/policy-engine";
-import { describe, expect, test } from "vitest";
+import { KnownLevels } from "@quorate/replica";
+import { describe, expect, onTestFinished, test } from "vitest";
 import {
   clone,
   group,
@@ -335,5 +336,109 @@ describe("a rejected definition", () => {
     site.meta("db", { "target-role": "Started" });
     site.need("the fencing", () => site.offs.length > 0, 20_000);
     expect(site.offs).toEqual(["n1"]);
+  });
+});
+
+describe("a corrected value is probed on every node", () => {
+  const mistyped = (site, rc) => {
+    site.exitCode = ({ parameters }) => (parameters.size === "5m" ? rc : null);
+    setSize(site, "db", "5m");
+  };
+
+  test("after it was mistyped in maintenance", () => {
+    const site = settled();
+    inMaintenance(site, () => mistyped(site, 6));
+    setSize(site, "db", 5);
+    site.attribute("n1", "standby", "on");
+    site.run(10_000);
+    expect([site.on("db").length, site.on("db").includes("n1"), site.offs]).toEqual([1, false, []]);
+  });
+
+  test("and a probe that has failed under the typo costs no later stop", () => {
+    const site = settled();
+    inMaintenance(site, () => {
+      mistyped(site, 1);
+      site.cleanup("db", "n1");
+      site.run(2_000);
+      setSize(site, "db", 0);
+    });
+    site.meta("db", { "target-role": "Stopped" });
+    site.run(5_000);
+    expect([site.changes(0), site.offs]).toEqual([["stop db@n1"], []]);
+  });
+});
+
+test("a changed resource on a node before 0.8.0 is restarted without a probe", () => {
+  const site = settled({ ...DB, world: { featureLevel: 8 } });
+  site.lead(site.node("n2"));
+  const { of } = KnownLevels.prototype;
+  onTestFinished(() => void (KnownLevels.prototype.of = of));
+  KnownLevels.prototype.of = () => 8;
+  inMaintenance(site, () => setSize(site, "db", 1));
+  expect(
+    site.calls
+      .filter(isProbe)
+      .map(({ node }) => node)
+      .toSorted(),
+  ).toEqual(["n2", "n3"]);
+  expect(site.changes(0)).toEqual(["stop db@n1", "start db@n1"]);
+});
+
+test("a maintenance does not lift a block", () => {
+  const stop = '<op id="db-s" name="stop" interval="0" on-fail="block"/>';
+  const site = settled({ ...DB, resources: primitive("db", {}, stop) });
+  site.exitCode = ({ task }) => (task === "stop" ? 1 : null);
+  site.modify("constraints", prefer("db", "n2", "INFINITY"));
+  site.run(3_000);
+  site.node("n1").agents.lose("db");
+  inMaintenance(site, () => {});
+  expect(site.changes(0)).toEqual(["stop db@n1"]);
+});
+
+test("no replica is promoted beside an instance that cannot be probed after a switchover", () => {
+  const site = settled({ resources: promotable("db") });
+  const [old] = site.on("db", "promoted");
+  const next = site.on("db").find((node) => node !== old);
+  inMaintenance(site, () => {
+    site.node(old).agents.promoted.delete("db");
+    site.node(next).agents.promoted.add("db");
+    site.exitCode = ({ node }) => (node === next ? 5 : null);
+  });
+  expect(site.on("db", "promoted")).toEqual([next]);
+});
+
+describe("the confirmed copy is not restarted", () => {
+  const broken = ({ node }) => (node === "n3" ? 1 : null);
+  const onN1 = (site) => site.changes(0).filter((one) => one.endsWith("@n1"));
+
+  test("if the node of a possible one is lost", () => {
+    const site = settled();
+    inMaintenance(site, () => (site.exitCode = broken));
+    site.node("n3").powerOff();
+    site.exitCode = () => null;
+    site.run(30_000);
+    expect([onN1(site), site.offs]).toEqual([[], ["n3"]]);
+  });
+
+  test("if a phantom's stop fails after a cleanup, which fences as before", () => {
+    const site = settled();
+    site.exitCode = (call) => (site.offs.length === 0 ? broken(call) : null);
+    site.cleanup("db");
+    site.run(30_000);
+    expect([onN1(site), site.offs]).toEqual([[], ["n3"]]);
+  });
+
+  test("and no node is fenced, if a stop is confirmed while the agent keeps failing", () => {
+    const site = settled();
+    inMaintenance(site, () => (site.exitCode = broken));
+    site.send({
+      kind: "cleanup",
+      resource: "db",
+      node: "n3",
+      deletesHistory: true,
+      confirmsStop: true,
+    });
+    site.run(20_000);
+    expect([onN1(site), site.offs]).toEqual([[], []]);
   });
 });

@@ -9,7 +9,13 @@
  * fencing/. Source: docs/architecture.md; decisions "Authority" and "Recovery".
  */
 import { CLUSTER_STOP_DOCUMENT, type Cib, type DcWork } from "@quorate/cib";
-import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
+import {
+  type LogIndex,
+  MANUAL_WORK_LEVEL,
+  type MonotonicMs,
+  type NodeName,
+  type Time,
+} from "@quorate/core";
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
@@ -43,6 +49,7 @@ import { CrashLoops } from "./view/crash-loops.ts";
 import { Readmission } from "./view/readmission.ts";
 import { SchedulerTrigger } from "./transition/scheduler-trigger.ts";
 import { isClusterStopped } from "../state-queries/stopped-cluster.ts";
+import { withOlderExecutors } from "../state-queries/with-rechecks.ts";
 import { isProblemNote } from "../problems/store-problems-in-attributes.ts";
 import { isPrivateNote } from "../state-queries/private-attributes.ts";
 import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";
@@ -517,7 +524,11 @@ export class Dc {
       return;
     if (clusterStop.isGathering(report, time.nowMs)) return;
     const transition = this.#transitions.nextTransition;
-    const input = leading.dampening.asBefore(this.#transitions.schedulerInput(time));
+    const older = [...this.#replica.nodes.keys()].filter(
+      (node) => !this.#isUpgraded(node, MANUAL_WORK_LEVEL),
+    );
+    const known = withOlderExecutors(this.#transitions.schedulerInput(time), older);
+    const input = leading.dampening.asBefore(known);
     const cib = leading.failureDates.corrected(input, this.#replica.nodes.keys(), time);
     schedulerTrigger.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
   }

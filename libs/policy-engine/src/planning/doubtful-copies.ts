@@ -4,7 +4,8 @@
  */
 import { type Cib, RECHECK_ATTRIBUTE, type XmlElement } from "@quorate/cib";
 import { CONFIRMS_META, RECHECK_META, isProbe } from "@quorate/executor";
-import { type Refusal, gainOf, usesOf } from "@quorate/interlock";
+import { groupBy } from "@quorate/health";
+import { type PossibleCopy, type Refusal, gainOf, usesOf } from "@quorate/interlock";
 import { operationDigest } from "@quorate/ocf";
 import { configuredId, resourceHistory } from "@quorate/replica";
 import { type Amendment, type Decision, unplannedStops } from "@quorate/scheduler";
@@ -27,7 +28,7 @@ export function withStopsDeferred(
   if (!listed.some(needsStop)) return listed;
   const { graph, state } = decision;
   const stopOf = unplannedStops(decision);
-  const gaining = new Set(graph.actions.filter(isOperation).map((one) => gainOf(one)?.resource));
+  const gaining = new Set(gainsIn(graph).map(({ resource }) => resource));
   const hasUser = ({ resource, node }: ListedCopy): boolean =>
     usesOf(configuration, configuredId(resource)).some(({ role, users }) =>
       state.resources.some(
@@ -60,9 +61,10 @@ export function holdsBeside(
   doubts: readonly Pick<ListedCopy, "resource" | "node">[],
   hasRoom: (primitive: string) => boolean,
 ): readonly Amendment[] {
-  const gains = graph.actions.filter(isOperation).flatMap((action) => gainOf(action) ?? []);
+  if (doubts.length === 0) return [];
+  const gains = groupBy(gainsIn(graph), ({ resource }) => resource);
   return doubts.flatMap(({ resource, node }): Amendment[] => {
-    const own = gains.filter((gain) => gain.resource === resource);
+    const own = gains.get(resource) ?? [];
     const reason = `it may also run on ${node}`;
     const ban = { kind: "ban", resource, node, reason } as const;
     if (own.length === 0) return [];
@@ -80,16 +82,42 @@ export function holdsBeside(
   });
 }
 
+/** An instance that no probe has seen since a maintenance may have been promoted by hand. */
+export function bansBesideUnseen(
+  { graph }: Decision,
+  unconfirmed: readonly Refusal[],
+  cib: Cib,
+): readonly Amendment[] {
+  const unseen = unconfirmed.filter(
+    ({ resource, node }) =>
+      resourceHistory(cib, node, resource)?.attributes[RECHECK_ATTRIBUTE] !== undefined,
+  );
+  const promotions =
+    unseen.length === 0 ? [] : gainsIn(graph).filter(({ role }) => role === "promoted");
+  return promotions.flatMap(({ resource, node }): Amendment[] => {
+    const other = unseen.find((one) => configuredId(one.resource) === configuredId(resource));
+    if (other === undefined) return [];
+    return [
+      { kind: "ban-promotion", resource, node, reason: `it may be promoted on ${other.node}` },
+    ];
+  });
+}
+
+function gainsIn({ actions }: Graph): readonly PossibleCopy[] {
+  return actions.filter(isOperation).flatMap((action) => gainOf(action) ?? []);
+}
+
 /** Turns the probe of each hidden copy into its stop, which the resource's other changes await. */
 export function withStopsOfHidden(decision: Decision, listed: readonly ListedCopy[]): Graph {
   const { graph } = decision;
-  const due = listed.filter(({ isHidden, needs }) => isHidden && needs !== "probe");
-  if (due.length === 0) return graph;
+  const hidden = listed.filter(({ isHidden, needs }) => isHidden && needs !== "probe");
+  const due = new Map(hidden.map((one) => [`${one.resource} ${one.node}`, one]));
+  if (due.size === 0) return graph;
   const stopOf = unplannedStops(decision);
   const replaced = new Map<number, Action>();
   for (const probe of graph.actions.filter(isOperation).filter(isProbe)) {
     const { id, resource, node, after } = probe;
-    const copy = due.find((one) => one.resource === resource && one.node === node);
+    const copy = due.get(`${resource} ${node}`);
     if (copy === undefined) continue;
     const stop = copy.needs === "stop" ? stopOf(resource, node) : null;
     const skipped = { ...probe, kind: "pseudo", task: "skipped" } as const;
@@ -99,27 +127,28 @@ export function withStopsOfHidden(decision: Decision, listed: readonly ListedCop
   const actions = graph.actions.map(
     (one) => replaced.get(one.id) ?? { ...one, after: one.after.filter((id) => !replaced.has(id)) },
   );
-  const changes = graph.actions
-    .filter(isOperation)
-    .filter((one) => isLowering(one) || gainOf(one) !== null);
+  const changes = groupBy(
+    graph.actions.filter(isOperation).filter((one) => isLowering(one) || gainOf(one) !== null),
+    ({ resource }) => resource,
+  );
   const edges = [...replaced.values()].flatMap((stop) =>
-    changes
-      .filter(({ resource }) => resource === stop.resource)
-      .map(({ id }) => ({ first: stop.id, next: id })),
+    (changes.get(stop.resource!) ?? []).map(({ id }) => ({ first: stop.id, next: id })),
   );
   return withEdges({ ...graph, actions }, edges).graph;
 }
 
-/** Deletes the history of each blocked stop whose parameters have changed, so that a probe follows. */
+/** Deletes the history of each rejected call whose parameters have changed, so that a probe follows. */
 export function withCorrectionsProbed(decision: Decision, listed: readonly ListedCopy[]): Graph {
   const { graph } = decision;
-  const blocked = listed.filter(({ blockedDigest }) => blockedDigest !== undefined);
+  const blocked = listed.filter(({ rejected }) => rejected !== undefined);
   if (blocked.length === 0) return graph;
   const stopOf = unplannedStops(decision);
   const deletions = blocked
-    .flatMap(({ resource, node, blockedDigest }) => {
-      const stop = stopOf(resource, node)?.action;
-      return stop === undefined || operationDigest(stop.parameters) === blockedDigest ? [] : stop;
+    .flatMap(({ resource, node, rejected }) => {
+      const stop = stopOf(resource, node, rejected!.task)?.action;
+      return stop === undefined || operationDigest(stop.parameters) === rejected!.digest
+        ? []
+        : stop;
     })
     .map((stop, at): Action => ({
       ...stop,
@@ -130,7 +159,7 @@ export function withCorrectionsProbed(decision: Decision, listed: readonly Liste
       parameters: {},
       meta: {},
       agent: null,
-      reason: "the definition has changed since its stop was blocked",
+      reason: "the definition has changed since the agent rejected it",
     }));
   return { ...graph, actions: [...graph.actions, ...deletions] };
 }

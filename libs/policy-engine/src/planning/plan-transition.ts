@@ -10,6 +10,7 @@ import { type Amendment, type Decision, schedule } from "@quorate/scheduler";
 import { isAtSystemShutdown } from "../state-queries/leave-request.ts";
 import { listedCopies } from "../state-queries/possible-copies.ts";
 import {
+  bansBesideUnseen,
   holdsBeside,
   refusalOfDoubt,
   withCorrectionsProbed,
@@ -61,7 +62,10 @@ export function planTransition(
     ];
     const scheduled =
       amendments.length === 0 ? original : schedule(cib, nowMs, ranked, { amendments });
-    const kept = holdsBeside(scheduled, unresolved, hasRoom)
+    const kept = [
+      ...holdsBeside(scheduled, unresolved, hasRoom),
+      ...bansBesideUnseen(scheduled, unconfirmed, cib),
+    ]
       .filter((one) => one.kind !== "pin" || mayHold(one.node))
       .filter((one) => !holds.has(`${one.kind} ${keyOf(one)}`));
     for (const one of kept) holds.set(`${one.kind} ${keyOf(one)}`, one);

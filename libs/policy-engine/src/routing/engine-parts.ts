@@ -133,8 +133,8 @@ export class EngineParts {
       stores,
       liveness,
       distrusted: (target) => twoNode.distrusted(target),
-      isUpgraded: (node) =>
-        node === config.node || (this.levels.of(node) ?? replica.featureLevel) >= POWER_ON_LEVEL,
+      isUpgraded: (node, level = POWER_ON_LEVEL) =>
+        node === config.node || (this.levels.of(node) ?? replica.featureLevel) >= level,
     });
     this.fenceDrills = new FenceDrills({
       ...shared,

@@ -13,6 +13,8 @@ import {
   withAttribute,
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
+import { isFencingEnabled } from "@quorate/fencing-gateway";
+import { groupBy } from "@quorate/health";
 import { limitOf } from "@quorate/interlock";
 import { OCF_EXIT } from "@quorate/ocf";
 import {
@@ -20,12 +22,16 @@ import {
   type Replica,
   asUnverified,
   changeNodeState,
-  changeResourceHistory,
+  FENCE_REQUEST,
+  historyOf,
+  isLost,
+  transientAttributes,
+  withHistory,
+  withTransientAttributes,
   configuredId,
   doubtfulCopy,
   holdersOf,
   isActive,
-  nodeState,
   resourceHistory,
 } from "@quorate/replica";
 
@@ -38,29 +44,39 @@ export interface Place {
 
 /** A copy in doubt, as the scheduler's input lists it. */
 export interface ListedCopy extends Place {
-  /** What it needs next. `nothing`: the cluster has no means to end the doubt. */
-  readonly needs: "probe" | "stop" | "nothing";
+  /**
+   * What ends the doubt. `fencing`: its node is lost. `nothing`: the cluster has no means, unless a
+   * failed stop gets the node fenced.
+   */
+  readonly needs: "probe" | "stop" | "fencing" | "nothing";
   /** True if the input shows it as stopped. */
   readonly isHidden: boolean;
   /** Describes its last failure. */
   readonly detail: string;
-  /** The digest of the parameters whose stop is blocked. */
-  readonly blockedDigest?: string;
+  /** The call that a change of the parameters may correct, with the digest of its parameters. */
+  readonly rejected?: { readonly task: string; readonly digest: string };
+  /** True if its stop has failed, and the node is to be fenced for that. */
+  readonly isFatal?: true;
 }
 
 const LIST = "quorate-doubtful";
+const STATE_CODES: ReadonlySet<number> = new Set([
+  OCF_EXIT.ok,
+  OCF_EXIT.notRunning,
+  OCF_EXIT.promoted,
+]);
 const BLOCKING_CODES: ReadonlySet<number> = new Set([OCF_EXIT.stopBlocked, OCF_EXIT.neverRun]);
 
 export function withPossibleCopies(cib: Cib, replica: CopyState): Cib {
-  return [...replica.notes.doubtful.values()].reduce((input, copy) => {
+  const listed = [...replica.notes.doubtful.values()].flatMap((copy) => {
     const history = resourceHistory(cib, copy.node, copy.resource);
-    const listed = history === null ? null : assess(copy, history, replica);
-    if (listed === null) return input;
-    const isHidden = isOutweighed(cib, copy, replica, (one) => isDoubtful(replica, one));
-    return isHidden || listed.blockedDigest !== undefined
-      ? withListed(input, { ...listed, isHidden })
-      : input;
-  }, cib);
+    const found = history === null ? null : assess(cib, copy, history, replica);
+    if (found === null) return [];
+    const isHidden =
+      found.isHidden && isOutweighed(cib, copy, replica, (one) => isDoubtful(replica, one));
+    return isHidden || found.rejected !== undefined ? { ...found, isHidden } : [];
+  });
+  return withListed(cib, listed);
 }
 
 /** Hides the holders whose probes prove nothing, if they cannot all run beside the confirmed copies. */
@@ -69,54 +85,61 @@ export function withoutOutweighed(
   unconfirmed: readonly Place[],
   replica: CopyState,
 ): Cib {
-  const isInDoubt = (place: Place): boolean =>
-    isDoubtful(replica, place) || unconfirmed.some((one) => isSame(one, place));
+  const keys = new Set(unconfirmed.map(keyOf));
+  const isInDoubt = (place: Place): boolean => isDoubtful(replica, place) || keys.has(keyOf(place));
   const detail = "its agent there cannot check that";
-  return unconfirmed
+  const listed = unconfirmed
     .filter((one) => isOutweighed(cib, { ...one, isUnexpected: false }, replica, isInDoubt))
-    .reduce(
-      (input, { resource, node }) =>
-        withListed(input, { resource, node, needs: "probe", isHidden: true, detail }),
-      cib,
+    .map(
+      ({ resource, node }) => ({ resource, node, needs: "probe", isHidden: true, detail }) as const,
     );
+  return withListed(cib, listed);
 }
 
 export function listedCopies({ root }: Cib): readonly ListedCopy[] {
   return (child(root, "status")?.children ?? []).flatMap(listOf);
 }
 
-export function isHidden(cib: Cib, place: Place): boolean {
-  const state = nodeState(cib, place.node);
-  return state !== null && listOf(state).some((one) => one.isHidden && isSame(one, place));
+/** Returns a test for the copies that the input shows as stopped. */
+export function hiddenIn(cib: Cib): (place: Place) => boolean {
+  const keys = new Set(listedCopies(cib).flatMap((one) => (one.isHidden ? keyOf(one) : [])));
+  return (place) => keys.has(keyOf(place));
 }
 
-/** Returns null if the stop has failed in a way that the scheduler must answer, as by fencing. */
+/** In the result, `isHidden` says whether the copy may be hidden. */
 function assess(
-  { resource, node }: DoubtfulCopy,
+  cib: Cib,
+  { resource, node, isFatal }: DoubtfulCopy,
   history: XmlElement,
   { nodes }: CopyState,
-): Omit<ListedCopy, "isHidden"> | null {
-  const condition = nodes.get(node)?.condition;
-  if (condition !== "member" && condition !== "left") return null;
+): ListedCopy | null {
   const [last] = history.children
     .filter(({ attributes }) => attributes["interval"] === "0")
     .toSorted((a, b) => Number(b.attributes["call-id"]) - Number(a.attributes["call-id"]));
   const {
-    operation,
-    "rc-code": rc,
+    operation: task = "",
+    "rc-code": code,
     "exit-reason": reason = "",
-    "op-digest": digest,
   } = last?.attributes ?? {};
-  const what = operation === "stop" ? "its stop there has failed" : "its probe there has failed";
-  const copy = { resource, node, detail: reason === "" ? what : `${what} (${reason})` };
+  const [rc, digest] = [Number(code), last?.attributes["op-digest"] ?? ""];
+  const what = `its ${task === "monitor" ? "probe" : task} there has failed`;
+  const detail = reason === "" ? what : `${what} (${reason})`;
+  // The scheduler reads "invalid parameter" as stopped, and bans the node
+  const isBan = task === "monitor" && rc === OCF_EXIT.invalidParameter;
+  const copy = { resource, node, detail, isHidden: !isBan };
+  const condition = nodes.get(node)?.condition;
   if (condition === "left") return { ...copy, needs: "nothing" };
+  if (isLost({ nodes }, node))
+    return isFencingEnabled(cib.root) ? { ...copy, needs: "fencing" } : null;
+  if (condition !== "member") return null;
   // A cleanup leaves an entry that shows no failure
-  const isCleanedUp = operation === "monitor" && ["0", "7", "8"].includes(rc ?? "");
-  if (isCleanedUp || history.attributes[RECHECK_ATTRIBUTE] !== undefined)
-    return { ...copy, needs: "probe" };
-  if (operation !== "stop") return { ...copy, needs: "stop" };
-  if (!BLOCKING_CODES.has(Number(rc))) return null;
-  return { ...copy, needs: "nothing", ...(digest !== undefined && { blockedDigest: digest }) };
+  if (task === "monitor" && STATE_CODES.has(rc)) return { ...copy, needs: "probe" };
+  const isCorrectable = isBan || (task === "stop" && BLOCKING_CODES.has(rc));
+  if (task === "stop" && !isCorrectable && isFatal === true)
+    return { ...copy, needs: "nothing", isFatal };
+  const listed = { ...copy, ...(isCorrectable && { rejected: { task, digest } }) };
+  if (history.attributes[RECHECK_ATTRIBUTE] !== undefined) return { ...listed, needs: "probe" };
+  return { ...listed, needs: task === "stop" ? "nothing" : "stop" };
 }
 
 /**
@@ -156,17 +179,32 @@ function isDoubtful(replica: CopyState, place: Place): boolean {
   return doubtfulCopy(replica, place) !== undefined;
 }
 
-function withListed(cib: Cib, copy: ListedCopy): Cib {
-  return changeNodeState(cib, copy.node, (state) => {
-    const list = [...listOf(state).filter((one) => !isSame(one, copy)), copy];
-    const listed = withAttribute(state, LIST, JSON.stringify(list));
-    if (!copy.isHidden) return listed;
-    return changeResourceHistory(listed, copy.resource, (history) => {
-      const absence = history === null ? null : asAbsent(history);
-      // The stop takes the place of the probe that the scheduler then plans
-      return absence === null || copy.needs === "nothing" ? absence : asUnverified(absence);
-    });
+function withListed(cib: Cib, copies: readonly ListedCopy[]): Cib {
+  return [...groupBy(copies, ({ node }) => node)].reduce(
+    (input, [node, local]) => changeNodeState(input, node, (state) => withListedOn(state, local)),
+    cib,
+  );
+}
+
+function withListedOn(state: XmlElement, copies: readonly ListedCopy[]): XmlElement {
+  const list = new Map([...listOf(state), ...copies].map((one) => [one.resource, one]));
+  const hidden = new Map(copies.flatMap((one) => (one.isHidden ? [[one.resource, one]] : [])));
+  const histories = historyOf(state).map((history) => {
+    const needs = hidden.get(history.attributes["id"]!)?.needs;
+    if (needs === undefined) return history;
+    // The stop takes the place of the probe that the scheduler then plans
+    const isProbed = needs === "probe" || needs === "stop";
+    return isProbed ? asUnverified(asAbsent(history)) : asAbsent(history);
   });
+  const listed = withAttribute(
+    withHistory(state, histories),
+    LIST,
+    JSON.stringify([...list.values()]),
+  );
+  // The scheduler no longer sees the failed stop, for which it would fence the node
+  if (![...hidden.values()].some(({ isFatal }) => isFatal)) return listed;
+  const attributes = new Map(transientAttributes(listed)).set(FENCE_REQUEST, "true");
+  return withTransientAttributes(listed, attributes);
 }
 
 function asAbsent(history: XmlElement): XmlElement {
@@ -198,6 +236,6 @@ function listOf({ attributes }: XmlElement): readonly ListedCopy[] {
   return attributes[LIST] === undefined ? [] : (JSON.parse(attributes[LIST]) as ListedCopy[]);
 }
 
-function isSame(a: Place, b: Place): boolean {
-  return a.resource === b.resource && a.node === b.node;
+function keyOf({ resource, node }: Place): string {
+  return `${resource} ${node}`;
 }

@@ -19,7 +19,6 @@ import { evidenceOf } from "./holder-evidence.ts";
 import { holdersOf } from "./holder-ledger.ts";
 import type { Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
-import { resourceHistory } from "./status-section.ts";
 
 /** A copy whose last probe has failed, or whose definition the agent has rejected. */
 export interface DoubtfulCopy {
@@ -30,6 +29,8 @@ export interface DoubtfulCopy {
   readonly isUnexpected: boolean;
   /** When a failure of its stop blocks the resource, instead of having the node fenced. */
   readonly blocks: Blocking | null;
+  /** True if its stop has failed, and `on-fail` asks for the fencing of the node. */
+  readonly isFatal?: true;
 }
 
 const PROVEN_PER_PRIMITIVE_MAX = 8;
@@ -55,7 +56,7 @@ export function noteDoubt(replica: Replica, node: NodeName, result: OperationRes
   const doubt = doubtAfter(result, doubtful.get(key), isUnproven);
   const bootId = replica.nodes.get(node)?.bootId ?? null;
   if (doubt === null) doubtful.delete(key);
-  else doubtful.set(key, { resource, node, bootId, ...doubt });
+  else doubtful.set(key, { ...doubt, resource, node, bootId });
 }
 
 /** Call after a command that may have ended holders without a result, or deleted primitives. */
@@ -67,7 +68,7 @@ export function pruneDoubts(replica: Replica): void {
     if (!topOf.has(id) && !replica.ledger.holders.has(id)) proven.delete(id);
 }
 
-type Doubt = Pick<DoubtfulCopy, "isUnexpected" | "blocks">;
+type Doubt = Pick<DoubtfulCopy, "isUnexpected" | "blocks" | "isFatal">;
 
 function doubtAfter(
   result: OperationResult,
@@ -78,16 +79,18 @@ function doubtAfter(
   const { task, meta, targetRc } = operation;
   if (!isFailure(result) || evidenceOf(result) === "stopped") return null;
   if (task === "stop") {
-    // An agent may ask for the block itself, and a claim may lack the result that caused it
-    const blocks = (meta[BLOCKS_META] as Blocking | undefined) ?? null;
-    if (rc !== OCF_EXIT.stopBlocked) return earlier ?? null;
-    return earlier ?? (blocks === null ? null : { isUnexpected: true, blocks });
+    if (rc === OCF_EXIT.stopBlocked) {
+      // A claim may lack the result that has caused the mark
+      const blocks = meta[BLOCKS_META] as Blocking | undefined;
+      return earlier ?? (blocks === undefined ? null : { isUnexpected: true, blocks });
+    }
+    const fences = rc !== OCF_EXIT.neverRun && (meta["on_fail"] ?? "fence") === "fence";
+    return earlier === undefined ? null : { ...earlier, ...(fences && { isFatal: true }) };
   }
   const isRejected = isRejection(rc) && isUnproven();
   if (task === "start") return isRejected ? { isUnexpected: true, blocks: "rejection" } : null;
   if (!isProbe(operation) || rc === OCF_EXIT.promotedFailed) return null;
-  // The scheduler reads "invalid parameter" as stopped, and "not configured" as a fatal failure
-  if (rc === OCF_EXIT.invalidParameter || (isRejection(rc) && !isRejected)) return null;
+  if (isRejection(rc) && !isRejected) return null;
   const isUnexpected =
     earlier?.isUnexpected ?? (!hasHolder(operation) && targetRc === OCF_EXIT.notRunning);
   if (rc === OCF_EXIT.possiblyRunning || earlier?.blocks === "always")
@@ -95,11 +98,11 @@ function doubtAfter(
   return { isUnexpected, blocks: isRejected ? "rejection" : null };
 }
 
-/** True once the boot has ended, or an administrator has confirmed the stop. */
+/** A confirmed stop does not end the record: the next probe and stop may fail in the same way. */
 function isOver(replica: Replica, { resource, node, bootId }: DoubtfulCopy): boolean {
   if (replica.nodes.get(node)?.bootId !== bootId) return true;
   const isHeld = holdersOf(replica.ledger, resource).some((one) => one.node === node);
-  return !isHeld && resourceHistory(replica.cib, node, resource) === null;
+  return !isHeld && !resourceIndex(replica).topOf.has(configuredId(resource));
 }
 
 function digestOf({ agent, parameters }: Operation): string {

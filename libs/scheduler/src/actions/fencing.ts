@@ -24,7 +24,7 @@ export function planFencingAndShutdown(cluster: Cluster): void {
     if (node.kind === "ping") continue;
     if (node.kind === "guest" && node.requiresReset && managed && canFence(cluster, node)) {
       planGuestFence(cluster, node);
-    } else if (node.unclean && managed && canFence(cluster, node)) {
+    } else if (node.unclean && (managed || node.isFenceDue) && canFence(cluster, node)) {
       const fence = planFence(cluster, node);
       if (node.isDc) {
         dcDown = fence;

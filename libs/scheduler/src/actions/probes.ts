@@ -33,16 +33,28 @@ export function planProbes(cluster: Cluster, histories: readonly NodeHistory[]):
 function probeUnverified(cluster: Cluster, history: NodeHistory): void {
   const { node, unverified, recorded, resources } = history;
   if (unverified.length === 0 || !isProbed(node)) return;
-  const rechecked = new Set(
-    resources.filter((_, at) => recorded[at]!.element.attributes[RECHECK_ATTRIBUTE] === "first"),
+  const rechecks = new Map(
+    resources.map((one, at) => [one, recorded[at]!.element.attributes[RECHECK_ATTRIBUTE]]),
   );
   for (const resource of unverified) {
-    if (topOf(resource).orphan) continue;
-    if (hasChangeToComplete(resource, node, rechecked.has(resource))) continue;
+    const recheck = rechecks.get(resource);
+    if (topOf(resource).orphan || hasChangeToComplete(resource, node, recheck === "first"))
+      continue;
+    if (recheck !== undefined && hasStandingFailure(resource, node)) continue;
     const probe = planProbe(cluster, resource, node);
     // A probe that expects "promoted" would fail on an instance that was demoted by hand
     if (probe?.targetRc === RC.runningPromoted) probe.targetRc = RC.ok;
   }
+}
+
+/**
+ * True if the resource is blocked on the node, or its failure is ignored. Only a cleanup ends that
+ * state, and a probe after maintenance would. An instance may have changed its role, though.
+ */
+function hasStandingFailure(resource: Resource, node: Node): boolean {
+  if (!resource.runningOn.includes(node)) return false;
+  if (resource.blocked && resource.failures[node.index] !== undefined) return true;
+  return resource.failureIgnored && topOf(resource).clone?.promotable !== true;
 }
 
 /**

@@ -164,12 +164,15 @@ export function isKept({ first, next, flags }: Ordering): boolean {
   return true;
 }
 
-/** Describes a stop that the decision does not contain. It waits for no other action. */
-export function unplannedStop(cluster: Cluster, resource: Resource, node: Node): Action {
-  const key = actionKey(resource, "stop", 0);
-  const stop = blankAction(cluster, { resource, node, task: "stop", key, optional: false });
-  stop.reason = "a failed probe";
-  return describe(cluster, stop, { id: 0, after: [], notifyMeta: null });
+/** Describes a stop or probe that the decision does not contain. It waits for no other action. */
+export function unplannedAction(
+  cluster: Cluster,
+  { resource, node, task }: { resource: Resource; node: Node; task: string },
+): Action {
+  const key = actionKey(resource, task, 0);
+  const action = blankAction(cluster, { resource, node, task, key, optional: false });
+  action.reason = "a failed probe";
+  return describe(cluster, action, { id: 0, after: [], notifyMeta: null });
 }
 
 interface Emission {

@@ -148,6 +148,12 @@ export const PACEMAKER_DIFFERENCES: readonly PacemakerDifference[] = [
   { id: "probes-after-maintenance", text: "resources are probed when their maintenance ends" },
   { id: "possible-copy", text: "a failed probe on a spare node does not stop the running copy" },
   { id: "rejected-definition", text: "a value that the agent rejects blocks, and fences no node" },
+  { id: "stopped-node", text: "the end of maintenance does not get a stopped node fenced" },
+  {
+    id: "former-order",
+    text: "a removed order holds for the stops that its removal causes",
+    concerns: ORDERS,
+  },
   { id: "deleted-resource", text: "a deleted resource stops in order, under its last definition" },
   {
     id: "attributes",

@@ -10,9 +10,9 @@ import { laggingDevices } from "../../state-queries/power-ons.ts";
 
 /**
  * True if the node's gateway distrusts a stale "off", and can abort a power-on. Where the check is
- * absent, every gateway does.
+ * absent, every gateway does. With `level`, true if the node supports that feature level.
  */
-export type UpgradeCheck = (node: NodeName) => boolean;
+export type UpgradeCheck = (node: NodeName, level?: number) => boolean;
 
 export interface GatewayQuery {
   readonly replica: Replica;

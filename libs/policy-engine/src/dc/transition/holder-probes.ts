@@ -21,7 +21,7 @@ import {
 import type { Graph } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
 import { withMarksApplied } from "./operation-marks.ts";
-import { isHidden, withoutOutweighed } from "../../state-queries/possible-copies.ts";
+import { hiddenIn, withoutOutweighed } from "../../state-queries/possible-copies.ts";
 import { withUnconfirmed } from "../../planning/unconfirmed-copies.ts";
 
 type Place = Pick<Holder, "resource" | "node">;
@@ -126,8 +126,9 @@ export class HolderProbes {
       return presumedActive(history, history, this.#replica.transition);
     };
     const judged = withoutOutweighed(input, this.#current("unconfirmed"), this.#replica);
+    const isHidden = hiddenIn(judged);
     const due = this.#current("disputed", "unconfirmed")
-      .filter((one) => !isHidden(judged, one))
+      .filter((one) => !isHidden(one))
       .reduce(
         (cib, { resource, node }) =>
           changeNodeState(cib, node, (state) => changeResourceHistory(state, resource, marked)),

@@ -30,9 +30,18 @@ export class MaintenanceRules {
       primitives: new Set(resources.filter((one) => !one.managed).map(({ configId }) => configId)),
       nodes: new Set(nodes.filter(({ maintenance }) => maintenance).map(({ name }) => name)),
     };
+    // A window may have ended just before this term began
+    const before = this.#unmanaged ?? {
+      primitives: new Set([
+        ...settings.primitives.keys(),
+        ...resources.flatMap(({ configId, runningOn }) =>
+          runningOn.some((node) => settings.nodes.has(node)) ? configId : [],
+        ),
+      ]),
+      nodes: new Set(settings.nodes.keys()),
+    };
     for (const kind of ["primitives", "nodes"] as const)
-      // A window may have ended just before this term began
-      for (const name of this.#unmanaged?.[kind] ?? settings[kind].keys())
+      for (const name of before[kind])
         if (!unmanaged[kind].has(name)) this.#rechecks[kind].set(name, transition);
     this.#unmanaged = unmanaged;
     return withRechecks(input, this.#rechecks);

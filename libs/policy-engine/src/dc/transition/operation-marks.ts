@@ -72,7 +72,7 @@ function marksOf(action: OperationAction, replica: Replica): Record<string, stri
     const blocks = doubtfulCopy(replica, action)?.blocks ?? null;
     return blocks === null ? null : { [BLOCKS_META]: blocks };
   }
-  if (!isProbe(action)) return null;
+  if (!isProbe(action) && action.task !== "start") return null;
   const isHeld = holdersOf(replica.ledger, action.resource).some(
     ({ resource, node }) => node === action.node && resource === action.resource,
   );
