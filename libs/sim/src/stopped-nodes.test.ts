@@ -113,6 +113,7 @@ describe("the end of maintenance", () => {
     ...Object.entries(KINDS).map(([name, kind]) => ({ name, kind, options: {} })),
     { name: "two-node mode", kind: ofCluster, options: { nodes: 2 } },
     { name: "fencing disabled", kind: ofCluster, options: UNFENCED },
+    { name: "feature level 8", kind: ofCluster, options: { world: { foundingLevel: 8 } } },
   ])("$name: nothing is fenced or started, until the node returns", ({ kind, options }) => {
     const site = stranded(options, kind);
     expect([site.offs, site.changes(0), critical(site)]).toEqual([[], [], STRANDED]);
@@ -315,6 +316,44 @@ describe("removal and replacement", () => {
     node.powerOn();
     site.run(30_000);
     expect([change(site, "replace"), site.on("db").length]).toEqual(["done", 1]);
+  });
+
+  test("a request to stop another machine with the name frees nothing", () => {
+    const site = stop(started({ world: { foundingLevel: 8 } }), ofNode);
+    halt(site);
+    site.node("n1").swapDisk();
+    site.node("n1").powerOn();
+    site.run(10_000);
+    site.attribute("n1", "shutdown", "2");
+    site.run(10_000);
+    expect([conditionOf(site), site.changes(0)]).toEqual(["left", []]);
+  });
+
+  test.each(["n1", "n3"])("a request on %s stops the same machine after its reboot", (via) => {
+    const site = stop(started(), ofNode);
+    site.clusterStop("stop");
+    site.need("the stop", () => site.dc?.engine?.replica.view.members.length === 0);
+    site.lead(site.node("n2"));
+    site.node("n1").reboot();
+    site.need("the boot", () => site.node("n1").engine?.raftStatus.leader === "n2");
+    site.attribute("n1", "shutdown", "2", site.node(via));
+    site.run(3_000);
+    expect(replicaOf(site).nodes.get("n1")).toMatchObject({ bootId: site.node("n1").bootId });
+  });
+
+  test.each([
+    { name: "another machine is admitted only after a fencing", isOther: true, offs: ["n1"] },
+    { name: "the same machine is admitted at once", isOther: false, offs: [] },
+  ])("before a member is declared lost, $name", ({ isOther, offs }) => {
+    const site = started({ properties: { "pause-tolerance": "60s" } });
+    const node = site.node("n1");
+    site.lead(site.node("n2"));
+    node.powerOff();
+    if (isOther) node.swapDisk();
+    node.powerOn();
+    site.need("the recovery", () => site.on("db").length === 1);
+    expect(site.offs).toEqual(offs);
+    site.need("the admission", () => conditionOf(site) === "member");
   });
 
   test("a new store in the same boot is accepted once the node is started", () => {

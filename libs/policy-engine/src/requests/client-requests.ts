@@ -20,7 +20,7 @@ import type { EngineConfig } from "../io/engine-config.ts";
 import type { MemberChanges } from "./member-changes.ts";
 import { membersOf } from "../consensus/member-identity.ts";
 import type { LocalStore } from "../consensus/local-store.ts";
-import { mayStillRun } from "../consensus/peer-store-id-tracker.ts";
+import { type PeerStores, mayStillRun } from "../consensus/peer-store-id-tracker.ts";
 import type { Packet } from "../io/packet.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import {
@@ -37,7 +37,7 @@ import type { StepOutput } from "../io/step-output.ts";
 import type { Liveness } from "../liveness/liveness.ts";
 import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
 import { PendingReads } from "./pending-reads.ts";
-import { withLeavingBoot, withRunningBoots } from "./cluster-stop-request.ts";
+import { withLeavingBoot, withRunningBoots, withoutForeignBoot } from "./cluster-stop-request.ts";
 import { refusalOf } from "./rejection-entry.ts";
 import type { RequestCommand } from "../io/request-command.ts";
 import { PendingRequests } from "./pending-requests.ts";
@@ -51,6 +51,7 @@ export interface ClientRequestsOptions {
   readonly observations: Readonly<LocalObservations>;
   readonly levels: KnownLevels;
   readonly contacts: RecentContacts;
+  readonly stores: Pick<PeerStores, "of">;
   readonly liveness: Pick<Liveness, "of" | "setEvidence">;
   readonly members: MemberChanges;
   readonly seed: number;
@@ -256,6 +257,12 @@ export class ClientRequests {
     if (command.kind === "cleanup") {
       const refused = cleanupRefusal(replica, command);
       return refused === null ? command : refusalOf(command, refused);
+    }
+    if (command.kind === "attribute") {
+      const seen = this.#options.stores.of(command.node, time.nowMs);
+      // The node's own request may arrive before the first heartbeat of its boot
+      const isOwn = command.node === askedOn || command.node === config.node;
+      return withoutForeignBoot(command, replica, seen === null ? isOwn : seen === "known");
     }
     if (command.kind !== "fenceConfirmed") return command;
     const danger = this.#dangerOf(command, askedOn, time);

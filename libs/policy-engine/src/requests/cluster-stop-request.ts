@@ -3,6 +3,7 @@ import { CLUSTER_STOP_DOCUMENT } from "@quorate/cib";
 import { CLUSTER_STOP_LEVEL } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { Command, Replica } from "@quorate/replica";
+import { mayStillRun } from "../consensus/peer-store-id-tracker.ts";
 import { LEAVE_REQUEST } from "../state-queries/leave-request.ts";
 
 /**
@@ -31,4 +32,18 @@ export function withLeavingBoot(
   const running = [report, ...report.peers.filter(({ state }) => state === "alive")];
   const bootId = running.find(({ node }) => node === command.node)?.bootId ?? null;
   return bootId === null ? command : { ...command, bootId };
+}
+
+/**
+ * A named boot ends the holders of the previous one. So the leader drops it if it may belong to
+ * another machine, whose store is not the known one.
+ */
+export function withoutForeignBoot(
+  command: Extract<Command, { kind: "attribute" }>,
+  replica: Pick<Replica, "cib" | "nodes" | "ledger">,
+  hasKnownStore: boolean,
+): Command {
+  const { bootId, ...rest } = command;
+  if (bootId === undefined || hasKnownStore) return command;
+  return mayStillRun(replica, { node: command.node, bootId }) ? rest : command;
 }

@@ -122,6 +122,7 @@ export class EngineParts {
       twoNode,
       levels: this.levels,
       contacts: this.contacts,
+      stores,
       liveness,
       members: this.members,
       seed,
