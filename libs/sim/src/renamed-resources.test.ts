@@ -112,6 +112,25 @@ test("on a stopped node, the old name delays the new one until its stop is confi
   expect(site.on("data")).toEqual(["n2"]);
 });
 
+test.each([
+  { name: "another provider", from: 'provider="quorate"', to: 'provider="heartbeat"', value: 0 },
+  { name: "another type", from: 'type="Simulated"', to: 'type="Other"', value: "/dev/sdb" },
+])("on a stopped node, the old name delays a new one with $name", ({ from, to, value }) => {
+  const withDevice = (id) =>
+    primitive(id).replace(
+      "<operations>",
+      `${pairs("instance_attributes", `${id}-d`, { value })}$&`,
+    );
+  const site = running({}, withDevice("disk"));
+  for (const name of ["maintenance", "shutdown"]) {
+    site.attribute("n1", name, "1");
+    site.run(5_000);
+  }
+  rename(site, { resources: withDevice("data").replace(from, to) });
+  expect(site.on("data")).toEqual([]);
+  expect(site.dc.engine.refusals).toMatchObject([{ rule: "renamed", resource: "data" }]);
+});
+
 test("with stop-orphan-resources=false, the new name does not wait", () => {
   const site = running({ "stop-orphan-resources": false });
   rename(site);

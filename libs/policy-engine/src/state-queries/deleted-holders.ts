@@ -10,7 +10,7 @@ import {
   type Replica,
   outlookOf,
 } from "@quorate/replica";
-import { likenessOf } from "./successor-likeness.ts";
+import { likenessOf, sharesName } from "./successor-likeness.ts";
 
 export type DeletionState = Pick<Replica, "cib" | "nodes" | "ledger" | "deletions">;
 
@@ -55,7 +55,7 @@ export function waitingSuccessors(
 
 /**
  * Maps each successor that may be a new name to the holders of its possible old names. It may be
- * probed, but not started. Its parameters may have changed with its name, so only the agent counts.
+ * probed, but not started. Its parameters or its agent may have changed with its name.
  */
 export function possibleNewNames(
   replica: DeletionState,
@@ -63,7 +63,7 @@ export function possibleNewNames(
   const { cib, nodes } = replica;
   const stopsDeleted = clusterValue(cib, "stop-orphan-resources");
   const waiting = new Map<ResourceId, readonly Holder[]>();
-  for (const { primitives, successors } of replica.deletions)
+  for (const { primitives, successors, served = [] } of replica.deletions)
     for (const primitive of primitives) {
       const holders = holdersOf(replica, primitive).filter(
         (one) =>
@@ -72,8 +72,12 @@ export function possibleNewNames(
       );
       for (const id of holders.length === 0 ? [] : successors) {
         const likeness = likenessOf(cib, id, primitive);
+        // A successor with another agent must stay recoverable once it has been active
+        const isSimilar =
+          likeness !== "none" ||
+          (sharesName(cib, id, primitive) && !served.some((one) => one.id === id));
         // If deleted resources are never stopped, only an equal definition waits
-        const isAlike = stopsDeleted ? likeness !== "none" : likeness === "parameters";
+        const isAlike = stopsDeleted ? isSimilar : likeness === "parameters";
         if (isAlike) waiting.set(id, [...(waiting.get(id) ?? []), ...holders]);
       }
     }

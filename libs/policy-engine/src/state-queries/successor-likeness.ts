@@ -14,7 +14,11 @@ import { type DeletedPrimitive, definitionCopier, elementOf } from "@quorate/rep
 interface Identity {
   readonly agent: string;
   readonly parameters: string;
+  /** The agent's type, and the parameter values that may name a device, address or service. */
+  readonly names: ReadonlySet<string>;
 }
+
+const NUMBER_OR_BOOLEAN = /^(\d*|true|false|yes|no|on|off)$/i;
 
 const CONFIGURED = new WeakMap<XmlElement, Map<ResourceId, Identity>>();
 const DELETED = new WeakMap<DeletedPrimitive, Identity>();
@@ -25,11 +29,21 @@ export function likenessOf(
   id: ResourceId,
   deleted: DeletedPrimitive,
 ): "none" | "agent" | "parameters" {
-  const old = DELETED.get(deleted) ?? identityOf(elementOf(deleted.definition));
-  DELETED.set(deleted, old);
+  const old = deletedIdentity(deleted);
   const { agent, parameters } = configuredIdentity(configurationOf(cib.root), id);
   if (agent !== old.agent) return "none";
   return parameters === old.parameters ? "parameters" : "agent";
+}
+
+/** True if the two may manage the same thing through different agents. */
+export function sharesName(cib: Cib, id: ResourceId, deleted: DeletedPrimitive): boolean {
+  const { names } = configuredIdentity(configurationOf(cib.root), id);
+  return [...deletedIdentity(deleted).names].some((name) => names.has(name));
+}
+
+function deletedIdentity(deleted: DeletedPrimitive): Identity {
+  if (!DELETED.has(deleted)) DELETED.set(deleted, identityOf(elementOf(deleted.definition)));
+  return DELETED.get(deleted)!;
 }
 
 function configuredIdentity(configuration: XmlElement, id: ResourceId): Identity {
@@ -46,7 +60,9 @@ function configuredIdentity(configuration: XmlElement, id: ResourceId): Identity
 function identityOf(definition: XmlElement): Identity {
   const sets = children(definition, "instance_attributes").toReversed();
   const values = new Map(sets.flatMap((set) => [...readNvpairs(set)]));
+  const names = [definition.attributes["type"] ?? "", ...values.values()];
   return {
+    names: new Set(names.filter((name) => !NUMBER_OR_BOOLEAN.test(name))),
     agent: ["class", "provider", "type"].map((name) => definition.attributes[name] ?? "").join(":"),
     parameters: [...values]
       .map((pair) => JSON.stringify(pair))
