@@ -18,6 +18,7 @@ export {
   isFailureAtLevel,
   isRejection,
 } from "./failure.ts";
+export { DefinitionTracker } from "./definition-tracker.ts";
 export { RESTART_SESSION_PREFIX, RestartPermits, isRestartStep } from "./restart-permits.ts";
 export { CANCELLED_BY_DC, History, changesState, isProbe, isReload } from "./history.ts";
 export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";

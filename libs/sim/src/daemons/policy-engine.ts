@@ -33,6 +33,7 @@ import type { LocalRequest } from "@quorate/executor";
 import { checkTicksCoalesced } from "../checks/bounded-queues.ts";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
+import { spoilNotes, spoiledInput } from "../faults/manual-work-mutations.ts";
 import { withSiteMutation } from "../faults/site-mutations.ts";
 import { EMPTY_CIB, EMPTY_CIB_WITH_FAIL_COUNTS } from "../world/cluster-cib.ts";
 import { codec, decode } from "../world/codec.ts";
@@ -341,6 +342,7 @@ export class PolicyEngine {
     const { term } = raftStatus;
     world.checker.applying(node.name, { index, term, command, text, replica });
     world.tolerance.applying(command, text);
+    spoilNotes(replica, world);
     return withSiteMutation(command, replica, world);
   }
 
@@ -348,7 +350,7 @@ export class PolicyEngine {
     const { world } = this.#host;
     const decide = (): void => {
       if (world.mutated("transition-first") && world.busy) return this.process.after(50, decide);
-      const decision = planTransition(cib, wallMs);
+      const decision = planTransition(spoiledInput(cib, world), wallMs);
       if (about !== undefined) this.#tasks?.problems.onDecision(serviceOutlook(decision));
       const graph = world.workload?.onScheduled(decision.graph) ?? decision.graph;
       this.post({

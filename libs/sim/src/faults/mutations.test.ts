@@ -287,13 +287,22 @@ const FOUND = [
     ...stored("cleanup-of-slow-primary"),
     want: /^site: one promotion too many/,
   },
-  { mutation: "stops-before-probes", seed: 42, want: /^site: harmless commands caused/ },
+  { mutation: "stops-before-probes", seed: 6, want: /^site: harmless commands caused/ },
   { mutation: "rejoin-not-probed", seed: 402, want: /: colocation: db3 is started on/ },
   { mutation: "cleanup-erases-state", seed: 37, want: /^site: one copy too many/ },
   { mutation: "deletion-unordered", seed: 9, want: /^site: under a user/ },
   { mutation: "grants-ignored", seed: 45, want: /^site: one copy too many/ },
   { mutation: "copies-unchecked", seed: 1, want: /^site: one (copy|promotion) too many/ },
   { mutation: "users-unchecked", seed: 4, want: /^site: under a user/ },
+  { mutation: "definitions-forgotten", seed: 19, want: /^site: under a user/ },
+  { mutation: "maintenance-not-probed", seed: 23, want: /^site: one copy too many/ },
+  { mutation: "former-holder-not-stopped", seed: 29, want: /before the stop of its former holder/ },
+  { mutation: "spare-stop-fences", seed: 13, want: /^site: a healthy node .*, a spare$/ },
+  { mutation: "possible-copy-wins", seed: 42, want: /^site: the end of a maintenance caused/ },
+  { mutation: "removal-unchecked", seed: 83, want: /^site: one promotion too many/ },
+  { mutation: "stopped-node-fenced", seed: 37, want: /^site: a healthy node is switched off/ },
+  { mutation: "typo-fences", seed: 67, want: /^site: a healthy node .* after the rejected stop/ },
+  { mutation: "untying-forgotten", seed: 53, want: /^site: under a former user/ },
 ] as const;
 
 /** Reads a seed and its site, for a bug that few drawn sites expose. */

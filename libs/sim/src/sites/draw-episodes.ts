@@ -23,16 +23,30 @@ interface Target {
 type Maintenance = readonly [begin: string, end: string];
 
 const REJECTIONS = ["2", "5", "6"];
-const FAILURES = ["1", "1", "1", "6", "hang"];
+const FAILURES = ["1", "1", "1", "1", "4", "6", "hang"];
 /** Long enough for the stops of a node, or for the reaction to an edit. */
 const SETTLE_MS = 3_000;
 
+const EPISODES = [
+  { draw: typo, weight: 2, isOnMachines: false },
+  { draw: manualWork, weight: 3, isOnMachines: false },
+  { draw: newPath, weight: 2, isOnMachines: false },
+  { draw: untying, weight: 2, isOnMachines: false },
+  { draw: failingSpare, weight: 2, isOnMachines: true },
+  { draw: stoppedNode, weight: 1, isOnMachines: true },
+  { draw: exchangedNode, weight: 5, isOnMachines: true },
+] as const;
+
 /** Returns any episode. Among random faults, machines and nodes are left alone. */
 export function drawEpisode(dice: Dice, site: Configured, onlyResources: boolean): Episode {
-  const target = targetOf(dice, dice.oneOf(site.resources));
-  const anywhere = [typo, typo, manualWork, manualWork, newPath, untying, untying];
-  const onMachines = [stoppedNode, stoppedNode, exchangedNode, exchangedNode, failingSpare];
-  const draw = dice.oneOf(site.kind === "faults" ? anywhere : [...anywhere, ...onMachines]);
+  const kinds = EPISODES.filter(({ isOnMachines }) => !isOnMachines || site.kind !== "faults");
+  const { draw, isOnMachines } = dice.oneOf(
+    kinds.flatMap((one) => Array.from({ length: one.weight }, () => one)),
+  );
+  // A clone has no spare, and may run on any number of nodes
+  const single = site.resources.filter((one) => !isClone(one));
+  const prefersSingle = isOnMachines && single.length > 0 && dice.percent(80);
+  const target = targetOf(dice, dice.oneOf(prefersSingle ? single : site.resources));
   return draw(dice, { target, site, ways: waysOf(target, onlyResources) });
 }
 
@@ -62,7 +76,7 @@ export function drawHarmlessEpisode(
     isClone(top) || dice.percent(15)
       ? within(dice.oneOf([whole!, own!]), ofClone ?? [...remount, 500, `cleanup ${id}`])
       : within(dice.oneOf(ways), dice.oneOf([moveByHand, spoiledSpare])(dice, target));
-  return { site: { ...site, constraints }, episode };
+  return { site: { ...site, constraints }, episode: [...episode, SETTLE_MS, "repair"] };
 }
 
 interface Setting {
@@ -100,6 +114,8 @@ function manualWork(dice: Dice, { target, ways }: Setting): Episode {
     [`hand-move ${some} ${home} ${spare}`],
     [`hand-start ${some} ${spare}`],
     [`hand-stop ${some} ${home}`],
+    [`hand-stop ${id} ${home}`],
+    [`hand-stop ${id} ${home}`],
     [`hand-stop ${id} ${home}`, `cleanup ${id}`, `hand-start ${id} ${dice.oneOf([home, spare])}`],
     ...(isPromotable(top) ? [...ofRole, ...ofRole, ...ofRole] : []),
   ]);
@@ -130,20 +146,20 @@ function newPath(dice: Dice, { target: { primitive, home, spare }, ways }: Setti
 
 function failingSpare(dice: Dice, { target, ways }: Setting): Episode {
   const work = dice.percent(75) ? spoiledSpare(dice, target) : [`unplug ${target.spare} 8000`];
-  return [...within(dice.oneOf(ways), work), SETTLE_MS];
+  return [...within(dice.oneOf(ways), work), SETTLE_MS, "repair"];
 }
 
 function spoiledSpare(dice: Dice, { primitive, spare }: Target): Episode {
   const breaks = (task: string): string =>
     `break ${primitive} ${task} ${dice.oneOf(FAILURES)} ${spare}`;
-  return [breaks("probe"), ...(dice.percent(70) ? [breaks("stop")] : [])];
+  return [breaks("probe"), ...(dice.percent(80) ? [breaks("stop")] : [])];
 }
 
-function stoppedNode(dice: Dice, { target: { home }, ways }: Setting): Episode {
+function stoppedNode(dice: Dice, { target: { id, home }, ways }: Setting): Episode {
   const stop = `${dice.percent(85) ? "node-stop" : "system-shutdown"} ${home}`;
   const off = dice.percent(25) ? [`unplug ${home} ${dice.oneOf(["3000", "8000"])}`] : [];
   const [begin, end] = dice.oneOf(ways);
-  const rest = dice.percent(50) ? [...off, end] : [end, ...off];
+  const rest = dice.percent(50) ? [`cleanup ${id}`, ...off, end] : [end, ...off];
   const remedy = `${dice.percent(75) ? "node-start" : "fence"} ${home}`;
   return [begin, stop, SETTLE_MS, ...rest, SETTLE_MS, remedy];
 }
@@ -153,8 +169,14 @@ function exchangedNode(dice: Dice, setting: Setting): Episode {
   const { home } = target;
   if (site.nodes === 2) return stoppedNode(dice, setting);
   const [begin, end] = dice.oneOf(ways);
-  const stop = dice.percent(80) ? [`node-stop ${home}`, SETTLE_MS] : [];
-  const change = dice.oneOf(["remove-node", "remove-node", "replace-machine", "replace-store"]);
+  const stop = dice.percent(85) ? [`node-stop ${home}`, SETTLE_MS] : [];
+  const change = dice.oneOf([
+    "remove-node",
+    "remove-node",
+    "remove-node",
+    "replace-machine",
+    "replace-store",
+  ]);
   const rest = [`${change} ${home}`, end];
   return [begin, ...stop, ...(dice.percent(70) ? rest : rest.toReversed()), SETTLE_MS];
 }

@@ -39,7 +39,7 @@ export interface Copy {
   isPhantom: boolean;
   /** The last task that has failed since the last successful stop. */
   failedTask: string | null;
-  /** True if it is active, and its last probe has exited with 2 or 5. Its stop would fail. */
+  /** True if it is active, and its last probe has exited with 2, 5 or 6. Its stop would fail. */
   isUnconfirmed: boolean;
   /** True from a migration to another node until the stop that completes it. */
   hasMigrated: boolean;
@@ -139,7 +139,7 @@ export class Copies {
     }
     if (task === "notify") return;
     if (intervalMs === 0)
-      copy.isUnconfirmed = copy.has.started && task === "monitor" && [2, 5].includes(exitCode);
+      copy.isUnconfirmed = copy.has.started && task === "monitor" && CANNOT_RUN.has(exitCode);
     if (isProbe(call) && copy.isPromotedByHand) {
       if (rc === RC.error) copy.visibleFromMs.promoted = Infinity;
       copy.isPromotedByHand = rc !== RC.promoted;
