@@ -163,6 +163,17 @@ export const EXPLANATIONS: readonly Explanation[] = [
     ],
   },
   {
+    id: "probes-after-maintenance",
+    // The resource has crashed in maintenance. Both stop and start it, but a probe is no failure
+    scenarios: /^(node-maintenance|maintenance-mode)$/,
+    lines: [
+      /^step 4: only Pacemaker: attribute (fail-count|last-failure)-a#monitor_1000 on node1: /,
+      /^step 4: only Pacemaker: failure a_monitor_1000 on node1: exit code 7$/,
+      /^only Pacemaker: alert to all: resource node1 a (monitor 1000 7|stop 0 0) 0$/,
+      /^only Pacemaker: alert to all: attribute node1 (fail-count|last-failure)-a#monitor_1000 /,
+    ],
+  },
+  {
     id: "stop-parameters",
     scenarios: /^random-24$/,
     lines: [/variable OCF_RESKEY_tunable of call vm stop on node2: Pacemaker unset/],
