@@ -156,8 +156,8 @@ export const OF_DC = {
     legacy: "none",
   },
   "action-held/renamed": {
-    about: "a resource has the agent of a deleted one that is left running; critical if it is down",
-    summary: "{cause}. {resource} has the same agent, and may be its new name",
+    about: "a resource is similar to a deleted one that is left running; critical if it is down",
+    summary: "{cause}. {resource} is similar, and may be its new name",
     remedy:
       "Let the cluster stop {id}: start {peer} if it is stopped, and end the maintenance. Or stop {id} by hand, then run `quorate resource confirm-stopped {id} --node {peer}`",
     command: "quorate why {resource}",

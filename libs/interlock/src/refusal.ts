@@ -21,7 +21,7 @@ export interface Refusal {
   /**
    * `unconfirmed`: a probe could not tell whether a holder still runs.
    * `deleted`: the resource was created since a deletion whose stop is due.
-   * `renamed`: it has the agent of a deleted resource that has not stopped, and may be its new name.
+   * `renamed`: it is similar to a deleted resource that has not stopped, and may be its new name.
    * `possible`: a copy may run beside the confirmed one, and cannot be stopped.
    */
   readonly rule: "copies" | "users" | "unconfirmed" | "deleted" | "renamed" | "possible";
