@@ -266,7 +266,7 @@ const SYSTEM = [
   machines("rooms", "the recipe for two rooms, power losses and a cut link", 420, [
     "systemd/rooms/*",
   ]),
-  machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
+  machines("agents", "our resource agents beside Debian's", 110, ["agents/*"]),
   machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),
   machines("bus", "simultaneous joins and key rotations", 300, ["systemd/bus/reloads"]),
   {
@@ -325,6 +325,9 @@ const SYSTEM = [
   ownKernels("san", "multipath, fence_scsi, softdog and SBD on iSCSI", 1760, ["uml/devices/san"]),
   machines("lustre", "the Lustre recipe, with powerman and zfs-fuse", 600, ["systemd/lustre/*"]),
   machines("watches", "failures noticed between two monitors", 300, ["systemd/watches/*"]),
+  machines("manual-work", "moves and mounts by hand, with a disk and nginx", 360, [
+    "systemd/manual-work",
+  ]),
   machines("guide", "the npm install guide, word for word", 175, ["systemd/guide"]),
   machines("rpm", "the RPM and its page, with dnf, zypper and firewalld", 240, ["systemd/rpm/*"]),
   clusters("release-folder", "npm run release, and its site in Chromium", 240, ["release/*"]),

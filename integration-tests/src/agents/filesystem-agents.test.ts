@@ -1015,6 +1015,10 @@ const ELSEWHERE: readonly AgentCase[] = [
         stop,
         IS_FREE,
       ]),
+      "start 0",
+      inNew("start", 0),
+      inNew("stop", 0),
+      IS_FREE,
     ],
   },
   ...Object.entries({ moved: "umount mnt", "mounted on both": ":" }).flatMap(([how, script]) =>
