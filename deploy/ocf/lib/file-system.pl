@@ -323,7 +323,9 @@ sub confirm_stopped {
         my ($copy) = own_copies([read_mounts()], $directory, $mount);
         finish($OCF_ERR_GENERIC, "$copy->{source} is mounted on $copy->{directory}, not $directory")
             if defined $copy;
-        wait_for_release($mount, $until_ms);
+        # A later mount may be that of another node on the same kernel, after a move by hand.
+        my $is_checked_below = defined $disk && $disk->{device} eq $mount->{device};
+        wait_for_release($mount, $until_ms) if !($is_checked_below && is_mounted_anew($mount));
     }
     refuse_foreign_directories($OCF_ERR_GENERIC, $directory, $until_ms,
         recorded_disk(), $disk // ());

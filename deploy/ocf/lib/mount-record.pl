@@ -78,6 +78,28 @@ sub record_mount {
     my ($mount) = @_;
     keep_previous_directories($mount) if !is_recorded($mount);
     write_record(record_of($mount));
+    my $superblock = superblock_of($mount);
+    write_state(superblock_file(), "$mount->{device} $superblock") if defined $superblock;
+}
+
+# True if the recorded mount has been released, and the disk has been mounted again since.
+sub is_mounted_anew {
+    my ($mount) = @_;
+    my ($device, $recorded) = split / /, read_file(superblock_file()) // '';
+    return 0 if !defined $recorded || $device ne $mount->{device};
+    return (superblock_of($mount) // return 0) ne $recorded;
+}
+
+# The kernel creates a new directory in /sys whenever a disk is mounted that had no mount.
+sub superblock_of {
+    my ($mount) = @_;
+    my $name = kernel_name($mount) // return undef;
+    my ($inode) = map { (stat "/sys/fs/$_/$name")[1] // () } qw(ext4 f2fs xfs);
+    return $inode;
+}
+
+sub superblock_file {
+    return record_file() =~ s/mount\z/superblock/r;
 }
 
 # After a change of `directory`, the disk can be mounted on both. Both stay the resource's.
@@ -103,7 +125,7 @@ sub previous_file {
 sub record_stopped {
     my ($source) = @_;
     write_record(stopped_prefix() . ($source // recorded_source() // ''));
-    unlink previous_file();
+    unlink previous_file(), superblock_file();
 }
 
 sub stopped_prefix {
@@ -125,7 +147,7 @@ sub write_state {
 }
 
 sub forget_mount {
-    unlink record_file(), previous_file();
+    unlink record_file(), previous_file(), superblock_file();
 }
 
 1;

@@ -1,10 +1,9 @@
 /** An administrator works by hand on a group with an address, a real disk and nginx. */
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EventPosition } from "@quorate/client";
-import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { LIMIT_MS, shareCluster } from "./disturbances/shared-cluster.ts";
 import type { SystemdMachine } from "./machines/machine.ts";
 import { ADDRESS } from "./machines/node-config-files.ts";
@@ -36,13 +35,8 @@ const MAINTENANCE: Record<string, (node: string, isOn: boolean) => string> = {
 };
 
 describe.runIf(HAS_MACHINES)("manual work", { timeout: LIMIT_MS }, () => {
-  const loopDevices: string[] = [];
-  afterAll(() => {
-    for (const device of loopDevices) execFileSync("losetup", ["-d", device]);
-  });
   const shared = shareCluster({
     programs: "node",
-    prepare: async (machine) => void loopDevices.push(await attachSeparately(machine)),
     commands: [...COMMANDS, "quorate resource set-meta web resource-stickiness 1"],
   });
   let cluster: ObservedCluster;
@@ -199,18 +193,6 @@ describe.runIf(HAS_MACHINES)("manual work", { timeout: LIMIT_MS }, () => {
     await active.must(HEALTHY);
   });
 });
-
-/**
- * Gives a machine a loop device of its own for the shared disk, and returns that device. With one
- * device for all, the shared kernel would report it as busy on a node that has unmounted it.
- */
-async function attachSeparately(machine: SystemdMachine): Promise<string> {
-  const image = join(dirname(machine.root), "shared.img");
-  const device = execFileSync("losetup", ["-f", "--show", image], { encoding: "utf8" }).trim();
-  const number = readFileSync(`/sys/block/${basename(device)}/dev`, "utf8").trim();
-  await machine.must(`rm /dev/sdb && mknod -m 660 /dev/sdb b ${number.replace(":", " ")}`);
-  return device;
-}
 
 /** Returns the nodes on which a member of the group runs. */
 async function nodesOf(cluster: ObservedCluster, id: string): Promise<readonly string[]> {

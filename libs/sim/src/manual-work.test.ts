@@ -411,6 +411,16 @@ describe("the confirmed copy is not restarted", () => {
   const broken = ({ node }) => (node === "n3" ? 1 : null);
   const onN1 = (site) => site.changes(0).filter((one) => one.endsWith("@n1"));
 
+  test("if the probe and stop of the former holder fail, which fences no node", () => {
+    const site = settled();
+    inMaintenance(site, () => {
+      move(site, "db", "n1", "n2");
+      site.exitCode = ({ node }) => (node === "n1" ? 1 : null);
+    });
+    expect([site.changes(0), site.offs]).toEqual([["stop db@n1"], []]);
+    expect(refusals(site)).toEqual(["possible n1"]);
+  });
+
   test("if the node of a possible one is lost", () => {
     const site = settled();
     inMaintenance(site, () => (site.exitCode = broken));

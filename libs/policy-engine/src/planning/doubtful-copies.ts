@@ -3,7 +3,7 @@
  * follow maintenance. Source: docs/internals/interlock.md.
  */
 import { type Cib, RECHECK_ATTRIBUTE, type XmlElement } from "@quorate/cib";
-import { CONFIRMS_META, RECHECK_META, isProbe } from "@quorate/executor";
+import { BLOCKS_META, CONFIRMS_META, RECHECK_META, isProbe } from "@quorate/executor";
 import { groupBy } from "@quorate/health";
 import { type PossibleCopy, type Refusal, gainOf, usesOf } from "@quorate/interlock";
 import { operationDigest } from "@quorate/ocf";
@@ -121,7 +121,12 @@ export function withStopsOfHidden(decision: Decision, listed: readonly ListedCop
     if (copy === undefined) continue;
     const stop = copy.needs === "stop" ? stopOf(resource, node) : null;
     const skipped = { ...probe, kind: "pseudo", task: "skipped" } as const;
-    replaced.set(id, stop === null ? skipped : { ...stop.action, id, after });
+    // The end of a maintenance must not cost a node while the service runs elsewhere
+    const meta = {
+      ...stop?.action.meta,
+      ...(copy.followsMaintenance && { [BLOCKS_META]: "always" }),
+    };
+    replaced.set(id, stop === null ? skipped : { ...stop.action, id, after, meta });
   }
   // The scheduler orders the stops of users after probes, and now they must come first
   const actions = graph.actions.map(

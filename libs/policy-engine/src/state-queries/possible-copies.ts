@@ -55,6 +55,7 @@ export interface ListedCopy extends Place {
   readonly detail: string;
   /** The call that a change of the parameters may correct, with the digest of its parameters. */
   readonly rejected?: { readonly task: string; readonly digest: string };
+  readonly followsMaintenance?: true;
   /** True if its stop has failed, and the node is to be fenced for that. */
   readonly isFatal?: true;
 }
@@ -109,7 +110,7 @@ export function hiddenIn(cib: Cib): (place: Place) => boolean {
 /** In the result, `isHidden` says whether the copy may be hidden. */
 function assess(
   cib: Cib,
-  { resource, node, isFatal }: DoubtfulCopy,
+  { resource, node, isFatal, followsMaintenance }: DoubtfulCopy,
   history: XmlElement,
   { nodes }: CopyState,
 ): ListedCopy | null {
@@ -126,7 +127,13 @@ function assess(
   const detail = reason === "" ? what : `${what} (${reason})`;
   // The scheduler reads "invalid parameter" as stopped, and bans the node
   const isBan = task === "monitor" && rc === OCF_EXIT.invalidParameter;
-  const copy = { resource, node, detail, isHidden: !isBan };
+  const copy = {
+    resource,
+    node,
+    detail,
+    isHidden: !isBan,
+    ...(followsMaintenance && { followsMaintenance }),
+  };
   const condition = nodes.get(node)?.condition;
   if (condition === "left") return { ...copy, needs: "nothing" };
   if (isLost({ nodes }, node))

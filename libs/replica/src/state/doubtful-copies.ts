@@ -11,6 +11,7 @@ import {
   hasHolder,
   isFailure,
   isProbe,
+  isRecheck,
   isRejection,
 } from "@quorate/executor";
 import { OCF_EXIT, operationDigest } from "@quorate/ocf";
@@ -29,6 +30,8 @@ export interface DoubtfulCopy {
   readonly isUnexpected: boolean;
   /** When a failure of its stop blocks the resource, instead of having the node fenced. */
   readonly blocks: Blocking | null;
+  /** True if the probe that first failed followed maintenance. */
+  readonly followsMaintenance?: true;
   /** True if its stop has failed, and `on-fail` asks for the fencing of the node. */
   readonly isFatal?: true;
 }
@@ -68,7 +71,7 @@ export function pruneDoubts(replica: Replica): void {
     if (!topOf.has(id) && !replica.ledger.holders.has(id)) proven.delete(id);
 }
 
-type Doubt = Pick<DoubtfulCopy, "isUnexpected" | "blocks" | "isFatal">;
+type Doubt = Pick<DoubtfulCopy, "isUnexpected" | "blocks" | "followsMaintenance" | "isFatal">;
 
 function doubtAfter(
   result: OperationResult,
@@ -95,7 +98,9 @@ function doubtAfter(
     earlier?.isUnexpected ?? (!hasHolder(operation) && targetRc === OCF_EXIT.notRunning);
   if (rc === OCF_EXIT.possiblyRunning || earlier?.blocks === "always")
     return { isUnexpected, blocks: "always" };
-  return { isUnexpected, blocks: isRejected ? "rejection" : null };
+  const followsMaintenance = isRecheck(operation) || earlier?.followsMaintenance === true;
+  const blocks = isRejected ? "rejection" : null;
+  return { isUnexpected, blocks, ...(followsMaintenance && { followsMaintenance }) };
 }
 
 /** A confirmed stop does not end the record: the next probe and stop may fail in the same way. */

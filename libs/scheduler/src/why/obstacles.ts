@@ -202,6 +202,8 @@ function blockage(id: string, failed: readonly FailedOperation[]): Obstacle {
 
 function blockingRule({ task, rc }: FailedOperation): string {
   if (task !== "stop") return `on-fail is block for ${task}`;
+  if (rc === OCF_EXIT.stopBlocked)
+    return "no node is fenced for that, and it is not started anywhere else";
   const fence =
     rc === OCF_EXIT.neverRun
       ? "is not fenced merely because an agent could not be run"

@@ -70,7 +70,7 @@ function underHeldDefinition(probe: OperationAction, replica: Replica): Action {
 function marksOf(action: OperationAction, replica: Replica): Record<string, string> | null {
   if (action.task === "stop") {
     const blocks = doubtfulCopy(replica, action)?.blocks ?? null;
-    return blocks === null ? null : { [BLOCKS_META]: blocks };
+    return blocks === null || BLOCKS_META in action.meta ? null : { [BLOCKS_META]: blocks };
   }
   if (!isProbe(action) && action.task !== "start") return null;
   const isHeld = holdersOf(replica.ledger, action.resource).some(
