@@ -63,13 +63,17 @@ const monitored = (site, id) => {
 const refusals = (site) => site.dc.engine.refusals.map(({ rule, node }) => `${rule} ${node}`);
 
 describe.each([9, 8])("at feature level %i", (featureLevel) => {
-  const at = (options = DB) => settled({ ...options, world: { featureLevel } });
+  const at = (options = DB) => settled({ ...options, world: { foundingLevel: featureLevel } });
 
   test.each(Object.keys(WAYS))("a move by hand during %s is adopted", (way) => {
     const site = at();
     inMaintenance(site, () => move(site, "db", "n1", "n2"), WAYS[way]);
     expect(site.changes(0)).toEqual(["stop db@n1"]);
     expect(monitored(site, "db")).toEqual(["n2"]);
+  });
+
+  test("the cluster has that level", () => {
+    expect(at().dc.engine.replica.featureLevel).toBe(featureLevel);
   });
 
   test("a former holder gets its stop before the start", () => {
@@ -369,7 +373,7 @@ describe("a corrected value is probed on every node", () => {
 });
 
 test("a changed resource on a node before 0.8.0 is restarted without a probe", () => {
-  const site = settled({ ...DB, world: { featureLevel: 8 } });
+  const site = settled({ ...DB, world: { foundingLevel: 8 } });
   site.lead(site.node("n2"));
   const { of } = KnownLevels.prototype;
   onTestFinished(() => void (KnownLevels.prototype.of = of));

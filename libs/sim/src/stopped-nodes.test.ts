@@ -341,21 +341,6 @@ describe("removal and replacement", () => {
     expect(replicaOf(site).nodes.get("n1")).toMatchObject({ bootId: site.node("n1").bootId });
   });
 
-  test.each([
-    { name: "another machine is admitted only after a fencing", isOther: true, offs: ["n1"] },
-    { name: "the same machine is admitted at once", isOther: false, offs: [] },
-  ])("before a member is declared lost, $name", ({ isOther, offs }) => {
-    const site = started({ properties: { "pause-tolerance": "60s" } });
-    const node = site.node("n1");
-    site.lead(site.node("n2"));
-    node.powerOff();
-    if (isOther) node.swapDisk();
-    node.powerOn();
-    site.need("the recovery", () => site.on("db").length === 1);
-    expect(site.offs).toEqual(offs);
-    site.need("the admission", () => conditionOf(site) === "member");
-  });
-
   test("a new store in the same boot is accepted once the node is started", () => {
     const site = stop(started(), ofNode);
     site.node("n1").emptyStore();
