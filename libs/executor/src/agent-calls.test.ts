@@ -147,7 +147,7 @@ test("every sequence of operations on three directories", () => {
         });
         const saysStopped = outcome.rc === (operation.task === "stop" ? 0 : 7);
         if (saysStopped && mounts.size > 0) expect({ state, operation, fault }).toBeNull();
-        const next = { mounts: [...mounts].toSorted(), held };
+        const next = { mounts: paths.filter((path) => mounts.has(path)), held };
         states.set(JSON.stringify(next), next);
       }
   expect([...states.values()].some(({ mounts }) => mounts.length === paths.length)).toBe(true);

@@ -7,8 +7,6 @@
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunOutcome } from "./effect.ts";
 import {
-  type Definition,
-  type Held,
   cannotCall,
   hasSucceeded,
   heldAfter,
@@ -19,7 +17,7 @@ import {
 import { isProbe } from "./history.ts";
 import { onFailOf } from "./lasting-failure.ts";
 import { RECHECK_META, hasHolder, isRecheck } from "./marks.ts";
-import type { Operation } from "./types.ts";
+import type { Definition, Held, Operation } from "./types.ts";
 
 export interface Conclusion {
   readonly outcome: RunOutcome;

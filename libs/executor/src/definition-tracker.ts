@@ -5,10 +5,10 @@
 import type { ResourceId } from "@quorate/core";
 import { type AgentCalls, agentCalls } from "./agent-calls.ts";
 import type { RunOutcome } from "./effect.ts";
-import { type Definition, type Held, hasSucceeded, heldAfter } from "./held-definitions.ts";
+import { hasSucceeded, heldAfter } from "./held-definitions.ts";
 import type { Run } from "./resource-queues.ts";
 import type { StoredResult } from "./store-records.ts";
-import type { Operation, OperationResult } from "./types.ts";
+import type { Definition, Held, Operation, OperationResult } from "./types.ts";
 
 /** The next call of the agent, or the outcome of the attempt. */
 export type AttemptStep = { readonly call: Operation } | { readonly outcome: RunOutcome };

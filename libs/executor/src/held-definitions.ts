@@ -7,21 +7,7 @@ import { OCF_EXIT, meansActive } from "@quorate/ocf";
 import type { RunOutcome } from "./effect.ts";
 import { isRejection } from "./failure.ts";
 import { isProbe, isReload } from "./history.ts";
-import type { Operation } from "./types.ts";
-
-export type Definition = Pick<Operation, "agent" | "parameters">;
-
-export interface HeldDefinition extends Definition {
-  /**
-   * - `found`: it was started, or a probe found it running.
-   * - `possible`: its start or probe has failed.
-   * - `rejected`: the agent refused to start it.
-   */
-  readonly state: "found" | "possible" | "rejected";
-}
-
-/** The definition that was last found running comes first. */
-export type Held = readonly HeldDefinition[];
+import type { Definition, Held, HeldDefinition, Operation } from "./types.ts";
 
 /** Only repeated changes without a stop add definitions. Beyond this, the last in the list goes. */
 const HELD_MAX = 16;

@@ -4,8 +4,7 @@
  */
 import type { Authority, BootId, NodeName, ResourceId, SessionId, WallMs } from "@quorate/core";
 import type { StoredRecord } from "./effect.ts";
-import type { Held } from "./held-definitions.ts";
-import type { Operation, OperationResult } from "./types.ts";
+import type { Held, Operation, OperationResult } from "./types.ts";
 
 /**
  * The newest DC that the executor has accepted, with its authority (term and view). Survives

@@ -179,3 +179,18 @@ export interface ExecutorReport {
   readonly sequence: number;
   readonly results: readonly OperationResult[];
 }
+
+/** What identifies a copy to its agent. */
+export type Definition = Pick<Operation, "agent" | "parameters">;
+
+export interface HeldDefinition extends Definition {
+  /**
+   * - `found`: it was started, or a probe found it running.
+   * - `possible`: its start or probe has failed.
+   * - `rejected`: the agent refused to start it.
+   */
+  readonly state: "found" | "possible" | "rejected";
+}
+
+/** The definition that was last found running comes first. */
+export type Held = readonly HeldDefinition[];

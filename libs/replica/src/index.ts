@@ -153,8 +153,9 @@ export { type LinkEnd, type OrderLink, orderLinks } from "./state/order-links.ts
 export { lastOperationOf } from "./state/unverified-history.ts";
 export { definitionCopier } from "./state/last-definition.ts";
 export { outlookOf } from "./state/stop-outlook.ts";
-export { type DoubtfulCopy, doubtfulCopy } from "./state/doubtful-copies.ts";
+export { doubtfulCopy } from "./state/doubtful-copies.ts";
 export { maintenanceSettings } from "./state/maintenance-settings.ts";
-export { type Rechecks, lastUnwatchedTransition, needsRecheck } from "./state/rechecks.ts";
+export { lastUnwatchedTransition, needsRecheck } from "./state/rechecks.ts";
 export { withHistory } from "./state/status-section.ts";
 export { holderDefinition } from "./state/holder-definitions.ts";
+export type { DoubtfulCopy, Rechecks } from "./state/ledger-notes.ts";

@@ -1,7 +1,7 @@
 /** Tests the end of maintenance, changed definitions and mistyped values. */
 import { planTransition, schedulerInput } from "@quorate/policy-engine";
 import { KnownLevels } from "@quorate/replica";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import {
   clone,
   group,
@@ -375,9 +375,8 @@ describe("a corrected value is probed on every node", () => {
 test("a changed resource on a node before 0.8.0 is restarted without a probe", () => {
   const site = settled({ ...DB, world: { foundingLevel: 8 } });
   site.lead(site.node("n2"));
-  const { of } = KnownLevels.prototype;
-  onTestFinished(() => void (KnownLevels.prototype.of = of));
-  KnownLevels.prototype.of = () => 8;
+  const levels = vi.spyOn(KnownLevels.prototype, "of").mockReturnValue(8);
+  onTestFinished(() => levels.mockRestore());
   inMaintenance(site, () => setSize(site, "db", 1));
   expect(
     site.calls

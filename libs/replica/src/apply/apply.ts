@@ -27,7 +27,7 @@ import { withIncident } from "../events/incidents.ts";
 import { withMiswiring } from "../events/miswiring.ts";
 import { noteReach } from "../state/unreachable-nodes.ts";
 import { markInterruptedMigrations } from "../state/interrupted-migrations.ts";
-import { updateNotes } from "../state/ledger-notes.ts";
+import { updateNotes } from "../state/update-notes.ts";
 import { pruneLocalMarks } from "../state/local-marks.ts";
 import { presumeArrivals } from "../state/presumed-arrivals.ts";
 import { trimOutbox } from "../events/outbox-trim.ts";

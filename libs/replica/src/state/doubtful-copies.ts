@@ -2,7 +2,7 @@
  * Remembers the copies for which the only evidence is a failure, and the definitions that have run.
  * Source: docs/internals/interlock.md.
  */
-import type { BootId, NodeName, ResourceId } from "@quorate/core";
+import type { NodeName, ResourceId } from "@quorate/core";
 import {
   BLOCKS_META,
   type Blocking,
@@ -18,23 +18,9 @@ import { OCF_EXIT, operationDigest } from "@quorate/ocf";
 import { showsDefinition } from "./holder-definitions.ts";
 import { evidenceOf } from "./holder-evidence.ts";
 import { holdersOf } from "./holder-ledger.ts";
+import type { DoubtfulCopy } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
-
-/** A copy whose last probe has failed, or whose definition the agent has rejected. */
-export interface DoubtfulCopy {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
-  readonly bootId: BootId | null;
-  /** True if the resource was not known on the node before that failure. */
-  readonly isUnexpected: boolean;
-  /** When a failure of its stop blocks the resource, instead of having the node fenced. */
-  readonly blocks: Blocking | null;
-  /** True if the probe that first failed followed maintenance. */
-  readonly followsMaintenance?: true;
-  /** True if its stop has failed, and `on-fail` asks for the fencing of the node. */
-  readonly isFatal?: true;
-}
 
 const PROVEN_PER_PRIMITIVE_MAX = 8;
 

@@ -3,18 +3,13 @@
  * list; this one serves if the node has lost its store without a reboot. It contains secrets, and no
  * client may read it.
  */
-import type { BootId, NodeName, ResourceId } from "@quorate/core";
-import { type Operation, type OperationResult, isFailure } from "@quorate/executor";
+import type { NodeName } from "@quorate/core";
+import { type OperationResult, isFailure } from "@quorate/executor";
 import { meansActive } from "@quorate/ocf";
 import { evidenceOf } from "./holder-evidence.ts";
 import { holdersOf } from "./holder-ledger.ts";
+import type { HolderDefinition } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
-
-export interface HolderDefinition extends Pick<Operation, "agent" | "parameters"> {
-  readonly resource: ResourceId;
-  readonly node: NodeName;
-  readonly bootId: BootId | null;
-}
 
 /** A demotion is called under the held definition, and so shows nothing about its own. */
 const SHOWING: ReadonlySet<string> = new Set([

@@ -3,15 +3,39 @@
  * 0.8.0 drops them. So replicas do not compare them, no command's outcome may depend on them, and
  * they need no feature level. Source: docs/internals/interlock.md.
  */
-import type { Cib } from "@quorate/cib";
-import type { NodeName, ResourceId } from "@quorate/core";
-import type { OperationResult } from "@quorate/executor";
-import type { Command } from "./command.ts";
-import { type DoubtfulCopy, noteDoubt, pruneDoubts } from "./doubtful-copies.ts";
-import { type FormerOrder, formerOrdersAfter } from "./former-orders.ts";
-import { type HolderDefinition, noteDefinition, pruneDefinitions } from "./holder-definitions.ts";
-import { type Rechecks, updateRechecks } from "./rechecks.ts";
-import type { Replica } from "./replica.ts";
+import type { BootId, NodeName, ResourceId } from "@quorate/core";
+import type { Blocking, Operation } from "@quorate/executor";
+import type { FormerOrder } from "./former-orders.ts";
+
+/** Each value is the last transition that began before the maintenance ended. */
+export interface Rechecks {
+  /** These primitives are probed on all nodes. */
+  readonly primitives: Map<ResourceId, number>;
+  /** All primitives are probed on these nodes. */
+  readonly nodes: Map<NodeName, number>;
+}
+
+/** A copy whose last probe has failed, or whose definition the agent has rejected. */
+export interface DoubtfulCopy {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly bootId: BootId | null;
+  /** True if the resource was not known on the node before that failure. */
+  readonly isUnexpected: boolean;
+  /** When a failure of its stop blocks the resource, instead of having the node fenced. */
+  readonly blocks: Blocking | null;
+  /** True if the probe that first failed followed maintenance. */
+  readonly followsMaintenance?: true;
+  /** True if its stop has failed, and `on-fail` asks for the fencing of the node. */
+  readonly isFatal?: true;
+}
+
+/** See holder-definitions.ts. */
+export interface HolderDefinition extends Pick<Operation, "agent" | "parameters"> {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly bootId: BootId | null;
+}
 
 export interface LedgerNotes {
   formerOrders: readonly FormerOrder[];
@@ -23,18 +47,6 @@ export interface LedgerNotes {
   /** The digests of the last definitions under which each primitive has run, newest first. */
   readonly proven: Map<ResourceId, readonly string[]>;
 }
-
-/** The commands that can end a holder without a result, or delete a primitive. */
-const PRUNING: ReadonlySet<Command["kind"]> = new Set([
-  "view",
-  "joined",
-  "fenceEnded",
-  "fenceConfirmed",
-  "cleanup",
-  "members",
-  "cib",
-  "cibPatch",
-]);
 
 type Entries<V> = readonly (readonly [string, V])[];
 
@@ -76,23 +88,4 @@ export function storedNotes({
     definitions: [...definitions],
     proven: [...proven],
   };
-}
-
-/** Call after every command. `before` is the CIB that the command has found. */
-export function updateNotes(replica: Replica, command: Command, before: Cib): void {
-  replica.notes.formerOrders = formerOrdersAfter(replica, command, before);
-  updateRechecks(replica, command, before);
-  if (command.kind === "results") noteResults(replica, command.node, command.results);
-  if (command.kind === "joined") noteResults(replica, command.node, command.history);
-  if (!PRUNING.has(command.kind)) return;
-  pruneDoubts(replica);
-  pruneDefinitions(replica);
-}
-
-function noteResults(replica: Replica, node: NodeName, results: readonly OperationResult[]): void {
-  for (const result of results.toSorted((a, b) => a.callId - b.callId)) {
-    if (result.status === "cancelled" || result.operation.agent.class === "stonith") continue;
-    noteDoubt(replica, node, result);
-    noteDefinition(replica, node, result);
-  }
 }

@@ -10,18 +10,11 @@ import type { Command } from "./command.ts";
 import { allHolders } from "./holder-ledger.ts";
 import { maintenanceSettings } from "./maintenance-settings.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "./no-quorum-operations.ts";
+import type { Rechecks } from "./ledger-notes.ts";
 import type { Replica } from "./replica.ts";
 import { configuredId } from "./resource-index.ts";
 import { historyOf, nodeState, transientAttributes } from "./status-section.ts";
 import { mayBeActive, transitionOf } from "./unverified-history.ts";
-
-/** Each value is the last transition that began before the maintenance ended. */
-export interface Rechecks {
-  /** These primitives are probed on all nodes. */
-  readonly primitives: Map<ResourceId, number>;
-  /** All primitives are probed on these nodes. */
-  readonly nodes: Map<NodeName, number>;
-}
 
 const LOCAL_SESSIONS = [NO_QUORUM_SESSION_PREFIX, RESTART_SESSION_PREFIX];
 

@@ -33,6 +33,6 @@ test.each([
     (one) => !always.includes(one),
   );
   expect(new Set(added.map((one) => one.id))).toEqual(
-    new Set(["users-first", "unmanaged-user", id, ...others]),
+    new Set(["users-first", "unmanaged-user", "former-order", id, ...others]),
   );
 });

@@ -1,0 +1,41 @@
+/** Brings the notes of the ledger (ledger-notes.ts) up to date with a command. */
+import type { Cib } from "@quorate/cib";
+import type { NodeName } from "@quorate/core";
+import type { OperationResult } from "@quorate/executor";
+import type { Command } from "./command.ts";
+import { noteDoubt, pruneDoubts } from "./doubtful-copies.ts";
+import { formerOrdersAfter } from "./former-orders.ts";
+import { noteDefinition, pruneDefinitions } from "./holder-definitions.ts";
+import { updateRechecks } from "./rechecks.ts";
+import type { Replica } from "./replica.ts";
+
+/** The commands that can end a holder without a result, or delete a primitive. */
+const PRUNING: ReadonlySet<Command["kind"]> = new Set([
+  "view",
+  "joined",
+  "fenceEnded",
+  "fenceConfirmed",
+  "cleanup",
+  "members",
+  "cib",
+  "cibPatch",
+]);
+
+/** Call after every command. `before` is the CIB that the command has found. */
+export function updateNotes(replica: Replica, command: Command, before: Cib): void {
+  replica.notes.formerOrders = formerOrdersAfter(replica, command, before);
+  updateRechecks(replica, command, before);
+  if (command.kind === "results") noteResults(replica, command.node, command.results);
+  if (command.kind === "joined") noteResults(replica, command.node, command.history);
+  if (!PRUNING.has(command.kind)) return;
+  pruneDoubts(replica);
+  pruneDefinitions(replica);
+}
+
+function noteResults(replica: Replica, node: NodeName, results: readonly OperationResult[]): void {
+  for (const result of results.toSorted((a, b) => a.callId - b.callId)) {
+    if (result.status === "cancelled" || result.operation.agent.class === "stonith") continue;
+    noteDoubt(replica, node, result);
+    noteDefinition(replica, node, result);
+  }
+}
