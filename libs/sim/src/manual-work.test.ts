@@ -122,6 +122,21 @@ describe.each([9, 8])("at feature level %i", (featureLevel) => {
   });
 });
 
+test.each([
+  { name: "a move by hand raises no alarm", work: move, want: false },
+  {
+    name: "a second copy does",
+    work: (site) => site.node("n2").agents.active.add("db"),
+    want: true,
+  },
+])("while the old node's probe is slow, $name", ({ work, want }) => {
+  const site = settled();
+  site.takesMs = (call) => (call.node === "n1" && isProbe(call) ? 3_000 : 50);
+  inMaintenance(site, () => work(site, "db", "n1", "n2"));
+  const { outbox } = site.dc.engine.replica;
+  expect(outbox.some(({ message }) => message.includes("active on several nodes"))).toBe(want);
+});
+
 test("a switch of the DC does not lose the probes", () => {
   const site = settled();
   WAYS.maintenance(site, true);

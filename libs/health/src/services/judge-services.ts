@@ -64,7 +64,8 @@ function* shortfallsOf(cluster: Cluster, stuckKeys: ReadonlySet<string>): Iterab
         if (isAvailable(node)) yield* lostRedundancy(cluster, top, leaves, node);
     }
     const twice = leavesOf(top).find(
-      (one) => one.managed && isActiveOnSeveral(one) && !isHalfMigrated(cluster, one),
+      (one) =>
+        one.managed && isActiveOnSeveral(one) && !isHalfMigrated(cluster, one) && !awaitsProbe(one),
     );
     if (twice !== undefined) {
       const cause = activeNodes(twice).join(", ");
@@ -191,4 +192,12 @@ function isHalfMigrated(cluster: Cluster, leaf: Resource): boolean {
 
 function activeNodes({ runningOn }: Resource): readonly string[] {
   return runningOn.flatMap(({ name, online, unclean }) => (online && !unclean ? name : [])).sort();
+}
+
+/** After a move by hand, one node may report the copy before the other reports that it is gone. */
+function awaitsProbe({ actions, runningOn }: Resource): boolean {
+  return actions.some(
+    ({ task, intervalMs, node }) =>
+      task === "monitor" && intervalMs === 0 && node !== null && runningOn.includes(node),
+  );
 }
