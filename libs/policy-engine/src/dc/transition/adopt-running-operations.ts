@@ -10,7 +10,7 @@
  * - All other actions proceed at once.
  */
 import type { ResourceId } from "@quorate/core";
-import { type Operation, changesState, isProbe } from "@quorate/executor";
+import { CONFIRMS_META, type Operation, changesState, isProbe } from "@quorate/executor";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import type { OpenOperation } from "./in-flight-operations.ts";
 import { type Replica, lastUnwatchedTransition } from "@quorate/replica";
@@ -94,7 +94,7 @@ function isSame(action: Action, { node, operation }: OpenOperation): boolean {
     action.task === operation.task &&
     action.intervalMs === operation.intervalMs &&
     action.targetRc === operation.targetRc &&
-    MIGRATION.every((name) => action.meta[name] === operation.meta[name]) &&
+    [...MIGRATION, CONFIRMS_META].every((name) => action.meta[name] === operation.meta[name]) &&
     (action.task !== "notify" || announcementOf(action) === announcementOf(operation)) &&
     sameAgent(action, operation) &&
     sameValues(action.parameters, operation.parameters)
