@@ -3,6 +3,7 @@
  * own exit codes for the log. The marks travel with each operation, so every later DC translates
  * an executor's history in the same way. Source: docs/internals/interlock.md.
  */
+import type { Cib } from "@quorate/cib";
 import {
   BLOCKS_META,
   HOLDER_META,
@@ -19,6 +20,7 @@ import {
   doubtfulCopy,
   holderDefinition,
   holdersOf,
+  lastKnownCib,
   resourceHistory,
 } from "@quorate/replica";
 import type { Action, Graph } from "@quorate/transition";
@@ -29,13 +31,14 @@ export function withOperationMarks(
   replica: Replica,
   isUnconfirmed: (probe: OperationAction) => boolean,
 ): Graph {
+  const known = lastKnownCib(replica);
   const actions = graph.actions.map((action): Action => {
     if (!isOperation(action)) return action;
     const marks = marksOf(action, replica);
     if (marks === null) return action;
     const marked = { ...action, meta: { ...action.meta, ...marks } };
     return isProbe(action) && !isUnconfirmed(action)
-      ? underHeldDefinition(marked, replica)
+      ? underHeldDefinition(marked, replica, known)
       : marked;
   });
   return { ...graph, actions };
@@ -59,10 +62,13 @@ export function withMarksApplied(result: OperationResult, isPromoted: boolean): 
   return keepsRole ? recoded(result, OCF_EXIT.promotedFailed) : result;
 }
 
-/** An executor that has no history of a holder has lost its store, and knows no definition. */
-function underHeldDefinition(probe: OperationAction, replica: Replica): Action {
+/**
+ * An executor that has no history of a holder has lost its store, and knows no definition. `known`
+ * includes the histories that a cleanup has erased, because their executors still have them.
+ */
+function underHeldDefinition(probe: OperationAction, replica: Replica, known: Cib): Action {
   const held = holderDefinition(replica, probe);
-  if (held === undefined || resourceHistory(replica.cib, probe.node, probe.resource) !== null)
+  if (held === undefined || resourceHistory(known, probe.node, probe.resource) !== null)
     return probe;
   return { ...probe, agent: held.agent, parameters: held.parameters };
 }
