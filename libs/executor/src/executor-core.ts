@@ -5,7 +5,8 @@
  *
  * See also command-admission.ts (command admission), restart-permits.ts (restarts without quorum),
  * resource-queues.ts (scheduling), resource-watches.ts (early monitors), early-recoveries.ts
- * (repeated attempts), agent-calls.ts (changed definitions) and store-records.ts (persistent state). Source: decision "Authority".
+ * (repeated attempts), agent-calls.ts (changed definitions) and store-records.ts (persistent
+ * state). Source: decision "Authority".
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import { OCF_EXIT } from "@quorate/ocf";
@@ -631,7 +632,9 @@ class Core implements ExecutorCore {
     else this.#recurring.set(run.operation, this.#nextRunMs(result, time));
   }
 
-  /** The monitors of an unmanaged resource keep running, and would report work by hand as a failure. */
+  /**
+   * The monitors of an unmanaged resource keep running, and would report work by hand as a failure.
+   */
   #cancelOutdatedMonitors({ operation: probe, status, rc }: OperationResult, time: Time): void {
     if (status !== "done" || !isDefinite(rc)) return;
     for (const monitor of this.#recurring.of(probe.resource))

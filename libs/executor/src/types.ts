@@ -180,7 +180,7 @@ export interface ExecutorReport {
   readonly results: readonly OperationResult[];
 }
 
-/** What identifies a copy to its agent. */
+/** The agent and parameters that identify a copy of a resource. */
 export type Definition = Pick<Operation, "agent" | "parameters">;
 
 export interface HeldDefinition extends Definition {

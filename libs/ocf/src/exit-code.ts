@@ -18,7 +18,10 @@ export const OCF_EXIT = {
   promotedDegraded: 191,
   /** Never returned by an agent: the agent was missing or could not be run. */
   neverRun: 192,
-  /** A stop has failed, and fencing would not help. The resource is blocked, whatever `on-fail` says. */
+  /**
+   * A stop has failed, and fencing would not help. The resource is blocked, whatever `on-fail`
+   * says.
+   */
   stopBlocked: 201,
   /** A probe has failed on a node where the resource was not expected. `on-fail` does not apply. */
   possiblyRunning: 202,

@@ -9,11 +9,15 @@ import type { Decision } from "./types.ts";
 
 export interface UnplannedStop {
   readonly action: Action;
-  /** False if the resource or the node is in maintenance, or the resource is unmanaged or blocked. */
+  /**
+   * False if the resource or the node is in maintenance, or the resource is unmanaged or blocked.
+   */
   readonly isManaged: boolean;
 }
 
-/** The returned function takes the id that the resource's actions have, and may name another task. */
+/**
+ * The returned function takes the id that the resource's actions have, and may name another task.
+ */
 export function unplannedStops(
   decision: Decision,
 ): (resource: ResourceId, node: NodeName, task?: string) => UnplannedStop | null {

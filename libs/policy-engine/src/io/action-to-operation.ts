@@ -7,7 +7,7 @@ import type { Action } from "@quorate/transition";
  * The timeout used instead of 0, which would never expire. The value is Pacemaker's default for
  * operations.
  */
-const TIMEOUT_DEFAULT_MS = 20_000;
+export const TIMEOUT_DEFAULT_MS = 20_000;
 
 /** An action that an executor performs. */
 export type OperationAction = Action & { readonly resource: ResourceId; readonly node: NodeName };

@@ -10,11 +10,8 @@ import { operationDigest } from "@quorate/ocf";
 import { configuredId, resourceHistory } from "@quorate/replica";
 import { type Amendment, type Decision, unplannedStops } from "@quorate/scheduler";
 import { type Action, type Graph, withEdges } from "@quorate/transition";
-import { isLowering, isOperation } from "../io/action-to-operation.ts";
+import { TIMEOUT_DEFAULT_MS, isLowering, isOperation } from "../io/action-to-operation.ts";
 import type { ListedCopy } from "../state-queries/possible-copies.ts";
-
-/** The timeout that an operation gets instead of 0. */
-const STOP_TIMEOUT_DEFAULT_MS = 20_000;
 
 /**
  * Returns the listed copies, without the stops that must wait. A stop under a user would restart
@@ -142,7 +139,9 @@ export function withStopsOfHidden(decision: Decision, listed: readonly ListedCop
   return withEdges({ ...graph, actions }, edges).graph;
 }
 
-/** Deletes the history of each rejected call whose parameters have changed, so that a probe follows. */
+/**
+ * Deletes the history of each rejected call whose parameters have changed, so that a probe follows.
+ */
 export function withCorrectionsProbed(decision: Decision, listed: readonly ListedCopy[]): Graph {
   const { graph } = decision;
   const blocked = listed.filter(({ rejected }) => rejected !== undefined);
@@ -169,7 +168,9 @@ export function withCorrectionsProbed(decision: Decision, listed: readonly Liste
   return { ...graph, actions: [...graph.actions, ...deletions] };
 }
 
-/** Tells the executor which probes follow maintenance, and how long a former holder's stop may take. */
+/**
+ * Tells the executor which probes follow maintenance, and how long a former holder's stop may take.
+ */
 export function withRecheckMarks(graph: Graph, decision: Decision, cib: Cib): Graph {
   const isRecheck = (action: Action): boolean =>
     isOperation(action) &&
@@ -186,8 +187,7 @@ export function withRecheckMarks(graph: Graph, decision: Decision, cib: Cib): Gr
   const actions = graph.actions.map((action) => {
     if (!isRecheck(action)) return action;
     const stop = stopOf(action.resource!, action.node!);
-    const timeoutMs =
-      stop?.isManaged === true ? stop.action.timeoutMs || STOP_TIMEOUT_DEFAULT_MS : 0;
+    const timeoutMs = stop?.isManaged === true ? stop.action.timeoutMs || TIMEOUT_DEFAULT_MS : 0;
     const meta = { ...action.meta, [RECHECK_META]: String(timeoutMs) };
     // Otherwise each copy that runs would cost a new decision
     const confirms = action.targetRc === 0 && !unsettled.has(configuredId(action.resource!));

@@ -1,7 +1,7 @@
 /**
  * A copy for which the only evidence is a failure must not cost the confirmed one. The scheduler
- * would count both, and stop both. So its input shows the possible copy as stopped, and lists it for
- * `planTransition`. The ledger keeps its holder. Source: docs/internals/interlock.md.
+ * would count both, and stop both. So its input shows the possible copy as stopped, and lists it
+ * for `planTransition`. The ledger keeps its holder. Source: docs/internals/interlock.md.
  */
 import {
   type Cib,
@@ -80,7 +80,9 @@ export function withPossibleCopies(cib: Cib, replica: CopyState): Cib {
   return withListed(cib, listed);
 }
 
-/** Hides the holders whose probes prove nothing, if they cannot all run beside the confirmed copies. */
+/**
+ * Hides the holders whose probes prove nothing, if they cannot all run beside the confirmed copies.
+ */
 export function withoutOutweighed(
   cib: Cib,
   unconfirmed: readonly Place[],

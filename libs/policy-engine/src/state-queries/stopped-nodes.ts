@@ -49,7 +49,9 @@ export function stoppedNodeFencing(
   return { kind: "attribute", ...about, name: FENCE_STOPPED, value: `${record.sinceMs} ${reason}` };
 }
 
-/** Returns the primitives that the ledger lists on a stopped node, sorted. Empty for other nodes. */
+/**
+ * Returns the primitives that the ledger lists on a stopped node, sorted. Empty for other nodes.
+ */
 export function leftRunning(
   { nodes, ledger }: Pick<Replica, "nodes" | "ledger">,
   node: NodeName,

@@ -1,7 +1,7 @@
 /**
  * The definition under which each holder was last found running. The executor has the complete
- * list; this one serves if the node has lost its store without a reboot. It contains secrets, and no
- * client may read it.
+ * list; this one serves if the node has lost its store without a reboot. It contains secrets, and
+ * no client may read it.
  */
 import type { NodeName } from "@quorate/core";
 import { type OperationResult, isFailure } from "@quorate/executor";

@@ -62,7 +62,9 @@ export function updateRechecks(replica: Replica, command: Command, before: Cib):
   }
 }
 
-/** Returns a text that changes whenever the node's maintenance may have ended, or "" without one. */
+/**
+ * Returns a text that changes whenever the node's maintenance may have ended, or "" without one.
+ */
 function nodeMaintenance(configured: string | undefined, state: XmlElement | null): string {
   const value = state === null ? undefined : transientAttributes(state).get("maintenance");
   if (configured === undefined && !isTrue(value ?? null)) return "";

@@ -1,6 +1,6 @@
 /**
- * An administrator's work on the machines, behind the cluster's back. It happens only on a node that
- * has left, or during maintenance while the cluster has no operation for the resource.
+ * An administrator's work on the machines, behind the cluster's back. It happens only on a node
+ * that has left, or during maintenance while the cluster has no operation for the resource.
  */
 import type { DcWork } from "@quorate/cib";
 import type { Machine } from "../machine.ts";
@@ -148,7 +148,9 @@ export class ManualWork {
     judge.onStartByHand({ node: node.name, resource }, { place, isInMaintenance });
   }
 
-  /** Returns false, and stops nothing, if one of the resources has a user that is not among them. */
+  /**
+   * Returns false, and stops nothing, if one of the resources has a user that is not among them.
+   */
   #stopAll(node: Machine, ids: readonly string[]): boolean {
     const { world, judge, processes } = this.#parts;
     const hasOtherUser = [...node.active]

@@ -2,8 +2,8 @@
  * The resource agents of a site. A start or promotion takes effect when it begins, and a stop or
  * demotion when it ends, so an interrupted call leaves the dangerous state behind.
  *
- * A call reaches only the copy at the place that its `path` names (processes.ts). An agent rejects a
- * mistyped value in every action, or with `validatesOnlyInStart` in that one.
+ * A call reaches only the copy at the place that its `path` names (processes.ts). An agent rejects
+ * a mistyped value in every action, or with `validatesOnlyInStart` in that one.
  *
  * - `Service` can reload its parameter `verbosity`.
  * - `Disk` cannot stop while a resource that was started on top of it runs.

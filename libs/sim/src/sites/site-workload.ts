@@ -288,7 +288,9 @@ export class SiteWorkload implements Workload {
     step.perform(new NodeTerminal(surroundings, node), ...words);
   }
 
-  /** Replaces `home:ID` by the node with the resource's highest role, and `spare:ID` by the next. */
+  /**
+   * Replaces `home:ID` by the node with the resource's highest role, and `spare:ID` by the next.
+   */
   #resolve(word: string): string {
     const [, kind, id] = /^(home|spare):(.+)/.exec(word) ?? [];
     if (id === undefined) return word;

@@ -64,7 +64,7 @@ const FILE_AUTHOR = "file";
 const POLL_MS = 250;
 const COMMAND_MS_MAX = 60_000;
 
-/** What all terminals of a site share. */
+/** The dependencies that all terminals of a site share. */
 export interface Surroundings extends Pick<
   Terminal,
   "world" | "hands" | "exchange" | "configurations"

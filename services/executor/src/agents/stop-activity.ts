@@ -1,6 +1,6 @@
 /**
- * Determines whether a resource may be active, which decides the result of a stop whose agent cannot
- * be run.
+ * Determines whether a resource may be active, which decides the result of a stop whose agent
+ * cannot be run.
  */
 import type { OperationResult } from "@quorate/executor";
 import { OCF_EXIT } from "@quorate/ocf";

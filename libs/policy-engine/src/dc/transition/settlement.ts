@@ -50,7 +50,9 @@ export class Settlement {
       if (resource !== null) this.#waiting?.add(configuredId(resource));
   }
 
-  /** Call while the DC has nothing to do or decide. Returns at most one report for each decision. */
+  /**
+   * Call while the DC has nothing to do or decide. Returns at most one report for each decision.
+   */
   take(): Settled | null {
     const [index, waiting] = [this.#index, this.#waiting];
     if (waiting === null) return null;

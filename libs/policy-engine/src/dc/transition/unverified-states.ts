@@ -16,7 +16,8 @@ const NOT_RUNNING = 7;
 
 /**
  * True for a probe after which the DC must decide again. Only an expected absence or a marked
- * confirmation leaves the plan valid: a probe that finds a copy also records its role and parameters.
+ * confirmation leaves the plan valid: a probe that finds a copy also records its role and
+ * parameters.
  */
 export function outdatesPlan({ status, rc, operation }: OperationResult): boolean {
   const isAbsent = rc === NOT_RUNNING && operation.targetRc === NOT_RUNNING;

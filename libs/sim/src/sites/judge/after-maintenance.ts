@@ -8,7 +8,7 @@ import type { Copy } from "./copies.ts";
 import { isManaged } from "./judge-harm.ts";
 import type { Rules } from "./rules.ts";
 
-/** What the calls of this boot have told the cluster about one copy. */
+/** The state of one copy, as the agent calls of this boot have reported it. */
 interface Knowledge {
   state: "stopped" | "active" | "unknown";
   /** When the last operation was ordered. One operation may call the agent several times. */

@@ -18,7 +18,9 @@ import { RejectedDefinitions } from "./rejected-definitions.ts";
 import { type Role, type Rules, type Tie, readRules } from "./rules.ts";
 import { UntiedResources } from "./untied-resources.ts";
 
-/** `left` is a node that was stopped on request. `absent` is any other that the DC does not probe. */
+/**
+ * `left` is a node that was stopped on request. `absent` is any other that the DC does not probe.
+ */
 export type Presence = "present" | "absent" | "left";
 
 type Place = Pick<Call, "node" | "resource">;

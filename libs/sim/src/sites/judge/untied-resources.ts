@@ -26,7 +26,10 @@ export class UntiedResources {
     );
   }
 
-  /** Ends the uses of each primary that the cluster does not work on. Returns true if there were any. */
+  /**
+   * Ends the uses of each primary that the cluster does not work on. Returns true if there were
+   * any.
+   */
   onSettled(busy: readonly string[]): boolean {
     const { length } = this.#ties;
     this.#ties = this.#ties.filter(({ primaries }) => busy.includes(primaries[0]!));
