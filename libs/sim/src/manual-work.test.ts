@@ -317,6 +317,7 @@ describe("the end of a maintenance without changes restarts nothing", () => {
     const transitions = [true, false].map((on) => {
       const before = site.dc.engine.replica.transition;
       WAYS["maintenance-mode"](site, on);
+      site.world.queue.after(0, () => site.world.allowForCommand(count));
       site.run(1_000);
       site.need("the transition", isIdle, 600_000, 1_000);
       return site.dc.engine.replica.transition - before;

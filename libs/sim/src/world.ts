@@ -383,9 +383,9 @@ export class World implements Environment {
     });
   }
 
-  /** Work that the administrator has asked for is no storm. */
-  allowForCommand(): void {
-    this.#recentEvents -= EVENTS_PER_COMMAND;
+  /** Work that the administrator has asked for is no storm. Covers the current second of a run. */
+  allowForCommand(resources: number = 1): void {
+    this.#recentEvents -= EVENTS_PER_COMMAND * resources;
   }
 
   /** Runs until the virtual time `untilMs`. Throws on a message storm (see `STORM`). */

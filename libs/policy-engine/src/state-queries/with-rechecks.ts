@@ -20,11 +20,14 @@ export function withRechecks(cib: Cib, rechecks: Rechecks): Cib {
   if (rechecks.primitives.size + rechecks.nodes.size === 0) return cib;
   return changeHistories(cib, (history, node) => {
     if (history.children.length === 0 || !needsRecheck(rechecks, node, history)) return history;
-    // The scheduler would not repeat a probe that is newer than the mark
-    const callIds = history.children.map(({ attributes }) => Number(attributes["call-id"]));
-    const mark = `${Math.max(...callIds)}:0`;
-    return withAttributes(history, { [UNVERIFIED_ATTRIBUTE]: mark, [RECHECK_ATTRIBUTE]: "first" });
+    return withAttributes(withProbeDue(history), { [RECHECK_ATTRIBUTE]: "first" });
   });
+}
+
+/** The mark covers failures too, because the scheduler repeats no probe that is newer than it. */
+export function withProbeDue(history: XmlElement): XmlElement {
+  const callIds = history.children.map(({ attributes }) => Number(attributes["call-id"]));
+  return withAttributes(history, { [UNVERIFIED_ATTRIBUTE]: `${Math.max(...callIds)}:0` });
 }
 
 /**

@@ -10,7 +10,6 @@ import { groupBy } from "@quorate/health";
 import {
   type Holder,
   type Replica,
-  asUnverified,
   changeNodeState,
   changeResourceHistory,
   configuredId,
@@ -22,6 +21,7 @@ import type { Graph } from "@quorate/transition";
 import { isOperation } from "../../io/action-to-operation.ts";
 import { withMarksApplied } from "./operation-marks.ts";
 import { hiddenIn, withoutOutweighed } from "../../state-queries/possible-copies.ts";
+import { withProbeDue } from "../../state-queries/with-rechecks.ts";
 import { withUnconfirmed } from "../../planning/unconfirmed-copies.ts";
 
 type Place = Pick<Holder, "resource" | "node">;
@@ -122,7 +122,7 @@ export class HolderProbes {
   withDueProbes(input: Cib): Cib {
     const marked = (history: XmlElement | null): XmlElement | null => {
       if (history === null) return null;
-      if (mayBeActive(history)) return asUnverified(history);
+      if (mayBeActive(history)) return withProbeDue(history);
       return presumedActive(history, history, this.#replica.transition);
     };
     const judged = withoutOutweighed(input, this.#current("unconfirmed"), this.#replica);
