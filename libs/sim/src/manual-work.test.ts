@@ -137,6 +137,21 @@ test.each([
   expect(outbox.some(({ message }) => message.includes("active on several nodes"))).toBe(want);
 });
 
+test.each([
+  { name: "a move by hand raises no alarm", work: move, want: false },
+  {
+    name: "a second copy does",
+    work: (site) => site.node("n2").agents.active.add("db"),
+    want: true,
+  },
+])("with multiple-active=block and a slow probe, $name", ({ work, want }) => {
+  const site = settled({ ...DB, defaults: { "multiple-active": "block" } });
+  site.takesMs = (call) => (call.node === "n1" && isProbe(call) ? 3_000 : 50);
+  inMaintenance(site, () => work(site, "db", "n1", "n2"));
+  const { outbox } = site.dc.engine.replica;
+  expect(outbox.some(({ severity }) => severity === "critical")).toBe(want);
+});
+
 test("a switch of the DC does not lose the probes", () => {
   const site = settled();
   WAYS.maintenance(site, true);
@@ -185,8 +200,12 @@ test("a parameter that is changed and cleaned up in maintenance restarts nothing
   expect(stops.map(({ parameters }) => parameters.size)).toEqual(["1", "0"]);
 });
 
-test("an executor that has lost its store is told the old definition", () => {
-  const site = settled();
+test.each([
+  { level: 9, cleansUp: false },
+  { level: 9, cleansUp: true },
+  { level: 6, cleansUp: true },
+])("an executor that has lost its store is told the old definition: %o", ({ level, cleansUp }) => {
+  const site = settled({ ...DB, world: { foundingLevel: level } });
   site.exitCode = ({ task, parameters }) =>
     task === "monitor" && parameters.size === "1" && site.changes(0).length === 0 ? 7 : null;
   inMaintenance(site, () => {
@@ -194,6 +213,8 @@ test("an executor that has lost its store is told the old definition", () => {
     const { services, disk } = site.node("n1");
     services.kill("executor");
     disk.executor.clear();
+    if (cleansUp) site.cleanup("db");
+    site.run(200);
     services.start("executor");
     site.run(3_000);
   });

@@ -90,7 +90,8 @@ function abandoned(cluster: Cluster, top: Resource, leaves: readonly Resource[])
   const about = (name: Shortfall["name"], { configId: id }: Resource, cause = ""): Shortfall => {
     return { name, resource: top.id, node: null, id, cause, needs: [] };
   };
-  const blocked = leaves.find((leaf) => leaf.blocked);
+  const mayHaveMoved = leaves.some((leaf) => isActiveOnSeveral(leaf) && awaitsProbe(leaf));
+  const blocked = leaves.find((leaf) => leaf.blocked && (leaf.failed || !mayHaveMoved));
   if (blocked !== undefined) {
     return isActiveOnSeveral(blocked)
       ? about("resource-blocked/multiple-active", blocked, activeNodes(blocked).join(", "))

@@ -181,7 +181,10 @@ export function withRecheckMarks(graph: Graph, decision: Decision, cib: Cib): Gr
   const unsettled = new Set([
     ...decision.actions.map(({ resource }) => configuredId(resource)),
     ...decision.state.resources
-      .filter(({ failed, role }) => failed || role === "Promoted" || role === "Unpromoted")
+      .filter(
+        ({ failed, role, runningOn }) =>
+          failed || runningOn.length > 1 || role === "Promoted" || role === "Unpromoted",
+      )
       .map(({ configId }) => configId),
   ]);
   const actions = graph.actions.map((action) => {

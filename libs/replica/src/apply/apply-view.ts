@@ -27,6 +27,7 @@ import { isForgottenMonitor, withoutCleanedResults } from "../state/cleaned-hist
 import { noteResult } from "../state/failure-streaks.ts";
 import { countFailure } from "./apply-results.ts";
 import { takeUnreportedFailures } from "./unreported-failures.ts";
+import { markLocally } from "../state/local-marks.ts";
 import { reasonFields } from "../state/node-reason.ts";
 import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
@@ -155,15 +156,16 @@ export function applyJoined(
   // An executor forgets a resource's monitors when it stops the resource, so their failures are
   // carried over from this boot's history
   const keepsFailures = replica.featureLevel >= MONITOR_FAILURE_LEVEL && record.session !== null;
+  // An executor that has lost its store counts its calls anew, so the marks would not end
+  const reported = new Set<string | null>(command.history.map((one) => one.operation.resource));
+  const keepsMark = (one: XmlElement): boolean =>
+    reported.has(attribute(one, "id")) || isPresumed(one);
+  if (replica.localMarks.has(node)) markLocally(replica, node, [], (one) => !keepsMark(one));
   replica.cib = changeNodeState(replica.cib, node, (state) => {
     const known = new Map(
       (keepsFailures ? historyOf(state) : []).map((one) => [attribute(one, "id"), one]),
     );
-    // An executor that has lost its store counts its calls anew, so the marks would not end
-    const reported = new Set<string | null>(command.history.map((one) => one.operation.resource));
-    const unverified = historyOf(state).filter(
-      (one) => isUnverified(one) && (reported.has(attribute(one, "id")) || isPresumed(one)),
-    );
+    const unverified = historyOf(state).filter((one) => isUnverified(one) && keepsMark(one));
     const history = historiesOf(current.history, replica.featureLevel, unverified).map((one) =>
       withFailedMonitor(one, known.get(attribute(one, "id")) ?? null),
     );
