@@ -179,6 +179,9 @@ export class SiteWorkload implements Workload {
         (transientAttribute(cib, name, "shutdown") ?? "0") !== "0";
       this.#leaving = { cib, nodes: [...nodes.keys()].filter(isLeaving) };
     }
+    // A new machine runs before the cluster knows it
+    for (const name of this.#world.nodes.keys())
+      if (!nodes.has(name) && this.judge.isPresent(name)) this.judge.onPresence(name, "absent");
     for (const [name, { order, bootId, condition }] of nodes) {
       const machine = this.#world.nodes.get(name)!;
       const isCurrent = bootId === machine.bootId;
