@@ -189,7 +189,8 @@ export class SiteWorkload implements Workload {
       if (isCurrent && order !== undefined) this.judge.onFenceRequest(name);
       if (isCurrent && condition === "member" && !isLeaving) {
         this.judge.onPresence(name, "present");
-        this.#shutDown.delete(bootId);
+        // The step that withdraws a shutdown may first have released an operation
+        if (this.#shutDown.delete(bootId)) this.judge.onShuttingDown(name);
         continue;
       }
       const hasLeft = isCurrent && condition === "left";
