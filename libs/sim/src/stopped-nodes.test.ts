@@ -181,6 +181,20 @@ describe("the end of maintenance", () => {
     expect([site.offs, site.on("db"), critical(site)]).toEqual([[], ["n1"], STRANDED]);
   });
 
+  test.each(Object.keys(KINDS))("nor does a start that fails during %s maintenance", (name) => {
+    const site = started();
+    site.takesMs = ({ task }) => (task === "start" ? 2_000 : 50);
+    site.exitCode = ({ task }) => (task === "start" ? 1 : null);
+    site.node("n1").agents.lose("db");
+    site.need("the restart", () => site.changes(site.now - 1_000).includes("start db@n1"));
+    stop(site, (_, isOn) => {
+      KINDS[name](site, isOn);
+      site.run(3_000);
+    });
+    site.run(10_000);
+    expect(site.offs).toEqual([]);
+  });
+
   test("dependents on other nodes keep running, and are monitored", () => {
     const site = stranded({
       resources: group("base", "disk", "db") + primitive("web") + primitive("ip"),

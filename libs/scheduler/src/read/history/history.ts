@@ -287,9 +287,9 @@ function hasEndedWithNode({ resource, node, role, entries, onFail }: Replay): bo
 function spareStoppedNode(replay: Replay, active: boolean): void {
   const { resource, node } = replay;
   if (replay.onFail === "fence") replay.onFail = active ? "restart" : "ignore";
-  if (!active || node.maintenance) return;
+  if (!active) return;
   const isStranded = resource.runningOn.some(({ stranded }) => stranded.includes(resource));
-  if (resource.managed || isStranded) node.stranded.push(resource);
+  if (!node.maintenance && (resource.managed || isStranded)) node.stranded.push(resource);
   resource.managed = false;
 }
 
