@@ -246,7 +246,7 @@ describe("restarts in place", () => {
       name: "the permit survives a restart of the executor",
       before: `${STOPPED} crash`,
       script: "repeat restart-2:start:a",
-      want: "repeat(2) ok(0) | * ok(0) * spawn3",
+      want: "repeat(1 2) ok(0) | * ok(0) * spawn3",
     },
     {
       name: "a claim during the start shows that start",
@@ -645,6 +645,12 @@ describe("reports", () => {
     expect(node.play("at(500)")).toMatch(/^report\(32: .* 32=0\)$/);
     expect(node.play("ack(32)")).toMatch(/^ok\(40\) report\(40: 33=0 .*40=0\)$/);
   });
+});
+
+test.each(["ack(1)", "crash"])("a start is repeated to the policy-engine after %s", (word) => {
+  const node = new Node();
+  node.play(`${READY} 1:start:a 1=0 ${word}`);
+  expect(node.play("repeat")).toContain("repeat(1)");
 });
 
 describe("a repeated monitor", () => {

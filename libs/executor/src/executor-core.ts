@@ -400,10 +400,13 @@ class Core implements ExecutorCore {
     for (const stop of stops) this.#reports.add(stop);
   }
 
+  /** A start that is no longer queued for the DC may still be missing from this node's log. */
   #repeatResults(): ExecutorReply {
     const notable = this.#history
       .all()
-      .filter((one) => isFailure(one) || isRestartStep(one.operation));
+      .filter(
+        (one) => isFailure(one) || isRestartStep(one.operation) || isActivation(one.operation),
+      );
     const all = new Set([...this.#reports.results, ...notable]);
     const results = [...all].filter(({ status }) => status !== "cancelled");
     this.#effects.push({ kind: "repeat", results: results.sort((a, b) => a.callId - b.callId) });

@@ -71,7 +71,7 @@ export type LocalRequest =
   | { readonly kind: "restartLocal"; readonly operation: Operation }
   /** Stops all resources, because a fencing has isolated this boot: see isolation-stops.ts. */
   | { readonly kind: "stopIsolated"; readonly bootId: BootId }
-  /** Publishes the unacknowledged results, the failures and the steps of restarts again. */
+  /** Publishes the unacknowledged results, failures, activations and steps of restarts again. */
   | { readonly kind: "repeatResults" };
 
 export type ExecutorRequest =
