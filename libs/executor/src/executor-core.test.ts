@@ -246,7 +246,7 @@ describe("restarts in place", () => {
       name: "the permit survives a restart of the executor",
       before: `${STOPPED} crash`,
       script: "repeat restart-2:start:a",
-      want: "repeat(1 2) ok(0) | * ok(0) * spawn3",
+      want: "repeat(2) ok(0) | * ok(0) * spawn3",
     },
     {
       name: "a claim during the start shows that start",
@@ -651,6 +651,12 @@ test.each(["ack(1)", "crash"])("a start is repeated to the policy-engine after %
   const node = new Node();
   node.play(`${READY} 1:start:a 1=0 ${word}`);
   expect(node.play("repeat")).toContain("repeat(1)");
+});
+
+test("a start is not repeated after the resource's stop", () => {
+  const node = new Node();
+  node.play(`${READY} 1:start:a 1=0 2:stop:a 2=0 crash`);
+  expect(node.play("repeat")).toContain("repeat()");
 });
 
 describe("a repeated monitor", () => {

@@ -404,10 +404,9 @@ class Core implements ExecutorCore {
   #repeatResults(): ExecutorReply {
     const notable = this.#history
       .all()
-      .filter(
-        (one) => isFailure(one) || isRestartStep(one.operation) || isActivation(one.operation),
-      );
-    const all = new Set([...this.#reports.results, ...notable]);
+      .filter((one) => isFailure(one) || isRestartStep(one.operation));
+    const activations = this.#history.newestOfEach().filter((one) => isActivation(one.operation));
+    const all = new Set([...this.#reports.results, ...notable, ...activations]);
     const results = [...all].filter(({ status }) => status !== "cancelled");
     this.#effects.push({ kind: "repeat", results: results.sort((a, b) => a.callId - b.callId) });
     return this.#accepted();

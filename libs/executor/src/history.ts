@@ -100,6 +100,12 @@ export class History {
     return this.all().findLast(isOwn) ?? null;
   }
 
+  /** Returns what `newest` returns, for all resources. */
+  newestOfEach(): OperationResult[] {
+    const once = this.all().filter(({ operation }) => operation.intervalMs === 0);
+    return [...new Map(once.map((result) => [result.operation.resource, result])).values()];
+  }
+
   /** Returns the operation as the agent knows it: an agent of OCF 1.0 has no `reload-agent`. */
   forAgent(operation: Operation): Operation {
     if (!isReload(operation.task)) return operation;

@@ -27,6 +27,9 @@ import {
   operationResultToProto,
 } from "@quorate/wire";
 
+/** `repeatResults` publishes a result for each active resource at once. */
+const BACKLOG_MAX = 20_000;
+
 export interface ExecutorRpc {
   readonly implementation: RpcService["implementation"];
   /** Sends a result to all watchers. */
@@ -64,7 +67,7 @@ export function createExecutorService({
           watchers.add(stream);
           stream.onClose(() => watchers.delete(stream));
         },
-        { log },
+        { log, backlogMax: BACKLOG_MAX },
       ),
     },
     publish(result) {

@@ -195,6 +195,35 @@ describe("a node without quorum", () => {
   );
 });
 
+test("repeated results do not keep outdating the plan after the clock has stepped back", () => {
+  const controller = new NoQuorumController(
+    { node: "a", session: "S", graceMs: 0, retryMs: RETRY_MS },
+    0,
+  );
+  const time = { nowMs: 1, wallMs: 9 };
+  const operation = {
+    transitionKey: "0:1:0:dc",
+    resource: "r",
+    agent: { class: "ocf", provider: "test", type: "Dummy" },
+    task: "start",
+    intervalMs: 0,
+    targetRc: 0,
+    parameters: {},
+    meta: {},
+  };
+  const result = { operation, status: "done", exitReason: "", rcChangedAtMs: 0, execMs: 0 };
+  const repeat = () => {
+    controller.onResult({ ...result, callId: 1, startedAtMs: 60, rc: 1 }, time);
+    controller.onResult({ ...result, callId: 2, startedAtMs: 0, rc: 0 }, time);
+  };
+  const plans = [-1, -2, -3].map((token) => {
+    const hasPlanned = controller.tick(emptyCib(), token, time);
+    repeat();
+    return hasPlanned;
+  });
+  expect(plans).toEqual([true, true, false]);
+});
+
 describe("a result is ignored", () => {
   test.each([
     { name: "if it belongs to a DC's transition with the same number", key: "0:1:0:S" },

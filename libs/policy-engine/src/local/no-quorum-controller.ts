@@ -53,6 +53,8 @@ export class NoQuorumController {
   #tiedTo: (resource: ResourceId) => readonly ResourceId[] = () => [];
   /** The result that last changed each resource's state, whether or not it was committed. */
   readonly #changes = new Map<ResourceId, OperationResult>();
+  /** The activations that have arrived since the loss of quorum. Every plan has them repeated. */
+  readonly #seenActivations = new Set<string>();
   readonly #selfFencing = new SelfFencing();
   #effects: DcEffect[] = [];
   /** The CIB of the last scheduler run. */
@@ -73,6 +75,7 @@ export class NoQuorumController {
     if (!connected) return;
     this.#hadQuorum = true;
     this.#dropPlan();
+    this.#seenActivations.clear();
     this.#notBeforeMs = 0;
     this.#selfFencing.end();
   }
@@ -183,8 +186,11 @@ export class NoQuorumController {
     const known = this.#changes.get(operation.resource);
     if (known !== undefined && known.callId >= callId && known.startedAtMs >= startedAtMs) return;
     this.#changes.set(operation.resource, result);
+    const key = `${callId} ${startedAtMs}`;
+    if (!activates || this.#seenActivations.has(key)) return;
+    this.#seenActivations.add(key);
     // The plan would stop what this resource now depends on
-    if (activates) this.#dropPlan();
+    this.#dropPlan();
   }
 
   /**
