@@ -16,6 +16,7 @@ import {
   type Plan,
   Refusal,
   StatementsRefused,
+  applyErrors,
   deletionOf,
   deletionStep,
   edit,
@@ -129,6 +130,8 @@ export class NodeTerminal implements Terminal {
       .filter(({ name, children }) => name !== "crm_config" && children.length > 0)
       .flatMap((section) => (/defaults|topology/.test(section.name) ? section : section.children))
       .map((element) => ({ kind: "define", element, word }) as const);
+    const [error] = applyErrors(statements, this.replica.cib.root);
+    if (error !== undefined) return this.world.note(`refused: ${error.message}`);
     const intent = { kind: "define", statements, mode: "apply" } as const;
     const after = this.#plan([intent])?.root;
     if (after === undefined) return;
