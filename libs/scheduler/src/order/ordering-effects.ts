@@ -291,6 +291,8 @@ function applyInterleaved(
     const firstAction = findAction(firstActor, firstTask, null),
       nextAction = findAction(nextActor, next.task, nextActor === instance ? node : null);
     if (firstAction === null || nextAction === null) continue;
+    // The order would make its start required, which restarts the clone's dependents for ever
+    if (effect.flag === ORDER.asymmetrical && isNeverPlaced(instance, nextAction)) continue;
     if (attach(firstAction, nextAction, effect.flag)) change.first = change.next = true;
     const inner: Change = { ...change, first: false, next: false };
     distribute(
@@ -306,6 +308,10 @@ function applyInterleaved(
         change.visit(change.cluster, output.next);
     }
   }
+}
+
+function isNeverPlaced({ runningOn }: Resource, { task, node, pseudo }: PlannedAction): boolean {
+  return task === "start" && node === null && !pseudo && runningOn.length === 0;
 }
 
 /** Pacemaker lets an unpaired instance start at once, even if the other clone runs nowhere. */
