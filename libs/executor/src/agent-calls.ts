@@ -141,7 +141,9 @@ function* stop(operation: Operation, before: Held): AgentCalls {
   return { outcome, held: hasSucceeded(outcome) ? [] : held };
 }
 
+/** An earlier definition stays in the list for its stop, but the copy runs under the first. */
 function runsAsOther(held: Held, definition: Definition): boolean {
+  if (held[0]?.state === "found") return !isSameDefinition(held[0], definition);
   return !mayRun(held, definition) && held.some(({ state }) => state !== "rejected");
 }
 

@@ -66,6 +66,11 @@ export class FencingSurvivors {
     }
   }
 
+  /** A paused DC reports nothing, so only its return shows that the cluster was not calm. */
+  resumed(): void {
+    this.#heard.clear();
+  }
+
   /** Checks that no resource starts while a node is known to have survived its fencing. */
   commanded(request: ExecutorRequest, replica: Replica): void {
     if (request.kind !== "execute" || request.operation.task !== "start") return;

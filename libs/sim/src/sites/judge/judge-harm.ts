@@ -70,7 +70,9 @@ function oneTooMany(call: Call, role: Role, { rules, known }: Situation): string
   const own = holders.find(
     ({ resource, node }) => resource === call.resource && node === call.node,
   );
-  if (role === "started" && own?.places.has(call.place) === false && own.places.size > 0)
+  const isElsewhere = own?.places.has(call.place) === false && own.places.size > 0;
+  // The cluster cannot know of a remount by hand before it may probe
+  if (role === "started" && isElsewhere && !(own.isRemounted && own.isInMaintenance))
     return `${what} while it runs there under another path`;
   // `clone-node-max` is 1 in every site
   const neighbour = holders.find(
