@@ -146,8 +146,10 @@ test.each([
   },
 ])("with multiple-active=block and a slow probe, $name", ({ work, want }) => {
   const site = settled({ ...DB, defaults: { "multiple-active": "block" } });
-  site.takesMs = (call) => (call.node === "n1" && isProbe(call) ? 3_000 : 50);
+  // The probe must outlast the delay of the alarm about a blocked resource
+  site.takesMs = (call) => (call.node === "n1" && isProbe(call) ? 18_000 : 50);
   inMaintenance(site, () => work(site, "db", "n1", "n2"));
+  site.run(30_000);
   const { outbox } = site.dc.engine.replica;
   expect(outbox.some(({ severity }) => severity === "critical")).toBe(want);
 });

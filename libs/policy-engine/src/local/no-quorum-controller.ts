@@ -53,7 +53,7 @@ export class NoQuorumController {
   #tiedTo: (resource: ResourceId) => readonly ResourceId[] = () => [];
   /** The result that last changed each resource's state, whether or not it was committed. */
   readonly #changes = new Map<ResourceId, OperationResult>();
-  /** The activations that have arrived since the loss of quorum. Every plan has them repeated. */
+  /** The activations seen since quorum was lost. A repeat of one must not discard the plan. */
   readonly #seenActivations = new Set<string>();
   readonly #selfFencing = new SelfFencing();
   #effects: DcEffect[] = [];
